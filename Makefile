@@ -1,6 +1,6 @@
 # Everything needs only Go, but for race (a C compiler) and record (Java 17 and Maven).
 
-.PHONY: default test race golden fuzz tune-check bench pgo bench-peers bench-growth fidelity reproduction docs record
+.PHONY: default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth fidelity reproduction docs record
 
 default:
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "gofmt would change:" $$unformatted; exit 1; }
@@ -9,6 +9,10 @@ default:
 
 test:
 	go test ./...
+
+# Adds the long replays and searches.
+test-all:
+	SIMULATE_TEST_ALL=1 go test -timeout 60m ./...
 
 race:
 	go test -race ./...

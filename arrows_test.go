@@ -60,6 +60,7 @@ var arrows = map[string][]string{
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
 	"internal/align":                 {},
+	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},
 	"internal/fidelity/cmd/fidelity": {"internal/fidelity", "sim", "sim/..."},
 }

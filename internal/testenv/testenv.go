@@ -1,0 +1,29 @@
+// Package testenv separates the fast tests of "go test ./..." from the long
+// ones of "make test-all".
+package testenv
+
+import (
+	"os"
+	"testing"
+)
+
+// All reports whether long tests are enabled. "make test-all" enables them by
+// setting SIMULATE_TEST_ALL. It is a function because "go test" keys its cache
+// only on variables that are read while a test runs.
+func All() bool { return os.Getenv("SIMULATE_TEST_ALL") != "" }
+
+// Long skips the test unless long tests are enabled.
+func Long(t testing.TB) {
+	t.Helper()
+	if !All() {
+		t.Skip("long test: run make test-all, or set SIMULATE_TEST_ALL=1")
+	}
+}
+
+// Scale returns all if long tests are enabled, and fast otherwise.
+func Scale[T any](fast, all T) T {
+	if All() {
+		return all
+	}
+	return fast
+}
