@@ -34,12 +34,6 @@ var whys = []why{
 	{compile("Freshly-loaded group {any} is over capacity"), trace.OverCapacity, false},
 }
 
-func init() { // not with the table: what reads a reason may read another one in it
-	for i := range whys {
-		whys[i].text.unrolled = unrolled[whys[i].text.text]
-	}
-}
-
 // beforeClient stands before what a client gave as its reason.
 var beforeClient = newFixed([]byte("; client reason: "))
 

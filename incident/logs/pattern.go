@@ -11,15 +11,10 @@ import (
 // other field where the rest of the message fits, or with the message. Ids may hold anything, so the shortest that fits
 // is taken.
 type pattern struct {
-	text     string
-	parts    []part
-	anchor   int    // the part by whose text it is found
-	unrolled reader // does what straight does, where the pattern comes often; may be nil
+	text   string
+	parts  []part
+	anchor int // the part by whose text it is found
 }
-
-// reader reads a text by a pattern, and fills in what its fields say. Where it reports false, the event may be spoilt, and it is
-// not said that the pattern does not fit.
-type reader func(text []byte, end ending, m *message, e *Event) bool
 
 // part is a text and the field that follows it.
 type part struct {
@@ -110,12 +105,6 @@ func (p *pattern) match(m *message, e *Event) bool {
 // matchAt reads the message that begins at a byte.
 func (p *pattern) matchAt(start int, m *message, e *Event) bool {
 	text := m.text[start:]
-	if p.unrolled != nil {
-		if p.unrolled(text, inEnvelope, m, e) {
-			return true
-		}
-		e.again()
-	}
 	if !p.parts[0].begins(text) {
 		return false
 	}
@@ -142,12 +131,6 @@ func (p *pattern) readPart(text []byte, end ending, m *message, e *Event) bool {
 		return false
 	}
 	before := *e
-	if p.unrolled != nil {
-		if p.unrolled(text, end, m, e) {
-			return true
-		}
-		*e = before
-	}
 	fits, open := p.straight(text, end, m, e)
 	if fits {
 		return true
@@ -328,7 +311,6 @@ type wording struct {
 // says makes a template of the text of a message; then are called once its fields are filled in.
 func says(kind Kind, text string, then ...func(m *message, e *Event) bool) template {
 	s := &wording{*compile(text), kind, then}
-	s.unrolled = unrolled[text]
 	return template{literal: s.literal(), says: s, parse: s.read}
 }
 
