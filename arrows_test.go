@@ -41,7 +41,12 @@ var arrows = map[string][]string{
 	"reports":   {"diff", "explain", "incident", "incident/logs", "lint", "sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire", "timeline"},
 	"check":     {"diff", "explain", "sim", "sim/...", "reports", "scenarios", "timeline"},
 
-	"incident/logs": {"sim/trace", "sim/wire"},
+	"incident/logs/internal/ascii":     {},
+	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
+	"incident/logs/internal/envelope":  {"incident/logs/internal/ascii", "incident/logs/internal/timestamp"},
+	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
+
+	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"tuning": {"check", "reports", "sim/..."},
@@ -112,7 +117,7 @@ func TestMap(t *testing.T) {
 		}
 	}
 	for pkg, imports := range arrows {
-		if strings.HasPrefix(pkg, "internal/") || pkg == "sim/coordinator/conformance" {
+		if strings.Contains(pkg, "internal/") || pkg == "sim/coordinator/conformance" {
 			continue
 		}
 		if place[pkg] == 0 {

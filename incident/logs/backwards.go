@@ -58,8 +58,8 @@ func (b *backwards) aligned(text []byte, last bool) int {
 		if begin == 0 {
 			break
 		}
-		f.current.unwrap(text[begin:end], f.related)
-		if f.current.level() > 0 && !f.current.onlyStamp() {
+		f.current.Unwrap(text[begin:end], f.related)
+		if f.current.Level() > 0 && !f.current.OnlyStamp() {
 			return begin
 		}
 		end = begin - 1

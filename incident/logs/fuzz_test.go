@@ -58,30 +58,3 @@ func seeds(f *testing.F) {
 	f.Add(gzipped(stabilized))
 	f.Add(zstandard(stabilized))
 }
-
-// FuzzStamp: a stamp stands inside of its text, is one that a calendar has, and does not depend on what is before it.
-func FuzzStamp(f *testing.F) {
-	for _, seed := range []string{
-		"[2024-05-01 09:12:56,387]", "May 1, 2024 9:12:56 PM", "1714554776.387 ", "%7|1714554776.387|X|", "01/May/2024:09:12:56 +0000",
-		"I0501 09:12:56.006683 1 x", "Wed May  1 09:12:56 UTC 2024", "24/05/01 09:12:56",
-	} {
-		f.Add([]byte(seed))
-	}
-	f.Fuzz(func(t *testing.T, text []byte) {
-		s, ok := lastStamp(text)
-		if !ok {
-			return
-		}
-		if s.at < 0 || s.at >= s.end || s.end > len(text) {
-			t.Errorf("%d to %d of %d", s.at, s.end, len(text))
-		}
-		if s.precision <= 0 || s.precision > time.Second || s.zone.Abs() > 15*time.Hour || s.date > fullDate {
-			t.Errorf("%+v", s)
-		}
-		c := newCalendar(time.UTC, 0)
-		at, _ := c.instant(&s)
-		if year := time.Unix(0, int64(at)).UTC().Year(); year < 1969 || year > 2101 {
-			t.Errorf("%+v is of %d", s, year)
-		}
-	})
-}

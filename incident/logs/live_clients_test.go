@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/messages"
+
 	gocmp "github.com/google/go-cmp/cmp"
 )
 
@@ -191,7 +194,7 @@ func TestNothingOverlooked(t *testing.T) {
 			meaningless = append(meaningless, line)
 		}
 	}
-	f := newFinder(newNames())
+	f := messages.NewFinder(messages.NewNames())
 	for _, dir := range recordings() {
 		files, _ := filepath.Glob(filepath.Join(dir, "client-*.log"))
 		for _, file := range files {
@@ -200,13 +203,14 @@ func TestNothingOverlooked(t *testing.T) {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(string(text)) {
-				r := clientRecord(strings.TrimRight(line, "\r\n"))
+				var r envelope.Record
+				r.Unwrap([]byte(strings.TrimRight(line, "\r\n")), func([]byte) bool { return false })
 				if !aboutGroups(&r) {
 					continue
 				}
 				var e Event
-				if _, ok := f.find(&r, &e); !ok && !containsAny(string(r.text), meaningless) {
-					t.Errorf("%s: nothing from %s", file, r.text)
+				if _, ok := f.Find(&r, &e); !ok && !containsAny(string(r.Text), meaningless) {
+					t.Errorf("%s: nothing from %s", file, r.Text)
 				}
 			}
 		}
@@ -214,12 +218,11 @@ func TestNothingOverlooked(t *testing.T) {
 }
 
 // aboutGroups reports whether a library, and not the recorded application, speaks of the group protocol.
-func aboutGroups(r *record) bool {
-	m := message{fields: r.fields}
-	if ev := m.value("ev"); ev != "" && ev != "lib" || strings.Contains(string(r.text), "[app] EVT") {
+func aboutGroups(r *envelope.Record) bool {
+	if ev, _ := envelope.FirstOf(r.Fields, []string{"ev"}); ev != "" && ev != "lib" || strings.Contains(string(r.Text), "[app] EVT") {
 		return false
 	}
-	return containsAny(strings.ToLower(string(r.text)), []string{
+	return containsAny(strings.ToLower(string(r.Text)), []string{
 		"rebalanc", "join", "syncgroup", "heartbeat", "revok", "coordinator", "leave", "generation", "member id", "assigned partitions",
 	})
 }

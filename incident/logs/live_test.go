@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/messages"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -107,7 +109,7 @@ func TestLiveBrokers(t *testing.T) {
 // brokerEvents reads the logs of a run's brokers in the order of time.
 func brokerEvents(t *testing.T, dir string) (events []Event, lines int) {
 	t.Helper()
-	f := newFinder(newNames())
+	f := messages.NewFinder(messages.NewNames())
 	files, _ := filepath.Glob(filepath.Join(dir, "broker*.log"))
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -122,7 +124,7 @@ func brokerEvents(t *testing.T, dir string) (events []Event, lines int) {
 			}
 			lines++
 			var e Event
-			if _, ok := f.find(&record{text: line}, &e); !ok {
+			if _, ok := f.Find(&envelope.Record{Text: line}, &e); !ok {
 				if !withoutMeaning.Match(line) {
 					t.Errorf("%s: not understood: %s", file, line)
 				}
@@ -173,7 +175,7 @@ func compareLive(t *testing.T, dir string, c *recorded, got []Event) int {
 			t.Errorf("%s: %s at %v ms: %v off", dir, want[i].Kind, want[i].AtMs, offset)
 		}
 		if wrong := differs(&want[i], &got[i], ids); wrong != "" {
-			t.Errorf("%s: %s at %v ms: the %s is another: %v%s", dir, want[i].Kind, want[i].AtMs, wrong, got[i].Kind, fieldsOf(&got[i]))
+			t.Errorf("%s: %s at %v ms: the %s is another: %v%s", dir, want[i].Kind, want[i].AtMs, wrong, got[i].Kind, messages.FieldsOf(&got[i]))
 		}
 	}
 	for alias, id := range ids {

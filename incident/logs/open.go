@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/incident/logs/internal/messages"
+
 	"github.com/bmatcuk/doublestar/v4"
 )
 
@@ -24,8 +26,8 @@ const stdinName = "standard input"
 func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
 	files, wrong := expand(paths)
 	var left []error
-	names := newNames()
-	r := &Reader{options: o, names: names, finder: newFinder(names), window: newWindow()}
+	names := messages.NewNames()
+	r := &Reader{options: o, names: names, finder: messages.NewFinder(names), window: newWindow()}
 	for _, path := range files {
 		s, err := r.look(path, stdin)
 		if foreign := (*foreignError)(nil); errors.As(err, &foreign) && !slices.Contains(paths, path) {

@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"slices"
+
+	"simulate/incident/logs/internal/envelope"
 )
 
 // Quote reads lines again, as far as their sources can be: files as they are, and of standard input what was kept of its
@@ -121,9 +123,9 @@ func (r *Reader) whole(line string, b *bufio.Reader) string {
 			return text
 		}
 		next, rest, _ := bytes.Cut(ahead, []byte("\n"))
-		var c record
-		c.unwrap(next, func([]byte) bool { return false })
-		if len(next) == 0 || c.level() > 0 {
+		var c envelope.Record
+		c.Unwrap(next, func([]byte) bool { return false })
+		if len(next) == 0 || c.Level() > 0 {
 			break
 		}
 		text, ahead = text+" "+string(bytes.TrimSpace(next)), rest
@@ -133,7 +135,7 @@ func (r *Reader) whole(line string, b *bufio.Reader) string {
 
 func (r *Reader) understood(text string) bool {
 	var e Event
-	_, ok := r.finder.find(&record{text: []byte(text)}, &e)
+	_, ok := r.finder.Find(&envelope.Record{Text: []byte(text)}, &e)
 	return ok
 }
 

@@ -38,7 +38,7 @@ func TestQuote(t *testing.T) {
 	var places []Place
 	for source := range int32(3) {
 		for _, line := range []int64{20_002, 1, 2, 7, 19_949, 20_001, 20_003, 7} {
-			places = append(places, Place{source, line})
+			places = append(places, Place{Source: source, Line: line})
 		}
 	}
 	got := map[string]string{}
@@ -84,10 +84,10 @@ func TestQuoteFar(t *testing.T) {
 		if n := len(r.Sources[0].marks); n != 2 {
 			t.Errorf("%d marks", n)
 		}
-		want := map[Place]string{{0, 1}: "line 1"}
-		places := []Place{{0, 1}}
+		want := map[Place]string{{Source: 0, Line: 1}: "line 1"}
+		places := []Place{{Source: 0, Line: 1}}
 		for _, n := range []int{markEvery - 1, markEvery, markEvery + 1, markEvery + 2, 2*markEvery + 1, lines + 1} {
-			place := Place{0, int64(n)}
+			place := Place{Source: 0, Line: int64(n)}
 			places = append(places, place)
 			switch {
 			case n < cut:
@@ -102,7 +102,7 @@ func TestQuoteFar(t *testing.T) {
 			if diff := cmp.Diff(want, r.Quote(places, nil)); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
-			delete(want, Place{0, 1})
+			delete(want, Place{Source: 0, Line: 1})
 			places = places[1:]
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"simulate/incident/logs/internal/messages"
 )
 
 // Options say how logs are read.
@@ -27,8 +29,8 @@ type Reader struct {
 	Gaps     []Gap // known once all is read
 
 	options Options
-	names   *names
-	finder  *finder
+	names   *messages.Names
+	finder  *messages.Finder
 	waiting []*stream // not yet opened, the one that begins first at the end
 	active  []*stream // that have a next event, or wait for one
 	window  *window
@@ -168,7 +170,7 @@ func (s *stream) wentBack() {
 // end takes leave of a stream, for an error or because it is at its end.
 func (r *Reader) end(s *stream, err error) {
 	s.source.warn(err)
-	s.source.Dateless = s.calendar.dateless
+	s.source.Dateless = s.calendar.Dateless
 	if f, ok := s.events.(*feed); ok {
 		s.source.Cut = f.lines.cut
 		if !s.compressed {

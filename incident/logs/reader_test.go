@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"simulate/incident/logs/internal/messages"
+
 	"github.com/cockroachdb/datadriven"
 )
 
@@ -89,7 +91,7 @@ func transcript(t *testing.T, r *Reader) string {
 	t.Helper()
 	var out strings.Builder
 	err := r.Each(context.Background(), func(e *Event) error {
-		fmt.Fprintf(&out, "%s %s%s\n", when(e), e.Kind, fieldsOf(e))
+		fmt.Fprintf(&out, "%s %s%s\n", when(e), e.Kind, messages.FieldsOf(e))
 		return nil
 	})
 	if err != nil {

@@ -5,15 +5,17 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/messages"
+	"simulate/incident/logs/internal/timestamp"
 )
 
 // Limits of what is kept of one record.
 const (
-	maxMore      = 64       // lines that follow its first one
-	maxMoreBytes = 64 << 10 // of these
-	maxShown     = 400      // bytes of a line that was not understood
-	maxParted    = 16       // texts of which the end is yet to come
-	maxText      = 4 << 10  // bytes of what a message says in its own words
+	maxShown  = 400     // bytes of a line that was not understood
+	maxParted = 16      // texts of which the end is yet to come
+	maxText   = 4 << 10 // bytes of what a message says in its own words
 )
 
 // feed reads the events of one source in the order of its lines.
@@ -25,18 +27,18 @@ type feed struct {
 	source   *Source
 	index    int32
 	lines    *lines
-	finder   *finder
-	names    *names
-	calendar *calendar
+	finder   *messages.Finder
+	names    *messages.Names
+	calendar *timestamp.Calendar
 	unparsed *Unparsed
 	head     head
 
 	line    []byte // that is being looked at
 	pending bool   // it is yet to be dealt with
 	alike   bool   // it is known to have the head
-	current record
-	held    record
-	single  record // for lines that take the short way
+	current envelope.Record
+	held    envelope.Record
+	single  envelope.Record // for lines that take the short way
 	scratch Event
 	holding bool
 	parts   map[string][]byte // of lines that go on, by who writes them
@@ -87,10 +89,10 @@ func (f *feed) next(e *Event) error {
 
 // last is the stamp of the last line, when it has one.
 func (f *feed) last() Instant {
-	var r record
-	r.unwrap(f.line, f.related)
-	if s, ok := r.stamp(min(len(r.text), headSize)); ok {
-		at, _ := f.calendar.instant(&s)
+	var r envelope.Record
+	r.Unwrap(f.line, f.related)
+	if s, ok := r.Stamp(min(len(r.Text), envelope.HeadSize)); ok {
+		at, _ := f.calendar.Instant(&s)
 		return at
 	}
 	return NoTime
@@ -128,35 +130,35 @@ func (f *feed) alone(at Instant, start int, e *Event) bool {
 	f.source.Records++
 	f.stamps.passed(at, f.source)
 	r := &f.single
-	r.text, r.start = f.line, start
-	r.place = Place{f.index, f.lines.number}
+	r.Text, r.Start = f.line, start
+	r.Place = Place{Source: f.index, Line: f.lines.number}
 	if !f.find(r, e) {
 		return false
 	}
-	f.calendar.last = at
-	e.At, e.Zoned = f.calendar.zone(at, 0, false)
+	f.calendar.Last = at
+	e.At, e.Zoned = f.calendar.Zone(at, 0, false)
 	e.Precision = time.Millisecond
 	f.complete(f.head.tag, e)
 	return true
 }
 
 // find reads what a record says, and counts it when nobody understands that.
-func (f *feed) find(r *record, e *Event) bool {
-	at, ok := f.finder.find(r, e)
-	r.start = at
+func (f *feed) find(r *envelope.Record, e *Event) bool {
+	at, ok := f.finder.Find(r, e)
+	r.Start = at
 	if !ok && at >= 0 {
 		f.source.Unparsed++
-		f.unparsed.add(r.place, r.text)
+		f.unparsed.add(r.Place, r.Text)
 	}
-	e.Place = r.place
+	e.Place = r.Place
 	return ok
 }
 
 // unwrap makes the line the current record, once.
 func (f *feed) unwrap() {
-	if f.current.place.Line != f.lines.number {
-		f.current.unwrap(f.line, f.related)
-		f.current.place = Place{f.index, f.lines.number}
+	if f.current.Place.Line != f.lines.number {
+		f.current.Unwrap(f.line, f.related)
+		f.current.Place = Place{Source: f.index, Line: f.lines.number}
 	}
 }
 
@@ -165,21 +167,21 @@ func (f *feed) unwrap() {
 func (f *feed) belongs() bool {
 	f.unwrap()
 	c, h := &f.current, &f.held
-	if c.part == goesOn || len(f.parts) > 0 {
+	if c.Part == envelope.GoesOn || len(f.parts) > 0 {
 		return false
 	}
-	if level := c.level(); level > 0 && level >= h.level() {
+	if level := c.Level(); level > 0 && level >= h.Level() {
 		return false
 	}
-	text := c.text
+	text := c.Text
 	related := f.related(text)
-	switch headed := h.inner && !c.inner && (h.onlyStamp() || levelOfJUL(text) && !f.related(h.text)); {
+	switch headed := h.Inner && !c.Inner && (h.OnlyStamp() || envelope.LevelOfJUL(text) && !f.related(h.Text)); {
 	case headed:
-		h.text = append(append(h.text, ' '), text...)
+		h.Text = append(append(h.Text, ' '), text...)
 	case related:
 		return false
 	default:
-		h.add(text)
+		h.Add(text)
 	}
 	return true
 }
@@ -192,49 +194,49 @@ func (f *feed) begin() bool {
 	if !f.assemble(c) {
 		return false
 	}
-	c.keep()
-	c.indent = len(f.line) - len(bytes.TrimLeft(f.line, " "))
-	c.padded = bytes.HasSuffix(f.line, []byte(" "))
+	c.Keep()
+	c.Indent = len(f.line) - len(bytes.TrimLeft(f.line, " "))
+	c.Padded = bytes.HasSuffix(f.line, []byte(" "))
 	f.current, f.held = f.held, f.current
 	return true
 }
 
 // assemble joins the parts of a text that a container's runtime has cut; false when it goes on still.
-func (f *feed) assemble(c *record) bool {
-	if c.part == wholeText || c.part == lastPart && len(f.parts) == 0 {
+func (f *feed) assemble(c *envelope.Record) bool {
+	if c.Part == envelope.WholeText || c.Part == envelope.LastPart && len(f.parts) == 0 {
 		return true
 	}
-	key := string(c.tag)
-	if stream, _ := firstOf(c.fields, []string{"stream"}); stream == "stderr" || bytes.Contains(c.head, []byte(" stderr ")) {
+	key := string(c.Tag)
+	if stream, _ := envelope.FirstOf(c.Fields, []string{"stream"}); stream == "stderr" || bytes.Contains(c.Head, []byte(" stderr ")) {
 		key += " stderr"
 	}
-	text := append(f.parts[key], c.text...)
+	text := append(f.parts[key], c.Text...)
 	if len(text) > maxLine {
 		text = text[:maxLine]
 	}
-	if c.part == goesOn && (f.parts[key] != nil || len(f.parts) < maxParted) {
+	if c.Part == envelope.GoesOn && (f.parts[key] != nil || len(f.parts) < maxParted) {
 		f.parts[key] = text
 		return false
 	}
 	delete(f.parts, key)
-	c.text = text
-	c.stamps()
+	c.Text = text
+	c.Stamps()
 	return true
 }
 
 // related reports whether a text tells of a group.
 func (f *feed) related(text []byte) bool {
-	r := record{text: text, fields: f.current.fields}
-	at, ok := f.finder.find(&r, &f.scratch)
+	r := envelope.Record{Text: text, Fields: f.current.Fields}
+	at, ok := f.finder.Find(&r, &f.scratch)
 	return ok || at >= 0
 }
 
 // finish reads the event of a record that is complete.
-func (f *feed) finish(r *record, e *Event) bool {
+func (f *feed) finish(r *envelope.Record, e *Event) bool {
 	f.source.Records++
 	f.join(r)
 	before := f.stamps.before
-	f.stamps.passed(r.stamped(), f.source)
+	f.stamps.passed(r.Stamped(), f.source)
 	said := f.event(r, e)
 	f.stamps.after(r)
 	if !said {
@@ -247,51 +249,42 @@ func (f *feed) finish(r *record, e *Event) bool {
 }
 
 // event reads what a record says, and when.
-func (f *feed) event(r *record, e *Event) bool {
+func (f *feed) event(r *envelope.Record, e *Event) bool {
 	if !f.find(r, e) {
 		return false
 	}
-	if s, ok := r.stamp(r.start); ok {
-		e.At, e.Zoned = f.calendar.instant(&s)
-		e.Precision = s.precision
+	if s, ok := r.Stamp(r.Start); ok {
+		e.At, e.Zoned = f.calendar.Instant(&s)
+		e.Precision = s.Precision
 		f.stamps.said(r, &s, f.source)
 	}
-	f.complete(f.names.text(r.tag), e)
+	f.complete(f.names.Text(r.Tag), e)
 	return true
 }
 
 // join joins a line with those that follow it when a terminal, or who copied it from there, has wrapped it: it is
 // understood only so, or a bracket is open at its end.
-func (f *feed) join(r *record) {
+func (f *feed) join(r *envelope.Record) {
 	const shortest = 40
-	if len(r.more) == 0 || len(r.text) < shortest {
+	if len(r.More) == 0 || len(r.Text) < shortest {
 		return
 	}
-	alone := record{text: r.text, fields: r.fields, more: r.more}
-	if _, ok := f.finder.find(&alone, &f.scratch); ok && balanced(r.text) {
+	alone := envelope.Record{Text: r.Text, Fields: r.Fields, More: r.More}
+	if _, ok := f.finder.Find(&alone, &f.scratch); ok && balanced(r.Text) {
 		return
 	}
-	joined, n := bytes.Clone(r.text), 0
-	for n == 0 || n < len(r.more) && !balanced(joined) {
-		if n > 0 || r.padded {
+	joined, n := bytes.Clone(r.Text), 0
+	for n == 0 || n < len(r.More) && !balanced(joined) {
+		if n > 0 || r.Padded {
 			joined = append(joined, ' ')
 		}
-		joined = append(joined, r.unindented(r.more[n])...)
+		joined = append(joined, r.Unindented(r.More[n])...)
 		n++
 	}
-	whole := record{text: joined, fields: r.fields}
-	if _, ok := f.finder.find(&whole, &f.scratch); ok {
-		r.text, r.more = joined, r.more[n:]
+	whole := envelope.Record{Text: joined, Fields: r.Fields}
+	if _, ok := f.finder.Find(&whole, &f.scratch); ok {
+		r.Text, r.More = joined, r.More[n:]
 	}
-}
-
-// unindented takes off what a line that follows is indented by: as the first one is, or by more than a blank.
-func (r *record) unindented(line []byte) []byte {
-	line = bytes.TrimPrefix(line, bytes.Repeat([]byte{' '}, r.indent))
-	if bytes.HasPrefix(line, []byte("  ")) {
-		line = bytes.TrimLeft(line, " ")
-	}
-	return line
 }
 
 func balanced(text []byte) bool {
@@ -330,48 +323,4 @@ func (f *feed) known(tag string, e *Event) {
 		f.brokers[tag] = e.Broker
 	}
 	f.tag, f.broker = tag, e.Broker
-}
-
-// level says how near to a text its stamp is.
-func (r *record) level() int {
-	switch {
-	case r.inner:
-		return 2
-	case r.outer:
-		return 1
-	}
-	return 0
-}
-
-// onlyStamp: it is the line that Kibana puts before a record.
-func (r *record) onlyStamp() bool {
-	s, ok := lastStamp(r.text)
-	return ok && len(bytes.TrimSpace(r.text[:s.at]))+len(bytes.TrimSpace(r.text[s.end:])) <= 2
-}
-
-// levelOfJUL: java.util.logging writes a line with the stamp, and then one with the level and the message.
-func levelOfJUL(text []byte) bool {
-	level, _, ok := bytes.Cut(text, []byte(": "))
-	if !ok {
-		return false
-	}
-	switch string(level) {
-	case "SEVERE", "WARNING", "INFO", "CONFIG", "FINE", "FINER", "FINEST":
-		return true
-	}
-	return false
-}
-
-// keep copies what is part of a line that is about to go.
-func (r *record) keep() {
-	r.buffer = append(append(r.buffer[:0], r.tag...), r.text...)
-	r.tag, r.text = r.buffer[:len(r.tag):len(r.tag)], r.buffer[len(r.tag):]
-}
-
-// add appends a line that follows.
-func (r *record) add(line []byte) {
-	if len(line) > 0 && len(r.more) < maxMore && r.moreBytes+len(line) <= maxMoreBytes {
-		r.more = append(r.more, bytes.Clone(line))
-		r.moreBytes += len(line)
-	}
 }

@@ -142,12 +142,12 @@ func (p *sampler) metric(m *metric) {
 		if !ok || m.value == 0 {
 			return
 		}
-		e := p.event(p.names.text([]byte(group)))
+		e := p.event(p.names.Text([]byte(group)))
 		e.State, e.Text = state, other
 	case simulateEpoch:
-		p.event(p.names.text([]byte(group))).Generation = count
+		p.event(p.names.Text([]byte(group))).Generation = count
 	default:
-		p.event(p.names.text([]byte(group))).Members = count
+		p.event(p.names.Text([]byte(group))).Members = count
 	}
 }
 

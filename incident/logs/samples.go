@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"simulate/incident/logs/internal/messages"
+	"simulate/incident/logs/internal/timestamp"
 	"simulate/sim/wire"
 )
 
@@ -52,8 +54,8 @@ func hasSamples(head []byte) bool {
 
 // sampler reads samples of one source.
 type sampler struct {
-	names    *names
-	calendar *calendar
+	names    *messages.Names
+	calendar *timestamp.Calendar
 	list     []Event
 	place    Place
 	at       Instant // of what has no time of its own: the last line with a date, or when the file was written
@@ -84,7 +86,7 @@ func (r *Reader) samplesOf(s *stream, source io.Reader) (*samples, error) {
 			return nil, err
 		}
 		s.source.Lines++
-		p.place = Place{s.index, lines.number}
+		p.place = Place{Source: s.index, Line: lines.number}
 		p.line(bytes.TrimSpace(line))
 	}
 	p.endTable()
@@ -102,7 +104,7 @@ func (r *Reader) samplesOf(s *stream, source io.Reader) (*samples, error) {
 // event starts an event of the line.
 func (p *sampler) event(group string) *Event {
 	var e Event
-	e.clear()
+	e.Clear()
 	e.Kind, e.Place, e.Group = GroupObserved, p.place, group
 	e.At, e.Zoned, e.Precision = p.at, p.zoned, time.Second
 	if len(p.list) == maxSamples {
@@ -149,9 +151,9 @@ func (p *sampler) date(line []byte) {
 			return
 		}
 	}
-	if s, ok := lastStamp(line); ok {
+	if s, ok := timestamp.LastStamp(line); ok {
 		p.endTable()
-		p.at, p.zoned = p.calendar.instant(&s)
+		p.at, p.zoned = p.calendar.Instant(&s)
 	}
 }
 
@@ -172,7 +174,7 @@ func (p *sampler) row(cells [][]byte) bool {
 	if len(cells) < 2 {
 		return false
 	}
-	group := p.names.text(cells[0])
+	group := p.names.Text(cells[0])
 	if at := slices.Index(p.columns, "CONSUMER-ID"); at >= 0 {
 		if len(cells) <= at {
 			return false
@@ -192,11 +194,11 @@ func (p *sampler) row(cells [][]byte) bool {
 		e := p.event(group)
 		e.State, e.Text = state, other
 		if last := len(cells) - 1; i < last && p.columns[len(p.columns)-1] == "#MEMBERS" {
-			e.Members = wholly(cells[last])
+			e.Members = messages.Wholly(cells[last])
 		}
 		for _, cell := range cells[1:i] {
 			if id, ok := bytes.CutPrefix(cell, []byte("(")); ok {
-				e.Broker = wholly(bytes.TrimSuffix(id, []byte(")")))
+				e.Broker = messages.Wholly(bytes.TrimSuffix(id, []byte(")")))
 			}
 		}
 		return true
@@ -243,7 +245,7 @@ func remark(line []byte) (group, what []byte, ok bool) {
 }
 
 func (p *sampler) remark(name, what []byte) {
-	group := p.names.text(name)
+	group := p.names.Text(name)
 	var state wire.GroupState
 	var text string
 	switch {

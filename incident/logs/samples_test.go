@@ -3,6 +3,9 @@ package logs
 import (
 	"bytes"
 	"testing"
+
+	"simulate/incident/logs/internal/messages"
+	"simulate/incident/logs/internal/timestamp"
 )
 
 // FuzzSamples holds that no text makes the reader of samples panic, and that what it reads is in order and names a group.
@@ -19,8 +22,8 @@ func FuzzSamples(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		hasSamples(text)
-		r := &Reader{names: newNames()}
-		c := newCalendar(nil, NoTime)
+		r := &Reader{names: messages.NewNames()}
+		c := timestamp.NewCalendar(nil, NoTime)
 		all, err := r.samplesOf(&stream{source: &Source{}, calendar: c, written: NoTime}, bytes.NewReader(text))
 		if err != nil {
 			t.Fatal(err)

@@ -1,13 +1,18 @@
 package logs
 
-import "time"
+import (
+	"time"
+
+	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/timestamp"
+)
 
 // stampNotes is what the stamps of a source show besides when something was logged: their order, how fine they are, and whether
 // others stand around them.
 type stampNotes struct {
-	before   Instant // the stamp of the record before, without its zone; NoTime when it has none with a day
-	compared bool    // it was looked whether the outer stamps are of another zone
-	alone    stamp   // of the record before, when that is nothing else: the line that Kibana puts before each
+	before   Instant         // the stamp of the record before, without its zone; NoTime when it has none with a day
+	compared bool            // it was looked whether the outer stamps are of another zone
+	alone    timestamp.Stamp // of the record before, when that is nothing else: the line that Kibana puts before each
 	hasAlone bool
 }
 
@@ -22,32 +27,20 @@ func (n *stampNotes) passed(at Instant, source *Source) {
 	n.before = at
 }
 
-// stamped returns when a record was written on the clock of its writer; NoTime when it has no stamp with a day.
-func (r *record) stamped() Instant {
-	s := r.near
-	if !r.inner && r.hasOwn {
-		s = r.own
-	}
-	if s.date != fullDate {
-		return NoTime
-	}
-	return s.day.Add(s.clock - s.zone)
-}
-
 // after takes a record that was read.
-func (n *stampNotes) after(r *record) {
-	if n.hasAlone = !n.compared && len(r.text) <= headSize/2 && r.inner && r.onlyStamp(); n.hasAlone {
-		n.alone = r.near
+func (n *stampNotes) after(r *envelope.Record) {
+	if n.hasAlone = !n.compared && len(r.Text) <= envelope.HeadSize/2 && r.Inner && r.OnlyStamp(); n.hasAlone {
+		n.alone = r.Near
 	}
 }
 
 // said takes the stamp of a record that says something: how fine it is, and once, whether one farther outside has another zone.
-func (n *stampNotes) said(r *record, s *stamp, source *Source) {
-	source.Seconds = source.Seconds || s.precision >= time.Second
+func (n *stampNotes) said(r *envelope.Record, s *timestamp.Stamp, source *Source) {
+	source.Seconds = source.Seconds || s.Precision >= time.Second
 	if n.compared {
 		return
 	}
-	outer, ok := r.outside(s)
+	outer, ok := r.Outside(s)
 	if !ok {
 		outer, ok = n.alone, n.hasAlone
 	}
@@ -58,25 +51,12 @@ func (n *stampNotes) said(r *record, s *stamp, source *Source) {
 	// Zones differ by quarters of an hour, and one of the two stamps may be of the next day; a rest of more than a minute is
 	// how late it was shipped.
 	const day, quarter, apart = 24 * time.Hour, 15 * time.Minute, time.Minute
-	ahead := outer.clock - s.clock
-	if outer.zoned && s.zoned {
-		ahead -= outer.zone - s.zone
+	ahead := outer.Clock - s.Clock
+	if outer.Zoned && s.Zoned {
+		ahead -= outer.Zone - s.Zone
 	}
 	ahead = ((ahead+day/2)%day+day)%day - day/2
 	if zone := ahead.Round(quarter); (ahead - zone).Abs() <= apart {
 		source.Outside = zone
 	}
-}
-
-// outside returns the stamp that is the next one outside of that of a record.
-func (r *record) outside(s *stamp) (stamp, bool) {
-	if r.inner {
-		if r.hasOwn {
-			return r.own, true
-		}
-		if outer, ok := lastStamp(r.text[:min(s.at, len(r.text))]); ok {
-			return outer, true
-		}
-	}
-	return lastStamp(r.head)
 }

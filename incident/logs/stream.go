@@ -5,9 +5,8 @@ import (
 	"context"
 	"io"
 	"os"
-	"path/filepath"
-	"regexp"
-	"time"
+
+	"simulate/incident/logs/internal/timestamp"
 )
 
 // stream is a source that is being read, or waits for it.
@@ -19,7 +18,7 @@ type stream struct {
 	looked     bool      // at its begin
 	compressed bool
 	survey     survey
-	calendar   *calendar
+	calendar   *timestamp.Calendar
 	written    Instant // when the file was last written; NoTime when it is none
 	first      Instant // of its first stamp, before which it need not be opened; NoTime when that is not known
 	files      []io.Closer
@@ -43,7 +42,7 @@ const headBytes = 256 << 10
 // look opens a source to see whether it is a log and when it begins. What cannot be opened twice is not yet read.
 func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	s := &stream{source: &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime}, path: path, first: NoTime, key: NoTime, from: NoTime, to: NoTime, written: NoTime}
-	s.calendar = newCalendar(r.options.Location, dayOf(r.options.Date))
+	s.calendar = timestamp.NewCalendar(r.options.Location, timestamp.DayOf(r.options.Date))
 	if path == Stdin {
 		s.source.Name, s.stdin = stdinName, stdin
 		return s, nil
@@ -52,7 +51,7 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	if err != nil {
 		return nil, plainError(path, err)
 	}
-	s.calendar.learn(path, info.ModTime())
+	s.calendar.Learn(path, info.ModTime())
 	s.written = Instant(info.ModTime().UnixNano())
 	if !info.Mode().IsRegular() {
 		return s, nil
@@ -224,24 +223,4 @@ func (i interruptible) Read(b []byte) (int, error) {
 		return 0, err
 	}
 	return i.source.Read(b)
-}
-
-var dayInName = regexp.MustCompile(`(?:^|\D)((?:19|20)\d\d-[01]\d-[0-3]\d)(?:\D|$)`)
-
-// learn takes the day from the name of a file, as of server.log.2024-05-01-09, and the year from when it was written.
-func (c *calendar) learn(path string, written time.Time) {
-	c.written = Instant(written.UnixNano())
-	if m := dayInName.FindStringSubmatch(filepath.Base(path)); m != nil && c.base == 0 {
-		if day, err := time.Parse(time.DateOnly, m[1]); err == nil {
-			c.base = dayOf(day)
-		}
-	}
-}
-
-func dayOf(t time.Time) Instant {
-	if t.IsZero() {
-		return 0
-	}
-	year, month, day := t.Date()
-	return Instant(time.Date(year, month, day, 0, 0, 0, 0, time.UTC).UnixNano())
 }

@@ -3,6 +3,8 @@ package logs
 import (
 	"bytes"
 	"io"
+
+	"simulate/incident/logs/internal/envelope"
 )
 
 // survey is what the begin of a source shows.
@@ -30,14 +32,14 @@ func (r *Reader) surveyOf(s *stream, text []byte) survey {
 		}
 		f.line = line
 		f.unwrap()
-		if f.current.level() == 0 || f.current.onlyStamp() {
+		if f.current.Level() == 0 || f.current.OnlyStamp() {
 			continue
 		}
-		stamp, ok := f.current.stamp(min(len(f.current.text), headSize))
+		stamp, ok := f.current.Stamp(min(len(f.current.Text), envelope.HeadSize))
 		if !ok {
 			continue
 		}
-		at, _ := c.instant(&stamp)
+		at, _ := c.Instant(&stamp)
 		order.add(at)
 		if v.earliest == NoTime || at < v.earliest {
 			v.earliest = at

@@ -1,0 +1,135 @@
+package logs
+
+import (
+	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/messages"
+	"simulate/incident/logs/internal/timestamp"
+)
+
+// Types that the internal packages define and document.
+type (
+	Instant       = timestamp.Instant      // nanoseconds since 1970
+	Place         = envelope.Place         // the source and line at which a record starts
+	Event         = messages.Event         // what one record says about a group, a member or a coordinator
+	Kind          = messages.Kind          // what happened
+	Library       = messages.Library       // the broker or client library that wrote a record
+	MemberDetails = messages.MemberDetails // a member as a broker prints it
+)
+
+// Special values of an event's fields.
+const (
+	NoTime          = timestamp.NoTime         // the record has no timestamp
+	Unknown         = messages.Unknown         // the record does not have this number
+	Masked          = messages.Masked          // the member ID was redacted
+	Eager           = messages.Eager           // Text of PartitionsRevoked under an eager assignor
+	HeartbeatThread = messages.HeartbeatThread // Text of HeartbeatRebalances from that thread
+)
+
+// Broker events about classic groups. internal/messages/kind.go lists the fields that each kind sets.
+const (
+	NoKind             = messages.NoKind
+	Preparing          = messages.Preparing
+	Completing         = messages.Completing
+	AssignmentReceived = messages.AssignmentReceived
+	EmptyGroup         = messages.EmptyGroup
+	DeadGroup          = messages.DeadGroup
+	NobodyRejoined     = messages.NobodyRejoined
+	MemberIDIssued     = messages.MemberIDIssued
+	MemberAdded        = messages.MemberAdded
+	StaticReplaced     = messages.StaticReplaced
+	StaticNoRebalance  = messages.StaticNoRebalance
+	MemberFailed       = messages.MemberFailed
+	MemberLeft         = messages.MemberLeft
+	PendingLeft        = messages.PendingLeft
+	PendingExpired     = messages.PendingExpired
+	NotRejoined        = messages.NotRejoined
+	NotSynced          = messages.NotSynced
+	LeaderReplaced     = messages.LeaderReplaced
+	Fenced             = messages.Fenced
+	EmptyAssignment    = messages.EmptyAssignment
+	GroupsDeleted      = messages.GroupsDeleted
+	StoreFailed        = messages.StoreFailed
+)
+
+// Broker events about coordinators.
+const (
+	Elected            = messages.Elected
+	Resigned           = messages.Resigned
+	LoadingPartition   = messages.LoadingPartition
+	LoadedPartition    = messages.LoadedPartition
+	UnloadingPartition = messages.UnloadingPartition
+	UnloadedPartition  = messages.UnloadedPartition
+	GroupLoaded        = messages.GroupLoaded
+	GroupUnloaded      = messages.GroupUnloaded
+	MemberLoaded       = messages.MemberLoaded
+	AppendFailed       = messages.AppendFailed
+	BrokerStarting     = messages.BrokerStarting
+	BrokerStarted      = messages.BrokerStarted
+	BrokerStopping     = messages.BrokerStopping
+	BrokerStopped      = messages.BrokerStopped
+)
+
+// Broker events about groups of the consumer protocol (KIP-848).
+const (
+	ConsumerJoined   = messages.ConsumerJoined
+	EpochBumped      = messages.EpochBumped
+	TargetComputed   = messages.TargetComputed
+	MemberReconciled = messages.MemberReconciled
+	ConsumerLeft     = messages.ConsumerLeft
+	ConsumerFenced   = messages.ConsumerFenced
+	Migrated         = messages.Migrated
+)
+
+// Client events and state samples.
+const (
+	CoordinatorFound    = messages.CoordinatorFound
+	CoordinatorLost     = messages.CoordinatorLost
+	RejoinRequested     = messages.RejoinRequested
+	JoinSent            = messages.JoinSent
+	JoinAnswered        = messages.JoinAnswered
+	JoinFailed          = messages.JoinFailed
+	Synced              = messages.Synced
+	SyncFailed          = messages.SyncFailed
+	PartitionsAssigned  = messages.PartitionsAssigned
+	PartitionsRevoked   = messages.PartitionsRevoked
+	PartitionsLost      = messages.PartitionsLost
+	HeartbeatRebalances = messages.HeartbeatRebalances
+	HeartbeatEvicted    = messages.HeartbeatEvicted
+	HeartbeatFailed     = messages.HeartbeatFailed
+	SessionLost         = messages.SessionLost
+	PollTimeout         = messages.PollTimeout
+	LeaveSent           = messages.LeaveSent
+	ClientFenced        = messages.ClientFenced
+	CommitRefused       = messages.CommitRefused
+	ClientStarted       = messages.ClientStarted
+	ClientStopped       = messages.ClientStopped
+	LeaderElected       = messages.LeaderElected
+	JoinStateChanged    = messages.JoinStateChanged
+	HeartbeatSent       = messages.HeartbeatSent
+	MetadataUsed        = messages.MetadataUsed
+	NoOffset            = messages.NoOffset
+	MemberIDChanged     = messages.MemberIDChanged
+	GroupObserved       = messages.GroupObserved
+	NumKinds            = messages.NumKinds
+)
+
+// Libraries.
+const (
+	NoLibrary    = messages.NoLibrary
+	Broker       = messages.Broker
+	Java         = messages.Java
+	Connect      = messages.Connect
+	Librdkafka   = messages.Librdkafka
+	FranzGo      = messages.FranzGo
+	Sarama       = messages.Sarama
+	KafkaJS      = messages.KafkaJS
+	KafkaPython  = messages.KafkaPython
+	Aiokafka     = messages.Aiokafka
+	RubyKafka    = messages.RubyKafka
+	KafkaGo      = messages.KafkaGo
+	Brod         = messages.Brod
+	NumLibraries = messages.NumLibraries
+)
+
+// ProtocolError returns the name that Kafka has for an error; "" when it is none of the group protocol.
+func ProtocolError(text string) string { return messages.ProtocolError(text) }
