@@ -84,7 +84,7 @@ func TestArrows(t *testing.T) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && (d.Name() == "testdata" || d.Name() == ".git" || file == "bench"): // a module of its own
+		case d.IsDir() && (d.Name() == "testdata" || d.Name() == ".git" || file == ".ci" || file == "bench"): // a module of its own
 			return filepath.SkipDir
 		case d.IsDir(), !strings.HasSuffix(file, ".go"), strings.HasSuffix(file, "_test.go"):
 			return nil
