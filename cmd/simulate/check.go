@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 
@@ -110,10 +109,7 @@ func runChecks(t *terminal, paths []string, f *checkFlags) error {
 	if err != nil {
 		return err
 	}
-	if f.junit != "" && filepath.Clean(f.junit) == filepath.Clean(f.summary) {
-		return fmt.Errorf("--junit and --github-summary both write %s; name two files", f.junit)
-	}
-	sources, err := f.sources(paths)
+	sources, err := f.sources(t, paths)
 	if err != nil {
 		return err
 	}
@@ -148,7 +144,7 @@ func runChecks(t *terminal, paths []string, f *checkFlags) error {
 }
 
 // sources finds what is to be checked.
-func (f *checkFlags) sources(paths []string) ([]check.Source, error) {
+func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error) {
 	thresholds, err := thresholdsOf(f.anomalies)
 	if err != nil {
 		return nil, err
@@ -162,6 +158,11 @@ func (f *checkFlags) sources(paths []string) ([]check.Source, error) {
 		return nil, fmt.Errorf("--run %s: this is no regular expression: %w", f.only, err)
 	}
 	all := check.Find(paths, scenarios.Read)
+	for _, s := range all {
+		if err := cmp.Or(t.guard.input(s.Name), t.guard.references(s)); err != nil {
+			return nil, err
+		}
+	}
 	some := slices.DeleteFunc(slices.Clone(all), func(s check.Source) bool {
 		return s.Err == nil && !only.MatchString(s.Name) // a path that names nothing has no scenarios to choose from
 	})

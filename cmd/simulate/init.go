@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -169,6 +170,9 @@ func (t *terminal) configuration(file string) (name string, text []byte, err err
 	return name, text, nil
 }
 
+// configExtensions mark files that the user probably meant to pass to --from.
+var configExtensions = []string{".yml", ".yaml", ".properties", ".json", ".conf", ".config", ".env"}
+
 // check refuses numbers that make no sense, and to replace a file unasked.
 func (f *initFlags) check(c *cobra.Command, file string) error {
 	for _, n := range []struct {
@@ -181,6 +185,9 @@ func (f *initFlags) check(c *cobra.Command, file string) error {
 	}
 	if c.Flags().Changed("group") && f.options.Group == "" {
 		return errors.New("--group: write the name of a group")
+	}
+	if _, err := os.Stat(file); err == nil && slices.Contains(configExtensions, strings.ToLower(filepath.Ext(file))) {
+		return fmt.Errorf("%s: init does not overwrite a client configuration; to read it, run: simulate init scenario.toml --from %s", file, file)
 	}
 	if file == "-" || f.force {
 		return nil

@@ -47,11 +47,11 @@ func (in *input) again(t *terminal, name string) (check.Loaded, reader, error) {
 
 // reader returns how to read the scenario, with what other flags change.
 func (in *input) reader(t *terminal, name string, others ...scenario.Override) (reader, error) {
-	return in.readerOf(open(t, name), others...)
+	return in.readerOf(t, open(t, name), others...)
 }
 
 // readerOf is reader for what was read already.
-func (in *input) readerOf(source check.Source, others ...scenario.Override) (reader, error) {
+func (in *input) readerOf(t *terminal, source check.Source, others ...scenario.Override) (reader, error) {
 	overrides, err := in.overrides()
 	if err != nil {
 		return nil, err
@@ -59,6 +59,9 @@ func (in *input) readerOf(source check.Source, others ...scenario.Override) (rea
 	overrides = append(overrides, others...)
 	return func(more ...scenario.Override) (check.Loaded, error) {
 		loaded, err := source.Load(slices.Concat(overrides, more)...)
+		if err == nil && loaded.Scenario.OffsetsLog != "" {
+			err = t.guard.references(source, slices.Concat(overrides, more)...)
+		}
 		if err != nil {
 			return check.Loaded{}, err
 		}
@@ -71,7 +74,11 @@ func open(t *terminal, name string) check.Source {
 	if name == "-" {
 		return check.ReadAll(t.stdin)
 	}
-	return check.Open(name, scenarios.Read)
+	source := check.Open(name, scenarios.Read)
+	if source.Err == nil {
+		source.Err = t.guard.input(name)
+	}
+	return source
 }
 
 // overrides reads --set.

@@ -53,7 +53,15 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 		}
 	}
 	r, err := logs.Open(paths, stdin, o)
-	return r, stdin, err
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, source := range r.Sources {
+		if err := t.guard.input(source.Name); err != nil {
+			return nil, nil, err
+		}
+	}
+	return r, stdin, nil
 }
 
 // options reads the flags. A duration in --since is returned apart.

@@ -32,7 +32,7 @@ stands for the files in it whose names end in .runs.jsonl.`,
 			if err := o.check(); err != nil {
 				return err
 			}
-			files, err := readShards(args)
+			files, err := readShards(t, args)
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ stands for the files in it whose names end in .runs.jsonl.`,
 	return c
 }
 
-func readShards(paths []string) ([]tuning.File, error) {
+func readShards(t *terminal, paths []string) ([]tuning.File, error) {
 	var files []tuning.File
 	for _, path := range paths {
 		names, err := shardsIn(path)
@@ -58,6 +58,9 @@ func readShards(paths []string) ([]tuning.File, error) {
 			return nil, err
 		}
 		for _, name := range names {
+			if err := t.guard.input(name); err != nil {
+				return nil, err
+			}
 			text, err := os.ReadFile(name)
 			if err != nil {
 				return nil, fmt.Errorf("%w; name the files of all shards", err)

@@ -20,6 +20,8 @@ often a group rebalanced, why, and who held it up.`,
   simulate check scenarios`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
+
+		PersistentPreRunE: t.guardOutputs,
 	}
 	root.SetIn(t.stdin)
 	root.SetOut(t.stdout)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -114,9 +113,6 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 func (f *runFlags) check() error {
 	if err := f.forms.check(); err != nil {
 		return err
-	}
-	if f.trace != "" && filepath.Clean(f.trace) == filepath.Clean(f.offsetsLog) {
-		return fmt.Errorf("--trace and --offsets-log both write %s; name two files", f.trace)
 	}
 	if f.replications == "" {
 		return nil

@@ -20,6 +20,8 @@ type terminal struct {
 	live           bool // stderr is a terminal, for what is rewritten in place
 
 	quiet, noColor bool // flags
+
+	guard guard
 }
 
 func newTerminal() *terminal {

@@ -177,7 +177,7 @@ func (f *tuneFlags) prepare(t *terminal, source check.Source, s *tuning.Search, 
 	if f.params != nil {
 		flags = append(flags, scenario.OverrideTexts("--param", "tune.params", f.params))
 	}
-	read, err := f.readerOf(source, flags...)
+	read, err := f.readerOf(t, source, flags...)
 	if err != nil {
 		return err
 	}
