@@ -49,7 +49,7 @@ var arrows = map[string][]string{
 	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
-	"tuning": {"check", "reports", "sim/..."},
+	"tuning": {"internal/filelock", "check", "reports", "sim/..."},
 	"advice": {"check", "reports", "sim/..."},
 
 	"clientconfig": {"sim/scenario"},
@@ -65,6 +65,7 @@ var arrows = map[string][]string{
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
 	"internal/align":                 {},
+	"internal/filelock":              {},
 	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},
 	"internal/fidelity/cmd/fidelity": {"internal/fidelity", "sim", "sim/..."},

@@ -48,11 +48,15 @@ func (s *Sweep) add(head Head, f File, owner map[int]string) error {
 	number := max(head.Number, 1)
 	switch why := s.differs(&head); {
 	case why != "":
-		return fmt.Errorf("its runs are %s", strings.Replace(why, "this one", "that of the first file", 1))
+		return fmt.Errorf("does not match the first file: its runs used %s", why)
+	case head.Plan.Replications != s.Plan.Replications, head.Plan.Base != s.Plan.Base:
+		return errors.New("does not match the first file: its runs used a different --replications or --base")
+	case (head.InputsDigest == "" || s.InputsDigest == "") && head.CellsDigest != s.CellsDigest:
+		return errors.New("does not match the first file: the scenario or its description differs; resume each shard with this build")
 	case max(head.Of, 1) != shards:
-		return fmt.Errorf("its runs are %s, those of the first file are of one of %d", head.Shard.words(), shards)
+		return fmt.Errorf("its runs used --shard %s, but the first file is one of %d shards", head.Shard.words(), shards)
 	case owner[number] != "":
-		return fmt.Errorf("shard %d/%d is there already, in %s", number, shards, owner[number])
+		return fmt.Errorf("shard %d/%d was already read from %s", number, shards, owner[number])
 	}
 	owner[number] = f.Name
 	s.Shard = Shard{number, shards}
@@ -75,11 +79,11 @@ func (s *Sweep) missing(owner map[int]string) []error {
 		case name == "":
 			absent = append(absent, fmt.Sprint(i))
 		case lacks[i] > 0:
-			wrong = append(wrong, fmt.Errorf("%s: shard %d/%d is not finished (runs that are due: %d); run it again with this file to go on", name, i, shards, lacks[i]))
+			wrong = append(wrong, fmt.Errorf("%s: shard %d/%d is incomplete (missing runs: %d); run it again with this file to resume", name, i, shards, lacks[i]))
 		}
 	}
 	if absent != nil {
-		wrong = append(wrong, fmt.Errorf("of %d shards there is no %s", shards, strings.Join(absent, ", ")))
+		wrong = append(wrong, fmt.Errorf("missing shards: %s (of %d)", strings.Join(absent, ", "), shards))
 	}
 	return wrong
 }

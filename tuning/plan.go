@@ -58,7 +58,7 @@ type Options struct {
 	UntilCI      float64  // a cell stops as soon as its intervals are within this share of its values; 0: never early
 	Base         []string // KEY=VALUE of the cell that differences are to; none: the first
 	Shard        Shard
-	Program      string // what runs it, with its version: runs of two programs do not mix
+	Program      string // what runs it, with its version; only recorded
 }
 
 // mostRuns bounds the runs of a sweep.

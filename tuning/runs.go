@@ -8,10 +8,12 @@ import (
 	"math"
 	"os"
 	"slices"
+
+	"simulate/internal/filelock"
 )
 
 // RunsSchema is the id of files of runs: JSON lines, first a Head, then a Run each. What a process that was killed left
-// of the last line does not count.
+// of the last line does not count. A later Head replaces the first: the sweep was resumed with another plan.
 const RunsSchema = "simulate.sweep-runs/1"
 
 // Head says what the runs of a file are of.
@@ -19,32 +21,11 @@ type Head struct {
 	Schema         string `json:"schema"`
 	Program        string `json:"program"` // with its version
 	ScenarioDigest string `json:"scenario_digest"`
-	CellsDigest    string `json:"params_digest"` // of the plan and of each cell's scenario
+	CellsDigest    string `json:"params_digest"`           // of the plan and of each cell's scenario
+	InputsDigest   string `json:"inputs_digest,omitempty"` // of what decides results; older files lack it
+	Model          int    `json:"model,omitempty"`         // version of the simulation model
 	Shard
 	Plan Plan `json:"plan"`
-}
-
-// differs says in what the runs of a file, found, are not those of another, h; "" when they go together, whatever the
-// shard.
-func (h *Head) differs(found *Head) string {
-	mine, theirs := &h.Plan, &found.Plan
-	switch {
-	case found.Program != h.Program:
-		return fmt.Sprintf("of another version of the program (%s; this one: %s)", found.Program, h.Program)
-	case found.ScenarioDigest != h.ScenarioDigest:
-		return fmt.Sprintf("of another scenario (digest %.12s; this one: %.12s)", found.ScenarioDigest, h.ScenarioDigest)
-	case !slices.EqualFunc(theirs.Points, mine.Points, slices.Equal[Point]), !slices.Equal(theirs.Params, mine.Params):
-		return "of other parameters"
-	case !slices.Equal(theirs.Metrics, mine.Metrics):
-		return "of other metrics"
-	case theirs.Replications != mine.Replications, theirs.UntilCI != mine.UntilCI:
-		return "of another number of replications"
-	case theirs.Base != mine.Base:
-		return "compared with another base"
-	case found.CellsDigest != h.CellsDigest:
-		return "of another scenario or question"
-	}
-	return ""
 }
 
 // MarshalJSON writes null for NaN.
@@ -101,6 +82,9 @@ func (s *Sweep) Open(path string) (*Store, error) {
 
 // resume reads what the file has, and drops a line that was being written when a process was killed.
 func (s *Sweep) resume(file *os.File) error {
+	if !filelock.Try(file) {
+		return fmt.Errorf("another sweep is using this file; wait for it, or use another file")
+	}
 	text, err := io.ReadAll(file)
 	if err != nil {
 		return err
@@ -109,7 +93,7 @@ func (s *Sweep) resume(file *os.File) error {
 	whole := text[:bytes.LastIndexByte(text, '\n')+1]
 	if len(whole) == 0 {
 		if !bytes.HasPrefix(head, text) {
-			return fmt.Errorf("it holds no runs of a sweep; name another file")
+			return fmt.Errorf("not a sweep state file; use another file")
 		}
 		if err := file.Truncate(0); err != nil {
 			return err
@@ -119,26 +103,40 @@ func (s *Sweep) resume(file *os.File) error {
 	}
 	found, err := readHead(whole)
 	if err != nil {
-		return fmt.Errorf("%w; name another file", err)
+		return fmt.Errorf("%w; use another file", err)
 	}
-	if why := s.differs(&found); why != "" {
-		return fmt.Errorf("its runs are %s; name another file, or remove this one", why)
+	why := s.differs(&found)
+	switch {
+	case why != "":
+	case found.Shard != s.Shard:
+		why = fmt.Sprintf("--shard %s, not %s", found.Shard.words(), s.Shard.words())
+	case found.Plan.Replications > s.Plan.Replications:
+		why = fmt.Sprintf("--replications %d, which can only be increased", found.Plan.Replications)
+	default:
+		if err := s.take(whole); err != nil {
+			return err
+		}
+		if found.InputsDigest == "" && !s.confirms(&found) {
+			s.noRuns()
+			why = differentScenario
+		}
 	}
-	if found.Shard != s.Shard {
-		return fmt.Errorf("its runs are %s, and these would be %s; name another file", found.Shard.words(), s.Shard.words())
+	if why != "" {
+		return fmt.Errorf("its runs used %s\nThe stored runs are kept unchanged. Use another --state file for this sweep.", why)
 	}
-	if err := s.take(whole); err != nil {
+	if err := file.Truncate(int64(len(whole))); err != nil || found.CellsDigest == s.CellsDigest {
 		return err
 	}
-	return file.Truncate(int64(len(whole)))
+	_, err = file.Write(head) // appended, so that a crash cannot lose runs
+	return err
 }
 
 // words names a shard in a message.
 func (s Shard) words() string {
 	if s.Of == 0 {
-		return "of no shard"
+		return "none"
 	}
-	return "of shard " + s.String()
+	return s.String()
 }
 
 // Add keeps a run. A nil Store keeps nothing.
@@ -158,11 +156,15 @@ func (s *Store) Close() error {
 	return s.file.Close()
 }
 
-// readHead reads the first line of a file of runs.
+// headStart begins every line that is a Head.
+const headStart = `{"schema":`
+
+// readHead reads the last complete Head of a file of runs.
 func readHead(text []byte) (h Head, err error) {
-	first, _, _ := bytes.Cut(text, []byte("\n"))
+	whole := text[:bytes.LastIndexByte(text, '\n')+1]
+	first, _, _ := bytes.Cut(text[bytes.LastIndex(whole, []byte("\n"+headStart))+1:], []byte("\n"))
 	if err := json.Unmarshal(first, &h); err != nil || h.Schema != RunsSchema || !h.Plan.makesSense() || !h.Shard.makesSense() {
-		return h, fmt.Errorf("it holds no runs of a sweep (%s)", RunsSchema)
+		return h, fmt.Errorf("not a sweep state file (%s)", RunsSchema)
 	}
 	return h, nil
 }
@@ -172,23 +174,27 @@ func tooLarge(x float64) bool { return math.Abs(x) > 1e20 }
 
 // take puts the runs of a file with the sweep's head into their places. The error says in which line there is none.
 func (s *Sweep) take(text []byte) error {
+	last, _ := readHead(text)
 	number := 0
 	for l := range bytes.Lines(text) {
-		if number++; number == 1 {
+		if number++; number == 1 || bytes.HasPrefix(l, []byte(headStart)) {
+			if h, err := readHead(l); err != nil || last.differs(&h) != "" || last.InputsDigest == "" && h.CellsDigest != last.CellsDigest {
+				return fmt.Errorf("line %d is not a header of this sweep", number)
+			}
 			continue
 		}
 		var r Run
 		if err := json.Unmarshal(l, &r); err != nil {
-			return fmt.Errorf("line %d is no run: %w", number, err)
+			return fmt.Errorf("line %d is not a run: %w", number, err)
 		}
 		switch {
 		case r.Cell < 0, r.Cell >= len(s.runs), r.Replication < 0, r.Replication >= s.Plan.Replications,
 			len(r.Values) != len(s.Plan.Metrics), slices.ContainsFunc(r.Values, tooLarge):
-			return fmt.Errorf("line %d is no run of this sweep", number)
+			return fmt.Errorf("line %d is not a run of this sweep", number)
 		case !s.owns(r.Cell, r.Replication):
 			return fmt.Errorf("line %d is a run of shard %d, not of %v", number, s.shardOf(r.Cell, r.Replication, s.Shard.Of), s.Shard)
-		case s.runs[r.Cell][r.Replication] != nil:
-			return fmt.Errorf("line %d is a run that is there already (cell %d, replication %d)", number, r.Cell, r.Replication)
+		case s.runs[r.Cell][r.Replication] != nil && !bytes.Equal(line(s.runs[r.Cell][r.Replication]), line(r.Values)):
+			return fmt.Errorf("line %d contradicts an earlier run (cell %d, replication %d)", number, r.Cell, r.Replication)
 		}
 		s.runs[r.Cell][r.Replication] = r.Values
 	}

@@ -27,11 +27,11 @@ func NewShard(number, of string) (Shard, error) {
 	n, err2 := strconv.Atoi(of)
 	switch {
 	case err != nil || err2 != nil:
-		return Shard{}, fmt.Errorf("write it as NUMBER/SHARDS, such as 1/8")
+		return Shard{}, fmt.Errorf("expected NUMBER/SHARDS, such as 1/8")
 	case n < 1 || n > mostShards:
-		return Shard{}, fmt.Errorf("there can be 1 to %d shards, not %d", mostShards, n)
+		return Shard{}, fmt.Errorf("the number of shards must be 1 to %d, not %d", mostShards, n)
 	case i < 1 || i > n:
-		return Shard{}, fmt.Errorf("the shards are numbered from 1 to %d; there is no %d", n, i)
+		return Shard{}, fmt.Errorf("the shard number must be 1 to %d, not %d", n, i)
 	}
 	return Shard{i, n}, nil
 }
@@ -66,11 +66,11 @@ func FromEnvironment(getenv func(string) string) (s Shard, from string, err erro
 // fromVariables reads the index of a task, which counts from first in steps, and how many tasks there are.
 func fromVariables(getenv func(string) string, index, count string, first, step int) (Shard, error) {
 	if getenv(count) == "" {
-		return Shard{}, fmt.Errorf("%s is set, but not %s, which says how many shards there are; set it, or write --shard NUMBER/SHARDS, or --shard none", index, count)
+		return Shard{}, fmt.Errorf("%s is set, but not %s (the number of shards); set it, or use --shard NUMBER/SHARDS or --shard none", index, count)
 	}
 	i, err := strconv.Atoi(getenv(index))
 	if err != nil {
-		return Shard{}, fmt.Errorf("%s is %q; it has to be a number", index, getenv(index))
+		return Shard{}, fmt.Errorf("%s is %q; expected a number", index, getenv(index))
 	}
 	s, err := NewShard(strconv.Itoa((i-first)/step+1), getenv(count))
 	if err != nil {

@@ -30,6 +30,7 @@ func (s *Study) New(o Options) (*Sweep, error) {
 	}
 	sweep := &Sweep{Head: Head{Schema: RunsSchema, Program: o.Program, Shard: o.Shard, Plan: plan}, study: s, cells: cells}
 	sweep.ScenarioDigest, sweep.CellsDigest = s.digests(&plan, cells)
+	sweep.InputsDigest, sweep.Model = inputsDigest(cells), modelVersion
 	sweep.noRuns()
 	return sweep, nil
 }

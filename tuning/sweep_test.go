@@ -190,22 +190,22 @@ func TestMergeRefuses(t *testing.T) {
 	one, two, three := shard("one", Options{Shard: Shard{1, 3}}), shard("two", Options{Shard: Shard{2, 3}}), shard("three", Options{Shard: Shard{3, 3}})
 	lines := strings.SplitAfter(string(two.Text), "\n")
 	short := File{"short", []byte(strings.Join(lines[:5], "") + lines[5][:7])}
-	double := File{"double", []byte(string(two.Text) + lines[3])}
+	double := File{"double", []byte(string(two.Text) + strings.Replace(lines[3], "[", "[1", 1))}
 	foreign := File{"foreign", []byte(lines[0] + strings.SplitAfter(string(one.Text), "\n")[1])}
 	for _, c := range []struct {
 		files []File
 		want  string
 	}{
-		{[]File{one, three}, "of 3 shards there is no 2"},
-		{[]File{two}, "of 3 shards there is no 1, 3"},
-		{[]File{one, short, three}, "short: shard 2/3 is not finished (runs that are due: 4); run it again with this file to go on"},
-		{[]File{one, two, three, two}, "two: shard 2/3 is there already, in two"},
-		{[]File{one, double, three}, "double: line 10 is a run that is there already (cell 0, replication 1)"},
+		{[]File{one, three}, "missing shards: 2 (of 3)"},
+		{[]File{two}, "missing shards: 1, 3 (of 3)"},
+		{[]File{one, short, three}, "short: shard 2/3 is incomplete (missing runs: 4); run it again with this file to resume"},
+		{[]File{one, two, three, two}, "two: shard 2/3 was already read from two"},
+		{[]File{one, double, three}, "double: line 10 contradicts an earlier run (cell 0, replication 1)"},
 		{[]File{one, foreign, three}, "foreign: line 2 is a run of shard 1, not of 2/3"},
-		{[]File{one, shard("v2", Options{Shard: Shard{2, 3}, Program: "other"}), {"x", []byte("{}\n")}},
-			"v2: its runs are of another version of the program (other; that of the first file: )\nx: it holds no runs of a sweep (simulate.sweep-runs/1)"},
-		{[]File{one, shard("longer", Options{Shard: Shard{2, 3}, Replications: 5})}, "longer: its runs are of another number of replications"},
-		{[]File{one, shard("half", Options{Shard: Shard{2, 2}})}, "half: its runs are of shard 2/2, those of the first file are of one of 3"},
+		{[]File{one, {"v2", bytes.Replace(two.Text, []byte(`"shard":`), []byte(`"model":99,"shard":`), 1)}, {"x", []byte("{}\n")}},
+			"v2: does not match the first file: its runs used simulation model 99, not 0 (written by \"\")\nx: not a sweep state file (simulate.sweep-runs/1)"},
+		{[]File{one, shard("longer", Options{Shard: Shard{2, 3}, Replications: 5})}, "longer: does not match the first file: its runs used a different --replications or --base"},
+		{[]File{one, shard("half", Options{Shard: Shard{2, 2}})}, "half: its runs used --shard 2/2, but the first file is one of 3 shards"},
 	} {
 		if _, err := Merge(c.files); err == nil || err.Error() != c.want {
 			t.Errorf("got %v\nwant %s", err, c.want)
@@ -226,7 +226,7 @@ func TestOpenRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	longer, err := studyOf(t, strings.Replace(fleet, "10m", "11m", 1), "session.timeout.ms=10s")
+	longer, err := studyOf(t, strings.Replace(fleet, "10m", "11m", 1), "session.timeout.ms=10s,20s,30s", "fleet.a.static=true,false")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -242,11 +242,11 @@ func TestOpenRefuses(t *testing.T) {
 		s          *Sweep
 		path, want string
 	}{
-		{other, path, "its runs are of other parameters; name another file, or remove this one"},
-		{another, path, "its runs are of another scenario (digest "},
-		{plan(t, Options{Replications: 3, Shard: Shard{1, 2}}), path, "its runs are of no shard, and these would be of shard 1/2; name another file"},
-		{plan(t, Options{Replications: 3, Base: []string{"session.timeout.ms=20s"}}), path, "its runs are compared with another base; "},
-		{other, mine, "it holds no runs of a sweep; name another file"},
+		{other, path, "its runs used different parameters"},
+		{another, path, "its runs used a different scenario"},
+		{plan(t, Options{Replications: 3, Shard: Shard{1, 2}}), path, "its runs used --shard none, not 1/2"},
+		{plan(t, Options{Replications: 2}), path, "its runs used --replications 3, "},
+		{other, mine, "not a sweep state file; use another file"},
 	} {
 		before := read(t, c.path, "")
 		if _, err := c.s.Open(c.path); err == nil || !strings.HasPrefix(err.Error(), c.want) {
@@ -274,9 +274,9 @@ func TestShardFromEnvironment(t *testing.T) {
 		{"SLURM_ARRAY_TASK_ID=0 SLURM_ARRAY_TASK_COUNT=8 SLURM_ARRAY_TASK_MIN=0", "1/8 SLURM_ARRAY_TASK_ID <nil>"},
 		{"SLURM_ARRAY_TASK_ID=10 SLURM_ARRAY_TASK_COUNT=3 SLURM_ARRAY_TASK_MIN=4 SLURM_ARRAY_TASK_STEP=3", "3/3 SLURM_ARRAY_TASK_ID <nil>"},
 		{"JOB_COMPLETION_INDEX=0 JOB_COMPLETIONS=5", "1/5 JOB_COMPLETION_INDEX <nil>"},
-		{"JOB_COMPLETION_INDEX=0", "0/0 JOB_COMPLETION_INDEX JOB_COMPLETION_INDEX is set, but not JOB_COMPLETIONS, which says how many shards there are; set it, or write --shard NUMBER/SHARDS, or --shard none"},
-		{"JOB_COMPLETION_INDEX=5 JOB_COMPLETIONS=5", "0/0 JOB_COMPLETION_INDEX JOB_COMPLETION_INDEX is 5 and JOB_COMPLETIONS is 5: the shards are numbered from 1 to 5; there is no 6"},
-		{"SLURM_ARRAY_TASK_ID=x SLURM_ARRAY_TASK_COUNT=8", `0/0 SLURM_ARRAY_TASK_ID SLURM_ARRAY_TASK_ID is "x"; it has to be a number`},
+		{"JOB_COMPLETION_INDEX=0", "0/0 JOB_COMPLETION_INDEX JOB_COMPLETION_INDEX is set, but not JOB_COMPLETIONS (the number of shards); set it, or use --shard NUMBER/SHARDS or --shard none"},
+		{"JOB_COMPLETION_INDEX=5 JOB_COMPLETIONS=5", "0/0 JOB_COMPLETION_INDEX JOB_COMPLETION_INDEX is 5 and JOB_COMPLETIONS is 5: the shard number must be 1 to 5, not 6"},
+		{"SLURM_ARRAY_TASK_ID=x SLURM_ARRAY_TASK_COUNT=8", `0/0 SLURM_ARRAY_TASK_ID SLURM_ARRAY_TASK_ID is "x"; expected a number`},
 	} {
 		variables := map[string]string{}
 		for _, v := range strings.Fields(c.environment) {

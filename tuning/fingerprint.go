@@ -1,0 +1,95 @@
+package tuning
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"math"
+	"runtime"
+	"slices"
+
+	"simulate/sim/offsetslog"
+)
+
+// modelVersion keeps runs of builds that simulate differently apart. Increase it
+// whenever an existing scenario and seed give another value for any metric.
+const modelVersion = 0
+
+// inputsDigest hashes the parts of each cell's scenario that decide its results.
+func inputsDigest(cells []*Cell) string {
+	hash := sha256.New()
+	logs := map[string]bool{}
+	for _, c := range cells {
+		s := *c.Loaded.Scenario
+		if !logs[s.OffsetsLog] {
+			logs[s.OffsetsLog] = true
+			log := offsetslog.NewWriter(hash, offsetslog.Header{})
+			for _, entry := range s.Log {
+				log.Write(entry)
+			}
+		}
+		s.Name, s.Description, s.OffsetsLog, s.Replications = "", "", "", 0
+		s.Expectations, s.Sweep, s.Tune = nil, nil, nil
+		hash.Write([]byte(s.TOML()))
+	}
+	return hex.EncodeToString(hash.Sum(nil))
+}
+
+// differentScenario completes "its runs used ...".
+const differentScenario = "a different scenario"
+
+// differs completes "its runs used ..." if the runs of found are not comparable
+// with those of h. Otherwise it returns "".
+func (h *Head) differs(found *Head) string {
+	mine, theirs := &h.Plan, &found.Plan
+	switch {
+	case found.Model != h.Model:
+		return fmt.Sprintf("simulation model %d, not %d (written by %q)", found.Model, h.Model, found.Program)
+	case !slices.EqualFunc(theirs.Points, mine.Points, slices.Equal[Point]), !slices.Equal(theirs.Params, mine.Params):
+		return "different parameters"
+	case !slices.Equal(theirs.Metrics, mine.Metrics):
+		return "different metrics"
+	case theirs.Seed != mine.Seed:
+		return fmt.Sprintf("seed %d, not %d", theirs.Seed, mine.Seed)
+	case theirs.UntilCI != mine.UntilCI:
+		return "a different --until-ci"
+	case theirs.Duration != mine.Duration,
+		found.InputsDigest != "" && h.InputsDigest != "" && found.InputsDigest != h.InputsDigest:
+		return differentScenario
+	}
+	return ""
+}
+
+// confirms reports whether the runs taken from a file without an InputsDigest
+// belong to this sweep. The older digests also cover descriptions, which builds
+// reword in the built-in scenarios. If they differ, only repeating the runs tells.
+func (s *Sweep) confirms(found *Head) bool {
+	if s.study == nil {
+		return found.CellsDigest == s.CellsDigest
+	}
+	_, digest := s.study.digests(&found.Plan, s.cells)
+	return digest == found.CellsDigest || s.repeats()
+}
+
+// repeats runs every stored run again, and stops at the first different result.
+func (s *Sweep) repeats() bool {
+	var jobs []Job
+	var stored []Values
+	for cell, runs := range s.runs {
+		for r, v := range runs {
+			if v != nil {
+				jobs, stored = append(jobs, Job{s.cells[cell], r}), append(stored, v)
+			}
+		}
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	same := func(a, b float64) bool { return a == b || math.IsNaN(a) && math.IsNaN(b) }
+	err := s.study.Evaluate(ctx, jobs, runtime.GOMAXPROCS(0), func(i int, v Values) {
+		if !slices.EqualFunc(v, stored[i], same) {
+			stop()
+		}
+	})
+	return err == nil && ctx.Err() == nil
+}
