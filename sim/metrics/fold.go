@@ -93,6 +93,7 @@ func (f *Fold) topicChanged(e trace.Event) {
 	for _, h := range f.groups {
 		if _, subscribed := h.holding.topics[topic]; subscribed {
 			h.holding.resize(topic, int(e.Members))
+			h.consumed.resize(topic, int(e.Members))
 			h.held(e.At)
 		}
 	}
@@ -143,6 +144,7 @@ func (f *Fold) consumer(e trace.Event) {
 	switch e.Kind {
 	case trace.ProcessStarted:
 		p.instance, p.client, p.started, p.failed, p.running = e.Instance, e.Text, e.At, false, true
+		p.life++
 		p.group.runsOn(e.Text, e.At)
 	case trace.ConsumerFailed:
 		p.fail(Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
@@ -219,6 +221,7 @@ func (f *Fold) resubscribe(p *process, at clock.Time) {
 		}
 	}
 	h.holding.subscribe(topics)
+	h.consumed.subscribe(topics)
 	h.held(at)
 }
 
@@ -262,6 +265,9 @@ func (f *Fold) faultBegan(e trace.Event) {
 	if e.Freezes() {
 		p.halt(&p.pauses, e.At, e.Until)
 	}
+	if e.Text == "drop" {
+		p.halt(&p.drops, e.At, e.Until)
+	}
 	if (e.Freezes() || e.Text == "drop") && f.options.lasts(e.Until) {
 		p.group.die(p.member, e.At)
 	}
@@ -286,6 +292,9 @@ func (f *Fold) faultEnded(e trace.Event) {
 	if e.Freezes() {
 		p.resume(&p.pauses, e.At, e.Since)
 	}
+	if e.Text == "drop" {
+		p.resume(&p.drops, e.At, e.Since)
+	}
 }
 
 // blocked adds to a chain what is known of its holders at that instant.
@@ -307,6 +316,7 @@ func (f *Fold) blocked(h *history, e trace.Event) Blocked {
 func (f *Fold) removal(e trace.Event) change {
 	c := change{event: e, who: f.who(e)}
 	p := f.processes[c.who]
+	c.healthy = f.healthy(p, e)
 	if p != nil {
 		c.behind = p.actSince(e.Since)
 	}

@@ -13,6 +13,7 @@ type seat struct {
 	member  wire.MemberID
 	who     string // the process that it was made for, "" when unknown
 	pending bool
+	life    int        // which start of that process it belongs to; 0 for none
 	vacant  clock.Time // since when nobody is behind it; Never while somebody is
 	dead    clock.Time // the same, or since when its process is halted until the end of the run
 	until   clock.Time // when it went, or the id was used; Never while it counts
@@ -98,7 +99,7 @@ func (f *Fold) seat(h *history, e trace.Event) {
 		if e.Reason != trace.Loaded {
 			delete(h.died, e.Member)
 		}
-		p.member, s.vacant = e.Member, clock.Never
+		p.member, s.vacant, s.life = e.Member, clock.Never, p.life
 	}
 	h.sit(s, e.At)
 	f.weigh(p, e.At)

@@ -29,15 +29,17 @@ type history struct {
 	faults    []Happening // scenario events that act on the group's processes
 	gaps      []gap       // times in which a live process held nothing after it held something
 	holds     []holdAt
-	seats     []seat // by when they began to count
+	down      []holdAt // like holds, for consumed
+	seats     []seat   // by when they began to count
 	skews     []skewAt
 
-	members map[wire.MemberID]bool
-	issued  map[wire.MemberID]clock.Time // when a pending id was handed out
-	seatOf  map[wire.MemberID]int        // the seats that count now
-	died    map[wire.MemberID]clock.Time // when the processes behind members died
-	holding holding
-	balance balance
+	members  map[wire.MemberID]bool
+	issued   map[wire.MemberID]clock.Time // when a pending id was handed out
+	seatOf   map[wire.MemberID]int        // the seats that count now
+	died     map[wire.MemberID]clock.Time // when the processes behind members died
+	holding  holding
+	consumed holding // like holding, without paused, stalled and unreachable processes
+	balance  balance
 
 	logs        *records.Logs // what its topics hold, nil when that is nothing
 	read        readings
@@ -62,6 +64,7 @@ type change struct {
 	event       trace.Event
 	who         string
 	pollTimeout bool
+	healthy     bool
 	limit       time.Duration // the max.poll.interval.ms or session.timeout.ms behind it, 0 when unknown
 	behind      Happening     // the last event that acted on its process since it was heard of
 	ghost       bool          // its process has started anew since
@@ -105,12 +108,13 @@ type gap struct {
 
 func newHistory(name string, topics map[string]int) *history {
 	h := &history{
-		name: name, holding: newHolding(topics), balance: newBalance(), skews: []skewAt{{}},
+		name: name, holding: newHolding(topics), consumed: newHolding(topics), balance: newBalance(), skews: []skewAt{{}},
 		members: map[wire.MemberID]bool{}, issued: map[wire.MemberID]clock.Time{}, seatOf: map[wire.MemberID]int{},
 		died: map[wire.MemberID]clock.Time{},
 	}
 	h.stays = []stay{{state: wire.NoGroup}}
 	h.holds = []holdAt{{unassigned: h.holding.unassigned(), stopped: true}}
+	h.down = slices.Clone(h.holds)
 	return h
 }
 
@@ -176,10 +180,10 @@ func (h *history) remove(c change) {
 	case trace.SessionExpired, trace.NewMemberExpired, trace.NotRejoinedInTime, trace.SyncExpired:
 		h.evictions = append(h.evictions, Eviction{
 			At: e.At, Member: e.Member, Who: c.who, Cause: e.Reason,
-			Heard: e.Since, Loaded: e.Since == h.loaded && e.Since > 0, Event: c.behind, Alive: h.alive(e.Member),
+			Heard: e.Since, Loaded: e.Since == h.loaded && e.Since > 0, Event: c.behind, Alive: h.alive(e.Member), Healthy: c.healthy,
 		})
 	case trace.Left:
-		h.leaves = append(h.leaves, Leave{At: e.At, Member: e.Member, Who: c.who, PollTimeout: c.pollTimeout})
+		h.leaves = append(h.leaves, Leave{At: e.At, Member: e.Member, Who: c.who, PollTimeout: c.pollTimeout, Healthy: c.healthy})
 	}
 }
 
@@ -211,6 +215,7 @@ func (h *history) resize(at clock.Time) {
 
 // held notes who holds what from now on; the last value of an instant counts.
 func (h *history) held(at clock.Time) {
+	h.recordDowntime(at)
 	now := holdAt{at, h.holding.unassigned(), h.holding.stopped()}
 	last := &h.holds[len(h.holds)-1]
 	switch {

@@ -182,6 +182,9 @@ var momentRules = map[string]momentRule{
 	"max_lag":         {(*history).momentsOfMaxLag, latest},
 	"redelivered":     {(*history).momentsOfRedelivery, tooMany},
 	"anomalies":       {(*history).momentsOfAnomalies, tooMany},
+
+	"downtime":          {(*history).momentsOfDowntime, longest},
+	"healthy_evictions": {(*history).momentsOfHealthyEvictions, tooMany},
 }
 
 // tooMany chooses the first with which there were more than there may be, or the last when there were not.
@@ -431,12 +434,12 @@ func (h *history) momentsOfJoins(q asked) []Moment {
 
 // momentsUnassigned finds the times without a break in which some partition had no holder.
 func (h *history) momentsUnassigned(q asked) []Moment {
-	return h.holdTimes(q.period, h.firstJoined(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
+	return holdTimes(h.holds, q.period, h.firstJoined(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
 }
 
 // momentsStopped finds the times without a break in which no running process held anything.
 func (h *history) momentsStopped(q asked) []Moment {
-	return h.holdTimes(q.period, 0, NobodyRan, func(hold holdAt) int {
+	return holdTimes(h.holds, q.period, 0, NobodyRan, func(hold holdAt) int {
 		if hold.stopped {
 			return 1
 		}
@@ -445,13 +448,13 @@ func (h *history) momentsStopped(q asked) []Moment {
 }
 
 // holdTimes finds the times in which there is something to count, and adds up how much for how long.
-func (h *history) holdTimes(p period, first clock.Time, kind MomentKind, much func(holdAt) int) []Moment {
+func holdTimes(holds []holdAt, p period, first clock.Time, kind MomentKind, much func(holdAt) int) []Moment {
 	var all []Moment
 	open := false
-	for i, hold := range h.holds {
+	for i, hold := range holds {
 		until := clock.Never
-		if i+1 < len(h.holds) {
-			until = h.holds[i+1].at
+		if i+1 < len(holds) {
+			until = holds[i+1].at
 		}
 		since, n := max(hold.at, first), much(hold)
 		d := p.clip(since, until)

@@ -104,4 +104,6 @@ var Definitions = []Definition{
 	{"max_lag", CountType, OfGroup, NoArgument, "the greatest lag"},
 	{"redelivered", CountType, OfGroup, NoArgument, "records that an application got although one of its group had got them before"},
 	{"anomalies", CountType, OfGroup, KindOfAnomaly, "periods in which the group did what a healthy one does not do; the kinds of anomalies are in a table of their own"},
+	{"downtime", PartitionSeconds, OfGroup, NoArgument, "partition-time in which no running consumer was consuming the partition, from the end of the first join phase: the partition was unassigned, or its member was dead, paused, stalled, in a rebalance callback or affected by a network drop"},
+	{"healthy_evictions", CountType, OfGroup, NoArgument, "healthy members that lost their membership to any timeout, poll timeouts included; a member is healthy if its process is running or resumes before the run ends"},
 }

@@ -19,7 +19,10 @@ type process struct {
 	held       map[wire.TopicPartition]bool
 	pauses     []halt // why it does not run
 	stalls     []halt
-	calling    bool // it is inside a callback since called
+	drops      []halt // network drops, which outlast a restart
+	halted     bool   // its partitions are missing from the group's consumed set
+	life       int    // how often it has started
+	calling    bool   // it is inside a callback since called
 	called     clock.Time
 	topics     string   // what it subscribes to, as topicsOf writes it
 	subscribed []string // to what, when it is not what its fleet begins with; else nil
@@ -76,6 +79,7 @@ func (p *process) change(at clock.Time, f func()) {
 	if p.counts() {
 		h.running++
 	}
+	p.syncConsumed()
 	p.group.held(at)
 }
 
@@ -85,6 +89,9 @@ func (p *process) assigned(e trace.Event) {
 			if !p.held[tp] {
 				p.held[tp] = true
 				p.group.holding.take(tp)
+				if !p.halted {
+					p.group.consumed.take(tp)
+				}
 			}
 		}
 	})
@@ -98,6 +105,9 @@ func (p *process) released(at clock.Time, partitions []wire.TopicPartition) {
 			if p.held[tp] {
 				delete(p.held, tp)
 				p.group.holding.release(tp)
+				if !p.halted {
+					p.group.consumed.release(tp)
+				}
 			}
 		}
 	})

@@ -56,6 +56,10 @@ type Group struct {
 	Unassigned time.Duration
 	Assigned   bool
 
+	// Downtime is the partition-time in which no running consumer was consuming the partition. Like Unassigned, it
+	// counts from the end of the first join phase. StartupDowntime is the partition-time before that.
+	Downtime, StartupDowntime time.Duration
+
 	// Stopped is the time in which no running process of the group held anything, start-up included.
 	Stopped time.Duration
 
@@ -103,6 +107,8 @@ type Eviction struct {
 	Loaded bool         // it was armed then because the group was loaded; the coordinator has heard nothing since
 	Event  Happening    // the last event of the scenario that acted on its process meanwhile; no Verb when none did
 	Alive  bool         // there was a process behind it: it ran, or was only frozen or cut off for a while
+
+	Healthy bool // its process was running, or resumed before the end of the run
 }
 
 // Leave is a member that left by LeaveGroup.
@@ -111,6 +117,7 @@ type Leave struct {
 	Member      wire.MemberID
 	Who         string
 	PollTimeout bool // because its max.poll.interval.ms ran out
+	Healthy     bool // as in Eviction
 }
 
 // Fencing is a request that was refused with FENCED_INSTANCE_ID.
@@ -223,6 +230,7 @@ func (h *history) addTimes(g *Group, p period) {
 func (h *history) addHolding(g *Group, p period) {
 	g.Assigned = h.firstJoined() < p.before
 	g.Stopped, g.Unassigned = h.unheld(p)
+	g.StartupDowntime, g.Downtime = h.downtime(p)
 }
 
 // unheld adds up for how long nobody who runs held anything, and partition x time without a holder.

@@ -25,7 +25,7 @@ func Find(name string) (Definition, bool) {
 func AddsUp(name string) bool {
 	switch name {
 	case "rebalances", "joined", "completed", "time_in", "evictions", "false_evictions", "pending_expired", "leaves", "fenced",
-		"joins", "unassigned", "stopped", "stuck", "redelivered", "anomalies":
+		"joins", "unassigned", "stopped", "stuck", "redelivered", "anomalies", "downtime", "healthy_evictions":
 		return true
 	}
 	return false
@@ -75,6 +75,8 @@ func (g *Group) value(d Definition, arg string, observed time.Duration) (Value, 
 		return counted(g.EvictionsBy(arg)), nil
 	case "false_evictions":
 		return counted(g.FalseEvictions()), nil
+	case "healthy_evictions":
+		return counted(g.HealthyEvictions()), nil
 	case "detection":
 		return lasting(g.Detection), nil
 	case "pending_expired":
@@ -121,6 +123,11 @@ func (g *Group) sampled(d Definition) (Value, error) {
 			return Value{}, fmt.Errorf("no join phase of %s ended; unassigned time counts from the first one on", g.Name)
 		}
 		return Value{Type: PartitionSeconds, Duration: g.Unassigned}, nil
+	case "downtime":
+		if !g.Assigned {
+			return Value{}, fmt.Errorf("%s never completed a join phase; downtime counts from the end of the first one", g.Name)
+		}
+		return Value{Type: PartitionSeconds, Duration: g.Downtime}, nil
 	case "settled":
 		if !g.IsSettled {
 			return Value{}, fmt.Errorf("%s never settled; its state at the end is %v", g.Name, g.State)

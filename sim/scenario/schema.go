@@ -369,11 +369,13 @@ func aLimit() schema {
 func comparisonOf(definitions []metrics.Definition) schema {
 	var plain, aggregated []string
 	var help strings.Builder
-	for _, d := range definitions {
+	for _, d := range bySignature(definitions) {
 		plain = append(plain, metricForm(d)+comparedForm(d.Type, comparisonValues[d.Type]))
 		if ordered(d.Type) {
 			aggregated = append(aggregated, aggregatedForm(d)...)
 		}
+	}
+	for _, d := range definitions {
 		help.WriteString("- `" + d.Name + "`: " + d.Help + "\n")
 	}
 	fraction := `fraction\s*\(\s*(` + strings.Join(plain, "|") + `)\s*\)\s*` + comparedForm(metrics.ShareType, comparisonValues[metrics.ShareType])
@@ -384,6 +386,20 @@ func comparisonOf(definitions []metrics.Definition) schema {
 	return schema{"type": "string", "anyOf": forms, "description": help.String()}
 }
 
+// bySignature merges metrics with the same type and argument into one named "a|b", which keeps the schema small.
+func bySignature(definitions []metrics.Definition) []metrics.Definition {
+	var merged []metrics.Definition
+	for _, d := range definitions {
+		i := slices.IndexFunc(merged, func(m metrics.Definition) bool { return m.Type == d.Type && m.Argument == d.Argument })
+		if i < 0 {
+			merged = append(merged, d)
+		} else {
+			merged[i].Name += "|" + d.Name
+		}
+	}
+	return merged
+}
+
 // someMetrics is METRIC, or what makes one value of those that it has in many replications, once or in a list.
 func someMetrics() schema { return textsOf(metricOver("mean|" + rankForm)) }
 
@@ -392,7 +408,7 @@ func aMetric() schema { return metricOver("mean") }
 
 func metricOver(aggregations string) schema {
 	var forms []schema
-	for _, d := range metrics.Definitions {
+	for _, d := range bySignature(metrics.Definitions) {
 		if ordered(d.Type) {
 			inner := metricForm(d)
 			forms = append(forms, schema{"pattern": `^\s*(` + inner + `|(` + aggregations + `)\s*\(\s*` + inner + `\)\s*)$`})
@@ -424,7 +440,7 @@ func aggregatedForm(d metrics.Definition) []string {
 
 // metricForm is the pattern of a metric with its subject and what else it takes.
 func metricForm(d metrics.Definition) string {
-	call := d.Name + `\s*\(\s*[^,<>=!]+`
+	call := `(` + d.Name + `)\s*\(\s*[^,<>=!]+`
 	if values := strings.Join(d.Argument.Values(), "|"); values != "" {
 		argument := `,\s*(` + values + `)\s*`
 		if d.Argument != metrics.StateArgument {

@@ -1,0 +1,97 @@
+package metrics
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"simulate/sim/clock"
+	"simulate/sim/trace"
+)
+
+// consuming reports whether the process can work on the partitions that it holds.
+func (p *process) consuming() bool { return len(p.pauses)+len(p.stalls)+len(p.drops) == 0 }
+
+// syncConsumed adds the process's partitions to the group's consumed set, or removes them, after a fault began or ended.
+func (p *process) syncConsumed() {
+	if p.halted != p.consuming() {
+		return
+	}
+	p.halted = !p.halted
+	for tp := range p.held { // order does not matter: partitions are only counted
+		if p.halted {
+			p.group.consumed.release(tp)
+		} else {
+			p.group.consumed.take(tp)
+		}
+	}
+}
+
+// recordDowntime notes how many partitions are not being consumed from now on.
+func (h *history) recordDowntime(at clock.Time) {
+	now := holdAt{at: at, unassigned: h.consumed.unassigned()}
+	switch last := &h.down[len(h.down)-1]; {
+	case last.unassigned == now.unassigned:
+	case last.at == at:
+		*last = now
+	default:
+		h.down = append(h.down, now)
+	}
+}
+
+// downtime returns the unconsumed partition-time of a period, split at the end of the first join phase.
+func (h *history) downtime(p period) (startup, after time.Duration) {
+	first := h.firstJoined()
+	next := sort.Search(len(h.down), func(i int) bool { return h.down[i].at > p.from })
+	for i := max(0, next-1); i < len(h.down) && h.down[i].at < p.to; i++ {
+		since, until, partitions := h.down[i].at, clock.Never, time.Duration(h.down[i].unassigned)
+		if i+1 < len(h.down) {
+			until = h.down[i+1].at
+		}
+		startup += partitions * p.clip(since, min(until, first))
+		after += partitions * p.clip(max(since, first), until)
+	}
+	return startup, after
+}
+
+// healthy reports whether a removed member belongs to a process that is running or will resume before the run ends.
+func (f *Fold) healthy(p *process, e trace.Event) bool {
+	if p == nil || !p.running {
+		return false
+	}
+	i, seated := p.group.seatOf[e.Member]
+	if !seated || p.group.seats[i].life != p.life {
+		return false
+	}
+	permanent := func(h halt) bool { return f.options.lasts(h.until) }
+	return !slices.ContainsFunc(slices.Concat(p.pauses, p.stalls, p.drops), permanent)
+}
+
+// HealthyEvictions counts the healthy members that lost their membership to any timeout, poll timeouts included.
+func (g *Group) HealthyEvictions() int {
+	n := 0
+	for i := range g.Evictions {
+		if g.Evictions[i].Healthy {
+			n++
+		}
+	}
+	for _, l := range g.Leaves {
+		if l.PollTimeout && l.Healthy {
+			n++
+		}
+	}
+	return n
+}
+
+func (h *history) momentsOfDowntime(q asked) []Moment {
+	return holdTimes(h.down, q.period, h.firstJoined(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
+}
+
+func (h *history) momentsOfHealthyEvictions(q asked) []Moment {
+	all := slices.Concat(
+		slices.DeleteFunc(h.momentsOfEvictions(q), func(m Moment) bool { return !m.Eviction.Healthy }),
+		slices.DeleteFunc(h.momentsOfLeaves(q), func(m Moment) bool { return !m.Leave.PollTimeout || !m.Leave.Healthy }),
+	)
+	sort.SliceStable(all, func(i, j int) bool { return all[i].At < all[j].At })
+	return numbered(all, func(m *Moment) Moment { return *m })
+}
