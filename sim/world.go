@@ -95,6 +95,7 @@ const (
 func newWorld(s *scenario.Scenario, sink trace.Sink) *world { return newWorldWith(s, sink, Options{}) }
 
 func newWorldWith(s *scenario.Scenario, sink trace.Sink, o Options) *world {
+	s = s.Jittered()
 	w := &world{
 		topics:   make(map[string]assignors.Topic),
 		scenario: s, end: clock.At(s.Duration), most: mostAtOneInstant, sink: sink,

@@ -17,12 +17,16 @@ import (
 // input is what flags change of one scenario.
 type input struct {
 	seed   string
+	jitter string
 	sets   []string
 	suffix string // of the names of the flags
 }
 
+const jitterHelp = "Delay each scripted event by a random amount up to `DURATION`, such as 6s"
+
 func (in *input) flags(c *cobra.Command) {
 	c.Flags().StringVar(&in.seed, "seed", "", "`NUMBER` to draw from instead of the scenario's own seed")
+	c.Flags().StringVar(&in.jitter, "jitter", "", jitterHelp)
 	c.Flags().StringArrayVar(&in.sets, "set", nil, "`KEY=VALUE` to replace in the scenario, such as duration=1h or\nfleet.orders.count=8; may be repeated")
 }
 
@@ -81,9 +85,16 @@ func open(t *terminal, name string) check.Source {
 	return source
 }
 
-// overrides reads --set.
+// overrides reads --set and --jitter.
 func (in *input) overrides() ([]scenario.Override, error) {
-	return overridesOf("--set"+in.suffix, in.sets)
+	overrides, err := overridesOf("--set"+in.suffix, in.sets)
+	if in.jitter == "0" {
+		in.jitter = "0s"
+	}
+	if in.jitter != "" {
+		overrides = append(overrides, scenario.OverrideText("--jitter", "jitter", in.jitter))
+	}
+	return overrides, err
 }
 
 // overridesOf reads a flag that is given once for each override.

@@ -42,6 +42,7 @@ var scenarioKeys = []key{
 	{name: "seed", form: whole(0, math.MaxInt64), means: "what chance is drawn from: the same seed gives the same run", absent: "1"},
 	{name: "replications", form: whole(1, MostReplications), means: "how many runs it stands for", absent: "1"},
 	{name: "duration", form: aDuration, means: "how long to simulate", must: true},
+	{name: "jitter", form: aDuration, means: "delays each scripted event by a seeded random amount up to this duration; events less than twice the jitter apart move together, and events at time 0 do not move", absent: "none; tune and advice use 6 s, or twice the heartbeat interval if that is longer"},
 	{name: "stuck-after", form: aDuration, means: "a group that waits longer for a rebalance or a coordinator is stuck", absent: "30 s"},
 	{name: "broker", form: brokerTable, means: "Kafka's keys of the coordinator"},
 	{name: "brokers", form: tableOf(brokersKeys), means: "how many brokers there are, and how quick their logs"},

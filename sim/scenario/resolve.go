@@ -47,6 +47,9 @@ func (l *loader) resolve() *Scenario {
 	s.Duration = t.duration("duration", 0)
 	l.duration = s.Duration
 	s.StuckAfter = t.duration("stuck-after", defaultStuckAfter)
+	if t.has("jitter") {
+		s.Jitter = new(t.duration("jitter", 0))
+	}
 	broker := t.sub("broker", "[broker]", brokerKeys)
 	s.OffsetsLog = broker.text(offsetsLog, "")
 	readSettings(broker, brokerSettings, otherBrokerKeys, &s.Broker)

@@ -54,6 +54,8 @@ type Scenario struct {
 	Expectations []Expectation
 	Sweep        *Sweep // nil: the file says nothing of one
 	Tune         *Tune  // the same
+
+	Jitter *time.Duration // the maximum random delay of scripted events; nil if the key is not set
 }
 
 // Topic is a topic and how many partitions it has at the start.
