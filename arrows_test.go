@@ -38,8 +38,25 @@ var arrows = map[string][]string{
 	"diff":      {"sim/clock", "sim/metrics", "sim/trace"},
 	"explain":   {"sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire"},
 	"lint":      {"sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
-	"reports":   {"diff", "explain", "incident", "incident/logs", "lint", "sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire", "timeline"},
-	"check":     {"diff", "explain", "sim", "sim/...", "reports", "scenarios", "timeline"},
+	"check":     {"diff", "explain", "internal/runner", "sim/..."},
+
+	"internal/brokerlog":              {"sim/trace", "sim/wire"},
+	"internal/runner":                 {"diff", "explain", "sim", "sim/...", "timeline"},
+	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "reports/internal/...", "reproduce", "sim/...", "tuning"},
+	"reports/internal/analysisreport": renderer("incident", "incident/logs", "timeline"),
+	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
+	"reports/internal/cifmt":          {"reports/internal/textfmt"},
+	"reports/internal/htmlfmt":        {"reports/internal/textfmt", "sim/...", "timeline"},
+	"reports/internal/jsonfmt":        {"reports/internal/cifmt", "sim/..."},
+	"reports/internal/lintreport":     renderer("lint"),
+	"reports/internal/phrase":         {"internal/runner", "reports/internal/textfmt", "sim/..."},
+	"reports/internal/plotfmt":        {"reports/internal/htmlfmt", "sim/..."},
+	"reports/internal/reporttest":     {"explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
+	"reports/internal/reproreport":    renderer("reproduce"),
+	"reports/internal/runreport":      renderer("diff", "explain", "internal/runner"),
+	"reports/internal/textfmt":        {"sim/..."},
+	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
+	"reports/internal/tunereport":     renderer("tuning"),
 
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
@@ -49,16 +66,16 @@ var arrows = map[string][]string{
 	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
-	"tuning": {"internal/filelock", "check", "reports", "sim/..."},
-	"advice": {"check", "reports", "sim/..."},
+	"tuning": {"internal/filelock", "internal/runner", "sim/..."},
+	"advice": {"internal/runner", "sim/..."},
 
 	"clientconfig": {"sim/scenario"},
-	"starter":      {"check", "clientconfig", "reports", "sim/..."},
+	"starter":      {"clientconfig", "internal/runner", "sim/..."},
 
-	"reproduce": {"check", "incident", "incident/logs", "internal/align", "reports", "sim", "sim/...", "starter"},
+	"reproduce": {"incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
-		"advice", "check", "clientconfig", "diff", "incident", "incident/logs", "lint", "reports", "reproduce", "scenarios", "sim",
+		"advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},
 
@@ -69,6 +86,14 @@ var arrows = map[string][]string{
 	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},
 	"internal/fidelity/cmd/fidelity": {"internal/fidelity", "sim", "sim/..."},
+}
+
+// renderer returns the imports of a renderer: the packages whose results it shows, and those that all renderers share.
+func renderer(results ...string) []string {
+	for _, shared := range []string{"cifmt", "htmlfmt", "jsonfmt", "phrase", "plotfmt", "textfmt"} {
+		results = append(results, "reports/internal/"+shared)
+	}
+	return append(results, "sim/...")
 }
 
 // forbiddenUnderSim are packages and functions with which a run would depend on more than its scenario.

@@ -3,7 +3,7 @@ package advice
 import (
 	"time"
 
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/wire"
@@ -18,12 +18,12 @@ type subject struct {
 }
 
 // measure returns what a run comes to for the subject.
-func (s *subject) measure(run *metrics.Summary) reports.Measured {
+func (s *subject) measure(run *metrics.Summary) runner.Measured {
 	g := run.Group(s.group.Name)
 	if g == nil {
-		return reports.Measured{}
+		return runner.Measured{}
 	}
-	m := reports.Measured{
+	m := runner.Measured{
 		Stuck: len(g.Stuck), Rebalances: len(g.Rebalances), Unassigned: g.Unassigned, Stopped: g.Stopped, Failures: len(g.Failures),
 		Removed: removals(g, s.is), Left: leaves(g, s.is),
 		Others: removals(g, func(who string) bool { return !s.is(who) }),
@@ -131,11 +131,11 @@ func leaves(g *metrics.Group, of func(who string) bool) int {
 
 // holds reports whether a change does what its kind says. One that only moves the stay elsewhere does not, nor one
 // with which applications fail.
-func holds(t *reports.Trial, stuckAfter time.Duration) bool {
+func holds(t *runner.Trial, stuckAfter time.Duration) bool {
 	if t.Then.Failures > t.Now.Failures {
 		return false
 	}
-	if t.Kind == reports.SparesMember {
+	if t.Kind == runner.SparesMember {
 		return t.Then.Removed < t.Now.Removed
 	}
 	return t.Then.Stay <= stuckAfter && t.Then.Stuck < t.Now.Stuck

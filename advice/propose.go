@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
@@ -17,7 +17,7 @@ import (
 
 // Candidate is a key of a scenario whose change may help with a stay, and the values to try, the mildest first.
 type Candidate struct {
-	Kind   reports.AdviceKind
+	Kind   runner.AdviceKind
 	Key    string // as --set takes it
 	Values []string
 	Words  string // the change in words, with %s for the value
@@ -61,7 +61,7 @@ type proposer struct {
 	found    []Candidate
 }
 
-func (p *proposer) add(kind reports.AdviceKind, key, words string, values []string) {
+func (p *proposer) add(kind runner.AdviceKind, key, words string, values []string) {
 	known := slices.ContainsFunc(p.found, func(c Candidate) bool { return c.Kind == kind && c.Key == key })
 	if len(values) > 0 && !known {
 		p.found = append(p.found, Candidate{Kind: kind, Key: key, Values: values, Words: words, Member: p.member})
@@ -76,7 +76,7 @@ func (p *proposer) link(l *trace.Link) {
 	}
 	if l.Because == trace.CauseDelay {
 		now := p.scenario.Broker.InitialRebalanceDelay
-		p.add(reports.EndsWait, "broker."+trace.TimerDelay, trace.TimerDelay+" = %s",
+		p.add(runner.EndsWait, "broker."+trace.TimerDelay, trace.TimerDelay+" = %s",
 			lower(min(p.scenario.StuckAfter, now-time.Second), now))
 	}
 	p.event(l)
@@ -133,7 +133,7 @@ func (p *proposer) shorten(key, words string, d random.Distribution, most time.D
 	if longest == 0 && !d.IsConstant() {
 		longest = time.Duration(clock.Never)
 	}
-	p.add(reports.EndsWait, key, words, lower(most, longest))
+	p.add(runner.EndsWait, key, words, lower(most, longest))
 }
 
 // timer proposes the setting behind the timer that ends the wait: a lower one to end it, a higher one to keep the
@@ -152,7 +152,7 @@ func (p *proposer) timer(l *trace.Link, f *scenario.Fleet) {
 			p.limit(l, f, trace.TimerPoll, c.MaxPollInterval)
 		}
 		if l.Because == trace.CauseDead || l.Because == trace.CauseFrozen || l.Because == trace.CauseUnreachable {
-			p.add(reports.EndsWait, setting(f, trace.TimerSession), trace.TimerSession+" = %s",
+			p.add(runner.EndsWait, setting(f, trace.TimerSession), trace.TimerSession+" = %s",
 				lower(p.enough(l.Since), c.SessionTimeout))
 		}
 	}
@@ -177,10 +177,10 @@ func (p *proposer) limit(l *trace.Link, f *scenario.Fleet, key string, now time.
 		return // the join phase is in the initial delay, which this setting does not bound
 	}
 	path, words := setting(f, key), key+" = %s"
-	p.add(reports.EndsWait, path, words, lower(p.enough(armed), now))
+	p.add(runner.EndsWait, path, words, lower(p.enough(armed), now))
 	mine := func(who string) bool { return who == l.Who }
 	if l.Until != clock.Never && l.Because != trace.CauseDead && removals(p.group, mine) > 0 {
-		p.add(reports.SparesMember, path, words, higher(l.Until.Sub(armed), now))
+		p.add(runner.SparesMember, path, words, higher(l.Until.Sub(armed), now))
 	}
 }
 
@@ -197,15 +197,15 @@ func (p *proposer) death(l *trace.Link, f *scenario.Fleet) {
 	}
 	switch {
 	case e.Do == scenario.Kill:
-		p.add(reports.EndsWait, eventKey(n, "do"), "a graceful stop instead of the kill", []string{string(scenario.Stop)})
+		p.add(runner.EndsWait, eventKey(n, "do"), "a graceful stop instead of the kill", []string{string(scenario.Stop)})
 	case e.Do == scenario.CrashLoop:
 	case !e.Graceful && e.Do != scenario.Stop:
-		p.add(reports.EndsWait, eventKey(n, "graceful"), "a graceful stop", []string{"true"})
+		p.add(runner.EndsWait, eventKey(n, "graceful"), "a graceful stop", []string{"true"})
 	case !f.Plan.Config.LeaveOnClose:
-		p.add(reports.EndsWait, setting(f, "internal.leave.group.on.close"), "leaving the group on close", []string{"true"})
+		p.add(runner.EndsWait, setting(f, "internal.leave.group.on.close"), "leaving the group on close", []string{"true"})
 	}
 	if !f.Static && e.Do != scenario.Kill && e.Do != scenario.Stop {
-		p.add(reports.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})
+		p.add(runner.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})
 	}
 }
 
@@ -214,7 +214,7 @@ func (p *proposer) requests(l *trace.Link, f *scenario.Fleet) {
 	c := &f.Plan.Config
 	switch l.Because {
 	case trace.CauseUnaware:
-		p.add(reports.EndsWait, setting(f, "heartbeat.interval.ms"), "heartbeat.interval.ms = %s",
+		p.add(runner.EndsWait, setting(f, "heartbeat.interval.ms"), "heartbeat.interval.ms = %s",
 			lower(p.scenario.StuckAfter, c.HeartbeatInterval))
 	case trace.CauseUnreachable, trace.CauseConnecting, trace.CauseQueued, trace.CauseCommitting:
 		p.sooner(f, c)
@@ -226,6 +226,6 @@ func (p *proposer) requests(l *trace.Link, f *scenario.Fleet) {
 }
 
 func (p *proposer) sooner(f *scenario.Fleet, c *consumers.Config) {
-	p.add(reports.EndsWait, setting(f, "request.timeout.ms"), "request.timeout.ms = %s",
+	p.add(runner.EndsWait, setting(f, "request.timeout.ms"), "request.timeout.ms = %s",
 		lower(min(p.scenario.StuckAfter, c.RequestTimeout-time.Second), c.RequestTimeout))
 }

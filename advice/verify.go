@@ -9,8 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"simulate/check"
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -26,7 +25,7 @@ const (
 type Options struct {
 	// Load reads the scenario of the report again, with everything that was changed for the report and with more
 	// changes on top.
-	Load func(...scenario.Override) (check.Loaded, error)
+	Load func(...scenario.Override) (runner.Loaded, error)
 
 	Progress func(runs int) // called after each round of runs, if set
 }
@@ -34,12 +33,12 @@ type Options struct {
 // Verify adds advice on every stuck stay to a finished report of the scenario. A report of a run that did not finish
 // gets none. When ctx is cancelled, what was found so far stays. The error is an invariant of the simulator that
 // broke in one of the runs; the report has no advice then.
-func Verify(ctx context.Context, r *reports.Report, s *scenario.Scenario, o Options) error {
-	if r.Outcome != reports.Finished {
+func Verify(ctx context.Context, r *runner.Report, s *scenario.Scenario, o Options) error {
+	if r.Outcome != runner.Finished {
 		return nil
 	}
 	v := verifier{Options: o, ctx: ctx, scenario: s, now: &r.Summary, runs: map[string]*rerun{}}
-	found := &reports.Advice{}
+	found := &runner.Advice{}
 	for i := range r.Summary.Groups {
 		g := &r.Summary.Groups[i]
 		for j := range g.Stuck {
@@ -71,15 +70,15 @@ type verifier struct {
 }
 
 type tried struct {
-	kind       reports.AdviceKind
+	kind       runner.AdviceKind
 	key, value string
 }
 
 // rerun is the scenario with one change.
 type rerun struct {
 	change string
-	loaded check.Loaded
-	report reports.Report
+	loaded runner.Loaded
+	report runner.Report
 }
 
 // attempt is one candidate on its way to a value that holds.
@@ -88,7 +87,7 @@ type attempt struct {
 	about subject
 	left  []string // values that are not judged yet
 	next  *rerun   // with the first of them, when it is still to be made
-	trial *reports.Trial
+	trial *runner.Trial
 }
 
 // open reports whether there is a value to try yet.
@@ -97,8 +96,8 @@ func (a *attempt) open() bool { return len(a.left) > 0 && (a.trial == nil || !a.
 func (a *attempt) change() string { return a.Key + "=" + a.left[0] }
 
 // stay tries what is proposed for a stay: round by round the next value of each candidate that has none that holds.
-func (v *verifier) stay(g *metrics.Group, j int) (reports.StayAdvice, error) {
-	found := reports.StayAdvice{Group: g.Name, Stay: j}
+func (v *verifier) stay(g *metrics.Group, j int) (runner.StayAdvice, error) {
+	found := runner.StayAdvice{Group: g.Name, Stay: j}
 	var attempts []*attempt
 	for _, c := range Propose(v.scenario, g, &g.Stuck[j]) {
 		about := subject{group: g, stay: &g.Stuck[j], member: c.Member, event: lastEvent(v.scenario, g.Stuck[j].Since)}
@@ -137,7 +136,7 @@ func lastEvent(s *scenario.Scenario, by clock.Time) clock.Time {
 }
 
 // close adds what came of the attempts.
-func (v *verifier) close(found *reports.StayAdvice, attempts []*attempt) {
+func (v *verifier) close(found *runner.StayAdvice, attempts []*attempt) {
 	for _, a := range attempts {
 		v.judge(a)
 		if a.trial != nil {
@@ -158,7 +157,7 @@ func (v *verifier) close(found *reports.StayAdvice, attempts []*attempt) {
 func (v *verifier) knownFirst(c Candidate) []string {
 	var values []string
 	for _, t := range v.tried {
-		if c.Kind == reports.EndsWait && t.kind == c.Kind && t.key == c.Key {
+		if c.Kind == runner.EndsWait && t.kind == c.Kind && t.key == c.Key {
 			values = append(values, t.value)
 		}
 	}
@@ -181,11 +180,11 @@ func (v *verifier) judge(a *attempt) {
 			}
 			continue
 		}
-		t := reports.Trial{
+		t := runner.Trial{
 			Change: a.change(), What: strings.ReplaceAll(a.Words, "%s", a.left[0]), Kind: a.Kind, Member: a.Member,
 			Outcome: r.report.Outcome, Now: a.about.measure(v.now), Then: a.about.measure(&r.report.Summary),
 		}
-		t.Holds = t.Outcome == reports.Finished && holds(&t, v.scenario.StuckAfter)
+		t.Holds = t.Outcome == runner.Finished && holds(&t, v.scenario.StuckAfter)
 		a.trial = &t
 	}
 }
@@ -209,7 +208,7 @@ func (v *verifier) run(round []*rerun) error {
 	running.SetLimit(runtime.GOMAXPROCS(0))
 	for _, r := range round {
 		running.Go(func() (err error) {
-			if r.report, err = check.Run(v.ctx, r.loaded); err != nil {
+			if r.report, err = runner.Run(v.ctx, r.loaded); err != nil {
 				return fmt.Errorf("with %s: %w", r.change, err)
 			}
 			return nil
@@ -219,7 +218,7 @@ func (v *verifier) run(round []*rerun) error {
 		return err
 	}
 	for _, r := range round {
-		if r.report.Outcome != reports.Interrupted {
+		if r.report.Outcome != runner.Interrupted {
 			v.runs[r.change] = r
 			v.count++
 		}

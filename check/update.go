@@ -3,17 +3,18 @@ package check
 import (
 	"fmt"
 
+	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
 
 // Update returns the source with what was measured in the place of every snapshot that failed, and the lines that
 // changed; none when there is nothing to do, as in a shipped scenario. It writes no file. The error begins with the place
 // that cannot be rewritten.
-func (r *Result) Update() (Source, []scenario.Rewritten, error) {
+func (r *Result) Update() (runner.Source, []scenario.Rewritten, error) {
 	s := r.Source
 	measured := map[int]string{}
 	for i := range r.Report.Expectations {
-		if e := &r.Report.Expectations[i]; e.Snapshot && !e.Pass && e.Problem == "" && r.Verdict == Failed {
+		if e := &r.Report.Expectations[i]; e.Snapshot && !e.Pass && e.Problem == "" && r.Verdict == runner.Failed {
 			measured[i] = e.Got
 		}
 	}

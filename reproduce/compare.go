@@ -7,7 +7,6 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/align"
-	"simulate/reports"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -144,7 +143,7 @@ type comparison struct {
 	lines               []align.Pair
 	ended               []lasted // by line, what its moments ended
 	score               score
-	rebalances, stays   reports.Repeated
+	rebalances, stays   Repeated
 	furthest            time.Duration // by how much a stay differs, at most
 }
 

@@ -9,16 +9,15 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"simulate/check"
 	"simulate/incident/logs"
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
 // finished writes the scenario as somebody is to read it: what it repeats and how well, and what it expects.
-func (d *draft) finished(r *reports.Reproduction) ([]byte, error) {
+func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	var b strings.Builder
 	for _, paragraph := range d.preface(r) {
 		comment(&b, paragraph)
@@ -37,7 +36,7 @@ func (d *draft) finished(r *reports.Reproduction) ([]byte, error) {
 }
 
 // preface are the paragraphs of the comment at the beginning.
-func (d *draft) preface(r *reports.Reproduction) []string {
+func (d *draft) preface(r *Reproduction) []string {
 	who := "its brokers"
 	if r.ClientView {
 		who = "its clients"
@@ -112,11 +111,11 @@ func (d *draft) expectations(text string, complete bool) (string, error) {
 	for _, e := range expected {
 		fmt.Fprintf(&asked, "[[expect]]\nthat = %s\n", quoted(d.that(e.metric)+" == "+e.zero))
 	}
-	loaded, err := check.Source{Name: "reproduced.toml", Text: []byte(asked.String())}.Load()
+	loaded, err := runner.Source{Name: "reproduced.toml", Text: []byte(asked.String())}.Load()
 	if err != nil {
 		return "", err
 	}
-	report, err := check.Run(context.Background(), loaded)
+	report, err := runner.Run(context.Background(), loaded)
 	if err != nil {
 		return "", err
 	}
@@ -184,24 +183,24 @@ func rebalances(n int) string {
 }
 
 // remaining are the differences between the log and the run, in the order of time.
-func (t *trial) remaining() []reports.Remaining {
-	var all []reports.Remaining
+func (t *trial) remaining() []Remaining {
+	var all []Remaining
 	for i, p := range t.lines {
 		m, ended := t.moment(p), t.ended[i]
 		switch {
 		case p.Left < 0:
-			all = append(all, reports.Remaining{At: m.at, Simulated: m.words()})
+			all = append(all, Remaining{At: m.at, Simulated: m.words()})
 		case p.Right < 0:
-			all = append(all, reports.Remaining{At: m.at, Logged: m.words()})
+			all = append(all, Remaining{At: m.at, Logged: m.words()})
 		case ended.apart() > Within:
-			all = append(all, reports.Remaining{
+			all = append(all, Remaining{
 				At: m.at, Logged: m.words() + " after " + metrics.Duration(ended.observed), Simulated: "after " + metrics.Duration(ended.simulated),
 			})
 		case byOther(m, &t.simulated[p.Right]):
-			all = append(all, reports.Remaining{At: m.at, Logged: m.words() + " by " + somebody(m.whom), Simulated: "by " + somebody(t.simulated[p.Right].whom)})
+			all = append(all, Remaining{At: m.at, Logged: m.words() + " by " + somebody(m.whom), Simulated: "by " + somebody(t.simulated[p.Right].whom)})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b reports.Remaining) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(all, func(a, b Remaining) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 

@@ -18,8 +18,8 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/align"
+	"simulate/internal/brokerlog"
 	"simulate/internal/fidelity"
-	"simulate/reports"
 	"simulate/scenarios"
 	"simulate/sim"
 	"simulate/sim/random"
@@ -118,7 +118,7 @@ func again(name, group string, open func() (*logs.Reader, error)) (outcome, erro
 
 // reportedWarmUp is when the log begins in the run.
 func reportedWarmUp(text []byte) logs.Instant {
-	start := logs.Instant(reports.Epoch.UnixNano())
+	start := logs.Instant(brokerlog.Epoch.UnixNano())
 	if bytes.Contains(text, []byte("members gather that were there already")) {
 		start = start.Add(gather)
 	}
@@ -132,7 +132,7 @@ func brokerLog(s *scenario.Scenario) ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	err := reports.BrokerLog(&b, reports.Report{Events: all.Events})
+	err := brokerlog.Write(&b, all.Events, 0)
 	return b.Bytes(), err
 }
 

@@ -19,7 +19,6 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/reports"
 	"simulate/sim/consumers"
 )
 
@@ -41,7 +40,7 @@ type Set struct{ Key, Value string }
 // Result is a scenario and how well it repeats the log.
 type Result struct {
 	Text   []byte
-	Report reports.Reproduction
+	Report Reproduction
 }
 
 // From makes a scenario of what a log says of a group. When ctx ends it, the result is the best so far, labelled as such, or the
@@ -100,9 +99,9 @@ const stampForm = "2006-01-02 15:04:05.000"
 func stamp(t logs.Instant) string { return time.Unix(0, int64(t)).UTC().Format(stampForm) }
 
 // report says how well the best run repeats the log.
-func (s *search) report(g *incident.Group, o Options) reports.Reproduction {
+func (s *search) report(g *incident.Group, o Options) Reproduction {
 	t := s.best
-	r := reports.Reproduction{
+	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
 		Scenario: o.File, Runs: s.runs, Ended: s.ended(), Within: Within,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
@@ -110,23 +109,23 @@ func (s *search) report(g *incident.Group, o Options) reports.Reproduction {
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
 		for _, v := range slices.Concat([]setting{f.client}, f.settings) {
-			r.Settings = append(r.Settings, reports.Inferred{Fleet: f.name, Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
+			r.Settings = append(r.Settings, Inferred{Fleet: f.name, Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 		}
 	}
 	for _, v := range t.draft.broker {
-		r.Settings = append(r.Settings, reports.Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
+		r.Settings = append(r.Settings, Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 	}
 	return r
 }
 
-func (s *search) ended() reports.SearchEnd {
+func (s *search) ended() SearchEnd {
 	switch {
 	case s.best.score.right():
-		return reports.SearchRight
+		return SearchRight
 	case s.ctx.Err() != nil:
-		return reports.SearchInterrupted
+		return SearchInterrupted
 	case s.budget <= 0:
-		return reports.SearchSpent
+		return SearchSpent
 	}
-	return reports.SearchSettled
+	return SearchSettled
 }

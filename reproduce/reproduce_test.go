@@ -13,9 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"simulate/check"
 	"simulate/incident/logs"
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/trace"
 )
 
@@ -47,7 +46,7 @@ func TestScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !result.Report.Complete() || result.Report.Ended != reports.SearchRight {
+		if !result.Report.Complete() || result.Report.Ended != SearchRight {
 			t.Errorf("%s: %+v", name, result.Report)
 		}
 		again, err := From(context.Background(), fixture(t, name+".log"), Options{})
@@ -76,14 +75,14 @@ func golden(t *testing.T, name, got string) {
 
 func holds(t *testing.T, name string, text []byte) {
 	t.Helper()
-	loaded, err := check.Source{Name: name, Text: text}.Load()
+	loaded, err := runner.Source{Name: name, Text: text}.Load()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(loaded.Warnings) > 0 {
 		t.Errorf("%s: %v", name, loaded.Warnings)
 	}
-	report, err := check.Run(context.Background(), loaded)
+	report, err := runner.Run(context.Background(), loaded)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +139,7 @@ func TestInterrupted(t *testing.T) {
 	s.best.score.off++
 	stop()
 	s.improve()
-	if got := s.ended(); got != reports.SearchInterrupted || s.runs != 1 {
+	if got := s.ended(); got != SearchInterrupted || s.runs != 1 {
 		t.Errorf("ended as %s after %d runs", got, s.runs)
 	}
 }
@@ -299,15 +298,15 @@ func TestCompare(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		run   []moment
-		stays reports.Repeated
-		want  []reports.Remaining
+		stays Repeated
+		want  []Remaining
 	}{
-		{"the same", log, reports.Repeated{Logged: 3, Simulated: 3, Matched: 3}, nil},
-		{"longer", []moment{at(0, preparing), at(6, completing), at(7, assigned), at(20, key{kind: logs.GroupLoaded})}, reports.Repeated{Logged: 3, Simulated: 3, Matched: 1}, []reports.Remaining{
+		{"the same", log, Repeated{Logged: 3, Simulated: 3, Matched: 3}, nil},
+		{"longer", []moment{at(0, preparing), at(6, completing), at(7, assigned), at(20, key{kind: logs.GroupLoaded})}, Repeated{Logged: 3, Simulated: 3, Matched: 1}, []Remaining{
 			{At: 3 * time.Second, Logged: "the end of a join phase of 2 after 3s", Simulated: "after 6s"},
 			{At: 20 * time.Second, Logged: "the group at another broker after 16s", Simulated: "after 13s"},
 		}},
-		{"a line less", []moment{at(0, preparing), at(9, assigned), at(20, key{kind: logs.MemberFailed, member: "a"})}, reports.Repeated{Logged: 2, Simulated: 1}, []reports.Remaining{
+		{"a line less", []moment{at(0, preparing), at(9, assigned), at(20, key{kind: logs.MemberFailed, member: "a"})}, Repeated{Logged: 2, Simulated: 1}, []Remaining{
 			{At: 3 * time.Second, Logged: "the end of a join phase of 2"},
 			{At: 20 * time.Second, Logged: "the group at another broker"},
 			{At: 20 * time.Second, Simulated: "the end of the session of a"},
@@ -343,7 +342,7 @@ func TestOrder(t *testing.T) {
 	log := []moment{issued("a"), begun("a"), issued("b"), issued("c")}
 	run := []moment{issued("b"), issued("c"), begun("b"), issued("a")}
 	c := compare(log, run, time.Second)
-	if want := (reports.Repeated{Logged: 1, Simulated: 1, Matched: 1}); c.rebalances != want {
+	if want := (Repeated{Logged: 1, Simulated: 1, Matched: 1}); c.rebalances != want {
 		t.Errorf("rebalances %+v, want %+v", c.rebalances, want)
 	}
 	if !c.score.near() || c.score.right() {

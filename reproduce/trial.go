@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"simulate/incident/logs"
-	"simulate/reports"
+	"simulate/internal/brokerlog"
 	"simulate/sim"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -32,7 +32,7 @@ func (d *draft) try(ctx context.Context) (*trial, error) {
 		return nil, err
 	}
 	var log bytes.Buffer
-	if err := reports.BrokerLog(&log, reports.Report{Events: all.Events}); err != nil {
+	if err := brokerlog.Write(&log, all.Events, 0); err != nil {
 		return nil, err
 	}
 	reader, err := logs.Open([]string{logs.Stdin}, &log, logs.Options{Groups: []string{d.group()}})
@@ -42,7 +42,7 @@ func (d *draft) try(ctx context.Context) (*trial, error) {
 	if t.events, err = eventsOf(ctx, reader, d.group()); err != nil {
 		return nil, err
 	}
-	from := logs.Instant(reports.Epoch.UnixNano()).Add(d.warmUp)
+	from := logs.Instant(brokerlog.Epoch.UnixNano()).Add(d.warmUp)
 	t.comparison = compare(d.story.logged(), d.story.moments(t.events, from), d.story.length)
 	return t, nil
 }

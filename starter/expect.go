@@ -7,8 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"simulate/check"
-	"simulate/reports"
+	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
 
@@ -68,7 +67,7 @@ func (d *draft) expectations(ctx context.Context) error {
 func (d *draft) that(e expected) string { return strings.ReplaceAll(e.metric, "GROUP", d.named()) }
 
 // measure runs the scenario with expectations of which only the measured values count.
-func (d *draft) measure(ctx context.Context) ([]reports.Expectation, error) {
+func (d *draft) measure(ctx context.Context) ([]runner.Expectation, error) {
 	var text strings.Builder
 	text.WriteString(d.text.String())
 	for _, e := range pinned {
@@ -77,15 +76,15 @@ func (d *draft) measure(ctx context.Context) ([]reports.Expectation, error) {
 			fmt.Fprintf(&text, "from = %q\n", e.from)
 		}
 	}
-	loaded, err := check.Source{Name: "simulate init", Text: []byte(text.String())}.Load()
+	loaded, err := runner.Source{Name: "simulate init", Text: []byte(text.String())}.Load()
 	if err != nil {
 		return nil, err
 	}
-	report, err := check.Run(ctx, loaded)
+	report, err := runner.Run(ctx, loaded)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrBroken, err)
 	}
-	if report.Outcome != reports.Finished {
+	if report.Outcome != runner.Finished {
 		return nil, fmt.Errorf("a run with these settings does not come to its end; it got as far as %s", report.At.SinceStart())
 	}
 	return report.Expectations, nil

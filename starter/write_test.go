@@ -11,6 +11,7 @@ import (
 
 	"simulate/check"
 	"simulate/clientconfig"
+	"simulate/internal/runner"
 	"simulate/lint"
 	"simulate/sim/scenario"
 )
@@ -154,8 +155,8 @@ var knobLine = regexp.MustCompile(`(?m)^#   --set (\S+)  `)
 // passes holds that what the scenario expects is so.
 func passes(t tester, text []byte) {
 	t.Helper()
-	result := check.One(context.Background(), check.Source{Name: "init.toml", Text: text})
-	if result.Verdict != check.Passed || len(result.Report.Expectations) == 0 {
+	result := check.One(context.Background(), runner.Source{Name: "init.toml", Text: text})
+	if result.Verdict != runner.Passed || len(result.Report.Expectations) == 0 {
 		t.Errorf("verdict %d, %v of\n%s", result.Verdict, result.Err, text)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
@@ -65,7 +65,7 @@ func compareWithAll(t *testing.T, s *Search) {
 func searchOf(t *testing.T, name string, flags []string) *Search {
 	t.Helper()
 	text, _ := scenarios.Read(name)
-	source := check.Source{Name: name, Text: text}
+	source := runner.Source{Name: name, Text: text}
 	var overrides []scenario.Override
 	for _, flag := range flags {
 		o, err := scenario.ParseOverride(flag)
@@ -74,7 +74,7 @@ func searchOf(t *testing.T, name string, flags []string) *Search {
 		}
 		overrides = append(overrides, o)
 	}
-	read := func(more ...scenario.Override) (check.Loaded, error) {
+	read := func(more ...scenario.Override) (runner.Loaded, error) {
 		return source.Load(append(overrides[:len(overrides):len(overrides)], more...)...)
 	}
 	base, err := read()

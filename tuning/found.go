@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"simulate/reports"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -24,7 +23,7 @@ func (s *Search) describeGoal() {
 	r.Replications, r.Budget, r.Exhaustive = s.Replications, s.Budget, len(s.race.candidates)*s.Replications
 	defaults := s.defaults()
 	for i, p := range s.Study.Params {
-		param := reports.TuneParam{Key: p.Key, Values: p.Values, Present: s.present.settings[i]}
+		param := TuneParam{Key: p.Key, Values: p.Values, Present: s.present.settings[i]}
 		if defaults != nil {
 			param.Default = defaults.settings[i]
 		}
@@ -44,13 +43,13 @@ func (s *Search) describe(best *candidate) {
 	r.Curve = s.curve(best)
 }
 
-func objectiveOf(m *scenario.Metric) reports.TuneMetric {
-	return reports.TuneMetric{Text: m.Query.String(), Type: m.Type, Adds: metrics.AddsUp(m.Query.Name)}
+func objectiveOf(m *scenario.Metric) TuneMetric {
+	return TuneMetric{Text: m.Query.String(), Type: m.Type, Adds: metrics.AddsUp(m.Query.Name)}
 }
 
-func limitOf(e *scenario.Expectation) reports.TuneMetric {
+func limitOf(e *scenario.Expectation) TuneMetric {
 	d, _ := metrics.Find(e.Query.Name)
-	m := reports.TuneMetric{Text: e.That, Type: d.Type}
+	m := TuneMetric{Text: e.That, Type: d.Type}
 	if e.Over.Kind == scenario.Fraction {
 		m.Type = metrics.ShareType
 	}
@@ -58,8 +57,8 @@ func limitOf(e *scenario.Expectation) reports.TuneMetric {
 }
 
 // cell says what a candidate came to.
-func (s *Search) cell(c, best *candidate) *reports.TuneCell {
-	cell := &reports.TuneCell{Values: c.settings, Runs: len(c.runs), Objective: Estimate(s.Goal.Minimise.Over, c.sample(0))}
+func (s *Search) cell(c, best *candidate) *TuneCell {
+	cell := &TuneCell{Values: c.settings, Runs: len(c.runs), Objective: Estimate(s.Goal.Minimise.Over, c.sample(0))}
 	if c != best {
 		cell.Objective.Difference = Differ(s.Goal.Minimise.Over, c.sample(0), best.sample(0))
 	}
@@ -69,8 +68,8 @@ func (s *Search) cell(c, best *candidate) *reports.TuneCell {
 	return cell
 }
 
-func (l *limit) report(sample []float64) reports.TuneLimit {
-	r := reports.TuneLimit{Holds: l.miss(sample) == 0}
+func (l *limit) report(sample []float64) TuneLimit {
+	r := TuneLimit{Holds: l.miss(sample) == 0}
 	if got := l.value(sample); !math.IsNaN(got) {
 		r.Value = &got
 	}
@@ -81,7 +80,7 @@ func (l *limit) report(sample []float64) reports.TuneLimit {
 }
 
 // other says what a candidate came to; nil when that is the best one, or was not run.
-func (s *Search) other(c, best *candidate) *reports.TuneCell {
+func (s *Search) other(c, best *candidate) *TuneCell {
 	if c == nil || c == best || len(c.runs) < fewest {
 		return nil
 	}
@@ -109,30 +108,30 @@ func (s *Search) describeEquals(best, defaults *candidate) {
 }
 
 // mayBeEqual reports whether the interval of a difference has 0 in it.
-func mayBeEqual(d *reports.Difference) bool {
+func mayBeEqual(d *Difference) bool {
 	return d != nil && d.Interval != nil && d.Interval.Low <= 0 && d.Interval.High >= 0
 }
 
-func (s *Search) steps(steps []step, best *candidate) []reports.TuneStep {
-	var all []reports.TuneStep
+func (s *Search) steps(steps []step, best *candidate) []TuneStep {
+	var all []TuneStep
 	for _, step := range steps {
-		all = append(all, reports.TuneStep{Param: step.param, Value: step.value, Cell: s.other(step.to, best), Why: step.why})
+		all = append(all, TuneStep{Param: step.param, Value: step.value, Cell: s.other(step.to, best), Why: step.why})
 	}
 	return all
 }
 
 // curve shows what noticing the dead sooner costs, over the replications that all its points have.
-func (s *Search) curve(best *candidate) []reports.TunePoint {
+func (s *Search) curve(best *candidate) []TunePoint {
 	n := s.Replications
 	for _, c := range s.curved {
 		n = min(n, len(c.runs))
 	}
 	first := len(s.race.limits) + 1
-	var all []reports.TunePoint
+	var all []TunePoint
 	most := 0.0
 	for _, c := range s.curved {
 		common := &candidate{cell: c.cell, settings: c.settings, runs: c.runs[:n]}
-		p := reports.TunePoint{Cell: *s.cell(common, best), Best: c == best}
+		p := TunePoint{Cell: *s.cell(common, best), Best: c == best}
 		p.Detection = Estimate(scenario.Aggregation{}, common.sample(first)).Mean
 		p.FalseEvictions = Estimate(scenario.Aggregation{}, common.sample(first+1)).Mean / s.report.Days
 		most = max(most, p.FalseEvictions)
@@ -144,14 +143,14 @@ func (s *Search) curve(best *candidate) []reports.TunePoint {
 		}
 	}
 	for i := range all {
-		all[i].Front = !slices.ContainsFunc(all, func(other reports.TunePoint) bool { return beats(&other, &all[i]) })
+		all[i].Front = !slices.ContainsFunc(all, func(other TunePoint) bool { return beats(&other, &all[i]) })
 	}
-	slices.SortStableFunc(all, func(a, b reports.TunePoint) int { return cmp.Compare(a.Detection, b.Detection) })
+	slices.SortStableFunc(all, func(a, b TunePoint) int { return cmp.Compare(a.Detection, b.Detection) })
 	return all
 }
 
 // beats reports whether a point is better than another one in one of both, and no worse in the other.
-func beats(p, other *reports.TunePoint) bool {
+func beats(p, other *TunePoint) bool {
 	return p.Detection <= other.Detection && p.FalseEvictions <= other.FalseEvictions &&
 		(p.Detection < other.Detection || p.FalseEvictions < other.FalseEvictions)
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"simulate/reports"
 	"simulate/sim/scenario"
 )
 
@@ -32,13 +31,8 @@ func FuzzMerge(f *testing.F) {
 			return
 		}
 		r := s.Report()
-		for _, err := range []error{
-			reports.SweepText(io.Discard, r, reports.TextOptions{}), reports.SweepCSV(io.Discard, r),
-			reports.SweepJSON(io.Discard, r), reports.SweepMarkdown(io.Discard, r),
-		} {
-			if err != nil {
-				t.Error(err)
-			}
+		if err := Render(io.Discard, r); err != nil {
+			t.Error(err)
 		}
 	})
 }

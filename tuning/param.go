@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
 
@@ -30,7 +30,7 @@ const mostValues = 1000
 //	PARAM  = KEY "=" ( VALUE { "," VALUE } | LOW ".." HIGH [ "/" N ] [ "/log" ] )
 //
 // The error is a *scenario.Errors with all that is wrong.
-func ParseParams(l check.Loaded, texts []scenario.ParamText) ([]Param, error) {
+func ParseParams(l runner.Loaded, texts []scenario.ParamText) ([]Param, error) {
 	var all []Param
 	var mistakes []scenario.Mistake
 	seen := map[string]string{} // path -> key of the parameter that sets it

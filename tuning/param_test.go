@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
 
@@ -60,7 +60,7 @@ func pointsOf(t *testing.T, d *datadriven.TestData, study *Study) ([]Point, erro
 // studyOf reads a study from the text of a scenario, and what --param would say.
 func studyOf(t testing.TB, text string, params ...string) (*Study, error) {
 	t.Helper()
-	source := check.Source{Name: "a.toml", Text: []byte(text)}
+	source := runner.Source{Name: "a.toml", Text: []byte(text)}
 	var flags []scenario.Override
 	if len(params) > 0 {
 		flags = append(flags, scenario.OverrideTexts("--param", "sweep.params", params))

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"simulate/reports"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -24,7 +23,7 @@ type Search struct {
 	Progress     func(runs, budget int) // is called whenever a run has ended; nil: nobody asks
 
 	race    *race
-	report  reports.Tune
+	report  Tune
 	known   map[string]*candidate // by the text of the resolved scenario
 	present *candidate
 	best    *candidate   // the winner, whatever its neighbours look like with the runs that they get later
@@ -37,7 +36,7 @@ type Settings []scenario.Change
 
 // Run searches. The report is about what was run until ctx ended. The error is a *BrokenError, or what the scenario has
 // against all points, or a budget that is too small.
-func (s *Search) Run(ctx context.Context) (reports.Tune, Settings, error) {
+func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 	if err := s.prepare(); err != nil {
 		return s.report, nil, err
 	}

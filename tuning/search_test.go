@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
 
@@ -36,8 +36,8 @@ subject-to = ["max(detection(w)) < 30s", "mean(rebalances(w)) <= 12.5"]
 // newSearch makes a search of parameters over the scenario above.
 func newSearch(t *testing.T, points int, params ...string) *Search {
 	t.Helper()
-	source := check.Source{Name: "w.toml", Text: []byte(searched)}
-	read := func(more ...scenario.Override) (check.Loaded, error) {
+	source := runner.Source{Name: "w.toml", Text: []byte(searched)}
+	read := func(more ...scenario.Override) (runner.Loaded, error) {
 		return source.Load(append(more, scenario.OverrideTexts("--param", "tune.params", params))...)
 	}
 	base, err := read()

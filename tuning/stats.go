@@ -7,7 +7,6 @@ import (
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
-	"simulate/reports"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -16,9 +15,9 @@ import (
 const tail = 0.025
 
 // Estimate says what one value of a sample of runs is, and how sure that is; NaN stands for a run without a value.
-func Estimate(over scenario.Aggregation, sample []float64) reports.Estimate {
+func Estimate(over scenario.Aggregation, sample []float64) MeanEstimate {
 	x := valued(sample)
-	e := reports.Estimate{Runs: len(x)}
+	e := MeanEstimate{Runs: len(x)}
 	if len(x) == 0 {
 		return e
 	}
@@ -34,7 +33,7 @@ func Estimate(over scenario.Aggregation, sample []float64) reports.Estimate {
 func valued(sample []float64) []float64 { return slices.DeleteFunc(slices.Clone(sample), math.IsNaN) }
 
 // value returns one value of many, and its interval if there is one.
-func value(over scenario.Aggregation, x []float64) (float64, *reports.Interval) {
+func value(over scenario.Aggregation, x []float64) (float64, *Interval) {
 	switch over.Kind {
 	case scenario.OfMin:
 		return slices.Min(x), nil
@@ -54,7 +53,7 @@ func hasInterval(over scenario.Aggregation) bool {
 
 // Differ compares two cells by the replications in which both have a value: those have one seed, so that what they share
 // by chance falls out. For means the interval is that of the mean of the differences (Student's t for pairs).
-func Differ(over scenario.Aggregation, sample, base []float64) *reports.Difference {
+func Differ(over scenario.Aggregation, sample, base []float64) *Difference {
 	var x, y, apart []float64
 	for i := range min(len(sample), len(base)) {
 		if a, b := sample[i], base[i]; !math.IsNaN(a) && !math.IsNaN(b) {
@@ -64,7 +63,7 @@ func Differ(over scenario.Aggregation, sample, base []float64) *reports.Differen
 	if len(apart) == 0 {
 		return nil
 	}
-	d := &reports.Difference{Pairs: len(apart)}
+	d := &Difference{Pairs: len(apart)}
 	if over.Kind == scenario.InEach || over.Kind == scenario.OfMean {
 		d.Value, d.Interval = mean(apart)
 		return d
@@ -76,14 +75,14 @@ func Differ(over scenario.Aggregation, sample, base []float64) *reports.Differen
 }
 
 // mean returns the mean and its interval by Student's t distribution, which takes two values at least.
-func mean(x []float64) (float64, *reports.Interval) {
+func mean(x []float64) (float64, *Interval) {
 	m, n := average(x), float64(len(x))
 	if n < 2 {
 		return m, nil
 	}
 	t := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile(1 - tail)
 	half := t * stat.StdErr(stat.StdDev(x, nil), n)
-	return m, &reports.Interval{Low: m - half, High: m + half}
+	return m, &Interval{Low: m - half, High: m + half}
 }
 
 // average adds from left to right, which gives the same bits on all processors; gonum's sum does not. A mean of whole
@@ -103,7 +102,7 @@ func percentile(x []float64, p metrics.Percentile) float64 { return x[p.Rank(len
 // below it has a binomial distribution, whatever they are of. Nil when the sample has no such values.
 //
 // David, Nagaraja: Order Statistics, 3rd ed. (Wiley, 2003), section 7.1.
-func percentileInterval(x []float64, p metrics.Percentile) *reports.Interval {
+func percentileInterval(x []float64, p metrics.Percentile) *Interval {
 	n := len(x)
 	below := distuv.Binomial{N: float64(n), P: float64(p) / float64(metrics.Hundred)}
 	low, high := 0, n+1
@@ -116,11 +115,11 @@ func percentileInterval(x []float64, p metrics.Percentile) *reports.Interval {
 	if low < 1 || high > n {
 		return nil
 	}
-	return &reports.Interval{Low: x[low-1], High: x[high-1]}
+	return &Interval{Low: x[low-1], High: x[high-1]}
 }
 
 // Narrow reports whether a value is known within a share of it, on both sides.
-func Narrow(value float64, i *reports.Interval, share float64) bool {
+func Narrow(value float64, i *Interval, share float64) bool {
 	most := share * math.Abs(value)
 	return i != nil && i.High-value <= most && value-i.Low <= most
 }

@@ -9,15 +9,15 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
 // Study is a scenario, what is varied in it, and what is measured.
 type Study struct {
-	Base    check.Loaded                                     // without any change
-	Load    func(...scenario.Override) (check.Loaded, error) // reads it again with changes
+	Base    runner.Loaded                                     // without any change
+	Load    func(...scenario.Override) (runner.Loaded, error) // reads it again with changes
 	Params  []Param
 	Metrics []scenario.Metric
 }
@@ -41,7 +41,7 @@ func Metrics(s *scenario.Scenario) []scenario.Metric {
 // Cell is a point that is put into the scenario of a study.
 type Cell struct {
 	Point   Point
-	Loaded  check.Loaded
+	Loaded  runner.Loaded
 	queries []metrics.Query
 }
 
@@ -65,7 +65,7 @@ func (s *Study) Cell(at Point) (*Cell, error) {
 	return s.cell(at, loaded), nil
 }
 
-func (s *Study) cell(at Point, loaded check.Loaded) *Cell {
+func (s *Study) cell(at Point, loaded runner.Loaded) *Cell {
 	c := &Cell{Point: at, Loaded: loaded}
 	for _, m := range s.Metrics {
 		c.queries = append(c.queries, m.Query)
@@ -127,7 +127,7 @@ type Values []float64
 // Evaluate runs one replication of a cell, numbered from 0. Replication r has the same seed in all cells. The error is
 // that of ctx, an invariant of the simulator that broke, or that the run spins.
 func (c *Cell) Evaluate(ctx context.Context, r int) (Values, error) {
-	measured, err := check.Measure(ctx, c.Loaded, r, c.queries)
+	measured, err := runner.Measure(ctx, c.Loaded, r, c.queries)
 	if err != nil {
 		return nil, err
 	}

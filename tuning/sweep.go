@@ -3,8 +3,6 @@ package tuning
 import (
 	"context"
 	"math"
-
-	"simulate/reports"
 )
 
 // Sweep is a plan and the runs that there are of it.
@@ -165,17 +163,17 @@ func (s *Sweep) Progress() (done, planned int) {
 }
 
 // Report says what the runs came to.
-func (s *Sweep) Report() reports.Sweep {
+func (s *Sweep) Report() SweepResult {
 	p := &s.Plan
-	r := reports.Sweep{
+	r := SweepResult{
 		Scenario: p.Scenario, Question: p.Question, Seed: p.Seed, Kafka: p.Kafka, Duration: p.Duration, Design: p.Design,
 		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base,
 	}
 	for _, m := range p.Metrics {
-		r.Metrics = append(r.Metrics, reports.SweepMetric{Text: m.Text, Type: m.Type})
+		r.Metrics = append(r.Metrics, SweepMetric{Text: m.Text, Type: m.Type})
 	}
 	for i, at := range p.Points {
-		c := reports.SweepCell{Values: at, Runs: s.done(i, p.Replications)}
+		c := SweepCell{Values: at, Runs: s.done(i, p.Replications)}
 		for m := range p.Metrics {
 			c.Metrics = append(c.Metrics, s.estimate(i, m))
 		}
@@ -186,7 +184,7 @@ func (s *Sweep) Report() reports.Sweep {
 	return r
 }
 
-func (s *Sweep) estimate(cell, metric int) reports.Estimate {
+func (s *Sweep) estimate(cell, metric int) MeanEstimate {
 	over, sample := s.Plan.Metrics[metric].over(), s.sample(cell, metric)
 	e := Estimate(over, sample)
 	if base := s.Plan.Base; cell != base {

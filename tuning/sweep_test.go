@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"simulate/reports"
 )
 
 // plan makes a sweep of the fleet of these tests.
@@ -35,13 +33,8 @@ func plan(t *testing.T, o Options) *Sweep {
 func bytesOf(t *testing.T, s *Sweep) string {
 	t.Helper()
 	var b bytes.Buffer
-	for _, err := range []error{
-		reports.SweepText(&b, s.Report(), reports.TextOptions{}), reports.SweepCSV(&b, s.Report()),
-		reports.SweepJSON(&b, s.Report()), reports.SweepMarkdown(&b, s.Report()),
-	} {
-		if err != nil {
-			t.Fatal(err)
-		}
+	if err := Render(&b, s.Report()); err != nil {
+		t.Fatal(err)
 	}
 	return b.String()
 }

@@ -1,0 +1,71 @@
+package runner
+
+import "time"
+
+// Advice is which changes of the scenario would have helped with its stuck stays, as runs with them show.
+type Advice struct {
+	Stays       []StayAdvice // those that something was to be tried for
+	Runs        int          // how often the scenario ran again
+	Interrupted bool         // by the user; what is missing was not tried
+}
+
+// StayAdvice is what was tried for one stuck stay.
+type StayAdvice struct {
+	Group   string
+	Stay    int // its index in the group's Stuck
+	Trials  []Trial
+	Untried int // values that a bound on the number of runs left out
+}
+
+// Trial is the run with one change.
+type Trial struct {
+	Change  string // KEY=VALUE, as --set takes it
+	What    string // the change in words, the subject of a sentence
+	Kind    AdviceKind
+	Member  string // the process that the group waited for, "" when unknown or none
+	Holds   bool   // whether the change does what its kind says
+	Outcome Outcome
+	Now     Measured // without the change
+	Then    Measured // with it, up to where the run came
+}
+
+// AdviceKind is what a change is good for.
+type AdviceKind uint8
+
+// The kinds of advice.
+const (
+	EndsWait     AdviceKind = iota // the stay is no longer than stuck-after, or there is none
+	SparesMember                   // the member is removed less often
+)
+
+var adviceKinds = [...]string{"ends-wait", "spares-member"}
+
+func (k AdviceKind) String() string { return adviceKinds[k] }
+
+// Measured is what a run comes to for one group, as far as changes are compared by it.
+type Measured struct {
+	Stay        time.Duration // the stay that it is about; 0 when there is none
+	Elsewhere   time.Duration // the longest other stay in PreparingRebalance or CompletingRebalance
+	Stuck       int           // stays longer than stuck-after
+	Removed     int           // how often the member was removed: evicted, made to leave by its poll timeout, or fenced
+	Left        int           // how often it left otherwise
+	Others      int           // how often other members were removed
+	Rebalances  int
+	LongestStop time.Duration // of one live process in one rebalance
+	Stopped     time.Duration // in which no running process of the group held anything
+	Unassigned  time.Duration // partition x time
+	Failures    int           // exceptions that ended an application
+}
+
+// Stay returns the advice on a group's stay; nil when there is none.
+func (a *Advice) Stay(group string, stay int) *StayAdvice {
+	if a == nil {
+		return nil
+	}
+	for i := range a.Stays {
+		if s := &a.Stays[i]; s.Group == group && s.Stay == stay {
+			return s
+		}
+	}
+	return nil
+}

@@ -1,0 +1,2 @@
+// Package analysisreport renders the analysis of logs as text, JSON and HTML.
+package analysisreport

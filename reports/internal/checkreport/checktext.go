@@ -1,0 +1,129 @@
+package checkreport
+
+import (
+	"fmt"
+	"io"
+
+	"simulate/check"
+	"simulate/internal/runner"
+	"simulate/reports/internal/cifmt"
+	"simulate/reports/internal/phrase"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/clock"
+)
+
+// CheckTextOptions says how CheckText writes.
+type CheckTextOptions struct {
+	textfmt.TextOptions
+	Quiet bool // nothing about files that passed
+}
+
+// CheckText writes what a check came to for people, at 80 columns: first the files that failed, each expectation with
+// its value, what it failed by and the command that shows more; then those that passed; at last the tally. Places and
+// commands stay in one line, whatever its width, so that editors find them and shells take them. No line begins with what
+// a CI system would obey in its log: "::" of GitHub, nor is there a "##" of GitHub, Azure or TeamCity.
+func CheckText(w io.Writer, c check.Checked, o CheckTextOptions) error {
+	p := textfmt.Page{Color: o.Color, All: o.All}
+	for _, f := range checkedBad(&c) {
+		writeFailedFile(&p, f)
+	}
+	for i := range c.Files {
+		f := &c.Files[i]
+		if f.Verdict == check.FilePassed && !o.Quiet {
+			writePassedFile(&p, f)
+		}
+	}
+	p.Line(c.Tally())
+	_, err := w.Write(cifmt.Unheeded(p.Bytes()))
+	return err
+}
+
+func writeFailedFile(p *textfmt.Page, f *check.CheckedFile) {
+	word := p.Bad("FAIL")
+	if f.Verdict == check.FileInterrupted {
+		word = p.Bad("CUT") + " "
+	}
+	p.Line(word + "  " + textfmt.Clean(f.Name) + ": " + fileWords(f))
+	told := shown{}
+	for i := range f.Report.Expectations {
+		if e := &f.Report.Expectations[i]; !e.Pass {
+			writeFailedExpectation(p, f, e, told)
+		}
+	}
+	writeRaces(p, f)
+	if fileWorthReplay(f) {
+		p.Line("  " + fileReplay(f))
+	}
+	p.Blank()
+}
+
+func writePassedFile(p *textfmt.Page, f *check.CheckedFile) {
+	p.Line(p.Good("ok") + "    " + textfmt.Clean(f.Name) + ": " + fileWords(f))
+	writeRaces(p, f)
+}
+
+func writeRaces(p *textfmt.Page, f *check.CheckedFile) {
+	for i := range f.Report.Races {
+		r := &f.Report.Races[i]
+		p.Line("  " + filePlace(f, r.Line) + ": " + raceWords(r))
+		p.Line("    " + fileReplayRace(f, r))
+	}
+}
+
+// writeFailedExpectation tells of one. What several expectations failed by is told once.
+func writeFailedExpectation(p *textfmt.Page, f *check.CheckedFile, e *runner.Expectation, told shown) {
+	p.Line(fmt.Sprintf("  %s: %s: %s", filePlace(f, e.Line), textfmt.Clean(e.That), phrase.GotWords(e)))
+	if words := fileUpdateWords(f, e); words != "" {
+		p.Para("    ", "    ", words)
+	}
+	above := told.take(e.Responsible)
+	for _, t := range expectationBecause(e, above) {
+		writeTold(p, t)
+	}
+	for _, command := range fileReplays(f, e) {
+		if !above.chain && command != fileReplay(f) { // that one comes at the end
+			p.Line("    " + command)
+		}
+	}
+}
+
+// shown is what was told of a file: chains of rebalances, the last steps to what happened to members, stuck stays.
+type shown map[any]bool
+
+// take notes what is about to be told, and returns what of it was told before.
+func (s shown) take(r *runner.Responsible) known {
+	var above known
+	if r == nil {
+		return above
+	}
+	above.chain = r.Cause.Chain != nil && s.add(r.Cause.Chain)
+	if n := len(r.Cause.Steps); n > 0 {
+		above.steps = s.add(r.Cause.Steps[n-1])
+	}
+	if m := &r.Moment; m.Stuck != nil {
+		above.stay = s.add(stay{m.Group, m.At})
+	}
+	return above
+}
+
+// stay is a stuck stay, which each expectation has a copy of.
+type stay struct {
+	group string
+	since clock.Time
+}
+
+func (s shown) add(key any) bool {
+	before := s[key]
+	s[key] = true
+	return before
+}
+
+// writeTold writes a line with its instant in a column of its own.
+func writeTold(p *textfmt.Page, t told) {
+	const column = 17
+	if t.when == "" {
+		p.Para("    ", "      ", t.what)
+		return
+	}
+	p.Para(fmt.Sprintf("      %-10s ", t.when), textfmt.Indent(column), t.what)
+}

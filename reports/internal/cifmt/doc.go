@@ -1,0 +1,2 @@
+// Package cifmt escapes text for CI logs, GitHub annotations and Markdown.
+package cifmt

@@ -1,0 +1,2 @@
+// Package jsonfmt has the encoder and the value types that all JSON reports share.
+package jsonfmt

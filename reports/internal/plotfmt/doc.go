@@ -1,0 +1,2 @@
+// Package plotfmt has the canvas, legend and axes that all plots share.
+package plotfmt

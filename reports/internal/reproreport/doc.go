@@ -1,0 +1,2 @@
+// Package reproreport renders the result of reproduce as text and JSON.
+package reproreport

@@ -1,0 +1,81 @@
+package reproreport
+
+import (
+	"bytes"
+	"io"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"simulate/reports/internal/reporttest"
+	"simulate/reports/internal/textfmt"
+	"simulate/reproduce"
+)
+
+// reproductions has a scenario that repeats its log, and one of a hostile name that does not.
+func reproductions() map[string]reproduce.Reproduction {
+	return map[string]reproduce.Reproduction{
+		"reproduction": {
+			Group: "orders", From: "2026-03-04 09:15:00.120", To: "2026-03-04 09:18:12.496", Scenario: "incident.toml", Runs: 5, Ended: reproduce.SearchRight,
+			Rebalances: reproduce.Repeated{Logged: 4, Simulated: 4, Matched: 4}, Stays: reproduce.Repeated{Logged: 11, Simulated: 11, Matched: 11}, Within: time.Second, Furthest: 36 * time.Millisecond, Members: 3,
+			Settings: []reproduce.Inferred{
+				{Fleet: "orders", Key: "client", Value: "java", Origin: "derived", Why: "it says why it joins or leaves as Java consumers since 3.2 do"},
+				{Fleet: "", Key: "group.initial.rebalance.delay.ms", Value: "3000", Origin: "assumed", Why: "the default"},
+			},
+			Doubts: []string{"who was late where all waited"},
+		},
+		"reproduction-partly": reproductionOf("orders"),
+		"reproduction-none": {
+			Group: "orders", From: "2026-03-04 09:15:00.120", To: "2026-03-04 09:15:00.120", ClientView: true, Runs: 44, Ended: reproduce.SearchSettled,
+			Rebalances: reproduce.Repeated{Logged: 1}, Within: time.Second, Members: 1, Remaining: []reproduce.Remaining{{Logged: "a rebalance"}},
+		},
+	}
+}
+
+func reproductionOf(group string) reproduce.Reproduction {
+	r := reproduce.Reproduction{
+		Group: group, From: "2026-03-04 09:15:00.120", To: "2026-03-04 09:18:12.496", ClientView: true, Runs: 300, Ended: reproduce.SearchSpent,
+		Rebalances: reproduce.Repeated{Logged: 4, Simulated: 3, Matched: 2}, Stays: reproduce.Repeated{Logged: 11, Simulated: 9, Matched: 7}, Within: time.Second, Furthest: 12 * time.Second, Members: 1,
+		Settings: []reproduce.Inferred{{Fleet: group, Key: "session.timeout.ms", Value: "45000", Origin: "given", Why: "by --set"}},
+	}
+	for i := range mostRemaining + 2 {
+		at := time.Duration(i) * time.Second
+		r.Remaining = append(r.Remaining, []reproduce.Remaining{
+			{At: at, Logged: "a rebalance (left)", Simulated: ""}, {At: at, Logged: "", Simulated: "the leader's assignment"}, {At: at, Logged: "a join phase with 3 members after 2s", Simulated: "after 14s"},
+		}[i%3])
+	}
+	return r
+}
+
+func TestReproductionText(t *testing.T) {
+	for name, r := range reproductions() {
+		var b bytes.Buffer
+		if err := ReproductionText(&b, r); err != nil {
+			t.Fatal(err)
+		}
+		reporttest.CompareGolden(t, "testdata/"+name+".txt", b.String())
+		for line := range strings.Lines(b.String()) {
+			if utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > textfmt.Width {
+				t.Errorf("%s: %q is too long", name, line)
+			}
+		}
+	}
+}
+
+func TestReproductionJSON(t *testing.T) {
+	schema := reporttest.Compile(t, "reproduction")
+	for name, r := range reproductions() {
+		write := func(w io.Writer) error { return ReproductionJSON(w, r) }
+		var b bytes.Buffer
+		if err := write(&b); err != nil {
+			t.Fatal(err)
+		}
+		reporttest.CompareGolden(t, "testdata/"+name+".json", b.String())
+		reporttest.KeepsSchema(t, schema, name, write)
+	}
+}
+
+func TestHostileNamesInReproduction(t *testing.T) {
+	reporttest.CheckInert(t, "json", reproductionOf, ReproductionJSON, reporttest.TextJSONShape)
+}

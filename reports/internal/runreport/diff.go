@@ -1,0 +1,117 @@
+package runreport
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"simulate/diff"
+	"simulate/reports/internal/phrase"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/sim/trace"
+)
+
+// Diff writes what two runs have in common and in what they differ, for people, at 80 columns.
+func Diff(w io.Writer, r diff.Result, o textfmt.TextOptions) error {
+	p := textfmt.Page{Color: o.Color, All: o.All}
+	writeDiff(&p, &r)
+	_, err := w.Write(p.Bytes())
+	return err
+}
+
+func writeDiff(p *textfmt.Page, r *diff.Result) {
+	writeSide(p, "A", &r.A)
+	writeSide(p, "B", &r.B)
+	if a, b := r.A.Header.StuckAfter, r.B.Header.StuckAfter; a != b {
+		p.Para("   ", "   ", "A stay is stuck after "+metrics.Duration(a)+" in A, after "+metrics.Duration(b)+" in B")
+	}
+	p.Blank()
+	writeParting(p, r)
+	for i := range r.Groups {
+		if !r.Same() {
+			d := diffText{p, &r.Groups[i]}
+			d.write()
+		}
+	}
+}
+
+// writeSide says which run a side is.
+func writeSide(p *textfmt.Page, letter string, s *diff.Side) {
+	name, first, rest := textfmt.Clean(s.Name), letter+"  ", textfmt.Indent(3)
+	if s.Header.Scenario != s.Name {
+		name += ": " + textfmt.Clean(s.Header.Scenario)
+	}
+	p.Para(first, rest, fmt.Sprintf("%s  seed %d  Kafka %s  %s  trace %s",
+		name, s.Header.Seed, textfmt.Clean(s.Header.Kafka), metrics.Duration(s.Header.Duration), s.Digest))
+	if len(s.Changes) > 0 {
+		p.Para(rest, rest, "with "+textfmt.Clean(strings.Join(s.Changes, ", ")))
+	}
+	if cut := s.Cut(); cut != "" {
+		p.Para(rest, rest, p.Bad(strings.ToUpper(textfmt.Clean(cut)))+" at "+phrase.Instant(s.Summary.To)+": its numbers end there")
+	}
+}
+
+func writeParting(p *textfmt.Page, r *diff.Result) {
+	part := r.Parting
+	switch {
+	case r.Same():
+		p.Para("", "", p.Good("The same")+": A and B have the same events and the same numbers.")
+		return
+	case r.SameEvents():
+		p.Para("", "", "A and B have the same events; only what is counted differs.")
+		return
+	case part == nil:
+		p.Para("", "", "A and B differ only in what is set or drawn, such as timeouts and member ids, or in the order of what happens "+
+			"at one instant; nothing happens otherwise.")
+		return
+	}
+	after := "at their first event"
+	if part.Alike > 0 {
+		after = "after " + metrics.Plural(part.Alike, "event") + " that are alike"
+	}
+	p.Para("", "", "A and B part "+after+":")
+	p.Para("  A  ", textfmt.Indent(17), happeningLine(part.A))
+	p.Para("  B  ", textfmt.Indent(17), happeningLine(part.B))
+	if sameWords(part) {
+		p.Para("  ", "  ", "They differ in the trace's "+textfmt.ListedTo(8, part.DifferIn)+".")
+	}
+}
+
+// happeningLine is when and what, in two columns.
+func happeningLine(e *trace.Event) string {
+	when := "-"
+	if e != nil {
+		when = phrase.Instant(e.At)
+	}
+	return fmt.Sprintf("%-11s %s", when, phrase.EventWords(e))
+}
+
+func sameWords(part *diff.Parting) bool { return happeningLine(part.A) == happeningLine(part.B) }
+
+// diffText writes one group of two runs.
+type diffText struct {
+	*textfmt.Page
+	diff *diff.Group
+}
+
+func (t *diffText) write() {
+	t.Blank()
+	name := "Group " + textfmt.Short(t.diff.Name)
+	switch {
+	case !t.diff.InB:
+		name += ", which only A has"
+	case !t.diff.InA:
+		name += ", which only B has"
+	}
+	rebalances, stuck, evictions := t.rebalanceRows(), t.stuckRows(), t.evictionRows()
+	if len(t.diff.Numbers) == 0 && rebalances.same() && stuck.same() && evictions.same() {
+		t.Para("", "", name+" is the same in both")
+		return
+	}
+	t.Para("", "", name)
+	t.numbers()
+	t.section("Rebalances", "rebalance", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "why"), rebalances)
+	t.section("Stuck", "stay", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "where, for whom"), stuck)
+	t.section("Evicted", "eviction", fmt.Sprintf("%-11s %-11s %s", "at in A", "at in B", "who and why"), evictions)
+}

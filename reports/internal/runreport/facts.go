@@ -1,0 +1,186 @@
+package runreport
+
+import (
+	"strconv"
+	"strings"
+
+	"simulate/reports/internal/phrase"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+)
+
+func factsOf(g *metrics.Group) textfmt.Facts {
+	f := failuresOf(g)
+	f.Add("Evicted", evictedWords(g))
+	if len(g.Leaves) > 0 {
+		f.Add("Left", leavesWords(g))
+	}
+	if g.PendingExpired > 0 {
+		f.Add("Unused ids", metrics.Plural(g.PendingExpired, "member id")+" handed out and not used in time")
+	}
+	if len(g.Fenced) > 0 {
+		f.Add("Fenced", fencedWords(g.Fenced))
+	}
+	if g.Assigned {
+		f.Add("Unassigned", metrics.Brief(g.Unassigned)+
+			", summed over the partitions that nobody held, from the first join phase on")
+	}
+	addRecords(&f, g.Records)
+	f.Add("Stopped", metrics.Brief(g.Stopped)+" in which no running consumer held anything, start-up included")
+	f.Add("Settled", phrase.SettledWords(g))
+	return f
+}
+
+// addRecords tells what became of records, where topics hold any.
+func addRecords(f *textfmt.Facts, r *metrics.Records) {
+	if r == nil {
+		return
+	}
+	lag := metrics.Plural(int(r.Lag), "record") + " not committed at the end"
+	if r.MaxLag > r.Lag {
+		lag += ", at most " + strconv.FormatInt(r.MaxLag, 10) + " at " + phrase.Instant(r.MaxAt)
+	}
+	f.Add("Lag", lag)
+	again := "nothing"
+	if n := len(r.Redeliveries); n > 0 {
+		names := make([]string, n)
+		for i, batch := range r.Redeliveries {
+			names[i] = textfmt.Short(batch.Who)
+		}
+		again = metrics.Plural(r.Redelivered, "record") + " that the group had got before, the first at " + phrase.Instant(r.Redeliveries[0].At) +
+			", in batches of " + textfmt.Tally(names)
+	}
+	f.Add("Redelivered", again)
+}
+
+// failuresOf has one line an error, in the order of their first occurrence.
+func failuresOf(g *metrics.Group) textfmt.Facts {
+	var f textfmt.Facts
+	addExceptions(&f, "Failed", g.Failures, "failure", phrase.Library.AfterFailure)
+	addExceptions(&f, "Threw", g.Thrown, "exception", phrase.Library.AfterException)
+	return f
+}
+
+func addExceptions(f *textfmt.Facts, name string, list []metrics.Failure, one string, after func(phrase.Library) string) {
+	for _, alike := range byError(list) {
+		f.Add(name, failedWords(alike, one, after(phrase.LibraryOf(alike[0].Client))))
+		name = ""
+	}
+}
+
+// byError groups failures by their error and library, in the order of the first of each.
+func byError(list []metrics.Failure) [][]metrics.Failure {
+	var groups [][]metrics.Failure
+	place := map[string]int{}
+	for _, f := range list {
+		key := phrase.FailureName(&f) + " " + f.Client
+		i, ok := place[key]
+		if !ok {
+			i = len(groups)
+			groups = append(groups, nil)
+			place[key] = i
+		}
+		groups[i] = append(groups[i], f)
+	}
+	return groups
+}
+
+// failedWords tells of failures by one error: who and when while there are few, else who how often.
+func failedWords(list []metrics.Failure, one, meaning string) string {
+	meaning = " (" + meaning + ")"
+	names := make([]string, len(list))
+	for i, f := range list {
+		names[i] = textfmt.Short(f.Who)
+	}
+	if len(list) > textfmt.Few {
+		return metrics.Plural(len(list), one) + " from " + phrase.Instant(list[0].At) + " on: " + phrase.FailureName(&list[0]) +
+			meaning + ": " + textfmt.Tally(names)
+	}
+	for i, f := range list {
+		names[i] += " at " + phrase.Instant(f.At)
+	}
+	return strings.Join(names, ", ") + ": " + phrase.FailureName(&list[0]) + meaning
+}
+
+// neverWords says why a group never came to exist: without an exception, a JoinGroup that reaches the
+// coordinator creates it.
+func neverWords(g *metrics.Group) string {
+	var reasons []string
+	for _, alike := range byError(g.Failures) {
+		reasons = append(reasons, textfmt.AndOthers(textfmt.Short(alike[0].Who), len(alike))+" failed with "+phrase.FailureName(&alike[0]))
+	}
+	if len(reasons) == 0 {
+		return "no JoinGroup of its consumers reached the broker"
+	}
+	return strings.Join(reasons, ", ")
+}
+
+// evictedWords names the members while there are few of them.
+func evictedWords(g *metrics.Group) string {
+	list := g.Evictions
+	if len(list) == 0 {
+		return "nobody"
+	}
+	names := make([]string, len(list))
+	for i, e := range list {
+		names[i] = phrase.NameOf(e.Who, e.Member)
+	}
+	if len(list) > textfmt.Few {
+		return metrics.Plural(len(list), "member") + ", " + evictedByCause(g) + ": " + textfmt.Tally(names)
+	}
+	for i := range list {
+		names[i] += " at " + phrase.Instant(list[i].At) + " (" + phrase.EvictionWords(&list[i]) + ")"
+	}
+	return strings.Join(names, ", ")
+}
+
+func evictedByCause(g *metrics.Group) string {
+	var parts []string
+	for _, cause := range metrics.EvictionCauses() {
+		switch n := g.EvictionsBy(cause.String()); n {
+		case 0:
+		case len(g.Evictions):
+			return "all by " + phrase.CauseNoun(cause)
+		default:
+			parts = append(parts, strconv.Itoa(n)+" by "+phrase.CauseNoun(cause))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// leavesWords names the members while there are few of them.
+func leavesWords(g *metrics.Group) string {
+	names := make([]string, len(g.Leaves))
+	for i, l := range g.Leaves {
+		names[i] = phrase.NameOf(l.Who, l.Member)
+	}
+	if len(names) > textfmt.Few {
+		return metrics.Plural(len(names), "member") + pollTimeouts(g) + ": " + textfmt.Tally(names)
+	}
+	for i, l := range g.Leaves {
+		names[i] += " at " + phrase.Instant(l.At)
+		if l.PollTimeout {
+			names[i] += " (max.poll.interval.ms ran out)"
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func pollTimeouts(g *metrics.Group) string {
+	switch n := g.LeftByPollTimeout(); n {
+	case 0:
+		return ""
+	case len(g.Leaves):
+		return ", because max.poll.interval.ms ran out"
+	default:
+		return ", " + strconv.Itoa(n) + " because max.poll.interval.ms ran out"
+	}
+}
+
+func fencedWords(list []metrics.Fencing) string {
+	names := make([]string, len(list))
+	for i, f := range list {
+		names[i] = phrase.NameOf(f.Who, f.Member)
+	}
+	return metrics.Plural(len(list), "request") + " of a process whose group.instance.id another one took over: " + textfmt.Tally(names)
+}

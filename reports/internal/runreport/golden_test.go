@@ -1,0 +1,59 @@
+package runreport
+
+import (
+	"bytes"
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+	"unicode"
+
+	"github.com/google/go-cmp/cmp"
+
+	"simulate/internal/runner"
+	"simulate/reports/internal/reporttest"
+	"simulate/reports/internal/textfmt"
+)
+
+func TestText(t *testing.T) {
+	reporttest.Golden(t, "text", func(w io.Writer, r runner.Report) error { return Text(w, r, textfmt.TextOptions{}) })
+}
+
+// Whatever names there are: no line is wider than a terminal, and nothing reaches it that it would obey.
+func TestTextIsTame(t *testing.T) {
+	for _, run := range reporttest.HandMadeRuns() {
+		var b bytes.Buffer
+		if err := Text(&b, run.Report(), textfmt.TextOptions{All: true}); err != nil {
+			t.Fatal(err)
+		}
+		for _, line := range strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n") {
+			if textfmt.Columns(line) > textfmt.Width {
+				t.Errorf("%d columns: %q", textfmt.Columns(line), line)
+			}
+			for _, r := range line {
+				if !unicode.IsPrint(r) {
+					t.Errorf("%q in %q", r, line)
+				}
+			}
+		}
+	}
+}
+
+// Colour adds escape sequences and changes nothing else.
+func TestColor(t *testing.T) {
+	r := reporttest.StuckClosed().Report()
+	var bare, painted bytes.Buffer
+	if err := Text(&bare, r, textfmt.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if err := Text(&painted, r, textfmt.TextOptions{Color: true}); err != nil {
+		t.Fatal(err)
+	}
+	without := regexp.MustCompile("\x1b\\[[0-9]*m").ReplaceAllString(painted.String(), "")
+	if without == painted.String() {
+		t.Error("no colour when asked")
+	}
+	if diff := cmp.Diff(bare.String(), without); diff != "" {
+		t.Errorf("colour changes the text (-bare +painted)\n%s", diff)
+	}
+}

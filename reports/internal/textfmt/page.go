@@ -1,0 +1,101 @@
+package textfmt
+
+import (
+	"bytes"
+	"strings"
+	"unicode/utf8"
+)
+
+const Width = 80
+
+// Page is text with lines of at most 80 columns where words allow.
+type Page struct {
+	bytes.Buffer
+	Color bool
+	All   bool // write long lists in full
+}
+
+func (p *Page) Blank() { p.WriteByte('\n') }
+
+// Para writes text after a first indent and breaks it between words; the lines that follow begin with
+// the other one. A word that is longer than a line is cut.
+func (p *Page) Para(first, rest, text string) {
+	line := first
+	bare := true // nothing but the indent so far
+	for _, word := range pieces(text, Width-Columns(rest)) {
+		switch {
+		case bare:
+			line += word
+		case Columns(line)+Columns(word)+1 > Width:
+			p.Line(line)
+			line = rest + strings.TrimLeft(word, " ")
+		default:
+			line += " " + word
+		}
+		bare = false
+	}
+	p.Line(line)
+}
+
+// Pair writes a left and a right text in one line, the right one in its own column, or in two lines.
+func (p *Page) Pair(first, rest, left, right string) {
+	const column = 52
+	if gap := column - Columns(first+left); gap > 0 && column+Columns(right) <= Width {
+		p.Line(first + left + strings.Repeat(" ", gap) + right)
+		return
+	}
+	p.Para(first, rest, left)
+	p.Para(rest, rest, right)
+}
+
+func (p *Page) Line(s string) {
+	p.WriteString(strings.TrimRight(s, " "))
+	p.WriteByte('\n')
+}
+
+// pieces splits a text at its blanks and cuts words that are wider than most.
+func pieces(text string, most int) []string {
+	var list []string
+	for _, word := range strings.Split(text, " ") {
+		for Columns(word) > most {
+			cut := len(string([]rune(word)[:most]))
+			list = append(list, word[:cut])
+			word = word[cut:]
+		}
+		list = append(list, word)
+	}
+	return list
+}
+
+func Indent(n int) string { return strings.Repeat(" ", n) }
+
+// Escape sequences of ANSI terminals.
+const (
+	Red   = "\x1b[31m"
+	Green = "\x1b[32m"
+	Plain = "\x1b[0m"
+)
+
+func (p *Page) Bad(s string) string  { return p.painted(Red, s) }
+func (p *Page) Good(s string) string { return p.painted(Green, s) }
+
+func (p *Page) painted(color, s string) string {
+	if !p.Color {
+		return s
+	}
+	return color + s + Plain
+}
+
+// Columns counts the columns of a text, escape sequences aside.
+func Columns(s string) int {
+	for _, sequence := range []string{Red, Green, Plain} {
+		s = strings.ReplaceAll(s, sequence, "")
+	}
+	return utf8.RuneCountInString(s)
+}
+
+// TextOptions says how Text writes.
+type TextOptions struct {
+	Color bool // colour for verdicts; the words say the same
+	All   bool // every line of long lists, not only the first and the last ones
+}

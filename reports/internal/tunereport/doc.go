@@ -1,0 +1,2 @@
+// Package tunereport renders the results of sweep and tune.
+package tunereport
