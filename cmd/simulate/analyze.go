@@ -179,7 +179,7 @@ func (f *analyzeFlags) report(r *logs.Reader, fold *incident.Fold, stdin *heard)
 func (f *analyzeFlags) write(t *terminal, out *output, a reports.Analysis) error {
 	write := analysisFormats[f.format]
 	if f.out == "" {
-		return write(t.stdout, a, reports.TextOptions{Color: t.color()})
+		return write(t.stdout, a, t.textOptions())
 	}
 	if err := write(out.buffer, a, reports.TextOptions{}); err != nil {
 		return out.wrong(err)

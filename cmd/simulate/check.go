@@ -95,7 +95,7 @@ var checkFormats = map[string]func(io.Writer, reports.Checked) error{
 // writer returns what writes the form that --format names.
 func (f *checkFlags) writer(t *terminal) (func(io.Writer, reports.Checked) error, error) {
 	if f.format == "text" {
-		o := reports.CheckTextOptions{TextOptions: reports.TextOptions{Color: t.color()}, Quiet: t.quiet}
+		o := reports.CheckTextOptions{TextOptions: t.textOptions(), Quiet: t.quiet}
 		return func(w io.Writer, c reports.Checked) error { return reports.CheckText(w, c, o) }, nil
 	}
 	if write := checkFormats[f.format]; write != nil {

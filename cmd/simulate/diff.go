@@ -88,7 +88,7 @@ func runDiff(t *terminal, args []string, f *diffFlags) error {
 		}
 	}
 	result := diff.Compare(runs[0].side, runs[1].side)
-	if err := write(t.stdout, result, reports.TextOptions{Color: t.color()}); err != nil {
+	if err := write(t.stdout, result, t.textOptions()); err != nil {
 		return err
 	}
 	return ended(check.Differ(&result))

@@ -81,7 +81,7 @@ func explainScenario(t *terminal, name string, f *explainFlags) error {
 	if most := e.MostRebalances(); f.number > most && ctx.Err() == nil {
 		return fmt.Errorf("--rebalance %d: no group rebalanced so often; the most is %d", f.number, most)
 	}
-	if err := reports.Explain(t.stdout, e, chosen, reports.TextOptions{Color: t.color()}); err != nil {
+	if err := reports.Explain(t.stdout, e, chosen, t.textOptions()); err != nil {
 		return err
 	}
 	if ctx.Err() != nil && (f.ablate && e.Ablations == nil || other != nil && e.WhyNot == nil) {

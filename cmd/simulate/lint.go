@@ -145,7 +145,7 @@ func lintFormatOf(t *terminal, name string) (func(io.Writer, []reports.Linted) e
 	switch name {
 	case "text":
 		return func(w io.Writer, files []reports.Linted) error {
-			return reports.Lint(w, files, reports.TextOptions{Color: t.color()})
+			return reports.Lint(w, files, t.textOptions())
 		}, nil
 	case "json":
 		return reports.LintJSON, nil

@@ -100,7 +100,7 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 		return err
 	}
 	broken := f.advise(ctx, t, &report, loaded, read)
-	if err := f.forms.chosen().write(t.stdout, report, reports.TextOptions{Color: t.color()}); err != nil {
+	if err := f.forms.chosen().write(t.stdout, report, t.textOptions()); err != nil {
 		return err
 	}
 	if err := f.forms.fill(&out, report); err != nil {

@@ -62,7 +62,7 @@ func (o *sweepOutput) prepare() error {
 func (o *sweepOutput) write(t *terminal, s reports.Sweep) error {
 	for _, f := range sweepFormats {
 		if f.name == o.format {
-			if err := f.write(t.stdout, s, reports.TextOptions{Color: t.color()}); err != nil {
+			if err := f.write(t.stdout, s, t.textOptions()); err != nil {
 				return err
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"simulate/check"
+	"simulate/reports"
 )
 
 // terminal is what a command talks to, and how.
@@ -19,7 +20,7 @@ type terminal struct {
 	colors         bool // stdout is a terminal that shows colour
 	live           bool // stderr is a terminal, for what is rewritten in place
 
-	quiet, noColor bool // flags
+	quiet, verbose, noColor bool // flags
 
 	guard guard
 }
@@ -53,6 +54,11 @@ func isTerminal(f *os.File) bool {
 }
 
 func (t *terminal) color() bool { return t.colors && !t.noColor }
+
+// textOptions returns the options for a text report on standard output.
+func (t *terminal) textOptions() reports.TextOptions {
+	return reports.TextOptions{Color: t.color(), All: t.verbose}
+}
 
 // warn tells about what is in a source without having an effect.
 func warn[W ~string](t *terminal, source string, warnings []W) {

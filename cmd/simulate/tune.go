@@ -118,7 +118,7 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	if err != nil {
 		return t.stopped(base.Name, err)
 	}
-	if err := tuneFormats[f.format](t.stdout, report, reports.TextOptions{Color: t.color()}); err != nil {
+	if err := tuneFormats[f.format](t.stdout, report, t.textOptions()); err != nil {
 		return err
 	}
 	if err := f.plot(t, report); err != nil {
