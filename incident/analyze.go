@@ -103,6 +103,7 @@ func (g *group) history(f *Fold) Group {
 	}
 	g.everybody(&out)
 	slices.SortStableFunc(out.Anomalies, func(a, b Anomaly) int { return cmp.Compare(a.Since, b.Since) })
+	out.Faults = g.faults(f)
 	g.judge(&out)
 	return out
 }

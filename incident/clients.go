@@ -78,6 +78,7 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	at := g.view.course.at(e)
 	c.precision = max(c.precision, e.Precision)
 	c.Member, c.Instance = cmp.Or(e.Member, c.Member), cmp.Or(e.Instance, c.Instance)
+	g.clues.fromClient(e, &f.clueRoom)
 	g.told(c, e, at)
 	g.view.course.last = at
 }

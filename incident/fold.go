@@ -11,16 +11,17 @@ import (
 
 // Fold turns events into an Analysis, one after the other. Its memory does not grow with their number.
 type Fold struct {
-	options Options
-	room    room
-	groups  map[string]*group
-	order   []*group // in the order of appearance
-	recent  *group   // that the last record was about
-	sources []source
-	writers writers
-	shards  map[shard][]*group
-	moves   kept[Move]
-	others  otherNames
+	options  Options
+	room     room
+	clueRoom room
+	groups   map[string]*group
+	order    []*group // in the order of appearance
+	recent   *group   // that the last record was about
+	sources  []source
+	writers  writers
+	shards   map[shard][]*group
+	moves    kept[Move]
+	others   otherNames
 
 	clientGroups map[string]*group // of a client, by its name, as its records with a group said
 	nameless     int32             // the source of all records that name no group; nobody: of several
@@ -48,7 +49,7 @@ type shard struct{ writer, partition int32 }
 func NewFold(o Options) *Fold {
 	o = o.withDefaults()
 	return &Fold{
-		options: o, room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
+		options: o, clueRoom: clueRoom, room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
 		shards: map[shard][]*group{}, refused: map[shard]logs.Event{}, clientGroups: map[string]*group{}, from: logs.NoTime, to: logs.NoTime,
 	}
 }
@@ -114,6 +115,7 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 	if !g.owned(f, w, e) {
 		return
 	}
+	g.clues.fromBroker(e, &f.clueRoom)
 	at := g.course.at(e)
 	if e.Kind >= logs.ConsumerJoined {
 		g.consumer(e, at)

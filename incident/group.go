@@ -46,6 +46,7 @@ type group struct {
 	view    *view     // what its clients say; nil while none did
 	samples *sampling // nil while there are none
 	causes  causes
+	clues   clues
 }
 
 func newGroup(name string, r *room, o *Options) *group {

@@ -92,6 +92,7 @@ type Group struct {
 	Anomalies    []Anomaly
 	AnomalyCount [metrics.ViciousCircle + 1]int // by AnomalyKind
 	Causes       []Cause                        // likely causes, the likeliest first
+	Faults       []Fault                        // the latest symptoms with their candidate faults, in order of time
 	Missing      []string                       // what would have to be logged to be sure
 	Samples      *Samples                       // what was seen of it at moments; nil when it was not sampled
 }

@@ -1,0 +1,393 @@
+package incident
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/trace"
+	"simulate/sim/wire"
+)
+
+// LateJoin is the longest join phase that default heartbeat intervals explain.
+const LateJoin = 4 * time.Second
+
+const (
+	prompt       = 2 * time.Second        // a running, connected client reacts within this time
+	simultaneous = 200 * time.Millisecond // between two lines about the same event
+	rolloutStep  = 5 * time.Minute        // between the restarts of one deployment
+	goneForGood  = 30 * time.Minute       // a client ID that returns later is taken for a new consumer
+)
+
+// classifier explains the symptoms in a broker log, with the help of client logs.
+type classifier struct {
+	clues     []clue
+	clients   []*clientLog
+	logOf     map[wire.MemberID]*clientLog
+	added     map[wire.MemberID]int // the clue with which a member joined
+	newcomers map[string][]int      // by client ID, the joins that are not yet a successor
+	reasons   map[wire.MemberID]string
+	removed   map[wire.MemberID]bool
+	fenced    map[wire.MemberID]bool
+
+	completed, preparing, loaded int // the latest clue of each kind; -1
+	faults                       []Fault
+}
+
+func brokerFaults(all []clue, clients []*clientLog) []Fault {
+	c := &classifier{
+		clues: all, clients: clients, logOf: map[wire.MemberID]*clientLog{}, added: map[wire.MemberID]int{}, newcomers: map[string][]int{},
+		reasons: map[wire.MemberID]string{}, removed: map[wire.MemberID]bool{}, fenced: map[wire.MemberID]bool{},
+		completed: -1, preparing: -1, loaded: -1,
+	}
+	c.index()
+	empty := false
+	for i, e := range all {
+		if symptom, ok := e.removal(); ok {
+			c.removal(i, symptom)
+		}
+		switch e.kind {
+		case logs.Preparing:
+			c.preparing, empty = i, empty || e.generation == 0
+		case logs.Completing:
+			if !empty {
+				c.joinPhase(i)
+			}
+			c.completed, empty = i, false
+		case logs.EmptyGroup:
+			c.completed, empty = i, true
+		case logs.GroupLoaded:
+			c.loaded = i
+			f := c.fault(i, SymptomCoordinator)
+			f.conclude("A broker loaded the group, so the coordinator moved or restarted.", FaultCoordinator)
+			c.faults = append(c.faults, f)
+		}
+	}
+	return c.faults
+}
+
+func (c *classifier) index() {
+	completed := map[int32]logs.Instant{}
+	for i, e := range c.clues {
+		switch {
+		case e.kind == logs.Completing && e.generation >= 0:
+			completed[e.generation] = e.at
+		case e.member == "":
+		case e.kind == logs.Fenced:
+			c.fenced[e.member] = true
+		case e.kind == logs.MemberAdded, e.kind == logs.Preparing && e.reason == trace.MemberJoined:
+			if _, known := c.added[e.member]; !known {
+				c.added[e.member] = i
+				c.newcomers[ClientOf(e.member)] = append(c.newcomers[ClientOf(e.member)], i)
+			}
+			c.reasons[e.member] = cmp.Or(e.text, c.reasons[e.member])
+		}
+	}
+	for _, l := range c.clients {
+		l.align(completed)
+		for _, e := range l.clues {
+			if e.member != "" {
+				c.logOf[e.member] = l
+			}
+		}
+	}
+}
+
+// removal reports whether a broker's clue ends a membership, and how.
+func (c clue) removal() (Symptom, bool) {
+	because := func(r trace.Reason) bool { return c.kind == logs.Preparing && c.reason == r }
+	switch {
+	case c.kind == logs.MemberFailed, because(trace.SessionExpired):
+		return SymptomExpired, true
+	case c.kind == logs.NotRejoined, c.kind == logs.NotSynced, because(trace.SyncExpired):
+		return SymptomNotRejoined, true
+	case c.kind == logs.MemberLeft, because(trace.Left) && c.member != "":
+		return SymptomLeft, true
+	case c.kind == logs.StaticReplaced, c.kind == logs.Fenced:
+		return SymptomReplaced, true
+	}
+	return SymptomUnusedID, c.kind == logs.PendingExpired
+}
+
+func (c *classifier) fault(i int, s Symptom) Fault {
+	e := c.clues[i]
+	f := Fault{Symptom: s, Member: e.member, Client: ClientOf(e.member), Since: logs.NoTime, At: e.at, Until: logs.NoTime, Lines: []logs.Place{e.place}}
+	if c.completed >= 0 {
+		f.Since = c.clues[c.completed].at
+	}
+	return f
+}
+
+func (c *classifier) removal(i int, symptom Symptom) {
+	e := c.clues[i]
+	if c.removed[e.member] || e.member == "" && i > 0 && c.clues[i-1].kind == logs.MemberFailed {
+		return // brokers log most removals twice
+	}
+	c.removed[e.member] = e.member != ""
+	f := c.fault(i, symptom)
+	switch symptom {
+	case SymptomUnusedID:
+		f.conclude(f.subject()+" requested a member ID and never joined with it.", FaultCrash, FaultNetwork)
+	case SymptomReplaced:
+		f.Until = f.At
+		c.replaced(&f)
+	case SymptomLeft:
+		c.succeed(&f, i)
+		c.left(&f, i)
+	default:
+		if added, ok := c.added[e.member]; ok && added > c.completed && c.preparing > c.completed && added >= c.preparing-1 && c.loaded < added {
+			return // it timed out while it waited for another member
+		}
+		from := i
+		if c.preparing > c.completed {
+			from = c.completed
+		}
+		c.succeed(&f, from)
+		c.evicted(&f, i)
+	}
+	c.faults = append(c.faults, f)
+}
+
+// succeed finds the member ID with which a consumer returned: the next one in its own log, or else the first new
+// member after a clue with the same client ID.
+func (c *classifier) succeed(f *Fault, from int) {
+	joins, own := c.newcomers[f.Client], c.logOf[f.Member]
+	if added, ok := c.added[f.Member]; ok {
+		from = max(from, added)
+	}
+	n, _ := slices.BinarySearch(joins, from+1)
+	if own != nil {
+		n += max(0, slices.IndexFunc(joins[n:], func(i int) bool { return c.logOf[c.clues[i].member] == own }))
+	}
+	if n == len(joins) || elapsed(f.At, c.clues[joins[n]].at) > goneForGood {
+		return
+	}
+	next := c.clues[joins[n]]
+	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)
+	c.newcomers[f.Client] = slices.Delete(joins, n, n+1)
+}
+
+// witness returns the log of the member of a fault, and its lines from the member's last join until its return.
+func (c *classifier) witness(f *Fault) (*clientLog, []clue) {
+	own, next := c.logOf[f.Member], c.logOf[f.Successor]
+	if own == nil && next == nil {
+		own = c.unnamedLog(f)
+	}
+	until := f.Until
+	if until != logs.NoTime {
+		until = until.Add(simultaneous)
+	}
+	var said []clue
+	if own != nil {
+		said = own.between(logs.NoTime, until)
+		for i, e := range slices.Backward(said) {
+			if e.joined() && e.at < f.At.Add(-simultaneous) && (f.Until == logs.NoTime || e.at < f.Until) {
+				said = said[i+1:]
+				break
+			}
+		}
+		f.Library = own.clues[0].library
+	}
+	if next != nil && next != own { // a new process, or a rotated file
+		said = slices.Concat(said, next.between(f.Since, until))
+	}
+	return own, said
+}
+
+// unnamedLog finds the log of a client that prints no member IDs: the only one that reports trouble at the time.
+func (c *classifier) unnamedLog(f *Fault) *clientLog {
+	var found *clientLog
+	for _, l := range c.clients {
+		said := l.between(f.At.Add(-prompt), max(f.At, f.Until).Add(prompt))
+		if firstClue(said, func(e clue) bool { return e.rejected() || e.pollTimeout() || e.sessionTimer() }) == nil ||
+			firstClue(l.clues, func(e clue) bool { return e.member != "" }) != nil {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = l
+	}
+	return found
+}
+
+func (c *classifier) replaced(f *Fault) {
+	own, said := c.witness(f)
+	f.Evidence = f.subject() + " rejoined with the same group.instance.id."
+	switch {
+	case c.fenced[f.Member] || own != nil && firstClue(own.between(f.At, f.At.Add(time.Minute)), ofKind(logs.ClientFenced)) != nil:
+		f.Symptom = SymptomFenced
+		f.conclude("The previous process was still running and was fenced.", FaultDuplicate)
+	case firstClue(said, clue.pollTimeout) != nil:
+		f.Symptom, f.At = SymptomPollTimeout, firstClue(said, clue.pollTimeout).at
+		f.conclude("Its log shows that max.poll.interval.ms had expired.", FaultSlow)
+	case firstClue(said, clue.closing) != nil:
+		f.At = firstClue(said, clue.closing).at
+		f.conclude("Its log shows a graceful shutdown.", FaultDeployment)
+	case slices.ContainsFunc(c.clues, func(e clue) bool {
+		return e.kind == logs.StaticReplaced && e.name != f.Client && elapsed(e.at, f.At).Abs() < rolloutStep
+	}):
+		f.conclude("Other instances did the same within minutes.", FaultDeployment, FaultRestart)
+	case own != nil && own.end < f.At:
+		f.conclude("The log of the previous process ends before that.", FaultRestart, FaultDeployment)
+	default:
+		f.conclude("Static members send no LeaveGroup, so the broker does not log why.", FaultRestart, FaultSlow, FaultDuplicate)
+	}
+}
+
+func (c *classifier) left(f *Fault, i int) {
+	own, said := c.witness(f)
+	reason := c.clues[i].text
+	for _, e := range c.clues[i:min(i+3, len(c.clues))] {
+		if e.kind == logs.MemberLeft && e.member == f.Member {
+			reason = e.text
+		}
+	}
+	switch {
+	case PolledLate(reason), firstClue(said, clue.pollTimeout) != nil:
+		f.Symptom = SymptomPollTimeout
+		f.conclude(f.subject()+" left the group because max.poll.interval.ms expired.", FaultSlow)
+	case reason != "":
+		f.conclude(fmt.Sprintf("%s left the group with the reason %q.", f.subject(), reason), FaultDeployment)
+	case c.justLoaded(f) && f.Successor != "":
+		f.conclude(f.subject()+" left and rejoined right after a broker loaded the group.", FaultCoordinator, FaultDeployment)
+	case firstClue(said, clue.closing) != nil, own != nil && elapsed(f.At, own.end).Abs() < prompt:
+		f.conclude(f.subject()+" left the group and shut down.", FaultDeployment)
+	case f.Client == "sarama", f.Client == "kafkajs", f.Client == "kgo": // these have no poll timeout
+		f.conclude(f.subject()+" left the group.", FaultDeployment)
+	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > LateJoin:
+		f.conclude(f.subject()+" left without giving a reason while a rebalance was waiting.", FaultSlow, FaultDeployment)
+	default:
+		f.conclude(f.subject()+" left the group without giving a reason.", FaultDeployment, FaultSlow)
+	}
+}
+
+// justLoaded reports whether no rebalance has completed since a broker loaded the group a short time ago.
+func (c *classifier) justLoaded(f *Fault) bool {
+	return c.loaded > c.completed && elapsed(c.clues[c.loaded].at, f.At) <= time.Minute+prompt
+}
+
+func (c *classifier) evicted(f *Fault, i int) {
+	f.Evidence = f.subject() + " was evicted when its session expired."
+	if f.Symptom == SymptomNotRejoined {
+		f.Evidence = f.subject() + " was evicted by the rebalance timeout."
+	}
+	own, said := c.witness(f)
+	timeout, closed := firstClue(said, clue.pollTimeout), firstClue(said, clue.closing)
+	started := slices.IndexFunc(said, ofKind(logs.ClientStarted))
+	alive := slices.IndexFunc(said, func(e clue) bool { return e.rejected() || e.unreachable() || e.pollTimeout() })
+	next := c.logOf[f.Successor]
+	switch {
+	case timeout != nil && elapsed(f.At, timeout.at) < prompt:
+		f.Lines = append(f.Lines, timeout.place)
+		f.conclude("Its log shows that max.poll.interval.ms had expired.", FaultSlow)
+	case closed != nil && closed.at < f.At && c.static(f.Member):
+		f.Since = closed.at
+		f.conclude("It had shut down gracefully, but static members send no LeaveGroup.", FaultDeployment)
+	case started >= 0 && (alive < 0 || started < alive || next != own), alive < 0 && own != nil && next != nil && next != own:
+		f.conclude("It sent no LeaveGroup, and the client logs show a new process in its place.", FaultRestart)
+	case c.justLoaded(f) && f.Successor != "":
+		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
+	case c.justLoaded(f):
+		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)
+	case f.Symptom == SymptomNotRejoined && f.heartbeating(said):
+	case alive >= 0 && (f.Successor != "" || own.end >= f.At):
+		if f.survived(said); slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork}) && c.together(i) {
+			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
+		}
+	case own != nil && f.Successor == "" && own.end < f.At && slices.ContainsFunc(c.clients, func(l *clientLog) bool { return l.end >= f.At }):
+		f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
+	default:
+		c.unwitnessed(f, i)
+	}
+}
+
+func (c *classifier) static(id wire.MemberID) bool {
+	return slices.ContainsFunc(c.clues, func(e clue) bool { return e.name != "" && e.name == ClientOf(id) })
+}
+
+// unwitnessed explains an eviction from the broker log alone.
+func (c *classifier) unwitnessed(f *Fault, i int) {
+	reason := c.reasons[f.Successor]
+	back := "The same client ID rejoined " + roughly(elapsed(f.At, f.Until)) + " later."
+	if f.At == logs.NoTime {
+		back = "The same client ID rejoined later."
+	}
+	switch {
+	case f.Successor != "" && c.added[f.Successor] < i:
+		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
+	case reason == leftByItself:
+		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
+	case strings.HasPrefix(reason, "beginning to manage"):
+		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
+	case f.Symptom == SymptomNotRejoined && f.Successor == "":
+		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
+	case f.Symptom == SymptomNotRejoined:
+		f.conclude(back, FaultSlow, FaultPause, FaultNetwork)
+	case f.Successor == "":
+		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
+	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
+		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)
+	case f.Client == "kafkajs", strings.HasPrefix(f.Client, "aiokafka-"):
+		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
+	case c.together(i):
+		f.conclude("Other members expired at the same time. "+back, FaultNetwork, FaultPause, FaultRestart)
+	default:
+		f.conclude(back, FaultPause, FaultNetwork, FaultRestart)
+	}
+}
+
+// together reports whether another session expired within a heartbeat interval.
+func (c *classifier) together(i int) bool {
+	const near = 4 // lines
+	return slices.ContainsFunc(c.clues[max(0, i-near):min(i+near, len(c.clues))], func(e clue) bool {
+		return e.kind == logs.MemberFailed && e.member != c.clues[i].member && elapsed(e.at, c.clues[i].at).Abs() < LateJoin
+	})
+}
+
+// joinPhase explains a long join phase that ended because the last member rejoined.
+func (c *classifier) joinPhase(end int) {
+	if c.preparing <= c.completed {
+		return
+	}
+	begin := c.clues[c.preparing]
+	f := c.fault(end, SymptomLateJoin)
+	f.At, f.Until, f.Lines = begin.at, f.At, append(f.Lines, begin.place)
+	took := elapsed(f.At, f.Until)
+	if took <= LateJoin || begin.generation+1 != c.clues[end].generation {
+		return
+	}
+	// Brokers may log a leave after the join phase that it ended. One that starts another rebalance did not end it.
+	last := min(end+2, len(c.clues))
+	if firstClue(c.clues[end:min(end+3, len(c.clues))], func(e clue) bool { return e.reason == trace.Left && e.kind == logs.Preparing }) != nil {
+		last = end
+	}
+	for _, e := range c.clues[c.preparing+1 : last] {
+		if _, ok := e.removal(); ok && elapsed(e.at, f.Until).Abs() < simultaneous {
+			return
+		}
+	}
+	f.conclude("A rebalance waited "+roughly(took)+" for a member to rejoin.", FaultSlow, FaultPause, FaultNetwork)
+	for _, l := range c.clients {
+		said := l.between(f.At.Add(-simultaneous), f.Until.Add(simultaneous))
+		sent := slices.IndexFunc(said, ofKind(logs.JoinSent))
+		if firstClue(said, clue.pollTimeout) != nil && sent < 0 {
+			return // a static member that the coordinator kept; its removal follows
+		}
+		if sent < 0 || elapsed(said[sent].at, f.Until) > simultaneous {
+			continue
+		}
+		for _, e := range l.between(logs.NoTime, f.Until) {
+			f.Member = cmp.Or(e.member, f.Member)
+		}
+		f.Client, f.Library = ClientOf(f.Member), said[sent].library
+		if !f.busy(said[:sent], f.Until) {
+			f.conclude(f.subject()+" rejoined last.", FaultPause, FaultSlow, FaultNetwork)
+		}
+		break
+	}
+	c.faults = append(c.faults, f)
+}

@@ -1,0 +1,173 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident/logs"
+)
+
+// longWait is a wait for a JoinGroup response that the initial rebalance delay does not explain.
+const longWait = 10 * time.Second
+
+// silentKinds returns what can stop the heartbeats of a running process.
+func (f *Fault) silentKinds() []FaultKind {
+	switch f.Library {
+	case logs.KafkaJS, logs.Aiokafka, logs.RubyKafka: // heartbeats share a thread with the handler
+		return []FaultKind{FaultSlow, FaultPause, FaultNetwork}
+	}
+	return []FaultKind{FaultPause, FaultNetwork}
+}
+
+// busy concludes slow processing if a client knew of a rebalance well before a time and had not rejoined.
+func (f *Fault) busy(said []clue, until logs.Instant) bool {
+	told := firstClue(said, ofKind(logs.HeartbeatRebalances))
+	if told == nil || elapsed(told.at, until) < prompt {
+		return false
+	}
+	revoked := firstClue(said, ofKind(logs.PartitionsRevoked))
+	f.Callback = f.Library == logs.Java && revoked != nil && elapsed(revoked.at, until) >= prompt
+	f.Lines = append(f.Lines, told.place)
+	text := f.subject() + " knew of the rebalance for " + roughly(elapsed(told.at, until)) + " without rejoining."
+	if f.Callback {
+		text += " It was revoking its partitions."
+	}
+	f.conclude(text, FaultSlow)
+	return true
+}
+
+// heartbeating concludes slow processing if heartbeats were answered until the rebalance timeout removed the member.
+func (f *Fault) heartbeating(said []clue) bool {
+	return slices.ContainsFunc(said, func(c clue) bool {
+		return c.kind == logs.HeartbeatRebalances && elapsed(c.at, f.At).Abs() < LateJoin
+	}) && f.busy(said, f.At)
+}
+
+// survived explains why a running process lost its membership. A client that is cut off notices on time and recovers
+// later. A paused one notices only when it resumes, and then reaches the coordinator at once.
+func (f *Fault) survived(said []clue) {
+	recovered := f.Until
+	if i := slices.IndexFunc(said, clue.rejected); i >= 0 {
+		recovered, f.Lines = said[i].at, append(f.Lines, said[i].place)
+		said = said[:i]
+	}
+	noticed := firstClue(said, func(c clue) bool { return c.unreachable() || c.pollTimeout() })
+	if noticed == nil {
+		kinds := f.silentKinds()
+		// A Java consumer sends no heartbeats between a JoinGroup request and the next poll().
+		if f.Symptom != SymptomExpired || f.Library == logs.Java && firstClue(said, ofKind(logs.JoinSent)) != nil {
+			kinds = []FaultKind{FaultSlow, FaultPause, FaultNetwork}
+		}
+		f.conclude("The process kept running and logged no connection error.", kinds...)
+		return
+	}
+	f.Lines = append(f.Lines, noticed.place)
+	late, outage := elapsed(f.At, noticed.at), elapsed(noticed.at, recovered)
+	timer := noticed.sessionTimer() || noticed.pollTimeout()
+	blocked := slices.DeleteFunc(f.silentKinds(), func(k FaultKind) bool { return k == FaultNetwork })
+	switch {
+	case timer && late >= prompt && outage < prompt:
+		f.conclude("Its own timer fired "+roughly(late)+" late, and the same process then rejoined.", blocked...)
+	case timer && noticed.took > time.Minute && noticed.library == logs.KafkaPython:
+		f.Since = noticed.at.Add(-noticed.took)
+		f.conclude("Its log was silent for "+roughly(noticed.took)+" before that.", FaultPause, FaultSlow, FaultNetwork)
+	case outage >= prompt:
+		f.conclude("It kept running but could not reach the coordinator for another "+roughly(outage)+".", FaultNetwork)
+	case recovered == logs.NoTime || noticed.at == logs.NoTime:
+		f.conclude("The log does not show when it recovered.", FaultNetwork, FaultPause)
+	default:
+		f.conclude("The same process reached the coordinator right after it noticed.", f.silentKinds()...)
+	}
+}
+
+// faults classifies a client log on its own. Each stretch between two successful joins has at most one fault.
+func (l *clientLog) faults() []Fault {
+	var all []Fault
+	last, from := clue{at: logs.NoTime}, 0
+	for i, c := range l.clues {
+		if !c.joined() && i < len(l.clues)-1 {
+			continue
+		}
+		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
+		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
+		if f.episode(l.clues[from : i+1]); f.Kinds != nil {
+			all = append(all, f)
+		}
+		c.member = cmp.Or(c.member, last.member)
+		last, from = c, i+1
+	}
+	return all
+}
+
+// episode looks for the most telling symptom in a stretch of a client log.
+func (f *Fault) episode(said []clue) {
+	shows := func(s Symptom, is func(clue) bool) bool {
+		i := slices.IndexFunc(said, is)
+		if i < 0 {
+			return false
+		}
+		f.Symptom, f.At, f.Lines, f.Until = s, said[i].at, []logs.Place{said[i].place}, logs.NoTime
+		if back := firstClue(said[i:], func(c clue) bool { return c.kind == logs.JoinSent || c.joined() }); back != nil {
+			f.Until = back.at
+		}
+		return true
+	}
+	moved := func(c clue) bool { return strings.Contains(logs.ProtocolError(c.text), "COORDINATOR") }
+	switch {
+	case shows(SymptomFenced, func(c clue) bool { return c.kind == logs.ClientFenced || c.text == "FENCED_INSTANCE_ID" }):
+		f.conclude(f.subject()+" was fenced: another process joined with its group.instance.id.", FaultDuplicate)
+	case shows(SymptomPollTimeout, clue.pollTimeout):
+		f.conclude(f.subject()+" logged that max.poll.interval.ms expired.", FaultSlow)
+	case shows(SymptomExpired, clue.sessionTimer):
+		f.Evidence = f.subject() + " got no heartbeat response for a whole session timeout."
+		if f.survived(said); f.Kinds[0] == FaultNetwork {
+			f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
+		}
+	case shows(SymptomRemoved, clue.rejected):
+		f.Evidence = f.subject() + " was removed from the group. The log does not say by which timer."
+		f.survived(said)
+	case shows(SymptomCoordinator, moved):
+		f.conclude(f.subject()+" was told that the broker is not, or not yet, its coordinator.", FaultCoordinator)
+	case shows(SymptomLateJoin, ofKind(logs.HeartbeatRebalances)) && f.lateJoin(said):
+	case shows(SymptomCoordinator, ofKind(logs.CoordinatorLost)):
+		f.conclude(f.subject()+" lost its connection to the coordinator.", FaultCoordinator, FaultNetwork)
+	default:
+		f.waited(said)
+	}
+}
+
+func (f *Fault) lateJoin(said []clue) bool {
+	until := f.At
+	for _, c := range said {
+		if c.kind == logs.HeartbeatRebalances && (f.Until == logs.NoTime || c.at <= f.Until) {
+			until = c.at
+		}
+	}
+	if firstClue(said, ofKind(logs.JoinSent)) != nil {
+		until = max(until, f.Until)
+	}
+	return elapsed(f.At, until) > LateJoin && f.busy(said, until)
+}
+
+// waited explains a slow JoinGroup response, which another member causes.
+func (f *Fault) waited(said []clue) {
+	end := said[len(said)-1]
+	took := end.took
+	for _, c := range said {
+		if c.kind == logs.JoinSent {
+			took = elapsed(c.at, end.at)
+		}
+	}
+	if !end.joined() || took < longWait || end.at == logs.NoTime {
+		return
+	}
+	f.Symptom, f.Peer, f.At, f.Until, f.Lines = SymptomLateJoin, true, end.at.Add(-took), end.at, []logs.Place{end.place}
+	text := f.subject() + " waited " + roughly(took) + " for another member to rejoin."
+	if firstClue(said, func(c clue) bool { return c.kind == logs.ClientStarted || c.askedForID() }) != nil && took <= time.Minute {
+		f.conclude(text+" It had just started, so that may be its predecessor.", FaultRestart, FaultSlow)
+		return
+	}
+	f.conclude(text, FaultSlow, FaultCrash)
+}

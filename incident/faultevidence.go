@@ -1,0 +1,207 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/metrics"
+	"simulate/sim/trace"
+	"simulate/sim/wire"
+)
+
+// clue is the part of a log event that fault classification needs.
+type clue struct {
+	kind       logs.Kind
+	reason     trace.Reason
+	library    logs.Library
+	generation int32
+	broker     int32
+	at         logs.Instant
+	took       time.Duration
+	place      logs.Place
+	member     wire.MemberID
+	name       string // the instance ID in a broker log, the client's name in a client log
+	text       string
+}
+
+// clues holds the latest clues of a group. Clients have their own list, so that a noisy one cannot displace the broker's.
+type clues struct{ broker, client kept[clue] }
+
+// clueRoom bounds the clues of all groups to about 10 MB.
+var clueRoom = room{each: 8_000, left: 80_000}
+
+func (c *clues) fromBroker(e *logs.Event, r *room) {
+	one := clue{
+		kind: e.Kind, reason: e.Reason, generation: e.Generation, at: e.At, place: e.Place,
+		member: e.Member, name: string(e.Instance), text: e.ClientReason,
+	}
+	switch e.Kind {
+	case logs.StaticReplaced:
+		one.member = e.Other
+	case logs.Preparing, logs.Completing, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft,
+		logs.PendingExpired, logs.NotRejoined, logs.NotSynced, logs.Fenced, logs.GroupLoaded:
+	default:
+		return
+	}
+	if len(e.List) == 0 {
+		c.broker.add(one, r)
+	}
+	for _, one.member = range e.List {
+		c.broker.add(one, r)
+	}
+}
+
+func (c *clues) fromClient(e *logs.Event, r *room) {
+	switch e.Kind {
+	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
+		return
+	}
+	c.client.add(clue{
+		kind: e.Kind, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,
+		took: max(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
+	}, r)
+}
+
+// rejected reports whether the coordinator told a client that it is no longer a member.
+func (c clue) rejected() bool {
+	return c.kind == logs.HeartbeatEvicted || strings.Contains(c.text, "UNKNOWN_MEMBER_ID")
+}
+
+// sessionTimer reports whether the client's own session timer fired.
+func (c clue) sessionTimer() bool {
+	return c.kind == logs.SessionLost ||
+		c.kind == logs.CoordinatorLost && (strings.Contains(c.text, "session timed out") || strings.Contains(c.text, "session expired"))
+}
+
+// unreachable reports whether a client got no answer from the coordinator.
+func (c clue) unreachable() bool {
+	return c.kind == logs.SessionLost || c.kind == logs.CoordinatorLost ||
+		c.kind == logs.HeartbeatFailed && c.text != "" && logs.ProtocolError(c.text) == ""
+}
+
+func (c clue) pollTimeout() bool {
+	return c.kind == logs.PollTimeout || c.kind == logs.LeaveSent && PolledLate(c.text)
+}
+
+// closing reports whether a client shuts down. Java logs the same reason after a poll timeout, so check for that first.
+func (c clue) closing() bool {
+	return c.kind == logs.ClientStopped && c.text == "" || c.kind == logs.RejoinRequested && c.text == leftByItself
+}
+
+const leftByItself = "consumer pro-actively leaving the group"
+
+// joined reports whether a client is a member in good standing.
+func (c clue) joined() bool {
+	return c.kind == logs.JoinAnswered || c.kind == logs.Synced || c.kind == logs.PartitionsAssigned
+}
+
+func ofKind(kinds ...logs.Kind) func(clue) bool {
+	return func(c clue) bool { return slices.Contains(kinds, c.kind) }
+}
+
+func firstClue(all []clue, is func(clue) bool) *clue {
+	if i := slices.IndexFunc(all, is); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// elapsed returns the time between two timestamps, or 0 if one is missing.
+func elapsed(from, to logs.Instant) time.Duration {
+	if from == logs.NoTime || to == logs.NoTime {
+		return 0
+	}
+	return to.Sub(from)
+}
+
+func roughly(d time.Duration) string { return metrics.Duration(d.Round(time.Second)) }
+
+// clientLog is what one client wrote to one source, on the broker's clock.
+type clientLog struct {
+	clues []clue
+	end   logs.Instant // of the source, whatever its last line says
+}
+
+// between returns the clues after one time, up to and including another. NoTime is no bound.
+func (l *clientLog) between(from, to logs.Instant) []clue {
+	after := func(t logs.Instant) int {
+		i, _ := slices.BinarySearchFunc(l.clues, t+1, func(c clue, t logs.Instant) int { return cmp.Compare(c.at, t) })
+		return i
+	}
+	if to == logs.NoTime {
+		return l.clues[after(from):]
+	}
+	return l.clues[after(from):max(after(from), after(to))]
+}
+
+// faults classifies the symptoms in the logs of a classic group.
+func (g *group) faults(f *Fold) []Fault {
+	if g.epochs.consumer {
+		return nil
+	}
+	var clients []*clientLog
+	byKey := map[clientKey]*clientLog{}
+	for _, c := range g.clues.client.list() {
+		key := clientKey{c.name, c.place.Source}
+		if byKey[key] == nil {
+			byKey[key] = &clientLog{end: f.source(key.source).written}
+			clients = append(clients, byKey[key])
+		}
+		byKey[key].clues = append(byKey[key].clues, c)
+	}
+	all := brokerFaults(g.clues.broker.list(), clients)
+	brokerSaw := len(all) > 0
+	for _, l := range clients {
+		for _, fault := range l.faults() {
+			// A broker that logged no symptom outranks what clients infer about other members and about the coordinator.
+			if !g.brokered() || !brokerSaw && fault.Symptom <= SymptomRemoved {
+				all = append(all, fault)
+			}
+		}
+	}
+	all = withoutBystanders(all)
+	slices.SortStableFunc(all, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// withoutBystanders drops the waits of healthy clients if the log of the member they waited for is there too.
+func withoutBystanders(all []Fault) []Fault {
+	return slices.DeleteFunc(slices.Clone(all), func(wait Fault) bool {
+		return wait.Peer && slices.ContainsFunc(all, func(f Fault) bool {
+			return !f.Peer && f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && max(f.At, f.Until) >= wait.At
+		})
+	})
+}
+
+// align moves a client log to the broker's clock if the two are seconds apart, as with different time zones.
+// A static member can learn of a generation long after it began, so it is moved only by whole zones.
+func (l *clientLog) align(completed map[int32]logs.Instant) {
+	var offsets []time.Duration
+	for _, c := range l.clues {
+		if at, ok := completed[c.generation]; ok && c.joined() {
+			offsets = append(offsets, elapsed(at, c.at))
+		}
+	}
+	if len(offsets) == 0 {
+		return
+	}
+	offset := slices.MinFunc(offsets, func(a, b time.Duration) int { return cmp.Compare(a.Abs(), b.Abs()) })
+	dynamic := firstClue(l.clues, clue.askedForID) != nil
+	if offset.Abs() < time.Second || offset > 0 && !dynamic && (offset-offset.Round(quarter)).Abs() > prompt {
+		return
+	}
+	for i := range l.clues {
+		if c := &l.clues[i]; c.at != logs.NoTime {
+			c.at = c.at.Add(-offset)
+		}
+	}
+	l.end = l.end.Add(-offset)
+}
+
+// askedForID reports whether a client joins as a new dynamic member.
+func (c clue) askedForID() bool {
+	return c.text == "MEMBER_ID_REQUIRED" || strings.HasPrefix(c.text, "need to re-join with the given member-id")
+}

@@ -1,0 +1,124 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+
+	"simulate/incident/logs"
+	"simulate/sim/wire"
+)
+
+// FaultKind is something that happened to a consumer or to its coordinator.
+type FaultKind string
+
+// The kinds of faults. Their values appear in JSON and on the command line.
+const (
+	FaultCrash       FaultKind = "crash"
+	FaultRestart     FaultKind = "restart"
+	FaultPause       FaultKind = "pause"
+	FaultNetwork     FaultKind = "network"
+	FaultSlow        FaultKind = "slow-processing"
+	FaultDeployment  FaultKind = "deployment"
+	FaultCoordinator FaultKind = "coordinator-move"
+	FaultDuplicate   FaultKind = "duplicate-instance"
+)
+
+// FaultKinds lists all kinds.
+func FaultKinds() []FaultKind {
+	return []FaultKind{FaultCrash, FaultRestart, FaultPause, FaultNetwork, FaultSlow, FaultDeployment, FaultCoordinator, FaultDuplicate}
+}
+
+var faultWords = map[FaultKind]struct{ title, check string }{
+	FaultCrash:       {"crash", "the client log ends; exit code or OOMKilled"},
+	FaultRestart:     {"restart without LeaveGroup", "start-up lines in the client log; restart count"},
+	FaultPause:       {"process pause", "a gap in the client log; GC log, CPU throttling"},
+	FaultNetwork:     {"network loss", "the client keeps logging, with request timeouts"},
+	FaultSlow:        {"slow processing", "a poll timeout in the client log; batch duration"},
+	FaultDeployment:  {"deployment or shutdown", "shutdown lines in the client log; rollout history"},
+	FaultCoordinator: {"coordinator move", "a broker logs that it loads __consumer_offsets"},
+	FaultDuplicate:   {"duplicate group.instance.id", "FENCED_INSTANCE_ID in a client log"},
+}
+
+func (k FaultKind) String() string { return string(k) }
+
+// Title returns the name of the kind in a sentence.
+func (k FaultKind) Title() string { return faultWords[k].title }
+
+// Check returns the log line or metric that would confirm the kind.
+func (k FaultKind) Check() string { return faultWords[k].check }
+
+// Symptom is how a fault shows in the logs.
+type Symptom uint8
+
+// The symptoms, the most serious first.
+const (
+	SymptomFenced      Symptom = iota // a static member was fenced
+	SymptomPollTimeout                // max.poll.interval.ms expired
+	SymptomExpired                    // a session expired
+	SymptomNotRejoined                // the rebalance timeout removed a member
+	SymptomRemoved                    // a client learned that it was removed, but not by which timer
+	SymptomUnusedID                   // a member ID expired before its first use
+	SymptomLateJoin                   // a join phase waited for a member for more than LateJoin
+	SymptomCoordinator                // the coordinator changed or was unavailable
+	SymptomLeft                       // a member sent LeaveGroup
+	SymptomReplaced                   // a static member returned with a new member ID
+)
+
+// Fault is one symptom with the faults that can explain it.
+type Fault struct {
+	Symptom  Symptom
+	Kinds    []FaultKind // at most three, the likeliest first; one if the evidence decides
+	Evidence string      // in full sentences
+	Lines    []logs.Place
+
+	Member    wire.MemberID // "" if the logs do not name it
+	Successor wire.MemberID // the member ID with which the consumer returned, if any
+	Client    string        // client ID or instance ID; "" if unknown
+	Library   logs.Library  // known only from a client log
+	Peer      bool          // the fault is in another member than the client that logged it
+	Callback  bool          // the time was spent in the callback that revokes partitions
+
+	Since logs.Instant // when the member was last known to be healthy; logs.NoTime if unknown
+	At    logs.Instant // when the symptom appeared; logs.NoTime without timestamps
+	Until logs.Instant // when the member recovered; logs.NoTime if not logged
+}
+
+// Decide says what would tell the candidates apart. It is empty if there is only one.
+func (f *Fault) Decide() string {
+	if len(f.Kinds) < 2 {
+		return ""
+	}
+	text := ""
+	for _, k := range f.Kinds {
+		text += " Signs of " + k.Title() + ": " + k.Check() + "."
+	}
+	return text[1:]
+}
+
+// conclude adds a sentence of evidence and the candidates that remain.
+func (f *Fault) conclude(evidence string, kinds ...FaultKind) {
+	if f.Evidence != "" && evidence != "" {
+		f.Evidence += " "
+	}
+	f.Evidence += evidence
+	f.Kinds = kinds
+}
+
+// subject names the member at the start of a sentence.
+func (f *Fault) subject() string { return cmp.Or(f.Client, "A consumer") }
+
+// GroupFaults merges faults with the same symptom and candidates. The most serious come first.
+func GroupFaults(faults []Fault) [][]Fault {
+	var groups [][]Fault
+	for _, f := range faults {
+		i := slices.IndexFunc(groups, func(g []Fault) bool { return g[0].Symptom == f.Symptom && slices.Equal(g[0].Kinds, f.Kinds) })
+		if i < 0 {
+			i, groups = len(groups), append(groups, nil)
+		}
+		groups[i] = append(groups[i], f)
+	}
+	slices.SortStableFunc(groups, func(a, b []Fault) int {
+		return cmp.Or(cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
+	})
+	return groups
+}
