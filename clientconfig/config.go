@@ -32,7 +32,7 @@ const (
 )
 
 // Formats lists the formats.
-func Formats() []Format { return []Format{Properties, Spring, Librdkafka} }
+func Formats() []Format { return []Format{Properties, Spring, Librdkafka, Logged} }
 
 // Config is what a file says of the consumers of a group.
 type Config struct {
@@ -89,6 +89,9 @@ const MostBytes = 1 << 20
 // Read reads the text of a file. client is that of scenarios whose defaults and rules count, "" for the one that goes
 // with the format. The error is a *scenario.Errors with all mistakes.
 func Read(name string, text []byte, format Format, client string) (*Config, error) {
+	if format == Logged {
+		return readLogged(name, text, client)
+	}
 	c := &Config{Name: name, Format: format, Client: cmp.Or(client, clientOf(format))}
 	r := &reader{config: c, secrets: map[string]bool{}}
 	if len(text) > MostBytes {

@@ -16,6 +16,8 @@ var (
 func Detect(name string, text []byte) Format {
 	extension := strings.ToLower(filepath.Ext(name))
 	switch {
+	case extension != ".properties" && bytes.Contains(text, loggedHeader):
+		return Logged
 	case extension == ".json":
 		return Librdkafka
 	case extension == ".yml" || extension == ".yaml":

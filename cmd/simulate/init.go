@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -147,6 +148,11 @@ func (f *initFlags) read(t *terminal) (*clientconfig.Config, error) {
 	}
 	if format == "" {
 		format = clientconfig.Detect(name, text)
+	}
+	if format == clientconfig.Logged {
+		if c, err := clientconfig.ReadLog(name, bytes.NewReader(text), f.options.Group, f.options.Client); c != nil || err != nil {
+			return c, err
+		}
 	}
 	return clientconfig.Read(name, text, format, f.options.Client)
 }
