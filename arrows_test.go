@@ -25,12 +25,14 @@ var arrows = map[string][]string{
 	"sim/records":     {"sim/clock", "sim/wire"},
 	"sim/trace":       {"sim/clock", "sim/wire"},
 	"sim/coordinator": {"sim/clock", "sim/trace", "sim/wire"},
-	"sim/consumers":   {"sim/assignors", "sim/clock", "sim/random", "sim/records", "sim/trace", "sim/wire"},
+	"sim/consumers":   {"sim/clock", "sim/consumers/internal/...", "sim/wire"},
 	"sim/metrics":     {"sim/clock", "sim/records", "sim/trace", "sim/wire"},
 	"sim/offsetslog":  {"sim/assignors", "sim/coordinator", "sim/wire"},
 	"sim/scenario":    {"sim/assignors", "sim/consumers", "sim/coordinator", "sim/metrics", "sim/offsetslog", "sim/random", "sim/records", "sim/wire"},
 	"sim":             {"sim/..."},
 
+	"sim/consumers/internal/core": belowClients,
+	"sim/internal/kubernetes":     {"sim/clock", "sim/random", "sim/scenario"},
 	"sim/coordinator/conformance": {"sim/clock", "sim/coordinator", "sim/trace", "sim/wire"},
 
 	"scenarios": {},
@@ -94,6 +96,19 @@ func renderer(results ...string) []string {
 		results = append(results, "reports/internal/"+shared)
 	}
 	return append(results, "sim/...")
+}
+
+var belowClients = []string{"sim/assignors", "sim/clock", "sim/random", "sim/records", "sim/trace", "sim/wire"}
+
+// A client library may import the shared packages, but no other library. A new one needs no row above.
+func init() {
+	const parent = "sim/consumers/internal/"
+	folders, _ := os.ReadDir(parent) // TestArrows reports a missing package
+	for _, f := range folders {
+		if pkg := parent + f.Name(); f.IsDir() && arrows[pkg] == nil {
+			arrows[pkg] = append([]string{parent + "core", parent + "python"}, belowClients...)
+		}
+	}
 }
 
 // forbiddenUnderSim are packages and functions with which a run would depend on more than its scenario.

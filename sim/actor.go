@@ -5,6 +5,7 @@ import (
 
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
+	"simulate/sim/internal/kubernetes"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -16,8 +17,10 @@ type fleet struct {
 	plan    *consumers.Plan // what further members are started from; never changed, as all plans
 	members []*actor        // by number - 1
 	sources []source        // in the order of the scenario
-	rollout *rollout        // that replaces its pods, nil when none does
-	scaler  *scaler         // nil when the scenario has none
+
+	rollingOut bool               // a rollout is replacing its pods
+	scaler     *kubernetes.Scaler // nil when the scenario has none
+	demand     signal             // what the scaler follows
 }
 
 // actor is one member of a fleet over all the lives of its process.
@@ -46,11 +49,10 @@ type actor struct {
 	prepared []scenario.Verb // what is to happen once in a later callback
 	comeback *comeback       // what follows the end of the process, nil when nothing does
 
-	pauses  []pauses   // that befall it, by kind
-	started clock.Time // when the last process started
-	crashes int        // how often its liveness probe ended it lately
+	pauses    []pauses // that befall it, by kind
+	container kubernetes.Container
 
-	ids, latency, backoff, work, listen, node, probes *random.Stream
+	ids, latency, backoff, work, listen, node *random.Stream
 
 	pinned []string // member ids that the coordinator hands out, in order
 	issued int
@@ -87,8 +89,8 @@ func (w *world) grow(f *fleet, n int) {
 			work:    w.stream("consumer/"+name, "processing"),
 			listen:  w.stream("consumer/"+name, "listener"),
 			node:    w.stream("consumer/"+name, "node"),
-			probes:  w.stream("pod/"+name, "probes"),
 		}
+		a.container = kubernetes.Container{Spec: f.Pod, Random: w.stream("pod/"+name, "probes")}
 		a.pauses = w.pausesOf(f, name)
 		a.adopt(f.plan)
 		f.members = append(f.members, a)
@@ -154,9 +156,8 @@ func (w *world) boot(a *actor) {
 		Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
 		Records: w.records.of(a.plan.Group), Brokers: len(w.cluster.brokers),
 	})
-	a.started = w.now()
 	w.planPauses(a)
-	w.firstProbe(a)
+	w.probeAt(a, a.container.Start(w.now()), 0)
 	w.wake(a)
 	if back != nil && back.step != nil {
 		w.stepFault(back.step)

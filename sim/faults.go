@@ -7,6 +7,7 @@ import (
 
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
+	"simulate/sim/internal/kubernetes"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -21,14 +22,14 @@ type fault struct {
 	times  int // how often the event has happened, this occurrence included
 
 	begun   bool
-	targets []*actor     // rolling-restart: those still to come; crash-loop: the one that crashes
-	groups  []string     // rolling-restart: which it acts on
-	waiting int          // rolling-restart: how many of the batch have not started again
-	up      bool         // crash-loop: it has been started and is to be killed next
-	orders  uint32       // crash-loop: what the actor had been told when the loop began
-	client  *connection  // raw-join: of its client
-	pod     *pod         // rollout: one that it has created; then every step is about it
-	ends    *trace.Event // to be recorded when the fault is over; then that is its only step
+	targets []*actor                // rolling-restart: those still to come; crash-loop: the one that crashes
+	groups  []string                // rolling-restart: which it acts on
+	waiting int                     // rolling-restart: how many of the batch have not started again
+	up      bool                    // crash-loop: it has been started and is to be killed next
+	orders  uint32                  // crash-loop: what the actor had been told when the loop began
+	client  *connection             // raw-join: of its client
+	pod     *kubernetes.Replacement // rollout: one that it has created; then every step is about it
+	ends    *trace.Event            // to be recorded when the fault is over; then that is its only step
 }
 
 func (w *world) scheduleEvent(i int) {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/consumers/internal/clienttest"
+	"simulate/sim/consumers/internal/core"
 	"simulate/sim/random"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -47,15 +49,15 @@ func TestSteadyMembersDoNotAllocate(t *testing.T) {
 // checkSteady lets a member be quiet for hours, which must not cost the allocator anything. An hour has at least so many
 // heartbeats.
 func checkSteady(t *testing.T, plan Plan, least int) {
-	s := newScript(t)
-	s.start(plan)
-	s.joinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}})
-	clientOf(s.process).env.Sink = trace.Discard
+	s := clienttest.NewScript(t)
+	s.Start(plan)
+	s.JoinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}})
+	core.ClientOf(s.Process).Env.Sink = trace.Discard
 	heartbeats := 0
 	hour := func() {
-		for end := s.at.Add(time.Hour); s.process.Wake() <= end; {
-			s.at = s.process.Wake()
-			heartbeats += answerAll(s.process, s.at)
+		for end := s.At.Add(time.Hour); s.Process.Wake() <= end; {
+			s.At = s.Process.Wake()
+			heartbeats += answerAll(s.Process, s.At)
 		}
 	}
 	hour() // until every buffer has met a heartbeat and a commit at one instant

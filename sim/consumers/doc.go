@@ -1,18 +1,17 @@
 // Package consumers models the client side of a group: one Process is one life of a consumer process.
 //
-// What all clients have is client.go (the membership as a client knows it) with network.go (connections and requests),
-// request.go, membership.go, subscription.go, metadata.go, positions.go, records.go, stride.go, listener.go,
-// application.go, orders.go and backoff.go. A library is a machine over that, in files that begin with its name:
-// its profile (defaults, versions of its requests, what it does unlike Java), its costs (measured times and constants of its
-// sources that no setting says), and a file for each thing that it does. Java's versions and the frameworks on it are
-// profiles of one machine; python.go has what both Python clients share.
+// Each library is a package below internal, over the shared internal/core. It holds the library's profile (defaults,
+// settings, request versions), its costs (measured times and constants that no setting controls), its machine, and its
+// transcripts in testdata. libraries.go lists them. Java's versions and the frameworks on it are profiles of one machine.
+// A library is a machine of its own, not Java's with switches: a rebalance depends on which thread waits for what, and no
+// two libraries have the same threads.
 //
 // Modelled of each library are its threads, goroutines, coroutines or event loop, each of which waits for exactly one
 // named thing (Wait); how it looks for the coordinator, connects, times out and backs off; JoinGroup, SyncGroup, heartbeats
 // and LeaveGroup with every error that answers them; the rebalance callbacks; the commits that sessions and rebalances
 // depend on; how it learns of topics; and how it ends. Java is the classic consumer 3.7 to 4.4, eager and cooperative. The
 // others are described by where they differ from it: Profile.Modelled has a sentence each, Profile.NotModelled what is left
-// out of one library, and rules_test.go and other_rules_test.go hold that a transcript shows each rule.
+// out of one library, and tests hold that a transcript shows each rule of docs/reference/rules.md.
 //
 // Where topics hold records (Env.Records), a fetch returns those that are there, at most as many as the library takes at a
 // time, else when the next one arrives or at its time-out; the application takes its time for them and fetches again. That

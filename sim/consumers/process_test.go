@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"simulate/sim/consumers/internal/clienttest"
 	"simulate/sim/wire"
 )
 
@@ -13,13 +14,13 @@ import (
 func TestFirstJoin(t *testing.T) {
 	plan := steadyPlan(0)
 	plan.Config.Rack = "a"
-	s := newScript(t)
-	s.instance = "i"
-	s.start(plan)
-	for s.openOf(wire.JoinGroup) < 0 {
-		s.advance(s.process.Wake())
+	s := clienttest.NewScript(t)
+	s.Instance = "i"
+	s.Start(plan)
+	for s.OpenOf(wire.JoinGroup) < 0 {
+		s.Advance(s.Process.Wake())
 	}
-	sent := s.open[s.openOf(wire.JoinGroup)].request
+	sent := s.Open[s.OpenOf(wire.JoinGroup)].Request
 	sent.Ticket = 0
 	if diff := cmp.Diff(sent, FirstJoin(Identity{Name: "c", Instance: "i"}, &plan)); diff != "" {
 		t.Errorf("FirstJoin differs from what the process sent (-sent +got):\n%s", diff)

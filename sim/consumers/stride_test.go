@@ -10,6 +10,8 @@ import (
 
 	"simulate/sim/assignors"
 	"simulate/sim/clock"
+	"simulate/sim/consumers/internal/clienttest"
+	"simulate/sim/consumers/internal/core"
 	"simulate/sim/random"
 	"simulate/sim/records"
 	"simulate/sim/trace"
@@ -19,7 +21,7 @@ import (
 // deed is something that happens to a process.
 type deed struct {
 	at time.Duration
-	do func(s *script)
+	do func(s *clienttest.Script)
 }
 
 // Law: a process that makes up for its polls in strides does what one does that is stepped for each of them, at the
@@ -31,14 +33,14 @@ func TestStridesChangeNothing(t *testing.T) {
 }
 
 func checkStrides(t *testing.T, client string) {
-	defer func() { strides = true }()
+	defer func() { core.Strides = true }()
 	rapid.Check(t, func(rt *rapid.T) {
 		plan, logs, deeds := drawLoad(rt)
-		plan.runOn(client)
+		runOn(&plan, client)
 		run := func(in bool) (string, int) {
-			strides = in
-			s := newScript(t)
-			s.records = logs().NewGroup()
+			core.Strides = in
+			s := clienttest.NewScript(t)
+			s.Records = logs().NewGroup()
 			return consume(s, plan, deeds)
 		}
 		strode, few := run(true)
@@ -50,7 +52,7 @@ func checkStrides(t *testing.T, client string) {
 }
 
 // runOn gives the plan another client with its defaults, but for what is drawn.
-func (p *Plan) runOn(client string) {
+func runOn(p *Plan, client string) {
 	if client == Newest {
 		return
 	}
@@ -87,20 +89,20 @@ func drawLoad(t *rapid.T) (Plan, func() *records.Logs, []deed) {
 	at := time.Duration(0)
 	for range rapid.IntRange(0, 4).Draw(t, "deeds") {
 		at += between("after", 0, 8*time.Second)
-		do := rapid.SampledFrom([]func(*script){
-			func(s *script) { s.process.Stall(4*time.Second, false) },
-			func(s *script) { s.process.Stall(4*time.Second, true) },
-			func(s *script) { s.process.Commit() },
-			func(s *script) { s.process.EnforceRebalance(false) },
-			func(s *script) { s.process.Stop(CloseOptions{}) },
-			func(s *script) { s.process.CutOff(s.at.Add(3 * time.Second)) },
-			func(s *script) { s.process.Closed(NodeConn) },
-			func(s *script) { s.process.LoseFetch(s.at) },
-			func(s *script) {
-				s.process.TopicsChanged(s.at, map[string]assignors.Topic{"t": {Partitions: 9}})
+		do := rapid.SampledFrom([]func(*clienttest.Script){
+			func(s *clienttest.Script) { s.Process.Stall(4*time.Second, false) },
+			func(s *clienttest.Script) { s.Process.Stall(4*time.Second, true) },
+			func(s *clienttest.Script) { s.Process.Commit() },
+			func(s *clienttest.Script) { s.Process.EnforceRebalance(false) },
+			func(s *clienttest.Script) { s.Process.Stop(CloseOptions{}) },
+			func(s *clienttest.Script) { s.Process.CutOff(s.At.Add(3 * time.Second)) },
+			func(s *clienttest.Script) { s.Process.Closed(NodeConn) },
+			func(s *clienttest.Script) { s.Process.LoseFetch(s.At) },
+			func(s *clienttest.Script) {
+				s.Process.TopicsChanged(s.At, map[string]assignors.Topic{"t": {Partitions: 9}})
 			},
-			func(s *script) { s.process.Freeze(); s.frozen = true },
-			func(s *script) { s.frozen = false },
+			func(s *clienttest.Script) { s.Process.Freeze(); s.Frozen = true },
+			func(s *clienttest.Script) { s.Frozen = false },
 		}).Draw(t, "deed")
 		deeds = append(deeds, deed{at, do})
 	}
@@ -108,49 +110,49 @@ func drawLoad(t *rapid.T) (Plan, func() *records.Logs, []deed) {
 }
 
 // consume lets a process consume for some seconds, and returns what was seen of it and how often it was stepped.
-func consume(s *script, plan Plan, deeds []deed) (seen string, steps int) {
-	s.start(plan)
-	s.joinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}, {Topic: "t", Partition: 1}})
+func consume(s *clienttest.Script, plan Plan, deeds []deed) (seen string, steps int) {
+	s.Start(plan)
+	s.JoinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}, {Topic: "t", Partition: 1}})
 	advance := func(to clock.Time) {
-		for !s.frozen && s.process.Wake() <= to {
-			s.at = max(s.at, s.process.Wake())
-			s.step()
+		for !s.Frozen && s.Process.Wake() <= to {
+			s.At = max(s.At, s.Process.Wake())
+			s.Step()
 			steps++
 		}
-		s.at = max(s.at, to)
-		s.step()
+		s.At = max(s.At, to)
+		s.Step()
 	}
 	for _, d := range deeds {
 		advance(clock.At(time.Second + d.at))
 		d.do(s)
-		s.step()
+		s.Step()
 	}
-	s.frozen = false
+	s.Frozen = false
 	advance(clock.At(20 * time.Second))
-	c := clientOf(s.process)
-	seen = regexp.MustCompile(`(?m)^.{8}  wait .*\n`).ReplaceAllString(s.out.String(), "")
-	return seen + fmt.Sprint(c.positions.load.at, s.process.PollWait()), steps
+	c := core.ClientOf(s.Process)
+	seen = regexp.MustCompile(`(?m)^.{8}  wait .*\n`).ReplaceAllString(s.Out.String(), "")
+	return seen + fmt.Sprint(c.Positions.Load.At, s.Process.PollWait()), steps
 }
 
 // A member that consumes takes no more steps than its heartbeats and commits need.
 func TestStridesAreLong(t *testing.T) {
-	s := newScript(t)
+	s := clienttest.NewScript(t)
 	logs := records.NewLogs()
 	logs.Create("t", 1, records.Rate{Records: 100, Per: time.Second}, 0)
-	s.records = logs.NewGroup()
+	s.Records = logs.NewGroup()
 	plan := steadyPlan(0)
 	plan.PerRecord = random.Constant(time.Millisecond)
-	s.start(plan)
-	s.joinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}})
-	clientOf(s.process).env.Sink = trace.Discard
+	s.Start(plan)
+	s.JoinGroup("stable", "c-1", []wire.TopicPartition{{Topic: "t"}})
+	core.ClientOf(s.Process).Env.Sink = trace.Discard
 	steps := 0
-	end := s.at.Add(time.Minute)
-	for ; s.process.Wake() <= end; steps++ {
-		s.at = s.process.Wake()
-		answerAll(s.process, s.at)
+	end := s.At.Add(time.Minute)
+	for ; s.Process.Wake() <= end; steps++ {
+		s.At = s.Process.Wake()
+		answerAll(s.Process, s.At)
 	}
-	s.process.Step(end)
-	if records := clientOf(s.process).positions.load.at[0].taken; records < 5900 || steps > 150 {
+	s.Process.Step(end)
+	if records := core.ClientOf(s.Process).Positions.Load.At[0].Taken; records < 5900 || steps > 150 {
 		t.Errorf("%d records in a minute took %d steps", records, steps)
 	}
 }

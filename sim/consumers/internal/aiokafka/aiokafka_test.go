@@ -1,0 +1,19 @@
+package aiokafka
+
+import (
+	"testing"
+	"time"
+
+	"simulate/sim/consumers/internal/clienttest"
+	"simulate/sim/consumers/internal/core"
+)
+
+func init() { core.Register(Profile) }
+
+func TestTranscripts(t *testing.T) { clienttest.Transcripts(t) }
+
+func TestLaws(t *testing.T) {
+	// A join or a commit that is under way, the last commit, and LeaveGroup.
+	closes := func(c core.Config) time.Duration { return 4 * c.RequestTimeout }
+	clienttest.CheckLaws(t, Profile.Name, closes)
+}

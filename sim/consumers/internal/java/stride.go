@@ -1,0 +1,111 @@
+package java
+
+import (
+	"time"
+
+	"simulate/sim/clock"
+	"simulate/sim/consumers/internal/core"
+	"simulate/sim/wire"
+)
+
+// stride returns the instant until which polls alone need no steps of their own; the zero Time when they do.
+func (p *java) stride() clock.Time {
+	if !p.Loaded() || !p.justConsumes() {
+		return 0
+	}
+	h, c := &p.heartbeat, &p.Conns[core.CoordinatorConn]
+	until := min(h.sendAt, h.sessionUntil, h.pollUntil, p.poll.autoCommitAt, c.UsedAt.Add(p.Plan.Config.IdleTimeout))
+	if !p.MayStride(p.poll.wait.Kind, until, p.Plan.Config.MaxPollRecords) {
+		return 0
+	}
+	return until
+}
+
+// justConsumes reports whether nothing is under way but polls that return records.
+func (p *java) justConsumes() bool {
+	return p.State == core.Stable && !p.rejoinNeeded && p.join.Stage == core.NoJoin && !p.closing() && p.Coordinator >= 0 &&
+		p.Heartbeating() && p.Plan.Config.AutoCommit && p.fetching() && len(p.Positions.Missing) == 0 &&
+		len(p.Outstanding) == 0 && len(p.Inbox) == 0 && p.Metadata.Newer == nil &&
+		p.poll.fatal == wire.None && !p.poll.noOffset
+}
+
+// catchUp makes the polls before an instant that were left out. What has reached the sockets meanwhile comes after them.
+// They are no news, but for records that a member which is out of the group by now has had meanwhile.
+func (p *java) catchUp(to clock.Time) {
+	if p.StrideUntil == 0 {
+		return
+	}
+	p.StrideUntil, p.Stepped = 0, to
+	inbox := p.Inbox
+	p.Inbox = nil
+	var before lull
+	period := p.arrivalPeriod()
+	for p.poll.wait.Until < to {
+		p.Now = p.poll.wait.Until
+		p.pollThreadWakes()
+		if now := (lull{p.Now, p.poll.fetchAt, p.Done.Polls}); period > 0 && p.lulled() {
+			switch passed := now.at.Sub(before.at); {
+			case before.at > 0 && passed < period:
+				continue
+			case before.at > 0 && passed == period && now.fetchAt.Sub(before.fetchAt) == period:
+				p.skip(before, period, to.Sub(p.Now)/period)
+				period = 0
+			}
+			before = now
+		}
+	}
+	p.Inbox, p.Stepped = inbox, 0
+}
+
+// lull is an instant at which a member has handled everything and calls poll(). Where records arrive in even periods and
+// take the same time, all that follows on one is determined: if there is another one exactly a period later, every
+// period goes like the one between.
+type lull struct {
+	at, fetchAt clock.Time
+	polls       int64 // so far
+}
+
+func (p *java) lulled() bool {
+	return p.poll.wait.Kind == core.WaitRecords && p.heartbeat.polledAt == p.Now && p.NextRecord() > p.Now
+}
+
+// arrivalPeriod returns the time in which each partition that the member reads gets one record, 0 if there is none or
+// what the application does with them is drawn.
+func (p *java) arrivalPeriod() time.Duration {
+	if !p.Plan.Processing.IsConstant() || !p.Plan.PerRecord.IsConstant() {
+		return 0
+	}
+	var common time.Duration
+	for i, tp := range p.Assigned {
+		if i > 0 && tp.Topic == p.Assigned[i-1].Topic {
+			continue
+		}
+		period, ok := p.Env.Records.Period(tp.Topic)
+		if !ok || common > 0 && period != common {
+			return 0
+		}
+		common = period
+	}
+	return common
+}
+
+// skip lets n periods pass that go like the one since an instant.
+func (p *java) skip(since lull, period time.Duration, n time.Duration) {
+	by := n * period
+	p.Done.Polls += int64(n) * (p.Done.Polls - since.polls)
+	for _, at := range []*clock.Time{
+		&p.Now, &p.poll.wait.Since, &p.poll.ends, &p.poll.records, &p.poll.fetchAt,
+		&p.heartbeat.polledAt, &p.heartbeat.pollUntil, &p.heartbeat.tickFrom,
+	} {
+		if *at >= since.at {
+			*at = at.Add(by)
+		}
+	}
+	for i, tp := range p.Assigned {
+		at := &p.Positions.Load.At[i]
+		p.Env.Records.Hand(tp, at.Taken, at.Taken+int64(n))
+		at.Taken += int64(n)
+	}
+	p.HandleAll()
+	p.waitInPoll(core.WaitRecords, p.nextDue())
+}

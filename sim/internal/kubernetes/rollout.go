@@ -1,0 +1,160 @@
+package kubernetes
+
+import (
+	"slices"
+	"time"
+
+	"simulate/sim/clock"
+	"simulate/sim/scenario"
+)
+
+// rollout replaces the pods of one workload.
+type rollout struct {
+	event    *scenario.Event
+	workload Workload
+	want     int            // how many pods there are to be
+	old      []Pod          // that are still to be replaced, in number order
+	made     []*Replacement // that were created
+}
+
+// Replacement is a pod that a rollout has created.
+type Replacement struct {
+	of        *rollout
+	pod       Pod
+	probing   bool       // its process has started, or its start was called off
+	ready     clock.Time // when it became ready, 0 before
+	available bool
+}
+
+// RollOut begins to replace the pods of a workload, which are given in number order.
+func RollOut(e *scenario.Event, w Workload, pods []Pod) {
+	r := &rollout{event: e, workload: w, want: len(pods), old: pods}
+	r.rollOn()
+}
+
+// rollOn does what the pods that are available allow.
+func (r *rollout) rollOn() {
+	if r.event.Kind == scenario.StatefulSet {
+		r.replaceNext()
+	} else {
+		for r.addPods() || r.removePods() {
+		}
+	}
+	if len(r.old) == 0 && r.available() == len(r.made) {
+		r.workload.Done()
+	}
+}
+
+// addPods creates as many new pods as max-surge allows.
+// Kubernetes: NewRSNewReplicas in pkg/controller/deployment/util.
+func (r *rollout) addPods() bool {
+	surge, _ := r.bounds()
+	n := min(r.want+surge-len(r.old)-len(r.made), r.want-len(r.made))
+	for range n {
+		p := &Replacement{of: r}
+		p.pod = r.workload.Create(p)
+		r.made = append(r.made, p)
+	}
+	return n > 0
+}
+
+// removePods deletes as many old pods as max-unavailable allows, first those that do not run.
+// Kubernetes: reconcileOldReplicaSets in pkg/controller/deployment/rolling.go.
+func (r *rollout) removePods() bool {
+	_, unavailable := r.bounds()
+	least, before := r.want-unavailable, len(r.old)
+	remove := len(r.old) - least + r.available()
+	for i := len(r.old) - 1; i >= 0 && remove > 0; i-- {
+		if !r.old[i].Running() {
+			remove--
+			r.workload.Delete(r.old[i])
+			r.old = slices.Delete(r.old, i, i+1)
+		}
+	}
+	running := 0
+	for _, a := range r.old {
+		if a.Running() {
+			running++
+		}
+	}
+	for remove = min(remove, running+r.available()-least); remove > 0 && len(r.old) > 0; remove-- {
+		r.workload.Delete(r.takeLast())
+	}
+	return len(r.old) < before
+}
+
+// bounds returns how many pods more there may be, and how many less available. Kubernetes: ResolveFenceposts.
+func (r *rollout) bounds() (surge, unavailable int) {
+	e := r.event
+	surge, unavailable = e.MaxSurge.Of(r.want, true), e.MaxUnavailable.Of(r.want, false)
+	if surge == 0 && unavailable == 0 {
+		unavailable = 1
+	}
+	return surge, unavailable
+}
+
+// replaceNext replaces the pod with the highest number, once those before it are available.
+// Kubernetes: updateStatefulSet in pkg/controller/statefulset.
+func (r *rollout) replaceNext() {
+	for len(r.old) > 0 && r.available() == len(r.made) {
+		a := r.takeLast()
+		if !a.Running() {
+			r.workload.Warn("rollout skipped %s: it was not running", a.Name())
+			continue
+		}
+		p := &Replacement{of: r, pod: a}
+		r.made = append(r.made, p)
+		r.workload.Replace(a, p)
+	}
+}
+
+func (r *rollout) takeLast() Pod {
+	last := len(r.old) - 1
+	a := r.old[last]
+	r.old = r.old[:last]
+	return a
+}
+
+func (r *rollout) available() int {
+	n := 0
+	for _, p := range r.made {
+		if p.available {
+			n++
+		}
+	}
+	return n
+}
+
+// Step looks at a new pod when its process starts, and from then on whenever its readiness probe does. It returns the
+// time of the next step, or clock.Never.
+func (p *Replacement) Step(now clock.Time) clock.Time {
+	c := p.pod.Container()
+	switch minReady := p.of.event.MinReady; {
+	case p.available:
+	case !p.probing:
+		p.probing = true
+		return now.Add(c.Random.Between(0, c.Spec.Readiness))
+	case !p.pod.Alive():
+		p.of.losePod(p)
+	case !p.pod.Running() || !p.pod.Responds(now.Add(readinessTimeout)):
+		p.ready = 0
+		return now.Add(c.Spec.Readiness)
+	case minReady > 0 && p.ready == 0:
+		p.ready = now
+		return now.Add(minReady)
+	default:
+		p.available = true
+		p.of.rollOn()
+	}
+	return clock.Never
+}
+
+// readinessTimeout is how long a readiness probe waits for an answer. Kubernetes: timeoutSeconds.
+const readinessTimeout = time.Second
+
+// losePod goes on without a pod that somebody else ended: a Deployment creates another one.
+func (r *rollout) losePod(p *Replacement) {
+	r.made = slices.DeleteFunc(r.made, func(q *Replacement) bool { return q == p })
+	r.workload.Warn("rollout lost %s before it was ready", p.pod.Name())
+	r.rollOn()
+}
