@@ -33,7 +33,7 @@
 // committed offset, and a refused batch is taken back. What a group is like is not: only the callbacks of
 // refused records make good what they can.
 //
-// The anchors in comments (J-33, R-60, TC-87) are rules of the written specification of the coordinator;
+// The anchors in comments (J-33, R-60, TC-87) are rules in docs/reference/rules.md;
 // transcripts in testdata mirror them.
 //
 //	shard := coordinator.New(coordinator.Defaults(), ids, sink)

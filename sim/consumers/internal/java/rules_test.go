@@ -20,7 +20,7 @@ import (
 	"simulate/sim/wire"
 )
 
-// rules are the numbers of the behaviour specification of Kafka clients, section 1, with their parts where it has
+// rules are those of the Java consumer in docs/reference/rules.md, with their parts where it has
 // some. A transcript shows a rule that its comments name in parentheses.
 var rules = strings.Fields(`
 	J1 J2.1 J2.2 J2.3 J2.4 J2.5 J2.6 J3 J4 J5
