@@ -68,8 +68,10 @@ var arrows = map[string][]string{
 	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
-	"tuning": {"internal/filelock", "internal/runner", "sim/..."},
-	"advice": {"internal/runner", "sim/..."},
+	"internal/remedy": {"lint", "sim/..."},
+
+	"tuning": {"internal/filelock", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"advice": {"internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
 
 	"clientconfig": {"sim/scenario"},
 	"starter":      {"clientconfig", "internal/runner", "sim/..."},

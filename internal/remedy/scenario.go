@@ -1,0 +1,118 @@
+package remedy
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/lint"
+	"simulate/sim/random"
+	"simulate/sim/scenario"
+)
+
+// Fleets returns the fleets of a group.
+func Fleets(s *scenario.Scenario, group string) []*scenario.Fleet {
+	var fleets []*scenario.Fleet
+	for i := range s.Fleets {
+		if s.Fleets[i].Plan.Group == group {
+			fleets = append(fleets, &s.Fleets[i])
+		}
+	}
+	return fleets
+}
+
+// Path returns the --set key of a fleet's Kafka setting.
+func Path(f *scenario.Fleet, key string) string { return "fleet." + f.Name + ".config." + key }
+
+// Affects reports whether an event can act on a member of the fleet.
+func Affects(e *scenario.Event, f *scenario.Fleet) bool {
+	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool {
+		switch who.Kind {
+		case scenario.ByMember:
+			return who.Name[:max(0, strings.LastIndexByte(who.Name, '-'))] == f.Name
+		case scenario.ByFleet:
+			return who.Name == f.Name
+		case scenario.ByGlob:
+			return slices.ContainsFunc(f.Members(), func(member string) bool {
+				matches, _ := path.Match(who.Name, member) // the loader has checked the pattern
+				return matches
+			})
+		}
+		return who.Name == f.Name || who.Name == f.Plan.Group
+	})
+}
+
+// Stretch returns a copy of the scenario whose pauses, stalls, network faults and restarts last Margin times as long.
+func Stretch(s *scenario.Scenario) *scenario.Scenario {
+	longer := *s
+	longer.Events, longer.Fleets = slices.Clone(s.Events), slices.Clone(s.Fleets)
+	for i := range longer.Events {
+		stretch(&longer.Events[i].For)
+		stretch(&longer.Events[i].Down)
+	}
+	for i := range longer.Fleets {
+		f := &longer.Fleets[i]
+		f.Pauses = slices.Clone(f.Pauses)
+		for j := range f.Pauses {
+			stretch(&f.Pauses[j].For)
+		}
+	}
+	return &longer
+}
+
+func stretch(d *random.Distribution) {
+	d.A, d.B, d.Cap, d.Values = WithMargin(d.A), WithMargin(d.B), WithMargin(d.Cap), slices.Clone(d.Values)
+	for i, v := range d.Values {
+		d.Values[i] = WithMargin(v)
+	}
+}
+
+// WithMargin returns Margin times d.
+func WithMargin(d time.Duration) time.Duration { return time.Duration(Margin * float64(d)) }
+
+// CanChooseAssignor reports whether the application sets the assignor. Streams and Connect bring their own.
+func CanChooseAssignor(f *scenario.Fleet) bool {
+	return !strings.HasPrefix(f.Plan.Client, "streams") && f.Plan.Client != "connect"
+}
+
+// CanCooperate reports whether the fleet's client can be configured to use cooperative-sticky.
+func CanCooperate(f *scenario.Fleet) bool {
+	profile := Profile(f)
+	_, has := profile.Assignor(Cooperative)
+	_, subscription := profile.Requests()
+	return has && CanChooseAssignor(f) && (subscription > 0 || !profile.OnJava()) // version 1 carries the owned partitions
+}
+
+// StaticObstacle explains why a fleet cannot use static membership. It returns "" if the fleet can.
+func StaticObstacle(s *scenario.Scenario, f *scenario.Fleet) string {
+	deployment := slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Rollout && e.Kind != scenario.StatefulSet && Affects(&e, f)
+	})
+	switch profile := Profile(f); {
+	case profile.AlwaysDynamic:
+		return profile.Name + " does not support static membership"
+	case deployment:
+		return "static membership needs stable pod names, and a Deployment has none"
+	}
+	return ""
+}
+
+// Lint returns the errors and warnings of a scenario's configuration, one per rule.
+func Lint(s *scenario.Scenario) []lint.Finding {
+	config := *s
+	config.Expectations = nil
+	seen := map[*lint.Rule]bool{}
+	return slices.DeleteFunc(lint.Check(&config, []byte(config.TOML())), func(f lint.Finding) bool {
+		repeated := seen[f.Rule]
+		seen[f.Rule] = true
+		return repeated || f.Rule.Severity == lint.Note
+	})
+}
+
+// Introduced returns the findings of after whose rules do not appear in before.
+func Introduced(before, after []lint.Finding) []lint.Finding {
+	return slices.DeleteFunc(slices.Clone(after), func(f lint.Finding) bool {
+		return slices.ContainsFunc(before, func(old lint.Finding) bool { return old.Rule == f.Rule })
+	})
+}

@@ -1,0 +1,157 @@
+package remedy
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"simulate/sim/assignors"
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+// syntax describes how a client library is configured.
+type syntax struct {
+	where     string            // the file or call that takes the lines
+	line      string            // format of a name and a value
+	goTimes   bool              // durations are time.Duration, not milliseconds
+	list      string            // format of the joined assignors
+	assignors map[string]string // the library's spelling, where it differs from Kafka's name
+	instance  [2]string         // name and value of group.instance.id
+	names     map[string]string // setting names that differ from the profile's
+}
+
+const javaPackage = "org.apache.kafka.clients.consumer."
+
+func assignorNames(format, byRange, roundRobin, sticky, cooperative string) map[string]string {
+	return map[string]string{
+		"range": fmt.Sprintf(format, byRange), "roundrobin": fmt.Sprintf(format, roundRobin),
+		"sticky": fmt.Sprintf(format, sticky), Cooperative: fmt.Sprintf(format, cooperative),
+	}
+}
+
+func syntaxOf(p *consumers.Profile) syntax {
+	classes := func(format string) map[string]string {
+		return assignorNames(format, "Range", "RoundRobin", "Sticky", "CooperativeSticky")
+	}
+	s := syntax{
+		where: "consumer.properties", line: "%s=%s", list: "%s", assignors: classes(javaPackage + "%sAssignor"),
+		instance: [2]string{"group.instance.id", "<stable ID of this consumer>"},
+	}
+	switch is := func(name string) bool { return strings.HasPrefix(p.Name, name) }; {
+	case is("spring"):
+		s.where, s.line, s.instance[1] = "application.properties", "spring.kafka.consumer.properties.%s=%s", "${HOSTNAME}"
+	case is("streams"):
+		s.where, s.line = "Kafka Streams properties", "main.consumer.%s=%s"
+	case is("connect"):
+		s.where, s.names = "connect-distributed.properties", map[string]string{PollKey: "rebalance.timeout.ms"}
+	case is("librdkafka"):
+		s.where, s.assignors = "librdkafka properties", nil
+	case is("franz-go"):
+		s.where, s.line, s.goTimes, s.assignors = "kgo.NewClient options", "kgo.%s(%s),", true, classes("kgo.%sBalancer()")
+		s.instance = [2]string{"InstanceID", `os.Getenv("HOSTNAME")`}
+	case is("sarama"):
+		s.where, s.line, s.goTimes = "sarama.Config", "config.%s = %s", true
+		s.list, s.assignors = "[]sarama.BalanceStrategy{\n  %s}", classes("sarama.NewBalanceStrategy%s()")
+		s.instance = [2]string{"Consumer.Group.InstanceId", `os.Getenv("HOSTNAME")`}
+	case is("kafka-go"):
+		s.where, s.line, s.goTimes = "kafka.ReaderConfig", "%s: %s,", true
+		s.list, s.assignors = "[]kafka.GroupBalancer{%s}", classes("kafka.%sGroupBalancer{}")
+	case is("kafkajs"):
+		s.where, s.line = "kafka.consumer() options", "%s: %s,"
+	case is("kafka-python"), is("aiokafka"):
+		s.where, s.line, s.list = "consumer constructor arguments", "%s=%s,", "[%s]"
+		s.assignors = assignorNames("%sAssignor", "RangePartition", "RoundRobinPartition", "StickyPartition", "CooperativeSticky")
+		s.instance = [2]string{"group_instance_id", `os.environ["HOSTNAME"]`}
+	}
+	return s
+}
+
+// Snippet writes the changes that belong to a fleet's client configuration in the client's own syntax. The fleet has the
+// changes applied. Snippet returns where the lines go, the lines, and the changes that it did not write.
+func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines []string, rest []scenario.Change) {
+	profile := Profile(f)
+	s := syntaxOf(profile)
+	for _, c := range changes {
+		key, isConfig := strings.CutPrefix(c.Key, Path(f, ""))
+		name, value := cmp.Or(s.names[key], profile.OwnName(key)), c.Value
+		switch {
+		case c.Key == "fleet."+f.Name+".static" && f.Static:
+			name, value = s.instance[0], s.instance[1]
+		case isConfig && key == AssignorKey:
+			value = s.assignorList(f.Plan.Config.Assignors)
+		case isConfig && strings.HasSuffix(key, ".ms"):
+			value = s.duration(value)
+		case isConfig && (profile.OnJava() || key == RecordsKey && name != key):
+		default:
+			rest = append(rest, c)
+			continue
+		}
+		lines = append(lines, strings.Split(fmt.Sprintf(s.line, name, value), "\n")...)
+	}
+	return s.where, lines, rest
+}
+
+func (s *syntax) assignorList(names []string) string {
+	var spelled []string
+	for _, name := range names {
+		name = cmp.Or(s.assignors[name], name)
+		if strings.HasPrefix(name, javaPackage) {
+			name = "\\\n  " + name // a continuation line, to fit 80 columns
+		}
+		spelled = append(spelled, name)
+	}
+	return fmt.Sprintf(s.list, strings.Join(spelled, ","))
+}
+
+// duration rewrites a duration or a number of milliseconds.
+func (s *syntax) duration(value string) string {
+	d, err := scenario.ParseDuration(strings.Trim(value, `"'`))
+	if ms, notNumber := strconv.ParseInt(value, 0, 64); notNumber == nil {
+		d = time.Duration(ms) * time.Millisecond
+	} else if err != nil {
+		return value
+	}
+	switch {
+	case !s.goTimes:
+		return strconv.FormatInt(d.Milliseconds(), 10)
+	case d%time.Second == 0:
+		return fmt.Sprintf("%d * time.Second", d/time.Second)
+	}
+	return fmt.Sprintf("%d * time.Millisecond", d.Milliseconds())
+}
+
+// Rollout returns the steps that take a running fleet from one configuration to another.
+func Rollout(from, to *scenario.Fleet) []string {
+	before, after := from.Plan.Config.Assignors, to.Plan.Config.Assignors
+	was, will := assignors.Cooperative(before), assignors.Cooperative(after)
+	shared := slices.ContainsFunc(after, func(name string) bool { return slices.Contains(before, name) })
+	profile := Profile(to)
+	step := "One rolling restart."
+	switch {
+	case was != will && profile.OneProtocol:
+		step = "Full stop: stop every consumer, then start them with the new settings. " + profile.Name +
+			" cannot mix eager and cooperative assignors."
+	case was && !will:
+		step = "Full stop: stop every consumer, then start them with the new settings. A running group cannot safely return to an eager assignor."
+	case was != will && shared:
+		step = fmt.Sprintf("Eager to cooperative takes two rolling restarts: list both assignors, then remove %s. "+
+			"Your settings already list both, so only the second remains.", before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
+	case !shared && len(before) > 0 && len(after) > 0:
+		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s.", after[0], before[0])
+	}
+	steps := []string{step}
+	if will && !was && profile.Name == "librdkafka" {
+		steps = append(steps, "Rebalance callbacks must use incremental_assign and incremental_unassign.")
+	}
+	switch {
+	case to.Static && !from.Static:
+		steps = append(steps, "Give each consumer a unique instance ID that survives restarts, such as a StatefulSet pod name. A Deployment's pod names do not work.")
+	case from.Static && !to.Static:
+		steps = append(steps, "Remove group.instance.id. Each old static member keeps its partitions until its session expires.")
+	}
+	return steps
+}

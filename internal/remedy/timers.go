@@ -1,0 +1,244 @@
+// Package remedy holds the rules that every recommendation follows: which faults a timeout has to tolerate, which changes
+// a client and its deployment allow, and how a change is written and rolled out.
+package remedy
+
+import (
+	"slices"
+	"time"
+
+	"simulate/sim/consumers"
+	"simulate/sim/random"
+	"simulate/sim/scenario"
+)
+
+// Kafka's names of the settings that recommendations change.
+const (
+	SessionKey   = "session.timeout.ms"
+	HeartbeatKey = "heartbeat.interval.ms"
+	PollKey      = "max.poll.interval.ms"
+	RecordsKey   = "max.poll.records"
+	AssignorKey  = "partition.assignment.strategy"
+	Cooperative  = "cooperative-sticky"
+)
+
+// Margin is the factor by which faults may grow before a recommendation stops working.
+const Margin = 1.5
+
+// Percentiles that stand for the longest value of a distribution.
+const (
+	Usual   = 0.99    // when an occasional eviction is acceptable
+	Extreme = 0.99999 // when none is
+)
+
+// RoundTimeouts are the values that recommendations use, in ascending order.
+var RoundTimeouts = []time.Duration{
+	10 * time.Second, 15 * time.Second, 20 * time.Second, 25 * time.Second, 30 * time.Second, 45 * time.Second,
+	time.Minute, 90 * time.Second, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute,
+	15 * time.Minute, 20 * time.Minute, 30 * time.Minute,
+}
+
+// RoundUp returns the smallest round timeout that is at least d.
+func RoundUp(d time.Duration) time.Duration {
+	if i, _ := slices.BinarySearch(RoundTimeouts, d); i < len(RoundTimeouts) {
+		return RoundTimeouts[i]
+	}
+	return (d + time.Hour - 1).Truncate(time.Hour)
+}
+
+// Timer is a timeout of a fleet with both sides of its trade-off.
+type Timer struct {
+	Key       string
+	Value     time.Duration
+	Tolerates time.Duration // the longest fault that cannot make it expire
+	Transient bool          // the scenario has faults that it should outlast
+	Failure   bool          // the scenario has failures that it should detect
+
+	faults   []time.Duration // the lengths of the transient faults
+	raisable time.Duration   // raising the timeout is a reasonable fix for faults up to this length
+}
+
+// Longest returns the length of the longest transient fault.
+func (t Timer) Longest() time.Duration { return slices.Max(append([]time.Duration{0}, t.faults...)) }
+
+// Required returns what a replacement for the timer has to tolerate if faults grow by factor. It exceeds what the timer
+// tolerates now only if a fault can already make the timer expire.
+func (t Timer) Required(factor float64) time.Duration {
+	const latency = 100 * time.Millisecond // a heartbeat sent exactly at the deadline arrives too late
+	var required time.Duration
+	for _, length := range t.faults {
+		need := time.Duration(factor*float64(length)) + latency
+		if length < t.Tolerates || length > t.raisable {
+			need = min(need, t.Tolerates)
+		}
+		required = max(required, need)
+	}
+	return required
+}
+
+// Undecided explains why the scenario cannot decide the timer. It returns "" if both sides are present.
+func (t Timer) Undecided() string {
+	transient, failure := "pause", "crash"
+	if t.Key != SessionKey {
+		transient, failure = "processing time", "hung consumer"
+	}
+	prefix := "The scenario cannot decide " + t.Key + ": it has no "
+	switch {
+	case !t.Transient && !t.Failure:
+		return prefix + transient + " and no " + failure + "."
+	case !t.Transient:
+		return prefix + transient + ", so a shorter timeout shows no cost."
+	case !t.Failure:
+		return prefix + failure + ", so a longer timeout shows no cost."
+	}
+	return ""
+}
+
+// Exposure describes the faults that a scenario applies to one fleet.
+type Exposure struct {
+	Session, Poll Timer // Poll is max.poll.interval.ms, or the client's rebalance timeout
+
+	// The longest of each kind; 0 if there is none. Pauses include network drops, and batches include stalls.
+	Pause, Batch, Restart time.Duration
+}
+
+const (
+	raisablePause = 35 * time.Second  // fits a 1m session timeout with the margin
+	raisableStall = 195 * time.Second // fits the default max.poll.interval.ms with the margin
+	outage        = 2 * time.Minute   // a pause this long should fail over like a crash
+)
+
+// Expose reads a fleet's faults from the scenario. Random lengths count with the given percentile.
+func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposure {
+	profile, c := Profile(f), &f.Plan.Config
+	batch, rebalance := FullBatch(s, f), f.Plan.RebalanceTimeout()
+	x := Exposure{
+		Session: Timer{Key: SessionKey, Value: c.SessionTimeout, raisable: raisablePause},
+		Poll:    Timer{Key: profile.RebalanceTimeoutKey(), Value: rebalance, raisable: max(raisableStall, batch)},
+	}
+	x.Session.Tolerates = max(0, c.SessionTimeout-c.HeartbeatInterval)
+	if c.MaxPollInterval > 0 {
+		rebalance = min(rebalance, c.MaxPollInterval)
+	}
+	x.Poll.Tolerates = max(0, rebalance-c.HeartbeatInterval)
+	silent := profile.HandlerSilent && c.HandlerHeartbeat == 0
+	x.addBatch(batch, silent)
+	for _, p := range f.Pauses {
+		x.addPause(p.For.Quantile(percentile))
+	}
+	for i := range s.Events {
+		if e := &s.Events[i]; Affects(e, f) {
+			x.addEvent(e, f, s.Duration-e.At, percentile, silent)
+		}
+	}
+	if f.Static && x.Restart > 0 {
+		x.Session.faults = append(x.Session.faults, x.Restart)
+	}
+	return x
+}
+
+func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time.Duration, percentile float64, silent bool) {
+	length, median := e.For.Quantile(percentile), e.For.Quantile(0.5)
+	boot := f.Plan.Boot.Quantile(Usual)
+	switch e.Do {
+	case scenario.Pause, scenario.Drop, scenario.FreezeInAssign:
+		if median >= min(remaining, max(outage, x.Session.Tolerates)) {
+			x.Session.Failure = true
+		} else {
+			x.addPause(length)
+		}
+	case scenario.Stall, scenario.SlowRevoke, scenario.SlowAssign:
+		if median >= min(remaining, max(raisableStall, x.Poll.Tolerates)) {
+			x.Poll.Failure = true
+		} else {
+			x.addBatch(length, silent)
+		}
+	case scenario.Kill, scenario.CrashLoop:
+		x.Session.Failure = true
+	case scenario.Restart, scenario.RollingRestart:
+		x.Session.Failure = x.Session.Failure || !e.Graceful || !f.Static && !f.Plan.Config.LeaveOnClose
+		if e.Graceful {
+			x.Restart = max(x.Restart, e.Down.Quantile(Usual)+boot)
+		}
+	case scenario.Rollout:
+		if f.Pod != nil {
+			x.Restart = max(x.Restart, f.Pod.Scheduling.Quantile(Usual)+boot)
+		}
+	}
+}
+
+func (x *Exposure) addPause(length time.Duration) {
+	x.Pause, x.Session.Transient = max(x.Pause, length), true
+	x.Session.faults = append(x.Session.faults, length)
+	x.Poll.faults = append(x.Poll.faults, length)
+}
+
+// addBatch adds time between two polls. A silent client sends no heartbeats during it.
+func (x *Exposure) addBatch(length time.Duration, silent bool) {
+	if length == 0 {
+		return
+	}
+	x.Batch, x.Poll.Transient = max(x.Batch, length), true
+	x.Poll.faults = append(x.Poll.faults, length)
+	if silent {
+		x.Session.faults = append(x.Session.faults, length)
+		x.Session.raisable = max(x.Session.raisable, min(length, raisableStall))
+	}
+}
+
+// FullBatch estimates the longest regular time between two polls: a batch of max.poll.records, as after an outage.
+func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	const rare = 0.9999 // a member polls thousands of times an hour
+	p, profile := &f.Plan, Profile(f)
+	batch := p.Processing.Quantile(rare)
+	if s.HasRecords() {
+		batch += p.PerRecord.Quantile(rare)
+		if profile.Has(RecordsKey) && (!profile.Handler || p.Config.EachBatch) {
+			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(mean(p.PerRecord))
+			batch += time.Duration(min(others, float64(24*time.Hour)))
+		}
+	}
+	return max(batch, p.OnRevoke.Quantile(Usual), p.OnAssign.Quantile(Usual))
+}
+
+// Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
+func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	members, partitions, busy := 0, 0, 0.0
+	for _, peer := range Fleets(s, f.Plan.Group) {
+		n := peer.Count
+		if peer.Autoscaler != nil {
+			n = max(n, peer.Autoscaler.Max)
+		}
+		for i := range s.Events {
+			if e := &s.Events[i]; e.Do == scenario.Scale && Affects(e, peer) {
+				n = max(n, e.To)
+			}
+		}
+		members += n
+	}
+	for _, t := range s.Topics {
+		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
+			partitions += t.Partitions
+			busy += float64(t.Rate.Records) * float64(mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
+		}
+	}
+	if f.Plan.Client == "sarama" { // one goroutine per partition
+		members = partitions
+	}
+	return busy / float64(max(1, min(members, partitions)))
+}
+
+// mean integrates the quantile function, which also covers caps.
+func mean(d random.Distribution) time.Duration {
+	const steps = 200
+	var sum time.Duration
+	for i := range steps {
+		sum += d.Quantile((float64(i)+0.5)/steps) / steps
+	}
+	return sum
+}
+
+// Profile returns the client library of a fleet.
+func Profile(f *scenario.Fleet) *consumers.Profile {
+	profile, _ := consumers.FindProfile(f.Plan.Client)
+	return &profile
+}
