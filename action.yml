@@ -1,24 +1,24 @@
 name: simulate
-description: Runs scenarios of Kafka consumer groups and fails when one no longer meets what it expects.
+description: Simulate Kafka consumer group rebalances, and fail if a scenario misses its expectations.
 
 inputs:
   paths:
-    description: Files, folders and names of shipped scenarios, one a line.
+    description: Scenario files, directories or built-in scenario names, one per line.
     required: true
   lint:
-    description: "true: settings that are unwise or cannot work are reported first; errors among them fail."
+    description: Run lint first, and fail on its errors.
     default: "false"
   sarif:
-    description: The file to write what lint finds to, for code scanning; it fails nothing. None when empty.
+    description: Write lint findings to this SARIF file. Findings alone do not fail the job.
     default: ""
   junit:
-    description: The file to write the results to as JUnit XML. None when empty.
+    description: Write the results to this JUnit XML file.
     default: ""
   strict:
-    description: "true: an expectation that hangs on the order of equal instants fails."
+    description: Fail if an expectation depends on the order of simultaneous events.
     default: "false"
   args:
-    description: More arguments of "simulate check", one a line.
+    description: Extra arguments for simulate check, one per line.
     default: ""
 
 runs:
@@ -34,7 +34,7 @@ runs:
       run: |
         go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/simulate" ./cmd/simulate
 
-    # Inputs come as variables of the environment, so that nothing in them is taken for a part of the script.
+    # Inputs are passed as environment variables to prevent script injection.
     - name: Check
       shell: bash
       env:
@@ -51,7 +51,7 @@ runs:
         while IFS= read -r line; do [[ -z $line ]] || flags+=("$line"); done <<< "$ARGUMENTS"
         [[ $STRICT != true ]] || flags+=(--strict)
         [[ -z $JUNIT ]] || flags+=(--junit "$JUNIT")
-        # Code scanning shows what is in the file: it needs no annotations, and what was found fails only with lint.
+        # Code scanning shows these findings, so they need no annotations.
         if [[ -n $SARIF ]]; then
           : > "$SARIF"
           GITHUB_ACTIONS= "$simulate" lint --format sarif -- "${paths[@]}" > "$SARIF" || [[ $? == 1 ]] || code=2

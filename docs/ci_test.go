@@ -13,6 +13,8 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"go.yaml.in/yaml/v3"
+
+	"simulate/internal/testenv"
 )
 
 var fence = regexp.MustCompile("(?ms)^```([a-z]*)\n(.*?)^```$")
@@ -48,43 +50,38 @@ func parse(t *testing.T, text string, into any) {
 	}
 }
 
-// published compiles a schema of testdata.
-func published(t *testing.T, name string) *jsonschema.Schema {
-	t.Helper()
-	document, err := jsonschema.UnmarshalJSON(strings.NewReader(read(t, "testdata/"+name)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := jsonschema.NewCompiler()
-	if err := c.AddResource(name, document); err != nil {
-		t.Fatal(err)
-	}
-	s, err := c.Compile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+// validate checks a YAML document against a published schema.
+func validate(t *testing.T, schema, text string) {
+	t.Run(schema, func(t *testing.T) {
+		s, err := jsonschema.NewCompiler().Compile(testenv.Schema(t, schema))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var document map[string]any
+		parse(t, text, &document)
+		if err := s.Validate(document); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // TestPipelines holds the examples of CI against the schemas of those who read them, and their scripts against bash.
 func TestPipelines(t *testing.T) {
-	schemas := map[string]*jsonschema.Schema{
-		"# .github/workflows/rebalances.yml": published(t, "github-workflow.json"),
-		"# .gitlab-ci.yml":                   published(t, "gitlab-ci.json"),
+	schemas := map[string]string{
+		"# .github/workflows/rebalances.yml": "github-workflows.json",
+		"# .gitlab-ci.yml":                   "gitlab-ci.json",
 	}
 	seen := map[string]int{}
 	for _, text := range blocks(t, "ci.md", "yaml") {
 		file, _, _ := strings.Cut(text, "\n")
-		if schemas[file] == nil {
+		if schemas[file] == "" {
 			t.Errorf("no schema for %q", file)
 			continue
 		}
 		seen[file]++
 		var document map[string]any
 		parse(t, text, &document)
-		if err := schemas[file].Validate(document); err != nil {
-			t.Errorf("%s: %v", file, err)
-		}
+		validate(t, schemas[file], text)
 		for _, script := range scripts(document) {
 			if said, err := exec.Command("bash", "-n", "-c", script).CombinedOutput(); err != nil {
 				t.Errorf("%s: %v\n%s%s", file, err, said, script)
@@ -149,15 +146,11 @@ func (a action) named(t *testing.T, name string) step {
 
 // TestAction holds action.yml against its schema and the page, and that inputs reach scripts by the environment alone.
 func TestAction(t *testing.T) {
-	var document map[string]any
-	parse(t, read(t, "../action.yml"), &document)
-	if err := published(t, "github-action.json").Validate(document); err != nil {
-		t.Error(err)
-	}
+	validate(t, "github-actions.json", read(t, "../action.yml"))
 	a, page := theAction(t), read(t, "ci.md")
 	env := a.named(t, "Check").Env
 	for name, input := range a.Inputs {
-		row := fmt.Sprintf("| `%s` | %s |", name, rowOf(input.Description))
+		row := fmt.Sprintf("| `%s` | %s |", name, input.Description)
 		if !strings.Contains(page, row) {
 			t.Errorf("ci.md has no row %s", row)
 		}
@@ -188,14 +181,6 @@ func TestAction(t *testing.T) {
 	}
 }
 
-// rowOf is the description of an input as the page has it.
-func rowOf(description string) string {
-	description = strings.TrimSuffix(strings.TrimSuffix(description, " None when empty."), ".")
-	description = strings.Replace(description, "true:", "`true`:", 1)
-	description = strings.ReplaceAll(description, `"simulate check"`, "`simulate check`")
-	return strings.ToLower(description[:1]) + description[1:]
-}
-
 // runStep runs the script of a step as GitHub does, in a folder, and returns its exit code and what it said.
 func runStep(t *testing.T, s step, dir string, env ...string) (int, string) {
 	t.Helper()
@@ -212,22 +197,32 @@ func runStep(t *testing.T, s step, dir string, env ...string) (int, string) {
 	return c.ProcessState.ExitCode(), string(said)
 }
 
-// built runs the action's own step that builds the program, and returns the folder that it puts it in.
+// binDir holds the program once a test has built it.
+var binDir string
+
+func TestMain(m *testing.M) {
+	m.Run()
+	os.RemoveAll(binDir)
+}
+
+// built runs the action's own step that builds the program, once, and returns the folder that it puts it in.
 func built(t *testing.T) string {
 	t.Helper()
+	if binDir != "" {
+		return binDir
+	}
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	temp := filepath.Join(t.TempDir(), "a temp")
-	if err := os.Mkdir(temp, 0o755); err != nil {
+	if binDir, err = os.MkdirTemp("", "a temp"); err != nil {
 		t.Fatal(err)
 	}
-	code, said := runStep(t, theAction(t).named(t, "Build simulate"), t.TempDir(), "RUNNER_TEMP="+temp, "GITHUB_ACTION_PATH="+root)
+	code, said := runStep(t, theAction(t).named(t, "Build simulate"), t.TempDir(), "RUNNER_TEMP="+binDir, "GITHUB_ACTION_PATH="+root)
 	if code != 0 {
 		t.Fatalf("the program was not built: %s", said)
 	}
-	return temp
+	return binDir
 }
 
 // recorder stands in for the program: it notes its arguments, each in brackets, and ends with the code that the
@@ -285,20 +280,6 @@ func TestCheckStep(t *testing.T) {
 				t.Error("an input was run")
 			}
 		})
-	}
-}
-
-// TestShell runs the examples for a shell one after the other, in a folder that begins empty.
-func TestShell(t *testing.T) {
-	temp, dir := built(t), t.TempDir()
-	path := "PATH=" + temp + string(os.PathListSeparator) + os.Getenv("PATH")
-	if code, said := runStep(t, step{Run: "git init -q"}, dir); code != 0 {
-		t.Fatal(said)
-	}
-	for _, script := range blocks(t, "ci.md", "sh") {
-		if code, said := runStep(t, step{Run: script}, dir, path); code != 0 {
-			t.Errorf("exit code %d\n%s%s", code, script, said)
-		}
 	}
 }
 

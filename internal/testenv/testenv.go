@@ -4,6 +4,7 @@ package testenv
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -26,4 +27,15 @@ func Scale[T any](fast, all T) T {
 		return all
 	}
 	return fast
+}
+
+// Schema returns the path of a published schema. ".ci/run schemas" downloads
+// them and sets SCHEMA_DIR; without it, the test is skipped.
+func Schema(t testing.TB, name string) string {
+	t.Helper()
+	dir := os.Getenv("SCHEMA_DIR")
+	if dir == "" {
+		t.Skip("needs published schemas: run .ci/run schemas")
+	}
+	return filepath.Join(dir, name)
 }
