@@ -14,8 +14,9 @@ test:
 test-all:
 	SIMULATE_TEST_ALL=1 go test -timeout 60m ./...
 
+# Leaves out the packages that start no goroutine, and those that only replay runs or execute the built program.
 race:
-	go test -race ./...
+	go test -race -pgo=off -timeout 30m $$(go list ./... | grep -vE '^simulate/(sim|scenarios|docs|internal/fidelity)(/|$$)')
 
 # Writes the expected outputs anew; commit only the differences that you understand.
 golden:

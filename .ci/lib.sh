@@ -27,9 +27,29 @@ need_release() {
 	git cat-file -e "$release^{commit}" 2>/dev/null || skip "commit $release is not in this clone"
 }
 
-# go_tool PACKAGE VERSION installs a Go program and puts it on PATH.
-go_tool() {
-	local bin=$tools/${1##*/}-$2/bin
-	[[ -x $bin/${1##*/} ]] || GOBIN=$bin timeout 900 go install "$1@$2" || skip "$1 could not be installed"
-	PATH=$bin:$PATH
+# npm_install and pip_install put pinned packages in $scratch, and their programs on PATH.
+npm_install() {
+	need npm
+	timeout 240 npm install --silent --no-save --prefix "$scratch" "$@" || skip "npm could not install $*"
+	PATH=$scratch/node_modules/.bin:$PATH
+}
+
+pip_install() {
+	python3 -m venv "$scratch/python" || skip "Python's venv is not installed"
+	PATH=$scratch/python/bin:$PATH
+	export PIP_DISABLE_PIP_VERSION_CHECK=1
+	timeout 240 pip install --quiet "$@" || skip "pip could not install $*"
+}
+
+# goldens PATTERN... fills the array "files" with tracked files. Every pattern must match.
+goldens() {
+	git ls-files --error-unmatch -- "$@" >"$scratch/files"
+	mapfile -t files <"$scratch/files"
+}
+
+# use_recordings points tests at the recordings in $shared, unless the environment names others.
+use_recordings() {
+	[[ ! -d $shared/conformance ]] || export CONFORMANCE_DIR=${CONFORMANCE_DIR:-$shared/conformance}
+	[[ ! -d $shared/assignors ]] || export ASSIGNORS_DIR=${ASSIGNORS_DIR:-$shared/assignors}
+	[[ ! -d $shared/live ]] || export LIVE_DIR=${LIVE_DIR:-$shared/live:$shared/live-clients}
 }

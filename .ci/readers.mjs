@@ -17,6 +17,10 @@ async function read(file) {
     const nameless = Object.keys(eventTypeTime).filter((thread) => !threadName[thread]);
     return nameless.length > 0 ? `threads without a name: ${nameless}` : '';
   }
+  if (file.endsWith('.md')) {
+    for (const [, diagram] of text.matchAll(/^```mermaid\n(.*?)^```$/gms)) await mermaid.parse(diagram);
+    return '';
+  }
   const { diagramType } = await mermaid.parse(text);
   const [, want] = Object.entries(kinds).find(([ending]) => file.endsWith(ending));
   return diagramType === want ? '' : `a ${diagramType}, not a ${want}`;

@@ -7,11 +7,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // TestInstall holds that "go install" in a clean clone gives a program that says which commit it is of, and that has
 // the library with it wherever it runs. The commit is one of the files as they are, whatever git knows of them.
 func TestInstall(t *testing.T) {
+	testenv.Long(t)
 	clone, bin, elsewhere := filepath.Join(t.TempDir(), "simulate"), t.TempDir(), t.TempDir()
 	copySources(t, "../..", clone)
 	who := []string{"GIT_CONFIG_GLOBAL=/dev/null", "GIT_AUTHOR_NAME=a", "GIT_AUTHOR_EMAIL=a", "GIT_COMMITTER_NAME=a", "GIT_COMMITTER_EMAIL=a"}
@@ -19,8 +22,8 @@ func TestInstall(t *testing.T) {
 	said(t, clone, nil, "git", "add", ".")
 	said(t, clone, append(who, "GIT_COMMITTER_DATE=2020-02-29T12:00:00Z"), "git", "commit", "-q", "-m", "all")
 	commit := strings.TrimSpace(said(t, clone, nil, "git", "rev-parse", "HEAD"))
-	// Without the name of its folder a package is compiled once, not at each test.
-	said(t, clone, []string{"GOBIN=" + bin, "GOFLAGS=-buildvcs=true -trimpath"}, "go", "install", "./cmd/simulate")
+	// The other flags stay, so that compiled dependencies are reused.
+	said(t, clone, []string{"GOBIN=" + bin}, "go", "install", "-buildvcs=true", "./cmd/simulate")
 	program := filepath.Join(bin, "simulate")
 	if version := said(t, elsewhere, nil, program, "version"); !strings.Contains(version, commit) {
 		t.Errorf("the version is %q, without commit %s", version, commit)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 )
 
@@ -35,7 +36,9 @@ func build(t *testing.T, goarch string) string {
 	built[goarch] = dir
 	program := filepath.Join(dir, "simulate")
 	c := exec.Command("go", "build", "-o", program, ".")
-	c.Env = append(os.Environ(), "GOARCH="+goarch, "CGO_ENABLED=0")
+	if goarch != runtime.GOARCH { // a native build reuses the packages compiled for this test
+		c.Env = append(os.Environ(), "GOARCH="+goarch, "CGO_ENABLED=0", "GOFLAGS="+os.Getenv("GOFLAGS")+" -pgo=off")
+	}
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("go build for %s: %v\n%s", goarch, err, out)
 	}
@@ -46,7 +49,7 @@ func build(t *testing.T, goarch string) string {
 // any number of threads, and on a 32-bit machine, where other instructions compute the floats.
 func TestSameBytes(t *testing.T) {
 	native, narrow := build(t, runtime.GOARCH), ""
-	if runtime.GOARCH == "amd64" {
+	if runtime.GOARCH == "amd64" && testenv.All() {
 		narrow = build(t, "386")
 	}
 	for _, name := range []string{"rolling-restart", "network-drop", "crash-loop"} {
@@ -68,6 +71,7 @@ func TestSameBytes(t *testing.T) {
 
 // TestSameFolder holds the same of all forms of the report of a run, pictures included.
 func TestSameFolder(t *testing.T) {
+	testenv.Long(t)
 	programs := []string{build(t, runtime.GOARCH), build(t, runtime.GOARCH)}
 	if runtime.GOARCH == "amd64" {
 		programs = append(programs, build(t, "386"))
@@ -335,7 +339,7 @@ func TestSchema(t *testing.T) {
 	run, diff := publishedSchema(t, program, "run"), publishedSchema(t, program, "diff")
 	validate(t, publishedSchema(t, program, "analysis"), program, 0, "analyze", "testdata/broker.log", "--format", "json")
 	before := "first-start"
-	for _, name := range scenarios.Names() {
+	for _, name := range testenv.Scale([]string{"slow-poll", "vicious-circle", "broker-restart"}, scenarios.Names()) {
 		other := before
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"simulate/internal/testenv"
 )
 
 // TestSweepInterrupt holds that an interrupted sweep exits with 130 and reports what was finished, labelled.
@@ -75,6 +77,7 @@ func TestSweepKilled(t *testing.T) {
 
 // TestSweepSameBytes holds that a sweep comes to the same bytes on a machine where other instructions compute the floats.
 func TestSweepSameBytes(t *testing.T) {
+	testenv.Long(t)
 	machines := []string{runtime.GOARCH}
 	if runtime.GOARCH == "amd64" {
 		machines = append(machines, "386")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"simulate/internal/testenv"
 	"simulate/lint"
 	"simulate/reports/internal/reporttest"
 	"simulate/reports/internal/textfmt"
@@ -96,12 +97,11 @@ func TestLintJSONKeepsItsSchema(t *testing.T) {
 	}
 }
 
-// What LintSARIF writes is SARIF: testdata has the schema of the OASIS committee,
-// https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json.
+// What LintSARIF writes is SARIF 2.1.0.
 func TestLintSARIFIsSARIF(t *testing.T) {
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
-	schema, err := c.Compile("testdata/sarif-schema-2.1.0.json")
+	schema, err := c.Compile(testenv.Schema(t, "sarif.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
