@@ -54,7 +54,7 @@ func (f *Fold) Analysis() *Analysis {
 	}
 	for _, g := range f.order {
 		if g == f.beginnings() {
-			a.Warnings = append(a.Warnings, fmt.Sprintf("%s before a client's log first names its group were left out", metrics.Plural(g.records, "record")))
+			a.Warnings = append(a.Warnings, fmt.Sprintf("skipped %s that a client logged before it first named its group", metrics.Plural(g.records, "record")))
 			continue
 		}
 		a.Groups = append(a.Groups, g.history(f))
@@ -72,7 +72,16 @@ func (g *group) history(f *Fold) Group {
 		c = &g.view.course
 		g.view.wants()
 	}
+	if v := g.view; v != nil {
+		for _, client := range v.order {
+			v.finish(g, client)
+			v.attribute(g, client)
+		}
+	}
 	g.asked(c)
+	if !g.brokered() && g.view != nil && !g.view.joinsLogged && !c.stuck.evident {
+		c.blind++ // this log would not show the end of a rebalance
+	}
 	c.unstored(f.to)
 	c.finish(g.watched(f, c))
 	out := Group{
@@ -95,7 +104,12 @@ func (g *group) history(f *Fold) Group {
 			out.Brokers = append(out.Brokers, b)
 		}
 	}
+	slices.SortStableFunc(out.Evictions, func(a, b Eviction) int { return cmp.Compare(a.At, b.At) })
 	out.covered(f.uncovered)
+	if out.From == logs.NoTime { // every anomaly is a rate or a duration
+		out.Anomalies = nil
+		clear(out.AnomalyCount[:])
+	}
 	g.rebalances(c, &out)
 	g.epoch(&out)
 	if out.Consumer {
@@ -111,6 +125,9 @@ func (g *group) history(f *Fold) Group {
 // judge adds what only the whole history tells: what is behind it, and what would have to be logged to be sure.
 func (g *group) judge(out *Group) {
 	out.Period = out.period()
+	if g.view != nil {
+		out.Errors = g.view.errors
+	}
 	g.explained(out)
 	out.Causes = g.verdict(out)
 	out.Missing = g.lacking(out)
@@ -154,7 +171,14 @@ func (f *Fold) beginnings() *group {
 			return nil
 		}
 	}
+	if g := f.groups[""]; g != nil && g.view != nil && (len(g.view.errors) > 0 || slices.ContainsFunc(g.view.order, troubled)) {
+		return nil
+	}
 	return f.groups[""]
+}
+
+func troubled(c *client) bool {
+	return c.PollTimeouts+c.SessionsLost+c.Evicted+c.Fenced > 0
 }
 
 // until is the end of the last state.
@@ -256,7 +280,6 @@ func (g *group) everybody(out *Group) {
 		return
 	}
 	for _, c := range g.view.order {
-		g.view.finish(g, c)
 		c.Joins, c.JoinCount, c.Moves, c.Generation = c.joins.list(), c.joins.count, c.parts.moves.list(), c.generation
 		if g.brokered() {
 			c.Offset = g.offset(c)
@@ -274,7 +297,7 @@ func (g *group) asked(c *course) {
 		return
 	}
 	for _, client := range g.view.order {
-		if client.Asked > 1 && client.askedTo > c.since && client.askedTo.Sub(client.askedFrom) >= leastAsked {
+		if client.Asked > 1 && client.notices > 1 && repeatsNotice(client.Library) && client.askedTo > c.since && client.askedTo.Sub(client.askedFrom) >= leastAsked {
 			c.stuck.waitedFor([]wire.MemberID{cmp.Or(client.Member, wire.MemberID(client.Name))}, client.asked)
 		}
 	}
@@ -285,20 +308,20 @@ func (f *Fold) warnings(a *Analysis) []string {
 	var list []string
 	say := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if a.LeftOut > 0 {
-		say("about %d groups beyond the first %d were not followed; they have %d records", a.LeftOut, f.options.MaxGroups, f.others.records)
+		say("skipped about %d groups after the first %d (%d records); select others with --group", a.LeftOut, f.options.MaxGroups, f.others.records)
 	}
 	if f.noStamps > 0 {
-		say("%d of %d records have no time: they count, and last as long as nothing", f.noStamps, f.records)
+		say("%d of %d records have no timestamp; they are counted, but their durations are unknown", f.noStamps, f.records)
 	}
 	for _, gap := range f.uncovered {
-		say("nobody logged for %s between two files; what lasted through that may have ended in it", metrics.Duration(gap.To.Sub(gap.From)))
+		say("the logs have a gap of %s between two files; a rebalance may have ended during the gap", metrics.Duration(gap.To.Sub(gap.From)))
 	}
 	if f.homeless > 0 {
-		say("%d records of brokers name no group, and nothing tells of which they are", f.homeless)
+		say("skipped %s without a group name", metrics.Plural(f.homeless, "broker record"))
 	}
 	for _, g := range slices.SortedFunc(maps.Values(f.groups), func(a, b *group) int { return cmp.Compare(a.name, b.name) }) {
 		if len(list) >= maxWarnings {
-			say("there is more of this kind")
+			say("further warnings are omitted")
 			break
 		}
 		g.warnings(say)
@@ -311,13 +334,13 @@ const maxWarnings = 50
 
 func (g *group) warnings(say func(string, ...any)) {
 	if g.zombies > 0 {
-		say("%s: %s of brokers that were not its coordinator then, or whose clocks differ, left out", g.name, metrics.Plural(g.zombies, "record"))
+		say("%s: skipped %s from brokers that were not its coordinator at the time, or whose clocks differ", g.name, metrics.Plural(g.zombies, "record"))
 	}
 	if g.partitions > 0 || g.fell > 1 {
-		say("%s: its partition of the offsets topic changes, or its generation falls: the name may stand for several groups, or was masked", g.name)
+		say("%s: its __consumer_offsets partition changes or its generation decreases; several groups may share this name after redaction", g.name)
 	}
 	if g.course.rounds.count > len(g.course.rounds.items) {
-		say("%s: of %d rebalances the last %d are listed", g.name, g.course.rounds.count, len(g.course.rounds.items))
+		say("%s: %d rebalances; only the last %d are listed", g.name, g.course.rounds.count, len(g.course.rounds.items))
 	}
 	if g.view == nil {
 		return

@@ -20,6 +20,13 @@ type causes struct {
 	saidFor CauseKind // what that means
 	leaving leaving   // what a client said last as its reason to leave
 
+	unexplained    removals // that only clients saw, with no hint at the cause
+	hinted         removals // whose message blames the poll loop
+	missedJoin     removals // that followed a rebalance notice
+	wait           joinWait
+	replaced       int // members whose session expired while their successor waited
+	replacedRounds int // rebalances that these successors began
+
 	silent         silences
 	newcomers      *newcomers // nil: nobody came with an id that nobody had
 	handover       *handover  // nil: nothing of the kind
@@ -43,8 +50,9 @@ type causes struct {
 // tally is what speaks for one kind of cause.
 type tally struct {
 	rebalances int
-	signs      int // other records
-	stays      int // that were too long for it
+	signs      int    // other records
+	stays      int    // that were too long for it
+	reason     string // that a client gave last
 	lines      []logs.Place
 }
 
@@ -91,6 +99,9 @@ func (c *causes) count(kind CauseKind, r *round) {
 	if kind == NewMembers {
 		c.newcomers = c.newcomers.came(r)
 	}
+	if (kind == Enforced || kind == MetadataChanges) && r.ClientReason != "" && c.saidFor == kind {
+		c.tallies[kind].reason = r.ClientReason
+	}
 	c.tallies[kind].rebalances++
 	c.tallies[kind].line(r.lines[0])
 }
@@ -101,6 +112,9 @@ func (c *causes) behind(g *group, r *round, text string) (CauseKind, bool) {
 	case trace.MemberJoined:
 		return g.joinedFor(r), true
 	case trace.MemberRejoined, trace.LeaderRejoined:
+		if v := g.view; v != nil && r.ClientReason == "" && v.stated != "" && r.At.Sub(v.statedAt) <= lateRejoin {
+			return saidFor(v.stated), true // only some libraries send their reason to the broker
+		}
 		return c.rejoinedFor(r), true
 	case trace.Left:
 		if last := g.departures.last(); last != nil {
@@ -139,6 +153,9 @@ func (g *group) nearby(r *round) (CauseKind, bool) {
 	}
 	if r.Old == 0 {
 		return Startup, true
+	}
+	if g.newestAt != logs.NoTime && r.At.Sub(g.newestAt) <= slack {
+		return g.joinedFor(r), true
 	}
 	return 0, false
 }
@@ -191,22 +208,37 @@ const follows = NumCauseKinds + 1
 
 // saidFor returns the cause that a client's reason tells.
 func saidFor(said string) CauseKind {
-	has := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(said, w) })
-	}
+	name := logs.ProtocolError(said)
 	switch {
-	case has("already rebalancing", "revoke partitions", "after revoking", "RebalanceInProgress"):
+	case name == "REBALANCE_IN_PROGRESS", mentions(said, "already rebalancing", "revoke partitions", "after revoking", "normal rebalance",
+		"redistribute previously owned", "assignment done", "cooperative move"):
 		return follows
-	case said == "", has("metadata", "subscription", "config state"):
-		return MetadataChanges
-	case has("NotCoordinator", "Disconnect", "CoordinatorLoad", "CoordinatorNotAvailable"):
+	case strings.Contains(name, "COORDINATOR"), mentions(said, "disconnect", "connection_down"):
 		return CoordinatorMoved
-	case has("UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "UnknownMember", "IllegalGeneration"):
+	case name == "UNKNOWN_MEMBER_ID", name == "ILLEGAL_GENERATION", mentions(said, "session timed out"):
 		return SessionTimeouts
-	case has("rebalance failed", "re-join with the given member-id"):
+	case name == "FENCED_INSTANCE_ID":
+		return DuplicateInstance
+	case PolledLate(said):
+		return PollTimeouts
+	case name != "", mentions(said, "rebalance failed", "re-join with the given member-id", "previously errored", "heartbeat goroutine",
+		"group lifecycle", "assignor failed"):
 		return follows
+	case said == "", mentions(said, "metadata", "subscription", "config state", "topic", "partition change", "partition count"):
+		return MetadataChanges
 	}
 	return Enforced
+}
+
+// enforced reports whether a reason is a known request of the application or its framework.
+func enforced(said string) bool {
+	return mentions(said, "enforced", "forcerebalance", "followup rebalance", "tasks corrupted", "consumeclaim", "shutdown requested")
+}
+
+// mentions reports whether text contains one of the lower-case phrases, in any case.
+func mentions(text string, phrases ...string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(text, p) })
 }
 
 // failedFor returns why a member was no more heard when a rebalance began.
@@ -257,7 +289,9 @@ func (c *causes) left(l *Leave) CauseKind {
 }
 
 // PolledLate reports whether a client's reason says that max.poll.interval.ms ran out.
-func PolledLate(reason string) bool { return strings.Contains(reason, "poll timeout") }
+func PolledLate(reason string) bool {
+	return strings.Contains(reason, "poll timeout") || strings.Contains(reason, "max.poll.interval.ms")
+}
 
 // evicted takes a member that the coordinator removed.
 func (c *causes) evicted(g *group, ev *Eviction) {
@@ -273,8 +307,16 @@ func (c *causes) evicted(g *group, ev *Eviction) {
 	case ev.After == logs.GroupLoaded:
 		c.afterLoad++
 		c.tallies[CoordinatorMoved].sign(ev.Line)
+	case ev.Replaced:
+		c.replaced++
+		c.tallies[Restarts].sign(ev.Line)
+		if c.before == NewMembers && g.course.now != nil && c.tallies[NewMembers].rebalances > 0 { // the new member was a restart
+			c.tallies[NewMembers].rebalances--
+			c.replacedRounds++
+			c.count(Restarts, g.course.now)
+		}
 	default:
-		c.silent.add(cmp.Or(ClientOf(ev.Member), "a member"), ev)
+		c.silent.add(ClientOf(ev.Member), ev)
 		c.tallies[SessionTimeouts].sign(ev.Line)
 		c.atOnce(ev)
 	}
@@ -282,6 +324,9 @@ func (c *causes) evicted(g *group, ev *Eviction) {
 
 // atOnce follows how many members of the group fail at one time.
 func (c *causes) atOnce(ev *Eviction) {
+	if ev.At == logs.NoTime {
+		return
+	}
 	if c.burstAt == logs.NoTime || ev.At.Sub(c.burstAt) > burstWithin {
 		c.burstAt, c.burstMembers = ev.At, 0
 	}
@@ -428,6 +473,9 @@ func (l *loop) found() *loop {
 		best = l.best
 	}
 	steady := best.times >= 3 && best.longest <= 2*best.shortest+slack
+	if best.first == logs.NoTime {
+		return nil
+	}
 	if steady || best.times == 2 && best.period < time.Second {
 		return best
 	}

@@ -14,9 +14,13 @@ import (
 
 // repeats reports whether an application logs what its library has logged already, which it was told as an error: that its
 // max.poll.interval.ms was exceeded by so much.
-func (v *view) repeats(e *logs.Event) bool {
+func (v *view) repeats(e *logs.Event, reported bool) bool {
 	for key, c := range v.clients {
-		if key.source == e.Place.Source && key.name != e.Client && e.For > 0 && c.exceeded == e.For {
+		if key.source != e.Place.Source || c.exceeded == 0 {
+			continue
+		}
+		same := c.exceeded == e.For && (key.name != e.Client || reported)
+		if same || e.For == 0 && c.standing.polledLate {
 			return true
 		}
 	}
@@ -44,6 +48,7 @@ func (g *group) lostSession(c *client, e *logs.Event, at logs.Instant) {
 		c.SessionLostAt = at
 		g.causes.tallies[SessionTimeouts].sign(e.Place)
 	}
+	c.standing.sessionLost = true
 	c.Silent = max(c.Silent, time.Duration(e.Quiet)*time.Millisecond)
 }
 
@@ -80,6 +85,7 @@ func (g *group) waitedForLast(at logs.Instant) {
 // timedOut takes that max.poll.interval.ms ran out, after which a client leaves.
 func (v *view) timedOut(g *group, c *client, e *logs.Event, at logs.Instant) {
 	c.PollTimeouts++
+	c.standing.polledLate = true
 	c.Exceeded, c.exceeded = max(c.Exceeded, e.For), e.For
 	if e.Kind == logs.PollTimeout {
 		c.PollInterval = cmp.Or(e.Text, c.PollInterval)
@@ -97,6 +103,9 @@ func (v *view) timedOut(g *group, c *client, e *logs.Event, at logs.Instant) {
 	})
 	if o := &g.course; g.brokered() && o.state == PreparingRebalance && c.join.Sent < o.since { // a static member does not leave
 		g.course.stuck.missing(cmp.Or(e.Member, c.Member), e.Place)
+	}
+	if !g.brokered() && v.course.state == PreparingRebalance && c.Asked > 0 {
+		v.course.stuck.missing(cmp.Or(e.Member, c.Member), e.Place)
 	}
 	g.causes.tallies[PollTimeouts].sign(e.Place)
 	v.leave(g, c, e, at, true)
@@ -116,7 +125,7 @@ func (v *view) leave(g *group, c *client, e *logs.Event, at logs.Instant, late b
 	if c.left != logs.NoTime && at.Sub(c.left) <= time.Second {
 		return
 	}
-	c.left = at
+	c.left, c.standing.left = at, true
 	if len(c.leaves) < maxLines {
 		c.leaves = append(c.leaves, Leave{At: at, Member: cmp.Or(e.Member, c.Member)})
 	}
@@ -175,12 +184,14 @@ func (g *group) lostCoordinator(c *client, e *logs.Event, at logs.Instant) {
 		g.lostSession(c, e, at)
 		return
 	}
-	g.causes.tallies[CoordinatorMoved].sign(e.Place)
+	if !c.standing.sessionLost { // otherwise the client dropped the connection itself
+		g.causes.tallies[CoordinatorMoved].sign(e.Place)
+	}
 }
 
 // foundCoordinator takes the broker that a client was told is its coordinator.
 func (g *group) foundCoordinator(c *client, e *logs.Event, at logs.Instant) {
-	if e.Library == logs.Sarama && c.GaveUp > 0 && c.CoordinatorLost == 0 { // which says only so that it lost it
+	if e.Library == logs.Sarama && c.GaveUp > 0 && c.CoordinatorLost == 0 && !g.brokered() && !slices.Contains(c.Coordinators, e.Broker) { // which says only so that it lost it
 		g.causes.hands().lookups++
 		g.causes.tallies[CoordinatorMoved].sign(e.Place)
 	}

@@ -8,7 +8,6 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/sim/metrics"
-	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -17,13 +16,17 @@ const mostClients = 1024
 
 // view is a group as its clients tell of it, merged by generation.
 type view struct {
-	course  course
-	wanted  logs.Event   // the first JoinGroup of which nobody knows yet whether it makes the group rebalance
-	wantsAt logs.Instant // when it was sent; NoTime: there is none
-	clients map[clientKey]*client
-	order   []*client
-	polled  [16]wire.MemberID // who left last because max.poll.interval.ms ran out
-	next    int
+	course      course
+	wanted      logs.Event   // the first JoinGroup of which nobody knows yet whether it makes the group rebalance
+	wantsAt     logs.Instant // when it was sent; NoTime: there is none
+	clients     map[clientKey]*client
+	order       []*client
+	polled      [16]wire.MemberID // who left last because max.poll.interval.ms ran out
+	next        int
+	errors      []ClientError
+	stated      string // the last reason that a client gave for rejoining
+	statedAt    logs.Instant
+	joinsLogged bool
 }
 
 // clientKey tells clients apart: processes on several machines may have one client id, but log to files of their own.
@@ -40,26 +43,42 @@ var noJoin = ClientJoin{
 // client is one of them.
 type client struct {
 	Client
-	joins      kept[ClientJoin]
-	join       ClientJoin // that is not complete; Line.Line is 0 when there is none
-	generation int32      // that it was told last; logs.Unknown
-	precision  time.Duration
-	evicted    bool         // it was told so since it last sent JoinGroup
-	refused    bool         // for its assignors
-	left       logs.Instant // when it last left; NoTime
-	parts      partitions
-	found      logs.Instant  // when it was last told who is its coordinator; NoTime
-	beat       logs.Instant  // its last heartbeat; NoTime
-	told       logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
-	exceeded   time.Duration // by what it said last that max.poll.interval.ms was exceeded
-	leaves     []Leave       // the first maxLines
-	asked      logs.Place    // where it was last told of a rebalance
-	askedFrom  logs.Instant  // when it was told so for the first time since it last sent JoinGroup
-	askedTo    logs.Instant  // and for the last time
+	source      int32
+	standing    standing
+	established bool         // it was a member before its current JoinGroup
+	notified    logs.Instant // the first rebalance notice that it has not followed promptly; NoTime
+	notices     int          // of Asked, those from the coordinator
+	askedText   string
+	joins       kept[ClientJoin]
+	join        ClientJoin // that is not complete; Line.Line is 0 when there is none
+	generation  int32      // that it was told last; logs.Unknown
+	precision   time.Duration
+	evicted     bool         // it was told so since it last sent JoinGroup
+	refused     bool         // for its assignors
+	left        logs.Instant // when it last left; NoTime
+	parts       partitions
+	found       logs.Instant  // when it was last told who is its coordinator; NoTime
+	beat        logs.Instant  // its last heartbeat; NoTime
+	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
+	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded
+	leaves      []Leave       // the first maxLines
+	asked       logs.Place    // where it was last told of a rebalance
+	askedFrom   logs.Instant  // when it was told so for the first time since it last sent JoinGroup
+	askedTo     logs.Instant  // and for the last time
 }
 
 // client takes what a client says.
 func (f *Fold) client(s *source, e *logs.Event) {
+	if e.Kind == logs.ClientStarted && e.Group == "" && s.group == nil { // producers log the same line
+		return
+	}
+	reported := reportedByApplication(e)
+	if reported {
+		named := *e
+		named.Client = s.client
+		e = &named
+	}
+	s.client = cmp.Or(e.Client, s.client)
 	g := f.clientsGroup(s, e)
 	if g == nil {
 		return
@@ -68,7 +87,7 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	if g.view == nil {
 		g.view = &view{course: newCourse(g.room, g.options), wantsAt: logs.NoTime, clients: map[clientKey]*client{}}
 	}
-	if e.Kind == logs.PollTimeout && g.view.repeats(e) {
+	if e.Kind == logs.PollTimeout && g.view.repeats(e, reported) {
 		return
 	}
 	c := g.view.client(e)
@@ -81,6 +100,9 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	g.clues.fromClient(e, &f.clueRoom)
 	g.told(c, e, at)
 	g.view.course.last = at
+	if g.from != logs.NoTime {
+		f.from = min(f.from, g.from)
+	}
 }
 
 // clientsGroup returns the group that a client's record is about: one that names none is about that of the record before.
@@ -131,6 +153,7 @@ func (v *view) client(e *logs.Event) *client {
 	c := v.clients[key]
 	if c == nil && len(v.order) < mostClients {
 		c = newClient(e.Client)
+		c.source = key.source
 		v.clients[key] = c
 		v.order = append(v.order, c)
 	}
@@ -146,17 +169,26 @@ func newClient(name string) *client {
 			Name: name, Generation: logs.Unknown, MetadataAge: -1, SinceHeartbeat: -1, SessionLostAt: logs.NoTime,
 			CoordinatorLostAt: logs.NoTime, CoordinatorHeld: -1, CoordinatorAway: -1,
 		},
-		join: noJoin, generation: logs.Unknown, left: logs.NoTime, parts: newPartitions(), found: logs.NoTime, beat: logs.NoTime, told: logs.NoTime,
+		notified: logs.NoTime, join: noJoin, generation: logs.Unknown, left: logs.NoTime, parts: newPartitions(), found: logs.NoTime, beat: logs.NoTime, told: logs.NoTime,
 	}
 }
 
 // told takes one record of a client.
 func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	v := g.view
+	g.noteError(c, e)
+	if e.Details != nil && len(e.Details.Protocols) > 0 {
+		c.Assignor = e.Details.Protocols[0]
+	}
 	switch e.Kind {
 	case logs.JoinSent:
 		v.sent(g, c, e, at)
+	case logs.ClientStopped:
+		if unknownMember(logs.ProtocolError(e.Text)) {
+			v.evicted(g, c, e, at)
+		}
 	case logs.ClientStarted:
+		c.established = false
 		if e.Library == logs.KafkaGo { // its loop begins with a JoinGroup, of which it logs the answer only
 			v.sent(g, c, e, at)
 		}
@@ -171,10 +203,14 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 		if e.Generation >= 0 || c.join.Sent != logs.NoTime || c.join.Answered != logs.NoTime {
 			v.synced(g, c, e, at) // of libraries that do not log the answer itself
 		}
+		v.rejoined(g, c)
 	case logs.JoinAnswered, logs.LeaderElected:
 		v.answered(c, e, at)
+		v.rejoined(g, c)
 	case logs.Synced:
+		v.backdateJoin(g, c, e, at)
 		v.synced(g, c, e, at)
+		v.rejoined(g, c)
 		c.partitions(g, e, at)
 	case logs.JoinFailed, logs.SyncFailed:
 		v.failed(g, c, e, at)
@@ -193,9 +229,11 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 		v.leaves(g, c, e, at)
 	case logs.ClientFenced:
 		c.Fenced++
+		c.standing.fenced = true
 		g.causes.fenced(e)
 	case logs.PartitionsRevoked, logs.PartitionsLost:
 		c.partitions(g, e, at)
+		v.lostPartitions(g, c, e, at)
 	case logs.JoinStateChanged:
 		if unassigns[e.Text] {
 			said := c.parts.unassigning(e)
@@ -245,8 +283,16 @@ func (v *view) asked(g *group, c *client, e *logs.Event, at logs.Instant) {
 	case inconsistent(e.Text):
 		g.refused(c, e)
 	}
+	v.endUnloggedRebalance(c, e, at)
 	if c.Asked == 0 {
-		c.askedFrom, c.AskedAt, c.AskedBy = at, nil, ""
+		c.askedFrom, c.AskedAt, c.AskedBy, c.askedText, c.notices = at, nil, "", e.Text, 0
+	}
+	if isNotice(e) {
+		c.notices++
+		c.established = true
+		if c.notified == logs.NoTime {
+			c.notified = at
+		}
 	}
 	if c.Asked++; len(c.AskedAt) < maxLines {
 		c.AskedAt = append(c.AskedAt, at)
@@ -263,9 +309,10 @@ func (v *view) asked(g *group, c *client, e *logs.Event, at logs.Instant) {
 	v.refusedToJoin(g, c, e, at)
 	c.askedTo, c.asked = at, e.Place
 	c.generation = max(c.generation, e.Generation)
-	if e.Library == logs.Librdkafka && c.generation == logs.Unknown && strings.Contains(e.Text, "Metadata") { // it starts: its JoinGroup will tell
+	if e.Library == logs.Librdkafka && c.generation == logs.Unknown && e.ClientReason == "" && strings.Contains(e.Text, "Metadata") { // it starts: its JoinGroup will tell
 		return
 	}
+	v.statedReason(g, e, at)
 	if c.left == logs.NoTime || at.Sub(c.left) > time.Second { // else it is about its own end
 		v.rebalances(g, c, e, at)
 	}
@@ -289,7 +336,10 @@ func (v *view) sent(g *group, c *client, e *logs.Event, at logs.Instant) {
 	v.finish(g, c)
 	c.join = noJoin
 	c.join.Sent, c.join.Told, c.join.Line = at, c.told, e.Place
-	c.told = logs.NoTime
+	c.told, v.joinsLogged = logs.NoTime, true
+	if c.notified != logs.NoTime && at.Sub(c.notified) < lateRejoin {
+		c.notified = logs.NoTime
+	}
 	c.parts.joins()
 	v.rebalances(g, c, e, at)
 	c.Asked, c.evicted = 0, false
@@ -299,6 +349,9 @@ func (v *view) sent(g *group, c *client, e *logs.Event, at logs.Instant) {
 func (v *view) finish(g *group, c *client) {
 	if c.join.Line.Line != 0 || c.join.Failed != "" {
 		c.joins.add(c.join, g.room)
+		g.causes.wait.observe(c)
+		c.established = c.established || c.join.Synced != logs.NoTime
+		v.joinsLogged = v.joinsLogged || c.join.Failed == ""
 	}
 	c.join = noJoin
 }
@@ -322,10 +375,10 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	v.begin(e, at)
 	switch r := o.now; {
 	case g.brokered():
-	case c.evicted:
-		g.causes.count(SessionTimeouts, r)
+	case c.standing.removal != nil:
+		c.standing.removal.rebalances++
 	case r.ClientReason != "":
-		if kind := g.causes.rejoinedFor(r); kind != Enforced || strings.Contains(r.ClientReason, "enforced") {
+		if kind := g.causes.rejoinedFor(r); (kind != Enforced || enforced(r.ClientReason)) && !isNotice(e) {
 			g.causes.count(kind, r)
 		}
 	}
@@ -467,21 +520,4 @@ func (v *view) synced(g *group, c *client, e *logs.Event, at logs.Instant) {
 	o.become(Stable, at)
 	o.generation = max(generation, o.generation)
 	o.completed++
-}
-
-// evicted takes that a client was told that nobody knows it.
-func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
-	c.ToldEvicted++
-	if c.evicted {
-		return
-	}
-	c.evicted = true
-	c.Evicted++
-	if g.brokered() {
-		return
-	}
-	ev := Eviction{At: at, Member: cmp.Or(e.Member, c.Member), Cause: trace.SessionExpired, Seen: true, Line: e.Place}
-	g.evicted[ev.Cause]++
-	g.evictions.add(ev, g.room)
-	g.causes.evicted(g, &ev)
 }

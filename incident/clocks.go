@@ -102,11 +102,11 @@ func (o *Offset) warn(group, client string, say func(string, ...any)) {
 	middle, half := (o.Low+o.High)/2, (o.High-o.Low)/2
 	switch {
 	case o.Broken:
-		say("%s: the clock of %s fits no single offset to the broker's: it was set, or drifts", group, client)
+		say("%s: the clock of %s was reset or drifts relative to the broker's", group, client)
 	case o.Zone != 0:
-		say("%s: the stamps of %s are %v from the broker's: another time zone; nothing was shifted", group, client, o.Zone)
+		say("%s: the timestamps of %s differ by %v from the broker's (another time zone); times are not adjusted", group, client, o.Zone)
 	case o.Low > 0 || o.High < 0:
-		say("%s: the clock of %s is %v (give or take %v) ahead of the broker's; nothing was shifted", group, client,
+		say("%s: the clock of %s is %v (± %v) ahead of the broker's; times are not adjusted", group, client,
 			middle.Round(time.Millisecond), half.Round(time.Millisecond))
 	}
 }

@@ -125,6 +125,13 @@ func (f *Fault) episode(said []clue) {
 		if f.survived(said); f.Kinds[0] == FaultNetwork {
 			f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
 		}
+	case shows(SymptomRemoved, func(c clue) bool { return c.slowPoll }):
+		f.Evidence = f.subject() + " was no longer a member when it committed. The error blames max.poll.interval.ms."
+		if d := elapsed(f.Since, f.At); d > 5*time.Minute { // the default
+			f.conclude("It had joined "+roughly(d)+" earlier.", FaultSlow)
+		} else {
+			f.conclude("Clients print that text after any eviction.", FaultSlow, FaultPause, FaultNetwork)
+		}
 	case shows(SymptomRemoved, clue.rejected):
 		f.Evidence = f.subject() + " was removed from the group. The log does not say by which timer."
 		f.survived(said)

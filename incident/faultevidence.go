@@ -17,6 +17,7 @@ type clue struct {
 	kind       logs.Kind
 	reason     trace.Reason
 	library    logs.Library
+	slowPoll   bool // the message blames the poll loop
 	generation int32
 	broker     int32
 	at         logs.Instant
@@ -56,12 +57,13 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 
 func (c *clues) fromClient(e *logs.Event, r *room) {
 	switch e.Kind {
-	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
+	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected, logs.ClientError:
 		return
 	}
 	c.client.add(clue{
 		kind: e.Kind, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,
 		took: max(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
+		slowPoll: e.ClientReason == logs.SlowPollHint,
 	}, r)
 }
 

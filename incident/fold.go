@@ -39,6 +39,7 @@ type source struct {
 	written  logs.Instant // until when it goes, as far as that is known; NoTime
 	writer   int32        // the broker that wrote its last record; nobody
 	group    *group       // that its clients' last record with a group was about; nil
+	client   string       // the last client that it named
 	nameless bool         // its clients have records that name no group
 }
 
@@ -76,7 +77,7 @@ func (f *Fold) Add(e *logs.Event) {
 		f.deleted(s, e)
 	case e.Kind == logs.GroupObserved:
 		f.sampled(e)
-	case e.Kind >= logs.CoordinatorFound:
+	case e.Kind >= logs.ClientError:
 		f.client(s, e)
 	case e.Kind >= logs.ConsumerJoined, e.Kind < logs.Elected, e.Kind == logs.GroupLoaded, e.Kind == logs.GroupUnloaded, e.Kind == logs.MemberLoaded:
 		f.coordinator(s, e)
@@ -250,6 +251,9 @@ type bursts struct {
 const burstWithin = time.Second
 
 func (b *bursts) evicted(g *group, n int, at logs.Instant) {
+	if at == logs.NoTime {
+		return
+	}
 	if b.members == 0 || at.Sub(b.since) > burstWithin || at < b.since {
 		b.since, b.members, b.groups = at, 0, b.groups[:0]
 	}

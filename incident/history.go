@@ -93,6 +93,7 @@ type Group struct {
 	AnomalyCount [metrics.ViciousCircle + 1]int // by AnomalyKind
 	Causes       []Cause                        // likely causes, the likeliest first
 	Faults       []Fault                        // the latest symptoms with their candidate faults, in order of time
+	Errors       []ClientError                  // errors of configuration or code that clients logged
 	Missing      []string                       // what would have to be logged to be sure
 	Samples      *Samples                       // what was seen of it at moments; nil when it was not sampled
 }
@@ -194,7 +195,7 @@ type Reached struct {
 type Eviction struct {
 	At     logs.Instant
 	Member wire.MemberID // "" where the version of the broker does not print it
-	Cause  trace.Reason  // SessionExpired, NewMemberExpired, NotRejoinedInTime or SyncExpired
+	Cause  trace.Reason  // SessionExpired, NewMemberExpired, NotRejoinedInTime or SyncExpired; NoReason if only a client saw it
 
 	// Silent is how long nobody had heard of it, counted from what is known last that starts its session anew, which is After:
 	// GroupLoaded, Completing, MemberAdded, AssignmentReceived. It bounds the session from above. 0: nothing is known.
@@ -202,6 +203,9 @@ type Eviction struct {
 	After  logs.Kind
 
 	Session time.Duration // its session.timeout.ms, where a broker has dumped the member; 0: unknown
+
+	SlowPoll bool // the client's error message blames the poll loop
+	Replaced bool // a new member with its client ID was waiting for the rebalance
 
 	Seen bool // by a client alone: it was told that nobody knows it
 	Line logs.Place
@@ -220,6 +224,7 @@ type Leave struct {
 // Stuck is a stay in PreparingRebalance or CompletingRebalance that was too long.
 type Stuck struct {
 	Span
+	Cause   CauseKind       // why the group waited; SlowRejoin or NeverSynced if the logs say no more
 	Evident bool            // not longer than Options.StuckAfter, but the records say that somebody was waited for in vain
 	Missing []wire.MemberID // who was removed at its end, or is known not to have answered
 	Lines   []logs.Place
@@ -239,6 +244,9 @@ type Cause struct {
 	Kind       CauseKind
 	Rebalances int           // that it explains
 	Member     wire.MemberID // whom it is about: a member, or the client id of several; "" for the group
+	Possible   bool          // the logs allow this cause but do not confirm it
+	NoLeave    bool          // of Restarts: the old process sent no LeaveGroup
+	Reason     string        // what a client gave as its reason; ""
 	Text       string        // in a sentence, with the numbers that say so
 	Lines      []logs.Place
 }
@@ -260,6 +268,7 @@ type Client struct {
 	Member     wire.MemberID // its last member id; ""
 	Instance   wire.InstanceID
 	Generation int32   // that it was told last; logs.Unknown, also after it left
+	Assignor   string  // that the group chose, as the client printed it last; ""
 	Offset     *Offset // of its clock, nil when nothing tells it
 
 	Joins       []ClientJoin // the last MaxKept
@@ -270,7 +279,7 @@ type Client struct {
 	MetadataAge time.Duration  // how old what it knew of its topics was when it last joined; below 0: it does not say
 
 	PollTimeouts   int
-	Exceeded       time.Duration // the longest time by which max.poll.interval.ms was exceeded, as it says; 0
+	Exceeded       time.Duration // how late the client noticed a poll timeout at most, which is not the length of the stall; 0
 	PollInterval   string        // max.poll.interval.ms, as it prints it then; ""
 	SinceHeartbeat time.Duration // at the last poll timeout, since its last heartbeat; below 0: unknown
 

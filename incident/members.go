@@ -288,6 +288,10 @@ func (g *group) evicts(id wire.MemberID, cause trace.Reason, e *logs.Event, at l
 	if m != nil && m.Details != nil {
 		ev.Session = m.Details.SessionTimeout
 	}
+	if ev.Cause == trace.SessionExpired && c.state == PreparingRebalance && id != "" && ev.After != logs.GroupLoaded {
+		successor := g.process(id, "").joinedAt
+		ev.Replaced = successor != logs.NoTime && successor.Add(slack) >= c.since && at.Sub(successor) > slack
+	}
 	g.evicted[ev.Cause]++
 	g.evictions.add(ev, g.room)
 	g.leaves(id, at, true, evictedFor(ev.Cause))
@@ -330,6 +334,9 @@ func (g *group) silence(m *member, at logs.Instant) (time.Duration, logs.Kind) {
 // leave takes a LeaveGroup, which two records may tell: its own, and the entry to PreparingRebalance.
 func (g *group) leave(id wire.MemberID, e *logs.Event, at logs.Instant) {
 	if id == "" {
+		return
+	}
+	if last := g.evictions.last(); last != nil && last.Member == id && at.Sub(last.At) <= slack { // Redpanda logs both
 		return
 	}
 	known := false

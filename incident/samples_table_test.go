@@ -165,7 +165,7 @@ var samples = []sample{
 		coordinator-moved
 	`},
 	{"61-client-kafkajs-1.4-unknown-member", `
-		orders: Unknown -1; evicted 1; kafkajs evicted 1 told so 1; session-timeouts
+		orders: Unknown -1; evicted 1; kafkajs evicted 1 told so 2; session-timeouts
 	`},
 	{"62-client-kafka-python-1.4-session-expired", `
 		orders: CompletingRebalance -1; -1>-1 open join 0.005; Unknown 4.133; evicted 1; kafka-python join -1 0.005

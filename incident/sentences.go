@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,18 +34,18 @@ func (n *newcomers) came(r *round) *newcomers {
 // time.
 func (c *causes) newSentence(t *tally, out *Group) string {
 	n := c.newcomers
-	if n == nil || n.times < 2 || n.others || n.last == n.first {
-		return fmt.Sprintf("a new member joined %s with an id that nobody had: scaling, or clients that lose theirs", metrics.Times(t.rebalances))
+	if n == nil || n.times < 2 || n.times != t.rebalances || n.others || n.last == n.first {
+		return fmt.Sprintf("%s joined (scale-up, or a client lost its member ID)", metrics.Plural(t.rebalances, "new member"))
 	}
-	every := metrics.Duration((n.last.Sub(n.first) / time.Duration(n.times-1)).Round(time.Millisecond))
-	text := fmt.Sprintf("%s joined %s, every %s, each time with an id that nobody had", n.name, metrics.Times(n.times), every)
+	every := rounded(n.last.Sub(n.first) / time.Duration(n.times-1))
+	text := fmt.Sprintf("%s joined %s, every %s, each time with a new member ID", n.name, metrics.Times(n.times), every)
 	if n.times == 2 {
-		text = fmt.Sprintf("%s joined twice, %s apart, each time with an id that nobody had", n.name, every)
+		text = fmt.Sprintf("%s joined twice, %s apart, each time with a new member ID", n.name, every)
 	}
 	if out.LeaveCount == 0 && len(out.Evictions) == 0 {
-		text += ", and nobody left or was evicted"
+		text += ", and no member left"
 	}
-	return text + ": scaling, or a client that loses its id"
+	return text + " (scale-up, or a client keeps losing its member ID)"
 }
 
 // initialDelay is the default of group.initial.rebalance.delay.ms, for which a coordinator waits for others when the first member
@@ -53,7 +54,7 @@ const initialDelay = 3 * time.Second
 
 // startSentence says what is normal about the first rebalance of a group, and what it waited for.
 func startSentence(out *Group) string {
-	const normal = "the first members joined: a normal start"
+	const normal = "the first members joined"
 	waited := firstWait(out)
 	times := waited / initialDelay
 	if times == 0 || waited%initialDelay > 2*slack { // for something else
@@ -61,9 +62,9 @@ func startSentence(out *Group) string {
 	}
 	anew := ""
 	if times > 1 {
-		anew = ", and anew as others come"
+		anew = ", extended as more members join"
 	}
-	return fmt.Sprintf("%s, which waited %s for group.initial.rebalance.delay.ms (%s by default%s)", normal, metrics.Duration(waited),
+	return fmt.Sprintf("%s and waited %s for group.initial.rebalance.delay.ms (%s by default%s)", normal, rounded(waited),
 		metrics.Duration(initialDelay), anew)
 }
 
@@ -81,12 +82,12 @@ func firstWait(out *Group) time.Duration {
 // unsyncedSentence says how many members joined and did not go on, and after what time they were removed.
 func (c *causes) unsyncedSentence(t *tally, out *Group) string {
 	if c.noSync == 0 && t.stays > 0 {
-		return fmt.Sprintf("the group waited %s for the assignment of its leader", metrics.Duration(out.Longest[CompletingRebalance]))
+		return fmt.Sprintf("the group waited %s for the leader's assignment", rounded(out.Longest[CompletingRebalance]))
 	}
 	text := fmt.Sprintf("%s joined and never sent SyncGroup", metrics.Plural(max(c.noSync, t.signs), "member"))
 	for i := range out.Evictions {
 		if e := &out.Evictions[i]; e.After == logs.Completing && e.Silent > 0 {
-			return text + fmt.Sprintf("; the session ran out %s after the join phase ended, which is session.timeout.ms", metrics.Duration(e.Silent))
+			return text + fmt.Sprintf("; the session expired %s after the join phase ended", rounded(e.Silent))
 		}
 	}
 	return text
@@ -109,25 +110,25 @@ func (c *causes) hands() *handover {
 
 // movedSentence says what tells of another coordinator.
 func (c *causes) movedSentence(g *group, out *Group) string {
-	t, text := &c.tallies[CoordinatorMoved], "its broker gave the group up, or stopped"
+	t, text := &c.tallies[CoordinatorMoved], "the coordinator unloaded the group or shut down"
 	switch h := c.hands(); {
 	case g.loads > 0:
 		text = "a coordinator loaded the group " + metrics.Times(g.loads)
 	case h.lookups > 0 && h.lookups == t.signs && t.rebalances == 0:
-		text = fmt.Sprintf("clients looked their coordinator up again after they had given up their partitions (%s)", metrics.Plural(t.signs, "record"))
+		text = fmt.Sprintf("a consumer released its partitions and looked up the coordinator again%s", repeated(t.signs))
 	case !g.brokered(), t.rebalances == 0 && g.stayed():
-		text = fmt.Sprintf("clients lost their coordinator (%s)", metrics.Plural(max(t.signs, t.rebalances), "record"))
+		text = fmt.Sprintf("consumers lost the connection to their coordinator, or the broker was no longer the coordinator (%s)", metrics.Plural(max(t.signs, t.rebalances), "line"))
 	case g.stayed():
-		text = "reasons of rebalances say so" + errorsOf(out)
+		text = "a rebalance began with a coordinator error" + errorsOf(out)
 	case h.from != logs.Unknown && h.to != logs.Unknown && h.from != h.to:
-		text = fmt.Sprintf("broker %d tells of the group %s after the last record of broker %d, and nobody logged the move", h.to, metrics.Duration(h.after), h.from)
+		text = fmt.Sprintf("broker %d was the coordinator %s after the last line of broker %d; the move itself is not logged", h.to, rounded(h.after), h.from)
 	}
 	if c.afterLoad == 0 {
 		return text
 	}
-	text += fmt.Sprintf("; %s did not come back to it", metrics.Plural(c.afterLoad, "member"))
+	text += fmt.Sprintf("; %s did not reconnect", metrics.Plural(c.afterLoad, "member"))
 	if d := silentAfterLoad(out); d > 0 {
-		text += fmt.Sprintf(" within %s, the longest that session.timeout.ms can be", metrics.Duration(d))
+		text += fmt.Sprintf(" within the session timeout (at most %s)", rounded(d))
 	}
 	return text
 }
@@ -166,8 +167,48 @@ func migrating(out *Group) string {
 		}
 	}
 	if consumers := len(out.Fleet) - classic; out.Consumer && classic > 0 && consumers > 0 {
-		return fmt.Sprintf("by their ids %s of the classic protocol and %s of the consumer protocol were in the group: it is being migrated while it runs",
+		return fmt.Sprintf("member IDs show %s on the classic protocol and %s on the consumer protocol (an online migration)",
 			metrics.Plural(classic, "member"), metrics.Plural(consumers, "member"))
 	}
 	return ""
+}
+
+// hintedSentence describes removals that point to the poll loop without a logged poll timeout.
+func hintedSentence(r *removals) string {
+	text := subject(r.first.who) + " was no longer a member"
+	if d := r.first.sinceJoin; d > 0 {
+		text += " " + rounded(d) + " after it joined"
+	}
+	if !r.first.SlowPoll {
+		return text + repeated(r.count) + ". It had left while still running, as aiokafka does after max_poll_interval_ms"
+	}
+	return text + repeated(r.count) + ". Its commit failed with an error that blames max.poll.interval.ms"
+}
+
+func subject(name string) string { return cmp.Or(name, "a consumer") }
+
+func repeated(n int) string {
+	if n < 2 {
+		return ""
+	}
+	return ", " + metrics.Times(n)
+}
+
+func stated(reason string) string {
+	if reason == "" {
+		return ""
+	}
+	reason, _, _ = strings.Cut(reason, " from ") // Java appends the old and the new metadata
+	return fmt.Sprintf(" (client reason: %.80s)", reason)
+}
+
+// rounded writes a duration for a summary.
+func rounded(d time.Duration) string {
+	switch {
+	case d >= 10*time.Second:
+		return metrics.Duration(d.Round(time.Second))
+	case d >= time.Second:
+		return metrics.Duration(d.Round(100 * time.Millisecond))
+	}
+	return metrics.Brief(d)
 }

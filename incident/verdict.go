@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/incident/logs"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -27,7 +28,10 @@ func (g *group) verdict(out *Group) []Cause {
 		if text == "" {
 			continue
 		}
-		list = append(list, Cause{Kind: kind, Rebalances: t.rebalances, Member: member, Text: text, Lines: slices.Clone(t.lines)})
+		list = append(list, Cause{
+			Kind: kind, Rebalances: t.rebalances, Member: member, Text: text, Lines: slices.Clone(t.lines), Reason: t.reason,
+			Possible: g.unconfirmed(kind, out), NoLeave: kind == Restarts && c.noLeave(),
+		})
 	}
 	slices.SortStableFunc(list, func(a, b Cause) int {
 		return cmp.Or(cmp.Compare(g.rank(&a), g.rank(&b)), cmp.Compare(g.weight(&b), g.weight(&a)))
@@ -39,9 +43,15 @@ func (g *group) verdict(out *Group) []Cause {
 func (g *group) rank(c *Cause) int {
 	switch {
 	case c.Kind == Startup, c.Kind == Shutdown:
-		return 2
-	case c.Kind == NewMembers, c.Kind == Departures, c.Kind == Restarts && c.Rebalances == 0, c.Kind == MetadataChanges && c.Rebalances < 2, c.Kind == CoordinatorMoved && c.Rebalances == 0 && g.stayed():
+		return 3
+	case c.NoLeave:
+		return 0
+	case c.Kind == DuplicateInstance, c.Kind == NoCommonAssignor: // the errors that follow are symptoms
+		return -1
+	case c.Possible && c.Kind != MetadataChanges && c.Kind != CoordinatorMoved && g.causes.tallies[c.Kind].stays == 0:
 		return 1
+	case c.Kind == NewMembers, c.Kind == Departures, c.Kind == Restarts && c.Rebalances == 0, c.Kind == MetadataChanges && c.Rebalances < 2, c.Kind == CoordinatorMoved && c.Rebalances == 0 && (g.stayed() || c.Possible):
+		return 2
 	}
 	return 0
 }
@@ -51,18 +61,20 @@ func (g *group) stayed() bool { return g.brokered() && g.loads == 0 && g.causes.
 
 // weight is how much a cause did: the rebalances, and where others waited for somebody, that too.
 func (g *group) weight(c *Cause) int {
-	switch c.Kind {
-	case SlowRejoin, NeverSynced:
-		return c.Rebalances + g.causes.tallies[c.Kind].stays
-	case CoordinatorMoved:
-		return c.Rebalances + g.causes.afterLoad
+	weight := c.Rebalances + g.causes.tallies[c.Kind].stays
+	if c.Kind == CoordinatorMoved {
+		weight += g.causes.afterLoad
 	}
-	return c.Rebalances
+	return weight
 }
 
 // weigh moves what the whole history shows to be something else.
 func (g *group) weigh(out *Group) {
 	c := &g.causes
+	if g.brokered() || len(out.Evictions)+c.tallies[PollTimeouts].signs+c.tallies[CoordinatorMoved].signs+g.lostSessions() > 0 || out.lateClient() {
+		c.wait = joinWait{} // the logs have a better explanation
+	}
+	c.retractRestarts(out)
 	if l := c.loop.found(); l != nil {
 		c.tallies[MetadataChanges].rebalances = max(0, c.tallies[MetadataChanges].rebalances-l.times)
 		c.tallies[LeaderLoop] = tally{rebalances: l.times, lines: l.lines}
@@ -71,22 +83,29 @@ func (g *group) weigh(out *Group) {
 		c.tallies[Migration].sign(out.Epochs[0].Lines[0])
 	}
 	for i := range out.Stuck {
-		s, kind := &out.Stuck[i], NeverSynced
-		if s.State == PreparingRebalance {
-			kind = SlowRejoin
+		s := &out.Stuck[i]
+		s.Cause = g.stuckCause(s, out)
+		c.tallies[s.Cause].stay(s.Lines)
+		if s.Cause == PollTimeouts { // the member was alive, and late
+			c.tallies[SlowRejoin].stay(s.Lines)
 		}
-		c.tallies[kind].stay(s.Lines)
+	}
+	if c.wait.took > 0 {
+		c.tallies[SlowRejoin].sign(c.wait.line)
+		if c.wait.stale {
+			c.tallies[Restarts].sign(c.wait.line)
+		}
 	}
 	c.tallies[SlowRejoin].signs += c.notRejoined
 	c.tallies[BrokerPause].signs = c.bursts
 	if c.fiveMinutes > 0 && c.tallies[PollTimeouts].signs == 0 && c.tallies[Restarts].signs > 0 && !g.saidWhy() {
 		c.tallies[PollTimeouts] = tally{rebalances: c.tallies[Restarts].rebalances, signs: c.fiveMinutes, lines: c.tallies[Restarts].lines}
 	}
-	if (out.State == Empty || out.State == Dead) && out.LeaveCount > 0 && out.Count <= 2 && c.tallies[Restarts].rebalances > 0 {
+	if (out.State == Empty || out.State == Dead) && out.LeaveCount > 0 && out.Count <= 2 && !c.noLeave() && c.tallies[Restarts].rebalances > 0 {
 		c.tallies[Shutdown] = c.tallies[Restarts]
 		c.tallies[Restarts] = tally{}
 	}
-	if c.returned == 0 && c.staticReplaced == 0 {
+	if c.returned == 0 && c.staticReplaced == 0 && !c.noLeave() {
 		c.tallies[Departures], c.tallies[Restarts] = c.tallies[Restarts], tally{}
 	}
 }
@@ -102,7 +121,7 @@ func (g *group) sentence(kind CauseKind, out *Group) (string, wire.MemberID) {
 	t := &c.tallies[kind]
 	switch kind {
 	case SessionTimeouts:
-		return g.silentSentence(out)
+		return g.silentSentence()
 	case PollTimeouts:
 		return g.pollSentence(t)
 	case LeaderLoop:
@@ -110,62 +129,62 @@ func (g *group) sentence(kind CauseKind, out *Group) (string, wire.MemberID) {
 	case Restarts:
 		return restartSentence(c, out), ""
 	case SlowRejoin:
-		return slowSentence(out), ""
+		return c.slowSentence(out), ""
 	case BrokerPause:
-		text := fmt.Sprintf("%d members failed within a second", c.largest)
+		text := fmt.Sprintf("%d sessions expired within one second", c.largest)
 		if c.groupsAtOnce > 1 {
-			text += fmt.Sprintf(", of %d groups", c.groupsAtOnce)
+			text += fmt.Sprintf(", in %d groups", c.groupsAtOnce)
 		}
-		return text + ": a host, the network or the broker stood still, or all were killed at once", ""
+		return text + " (the consumers were killed together, or a shared host, the network or the broker failed)", ""
 	case CoordinatorMoved:
 		return c.movedSentence(g, out), ""
 	case StoreErrors:
-		text := fmt.Sprintf("the coordinator could not store the group, %s", metrics.Times(max(t.signs, t.rebalances)))
+		text := fmt.Sprintf("the coordinator failed %s to write the group to __consumer_offsets", metrics.Times(max(t.signs, t.rebalances)))
 		if len(c.errors) > 0 {
 			text += " (" + strings.Join(c.errors, ", ") + ")"
 		}
-		return text + ": the offsets topic takes no records", ""
+		return text, ""
 	}
 	return g.plainSentence(kind, t, out), ""
 }
 
 // plainSentence says what speaks for a cause of which a number is all there is to say.
 func (g *group) plainSentence(kind CauseKind, t *tally, out *Group) string {
-	c, n := &g.causes, metrics.Times(t.rebalances)
+	c, n := &g.causes, metrics.Times(max(1, t.rebalances))
 	switch kind {
 	case Departures:
-		return fmt.Sprintf("members left %s, and none with the same client id came within a minute", metrics.Times(max(t.signs, t.rebalances)))
+		return fmt.Sprintf("%s left, and the logs show no replacement with the same client ID within a minute", metrics.Plural(max(t.signs, t.rebalances), "member"))
 	case NewMembers:
 		return c.newSentence(t, out)
 	case MetadataChanges:
-		if c.unsaid >= t.rebalances {
-			return fmt.Sprintf("members joined again %s and do not say why: topics, partitions or a subscription may have changed", n)
+		if g.unconfirmed(kind, out) {
+			return fmt.Sprintf("a member rejoined %s without giving a reason (a changed topic or subscription, or the second round of a cooperative rebalance)", n)
 		}
-		return fmt.Sprintf("members joined again %s because topics, partitions, a subscription or a configuration changed, as far as they say", n)
+		return fmt.Sprintf("a member rejoined %s because a topic, subscription or configuration changed%s", n, stated(t.reason))
 	case DuplicateInstance:
-		return fmt.Sprintf("members were fenced %s: two processes have one group.instance.id%s", metrics.Times(t.signs), instances(c.fencedIDs))
+		return fmt.Sprintf("a member was fenced because another consumer joined with the same group.instance.id%s; logged %s", instances(c.fencedIDs), metrics.Times(max(t.signs, t.rebalances)))
 	case NeverSynced:
 		return c.unsyncedSentence(t, out)
 	case NoCommonAssignor:
-		return fmt.Sprintf("%s refused: no assignor in common with the members (INCONSISTENT_GROUP_PROTOCOL)", were(t.signs, "client"))
+		return fmt.Sprintf("%s rejected for having no assignor in common with the group (INCONSISTENT_GROUP_PROTOCOL)", were(t.signs, "client"))
 	case Enforced:
-		return fmt.Sprintf("the application asked for a rebalance, %s", n)
+		return fmt.Sprintf("a consumer requested a rebalance %s%s", n, stated(t.reason))
 	case OverCapacity:
-		return fmt.Sprintf("the group has more members than group.max.size, %s", n)
+		return "more consumers tried to join than the broker's group.max.size allows"
 	case Admin:
-		return fmt.Sprintf("an administrator removed members or deleted the group, %s", metrics.Times(max(t.signs, t.rebalances)))
+		return fmt.Sprintf("an administrator removed members or deleted the group %s", metrics.Times(max(t.signs, t.rebalances)))
 	case Migration:
-		return cmp.Or(migrating(out), "the group was moved between the protocols")
+		return cmp.Or(migrating(out), "the group was converted between the classic and consumer protocols")
 	case Startup:
 		return startSentence(out)
 	case Shutdown:
-		return fmt.Sprintf("every member left, %d of them by closing: a normal end", out.LeaveCount)
+		return fmt.Sprintf("the group is empty after %s shut down gracefully", metrics.Plural(out.LeaveCount, "member"))
 	}
 	return ""
 }
 
-// silentSentence names who was not heard most often, and for how long.
-func (g *group) silentSentence(out *Group) (string, wire.MemberID) {
+// silentSentence names the client whose session expired most often.
+func (g *group) silentSentence() (string, wire.MemberID) {
 	var who string
 	var worst *silence
 	byClient := g.causes.silent
@@ -174,25 +193,25 @@ func (g *group) silentSentence(out *Group) (string, wire.MemberID) {
 			who, worst = name, s
 		}
 	}
-	if worst == nil {
-		lost := g.lostSessions()
-		if lost == 0 {
-			return "", ""
-		}
-		return fmt.Sprintf("clients gave their sessions up %s, as no answer of the coordinator came in time", metrics.Times(lost)), ""
+	switch unexplained := &g.causes.unexplained; {
+	case worst != nil:
+	case g.lostSessions() > 0:
+		return "a consumer got no heartbeat response within its session timeout" + repeated(g.lostSessions()), ""
+	case unexplained.count > 0:
+		who = unexplained.first.who
+		return subject(who) + " was removed from the group" + repeated(unexplained.count) +
+			". This log does not say whether the session timeout or the rebalance timeout removed it", wire.MemberID(who)
+	default:
+		return "", ""
 	}
-	text := fmt.Sprintf("%s was not heard for session.timeout.ms %s", who, metrics.Times(worst.times))
+	text := "the coordinator received no heartbeat from " + subject(who) + " within the session timeout"
 	switch {
 	case worst.session > 0:
-		text = fmt.Sprintf("%s was not heard for %s (session.timeout.ms) %s", who, metrics.Duration(worst.session), metrics.Times(worst.times))
-	case worst.shortest > 0:
-		text += fmt.Sprintf(" (at most %s since its last sign in the log)", metrics.Duration(worst.shortest))
+		text += " (" + metrics.Duration(worst.session) + ")"
+	case worst.shortest > 0 && worst.shortest < time.Minute: // a longer bound says nothing new
+		text += " (at most " + rounded(worst.shortest) + ")"
 	}
-	text += likewise(len(byClient) - 1)
-	if len(out.Evictions) > 0 && out.Evictions[0].Seen {
-		text = fmt.Sprintf("%s was told %s that the coordinator does not know it any more: its session had ended", who, metrics.Times(worst.times))
-	}
-	return text, wire.MemberID(who)
+	return text + repeated(worst.times) + likewise(len(byClient)-1), wire.MemberID(who)
 }
 
 // likewise says how many clients there are beside the one that is named.
@@ -200,7 +219,7 @@ func likewise(more int) string {
 	if more <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %s likewise", metrics.Plural(more, "other client id"))
+	return fmt.Sprintf("; the same happened to %s", metrics.Plural(more, "other client ID"))
 }
 
 func (g *group) lostSessions() int {
@@ -218,72 +237,97 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	byName := map[string]int{}
 	for _, l := range g.departures.list() {
 		if l.PollTimeout {
-			byName[cmp.Or(ClientOf(l.Member), "a member")]++
+			byName[ClientOf(l.Member)]++
 		}
 	}
 	left := len(byName) // the log of a client may have another name for it than its member id
-	var exceeded time.Duration
+	limit := ""
 	if g.view != nil {
 		for _, c := range g.view.order {
-			exceeded = max(exceeded, c.Exceeded)
-			if name := cmp.Or(c.Name, "a member"); c.PollTimeouts > 0 && byName[name] == 0 {
+			if d, err := time.ParseDuration(strings.ReplaceAll(c.PollInterval, " ", "")); err == nil {
+				limit = " (" + metrics.Duration(d) + ")"
+			}
+			if name := c.Name; c.PollTimeouts > 0 && byName[name] == 0 {
 				byName[name] = c.PollTimeouts
 			}
 		}
 	}
 	who := ""
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		if byName[name] > byName[who] {
+		if byName[name] > byName[who] || who == "" {
 			who = name
 		}
 	}
-	if who == "" {
-		return fmt.Sprintf("members of one client id come some 5 minutes one after the other, %s, and leave without a reason: "+
-			"the default of max.poll.interval.ms", metrics.Times(t.signs)), ""
+	switch hinted := &g.causes.hinted; {
+	case len(byName) > 0:
+	case hinted.count > 0:
+		return hintedSentence(hinted), wire.MemberID(hinted.first.who)
+	case g.causes.fiveMinutes > 0:
+		return fmt.Sprintf("a client left without a reason and rejoined at a 5-minute interval (%s), which matches the default "+
+			"max.poll.interval.ms", metrics.Times(t.signs)), ""
 	}
-	text := fmt.Sprintf("the application of %s did not poll for max.poll.interval.ms, %s", who, metrics.Times(byName[who]))
-	if exceeded > 0 {
-		text += fmt.Sprintf(" (longer by %s)", metrics.Duration(exceeded))
+	text := fmt.Sprintf("%s did not poll within max.poll.interval.ms%s%s", subject(who), limit, repeated(byName[who]))
+	text += likewise(cmp.Or(left, len(byName)) - 1)
+	if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer
+		text += ". The length of the stall is unknown: \"exceeded by\" is only how late the client noticed"
 	}
-	return text + likewise(cmp.Or(left, len(byName))-1), wire.MemberID(who)
+	return text, wire.MemberID(who)
 }
 
 func (c *causes) loopSentence(out *Group) (string, wire.MemberID) {
 	l := c.loop.found()
-	text := fmt.Sprintf("%s joined again %s, every %s", l.member, metrics.Times(l.times), metrics.Duration(l.period.Round(time.Millisecond)))
+	text := fmt.Sprintf("%s rejoined %s, every %s", l.member, metrics.Times(l.times), rounded(l.period))
 	if out.UnseenCount > 0 {
-		text += fmt.Sprintf("; %s more were not logged", metrics.Plural(out.UnseenCount, "rebalance"))
+		text += fmt.Sprintf("; generation numbers show %s", metrics.Plural(out.UnseenCount, "more rebalance"))
 	}
 	return text, l.member
 }
 
 func restartSentence(c *causes, out *Group) string {
 	var parts []string
+	switch {
+	case c.replaced > 0:
+		parts = append(parts, "a process probably ended without LeaveGroup"+repeated(c.replaced)+
+			": a new member with the same client ID had to wait until the old member's session expired")
+	case c.wait.stale:
+		parts = append(parts, fmt.Sprintf("%s waited %s to join and became the leader. A former member probably did not leave the group "+
+			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded(c.wait.took)))
+	}
 	if c.returned > 0 {
-		parts = append(parts, fmt.Sprintf("members left %s, and %s a new one with the same client id came within a minute", metrics.Times(out.LeaveCount), metrics.Times(c.returned)))
+		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"), c.returned))
 	}
 	if c.staticReplaced > 0 {
-		parts = append(parts, "static members came back with new ids "+metrics.Times(c.staticReplaced))
+		parts = append(parts, "a static member rejoined with a new member ID"+repeated(c.staticReplaced))
 	}
-	return strings.Join(parts, "; ") + ": restarts"
+	return strings.Join(parts, "; ")
 }
 
-func slowSentence(out *Group) string {
+func (c *causes) slowSentence(out *Group) string {
 	var longest *Stuck
 	for i := range out.Stuck {
-		if s := &out.Stuck[i]; s.State == PreparingRebalance && (longest == nil || s.For() > longest.For()) {
+		if s := &out.Stuck[i]; (s.Cause == SlowRejoin || s.Cause == PollTimeouts) && (longest == nil || s.For() > longest.For()) {
 			longest = s
 		}
 	}
-	if longest == nil {
-		return fmt.Sprintf("%s did not rejoin within the rebalance timeout", metrics.Plural(out.Evicted[trace.NotRejoinedInTime], "member"))
+	switch late := &c.missedJoin.first; {
+	case c.missedJoin.count > 0:
+		return fmt.Sprintf("%s was told to rejoin, and %s later it was no longer a member%s", subject(late.who), rounded(late.sinceTold), repeated(c.missedJoin.count))
+	case longest != nil && len(longest.Missing) == 0:
+		return fmt.Sprintf("the rebalance waited %s for a member to rejoin. The logs do not say which member", rounded(longest.For()))
+	case longest != nil && longest.Open:
+		return fmt.Sprintf("%s had not rejoined after %s, when the log ends", names(longest.Missing), rounded(longest.For()))
+	case longest != nil:
+		return fmt.Sprintf("the rebalance waited %s for %s to rejoin", rounded(longest.For()), names(longest.Missing))
+	case c.notRejoined > 0:
+		return metrics.Plural(c.notRejoined, "member") + " did not rejoin within the rebalance timeout"
+	case c.wait.took > 0:
+		return fmt.Sprintf("%s waited %s to join, because another member was busy or gone", subject(c.wait.who), rounded(c.wait.took))
+	case c.unexplained.count == 0:
+		return ""
 	}
-	text := fmt.Sprintf("the group waited %s for members to rejoin", metrics.Duration(longest.For()))
-	if longest.Open {
-		text = fmt.Sprintf("the group has waited %s for members to rejoin, and still did when the log ended", metrics.Duration(longest.For()))
-	}
-	if len(longest.Missing) > 0 {
-		text += ": " + names(longest.Missing)
+	text := "the rebalance timeout removes a member that is still processing when the group rebalances"
+	if slices.ContainsFunc(out.Clients, func(c Client) bool { return c.Library == logs.Sarama }) {
+		text += " (a ConsumeClaim that does not return)"
 	}
 	return text
 }
@@ -291,36 +335,39 @@ func slowSentence(out *Group) string {
 // lacking lists what would have to be logged to be sure.
 func (g *group) lacking(out *Group) []string {
 	var list []string
+	if out.From == logs.NoTime {
+		list = append(list, "the same lines with timestamps")
+	}
 	if out.ClientView {
-		list = append(list, "the log of the broker that coordinates the group: reasons, and when others joined and left")
+		list = append(list, "the coordinator's server.log, for rebalance reasons and the other members")
 	}
 	if out.headless() {
-		list = append(list, "the head of the log: the group was already there when it begins")
+		list = append(list, "earlier lines: the group already existed when the log starts")
 	}
 	if out.UnseenCount > 0 {
 		list = append(list, unseenSentence(out))
 	}
 	if n := out.ByReason[trace.NoReason]; n > 0 && !out.ClientView {
-		list = append(list, fmt.Sprintf("reasons of %s: brokers print them from 2.1 on", metrics.Plural(n, "rebalance")))
+		list = append(list, fmt.Sprintf("client logs, for the reason of %s (Kafka brokers log it since 2.1)", metrics.Plural(n, "rebalance")))
 	}
 	if n := out.TimeIn[Elsewhere]; n > 0 && len(g.writers) == 1 && g.away {
-		list = append(list, fmt.Sprintf("the logs of the other brokers: the group was elsewhere for %s", metrics.Duration(n)))
+		list = append(list, fmt.Sprintf("the other brokers' logs: this broker was not the coordinator for %s", rounded(n)))
 	}
-	if n := g.causes.tallies[SessionTimeouts].rebalances; n > 0 && len(out.Clients) == 0 {
-		list = append(list, "the logs of the clients that were not heard: a pause, a crash, or the network")
+	if n := g.causes.tallies[SessionTimeouts].signs; n > 0 && len(out.Clients) == 0 {
+		list = append(list, "the evicted consumers' logs, to tell a crash from a pause or network loss")
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
-		list = append(list, "the logs of the clients that did not rejoin: what their applications did instead of polling")
+		list = append(list, "the consumers' logs, to see which one rejoined late and why")
 	}
 	if out.Consumer && !g.epochs.told {
-		list = append(list, "the broker's group coordinator at DEBUG: which epoch each member has reached")
+		list = append(list, "the group coordinator's DEBUG log, for the epoch of each member")
 	}
 	return list
 }
 
 // unseenSentence says how often the group rebalanced while nobody logged it, by the gap with the most rebalances.
 func unseenSentence(out *Group) string {
-	text := fmt.Sprintf("the records of %s that the generations show and nobody logged", metrics.Plural(out.UnseenCount, "rebalance"))
+	text := fmt.Sprintf("the lines of %s that only generation numbers show", metrics.Plural(out.UnseenCount, "rebalance"))
 	most := &out.Unseen[0]
 	for i := range out.Unseen {
 		if g := &out.Unseen[i]; g.Rebalances > most.Rebalances {
@@ -328,7 +375,7 @@ func unseenSentence(out *Group) string {
 		}
 	}
 	if d := most.Period(); most.Rebalances > 1 && d > 0 {
-		text += fmt.Sprintf("; %d of them came every %s on average", most.Rebalances, metrics.Duration(d.Round(time.Millisecond)))
+		text += fmt.Sprintf("; %d of them were %s apart on average", most.Rebalances, rounded(d))
 	}
 	return text
 }

@@ -133,3 +133,22 @@ const (
 
 // ProtocolError returns the name that Kafka has for an error; "" when it is none of the group protocol.
 func ProtocolError(text string) string { return messages.ProtocolError(text) }
+
+// ClientError reports an error of configuration or application code. Its Text is one of the constants after it.
+const (
+	ClientError            = messages.ClientError
+	InvalidSessionTimeout  = messages.InvalidSessionTimeout
+	GroupUnauthorized      = messages.GroupUnauthorized
+	GroupFull              = messages.GroupFull
+	AssignUnderCooperative = messages.AssignUnderCooperative
+	IncrementalUnderEager  = messages.IncrementalUnderEager
+	AssignorFailed         = messages.AssignorFailed
+	CallbackFailed         = messages.CallbackFailed
+	JoinTimedOut           = messages.JoinTimedOut
+	MissingSourceTopic     = messages.MissingSourceTopic
+	SubscriptionsDiffer    = messages.SubscriptionsDiffer
+	ConsumerCrashed        = messages.ConsumerCrashed
+)
+
+// SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.
+const SlowPollHint = messages.SlowPollHint

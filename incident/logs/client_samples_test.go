@@ -43,7 +43,7 @@ var sampleEvents = map[string]string{
 	"56-": "1 client-fenced FENCED_INSTANCE_ID; 4 partitions-lost",
 	"58-": "2 partitions-revoked [1]; 3 partitions-revoked [1]; 4 partitions-revoked [1]; 6 coordinator-found",
 	"59-": "2 coordinator-found; 3 join-failed NOT_COORDINATOR; 6 coordinator-found; 7 rejoin-requested",
-	"61-": "2 heartbeat-evicted UNKNOWN_MEMBER_ID",
+	"61-": "1 heartbeat-evicted UNKNOWN_MEMBER_ID; 2 heartbeat-evicted UNKNOWN_MEMBER_ID",
 	"62-": "2 session-lost; 3 coordinator-lost Heartbeat session expired; 5 coordinator-found; 6 heartbeat-evicted UNKNOWN_MEMBER_ID; " +
 		"7 partitions-revoked [1]; 8 join-sent; 9 leader-elected",
 	"64-": "1 heartbeat-evicted UNKNOWN_MEMBER_ID; 2 join-sent; 3 join-failed UNKNOWN_MEMBER_ID; 4 join-sent; 5 join-answered; 6 leader-elected; " +

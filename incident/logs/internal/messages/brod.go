@@ -35,7 +35,10 @@ func brodEvent(line []byte, more [][]byte, n *Names, e *Event) bool {
 	why := func(prefix string) {
 		_, reason, _ := bytes.Cut(line, []byte(prefix))
 		e.Text = n.Text(bytes.TrimLeft(reason, ": "))
-		named(nil, e)
+		unlessFenced(nil, e)
+		if e.Text == "hb_timeout" {
+			e.Kind = SessionLost
+		}
 	}
 	switch {
 	case text == "elected=true":
@@ -50,6 +53,11 @@ func brodEvent(line []byte, more [][]byte, n *Names, e *Event) bool {
 		if len(more) > 0 {
 			line = more[0]
 		}
+		why("reason:")
+	case bytes.HasPrefix(line, []byte("Static member was fenced")):
+		e.Kind = ClientFenced
+	case bytes.HasPrefix(line, []byte("Static member stopped")):
+		e.Kind = ClientStopped
 		why("reason:")
 	case bytes.HasPrefix(line, []byte("Leaving group")):
 		e.Kind = LeaveSent

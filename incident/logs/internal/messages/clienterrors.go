@@ -47,6 +47,22 @@ var errorPhrases = []struct{ phrase, name string }{
 	{"coordinatorisnotavailable", "COORDINATOR_NOT_AVAILABLE"},
 	{"inconsistentgroupprotocol", "INCONSISTENT_GROUP_PROTOCOL"},
 	{"protocolsareincompatible", "INCONSISTENT_GROUP_PROTOCOL"},
+	{"protocoltypeisincompatible", "INCONSISTENT_GROUP_PROTOCOL"},
+	{"memberidisnotknown", unknownMemberID},
+	{"partitionassignmentlost", unknownMemberID},
+	{"memberepochisfenced", fencedMemberEpoch},
+	{"unreleasedinstanceid", fencedInstanceID},
+	{"instanceidisstillused", fencedInstanceID},
+	{"executingarebalance", rebalanceInProgress},
+	{"stillloadingoffsets", "COORDINATOR_LOAD_IN_PROGRESS"},
+	{"invalidsessiontimeout", InvalidSessionTimeout},
+	{"sessiontimeoutisnotwithin", InvalidSessionTimeout},
+	{"sessiontimeoutisoutside", InvalidSessionTimeout},
+	{"groupauthorization", GroupUnauthorized},
+	{"authorizedtoaccessgroup", GroupUnauthorized},
+	{"authorizedtoaccessthisgroup", GroupUnauthorized},
+	{"groupmaxsizereached", GroupFull},
+	{"grouphasreached", GroupFull},
 }
 
 // ProtocolError returns the name that Kafka has for an error; "" when it is none of the group protocol.
@@ -87,6 +103,8 @@ func heartbeatAnswer(m *message, e *Event) bool {
 		e.Kind = HeartbeatEvicted
 	case fencedInstanceID:
 		e.Kind = ClientFenced
+	case "INCONSISTENT_GROUP_PROTOCOL", InvalidSessionTimeout, GroupFull: // only JoinGroup returns these
+		e.Kind = JoinFailed
 	default:
 		e.Kind = HeartbeatFailed
 	}

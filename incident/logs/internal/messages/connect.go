@@ -12,6 +12,7 @@ func connect() []template {
 		java(PartitionsAssigned, "Joined group at generation ", javaGeneration, workerAssignment),
 		java(PartitionsAssigned, "Joined group and got assignment: ", workerAssignment),
 		java(RejoinRequested, "urrent config state offset {any} does not match group assignment ", saying("config state does not match the assignment")),
+		java(PollTimeout, "worker poll timeout has expired", pollTimeout),
 		java(PartitionsLost, "Broker coordinator was unreachable for {ms}ms. Revoking previous assignment ", workTaken),
 	)
 }

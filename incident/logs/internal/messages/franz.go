@@ -43,6 +43,7 @@ func kgoMessages() []kgoMessage {
 		grouped(LeaveSent, "leaving group"),
 		grouped(CommitRefused, "offset commit returned a fatal group member error, triggering rejoin", kgoError, refusedCommit),
 		grouped(CommitRefused, "in default commit: unable to commit offsets for topic partition", kgoError, refusedCommit),
+		grouped(CommitRefused, "default commit failed", kgoError, refusedCommit),
 		{"forced rejoin quitting heartbeat loop", "why", RejoinRequested, []then{kgoWhy}},
 	}
 }
@@ -78,6 +79,7 @@ func (k kgoMessage) fill(m *message, e *Event) bool {
 		e.Instance = wire.InstanceID(instance)
 	}
 	e.Generation = Wholly([]byte(m.value("generation")))
+	setAssignor(m, e, []byte(m.value("balance_protocol")))
 	for _, read := range k.reads {
 		if !read(m, e) {
 			return false

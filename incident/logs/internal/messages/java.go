@@ -52,6 +52,13 @@ func javaJoining() []template {
 		java(JoinFailed, "Rebalance failed.", nextLine, unlessFenced),
 		java(PartitionsAssigned, "Adding newly assigned partitions", javaPartitions),
 		java(PartitionsAssigned, "Setting newly assigned partitions", javaPartitions),
+		java(ClientStarted, "Subscribed to topic(s): ", subscribed),
+		java(ClientStarted, "Subscribed to pattern: ", subscribed),
+		java(JoinFailed, "Attempt to join group failed due to fatal error: {text}", byLogger, unlessFenced),
+		java(ClientError, "User rebalance callback throws an error", saying(CallbackFailed)),
+		java(ClientError, "User provided listener {any} failed on ", byLogger, saying(CallbackFailed)),
+		java(ClientError, "Assignor supporting the COOPERATIVE protocol violates", saying(AssignorFailed)),
+		java(ClientError, "Not authorized to access group: ", saying(GroupUnauthorized)),
 		java(NoOffset, "Found no committed offset for partition ", javaPartitions),
 		java(CoordinatorFound, "Discovered group coordinator ", javaNode),
 		java(CoordinatorFound, "Discovered coordinator {any} (id: {any}) for group {group}", javaNode, withoutStop),
@@ -81,6 +88,8 @@ func javaGeneration(m *message, e *Event) bool {
 	if id, ok := cut(m.after, "generationId=", ","); ok {
 		e.Generation = Wholly(id)
 	}
+	assignor, _ := cut(m.after, "protocol='", "'")
+	setAssignor(m, e, assignor)
 	if member, ok := cut(m.after, "memberId='", "'"); ok {
 		e.Member = m.names.member(member)
 	}
@@ -159,6 +168,10 @@ func javaFailure(m *message, e *Event) bool {
 	text, _, _ = bytes.Cut(text, []byte(" Need to re-join"))
 	text, _, _ = bytes.Cut(text, []byte(" Marking coordinator"))
 	e.Text = m.names.Text(bytes.TrimRight(text, "."))
+	if bytes.HasPrefix(text, []byte("Broker: ")) || bytes.HasPrefix(text, []byte("Local: ")) {
+		e.Library = Librdkafka
+		rdkafkaClient(m, e)
+	}
 	if instance, ok := cut(text, "group instance id ", " has been fenced"); ok {
 		e.Instance = m.names.instance(bare(instance))
 	}
@@ -199,4 +212,10 @@ func javaPartitions(m *message, e *Event) bool {
 	e.Partitions = plainPartitions(e.Partitions, text, m.names)
 	e.Count = int32(len(e.Partitions))
 	return true
+}
+
+// subscribed marks a start. A running consumer logs the same line when it changes its subscription.
+func subscribed(_ *message, e *Event) bool {
+	e.Text = "subscribed"
+	return e.Group != ""
 }

@@ -12,10 +12,12 @@ func kafkaJS() []template {
 		js(Synced, "Consumer has joined the group", jsJoined),
 		js(HeartbeatRebalances, "The group is rebalancing, re-joining"),
 		js(HeartbeatEvicted, "The coordinator is not aware of this member, re-joining the group", saying(unknownMemberID)),
-		js(JoinSent, "Request JoinGroup(key: 11"),
+		js(JoinSent, "Request JoinGroup(key: 11", jsTimedOut),
 		js(JoinFailed, "Response JoinGroup(key: 11", jsAnswer, unlessFenced),
 		js(SyncFailed, "Response SyncGroup(key: 14", jsAnswer, unlessFenced),
 		js(HeartbeatFailed, "Response Heartbeat(key: 12", jsAnswer, jsHeartbeat),
+		js(CommitRefused, "Response OffsetCommit(key: 8", jsAnswer, refusedCommit),
+		js(ClientError, "Consumer group received unsubscribed topics", saying(SubscriptionsDiffer)),
 		js(LeaveSent, "Request LeaveGroup(key: 13"),
 		js(LeaderElected, "[ConsumerGroup] Chosen as group leader"),
 		js(PartitionsAssigned, "[ConsumerGroup] Received assignment", jsAssignment),
@@ -42,6 +44,7 @@ func jsFields(m *message, e *Event) bool {
 func jsJoined(m *message, e *Event) bool {
 	e.Other = wire.MemberID(m.value("leaderId"))
 	e.For = time.Duration(max(0, Wholly([]byte(m.value("duration"))))) * time.Millisecond
+	setAssignor(m, e, []byte(m.value("groupProtocol")))
 	return jsAssignment(m, e)
 }
 
@@ -60,10 +63,18 @@ func jsAnswer(m *message, e *Event) bool {
 	return named(m, e)
 }
 
-// jsHeartbeat leaves to the messages about the group what these say, too.
-func jsHeartbeat(_ *message, e *Event) bool {
-	if e.Text == rebalanceInProgress || e.Text == unknownMemberID {
-		e.Kind = NoKind
+// jsHeartbeat reads a failed heartbeat. A handler that calls heartbeat() itself logs no other line about it.
+func jsHeartbeat(m *message, e *Event) bool {
+	if e.Text == rebalanceInProgress || e.Text == unknownMemberID || e.Text == illegalGeneration {
+		e.Client = "" // the runner's lines about the same consumer have no client ID
+		return heartbeatAnswer(m, e)
+	}
+	return true
+}
+
+func jsTimedOut(m *message, e *Event) bool {
+	if containsAny(m.after, ") timed out") {
+		e.Kind, e.Text = ClientError, JoinTimedOut
 	}
 	return true
 }

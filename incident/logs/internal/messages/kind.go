@@ -77,7 +77,7 @@ const (
 	HeartbeatEvicted                     // a heartbeat was told that the member is unknown, or its generation is old: Text
 	HeartbeatFailed                      // for another reason: Text
 	SessionLost                          // the client itself gave up after For without an answer
-	PollTimeout                          // max.poll.interval.ms was exceeded: For (by how much), Text (the limit)
+	PollTimeout                          // max.poll.interval.ms was exceeded: For (how late the client noticed), Text (the limit)
 	LeaveSent                            // Text (why)
 	ClientFenced                         // FENCED_INSTANCE_ID: the client ends
 	CommitRefused                        // Text (the error)
@@ -92,6 +92,10 @@ const (
 	GroupObserved    // by a scrape of metrics, or by kafka-consumer-groups: State, Text (of a state that a classic group does not have), Members, Generation
 	NumKinds
 )
+
+// ClientError is an error of configuration or application code that a client reports: Text (AssignUnderCooperative and the
+// constants beside it). It precedes the other kinds of clients, because NumKinds keeps its released value.
+const ClientError = CoordinatorFound - 1
 
 // Eager is the Text of PartitionsRevoked when a client says that it gives up all that it has before it joins, as eager
 // assignors want it.
@@ -145,6 +149,7 @@ var kinds = [NumKinds]string{
 	ConsumerLeft:        "consumer-left",
 	ConsumerFenced:      "consumer-fenced",
 	Migrated:            "migrated",
+	ClientError:         "client-error",
 	CoordinatorFound:    "coordinator-found",
 	CoordinatorLost:     "coordinator-lost",
 	RejoinRequested:     "rejoin-requested",

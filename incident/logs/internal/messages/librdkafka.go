@@ -17,9 +17,11 @@ func librdkafka() []template {
 		rdkafka(LeaderElected, "I am elected leader for group \"{group}\" with {members} member(s)"),
 		rdkafka(Synced, "SyncGroup response: Success ("),
 		rdkafka(SyncFailed, "Group \"{group}\": synchronization failed: ", afterColon, beforeRejoin, unlessFenced),
-		rdkafka(RejoinRequested, "Group \"{group}\" is rebalancing ", partitionsGiven, afterColon),
-		rdkafka(RejoinRequested, "Group \"{group}\" initiating rebalance ", afterColon),
-		rdkafka(RejoinRequested, "Group \"{group}\": Rejoining group ", afterColon),
+		rdkafka(RejoinRequested, "Group \"{group}\" is rebalancing ", partitionsGiven, afterColon, statedReason),
+		rdkafka(RejoinRequested, "Group \"{group}\" initiating rebalance ", afterColon, statedReason),
+		rdkafka(RejoinRequested, "Group \"{group}\": Rejoining group ", afterColon, statedReason),
+		rdkafka(RejoinRequested, "Group \"{group}\": subscription updated from metadata change: rejoining group in state steady",
+			saying("subscription updated from metadata change"), statedReason),
 		rdkafka(PartitionsAssigned, "Group \"{group}\": delegating assign of {count} partition(s) to application", delegated),
 		rdkafka(PartitionsAssigned, "Group \"{group}\": delegating incremental assign of {count} partition(s) to application", delegated),
 		rdkafka(PartitionsRevoked, "Group \"{group}\": delegating revoke of {count} partition(s) to application", delegated),
@@ -29,6 +31,15 @@ func librdkafka() []template {
 		rdkafka(SessionLost, "Consumer group session timed out (in join-state {any}) after {ms} ms without a successful response from "+
 			"the group coordinator (broker {broker}, last error was {text})", unlessSuccess),
 		rdkafka(PollTimeout, "Application maximum poll interval ({text}ms) exceeded by {ms}ms", inMillis),
+		rdkafka(PollTimeout, "Maximum application poll interval (max.poll.interval.ms) exceeded", notDebug),
+		rdkafka(PollTimeout, "Local_MaxPollExceeded", onlyErrorCode), // .NET
+		rdkafka(PollTimeout, "_MAX_POLL_EXCEEDED", onlyErrorCode),    // Python, Node, C
+		rdkafka(ClientError, "Changes to the current assignment must be made using incremental_assign()", rdkafkaGroup, saying(AssignUnderCooperative)),
+		rdkafka(ClientError, "Changes to the current assignment must be made using assign()", rdkafkaGroup, saying(IncrementalUnderEager)),
+		rdkafka(ClientError, "Group \"{group}\": failed to run assignor ", saying(AssignorFailed)),
+		rdkafka(ClientError, "Timed out JoinGroupRequest in flight", saying(JoinTimedOut)),
+		rdkafka(HeartbeatFailed, "Timed out HeartbeatRequest in flight", saying("request timed out")),
+		rdkafka(ClientStarted, " initialized (builtin.features", func(_ *message, e *Event) bool { return e.Client != "" }),
 		rdkafka(LeaveSent, "Group \"{group}\": leave (in state "),
 		rdkafka(MetadataUsed, "metadata for subscription is up to date ({ms}ms old)"),
 		rdkafka(MetadataUsed, "metadata for wildcard subscription is up to date ({ms}ms old)"),
@@ -92,6 +103,8 @@ func rdkafkaJoined(m *message, e *Event) bool {
 		e.Kind, e.Text = JoinFailed, m.names.Text(withoutTail(why))
 		return unlessFenced(m, e)
 	}
+	assignor, _ := cut(m.after, "Protocol ", ",")
+	setAssignor(m, e, assignor)
 	leader, _ := cut(m.after, "LeaderId ", ", my MemberId")
 	for _, me := range []string{" (me)", " [me]"} {
 		leader = bytes.TrimSuffix(leader, []byte(me))
@@ -178,4 +191,26 @@ func newCoordinator(m *message, e *Event) bool {
 		e.Kind = NoKind
 	}
 	return ok
+}
+
+// statedReason keeps the reason of a member that has partitions. A starting client reports changed metadata as well.
+func statedReason(m *message, e *Event) bool {
+	if !containsAny(m.after, "without an assignment", "without assignment", "with 0 ") {
+		e.ClientReason = e.Text
+	}
+	return true
+}
+
+func rdkafkaGroup(m *message, e *Event) bool {
+	if group, ok := cut(m.before, "Group \"", "\""); ok {
+		e.Group = m.names.Text(group)
+	}
+	return true
+}
+
+func notDebug(m *message, _ *Event) bool { return !containsAny(m.before, "%7|") }
+
+// onlyErrorCode yields to the full message, which also has the limit.
+func onlyErrorCode(m *message, e *Event) bool {
+	return notDebug(m, e) && !containsAny(m.after, "ms) exceeded by ")
 }

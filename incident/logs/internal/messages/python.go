@@ -29,6 +29,10 @@ func kafkaPython() []template {
 		python(PollTimeout, "Heartbeat poll expired, leaving group"),
 		python(CoordinatorFound, "Discovered coordinator {text} for group {group}", pythonNode),
 		python(CoordinatorLost, "Marking the coordinator dead (node {text}", pythonDead),
+		python(ClientFenced, "Heartbeat thread caught fenced group_instance_id {instance} error"),
+		python(ClientFenced, " due to fenced id error: {instance}"),
+		python(CommitRefused, "Offset commit failed: group membership out of date", saying(unknownMemberID)),
+		python(ClientStarted, "Updating subscribed topics to: ", saying("subscribed")),
 		python(LeaveSent, "Leaving consumer group ", pythonLeave),
 		python(CommitRefused, "OffsetCommit for group {group} failed: {text}", refusedCommit),
 	)
@@ -40,6 +44,9 @@ func aiokafka() []template {
 		python(JoinAnswered, "Joined group '{group}' (generation {generation}) with member_id {member}"),
 		python(Synced, "Successfully synced group {group} with generation {generation}", noGeneration),
 		python(CommitRefused, "OffsetCommit failed for group {group} due to group error ({text}), will rejoin", refusedCommit),
+		python(LeaveSent, "LeaveGroup request succeeded"),
+		python(RejoinRequested, "Metadata for topic has changed from ", saying("metadata for topic has changed"), notFirstMetadata),
+		python(ClientError, "Error sending JoinGroupRequest", saying(JoinTimedOut), requestTimedOut),
 		python(SessionLost, "Heartbeat session expired - marking coordinator dead"),
 		python(HeartbeatEvicted, "Heartbeat failed: local member_id was not recognized; resetting", saying(unknownMemberID)),
 	)
@@ -69,6 +76,8 @@ func pythonGeneration(m *message, e *Event) bool {
 	if group, ok := cutEnd(m.after, " <Generation "); ok {
 		e.Group = m.names.Text(group)
 	}
+	assignor, _ := cut(generation, ", protocol: ", ")")
+	setAssignor(m, e, assignor)
 	if member, ok := cut(generation, "(member_id: ", ", protocol: "); ok {
 		e.Member = m.names.member(member)
 	}
@@ -79,6 +88,7 @@ func pythonGeneration(m *message, e *Event) bool {
 func pythonAssignor(m *message, e *Event) bool {
 	if _, assignor, ok := bytes.Cut(withoutTail(m.after), []byte(" using ")); ok { // or it is cut
 		e.Text = m.names.Text(assignor)
+		setAssignor(m, e, assignor)
 	}
 	return true
 }
@@ -160,3 +170,8 @@ func pythonLeave(m *message, e *Event) bool {
 	e.Group = m.names.Text(group)
 	return true
 }
+
+// notFirstMetadata skips the change from no metadata, which every start logs.
+func notFirstMetadata(m *message, _ *Event) bool { return !bytes.HasPrefix(m.after, []byte("{}")) }
+
+func requestTimedOut(m *message, _ *Event) bool { return containsAny(m.after, "RequestTimedOutError") }

@@ -2,6 +2,7 @@ package messages
 
 import (
 	"bytes"
+	"strings"
 
 	"simulate/sim/wire"
 )
@@ -14,6 +15,22 @@ func redpanda() []template {
 		says(MemberFailed, "expired member heartbeat. removing member {member}", redpandaGroup),
 		says(NotRejoined, "removing unjoined member {list}", redpandaGroup, oneMember),
 		says(NobodyRejoined, "could not complete rebalance because no members rejoined", redpandaGroup),
+
+		// Later versions reworded all of them.
+		says(Completing, "Changing state from PreparingRebalance to CompletingRebalance", redpandaGroup),
+		says(NoKind, "Changing state from {any} to {state}", redpandaGroup, entered),
+		says(MemberFailed, "Heartbeat expired for keep_alive=false member {member}", redpandaGroup),
+		says(NotRejoined, "Removing unjoined member {list}", redpandaGroup, oneMember),
+		says(MemberLeft, " - Removing member {member}", redpandaGroup), // also follows an expired session
+		says(MemberAdded, "Added member id={member} group={any} timeouts={session}<ms>/{rebalance}", redpandaGroup),
+		says(MemberIDIssued, "Requesting rejoin for unknown member with new id {member}", redpandaGroup),
+		says(PendingExpired, "Handling expired heartbeat for pending member {member}", redpandaGroup),
+		says(NobodyRejoined, "No members re-joined. Scheduling completion", redpandaGroup),
+		says(StoreFailed, "An error occurred completing group sync {text}", redpandaGroup),
+		says(DeadGroup, "Marking group {any} as dead at {generation} generation", redpandaGroup),
+		says(StaticReplaced, "Static member with unknown member id and instance id {instance} joins the group, replacing previously mapped "+
+			"{other} member id with new member_id {member}", redpandaGroup),
+		says(Fenced, "static member with instance id {instance} has different member_id assigned, current: {other}, requested: {member}", redpandaGroup),
 	)
 }
 
@@ -31,6 +48,10 @@ func redpandaGroup(m *message, e *Event) bool {
 	}
 	if generation != Unknown {
 		e.Generation = generation
+	}
+	e.Group, e.Member, e.Other, e.Instance = unbraced(e.Group), unbraced(e.Member), unbraced(e.Other), unbraced(e.Instance)
+	for i, id := range e.List {
+		e.List[i] = unbraced(id)
 	}
 	return true
 }
@@ -53,3 +74,6 @@ func completing(_ *message, e *Event) bool {
 	e.State = wire.NoGroup
 	return true
 }
+
+// unbraced removes the braces that some versions print around IDs.
+func unbraced[T ~string](id T) T { return T(strings.Trim(string(id), "{}")) }

@@ -13,6 +13,8 @@ func rubyKafka() []template {
 		ruby(CoordinatorLost, "Failed to find coordinator for group `{group}`", saying(notCoordinator)),
 		ruby(PartitionsAssigned, "Partitions assigned for `{text}`: ", rubyPartitions),
 		ruby(HeartbeatFailed, "Error sending heartbeat: {text}", heartbeatAnswer),
+		ruby(HeartbeatRebalances, "Group rebalance in progress, re-joining"),
+		ruby(CoordinatorLost, "Group coordinator not available for group `{group}`", saying("COORDINATOR_NOT_AVAILABLE")),
 		ruby(LeaveSent, "Leaving group `{group}`"),
 		ruby(CommitRefused, "Error committing offsets: {text}", refusedCommit),
 	)

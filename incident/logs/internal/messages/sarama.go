@@ -15,6 +15,9 @@ func sarama() []template {
 		says(PartitionsRevoked, " closed dead subscription to ", claimed),
 		says(RejoinRequested, "cluster/consumer {member} rebalance"),
 		says(JoinFailed, "rebalance error: {text}", unlessFenced),
+		says(ClientStarted, "Successfully initialized new client"),
+		says(RejoinRequested, "consumergroup/{group} loop check partition number goroutine find partitions in topics ", saying("partition count changed")),
+		says(RejoinRequested, "kafka: partition count changed for subscribed topic", saying("partition count changed")),
 		says(HeartbeatFailed, "kafka server: {text}", saramaError),
 	)
 }
@@ -63,5 +66,5 @@ func claimed(m *message, e *Event) bool {
 // saramaError takes an error of the server for the answer to a heartbeat, if it is one of the group protocol: it is
 // the application that logs it, when the session ends.
 func saramaError(m *message, e *Event) bool {
-	return ProtocolError(e.Text) != "" && heartbeatAnswer(m, e)
+	return ProtocolError(e.Text) != "" && named(m, e) && reportedError(m, e)
 }

@@ -1,0 +1,97 @@
+package incident
+
+import (
+	"slices"
+
+	"simulate/incident/logs"
+	"simulate/sim/trace"
+)
+
+// unconfirmed reports whether a cause is inferred rather than logged.
+func (g *group) unconfirmed(kind CauseKind, out *Group) bool {
+	c := &g.causes
+	t := &c.tallies[kind]
+	switch kind {
+	case SessionTimeouts:
+		return len(c.silent) == 0 && g.lostSessions() == 0
+	case PollTimeouts:
+		return !slices.ContainsFunc(out.Leaves, func(l Leave) bool { return l.PollTimeout }) &&
+			!slices.ContainsFunc(out.Clients, func(c Client) bool { return c.PollTimeouts > 0 }) && c.hinted.count+c.fiveMinutes > 0
+	case SlowRejoin:
+		return c.notRejoined+c.missedJoin.count == 0 && !slices.ContainsFunc(out.Stuck, func(s Stuck) bool { return len(s.Missing) > 0 })
+	case Restarts:
+		return c.replaced == 0 && c.wait.stale
+	case MetadataChanges:
+		return t.signs == 0 && c.unsaid >= t.rebalances
+	case CoordinatorMoved:
+		return c.handover != nil && c.handover.lookups > 0 && c.handover.lookups == t.signs
+	}
+	return false
+}
+
+// noLeave reports whether a restarted process left a stale member behind.
+func (c *causes) noLeave() bool { return c.replaced > 0 || c.wait.stale }
+
+// stuckCause says why a rebalance waited, from how its last missing member ended. A member whose session expired was dead or
+// unreachable, not merely slow to poll.
+func (g *group) stuckCause(s *Stuck, out *Group) CauseKind {
+	if s.State != PreparingRebalance {
+		return NeverSynced
+	}
+	if len(s.Missing) == 0 {
+		if w := &g.causes.wait; w.stale && slices.Contains(s.Lines, w.line) {
+			return Restarts
+		}
+		if slices.ContainsFunc(g.causes.tallies[PollTimeouts].lines, func(p logs.Place) bool { return slices.Contains(s.Lines[min(1, len(s.Lines)):], p) }) {
+			return PollTimeouts
+		}
+		return SlowRejoin
+	}
+	last := s.Missing[len(s.Missing)-1]
+	if g.polledLate(last) || slices.ContainsFunc(out.Leaves, func(l Leave) bool { return l.PollTimeout && l.Member == last }) {
+		return PollTimeouts
+	}
+	for i := range out.Evictions {
+		switch e := &out.Evictions[i]; {
+		case e.Member != last || e.Cause != trace.SessionExpired:
+		case e.Replaced:
+			return Restarts
+		case e.After == logs.GroupLoaded:
+			return CoordinatorMoved
+		default:
+			return SessionTimeouts
+		}
+	}
+	return SlowRejoin
+}
+
+// lateClient reports whether a client's own log shows that it was slow to rejoin.
+func (g *Group) lateClient() bool {
+	return slices.ContainsFunc(g.Clients, func(c Client) bool {
+		return slices.ContainsFunc(c.Joins, func(j ClientJoin) bool {
+			return j.Told != logs.NoTime && j.Sent != logs.NoTime && j.Sent.Sub(j.Told) >= lateRejoin
+		})
+	})
+}
+
+// retractRestarts counts replaced members as plain session timeouts when the faults show that their processes survived.
+// Several processes often share one client ID.
+func (c *causes) retractRestarts(out *Group) {
+	expired := func(f Fault) bool { return f.Symptom == SymptomExpired }
+	restarted := func(f Fault) bool { return expired(f) && f.Kinds[0] == FaultRestart }
+	if c.replaced == 0 || !slices.ContainsFunc(out.Faults, expired) || slices.ContainsFunc(out.Faults, restarted) {
+		return
+	}
+	restarts, sessions := &c.tallies[Restarts], &c.tallies[SessionTimeouts]
+	for i := range out.Evictions {
+		if e := &out.Evictions[i]; e.Replaced {
+			e.Replaced = false
+			c.silent.add(ClientOf(e.Member), e)
+			sessions.sign(e.Line)
+		}
+	}
+	restarts.signs -= c.replaced
+	restarts.rebalances -= c.replacedRounds
+	c.tallies[NewMembers].rebalances += c.replacedRounds
+	c.replaced = 0
+}

@@ -1,0 +1,151 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/metrics"
+)
+
+// ClientError is an error of configuration or application code that clients of a group logged.
+type ClientError struct {
+	Name  string // logs.AssignUnderCooperative, or one of the constants beside it
+	Count int
+	Lines []logs.Place
+}
+
+// noteError records the errors that are a cause in themselves, whichever request returned them.
+func (g *group) noteError(c *client, e *logs.Event) {
+	name := e.Text
+	switch e.Kind {
+	case logs.ClientError, logs.JoinFailed, logs.SyncFailed, logs.HeartbeatFailed, logs.CommitRefused, logs.PartitionsLost:
+	case logs.ClientStopped:
+		if !strings.HasPrefix(e.Text, "KafkaJS") {
+			return
+		}
+		if name = logs.ProtocolError(e.Text); name == "" {
+			name = logs.ConsumerCrashed
+		}
+		if strings.Contains(e.Text, "JoinGroup") && strings.Contains(e.Text, "timed out") {
+			name = logs.JoinTimedOut
+		}
+	default:
+		return
+	}
+	switch {
+	case name == logs.GroupFull:
+		g.causes.tallies[OverCapacity].sign(e.Place)
+	case inconsistent(name):
+		g.refused(c, e)
+	case strings.Contains(name, "COORDINATOR") && e.Kind != logs.JoinFailed && e.Kind != logs.SyncFailed:
+		g.causes.tallies[CoordinatorMoved].sign(e.Place)
+	case e.Kind == logs.JoinFailed && (name == "connection error" || strings.HasSuffix(name, "i/o timeout")):
+		g.addError(logs.JoinTimedOut, e.Place)
+	case e.Kind == logs.ClientError, name == logs.InvalidSessionTimeout, name == logs.GroupUnauthorized, name == logs.JoinTimedOut,
+		name == logs.ConsumerCrashed:
+		g.addError(name, e.Place)
+	case e.Kind == logs.ClientStopped && !unknownMember(name):
+		g.addError(logs.ConsumerCrashed, e.Place)
+	}
+}
+
+func (g *group) addError(name string, line logs.Place) {
+	v := g.view
+	i := slices.IndexFunc(v.errors, func(e ClientError) bool { return e.Name == name })
+	if i < 0 {
+		i = len(v.errors)
+		v.errors = append(v.errors, ClientError{Name: name})
+	}
+	e := &v.errors[i]
+	if e.Count++; len(e.Lines) < maxLines {
+		e.Lines = append(e.Lines, line)
+	}
+}
+
+// reportedByApplication reports whether an event may be a library's error in a line of the application or in a stack trace.
+// Such a line lacks the client ID that the library's own lines have.
+func reportedByApplication(e *logs.Event) bool {
+	switch e.Kind {
+	case logs.CommitRefused, logs.HeartbeatEvicted, logs.PollTimeout, logs.ClientFenced, logs.JoinFailed, logs.ClientError:
+		return e.Client == "" && e.Group == "" && (e.Library == logs.Java || e.Library == logs.Librdkafka)
+	}
+	return false
+}
+
+// repeatsNotice reports whether a library logs "the group is rebalancing" on every heartbeat until it rejoins. The others log
+// it once per rebalance.
+func repeatsNotice(l logs.Library) bool {
+	switch l {
+	case logs.KafkaJS, logs.Sarama, logs.KafkaGo, logs.RubyKafka, logs.Brod, logs.FranzGo:
+		return false
+	}
+	return true
+}
+
+// endUnloggedRebalance closes a rebalance when a client's next notice belongs to a later one. Logs filtered to warnings have
+// no line for a successful join, and would otherwise read as one stuck rebalance.
+func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
+	o := &v.course
+	if c.Asked == 0 || o.state != PreparingRebalance {
+		return
+	}
+	gap := lateRejoin
+	if isNotice(e) && repeatsNotice(e.Library) {
+		gap = time.Minute
+	}
+	advanced := c.generation >= 0 && e.Generation > c.generation
+	if !advanced && (at.Sub(c.askedTo) <= gap || e.Text != c.askedText) {
+		return
+	}
+	c.Asked, c.notices, c.told, c.notified = 0, 0, logs.NoTime, logs.NoTime
+	o.last = max(o.since, c.askedTo)
+	o.end(metrics.Completed, at, true)
+	o.lose(at)
+}
+
+// isNotice reports whether the coordinator told the client of a rebalance, as opposed to the client asking for one.
+func isNotice(e *logs.Event) bool {
+	return e.Kind == logs.HeartbeatRebalances || strings.Contains(e.Text, "already rebalancing") || logs.ProtocolError(e.Text) == "REBALANCE_IN_PROGRESS"
+}
+
+// backdateJoin adds the JoinGroup of a library that logs only the end of a join and its duration.
+func (v *view) backdateJoin(g *group, c *client, e *logs.Event, at logs.Instant) {
+	if e.For <= 0 || at == logs.NoTime || c.join.Sent != logs.NoTime || c.join.Answered != logs.NoTime {
+		return
+	}
+	o, sent := &v.course, at.Add(-e.For)
+	if o.state == Unknown && o.spans.count == 0 {
+		o.since, g.from = min(o.since, sent), min(g.from, sent)
+	}
+	c.join.Sent, c.join.Told, c.join.Line = sent, min(c.told, sent), e.Place
+	c.told, c.Asked = logs.NoTime, 0
+	if o.state != PreparingRebalance && sent >= o.since { // otherwise another client reported this rebalance
+		v.begin(e, sent)
+	}
+	v.answered(c, e, at)
+}
+
+// statedReason counts a client's own reason for rejoining, also when the group is already rebalancing.
+func (v *view) statedReason(g *group, e *logs.Event, at logs.Instant) {
+	if e.Kind != logs.RejoinRequested || e.Text == "" {
+		return
+	}
+	if kind := saidFor(e.Text); kind == MetadataChanges || kind == Enforced && enforced(e.Text) {
+		v.stated, v.statedAt = e.Text, at
+		g.causes.tallies[kind].sign(e.Place)
+		g.causes.tallies[kind].reason = e.Text
+	}
+}
+
+// lostPartitions treats lost, as opposed to revoked, partitions as a lost membership.
+func (v *view) lostPartitions(g *group, c *client, e *logs.Event, at logs.Instant) {
+	switch s := &c.standing; {
+	case e.Kind != logs.PartitionsLost:
+	case e.Library == logs.Connect:
+		g.causes.tallies[CoordinatorMoved].sign(e.Place)
+	case *s == standing{} && (e.Text == "" && e.Library != logs.FranzGo || unknownMember(logs.ProtocolError(e.Text))):
+		v.evicted(g, c, e, at)
+	}
+}
