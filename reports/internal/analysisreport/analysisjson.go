@@ -1,6 +1,7 @@
 package analysisreport
 
 import (
+	"cmp"
 	"io"
 	"time"
 
@@ -355,9 +356,9 @@ func (j *analysedGroupJSON) counts(g *incident.Group) {
 			j.LongestMs = append(j.LongestMs, jsonfmt.Entry[jsonfmt.Millis]{Key: name, Value: jsonfmt.Millis(g.Longest[s])})
 		}
 	}
-	for _, cause := range metrics.EvictionCauses() {
+	for _, cause := range append(metrics.EvictionCauses(), trace.NoReason) {
 		if n := g.Evicted[cause]; n > 0 {
-			j.EvictedBy = append(j.EvictedBy, jsonfmt.Entry[int]{Key: cause.String(), Value: n})
+			j.EvictedBy = append(j.EvictedBy, jsonfmt.Entry[int]{Key: cmp.Or(cause.String(), "unknown"), Value: n})
 		}
 	}
 	for kind, n := range g.AnomalyCount {
@@ -401,7 +402,7 @@ func (a *Analysis) epochJSON(e *incident.Epoch) epochJSON {
 }
 
 func (a *Analysis) evictionJSON(e *incident.Eviction) loggedEviction {
-	return loggedEviction{a.stamp(e.At), jsonfmt.Given(string(e.Member)), e.Cause.String(), measured(e.Silent, e.Silent > 0), a.lineJSON(&e.Line)}
+	return loggedEviction{a.stamp(e.At), jsonfmt.Given(string(e.Member)), cmp.Or(e.Cause.String(), "unknown"), measured(e.Silent, e.Silent > 0), a.lineJSON(&e.Line)}
 }
 
 func (a *Analysis) leaveJSON(l *incident.Leave) leaveJSON {

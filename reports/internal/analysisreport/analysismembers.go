@@ -216,11 +216,17 @@ func (a *Analysis) evictedWords(g *incident.Group) string {
 			causes = append(causes, strconv.Itoa(n)+" by "+phrase.CauseNoun(cause))
 		}
 	}
+	if n := g.Evicted[trace.NoReason]; n > 0 {
+		causes = append(causes, strconv.Itoa(n)+" by an unknown timeout")
+	}
 	return metrics.Plural(all, "member") + ", " + strings.Join(causes, ", ") + ": " + textfmt.Tally(names)
 }
 
 // evictedFor says by what a member was evicted, and how long it had been silent at most.
 func evictedFor(e *incident.Eviction) string {
+	if e.Cause == trace.NoReason {
+		return "the log does not say by which timeout"
+	}
 	text := phrase.CauseWords(e.Cause)
 	if e.Member == "" && !e.Seen && e.Cause == trace.SessionExpired {
 		text += ", by the thread that logs the rebalance"
