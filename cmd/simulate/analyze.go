@@ -112,7 +112,7 @@ func (f *analyzeFlags) options() (incident.Options, error) {
 	thresholds, wrong := thresholdsOf(f.anomalies)
 	o := incident.Options{Thresholds: thresholds, Groups: f.groups}
 	if analysisFormats[f.format] == nil {
-		wrong = errors.Join(wrong, fmt.Errorf("--format %s: no such form; write text, json or html", scenario.Brief(f.format)))
+		wrong = errors.Join(wrong, fmt.Errorf("--format %s: unknown format; use text, json or html", scenario.Brief(f.format)))
 	}
 	var err error
 	if o.StuckAfter, err = scenario.ParseDuration(f.stuckAfter); err != nil {

@@ -12,7 +12,7 @@ import (
 
 // anomalyFlag adds --anomaly, which collects changes of thresholds.
 func anomalyFlag(c *cobra.Command, changes *[]string) {
-	c.Flags().StringArrayVar(changes, "anomaly", nil, "`KIND.WORD=VALUE` to replace a threshold of anomalies, such as\nfrequent-rebalances.count=4; may be repeated")
+	c.Flags().StringArrayVar(changes, "anomaly", nil, "Override an anomaly threshold with `NAME=VALUE`, such as frequent-rebalances.count=4 (repeatable)")
 }
 
 // thresholdsOf reads what --anomaly changes.
@@ -27,7 +27,7 @@ func thresholdsOf(changes []string) (metrics.Thresholds, error) {
 // thresholdsHelp lists the thresholds that --anomaly changes.
 func thresholdsHelp() string {
 	var b strings.Builder
-	b.WriteString("What counts as an anomaly has these thresholds, which --anomaly replaces:\n")
+	b.WriteString("Default anomaly thresholds (override with --anomaly):\n")
 	defaults := metrics.Defaults()
 	for _, t := range defaults.Each() {
 		b.WriteString("\n  " + t.String())

@@ -33,27 +33,18 @@ func newCheck(t *terminal) *cobra.Command {
 	var f checkFlags
 	c := &cobra.Command{
 		Use:   "check PATH...",
-		Short: "Run scenarios and test what they expect",
-		Long: `Check runs scenarios in parallel and tests what they expect. A PATH is a file, a
-directory (every *.toml below it is run), a pattern such as 'ops/**/*.toml', or
-one of those that "simulate scenarios list" shows. A file that is named twice
-runs once. A wrong file does not stop the others.
+		Short: "Run scenarios and check their expectations",
+		Long: `Run scenarios in parallel and check their expectations. PATH is a file, a
+directory of *.toml files, a glob such as 'ops/**/*.toml', or the name of a
+built-in scenario. An invalid file does not stop the others.
 
-What failed comes first, when all have run: the expectation with its place and
-the value that was measured, the moment that is responsible, how it came about
-and which settings had a part in it, and the commands that show more. Then comes
-what passed, and at last "N passed, N failed".
+Each failure shows the measured value, its cause and the settings involved.
+The last line is "N passed, N failed". With GITHUB_ACTIONS=true, failures are
+also written to standard error as annotations.
 
-With GITHUB_ACTIONS=true in the environment, what failed also goes to standard
-error as annotations, which GitHub shows at their lines of the files.
-
-An expectation with "snapshot = true" holds a value that --update writes.
-
-A scenario with replications = N runs N times, and whatever it has, once more
-for each seed of --shuffle-ties: with these, what happens in one instant to
-different processes, brokers and events comes in another order, which in a real
-cluster is an accident. An expectation that comes out otherwise then is a
-warning.
+A scenario with replications = N runs N times. Each scenario also runs once per
+--shuffle-ties seed, with simultaneous events reordered. An expectation that
+depends on that order gets a warning.
 
 ` + thresholdsHelp(),
 		Example: `  simulate check ops/scenarios
@@ -63,7 +54,7 @@ warning.
   simulate check ops --update`,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return wrongUse(c, "name at least one path")
+				return wrongUse(c, "specify at least one path")
 			}
 			return nil
 		},
@@ -76,13 +67,13 @@ warning.
 }
 
 func (f *checkFlags) flags(c *cobra.Command) {
-	c.Flags().StringVar(&f.only, "run", "", "`REGEX` that the names of the scenarios to run match,\nas they are printed")
-	c.Flags().StringVar(&f.format, "format", "text", "`FORM` of the output: text, json (see \"simulate schema check\")\nor tap (TAP 14)")
-	c.Flags().StringVar(&f.junit, "junit", "", "`FILE` to write as JUnit XML as well")
-	c.Flags().StringVar(&f.summary, "github-summary", "", "`FILE` to append a summary in Markdown to, such as\n\"$GITHUB_STEP_SUMMARY\"")
-	c.Flags().BoolVar(&f.update, "update", false, "write the values that were measured into snapshots that differ, and show\nwhat changed; files only, not shipped scenarios")
-	c.Flags().StringVar(&f.shuffleTies, "shuffle-ties", "1,2,3", "`SEEDS` of other orders of what happens in one instant, in which\neach file runs again; none: it does not")
-	c.Flags().BoolVar(&f.strict, "strict", false, "an expectation that hangs on such an order is a failure")
+	c.Flags().StringVar(&f.only, "run", "", "Run only scenarios whose names match `REGEX`")
+	c.Flags().StringVar(&f.format, "format", "text", "Print results in `FORMAT`: text, json or tap")
+	c.Flags().StringVar(&f.junit, "junit", "", "Write JUnit XML to `FILE`")
+	c.Flags().StringVar(&f.summary, "github-summary", "", "Append a Markdown summary to `FILE`")
+	c.Flags().BoolVar(&f.update, "update", false, "Write measured values into expectations that have snapshot = true")
+	c.Flags().StringVar(&f.shuffleTies, "shuffle-ties", "1,2,3", "Reorder simultaneous events using each of `SEEDS`, or none")
+	c.Flags().BoolVar(&f.strict, "strict", false, "Fail expectations that depend on the order of simultaneous events")
 	anomalyFlag(c, &f.anomalies)
 }
 
@@ -101,7 +92,7 @@ func (f *checkFlags) writer(t *terminal) (func(io.Writer, reports.Checked) error
 	if write := checkFormats[f.format]; write != nil {
 		return write, nil
 	}
-	return nil, fmt.Errorf("--format %s: no such form; write text, json or tap", f.format)
+	return nil, fmt.Errorf("--format %s: unknown format; use text, json or tap", f.format)
 }
 
 func runChecks(t *terminal, paths []string, f *checkFlags) error {
@@ -155,7 +146,7 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 	}
 	only, err := regexp.Compile(f.only)
 	if err != nil {
-		return nil, fmt.Errorf("--run %s: this is no regular expression: %w", f.only, err)
+		return nil, fmt.Errorf("--run %s: invalid regular expression: %w", f.only, err)
 	}
 	all := check.Find(paths, scenarios.Read)
 	for _, s := range all {
@@ -167,7 +158,7 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 		return s.Err == nil && !only.MatchString(s.Name) // a path that names nothing has no scenarios to choose from
 	})
 	if len(some) == 0 {
-		return nil, fmt.Errorf("--run %s: none of the %d scenarios has such a name", f.only, len(all))
+		return nil, fmt.Errorf("--run %s: none of the %d scenario names matches", f.only, len(all))
 	}
 	for i := range some {
 		s := &some[i]

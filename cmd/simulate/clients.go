@@ -14,10 +14,10 @@ import (
 func newClients(t *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clients [NAME]",
-		Short: "List the client libraries, or all about one of them",
-		Long: `Clients lists the client libraries that a fleet's key "client" may name. With a
-NAME it prints that client's settings with their defaults and where those stand,
-what it does unlike the Java consumer, and what is not modelled.`,
+		Short: "List client libraries, or describe one",
+		Long: `List the values of a fleet's "client" key. With NAME, show that library's
+settings and defaults, how it differs from the Java consumer, and what is not
+modelled.`,
 		Example: `  simulate clients
   simulate clients librdkafka`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -33,7 +33,7 @@ what it does unlike the Java consumer, and what is not modelled.`,
 			}
 			client, ok := scenario.FindClient(args[0])
 			if !ok {
-				return fmt.Errorf("no client is called %q; there are %s", args[0], strings.Join(starter.Clients(), ", "))
+				return fmt.Errorf("unknown client %q; use one of %s", args[0], strings.Join(starter.Clients(), ", "))
 			}
 			return reports.Client(t.stdout, client)
 		},

@@ -18,11 +18,10 @@ func newDescribe(t *terminal) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:   "describe FILE|NAME|-",
-		Short: "Show the groups at an instant as kafka-consumer-groups does",
-		Long: `Describe runs a scenario up to an instant and prints, for each group, what
-kafka-consumer-groups.sh --describe would print then: its state, its members
-with what they were assigned, and the committed offsets. Before these tables it
-says since when the group is in its state, and how often it rebalanced so far.`,
+		Short: "Show groups at a given time, like kafka-consumer-groups",
+		Long: `Run a scenario up to a given time and print what kafka-consumer-groups.sh
+--describe would show: each group's state, members, assignments and committed
+offsets.`,
 		Example: "  simulate describe rolling-restart --at 10m30s",
 		Args:    exactly(1, "scenario"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -30,7 +29,7 @@ says since when the group is in its state, and how often it rebalanced so far.`,
 		},
 	}
 	in.flags(c)
-	c.Flags().StringVar(&at, "at", "", "`INSTANT` to look at, such as 10m30s; the end of the run unless given")
+	c.Flags().StringVar(&at, "at", "", "Describe the groups at `TIME`, such as 10m30s (default the end of the run)")
 	return c
 }
 
@@ -51,10 +50,10 @@ func describe(t *terminal, in *input, name, at string) error {
 	case err != nil:
 		return t.broke(loaded.Name, err)
 	case ctx.Err() != nil:
-		fmt.Fprintf(t.stderr, "interrupted: the run did not come to %s; there is nothing to describe\n", metrics.Duration(instant))
+		fmt.Fprintf(t.stderr, "interrupted: the run did not reach %s\n", metrics.Duration(instant))
 		return ended(check.Interrupted)
 	case !reached:
-		fmt.Fprintf(t.stderr, "%s: the run spins before %s\n", loaded.Name, metrics.Duration(instant))
+		fmt.Fprintf(t.stderr, "%s: the run hit the event limit before %s\n", loaded.Name, metrics.Duration(instant))
 		return ended(check.Broken)
 	}
 	return reports.Describe(t.stdout, groups)

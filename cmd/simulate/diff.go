@@ -27,14 +27,13 @@ func newDiff(t *terminal) *cobra.Command {
 	f := diffFlags{b: input{suffix: "-b"}}
 	c := &cobra.Command{
 		Use:   "diff A [B]",
-		Short: "Show what changed between two runs",
-		Long: `Diff compares two runs: where their events part, which numbers differ, and
-which rebalances, stuck stays and evictions both have. Each of A and B is a
-scenario (a file, one of those that "simulate scenarios list" shows, or "-"), or
-a trace that "simulate run --trace" wrote. Without B it is A with what --set-b
-and --seed-b change.
+		Short: "Compare two runs",
+		Long: `Compare the metrics, rebalances and evictions of two runs, and show where they
+diverge. A and B are scenario files, built-in scenarios, "-" for standard input,
+or traces from "simulate run --trace". Without B, compare A with itself as
+changed by --set-b and --seed-b.
 
-It exits with 0 when the runs are the same, and with 1 when they differ.`,
+The exit code is 0 if the runs are identical and 1 if they differ.`,
 		Example: `  simulate diff yesterday.jsonl today.jsonl
   simulate diff gc-pause-long \
     --set-b fleet.order-processor.config.session.timeout.ms=80s`,
@@ -44,9 +43,9 @@ It exits with 0 when the runs are the same, and with 1 when they differ.`,
 		},
 	}
 	f.both.flags(c)
-	c.Flags().StringVar(&f.b.seed, "seed-b", "", "`NUMBER` to draw from in B only")
-	c.Flags().StringArrayVar(&f.b.sets, "set-b", nil, "`KEY=VALUE` to replace in B only; may be repeated")
-	c.Flags().StringVar(&f.format, "format", "text", "`FORM` of the result: text or json (see \"simulate schema diff\")")
+	c.Flags().StringVar(&f.b.seed, "seed-b", "", "Use random seed `N` in run B only")
+	c.Flags().StringArrayVar(&f.b.sets, "set-b", nil, "Override `KEY=VALUE` in run B only (repeatable)")
+	c.Flags().StringVar(&f.format, "format", "text", "Print the result in `FORMAT`: text or json")
 	return c
 }
 
@@ -54,13 +53,13 @@ It exits with 0 when the runs are the same, and with 1 when they differ.`,
 func (f *diffFlags) arguments(c *cobra.Command, args []string) error {
 	switch {
 	case len(args) == 0:
-		return wrongUse(c, "name two runs: scenarios or traces")
+		return wrongUse(c, "specify two runs: scenarios or traces")
 	case len(args) > 2:
-		return wrongUse(c, fmt.Sprintf("name two runs, not %d", len(args)))
+		return wrongUse(c, fmt.Sprintf("specify two runs, not %d", len(args)))
 	case len(args) == 1 && len(f.b.sets) == 0 && f.b.seed == "":
-		return wrongUse(c, "name a second run, or say with --set-b or --seed-b what changes in the first")
+		return wrongUse(c, "specify a second run, or change the first with --set-b or --seed-b")
 	case len(args) == 2 && args[0] == "-" && args[1] == "-":
-		return wrongUse(c, "standard input can be only one of the two; write the other one to a file")
+		return wrongUse(c, "only one run can come from standard input; use a file for the other")
 	}
 	return nil
 }
@@ -82,7 +81,7 @@ func runDiff(t *terminal, args []string, f *diffFlags) error {
 			return t.broke(r.loaded.Name, err)
 		}
 		if ctx.Err() != nil {
-			fmt.Fprintf(t.stderr, "interrupted: %s came to %s of %s; nothing was compared\n",
+			fmt.Fprintf(t.stderr, "interrupted: %s reached %s of %s; nothing was compared\n",
 				r.loaded.Name, metrics.Duration(r.side.Summary.To.SinceStart()), metrics.Duration(r.side.Header.Duration))
 			return ended(check.Interrupted)
 		}
@@ -127,9 +126,9 @@ func (f *diffFlags) load(t *terminal, args []string) ([2]*compared, error) {
 func (f *diffFlags) refuse(a, b check.Source) error {
 	switch {
 	case b.IsTrace() && (len(f.b.sets) > 0 || f.b.seed != ""):
-		return fmt.Errorf("%s: --set-b and --seed-b cannot change a recorded trace; name the scenario that it is of", b.Name)
+		return fmt.Errorf("%s: --set-b and --seed-b cannot change a recorded trace; use its scenario instead", b.Name)
 	case a.IsTrace() && b.IsTrace() && (len(f.both.sets) > 0 || f.both.seed != ""):
-		return fmt.Errorf("%s and %s: --set and --seed cannot change recorded traces; name the scenarios that they are of", a.Name, b.Name)
+		return fmt.Errorf("%s and %s: --set and --seed cannot change recorded traces; use their scenarios instead", a.Name, b.Name)
 	}
 	return nil
 }
@@ -187,5 +186,5 @@ func diffFormatOf(name string) (func(io.Writer, diff.Result, reports.TextOptions
 	case "json":
 		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffJSON(w, r) }, nil
 	}
-	return nil, fmt.Errorf("--format %s: no such form; write text or json", strings.TrimSpace(name))
+	return nil, fmt.Errorf("--format %s: unknown format; use text or json", strings.TrimSpace(name))
 }

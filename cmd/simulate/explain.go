@@ -28,11 +28,10 @@ func newExplain(t *terminal) *cobra.Command {
 	var f explainFlags
 	c := &cobra.Command{
 		Use:   "explain FILE|NAME|-",
-		Short: "Say why each rebalance happened and what it cost",
-		Long: `Explain runs one scenario and follows each rebalance back to what began it: an
-event of the scenario, a time that was drawn, or the first start of a process.
-It tells what each one cost: who stopped and for how long, and how long
-partitions had no consumer.`,
+		Short: "Show the cause and impact of each rebalance",
+		Long: `Run a scenario and trace each rebalance to its root cause: a scripted event, a
+random fault or a consumer's startup. Show which consumers stopped and how long
+partitions were unassigned.`,
 		Example: `  simulate explain gc-pause-long
   simulate explain gc-pause-long --rebalance 2
   simulate explain incident.toml --at 12m30s
@@ -45,10 +44,10 @@ partitions had no consumer.`,
 		},
 	}
 	f.flags(c)
-	c.Flags().StringVar(&f.only, "rebalance", "", "`NUMBER` of the only rebalance to explain, from 1, in each group")
-	c.Flags().StringVar(&f.at, "at", "", "`INSTANT` such as 10m30s: only the rebalance that began last by then")
-	c.Flags().BoolVar(&f.ablate, "ablate", false, "run again without each of the scenario's events, and without\neach kind of pauses, probe and autoscaler, and say which\nrebalances need it")
-	c.Flags().StringArrayVar(&f.whyNot, "why-not", nil, "`KEY=VALUE` as of --set: run again with it as well, and show what\nwould have come of it side by side; may be repeated")
+	c.Flags().StringVar(&f.only, "rebalance", "", "Explain only rebalance `N` of each group, from 1")
+	c.Flags().StringVar(&f.at, "at", "", "Explain only the last rebalance started by `TIME`, such as 10m30s")
+	c.Flags().BoolVar(&f.ablate, "ablate", false, "Rerun without each event or random fault, to show which rebalances depend on it")
+	c.Flags().StringArrayVar(&f.whyNot, "why-not", nil, "Rerun with `KEY=VALUE` and compare (repeatable)")
 	return c
 }
 
@@ -79,13 +78,13 @@ func explainScenario(t *terminal, name string, f *explainFlags) error {
 		return t.broke(loaded.Name, err)
 	}
 	if most := e.MostRebalances(); f.number > most && ctx.Err() == nil {
-		return fmt.Errorf("--rebalance %d: no group rebalanced so often; the most is %d", f.number, most)
+		return fmt.Errorf("--rebalance %d: no such rebalance; the last one is %d", f.number, most)
 	}
 	if err := reports.Explain(t.stdout, e, chosen, t.textOptions()); err != nil {
 		return err
 	}
 	if ctx.Err() != nil && (f.ablate && e.Ablations == nil || other != nil && e.WhyNot == nil) {
-		fmt.Fprintln(t.stderr, "interrupted: the other runs that were asked for are not there")
+		fmt.Fprintln(t.stderr, "interrupted: the --ablate or --why-not runs did not finish")
 		return ended(check.Interrupted)
 	}
 	return ended(check.Of(&e.Report))
@@ -99,9 +98,9 @@ func (f *explainFlags) choose() error {
 	n, err := strconv.Atoi(f.only)
 	switch {
 	case err != nil || n < 1:
-		return fmt.Errorf("--rebalance %s: write a whole number; rebalances count from 1", f.only)
+		return fmt.Errorf("--rebalance %s: expected a whole number of 1 or more", f.only)
 	case f.at != "":
-		return errors.New("--rebalance and --at both choose a rebalance; give one of them")
+		return errors.New("--rebalance and --at cannot be combined; use one of them")
 	}
 	f.number = n
 	return nil

@@ -85,7 +85,7 @@ func either(words []string) string {
 // form returns the form of that name, which has to be one of the choices of a flag.
 func form(flag, name string, choices []string) (runForm, error) {
 	if !slices.Contains(choices, name) {
-		return runForm{}, fmt.Errorf("%s %s: no such form; write %s", flag, strings.TrimSpace(name), either(choices))
+		return runForm{}, fmt.Errorf("%s %s: unknown format; use %s", flag, strings.TrimSpace(name), either(choices))
 	}
 	for _, f := range runForms {
 		if f.name == name {

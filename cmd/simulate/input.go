@@ -25,9 +25,9 @@ type input struct {
 const jitterHelp = "Delay each scripted event by a random amount up to `DURATION`, such as 6s"
 
 func (in *input) flags(c *cobra.Command) {
-	c.Flags().StringVar(&in.seed, "seed", "", "`NUMBER` to draw from instead of the scenario's own seed")
+	c.Flags().StringVar(&in.seed, "seed", "", "Override the scenario's random seed with `N`")
 	c.Flags().StringVar(&in.jitter, "jitter", "", jitterHelp)
-	c.Flags().StringArrayVar(&in.sets, "set", nil, "`KEY=VALUE` to replace in the scenario, such as duration=1h or\nfleet.orders.count=8; may be repeated")
+	c.Flags().StringArrayVar(&in.sets, "set", nil, "Override a scenario setting with `KEY=VALUE`, such as fleet.orders.count=8 (repeatable)")
 }
 
 // load reads the scenario that name says: a file, a shipped scenario, or "-" for standard input.
@@ -117,7 +117,7 @@ func (in *input) reseed(s *scenario.Scenario) error {
 	}
 	seed, err := strconv.ParseInt(in.seed, 10, 64)
 	if err != nil || seed < 0 {
-		return fmt.Errorf("--seed%s %s: a seed is a whole number from 0 to %d", in.suffix, in.seed, int64(math.MaxInt64))
+		return fmt.Errorf("--seed%s %s: expected a whole number from 0 to %d", in.suffix, in.seed, int64(math.MaxInt64))
 	}
 	s.Seed = random.Seed(seed)
 	return nil

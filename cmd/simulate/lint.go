@@ -28,35 +28,34 @@ func newLint(t *terminal) *cobra.Command {
 	var f lintFlags
 	c := &cobra.Command{
 		Use:   "lint PATH...",
-		Short: "Find settings that are unwise or cannot work, without a run",
-		Long: `Lint looks for settings that are unwise or that cannot work, without a run. A
-PATH is a file, a directory (every *.toml below it) or one of those that
-"simulate scenarios list" shows. It ends with exit code 1 when there is an
-error. A comment "# lint:ignore RULE reason" at the end of a line, or above it,
-takes a finding in that line back.
+		Short: "Find risky or invalid settings without a run",
+		Long: `Find risky or invalid settings without running the scenario. PATH is a file, a
+directory of *.toml files, a glob, or the name of a built-in scenario. The exit
+code is 1 if any finding is an error.
 
-With GITHUB_ACTIONS=true in the environment, findings also go to standard error
-as annotations, which GitHub shows at their lines of the files.`,
+To suppress a finding, put "# lint:ignore RULE reason" on or above its line.
+With GITHUB_ACTIONS=true, findings are also written to standard error as
+annotations.`,
 		Example: `  simulate lint ops/scenarios
   simulate lint --explain heartbeat-near-session`,
 		Args: func(c *cobra.Command, args []string) error {
 			switch about := f.list || f.explain != ""; {
 			case f.list && f.explain != "":
-				return wrongUse(c, "--list and --explain are two things; give one")
+				return wrongUse(c, "--list and --explain cannot be combined")
 			case about && len(args) > 0:
-				return wrongUse(c, "--list and --explain are about rules and take no path")
+				return wrongUse(c, "--list and --explain take no path")
 			case !about && len(args) == 0:
-				return wrongUse(c, "name at least one path")
+				return wrongUse(c, "specify at least one path")
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error { return runLint(t, args, &f) },
 	}
-	c.Flags().StringVar(&f.format, "format", "text", "`FORM` of the result: text, json (see \"simulate schema lint\")\nor sarif; of --list: text or markdown")
-	c.Flags().StringArrayVar(&f.disabled, "disable", nil, "`RULE` to leave out; may be repeated")
-	c.Flags().BoolVar(&f.strict, "strict", false, "warnings count as errors do")
-	c.Flags().BoolVar(&f.list, "list", false, "print all rules")
-	c.Flags().StringVar(&f.explain, "explain", "", "print all that there is to say about a `RULE`")
+	c.Flags().StringVar(&f.format, "format", "text", "Print findings in `FORMAT`: text, json or sarif; with --list, text or markdown")
+	c.Flags().StringArrayVar(&f.disabled, "disable", nil, "Skip `RULE` (repeatable)")
+	c.Flags().BoolVar(&f.strict, "strict", false, "Treat warnings as errors")
+	c.Flags().BoolVar(&f.list, "list", false, "List all rules")
+	c.Flags().StringVar(&f.explain, "explain", "", "Explain `RULE`")
 	return c
 }
 
@@ -138,7 +137,7 @@ func listRules(t *terminal, format string) error {
 	case "markdown":
 		return reports.LintMarkdown(t.stdout, lint.Rules())
 	}
-	return fmt.Errorf("--format %s: no such form of a list; write text or markdown", strings.TrimSpace(format))
+	return fmt.Errorf("--format %s: unknown format for --list; use text or markdown", strings.TrimSpace(format))
 }
 
 func lintFormatOf(t *terminal, name string) (func(io.Writer, []reports.Linted) error, error) {
@@ -152,7 +151,7 @@ func lintFormatOf(t *terminal, name string) (func(io.Writer, []reports.Linted) e
 	case "sarif":
 		return reports.LintSARIF, nil
 	}
-	return nil, fmt.Errorf("--format %s: no such form; write text, json or sarif", strings.TrimSpace(name))
+	return nil, fmt.Errorf("--format %s: unknown format; use text, json or sarif", strings.TrimSpace(name))
 }
 
 // ruleNamed finds the rule that a flag names.
@@ -164,5 +163,5 @@ func ruleNamed(flag, id string) (*lint.Rule, error) {
 	if hint == "" {
 		hint = "; \"simulate lint --list\" shows all"
 	}
-	return nil, fmt.Errorf("%s %s: there is no such rule%s", flag, id, hint)
+	return nil, fmt.Errorf("%s %s: unknown rule%s", flag, id, hint)
 }

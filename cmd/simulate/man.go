@@ -14,9 +14,8 @@ func newMan(t *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
 		Short: "Write a manual page for each command",
-		Long: `Man writes a manual page for each command to a directory, such as
-/usr/local/share/man/man1, where "man simulate-run" finds it.`,
-		Args: exactly(1, "directory"),
+		Long:  `Write a manual page for each command to DIR, such as /usr/local/share/man/man1.`,
+		Args:  exactly(1, "directory"),
 		RunE: func(c *cobra.Command, args []string) error {
 			return writePages(c.Root(), args[0], commitTime())
 		},

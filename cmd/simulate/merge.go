@@ -15,16 +15,14 @@ func newMerge(t *terminal) *cobra.Command {
 	var o sweepOutput
 	c := &cobra.Command{
 		Use:   "merge SHARD...",
-		Short: "Put the shards of a sweep together",
-		Long: `Merge reads the files that "simulate sweep --shard" wrote, one for each shard,
-and reports what the sweep without shards would have reported, byte for byte. It
-refuses shards that are of different scenarios, parameters or versions of the
-program, that are there twice, or that are missing or not finished. A folder
-stands for the files in it whose names end in .runs.jsonl.`,
+		Short: "Combine the shards of a sweep into one report",
+		Long: `Combine the files of "simulate sweep --shard" into the report that an unsharded
+sweep would print. SHARD is a file, or a directory of *.runs.jsonl files.
+Missing, incomplete, duplicate or mismatched shards are errors.`,
 		Example: "  simulate merge orders-*-of-8.runs.jsonl --format csv\n  simulate merge shards --out result",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return wrongUse(c, "name the files of all shards")
+				return wrongUse(c, "specify the files of all shards")
 			}
 			return nil
 		},
@@ -63,7 +61,7 @@ func readShards(t *terminal, paths []string) ([]tuning.File, error) {
 			}
 			text, err := os.ReadFile(name)
 			if err != nil {
-				return nil, fmt.Errorf("%w; name the files of all shards", err)
+				return nil, fmt.Errorf("%w; specify the files of all shards", err)
 			}
 			files = append(files, tuning.File{Name: name, Text: text})
 		}
@@ -84,7 +82,7 @@ func shardsIn(path string) ([]string, error) {
 		}
 	}
 	if names == nil {
-		return nil, fmt.Errorf("%s: the folder has no file *%s; name the files of all shards", path, runsExtension)
+		return nil, fmt.Errorf("%s: no file matches *%s; specify the files of all shards", path, runsExtension)
 	}
 	return names, nil
 }

@@ -57,12 +57,12 @@ func (f *folder) replaceable() error {
 	case err != nil:
 		return f.wrong(err)
 	case info.Mode()&fs.ModeSymlink != 0:
-		return fmt.Errorf("--out %s: that is a link; name the folder that it leads to", f.path)
+		return fmt.Errorf("--out %s: this is a symbolic link; use its target directory", f.path)
 	case !info.IsDir():
-		return fmt.Errorf("--out %s: that is no folder; name one that is new, empty or from an earlier run", f.path)
+		return fmt.Errorf("--out %s: not a directory; use a new or empty one, or one from an earlier run", f.path)
 	}
 	if here, err := os.Stat("."); err == nil && os.SameFile(here, info) {
-		return fmt.Errorf("--out %s: whoever is in a folder loses it when it is replaced; name one below or beside this one", f.path)
+		return fmt.Errorf("--out %s: cannot replace the working directory; use a subdirectory", f.path)
 	}
 	entries, err := os.ReadDir(f.place)
 	if err != nil {
@@ -72,7 +72,7 @@ func (f *folder) replaceable() error {
 	ours := append(strings.Split(string(listed), "\n"), marker)
 	for _, e := range entries {
 		if !e.Type().IsRegular() || !slices.Contains(ours, e.Name()) {
-			return fmt.Errorf("--out %s: %s in it is not from an earlier run; name a folder that is new or empty", f.path, e.Name())
+			return fmt.Errorf("--out %s: %s was not written by an earlier run; use a new or empty directory", f.path, e.Name())
 		}
 	}
 	return nil
@@ -124,7 +124,7 @@ func (f *folder) keep() error {
 	}
 	f.temp = ""
 	if err := os.RemoveAll(old); err != nil {
-		return fmt.Errorf("--out %s: the report is there, and the earlier one, which cannot be removed, beside it in %s", f.path, filepath.Base(old))
+		return fmt.Errorf("--out %s: the report was written, but the previous one could not be removed from %s", f.path, filepath.Base(old))
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func startRecord(flag, path string) (output, error) {
 // noScenario refuses to write over a scenario: a flag whose value was forgotten takes the first of the paths for it.
 func noScenario(flag, path string) error {
 	if filepath.Ext(path) == ".toml" {
-		return fmt.Errorf("%s %s: scenarios have such names; name another file to write to", flag, path)
+		return fmt.Errorf("%s %s: .toml is reserved for scenarios; choose another output file", flag, path)
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func startOutput(flag, path string) (output, error) {
 	}
 	o := output{flag: flag, path: path}
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return output{}, fmt.Errorf("%s %s: that is no regular file; name one to write to", flag, path)
+		return output{}, fmt.Errorf("%s %s: not a regular file; choose another path", flag, path)
 	}
 	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {

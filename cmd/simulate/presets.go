@@ -14,9 +14,9 @@ func newPresets(t *terminal) *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use:   "presets",
-		Short: "List the names that stand for times, with their sources",
-		Long: `Presets lists the names that a scenario may have in place of a time or of
-pauses: what each stands for, who says so, and how far to trust it.`,
+		Short: "List the named latency and pause presets",
+		Long: `List the presets that a scenario can use for latencies, durations and pauses,
+with their values, sources and reliability.`,
 		Args: exactly(0, ""),
 		RunE: func(c *cobra.Command, args []string) error {
 			switch format {
@@ -25,9 +25,9 @@ pauses: what each stands for, who says so, and how far to trust it.`,
 			case "markdown":
 				return reports.PresetsMarkdown(t.stdout, scenario.Presets())
 			}
-			return fmt.Errorf("--format %s: no such form; write text or markdown", strings.TrimSpace(format))
+			return fmt.Errorf("--format %s: unknown format; use text or markdown", strings.TrimSpace(format))
 		},
 	}
-	c.Flags().StringVar(&format, "format", "text", "text or markdown")
+	c.Flags().StringVar(&format, "format", "text", "Print the list in `FORMAT`: text or markdown")
 	return c
 }

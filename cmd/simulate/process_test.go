@@ -193,7 +193,7 @@ func TestRunsInterrupt(t *testing.T) {
 // TestDiffInterrupt holds that an interrupted comparison exits with 130, says how far it came and compares nothing.
 func TestDiffInterrupt(t *testing.T) {
 	printed, said, code := interrupted(t, os.Interrupt, "diff", "-", "--seed-b", "2")
-	if !strings.HasPrefix(said, "interrupted: stdin came to ") || !strings.HasSuffix(said, " of 8760h; nothing was compared\n") {
+	if !strings.HasPrefix(said, "interrupted: stdin reached ") || !strings.HasSuffix(said, " of 8760h; nothing was compared\n") {
 		t.Errorf("the program said %q", said)
 	}
 	if code != 130 || printed != "" {

@@ -37,10 +37,10 @@ func (f *runFlags) replicate(ctx context.Context, t *terminal, l check.Loaded) e
 func (f *runFlags) setReplications(s *scenario.Scenario) error {
 	n, err := strconv.Atoi(f.replications)
 	if err != nil || n < 1 || n > scenario.MostReplications {
-		return fmt.Errorf("--replications %s: write a whole number from 1 to %d", f.replications, scenario.MostReplications)
+		return fmt.Errorf("--replications %s: expected a whole number from 1 to %d", f.replications, scenario.MostReplications)
 	}
 	if uint64(s.Seed)+uint64(n-1) > math.MaxInt64 {
-		return fmt.Errorf("--replications %d: with the first seed %d the last one would be above %d", n, s.Seed, int64(math.MaxInt64))
+		return fmt.Errorf("--replications %d: seed %d is too large; the last seed would exceed %d", n, s.Seed, int64(math.MaxInt64))
 	}
 	s.Replications = n
 	return nil

@@ -162,7 +162,7 @@ func (f *reproduceFlags) options() (reproduce.Options, error) {
 	o := reproduce.Options{Client: f.client, File: f.out}
 	wrong := []error{wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &o.Budget)}
 	if reproductionFormats[f.format] == nil {
-		wrong = append(wrong, fmt.Errorf("--format %s: no such form; write text or json", scenario.Brief(f.format)))
+		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text or json", scenario.Brief(f.format)))
 	}
 	if f.out != "" && filepath.Ext(f.out) != ".toml" {
 		wrong = append(wrong, fmt.Errorf("--output %s: scenarios have names that end in .toml", scenario.Brief(f.out)))

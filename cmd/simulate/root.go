@@ -11,13 +11,17 @@ import (
 func newRoot(t *terminal) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "simulate",
-		Short: "Simulate the rebalances of Kafka consumer groups",
-		Long: `Simulate runs the consumer-group coordinator of Apache Kafka 4 on a virtual
-clock, against consumers that behave like real ones, under faults. It tells how
-often a group rebalanced, why, and who held it up.`,
-		Example: `  simulate run rolling-restart
-  simulate run incident.toml --set fleet.orders.config.session.timeout.ms=30s
-  simulate check scenarios`,
+		Short: "Simulate Kafka consumer group rebalances",
+		Long: `Simulate Kafka consumer group rebalances on a virtual clock. Use it to tune
+timeouts, diagnose incidents from logs, and catch regressions in CI.
+
+Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
+3 simulator error, 130 interrupted.`,
+		Example: `  simulate run slow-poll
+  simulate init orders.toml --from application.yml
+  simulate tune orders.toml
+  simulate analyze server.log app.log
+  simulate check ops/scenarios`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
@@ -29,10 +33,16 @@ often a group rebalanced, why, and who held it up.`,
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return wrongUse(c, err.Error())
 	})
-	root.PersistentFlags().BoolVarP(&t.quiet, "quiet", "q", false, "no warnings; of check, no line about what passed")
-	root.PersistentFlags().BoolVar(&t.noColor, "no-color", false, "no colour (as with NO_COLOR)")
+	root.PersistentFlags().BoolVarP(&t.quiet, "quiet", "q", false, "Hide warnings, progress and passing checks")
+	root.PersistentFlags().BoolVar(&t.noColor, "no-color", false, "Disable color (same as NO_COLOR)")
 	root.PersistentFlags().BoolVar(&t.verbose, "verbose", false, "Show full lists and details in text reports")
-	root.AddCommand(newRun(t), newShow(t), newDescribe(t), newExplain(t), newCheck(t), newLint(t), newDiff(t), newSweep(t), newMerge(t), newTune(t), newAnalyze(t), newReproduce(t), newInit(t), newClients(t), newScenarios(t), newPresets(t), newSchema(t), newMan(t), newVersion(t))
+	root.PersistentFlags().BoolP("help", "h", false, "Show help")
+	addGroup(root, "Run a scenario:", newInit(t), newRun(t), newExplain(t), newDescribe(t), newDiff(t), newShow(t))
+	addGroup(root, "Tune timeouts:", newTune(t), newSweep(t), newMerge(t))
+	addGroup(root, "Diagnose an incident:", newAnalyze(t), newReproduce(t))
+	addGroup(root, "Guard in CI:", newCheck(t), newLint(t))
+	addGroup(root, "Reference:", newScenarios(t), newClients(t), newPresets(t), newSchema(t))
+	root.AddCommand(newMan(t), newVersion(t))
 	addCompletion(root)
 	root.SetUsageTemplate(strings.NewReplacer(
 		".LocalFlags.FlagUsages", "wrapped .LocalFlags", ".InheritedFlags.FlagUsages", "wrapped .InheritedFlags",
@@ -40,10 +50,22 @@ often a group rebalanced, why, and who held it up.`,
 	return root
 }
 
+// addGroup lists commands under one heading of the help, in this order.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, c := range commands {
+		c.GroupID = title
+	}
+	root.AddCommand(commands...)
+}
+
 // helpWidth is how many columns a help text may take.
 const helpWidth = 80
 
-func init() { cobra.AddTemplateFunc("wrapped", wrapped) }
+func init() {
+	cobra.EnableCommandSorting = false
+	cobra.AddTemplateFunc("wrapped", wrapped)
+}
 
 // wrapped lists flags as FlagUsages does, in at most helpWidth columns.
 func wrapped(flags *pflag.FlagSet) string {
@@ -64,7 +86,7 @@ func family(use, short string, members ...*cobra.Command) *cobra.Command {
 		if len(args) == 0 {
 			return c.Help()
 		}
-		return fmt.Errorf("%s has no %q; it has %s", c.CommandPath(), args[0], strings.Join(namesOf(members), " and "))
+		return fmt.Errorf("%s: unknown command %q; use %s", c.CommandPath(), args[0], strings.Join(namesOf(members), " or "))
 	}
 	return c
 }
@@ -87,11 +109,11 @@ func exactly(n int, what string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		switch {
 		case len(args) < n:
-			return wrongUse(c, "name a "+what)
+			return wrongUse(c, "missing "+what)
 		case len(args) > n && n > 0:
-			return wrongUse(c, fmt.Sprintf("name one %s, not %d", what, len(args)))
+			return wrongUse(c, fmt.Sprintf("expected one %s, not %d", what, len(args)))
 		case len(args) > n:
-			return wrongUse(c, fmt.Sprintf("it takes no argument, such as %q", args[0]))
+			return wrongUse(c, fmt.Sprintf("unexpected argument %q", args[0]))
 		}
 		return nil
 	}

@@ -12,15 +12,15 @@ import (
 )
 
 func newScenarios(t *terminal) *cobra.Command {
-	return family("scenarios", "List and print the scenarios that are shipped", newScenariosList(t), newScenariosShow(t))
+	return family("scenarios", "List or print the built-in scenarios", newScenariosList(t), newScenariosShow(t))
 }
 
 func newScenariosList(t *terminal) *cobra.Command {
 	folders := scenarios.Folders()
 	return &cobra.Command{
 		Use:   "list [FOLDER]",
-		Short: "List the shipped scenarios",
-		Long: "List shows the scenarios to start from, or those of a FOLDER of the library:\n" +
+		Short: "List the built-in scenarios",
+		Long: "List the main built-in scenarios, or those in one FOLDER:\n" +
 			strings.Join(folders, ", ") + ".",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -40,7 +40,7 @@ func newScenariosList(t *terminal) *cobra.Command {
 				return nil
 			}
 			if !slices.Contains(folders, args[0]) {
-				return fmt.Errorf("the library has no folder %q; there is %s", args[0], strings.Join(folders, ", "))
+				return fmt.Errorf("unknown scenario folder %q; use one of %s", args[0], strings.Join(folders, ", "))
 			}
 			return t.list(scenarios.In(args[0]))
 		},
@@ -69,12 +69,12 @@ func (t *terminal) list(names []string) error {
 func newScenariosShow(t *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show NAME",
-		Short: "Print a shipped scenario as it is written",
-		Args:  exactly(1, "shipped scenario"),
+		Short: "Print the source of a built-in scenario",
+		Args:  exactly(1, "scenario name"),
 		RunE: func(c *cobra.Command, args []string) error {
 			text, ok := scenarios.Read(args[0])
 			if !ok {
-				return fmt.Errorf("no scenario %q is shipped; \"simulate scenarios list\" shows those that are", args[0])
+				return fmt.Errorf("unknown built-in scenario %q; \"simulate scenarios list\" shows the names", args[0])
 			}
 			_, err := t.stdout.Write(text)
 			return err

@@ -14,9 +14,8 @@ func newSchema(t *terminal) *cobra.Command {
 	names := append(reports.Schemas(), "scenario")
 	return &cobra.Command{
 		Use:   "schema NAME",
-		Short: "Print the JSON Schema of scenario files or of a form of output",
-		Long: `Schema prints a JSON Schema: that of scenario files, for editors, when NAME is
-"scenario", or that of a form of output. NAME is
+		Short: "Print the JSON Schema of scenarios or of a report",
+		Long: `Print the JSON Schema of scenario files, or of --format json output. NAME is
 ` + strings.Join(names, ", ") + ".",
 		Example:   "  simulate schema scenario > scenario.schema.json",
 		Args:      exactly(1, "schema"),
@@ -27,7 +26,7 @@ func newSchema(t *terminal) *cobra.Command {
 				text, ok = scenario.Schema(), true
 			}
 			if !ok {
-				return fmt.Errorf("no schema %q; there is %s", args[0], strings.Join(names, ", "))
+				return fmt.Errorf("unknown schema %q; use one of %s", args[0], strings.Join(names, ", "))
 			}
 			_, err := t.stdout.Write(text)
 			return err

@@ -40,26 +40,22 @@ func newSweep(t *terminal) *cobra.Command {
 	var f sweepFlags
 	c := &cobra.Command{
 		Use:   "sweep FILE|NAME|-",
-		Short: "Run one scenario at many settings and compare what they come to",
-		Long: `Sweep runs one scenario at many points: at every combination of the values of
-its parameters, or at a number of points that fill their ranges evenly (--design
-lhs). Each point is run in several replications, and replication N has the same
-seed at all points, so that differences are due to the settings. For each metric
-it reports mean, percentiles and confidence interval at each point, and the
-difference from the first point with its interval.
+		Short: "Compare a scenario across many configurations",
+		Long: `Run a scenario with every combination of the parameter values. Report each
+metric with its confidence interval and its difference from the baseline. Runs
+are paired: every configuration uses the same seeds.
 
-What is varied and measured stands in [sweep] of the scenario, or in flags,
-which beat it. A parameter is KEY=VALUES. KEY is one of --set, or a key of Kafka
-alone: then it is set in all fleets. VALUES is a list, 6s,10s,45s, or a range
-with how many values it has, 6s..60s/10; with /log behind it they have a
-constant ratio.
+Flags override the scenario's [sweep] table. A parameter is KEY=VALUES. KEY is
+a --set key, or a Kafka setting that then applies to all fleets. VALUES is:
 
-With --state the runs are kept in a file, each as soon as it ends; the same
-command then goes on where it was interrupted or killed. With --shard 2/8 it
-does the second of eight parts of the runs and keeps those in a file; "simulate
-merge" puts the parts together. In an array job of Slurm, or an Indexed Job of
-Kubernetes with JOB_COMPLETIONS set, the part is that of the task unless --shard
-says otherwise.`,
+  6s,10s,45s       a list
+  6s..60s/10       10 evenly spaced values
+  6s..60s/10/log   10 values with a constant ratio
+
+With --state, repeat an interrupted command to resume it. With --shard 2/8, run
+the second of eight parts, then combine them with "simulate merge". The shard is
+detected in Slurm array jobs, and in Kubernetes Indexed Jobs that set
+JOB_COMPLETIONS.`,
 		Example: `  simulate sweep rolling-restart --param session.timeout.ms=6s..60s/10
   simulate sweep orders.toml --param session.timeout.ms=10s,45s \
     --param fleet.orders.static=true,false --metric 'p95(stopped(orders))'
@@ -68,16 +64,16 @@ says otherwise.`,
 		RunE: func(c *cobra.Command, args []string) error { return f.sweep(t, args[0]) },
 	}
 	f.input.flags(c)
-	c.Flags().StringArrayVar(&f.params, "param", nil, "`KEY=VALUES` to vary, such as session.timeout.ms=6s..60s/10; may be\nrepeated")
-	c.Flags().StringArrayVar(&f.metrics, "metric", nil, "`METRIC` to measure, such as rebalances(orders) or\np95(stopped(orders)); may be repeated (default rebalances,\nevictions, stopped and unassigned of each group)")
-	c.Flags().StringVar(&f.replications, "replications", "", "`NUMBER` of runs of each point (default the scenario's, or 10; with\n--until-ci at most 1000)")
-	c.Flags().StringVar(&f.untilCI, "until-ci", "", "stop a point once its intervals are within `SHARE` of its values, such\nas 5%")
-	c.Flags().StringVar(&f.design, "design", tuning.GridDesign, "`DESIGN` of the points: grid, all combinations; or lhs, a Latin\nhypercube of --points")
-	c.Flags().StringVar(&f.points, "points", "", "`NUMBER` of points of --design lhs")
-	c.Flags().StringArrayVar(&f.base, "base", nil, "`KEY=VALUE` of the point that differences are from, instead of the\nfirst; may be repeated")
-	c.Flags().StringVar(&f.parallel, "parallel", "", "`NUMBER` of runs at once (default one for each processor)")
-	c.Flags().StringVar(&f.state, "state", "", "`FILE` that keeps the runs, to go on with")
-	c.Flags().StringVar(&f.shard, "shard", "", "`NUMBER/SHARDS`: do one part of the runs, and keep them in --state or\na file named after the scenario; none: all, whatever a scheduler says")
+	c.Flags().StringArrayVar(&f.params, "param", nil, "Vary `KEY=VALUES` (repeatable)")
+	c.Flags().StringArrayVar(&f.metrics, "metric", nil, "Measure `METRIC`, such as downtime(orders) (repeatable; default rebalances, evictions, stopped and unassigned)")
+	c.Flags().StringVar(&f.replications, "replications", "", "Run each configuration `N` times (default the scenario's, or 10; up to 1000 with --until-ci)")
+	c.Flags().StringVar(&f.untilCI, "until-ci", "", "Stop a configuration when its intervals are within `PERCENT` of its values, such as 5%")
+	c.Flags().StringVar(&f.design, "design", tuning.GridDesign, "Choose configurations by `DESIGN`: grid, or lhs for a Latin hypercube")
+	c.Flags().StringVar(&f.points, "points", "", "Sample `N` configurations with --design lhs")
+	c.Flags().StringArrayVar(&f.base, "base", nil, "Use the configuration with `KEY=VALUE` as the baseline (repeatable; default the first)")
+	c.Flags().StringVar(&f.parallel, "parallel", "", "Run `N` simulations at once (default one per CPU)")
+	c.Flags().StringVar(&f.state, "state", "", "Save runs to `FILE`, and resume from it")
+	c.Flags().StringVar(&f.shard, "shard", "", "Run only part `NUMBER/SHARDS`; none ignores the scheduler")
 	f.sweepOutput.flags(c)
 	return c
 }
@@ -125,7 +121,7 @@ func (f *sweepFlags) ended(t *terminal, s *tuning.Sweep, err error) error {
 	}
 	if f.state != "" {
 		done, planned := s.Progress()
-		fmt.Fprintf(t.stderr, "interrupted: %d of %d runs are in %s; the same command goes on\n", done, planned, f.state)
+		fmt.Fprintf(t.stderr, "interrupted: %d of %d runs are in %s; repeat the command to resume\n", done, planned, f.state)
 	}
 	if s.Shard.Of == 0 {
 		if err := f.write(t, s.Report()); err != nil {
@@ -156,11 +152,11 @@ func (f *sweepFlags) options() (o tuning.Options, parallel int, err error) {
 	note(f.sweepOutput.check())
 	switch {
 	case f.design != tuning.GridDesign && f.design != tuning.HypercubeDesign:
-		note(fmt.Errorf("--design %s: no such design; write grid or lhs", f.design))
+		note(fmt.Errorf("--design %s: unknown design; use grid or lhs", f.design))
 	case f.design == tuning.GridDesign && f.points != "":
-		note(fmt.Errorf("--points %s: a grid has all combinations; leave --points out, or add --design lhs", f.points))
+		note(fmt.Errorf("--points %s: a grid uses all combinations; remove --points, or add --design lhs", f.points))
 	case f.design == tuning.HypercubeDesign && f.points == "":
-		note(errors.New("--design lhs: how many points there are to be is missing; add --points, such as --points 50"))
+		note(errors.New("--design lhs: the number of configurations is missing; add --points, such as --points 50"))
 	}
 	parallel = runtime.GOMAXPROCS(0)
 	note(wholeNumber("--points", f.points, 1, tuning.MostPoints, &o.Points))
@@ -170,13 +166,13 @@ func (f *sweepFlags) options() (o tuning.Options, parallel int, err error) {
 		number, isPercentage := strings.CutSuffix(f.untilCI, "%")
 		percentage, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 		if o.UntilCI = percentage / 100; err != nil || !isPercentage || !(o.UntilCI > 0 && o.UntilCI < 1) {
-			note(fmt.Errorf("--until-ci %s: write a percentage between 0%% and 100%%, such as 5%%", f.untilCI))
+			note(fmt.Errorf("--until-ci %s: expected a percentage between 0%% and 100%%, such as 5%%", f.untilCI))
 		}
 	}
 	o.Shard, err = f.part()
 	note(err)
 	if o.Shard.Of > 0 && f.out+f.plots != "" {
-		note(errors.New("--out, --plots: a shard has no report; give them to simulate merge"))
+		note(errors.New("--out, --plots: a shard has no report; pass these flags to simulate merge"))
 	}
 	return o, parallel, errors.Join(wrong...)
 }
@@ -188,7 +184,7 @@ func wholeNumber(flag, text string, least, most int, n *int) error {
 	}
 	i, err := strconv.Atoi(text)
 	if err != nil || i < least || i > most {
-		return fmt.Errorf("%s %s: write a whole number from %d to %d", flag, text, least, most)
+		return fmt.Errorf("%s %s: expected a whole number from %d to %d", flag, text, least, most)
 	}
 	*n = i
 	return nil
@@ -213,7 +209,7 @@ func (f *sweepFlags) study(t *terminal, name string) (*tuning.Study, error) {
 	}
 	sweep := base.Scenario.Sweep
 	if sweep == nil || len(sweep.Params) == 0 {
-		return nil, fmt.Errorf("%s: there is nothing to vary; add --param, such as --param session.timeout.ms=6s..60s/10, or params in [sweep] of the file", base.Name)
+		return nil, fmt.Errorf("%s: no parameters to vary; add --param, such as --param session.timeout.ms=6s..60s/10, or params in [sweep] of the file", base.Name)
 	}
 	s := &tuning.Study{Base: base, Load: read, Metrics: tuning.Metrics(base.Scenario)}
 	if s.Params, err = tuning.ParseParams(base, sweep.Params); err != nil {
@@ -228,7 +224,7 @@ func (f *sweepFlags) contradicted(params []tuning.Param) error {
 		key, _, _ := strings.Cut(set, "=")
 		for _, p := range params {
 			if slices.Contains(p.Paths, strings.TrimSpace(key)) {
-				return fmt.Errorf("--set %s: the sweep varies it, as %s; leave out one of them", scenario.Brief(set), p.Key)
+				return fmt.Errorf("--set %s: conflicts with the sweep parameter %s; remove one of them", scenario.Brief(set), p.Key)
 			}
 		}
 	}
@@ -254,7 +250,7 @@ func (f *sweepFlags) number(s *scenario.Scenario, untilCI float64) (int, error) 
 // seedsFor refuses more replications than there are seeds.
 func seedsFor(s *scenario.Scenario, n int) error {
 	if uint64(s.Seed)+uint64(n-1) > math.MaxInt64 {
-		return fmt.Errorf("with the first seed %d the last of %d replications would have one above %d", s.Seed, n, int64(math.MaxInt64))
+		return fmt.Errorf("seed %d is too large for %d replications; the maximum seed is %d", s.Seed, n, int64(math.MaxInt64))
 	}
 	return nil
 }

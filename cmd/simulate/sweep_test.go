@@ -20,7 +20,7 @@ func TestSweepInterrupt(t *testing.T) {
 	if code != 130 || !strings.Contains(printed, "\nINTERRUPTED after 0 of 20 runs: what follows is about these.\n") {
 		t.Errorf("got exit code %d, want 130, and\n%s", code, printed)
 	}
-	if want := "interrupted: 0 of 20 runs are in " + state + "; the same command goes on\n"; said != want {
+	if want := "interrupted: 0 of 20 runs are in " + state + "; repeat the command to resume\n"; said != want {
 		t.Errorf("the program said %q, want %q", said, want)
 	}
 }

@@ -18,9 +18,9 @@ import (
 type sweepOutput struct{ format, out, plots string }
 
 func (o *sweepOutput) flags(c *cobra.Command) {
-	c.Flags().StringVar(&o.format, "format", "text", "`FORM` of the report: text, csv, json (see \"simulate schema sweep\"),\nmarkdown or html")
-	c.Flags().StringVar(&o.out, "out", "", "`DIR` to write the report to, besides, in all forms")
-	c.Flags().StringVar(&o.plots, "plots", "", "`DIR` to write a plot of each metric to, as PNG and SVG, when one or two\nparameters are varied")
+	c.Flags().StringVar(&o.format, "format", "text", "Print the report in `FORMAT`: text, csv, json, markdown or html")
+	c.Flags().StringVar(&o.out, "out", "", "Write the report in all formats to `DIR`")
+	c.Flags().StringVar(&o.plots, "plots", "", "Write PNG and SVG plots to `DIR` (needs one or two parameters)")
 }
 
 // sweepFormats are the forms of the report of a sweep, and how files in them end.
@@ -41,7 +41,7 @@ func (o *sweepOutput) check() error {
 			return nil
 		}
 	}
-	return fmt.Errorf("--format %s: no such form; write %s", strings.TrimSpace(o.format), either(sweepForms()))
+	return fmt.Errorf("--format %s: unknown format; use %s", strings.TrimSpace(o.format), either(sweepForms()))
 }
 
 // prepare makes the folders, so that one that cannot be made is known before hours of runs and not after them.
@@ -89,7 +89,7 @@ func (o *sweepOutput) write(t *terminal, s reports.Sweep) error {
 func (o *sweepOutput) plot(t *terminal, s reports.Sweep) error {
 	plots := reports.SweepPlots(s)
 	if len(plots) == 0 {
-		warn(t, "--plots", []string{"there is no plot of " + fmt.Sprint(len(s.Params)) + " parameters; vary one or two"})
+		warn(t, "--plots", []string{"cannot plot " + fmt.Sprint(len(s.Params)) + " parameters; vary one or two"})
 	}
 	return writePlots(o.plots, plots)
 }

@@ -55,10 +55,10 @@ func (f *sweepFlags) open(t *terminal, s *tuning.Sweep) (*tuning.Store, error) {
 		if _, variable, _ := tuning.FromEnvironment(os.Getenv); f.shard == "" {
 			from = " (" + variable + ")"
 		}
-		fmt.Fprintf(t.stderr, "shard %v%s: %d runs, kept in %s\n", s.Shard, from, planned, f.state)
+		fmt.Fprintf(t.stderr, "shard %v%s: %d runs, saved to %s\n", s.Shard, from, planned, f.state)
 	}
 	if done > 0 && !t.quiet {
-		fmt.Fprintf(t.stderr, "%s has %d of them already\n", f.state, done)
+		fmt.Fprintf(t.stderr, "%s has %d completed runs; resuming\n", f.state, done)
 	}
 	return store, nil
 }

@@ -112,6 +112,6 @@ func ended(v check.Verdict) error {
 
 // broke says that an invariant of the simulator broke.
 func (t *terminal) broke(scenario string, err error) error {
-	fmt.Fprintf(t.stderr, "%s: %v; this is a bug of the simulator, not of the scenario\n", scenario, err)
+	fmt.Fprintf(t.stderr, "%s: %v; this is a simulator bug, please report it with the scenario\n", scenario, err)
 	return ended(check.Broken)
 }

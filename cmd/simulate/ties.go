@@ -10,7 +10,7 @@ import (
 
 // tiesFlag adds --shuffle-ties for one run.
 func tiesFlag(c *cobra.Command, ties *string) {
-	c.Flags().StringVar(ties, "shuffle-ties", "", "`SEED` of another order of what happens in one instant to different\nprocesses, brokers and events; each keeps its own order")
+	c.Flags().StringVar(ties, "shuffle-ties", "", "Reorder simultaneous events using `SEED`")
 }
 
 // tie reads --shuffle-ties; 0 when it is not given.
@@ -24,7 +24,7 @@ func (f *runFlags) tie() (uint64, error) {
 func parseTie(text string) (uint64, error) {
 	seed, err := strconv.ParseUint(text, 10, 63)
 	if err != nil || seed == 0 {
-		return 0, fmt.Errorf("--shuffle-ties %s: a seed is a whole number from 1 on", text)
+		return 0, fmt.Errorf("--shuffle-ties %s: expected a whole number of 1 or more", text)
 	}
 	return seed, nil
 }
@@ -38,7 +38,7 @@ func parseTies(text string) ([]uint64, error) {
 	for _, word := range strings.Split(text, ",") {
 		seed, err := parseTie(strings.TrimSpace(word))
 		if err != nil {
-			return nil, fmt.Errorf("%w; separate several by commas, or write none", err)
+			return nil, fmt.Errorf("%w; separate seeds with commas, or use none", err)
 		}
 		seeds = append(seeds, seed)
 	}

@@ -150,7 +150,7 @@ func (f *tuneFlags) options(source check.Source) (s *tuning.Search, points int, 
 		wholeNumber("--parallel", f.parallel, 1, 10_000, &s.Parallel),
 	}
 	if tuneFormats[f.format] == nil {
-		wrong = append(wrong, fmt.Errorf("--format %s: no such form; write text, json or html", scenario.Brief(f.format)))
+		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text, json or html", scenario.Brief(f.format)))
 	}
 	switch {
 	case f.apply && f.out != "":

@@ -10,7 +10,7 @@ import (
 func newVersion(t *terminal) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print what this program was built from",
+		Short: "Print the version",
 		Args:  exactly(0, ""),
 		RunE: func(c *cobra.Command, args []string) error {
 			_, err := fmt.Fprintln(t.stdout, version())
@@ -23,7 +23,7 @@ func newVersion(t *terminal) *cobra.Command {
 func version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return "simulate, of an unknown version"
+		return "simulate (unknown version)"
 	}
 	text := "simulate " + info.Main.Version
 	for _, s := range info.Settings {

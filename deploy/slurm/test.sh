@@ -142,6 +142,6 @@ preempt "${array}_1" shards/crash-loop-1-of-4.runs.jsonl
 done_within "$merge" 90 || fail "the jobs are not done after 90 s"
 echo "an array of 4 tasks, one of them preempted, and the merge: $SECONDS s"
 
-grep -q 'has [0-9]* of them already' shards/sweep-"${array}"_1.log || fail "the preempted task did not go on from its runs"
+grep -q 'has [0-9]* completed runs' shards/sweep-"${array}"_1.log || fail "the preempted task did not go on from its runs"
 diff --recursive --brief alone merged >&2 || fail "the merged result is not that of one process"
 echo "Slurm $(sinfo --version | cut -d ' ' -f 2): the merged result is that of one process, byte for byte"
