@@ -18,6 +18,8 @@ test-all:
 race:
 	go test -race -pgo=off -timeout 30m $$(go list ./... | grep -vE '^simulate/(sim|scenarios|docs|internal/fidelity)(/|$$)')
 
+golden docs tune-check reproduction: export SIMULATE_TEST_ALL = 1
+
 # Writes the expected outputs anew; commit only the differences that you understand.
 golden:
 	go test ./cmd/simulate ./reports/internal/*report ./reports/internal/phrase ./scenarios ./sim/scenario -update
@@ -75,9 +77,9 @@ reproduction:
 	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))) \
 		go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestOtherSeeds' -v | sed -n 's/^ *live_test.go:[0-9]*: //p'
 
-# Writes docs/fidelity.md, docs/clients.md, docs/studies.md, docs/lint.md and docs/presets.md anew.
+# Writes docs/reference/fidelity.md, docs/clients.md, docs/studies.md, docs/lint.md and docs/presets.md anew.
 docs:
-	go run ./internal/fidelity/cmd/fidelity -markdown docs/fidelity.md
+	go run ./internal/fidelity/cmd/fidelity -markdown docs/reference/fidelity.md
 	go test ./scenarios -count=1 -run 'TestClientsPage|TestStudiesPage' -update
 	go run ./cmd/simulate lint --list --format markdown > docs/lint.md
 	go run ./cmd/simulate presets --format markdown > docs/presets.md

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"simulate/check"
+	"simulate/internal/testenv"
 	"simulate/sim/scenario"
 )
 
@@ -55,6 +56,7 @@ func timed(e scenario.Expectation) bool { return e.At != nil || e.From != nil ||
 
 // TestOtherSeeds holds that what the scenarios expect does not hang on one seed.
 func TestOtherSeeds(t *testing.T) {
+	testenv.Long(t)
 	forEach(t, Names(), func(t *testing.T, name string) {
 		text, _ := Read(name)
 		for _, seed := range []string{"2", "3", "4", "5", "6", "7", "8"} {
@@ -91,6 +93,7 @@ func forEach(t *testing.T, names []string, test func(t *testing.T, name string))
 
 // TestNoRaces holds that what the scenarios expect does not hang on the order of what happens in one instant.
 func TestNoRaces(t *testing.T) {
+	testenv.Long(t)
 	var sources []check.Source
 	for _, name := range Names() {
 		text, _ := Read(name)

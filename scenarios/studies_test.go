@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"simulate/check"
+	"simulate/internal/testenv"
 	"simulate/reports"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -37,6 +38,7 @@ var (
 // and that what it says was measured: with -update all points of all studies are run, else the last point of each, and
 // the others are those of the page. What an answer has in bold, one of its tables has, too.
 func TestStudiesPage(t *testing.T) {
+	testenv.Long(t)
 	prose, err := os.ReadFile("testdata/studies-page.md")
 	if err != nil {
 		t.Fatal(err)

@@ -8,11 +8,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"simulate/internal/testenv"
 	"simulate/sim"
 )
 
 // The kept cases agree with the recordings as far as they must, and every difference is explained.
 func TestFidelity(t *testing.T) {
+	testenv.Long(t)
 	report := Replay(context.Background(), keptRecordings(t), sim.Run)
 	if testing.Verbose() {
 		report.WriteRows(os.Stdout)
@@ -28,8 +30,8 @@ func TestFidelity(t *testing.T) {
 	if err := report.WriteMarkdown(&page); err != nil {
 		t.Fatal(err)
 	}
-	kept, err := os.ReadFile("../../docs/fidelity.md")
+	kept, err := os.ReadFile("../../docs/reference/fidelity.md")
 	if diff := cmp.Diff(string(kept), page.String()); err != nil || diff != "" {
-		t.Errorf("docs/fidelity.md is not up to date (make docs): %v\n%s", err, diff)
+		t.Errorf("docs/reference/fidelity.md is not up to date (make docs): %v\n%s", err, diff)
 	}
 }

@@ -4,7 +4,7 @@
 //	fidelity -cases DIR                       every case.json below DIR, which can be given again; only prints
 //	fidelity -run '^07-sigkill-leader/run1' -v  only the cases whose names match; -v writes them line by line
 //	fidelity -cases DIR -keep FILE            writes the cases that can be repeated, as kept beside the code
-//	fidelity -markdown FILE                   writes docs/fidelity.md
+//	fidelity -markdown FILE                   writes docs/reference/fidelity.md
 //
 // LIVE_DIR=DIR:DIR stands for -cases, and FIDELITY_CASE=NAME for -run and -v of the case, or experiment, of that name.
 package main
