@@ -83,6 +83,7 @@ docs:
 	go test ./scenarios -count=1 -run 'TestClientsPage|TestStudiesPage' -update
 	go run ./cmd/simulate lint --list --format markdown > docs/lint.md
 	go run ./cmd/simulate presets --format markdown > docs/presets.md
+	go test ./docs -count=1 -run TestExamples -update
 
 # make record OUT=FILE.jsonl.gz SEED=7: COUNT=10 traces of the real coordinator of KAFKA=4.4.0, of FAMILY=all.
 record:

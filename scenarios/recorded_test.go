@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"simulate/check"
+	"simulate/internal/testenv"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -18,7 +19,7 @@ import (
 // TestRecorded holds of every shipped scenario that the trace file says what the run said: all numbers, and the
 // snapshots at several instants. And a snapshot says what the summary of its instant says.
 func TestRecorded(t *testing.T) {
-	forEach(t, Names(), func(t *testing.T, name string) {
+	forEach(t, testenv.Sample(Names()), func(t *testing.T, name string) {
 		text, _ := Read(name)
 		loaded, err := check.Source{Name: name, Text: text}.Load()
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"simulate/internal/drawn"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -32,7 +33,7 @@ func TestFastForward(t *testing.T) {
 // TestFastForwardLibrary is TestFastForward of every scenario that is shipped.
 func TestFastForwardLibrary(t *testing.T) {
 	var forwarded int
-	for _, name := range scenarios.Names() {
+	for _, name := range testenv.Sample(scenarios.Names()) {
 		text, _ := scenarios.Read(name)
 		s, _, err := scenario.Load(name, text)
 		if err != nil {

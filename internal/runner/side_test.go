@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"simulate/diff"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 	"simulate/sim/trace"
 )
@@ -31,7 +32,7 @@ func recorded(t *testing.T, name string) (Loaded, Report, []byte) {
 // TestSideFromFile holds for every shipped scenario that a recorded run is the run: a trace file says everything
 // that metrics need.
 func TestSideFromFile(t *testing.T) {
-	for _, name := range scenarios.Names() {
+	for _, name := range testenv.Sample(scenarios.Names()) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			l, report, file := recorded(t, name)

@@ -39,3 +39,11 @@ func Schema(t testing.TB, name string) string {
 	}
 	return filepath.Join(dir, name)
 }
+
+// Sample returns all cases if long tests are enabled, and every fifth otherwise.
+func Sample[T any](cases []T) (sample []T) {
+	for i := 0; i < len(cases); i += Scale(5, 1) {
+		sample = append(sample, cases[i])
+	}
+	return sample
+}

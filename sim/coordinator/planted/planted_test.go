@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // switchboard is the file that the broken coordinator has besides.
@@ -25,6 +27,7 @@ func planted(rule string) bool { return plantedBug == rule }
 // TestPlantedBugs builds the coordinator's tests once with all bugs in it, and runs them with each of the
 // bugs planted.
 func TestPlantedBugs(t *testing.T) {
+	testenv.Long(t)
 	binary := build(t)
 	if out, ok := run(binary, "", "."); !ok {
 		t.Fatalf("the tests fail without a bug:\n%s", out)
