@@ -27,7 +27,8 @@ var (
 	fencedBefore     = random.Constant(1500 * time.Millisecond)                     // the controller misses its former life and fences it -> it is back
 )
 
-// handover is one step of a fail-over.
+// handover is one step of a fail-over. The metadata changes first. The old shard then resigns and the new one loads,
+// each at its own time, so for a moment both brokers may hold the group, or neither.
 type handover struct {
 	step     handoverStep
 	fault    *fault
@@ -133,7 +134,7 @@ func (w *world) restartBroker(f *fault) {
 	case !alone:
 		elected = elected.Add(w.draw(f, "elected", electedAfterKill))
 	}
-	opens := closes.Add(w.draw(f, "down", f.event.Down))
+	opens := closes.Add(w.draw(f, "down", f.event.Down)) // down counts from the closing of the port
 	if f.event.Back > 0 {
 		opens = clock.At(f.event.Back)
 	}

@@ -47,7 +47,7 @@ type TimerKey struct {
 	Kind   TimerKind
 	Group  string
 	Member wire.MemberID // SessionTimer
-	Event  EventID       // WriteTimer
+	Event  EventID       // WriteTimer: Kafka sets one per event, so every commit sets and stops a timer
 
 	// Left is not 0 for a timer that was armed while the shard resigned for the Left-th time. It outlives
 	// the resignation, finds nothing to do, and its event waits for the log like any other.
