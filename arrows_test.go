@@ -63,6 +63,7 @@ var arrows = map[string][]string{
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
 	"incident/logs/internal/envelope":  {"incident/logs/internal/ascii", "incident/logs/internal/timestamp"},
+	"incident/logs/internal/export":    {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp"},
 	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
 
 	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},

@@ -14,6 +14,7 @@ type Samples struct {
 	Apart       time.Duration  // the longest time between two
 	In          [NumStates]int // how many saw it in a state
 	Rebalancing int            // how many saw it in PreparingRebalance or CompletingRebalance, it is not said which
+	Longest     time.Duration  // the longest span of consecutive samples that all saw it rebalancing
 	Changes     int            // of its state, at least
 	Rebalances  int            // at least, as far as generations or states tell
 	Least, Most int            // members that were seen; logs.Unknown
@@ -32,9 +33,10 @@ type Sample struct {
 type sampling struct {
 	Samples
 	kept       kept[Sample]
-	generation int32 // that was seen last
-	byStates   int   // rebalances that states tell
-	byNumbers  int   // that generations tell
+	generation int32        // that was seen last
+	since      logs.Instant // the first of the current consecutive samples that saw it rebalancing
+	byStates   int          // rebalances that states tell
+	byNumbers  int          // that generations tell
 }
 
 func newSampling() *sampling {
@@ -68,7 +70,7 @@ func (s *sampling) take(e *logs.Event, r *room) {
 		s.generation = e.Generation
 	}
 	now := Sample{At: e.At, State: stateSeen(e), Line: e.Place}
-	now.Rebalancing = now.State == PreparingRebalance || now.State == CompletingRebalance || e.Text == logs.Rebalancing
+	now.Rebalancing = now.State == PreparingRebalance || now.State == CompletingRebalance || now.State == Reconciling || e.Text == logs.Rebalancing
 	if now.State == Unknown && !now.Rebalancing {
 		return
 	}
@@ -85,6 +87,7 @@ func (s *sampling) see(now Sample, r *room) {
 		}
 		if now.Rebalancing && !last.Rebalancing {
 			s.byStates++
+			s.since = now.At
 		}
 		if now.At != logs.NoTime && last.At != logs.NoTime {
 			s.Apart = max(s.Apart, now.At.Sub(last.At))
@@ -93,7 +96,11 @@ func (s *sampling) see(now Sample, r *room) {
 		s.From = now.At
 		if now.Rebalancing {
 			s.byStates++
+			s.since = now.At
 		}
+	}
+	if now.Rebalancing && s.since != logs.NoTime && now.At != logs.NoTime {
+		s.Longest = max(s.Longest, now.At.Sub(s.since))
 	}
 	s.To = now.At
 	s.Count++

@@ -17,16 +17,18 @@ import (
 
 // logInput is which logs are read, and what of them.
 type logInput struct {
-	groups []string
-	since  string
-	zone   string
-	follow bool
+	groups    []string
+	since     string
+	zone      string
+	dateOrder string
+	follow    bool
 }
 
 func (in *logInput) flags(c *cobra.Command) {
-	c.Flags().StringArrayVar(&in.groups, "group", nil, "`GROUP` to look at, a name or a pattern such as 'orders-*'; may be\nrepeated")
-	c.Flags().StringVar(&in.since, "since", "", "`TIME` before which nothing counts: an instant such as\n\"2026-03-04 09:15\", or a duration before the end such as 30m")
-	c.Flags().StringVar(&in.zone, "tz", "", "`ZONE` of stamps that name none, such as Europe/Berlin, and in which\ninstants are shown")
+	c.Flags().StringArrayVar(&in.groups, "group", nil, "Select a `GROUP` by name or by a pattern such as\n'orders-*' (repeatable)")
+	c.Flags().StringVar(&in.since, "since", "", "Skip records before `TIME`: \"2026-03-04 09:15\", or\na duration before the last record, such as 30m")
+	c.Flags().StringVar(&in.zone, "tz", "", "Use `ZONE`, such as Europe/Berlin, for the report\nand for timestamps without a time zone")
+	c.Flags().StringVar(&in.dateOrder, "date-order", "", "Read dates such as 3/4/2026 in `ORDER`: dmy, mdy\nor ymd (default: detect)")
 }
 
 // paths are the logs that the arguments name; without one, standard input when something is piped into it.
@@ -35,7 +37,7 @@ func (in *logInput) paths(t *terminal, c *cobra.Command, args []string) ([]strin
 		return args, nil
 	}
 	if file, ok := t.stdin.(*os.File); ok && isTerminal(file) {
-		return nil, wrongUse(c, "name a log: a file, a directory, a pattern such as 'server.log*', or - for standard input")
+		return nil, wrongUse(c, "specify a log: a file, a directory, a pattern such as 'server.log*', or - for standard input")
 	}
 	return []string{logs.Stdin}, nil
 }
@@ -73,9 +75,12 @@ func (in *logInput) options() (o logs.Options, before time.Duration, err error) 
 			wrong = append(wrong, fmt.Errorf("--group %s: %w", scenario.Brief(pattern), err))
 		}
 	}
+	if o.DateOrder, err = logs.ParseDateOrder(in.dateOrder); err != nil {
+		wrong = append(wrong, fmt.Errorf("--date-order %s: %w", scenario.Brief(in.dateOrder), err))
+	}
 	if in.zone != "" {
 		if o.Location, err = time.LoadLocation(in.zone); err != nil {
-			wrong = append(wrong, fmt.Errorf("--tz %s: no such zone; write one such as UTC, Local or Europe/Berlin", scenario.Brief(in.zone)))
+			wrong = append(wrong, fmt.Errorf("--tz %s: unknown time zone; use a name such as UTC, Local or Europe/Berlin", scenario.Brief(in.zone)))
 		}
 	}
 	if in.since == "" {
@@ -105,14 +110,14 @@ func sinceInstant(text string, location *time.Location) (logs.Instant, error) {
 			return logs.Instant(at.UnixNano()), nil
 		}
 	}
-	return 0, fmt.Errorf(`--since %s: neither an instant nor a duration; write one such as "2026-03-04 09:15" or 30m`, scenario.Brief(text))
+	return 0, fmt.Errorf(`--since %s: not a time or a duration; use a value such as "2026-03-04 09:15" or 30m`, scenario.Brief(text))
 }
 
 // beforeEnd returns the instant that is so long before the last record. It reads the logs for that.
 func (in *logInput) beforeEnd(ctx context.Context, paths []string, o logs.Options, before time.Duration) (logs.Instant, error) {
 	for _, path := range paths {
 		if path == logs.Stdin || in.follow {
-			return 0, fmt.Errorf(`--since %s: the end is not known yet; write an instant such as "2026-03-04 09:15"`, in.since)
+			return 0, fmt.Errorf(`--since %s: a duration does not work with standard input or --follow; use a time such as "2026-03-04 09:15"`, in.since)
 		}
 	}
 	r, err := logs.Open(paths, nil, o)

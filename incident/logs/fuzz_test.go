@@ -12,13 +12,18 @@ import (
 // FuzzLines: whatever a source holds, reading it ends, and every event is of one of its lines.
 func FuzzLines(f *testing.F) {
 	seeds(f)
+	for _, shape := range exportShapes {
+		f.Add([]byte(shape.write(false)))
+	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		r, err := Open([]string{Stdin}, bytes.NewReader(text), Options{Location: time.UTC})
 		if err != nil {
 			t.Fatal(err)
 		}
 		lines := int64(bytes.Count(text, []byte{'\n'}) + 1)
+		var places []Place
 		err = r.Each(context.Background(), func(e *Event) error {
+			places = append(places, e.Place)
 			if e.Kind == NoKind || e.Kind >= NumKinds || e.Place.Source != 0 || e.Place.Line < 1 {
 				t.Errorf("%+v", *e)
 			}
@@ -30,6 +35,7 @@ func FuzzLines(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		r.Quote(places, bytes.NewReader(text))
 		for _, line := range r.Unparsed.Lines {
 			if len(line.Text) > 4*maxShown {
 				t.Errorf("%d bytes are shown", len(line.Text))

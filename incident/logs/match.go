@@ -28,7 +28,7 @@ func unslashed(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
 // CheckPattern says what is wrong with a pattern.
 func CheckPattern(pattern string) error {
 	if _, err := path.Match(unslashed(pattern), ""); err != nil {
-		return errors.New("a pattern has * for any text, ? for one character and [a-z] for one of several")
+		return errors.New("invalid pattern; use * for any text, ? for one character, [a-z] for a range")
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
 		s, err := r.look(path, stdin)
 		if foreign := (*foreignError)(nil); errors.As(err, &foreign) && !slices.Contains(paths, path) {
 			left = append(left, err)
-			r.Sources = append(r.Sources, &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime, Warning: "left out: it " + foreign.is})
+			r.Sources = append(r.Sources, &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime, Warning: "skipped: the file " + foreign.is})
 			continue
 		}
 		if err != nil {
@@ -52,6 +52,7 @@ func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
 		}
 		return nil, errors.Join(wrong...)
 	}
+	r.shareDateOrder()
 	slices.SortStableFunc(r.waiting, func(a, b *stream) int {
 		return cmp.Or(cmp.Compare(b.first, a.first), cmp.Compare(b.index, a.index))
 	})
@@ -90,12 +91,12 @@ func filesAt(path string) ([]string, error) {
 	found, err := doublestar.FilepathGlob(path, doublestar.WithFilesOnly())
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s: is neither a file nor a pattern that is complete", path)
+		return nil, fmt.Errorf("%s: no such file, and not a valid pattern", path)
 	case len(found) > 0:
 		slices.Sort(found)
 		return found, nil
 	case strings.ContainsAny(path, "*?[{"):
-		return nil, fmt.Errorf("%s: no file has such a name", path)
+		return nil, fmt.Errorf("%s: no files match this pattern", path)
 	}
 	return nil, fmt.Errorf("%s: there is no such file", path)
 }
@@ -114,7 +115,7 @@ func filesUnder(directory string) (files []string, err error) {
 		return nil
 	})
 	if err == nil && len(files) == 0 {
-		err = fmt.Errorf("%s: there is no file in this directory", directory)
+		err = fmt.Errorf("%s: the directory has no files", directory)
 	}
 	return files, err
 }

@@ -8,13 +8,11 @@ import (
 	"io"
 	"os"
 	"slices"
-
-	"simulate/incident/logs/internal/envelope"
 )
 
 // Quote reads lines again, as far as their sources can be: files as they are, and of standard input what was kept of its
 // beginning. A line that is not there any more is missing in what it returns, and a long one is cut. It is to be called
-// after Each.
+// after Each. Only the message of a record is returned, never its other fields.
 func (r *Reader) Quote(places []Place, stdin io.Reader) map[Place]string {
 	wanted := slices.Clone(places)
 	slices.SortFunc(wanted, func(a, b Place) int { return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Line, b.Line)) })
@@ -51,6 +49,10 @@ func (r *Reader) quoteSource(places []Place, stdin io.Reader, quotes map[Place]s
 	}
 	plain, _, err := decode(path, source)
 	if err != nil {
+		return
+	}
+	if s := r.Sources[places[0].Source]; s.format != nil {
+		r.quoteExport(s, plain, places, quotes)
 		return
 	}
 	file, _ := source.(*os.File)
@@ -91,52 +93,27 @@ func (q *rereading) seek(offset int64) bool {
 
 // quoteLines reads up to the last of some lines, which are sorted.
 func (r *Reader) quoteLines(q *rereading, places []Place, quotes map[Place]string) {
+	var text []byte
 	for _, p := range places {
 		q.skip(p.Line)
 		if q.line < p.Line {
 			return
 		}
-		text, err := q.ReadSlice('\n')
-		text = bytes.TrimRight(text[:min(len(text), maxShown)], "\r\n")
-		quotes[p] = string(text)
+		part, err := q.ReadSlice('\n')
+		text = append(text[:0], part...)
 		for errors.Is(err, bufio.ErrBufferFull) {
-			_, err = q.ReadSlice('\n')
+			if part, err = q.ReadSlice('\n'); len(text) < maxLine {
+				text = append(text, part...)
+			}
 		}
-		quotes[p] = r.whole(quotes[p], q.Reader)
+		ahead, _ := q.Peek(maxText)
+		text = append(text, ahead...)
+		quotes[p] = r.firstMessage(r.Sources[p.Source], text)
 		if err != nil {
 			return
 		}
 		q.line++
 	}
-}
-
-// maxRest is how many lines of a record may stand between its first one and what it says.
-const maxRest = 2
-
-// whole adds to the first line of a record those that follow, up to the one that makes it understood: java.util.logging and
-// some others say in the first one only who speaks.
-func (r *Reader) whole(line string, b *bufio.Reader) string {
-	text := line
-	ahead, _ := b.Peek((maxRest + 1) * maxShown)
-	for range maxRest + 1 {
-		if r.understood(text) {
-			return text
-		}
-		next, rest, _ := bytes.Cut(ahead, []byte("\n"))
-		var c envelope.Record
-		c.Unwrap(next, func([]byte) bool { return false })
-		if len(next) == 0 || c.Level() > 0 {
-			break
-		}
-		text, ahead = text+" "+string(bytes.TrimSpace(next)), rest
-	}
-	return line
-}
-
-func (r *Reader) understood(text string) bool {
-	var e Event
-	_, ok := r.finder.Find(&envelope.Record{Text: []byte(text)}, &e)
-	return ok
 }
 
 // skipLines goes to the begin of a line, and returns at which one it is: an earlier one when there are no more.

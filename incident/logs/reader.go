@@ -20,6 +20,8 @@ type Options struct {
 	Since    Instant        // what is before is passed over, and what has no stamp is not; 0: nothing is
 	Groups   []string       // of these only, as Matches has them, and what is about no group; none: of all
 	Follow   bool           // wait for what is yet to be logged
+
+	DateOrder DateOrder // of dates such as 3/4/2026; zero: detected
 }
 
 // Reader reads logs.
@@ -214,13 +216,13 @@ func (s *Source) warn(err error) {
 	switch {
 	case err == nil, err == io.EOF, errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		s.Warning = "its end is missing; what was there was read"
+		s.addWarning("the file is truncated; later records are missing")
 	case errors.Is(err, gzip.ErrChecksum), errors.Is(err, gzip.ErrHeader):
-		s.Warning = "it is damaged; what was before that was read"
+		s.addWarning("the file is corrupt; later records are missing")
 	case errors.As(err, &path):
-		s.Warning = path.Err.Error()
+		s.addWarning(path.Err.Error())
 	default:
-		s.Warning = err.Error()
+		s.addWarning(err.Error())
 	}
 }
 
@@ -269,9 +271,11 @@ func (r *Reader) wanted(e *Event) bool {
 	return e.Group == "" || Matches(r.options.Groups, e.Group)
 }
 
-func (u *Unparsed) add(p Place, text []byte) {
-	u.Count++
-	if len(u.Lines) < maxUnparsed {
-		u.Lines = append(u.Lines, Line{p, strings.ToValidUTF8(string(text[:min(len(text), maxShown)]), "\uFFFD")})
+// addWarning adds a warning unless the source already has it.
+func (s *Source) addWarning(text string) {
+	if s.Warning == "" {
+		s.Warning = text
+	} else if !strings.Contains(s.Warning, text) {
+		s.Warning += "; " + text
 	}
 }

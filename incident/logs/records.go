@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
+	"simulate/incident/logs/internal/export"
 	"simulate/incident/logs/internal/messages"
 	"simulate/incident/logs/internal/timestamp"
 )
@@ -46,6 +47,10 @@ type feed struct {
 	tag     string            // of the last one of them
 	broker  int32
 	stamps  stampNotes
+
+	exported  bool  // the lines come from an export.Sorter
+	unwrapped int64 // the number of the line that current holds
+	widths    []int // of the lines of the held record
 }
 
 // next reads the next event into e. At the end it returns io.EOF, or what went wrong; errIdle when there is nothing for now.
@@ -148,7 +153,9 @@ func (f *feed) find(r *envelope.Record, e *Event) bool {
 	r.Start = at
 	if !ok && at >= 0 {
 		f.source.Unparsed++
-		f.unparsed.add(r.Place, r.Text)
+		if f.unparsed.Count++; len(f.unparsed.Lines) < maxUnparsed {
+			f.unparsed.Lines = append(f.unparsed.Lines, Line{r.Place, f.shown(r)})
+		}
 	}
 	e.Place = r.Place
 	return ok
@@ -156,10 +163,17 @@ func (f *feed) find(r *envelope.Record, e *Event) bool {
 
 // unwrap makes the line the current record, once.
 func (f *feed) unwrap() {
-	if f.current.Place.Line != f.lines.number {
-		f.current.Unwrap(f.line, f.related)
-		f.current.Place = Place{Source: f.index, Line: f.lines.number}
+	if f.unwrapped == f.lines.number {
+		return
 	}
+	f.unwrapped = f.lines.number
+	place := Place{Source: f.index, Line: f.lines.number}
+	if f.exported {
+		record := export.ParseLine(f.line)
+		f.line, place.Line, place.Record = record.Text, record.Line, record.Number
+	}
+	f.current.Unwrap(f.line, f.related)
+	f.current.Place = place
 }
 
 // belongs adds the line to the record that is held when it is a part of that: when it has no stamp, or one less than that
@@ -178,10 +192,12 @@ func (f *feed) belongs() bool {
 	switch headed := h.Inner && !c.Inner && (h.OnlyStamp() || envelope.LevelOfJUL(text) && !f.related(h.Text)); {
 	case headed:
 		h.Text = append(append(h.Text, ' '), text...)
-	case related:
+	case related && !f.continues(text):
 		return false
 	default:
-		h.Add(text)
+		if h.Add(text); len(f.widths) == len(h.More) && !c.Outer {
+			f.widths = append(f.widths, widthOf(f.line))
+		}
 	}
 	return true
 }
@@ -190,11 +206,14 @@ func (f *feed) belongs() bool {
 func (f *feed) begin() bool {
 	f.unwrap()
 	c := &f.current
-	f.head.learn(f.line, c, f.names)
+	if !f.exported {
+		f.head.learn(f.line, c, f.names)
+	}
 	if !f.assemble(c) {
 		return false
 	}
 	c.Keep()
+	f.widths = append(f.widths[:0], widthOf(f.line))
 	c.Indent = len(f.line) - len(bytes.TrimLeft(f.line, " "))
 	c.Padded = bytes.HasSuffix(f.line, []byte(" "))
 	f.current, f.held = f.held, f.current
@@ -236,10 +255,11 @@ func (f *feed) finish(r *envelope.Record, e *Event) bool {
 	f.source.Records++
 	f.join(r)
 	before := f.stamps.before
-	f.stamps.passed(r.Stamped(), f.source)
+	f.stamps.passed(r.Stamped(f.calendar.Order), f.source)
 	said := f.event(r, e)
 	f.stamps.after(r)
 	if !said {
+		f.checkEventHubs(r)
 		return false
 	}
 	if e.Kind == SessionLost && before != NoTime && f.stamps.before > before {
@@ -260,31 +280,6 @@ func (f *feed) event(r *envelope.Record, e *Event) bool {
 	}
 	f.complete(f.names.Text(r.Tag), e)
 	return true
-}
-
-// join joins a line with those that follow it when a terminal, or who copied it from there, has wrapped it: it is
-// understood only so, or a bracket is open at its end.
-func (f *feed) join(r *envelope.Record) {
-	const shortest = 40
-	if len(r.More) == 0 || len(r.Text) < shortest {
-		return
-	}
-	alone := envelope.Record{Text: r.Text, Fields: r.Fields, More: r.More}
-	if _, ok := f.finder.Find(&alone, &f.scratch); ok && balanced(r.Text) {
-		return
-	}
-	joined, n := bytes.Clone(r.Text), 0
-	for n == 0 || n < len(r.More) && !balanced(joined) {
-		if n > 0 || r.Padded {
-			joined = append(joined, ' ')
-		}
-		joined = append(joined, r.Unindented(r.More[n])...)
-		n++
-	}
-	whole := envelope.Record{Text: joined, Fields: r.Fields}
-	if _, ok := f.finder.Find(&whole, &f.scratch); ok {
-		r.Text, r.More = joined, r.More[n:]
-	}
 }
 
 func balanced(text []byte) bool {

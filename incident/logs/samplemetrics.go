@@ -139,7 +139,7 @@ func (p *sampler) metric(m *metric) {
 	switch m.name {
 	case kminionInfo:
 		state, other, ok := stateNamed(m.label("state"))
-		if !ok || m.value == 0 {
+		if !ok { // the value only says whether the state is Stable
 			return
 		}
 		e := p.event(p.names.Text([]byte(group)))

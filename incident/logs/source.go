@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"simulate/incident/logs/internal/export"
+
 	"github.com/klauspost/compress/zstd"
 	"github.com/therootcompany/xz"
 	"golang.org/x/text/encoding/unicode"
@@ -42,6 +44,9 @@ type Source struct {
 	Seconds    bool          // it has stamps of whole seconds
 	Outside    time.Duration // how far stamps outside of the records are ahead of those inside: of another zone, by quarters of an hour
 	Warning    string        // what went wrong while it was read; "" when nothing did
+
+	format   export.Format // nil unless it is a JSON document or a CSV file
+	wrapping wrapping
 }
 
 // PassedOver returns how many events of some sources were not asked for, and the first groups of those that were not,
@@ -60,6 +65,12 @@ var byteOrderMark = []byte{0xEF, 0xBB, 0xBF}
 
 // maxDictionary bounds what a compressed source may ask for.
 const maxDictionary = 64 << 20
+
+// Decode returns the text of a source that may be compressed or UTF-16. The name is used in errors.
+func Decode(name string, source io.Reader) (io.Reader, error) {
+	plain, _, err := decode(name, source)
+	return plain, err
+}
 
 // decode opens what is inside of a stream: it takes off the compression, which it knows by the first bytes, and turns
 // UTF-16 with a mark of its order into UTF-8. It says whether the stream was other than it is now.
@@ -110,9 +121,9 @@ func (e *foreignError) Error() string { return e.name + ": " + e.is + "; " + e.i
 func notALog(name string, head []byte) error {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return &foreignError{name, "is a zip archive", "unpack it, and give the logs"}
+		return &foreignError{name, "is a zip archive", "extract the log files first"}
 	case len(head) > 262 && string(head[257:262]) == "ustar":
-		return &foreignError{name, "is a tar archive", "unpack it, and give the logs"}
+		return &foreignError{name, "is a tar archive", "extract the log files first"}
 	}
 	odd, nul := 0, 0
 	for _, c := range head {
@@ -125,7 +136,7 @@ func notALog(name string, head []byte) error {
 	}
 	// A file that was not closed before a crash has a run of NUL in it, at its begin too.
 	if text := len(head) - nul; odd*10 > text && text > 0 || text > 0 && nul > text && bytes.IndexByte(head, '\n') < 0 {
-		return &foreignError{name, "is not text", "give a log, as it is or compressed by gzip, bzip2, xz or zstd"}
+		return &foreignError{name, "is not text", "use a text log, plain or compressed (gzip, bzip2, xz, zstd)"}
 	}
 	return nil
 }

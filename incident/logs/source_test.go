@@ -127,13 +127,13 @@ func TestMistakes(t *testing.T) {
 		write("a.tgz", string(gzipped(string(tar)))), write("a.gz", "\x1f\x8bxx"), write("good.log", stabilized),
 	}, nil, Options{})
 	want := `none.log: there is no such file
-none*.log: no file has such a name
-[.log: is neither a file nor a pattern that is complete
-empty: there is no file in this directory
-program: is not text; give a log, as it is or compressed by gzip, bzip2, xz or zstd
-a.zip: is a zip archive; unpack it, and give the logs
-a.tar: is a tar archive; unpack it, and give the logs
-a.tgz: is a tar archive; unpack it, and give the logs
+none*.log: no files match this pattern
+[.log: no such file, and not a valid pattern
+empty: the directory has no files
+program: is not text; use a text log, plain or compressed (gzip, bzip2, xz, zstd)
+a.zip: is a zip archive; extract the log files first
+a.tar: is a tar archive; extract the log files first
+a.tgz: is a tar archive; extract the log files first
 a.gz: unexpected EOF`
 	if err == nil || strings.ReplaceAll(err.Error(), dir+"/", "") != want {
 		t.Errorf("%v", err)
@@ -151,7 +151,7 @@ func TestDamaged(t *testing.T) {
 	}
 	r := open(t, []string{dir}, nil)
 	got := transcript(t, r)
-	if !strings.Contains(got, "1.gz: ") || !strings.Contains(got, " its end is missing; what was there was read\n") ||
+	if !strings.Contains(got, "1.gz: ") || !strings.Contains(got, " the file is truncated; later records are missing\n") ||
 		!strings.HasPrefix(got, strings.SplitAfter(bothEvents, "\n")[0]+"1:1 ") {
 		t.Error(got)
 	}
@@ -322,7 +322,7 @@ func TestForeign(t *testing.T) {
 		if err := r.Each(context.Background(), func(*Event) error { events++; return nil }); err != nil {
 			t.Fatal(err)
 		}
-		if events == 0 || r.Sources[0].Warning != "left out: it is not text" || r.Sources[1].Warning != "" {
+		if events == 0 || r.Sources[0].Warning != "skipped: the file is not text" || r.Sources[1].Warning != "" {
 			t.Errorf("%s: %d events, %+v", asked, events, r.Sources[0])
 		}
 	}

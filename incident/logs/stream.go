@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"os"
 
+	"simulate/incident/logs/internal/export"
 	"simulate/incident/logs/internal/timestamp"
 )
 
@@ -22,6 +24,9 @@ type stream struct {
 	written    Instant // when the file was last written; NoTime when it is none
 	first      Instant // of its first stamp, before which it need not be opened; NoTime when that is not known
 	files      []io.Closer
+
+	orderGuessed bool   // the order of day and month is not certain
+	dateDoubt    string // the warning about that
 
 	events events
 	next   *entry  // its next event, with a key that does not go back where there are no stamps
@@ -43,6 +48,7 @@ const headBytes = 256 << 10
 func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	s := &stream{source: &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime}, path: path, first: NoTime, key: NoTime, from: NoTime, to: NoTime, written: NoTime}
 	s.calendar = timestamp.NewCalendar(r.options.Location, timestamp.DayOf(r.options.Date))
+	s.calendar.Order = r.options.DateOrder
 	if path == Stdin {
 		s.source.Name, s.stdin = stdinName, stdin
 		return s, nil
@@ -66,6 +72,9 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 		return nil, err
 	}
 	head, _ := io.ReadAll(io.LimitReader(plain, headBytes)) // what goes wrong is met again when it is read
+	if !s.detect(head, r) {
+		s.detectDateOrder(io.MultiReader(bytes.NewReader(head), plain))
+	}
 	s.lookAt(head, r)
 	if s.survey.newestFirst && !s.compressed {
 		s.first = r.surveyOf(s, tailOf(file, info.Size())).earliest
@@ -87,10 +96,28 @@ func (s *stream) decode(source io.Reader) (plain io.Reader, err error) {
 	return plain, err
 }
 
+// detect finds the format of a source. It returns false if the head is too short to settle the date order.
+func (s *stream) detect(head []byte, r *Reader) bool {
+	s.source.format = export.Detect(head)
+	if _, table := s.source.format.(*export.CSV); table && r.options.Follow {
+		s.source.format = nil // a growing file cannot be sorted
+	}
+	if s.source.format == nil {
+		s.source.wrapping = detectWrapping(head)
+	}
+	return s.calendar.Order != timestamp.DetectOrder || s.detectDateOrder(bytes.NewReader(head)) || len(head) < headBytes
+}
+
 func (s *stream) lookAt(head []byte, r *Reader) {
 	s.looked = true
 	if hasSamples(head) {
-		s.survey = survey{earliest: NoTime, samples: true}
+		if !r.hasMessages(head) {
+			s.survey, s.source.format = survey{earliest: NoTime, samples: true}, nil
+			return
+		}
+		s.source.addWarning("skipped metrics or kafka-consumer-groups output among the log lines; put them in a separate file")
+	}
+	if s.source.format != nil {
 		return
 	}
 	s.survey = r.surveyOf(s, head)
@@ -112,11 +139,13 @@ func tailOf(file *os.File, size int64) []byte {
 
 // open begins to read a source.
 func (s *stream) open(ctx context.Context, r *Reader) error {
-	source, regular, err := s.raw(ctx, r.options.Follow)
+	defer func() { s.source.addWarning(s.dateDoubt) }()
+	follow := r.options.Follow && s.source.format == nil
+	source, regular, err := s.raw(ctx, follow)
 	if err != nil {
 		return err
 	}
-	if r.options.Follow && !s.compressed {
+	if follow && !s.compressed {
 		s.events = r.feedOf(s, source)
 		return nil
 	}
@@ -126,8 +155,20 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 	}
 	if !s.looked {
 		head, err := io.ReadAll(io.LimitReader(plain, headBytes))
-		s.lookAt(head, r)
 		plain = io.MultiReader(bytes.NewReader(head), failing{err}, plain)
+		if !s.detect(head, r) {
+			file, err := s.spool(plain)
+			if err != nil {
+				return err
+			}
+			s.detectDateOrder(interruptible{ctx, io.NewSectionReader(file, 0, math.MaxInt64)})
+			plain = interruptible{ctx, io.NewSectionReader(file, 0, math.MaxInt64)}
+		}
+		s.lookAt(head, r)
+	}
+	if s.source.format != nil {
+		s.events, err = r.sortedExport(ctx, s, plain)
+		return err
 	}
 	if s.survey.samples {
 		s.events, err = r.samplesOf(s, plain)

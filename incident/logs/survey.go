@@ -77,3 +77,16 @@ func (r *Reader) feedOf(s *stream, source io.Reader) *feed {
 		unparsed: &r.Unparsed, parts: map[string][]byte{}, brokers: map[string]int32{}, broker: Unknown, stamps: stampNotes{before: NoTime},
 	}
 }
+
+// hasMessages reports whether text has a known log message with a timestamp.
+func (r *Reader) hasMessages(text []byte) bool {
+	var record envelope.Record
+	var e Event
+	for line := range bytes.Lines(text) {
+		record.Unwrap(bytes.TrimSpace(line), unrelated)
+		if _, ok := r.finder.Find(&record, &e); ok && record.Level() > 0 {
+			return true
+		}
+	}
+	return false
+}

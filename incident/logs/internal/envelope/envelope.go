@@ -24,6 +24,7 @@ type Record struct {
 	Part   partial
 	Place  Place
 
+	outermost timestamp.Stamp // the first value that own had
 	More      [][]byte
 	moreBytes int
 	buffer    []byte // that holds tag and text once it is kept
@@ -48,7 +49,7 @@ func (r *Record) Unwrap(line []byte, related func([]byte) bool) {
 	*r = Record{Text: line, Head: r.Head[:0], Fields: r.Fields[:0], More: r.More[:0], buffer: r.buffer}
 	r.noise()
 	for range maxLayers {
-		if !(r.cri() || r.tagged() || r.table(related) || r.object()) {
+		if !(r.cri() || r.tagged() || r.table(related) || r.labels() || r.logfmt(related) || r.object(related)) {
 			break
 		}
 		r.noise()
@@ -78,7 +79,7 @@ func (r *Record) Stamp(at int) (timestamp.Stamp, bool) {
 	if r.behind && r.own.Date == timestamp.FullDate {
 		return r.own, true
 	}
-	s, ok := timestamp.LastStamp(r.Text[:contextBefore(r.Text, at)])
+	s, ok := timestamp.LastStamp(r.Text[:ContextBefore(r.Text, at)])
 	if ok && s.Date == timestamp.FullDate {
 		return s, true
 	}
@@ -101,8 +102,8 @@ func (r *Record) Stamp(at int) (timestamp.Stamp, bool) {
 // contexts begin messages that say who wrote them; what follows may hold names that look like stamps.
 var contexts = [...][]byte{[]byte("[GroupCoordinator "), []byte("[GroupMetadataManager "), []byte("[Consumer "), []byte("[Worker ")}
 
-// contextBefore returns where the message begins whose literal stands at a byte of the text.
-func contextBefore(text []byte, at int) int {
+// ContextBefore returns where the message begins whose literal stands at a byte of the text.
+func ContextBefore(text []byte, at int) int {
 	for _, c := range contexts {
 		if i := bytes.Index(text[:at], c); i >= 0 {
 			at = i
@@ -265,7 +266,7 @@ func (r *Record) syslog() bool {
 	}
 	colon := bytes.Index(b[s.End:], []byte(": "))
 	words := bytes.Fields(b[s.End:max(s.End, s.End+colon)])
-	if len(words) == 0 || len(words) > 2 || s.Date == timestamp.FullDate && (len(words) != 2 || !bytes.HasSuffix(words[1], []byte("]"))) {
+	if len(words) == 0 || len(words) > 2 || words[0][0] == '[' || s.Date == timestamp.FullDate && (len(words) != 2 || !bytes.HasSuffix(words[1], []byte("]"))) {
 		return false
 	}
 	r.Tag = words[0]

@@ -9,17 +9,6 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// Keys under which records in JSON have their text and their time, of the loggers and shippers that are met: logstash, ECS,
-// log4j2, docker, journald, zap, zerolog, slog, kafkajs, GELF, Serilog, Google Cloud. The first one that is there is taken.
-var (
-	textKeys = [...]string{"message", "msg", "log", "MESSAGE", "@message", "short_message", "@m", "event.original", "textPayload", "jsonPayload.message", "body"}
-	timeKeys = [...]string{
-		"@timestamp", "timestamp", "time", "ts", "eventTimestamp", "timeMillis", "asctime", "datetime", "@t", "date", "t",
-		"__REALTIME_TIMESTAMP",
-	}
-	tagKeys = [...]string{"kubernetes.pod.name", "kubernetes.pod_name", "pod", "container_name", "host.name", "hostname", "host", "_HOSTNAME"}
-)
-
 // Limits of what is read of a record in JSON.
 const (
 	maxFields = 256
@@ -28,49 +17,47 @@ const (
 
 // object takes the text out of a record in JSON. What stands before it is an envelope; where the record has no text of its
 // own, that is the text, as some loggers put an object behind a message.
-func (r *Record) object() bool {
-	begin := bytes.Index(r.Text, []byte(`{"`))
+func (r *Record) object(related func([]byte) bool) bool {
+	begin := objectStart(r.Text)
 	if begin < 0 {
 		return r.member()
 	}
 	body := r.Text[begin:]
-	if !bytes.Contains(body, []byte(`":`)) {
+	if !bytes.Contains(body, []byte(`":`)) && !bytes.Contains(body, []byte(`" :`)) {
 		return false
 	}
 	known := len(r.Fields)
 	r.flatten("", gjson.ParseBytes(body), 0)
-	if len(r.Fields) == known {
-		return false
+	if body[len(body)-1] != '}' { // its end is missing, perhaps within the text
+		if _, ok := fieldWith(r.Fields[known:], textRole); !ok {
+			r.Fields = r.Fields[:known]
+			r.flatten("", gjson.ParseBytes(append(bytes.Clone(body), `"}`...)), 0)
+		}
 	}
-	own := r.Fields[known:]
-	text, ok := FirstOf(own, textKeys[:])
-	if !ok && body[len(body)-1] != '}' { // its end is missing, perhaps within the text
-		r.Fields = r.Fields[:known]
-		r.flatten("", gjson.ParseBytes(append(bytes.Clone(body), `"}`...)), 0)
-		own = r.Fields[known:]
-		text, ok = FirstOf(own, textKeys[:])
+	return len(r.Fields) > known && r.takeFields(begin, r.Fields[known:], related)
+}
+
+// objectStart returns the position of the first brace that a key follows, or -1.
+func objectStart(text []byte) int {
+	for rest, found := text, true; found; {
+		if _, rest, found = bytes.Cut(rest, []byte("{")); bytes.HasPrefix(bytes.TrimLeft(rest, " \t\r\n"), []byte(`"`)) {
+			return len(text) - len(rest) - 1
+		}
 	}
-	r.objectTime(own)
-	if tag, ok := FirstOf(own, tagKeys[:]); ok {
-		r.Tag = []byte(tag)
-	}
-	if !ok {
-		r.Text = bytes.TrimRight(r.Text[:begin], " \t")
-		r.behind = r.hasOwn
-		return false
-	}
-	r.Head = append(append(r.Head, ' '), r.Text[:begin]...)
-	r.setText(text, own)
-	return true
+	return -1
 }
 
 // setText takes a text that may have several lines. One of docker that has no line feed goes on in the next record.
 func (r *Record) setText(text string, fields []Field) {
-	if _, docker := FirstOf(fields, []string{"stream"}); docker {
+	if fromDocker(fields) {
 		r.Part = LastPart
 		if !strings.HasSuffix(text, "\n") {
 			r.Part = GoesOn
 		}
+	}
+	if strings.HasPrefix(text, "{") && gjson.Valid(text) { // may be indented
+		r.Text = []byte(strings.TrimSpace(text))
+		return
 	}
 	first, rest, _ := strings.Cut(strings.TrimRight(text, "\r\n"), "\n")
 	r.Text = []byte(first)
@@ -89,8 +76,7 @@ func (r *Record) member() bool {
 	if !ok || len(key) < 2 || key[0] != '"' || bytes.IndexByte(key[1:], '"') >= 0 {
 		return false
 	}
-	switch string(key[1:]) {
-	case "message", "msg", "log":
+	if IsTextKey(string(key[1:])) {
 		r.setText(gjson.ParseBytes(append([]byte{'"'}, value...)).String(), nil)
 		return true
 	}
@@ -102,8 +88,14 @@ func (r *Record) flatten(prefix string, v gjson.Result, depth int) {
 	v.ForEach(func(key, value gjson.Result) bool {
 		name := prefix + strings.ToValidUTF8(key.String(), "\uFFFD")
 		if value.IsObject() && depth < maxDepth {
-			r.flatten(name+".", value, depth+1)
+			if name += "."; keyOf(name).role == wrapperRole {
+				name = ""
+			}
+			r.flatten(name, value, depth+1)
 		} else if name != "" {
+			if value.IsArray() && keyOf(name).role != 0 { // Elasticsearch wraps each of its "fields" in an array
+				value = value.Get("0")
+			}
 			text := value.String()
 			if value.Type == gjson.Number {
 				text = value.Raw
@@ -127,24 +119,24 @@ func FirstOf(fields []Field, keys []string) (string, bool) {
 
 // objectTime reads when a record in JSON was logged. What is nearer to the message, in an object within, comes later and
 // wins.
-func (r *Record) objectTime(fields []Field) {
+func (r *Record) objectTime(fields []Field, anyName bool) {
 	if seconds, ok := FirstOf(fields, []string{"instant.epochSecond"}); ok {
 		nanos, _ := FirstOf(fields, []string{"instant.nanoOfSecond"})
 		if s, ok := timestamp.Epoch([]byte(seconds + "." + strings.Repeat("0", max(0, 9-len(nanos))) + nanos)); ok {
-			r.own, r.hasOwn = s, true
+			r.setOwn(s)
 			return
 		}
 	}
-	for _, key := range timeKeys {
-		value, ok := FirstOf(fields, []string{key})
-		if !ok {
-			continue
-		}
-		if s, ok := timestamp.LastStamp([]byte(value)); ok {
-			r.own, r.hasOwn = s, true
-			return
-		}
+	if s, ok := timeIn(fields, anyName); ok {
+		r.setOwn(s)
 	}
+}
+
+func (r *Record) setOwn(s timestamp.Stamp) {
+	if !r.hasOwn {
+		r.outermost = s
+	}
+	r.own, r.hasOwn = s, true
 }
 
 // table takes the text out of a row in CSV with quotes: the first cell that tells of a group, or else the longest. The

@@ -70,7 +70,7 @@ func LevelOfJUL(text []byte) bool {
 }
 
 // Stamped returns when a record was written on the clock of its writer; NoTime when it has no stamp with a day.
-func (r *Record) Stamped() timestamp.Instant {
+func (r *Record) Stamped(order timestamp.Order) timestamp.Instant {
 	s := r.Near
 	if !r.Inner && r.hasOwn {
 		s = r.own
@@ -78,6 +78,7 @@ func (r *Record) Stamped() timestamp.Instant {
 	if s.Date != timestamp.FullDate {
 		return timestamp.NoTime
 	}
+	s.Reorder(order)
 	return s.Day.Add(s.Clock - s.Zone)
 }
 
@@ -97,5 +98,14 @@ func (r *Record) Outside(s *timestamp.Stamp) (timestamp.Stamp, bool) {
 // Place is where a record begins.
 type Place struct {
 	Source int32 // index in Reader.Sources
+	Record int32 // position in a JSON document or CSV file, from 1; 0 in other sources
 	Line   int64 // from 1; of a source that is read backwards, too
+}
+
+// HeadStamp returns the record's timestamp without looking for its message.
+func (r *Record) HeadStamp() (timestamp.Stamp, bool) {
+	if r.Inner {
+		return r.Stamp(min(len(r.Text), HeadSize))
+	}
+	return r.Stamp(0)
 }

@@ -12,6 +12,7 @@ type Calendar struct {
 	base     Instant        // a day on which the source begins; 0 when nobody says
 	written  Instant        // when the source was written to last; 0 when nobody knows
 	Last     Instant        // the last stamp, before its zone is applied; NoTime
+	Order    Order          // of numeric dates
 	Dateless bool           // there was a stamp without a day or a year, and nobody said which
 
 	hour   Instant       // for which offset is kept
@@ -25,6 +26,7 @@ func NewCalendar(location *time.Location, base Instant) *Calendar {
 // Instant says when a stamp was. It follows those before: where a stamp has no day, the one that is within twelve hours of
 // the last stamp, and where it has no year, the one next to it. So midnight and New Year are passed in both directions.
 func (c *Calendar) Instant(s *Stamp) (at Instant, zoned bool) {
+	s.Reorder(c.Order)
 	if s.Date != FullDate {
 		c.complete(s)
 	}
@@ -85,7 +87,7 @@ func (c *Calendar) Zone(local Instant, offset time.Duration, zoned bool) (Instan
 func (s *Stamp) DateFrom(outer Stamp) {
 	const day = 24 * time.Hour
 	if s.Date == NoDate {
-		s.Day = outer.Day
+		s.Day, s.order, s.readings = outer.Day, outer.order, outer.readings
 		switch apart := s.Clock - outer.Clock; {
 		case apart > day/2:
 			s.Day = s.Day.Add(-day)

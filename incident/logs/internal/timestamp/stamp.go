@@ -2,6 +2,7 @@ package timestamp
 
 import (
 	"bytes"
+	"strings"
 	"time"
 
 	"simulate/incident/logs/internal/ascii"
@@ -16,6 +17,10 @@ type Stamp struct {
 	Precision time.Duration
 	Zone      time.Duration // east of Greenwich
 	Zoned     bool
+
+	twelveHour bool
+	order      Order // in which Day was read; DetectOrder if the format leaves no choice
+	readings   numeric
 }
 
 // date is what a stamp says of the day.
@@ -123,7 +128,7 @@ func (s *Stamp) halfDay(b []byte, hour int) (int, bool) {
 	if hour < 1 || hour > 12 {
 		return 0, false
 	}
-	s.End = i + 2
+	s.End, s.twelveHour = i+2, true
 	hour %= 12
 	if half == 'p' {
 		hour += 12
@@ -145,6 +150,9 @@ func (s *Stamp) offset(b []byte) {
 		s.Zoned, s.End = true, i+1
 	case (bytes.HasPrefix(rest, []byte("UTC")) || bytes.HasPrefix(rest, []byte("GMT"))) && !ascii.IsLetterAt(rest, 3):
 		s.Zoned, s.End = true, i+3
+		if len(rest) >= 6 && (rest[3] == '+' || rest[3] == '-') && ascii.AllDigits(rest[4:6]) {
+			s.numericOffset(rest[3:], i+3, true)
+		}
 	case len(rest) >= 3 && (rest[0] == '+' || rest[0] == '-') && ascii.AllDigits(rest[1:3]):
 		s.numericOffset(rest, i, touching)
 	}
@@ -280,4 +288,14 @@ func pair(a, b byte) uint {
 		return 100
 	}
 	return x*10 + y
+}
+
+// Whole reads a text that is a timestamp and nothing else.
+func Whole(text string) (Stamp, bool) {
+	const longest = 48
+	if text = strings.TrimSpace(text); len(text) > longest {
+		return Stamp{}, false
+	}
+	s, ok := LastStamp([]byte(text))
+	return s, ok && s.At == 0 && s.End == len(text)
 }

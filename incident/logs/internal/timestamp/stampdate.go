@@ -27,6 +27,9 @@ func (s *Stamp) dateBefore(b []byte) {
 		t[n] = next
 		n, at = n+1, next.at
 	}
+	if s.numericDate(t[:n]) {
+		return
+	}
 	year, month, day, used := dateOf(t[:n], b)
 	if used == 0 {
 		return
@@ -47,7 +50,12 @@ func (s *Stamp) dateBefore(b []byte) {
 
 // yearAfter reads the year of date(1) and ctime: Mon Nov  3 09:01:00 UTC 2022.
 func (s *Stamp) yearAfter(b []byte) int {
-	if i := s.End + 1; i+4 <= len(b) && b[s.End] == ' ' && ascii.AllDigits(b[i:i+4]) && !ascii.IsDigitAt(b, i+4) && !ascii.IsLetterAt(b, i+4) {
+	i := s.End + 1
+	// A zone abbreviation such as CST has several meanings and is skipped.
+	if zone, _, ok := bytes.Cut(b[min(i, len(b)):], []byte(" ")); ok && len(zone) >= 3 && len(zone) <= 4 && zone[len(zone)-1] == 'T' {
+		i += len(zone) + 1
+	}
+	if i+4 <= len(b) && b[s.End] == ' ' && ascii.AllDigits(b[i:i+4]) && !ascii.IsDigitAt(b, i+4) && !ascii.IsLetterAt(b, i+4) {
 		if year := valueOf(b[i : i+4]); year >= 1990 && year <= 2100 {
 			s.End = i + 4
 			return year
@@ -112,6 +120,9 @@ func ordinal(b []byte) bool {
 // dateOf reads a date from its tokens, of which the nearest to the time is the first, and says how many it took: 0 when
 // they are none. The year is 0 when there is none.
 func dateOf(t []token, b []byte) (year, month, day, used int) {
+	if len(t) >= 2 && len(t[1].text) <= 2 && ascii.AllDigits(t[1].text) && monthOf(t[0].text) > 0 {
+		return validDate(0, monthOf(t[0].text), valueOf(t[1].text), 2) // 4 Mar
+	}
 	if len(t) == 0 || !ascii.AllDigits(t[0].text) {
 		return 0, 0, 0, 0
 	}
@@ -129,7 +140,7 @@ func dateOf(t []token, b []byte) (year, month, day, used int) {
 	return 0, 0, 0, 0
 }
 
-// yearLast: 03/Nov/2022, 3 Nov 2022, Nov 3, 2022, November 3rd 2022, 11/08/2024, 08.11.2024.
+// yearLast: 03/Nov/2022, 3 Nov 2022, Nov 3, 2022, November 3rd 2022.
 func yearLast(t []token) (year, month, day, used int) {
 	year = valueOf(t[0].text)
 	middle, far := t[1].text, t[2].text
@@ -138,17 +149,11 @@ func yearLast(t []token) (year, month, day, used int) {
 		return validDate(year, monthOf(middle), valueOf(far), 3)
 	case len(far) > 2 && ascii.AllDigits(middle):
 		return validDate(year, monthOf(far), valueOf(middle), 3)
-	case !ascii.AllDigits(middle) || !ascii.AllDigits(far):
-		return 0, 0, 0, 0
 	}
-	month, day = valueOf(middle), valueOf(far)
-	if month > 12 {
-		month, day = day, month
-	}
-	return validDate(year, month, day, 3)
+	return 0, 0, 0, 0
 }
 
-// yearFirst: 2022-11-03, 2022 Nov 3, 22/11/03 as Spark has it, and Nov 3 without a year as syslog has it.
+// yearFirst: 2022-11-03, 2022 Nov 3, and Nov 3 without a year as syslog has it.
 func yearFirst(t []token) (year, month, day, used int) {
 	day = valueOf(t[0].text)
 	if !ascii.AllDigits(t[1].text) {
@@ -156,19 +161,17 @@ func yearFirst(t []token) (year, month, day, used int) {
 		if len(t) == 3 && len(t[2].text) == 4 && ascii.AllDigits(t[2].text) {
 			return validDate(valueOf(t[2].text), month, day, 3)
 		}
+		if len(t) == 3 && t[2].sep == '-' && t[1].sep == '-' && ascii.AllDigits(t[2].text) {
+			return validDate(2000+day, month, valueOf(t[2].text), 3) // 04-Mar-26
+		}
 		return validDate(0, month, day, 2)
 	}
 	if len(t) < 3 || len(t[1].text) > 2 || !ascii.AllDigits(t[2].text) {
 		return 0, 0, 0, 0
 	}
 	month = valueOf(t[1].text)
-	switch len(t[2].text) {
-	case 4:
+	if len(t[2].text) == 4 {
 		return validDate(valueOf(t[2].text), month, day, 3)
-	case 2:
-		if t[2].sep == '/' {
-			return validDate(2000+valueOf(t[2].text), month, day, 3)
-		}
 	}
 	return 0, 0, 0, 0
 }
