@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/therootcompany/xz"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/runes"
 	"golang.org/x/text/transform"
 )
 
@@ -93,7 +94,19 @@ func decode(name string, source io.Reader) (plain io.Reader, changed bool, err e
 		return transform.NewReader(b, unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder()), true, nil
 	}
 	head, _ := b.Peek(binaryProbe)
+	onlyCR := bytes.Contains(bytes.TrimSpace(head), []byte("\r")) && !bytes.Contains(head, []byte("\n"))
+	if onlyCR {
+		return transform.NewReader(b, runes.Map(lineFeed)), true, notALog(name, head)
+	}
 	return b, changed, notALog(name, head)
+}
+
+// lineFeed converts the line ends of Excel's Macintosh CSV.
+func lineFeed(r rune) rune {
+	if r == '\r' {
+		return '\n'
+	}
+	return r
 }
 
 func decompress(magic []byte, b *bufio.Reader) (io.Reader, error) {

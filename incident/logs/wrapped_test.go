@@ -47,3 +47,10 @@ func TestOtherOutputIsNotJoined(t *testing.T) {
 	noisy := strings.ReplaceAll(unwrappedLog, "\n", "\n12 records received\n")
 	equal(t, "events", readText(t, unwrappedLog, Options{}).events, readText(t, noisy, Options{}).events)
 }
+
+func TestUnusualWhitespace(t *testing.T) {
+	want := readText(t, unwrappedLog, Options{}).events
+	for usual, other := range map[string]string{" ": "\u00a0", "\n": "\r"} {
+		equal(t, "events", want, readText(t, strings.ReplaceAll(unwrappedLog, usual, other), Options{}).events)
+	}
+}

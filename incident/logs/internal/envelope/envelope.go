@@ -112,11 +112,17 @@ func ContextBefore(text []byte, at int) int {
 	return at
 }
 
+// noBreakSpace stands for a space in text copied from a web page.
+const noBreakSpace = "\u00a0"
+
 // noise takes off colours, NUL, padding, the frames of boxes, and the marks of quotations where they stand at both ends.
 func (r *Record) noise() {
 	b := r.Text
 	if bytes.IndexByte(b, 0) >= 0 {
 		b = bytes.ReplaceAll(b, []byte{0}, nil)
+	}
+	if bytes.IndexByte(b, noBreakSpace[0]) >= 0 {
+		b = bytes.ReplaceAll(b, []byte(noBreakSpace), []byte(" "))
 	}
 	if bytes.IndexByte(b, 0x1b) >= 0 || bytes.Contains(b, []byte("^[[")) {
 		b = withoutColours(b)
