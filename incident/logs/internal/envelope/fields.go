@@ -102,7 +102,7 @@ func messageIn(fields []Field, related func([]byte) bool) (string, bool) {
 		}
 		inner := messageOf(f.Value)
 		if strings.Contains(inner, " ") && related([]byte(inner)) {
-			if ok && related([]byte(messageOf(text))) {
+			if ok && (related([]byte(messageOf(text))) || fromKafkaClient(fields)) {
 				break
 			}
 			return f.Value, true
@@ -112,6 +112,13 @@ func messageIn(fields []Field, related func([]byte) bool) (string, bool) {
 		}
 	}
 	return text, ok
+}
+
+// fromKafkaClient reports whether a client library wrote the record. Such records repeat an error in the fields of
+// follow-up messages, where it must not count again.
+func fromKafkaClient(fields []Field) bool {
+	writer, _ := FirstOf(fields, []string{"caller", "logger"})
+	return writer == "kafkajs" || strings.Contains(writer, "kgo/")
 }
 
 // messageOf returns the message of a value that is itself a JSON record, and any other value unchanged.
