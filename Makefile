@@ -77,12 +77,13 @@ reproduction:
 	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))) \
 		go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestOtherSeeds' -v | sed -n 's/^ *live_test.go:[0-9]*: //p'
 
-# Writes docs/reference/fidelity.md, docs/clients.md, docs/studies.md, docs/lint.md and docs/presets.md anew.
+# Writes docs/reference/fidelity.md, docs/reference/clients.md, docs/studies.md, docs/reference/lint.md and docs/reference/presets.md anew.
 docs:
 	go run ./internal/fidelity/cmd/fidelity -markdown docs/reference/fidelity.md
 	go test ./scenarios -count=1 -run 'TestClientsPage|TestStudiesPage' -update
-	go run ./cmd/simulate lint --list --format markdown > docs/lint.md
-	go run ./cmd/simulate presets --format markdown > docs/presets.md
+	go test ./sim/scenario -count=1 -run TestReference -update
+	go run ./cmd/simulate lint --list --format markdown > docs/reference/lint.md
+	go run ./cmd/simulate presets --format markdown > docs/reference/presets.md
 	go test ./docs -count=1 -run TestExamples -update
 
 # make record OUT=FILE.jsonl.gz SEED=7: COUNT=10 traces of the real coordinator of KAFKA=4.4.0, of FAMILY=all.

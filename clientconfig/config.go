@@ -95,7 +95,7 @@ func Read(name string, text []byte, format Format, client string) (*Config, erro
 	c := &Config{Name: name, Format: format, Client: cmp.Or(client, clientOf(format))}
 	r := &reader{config: c, secrets: map[string]bool{}}
 	if len(text) > MostBytes {
-		r.mistakes = []scenario.Mistake{{Text: fmt.Sprintf("the file has more than %d bytes; no configuration has as many", MostBytes)}}
+		r.mistakes = []scenario.Mistake{{Text: fmt.Sprintf("the file is larger than %d bytes, the limit for a client configuration", MostBytes)}}
 	} else if r.decode(text) {
 		r.take(r.entries())
 	}
@@ -153,7 +153,7 @@ func (r *reader) entries() []entry {
 func (r *reader) decode(text []byte) bool {
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	if bytes.IndexByte(text, 0) >= 0 {
-		r.mistakes = []scenario.Mistake{{Text: "the file has bytes that are no text; save it as UTF-8"}}
+		r.mistakes = []scenario.Mistake{{Text: "the file contains binary data; save it as UTF-8 text"}}
 		return false
 	}
 	r.text = utf8Of(text)

@@ -52,13 +52,13 @@ func (r *reader) librdkafka() []entry {
 		case strings.HasPrefix(uniform(name), "producer."):
 			e.left = &Left{Reason: OfProducer}
 		case name == "auto.commit.interval.ms" && strings.TrimSpace(e.value) == "0":
-			e.key, e.value, e.note = "enable.auto.commit", "false", "auto.commit.interval.ms = 0 switches it off"
+			e.key, e.value, e.note = "enable.auto.commit", "false", "disabled by auto.commit.interval.ms = 0"
 		case renamed[name] != "" && !strings.HasPrefix(e.value, "-"):
 			e.key, e.note = renamed[name], name
 		case name == "auto.offset.reset" && resets[e.value] != "":
 			e.key, e.value = name, resets[e.value]
 		case name == "metadata.max.age.ms":
-			e.left = &Left{Reason: NotModelled, Why: "in librdkafka it is how long metadata count, not how often they are refreshed"}
+			e.left = &Left{Reason: NotModelled, Why: "in librdkafka this is the metadata cache lifetime, not the refresh interval"}
 		case slices.Contains(sameMeaning, name):
 			e.key = name
 		case slices.Contains(librdkafkaKeys, name):
@@ -100,7 +100,7 @@ func (r *reader) json() []entry {
 		r.wrong(int(j.decoder.InputOffset()), "%s", err)
 		return nil
 	case len(j.entries) == 0:
-		r.wrong(0, "write an object of librdkafka's keys, such as {\"group.id\": \"orders\"}")
+		r.wrong(0, `expected a JSON object of librdkafka properties, such as {"group.id": "orders"}`)
 	}
 	return j.entries
 }
@@ -120,7 +120,7 @@ func (j *jsonReader) value(key string, offset, depth int) error {
 	case err != nil:
 		return err
 	case depth > mostDepth:
-		return errors.New("it is nested too deep")
+		return errors.New("the nesting is too deep")
 	}
 	add := func(value string) { j.entries = append(j.entries, entry{spelled: key, value: value, offset: offset}) }
 	switch token := token.(type) {

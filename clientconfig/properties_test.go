@@ -68,7 +68,7 @@ func TestLatin1(t *testing.T) {
 // TestNoText holds that what is no text is refused.
 func TestNoText(t *testing.T) {
 	_, err := Read("a.properties", []byte("\xff\xfeg\x00r\x00"), Properties, "")
-	if err == nil || err.Error() != "a.properties: the file has bytes that are no text; save it as UTF-8\na.properties: 1 problem" {
+	if err == nil || err.Error() != "a.properties: the file contains binary data; save it as UTF-8 text\na.properties: 1 problem" {
 		t.Errorf("got %v", err)
 	}
 }

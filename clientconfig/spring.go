@@ -59,7 +59,7 @@ func (r *reader) spring() []entry {
 	var all []entry
 	for _, d := range documents {
 		if profile := activation(d); profile != nil {
-			r.note("the document with %s = %s (line %d) is not taken; what it says counts only there",
+			r.note("skipped the document with %s = %s (line %d), because it applies only under that condition",
 				scenario.Brief(profile.spelled), scenario.Quote(profile.value), r.lines.Line(profile.offset))
 			continue
 		}
@@ -78,7 +78,7 @@ func (r *reader) spring() []entry {
 		ours = append(ours, e)
 	}
 	if len(ours) == 0 && len(r.mistakes) == 0 {
-		r.wrongFile("there is nothing of spring.kafka in it")
+		r.wrongFile("the file has no spring.kafka properties")
 	}
 	return ours
 }

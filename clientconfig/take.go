@@ -40,7 +40,7 @@ func (r *reader) take(entries []entry) {
 	taken := 0
 	for i, e := range entries {
 		if winner, ok := winners[e.key]; ok && e.left == nil && winner != i {
-			e.left = &Left{Reason: Overridden, Why: fmt.Sprintf("line %d counts", r.lines.Line(entries[winner].offset))}
+			e.left = &Left{Reason: Overridden, Why: fmt.Sprintf("overridden by line %d", r.lines.Line(entries[winner].offset))}
 		}
 		if e.left == nil {
 			e.left = r.one(e)
@@ -53,7 +53,7 @@ func (r *reader) take(entries []entry) {
 		}
 	}
 	if taken == 0 && len(r.mistakes) == 0 {
-		r.wrongFile("no key of a Kafka consumer is in it" + r.others())
+		r.wrongFile("the file has no Kafka consumer properties" + r.others())
 		return
 	}
 	r.mistakes = append(r.mistakes, scenario.CheckGiven(r.text, r.config.Client, r.given)...)
@@ -73,9 +73,9 @@ func (r *reader) others() string {
 	for _, l := range r.config.Left {
 		switch l.Reason {
 		case OfBroker:
-			return ", but keys of a broker, such as " + scenario.Quote(l.Key)
+			return "; it has broker properties, such as " + scenario.Quote(l.Key)
 		case OfProducer:
-			return ", but keys of a producer, such as " + scenario.Quote(l.Key)
+			return "; it has producer properties, such as " + scenario.Quote(l.Key)
 		}
 	}
 	return ""
@@ -86,7 +86,7 @@ func (r *reader) leave(e entry) {
 	left := *e.left
 	left.Key = e.spelled
 	if !looksLikeKey.MatchString(e.spelled) || left.Reason == Unknown && !strings.Contains(e.spelled, ".") {
-		left.Key = "a key that is not shown"
+		left.Key = "(key hidden)"
 	}
 	left.Line = r.lines.Line(e.offset)
 	r.config.Left = append(r.config.Left, left)
@@ -97,7 +97,7 @@ func (r *reader) note(format string, args ...any) {
 }
 
 // ofStreams is why settings of Kafka Streams are not taken over.
-const ofStreams = "it is of Kafka Streams; --client streams has its defaults, --group takes its application.id"
+const ofStreams = "a Kafka Streams property; use --client streams, and pass application.id as --group"
 
 func (r *reader) setting(e entry, value any) *Setting {
 	return &Setting{Key: e.key, Value: value, Line: r.lines.Line(e.offset), Note: e.note}
@@ -131,7 +131,7 @@ func (r *reader) one(e entry) *Left {
 	case kind == scenario.UnknownKey && !slices.Contains(unmodelled, e.key):
 		return &Left{Reason: Unknown}
 	case r.secrets[value]:
-		return &Left{Reason: NotModelled, Why: "its value is that of a secret"}
+		return &Left{Reason: NotModelled, Why: "its value comes from a secret"}
 	case hasPlaceholder(value):
 		return &Left{Reason: Placeholder}
 	}
@@ -200,7 +200,7 @@ func assignors(text string) ([]string, *Left) {
 	for name := range strings.SplitSeq(text, ",") {
 		name, known := scenario.AssignorName(strings.TrimSpace(name))
 		if !known {
-			return nil, &Left{Reason: NotModelled, Why: "assignor " + scenario.Quote(name) + "; the default stands in"}
+			return nil, &Left{Reason: NotModelled, Why: "assignor " + scenario.Quote(name) + "; the default is used instead"}
 		}
 		names = append(names, name)
 	}
@@ -220,7 +220,7 @@ func (r *reader) millis(e entry, text string) (int64, bool) {
 	if err != nil {
 		hint := ""
 		if strings.Contains(text, "#") {
-			hint = "; a comment needs a line of its own"
+			hint = "; put the comment on its own line"
 		}
 		r.wrong(e.offset, "%s is %s; Kafka takes a whole number of milliseconds, such as 45000%s", e.key, scenario.Quote(text), hint)
 		return 0, false

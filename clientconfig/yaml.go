@@ -37,7 +37,7 @@ func (r *reader) yaml() [][]entry {
 			return nil
 		}
 		if len(all) == mostDocuments {
-			r.wrong(f.offset(&node), "this is document %d; at most %d are read", len(all)+1, mostDocuments)
+			r.wrong(f.offset(&node), "too many YAML documents: this is number %d and the limit is %d", len(all)+1, mostDocuments)
 			return nil
 		}
 		f.entries = nil
@@ -45,7 +45,7 @@ func (r *reader) yaml() [][]entry {
 		all = append(all, f.entries)
 	}
 	if f.left <= 0 {
-		r.wrong(0, "the file means more than %d values, by its aliases or by its depth of more than %d; write it without them", mostNodes, mostDepth)
+		r.wrong(0, "the file expands to more than %d values or nests deeper than %d levels; remove aliases or nesting", mostNodes, mostDepth)
 		return nil
 	}
 	return all
@@ -66,7 +66,7 @@ func (r *reader) notYAML(err error) {
 		offset, text = starts[max(0, min(line, len(starts))-1)], found[2]
 	} else if found := unknownAnchor.FindStringSubmatch(text); found != nil {
 		offset = max(0, bytes.Index(r.text, []byte("*"+found[1])))
-		text = "an alias of nothing; a value that begins with * needs quotes"
+		text = "undefined alias; quote a value that begins with *"
 	}
 	r.wrong(offset, "not YAML: %s", scenario.Quote(strings.TrimPrefix(text, "yaml: ")))
 }

@@ -66,9 +66,10 @@ func frameworkSharesGroup(v *view) {
 			if kind(f.Plan.Client) == kind(first.Plan.Client) {
 				continue
 			}
-			v.report(fleetKey(i, "group"), cure{instead: "a group of its own for each application"},
-				"%s (client %s) and %s (client %s) share group %s: Streams and Connect have protocols of their own, and whoever "+
-					"comes second is refused with INCONSISTENT_GROUP_PROTOCOL; a run does not show it, because cooperative-sticky stands in for them",
+			v.report(fleetKey(i, "group"), cure{instead: "give each application its own group"},
+				"%s (client %s) and %s (client %s) share group %s. Streams and Connect use their own protocols, so the "+
+					"second to join gets INCONSISTENT_GROUP_PROTOCOL. A run does not show this, because it simulates both with "+
+					"cooperative-sticky",
 				f.Name, f.Plan.Client, first.Name, first.Plan.Client, g.name)
 		}
 	}
@@ -83,15 +84,15 @@ func noCommonAssignor(v *view) {
 				continue
 			}
 			v.report(fleetKey(i, "config."+strategy), oneOfTheirs(f, others),
-				"%s lists %s, and others of group %s have only %s in common: there is no assignor for all of them, so whoever comes "+
-					"second is refused with INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(mine, ", "), g.name, strings.Join(others, ", "))
+				"%s lists %s, but the other members of group %s share only %s. Without a common assignor, the second to "+
+					"join gets INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(mine, ", "), g.name, strings.Join(others, ", "))
 		}
 	}
 }
 
 // oneOfTheirs says to list an assignor of the others, beside those that the fleet lists if its client takes both.
 func oneOfTheirs(f *scenario.Fleet, others []string) cure {
-	c := cure{instead: "a list that names one of the others'"}
+	c := cure{instead: "add an assignor that the other members list"}
 	profile, _ := consumers.FindProfile(f.Plan.Client)
 	mine := f.Plan.Config.Assignors
 	for _, name := range others {
@@ -150,9 +151,9 @@ func oneStepAssignorChange(v *view) {
 				continue
 			}
 			if others := v.stay(e, f, running); others != nil && len(common(others, comes)) == 0 {
-				v.report(v.changeOf(i), cure{instead: "two rolling restarts: first a list with both, then one without the old assignor"},
-					"%s comes back with %s while others of group %s have %s: until the last of these is gone, whoever has restarted is "+
-						"refused with INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(comes, ", "), f.Plan.Group, strings.Join(others, ", "))
+				v.report(v.changeOf(i), cure{instead: "do two rolling restarts: first list both assignors, then remove the old one"},
+					"%s restarts with %s while other members of group %s list %s. Restarted members get "+
+						"INCONSISTENT_GROUP_PROTOCOL until the last old member is gone", f.Name, strings.Join(comes, ", "), f.Plan.Group, strings.Join(others, ", "))
 			}
 			if whole(e, f) {
 				running[f.Name], next[f.Name] = comes, comes
@@ -204,8 +205,8 @@ func mixedRebalanceProtocols(v *view) {
 			if assignors.Cooperative(f.Plan.Config.Assignors) || !slices.Contains(f.Plan.Config.Assignors, cooperativeSticky) {
 				continue
 			}
-			v.report(fleetKey(i, "config."+strategy), cure{"cooperative-sticky alone, once nobody needs the others", "fleet." + f.Name + ".config." + strategy + "=" + cooperativeSticky},
-				"%s lists %s, which makes it eager: it gives up everything in each rebalance, while %s of the same group keeps its partitions",
+			v.report(fleetKey(i, "config."+strategy), cure{"list only cooperative-sticky once all members support it", "fleet." + f.Name + ".config." + strategy + "=" + cooperativeSticky},
+				"%s lists %s, so it is eager and revokes all partitions in each rebalance. %s in the same group is cooperative",
 				f.Name, strings.Join(f.Plan.Config.Assignors, ", "), v.Fleets[g.fleets[keeps]].Name)
 		}
 	}
@@ -218,9 +219,9 @@ func assignorListedTwice(v *view) {
 		if len(once) == len(list) || v.everybodyListsOnce(list, s.plan.Group) {
 			continue
 		}
-		v.report(s.at(strategy), cure{"each assignor once", s.to + strategy + "=" + strings.Join(withoutRepeats(list), ",")},
-			"%s lists %s: the coordinator counts each name and finds no assignor that everybody supports: group %s answers no JoinGroup "+
-				"until the member is gone, or refuses others with INCONSISTENT_GROUP_PROTOCOL", s.fleet.Name, strings.Join(list, ", "), s.plan.Group)
+		v.report(s.at(strategy), cure{"list each assignor once", s.to + strategy + "=" + strings.Join(withoutRepeats(list), ",")},
+			"%s lists %s. The coordinator counts the duplicate and finds no common assignor. Group %s then answers no "+
+				"JoinGroup until the member is gone, or rejects other members with INCONSISTENT_GROUP_PROTOCOL", s.fleet.Name, strings.Join(list, ", "), s.plan.Group)
 	}
 }
 
@@ -262,13 +263,13 @@ func rangeLeavesIdle(v *view) {
 		if v.chosen(g) != "range" || v.differ(g) || members <= largest || all < members {
 			continue
 		}
-		c := cure{instead: "another assignor"}
+		c := cure{instead: "use another assignor"}
 		f := &v.Fleets[g.fleets[0]]
 		if len(g.fleets) == 1 {
 			c.set = "fleet." + f.Name + ".config." + strategy + "=" + cooperativeSticky
 		}
 		v.report(fleetKey(g.fleets[0], "topics"), c,
-			"range shares out each topic by itself, to the first members: %s of group %s have nothing, though %s have %d partitions together (%d at most in one)",
+			"range assigns each topic separately, which leaves %s of group %s idle. The %s have %d partitions in total, but at most %d each",
 			metrics.Plural(members-largest, "member"), g.name, metrics.Plural(len(topics), "topic"), all, largest)
 	}
 }
@@ -285,8 +286,8 @@ func emptySubscription(v *view) {
 				slices.ContainsFunc(v.Topics, func(t scenario.Topic) bool { return matches.MatchString(t.Name) }) {
 				continue
 			}
-			v.report(fleetKey(i, "pattern"), cure{instead: "topics that are there before the consumers start, or a group of its own"},
-				"no topic matches yet, and group %s agrees on %s: the Java assignor can give members of %s partitions that they do not subscribe to",
+			v.report(fleetKey(i, "pattern"), cure{instead: "create the topics before the consumers start, or use a separate group"},
+				"no topic matches yet, and group %s uses %s. The Java assignor can give members of %s partitions that they do not subscribe to",
 				g.name, v.chosen(g), f.Name)
 		}
 	}
@@ -318,9 +319,9 @@ func (v *view) reportSmaller(i, before int) {
 	e := &v.Events[i]
 	for _, g := range v.groups {
 		if v.stickyGroup(g) && slices.Contains(v.read(g), e.Topic) {
-			v.report(eventKey(i, "count"), cure{instead: "as many partitions as before, or consumers that are all stopped meanwhile"},
-				"topic %s comes back with %d of %d partitions, and group %s agrees on %s: members that still claim the others can make the "+
-					"Java assignor give one partition to two members, or throw", e.Topic, e.Count, before, g.name, v.chosen(g))
+			v.report(eventKey(i, "count"), cure{instead: "keep the partition count, or stop all consumers first"},
+				"topic %s is recreated with %d partitions instead of %d, and group %s uses %s. Claims to the removed "+
+					"partitions can make the Java assignor throw, or give one partition to two members", e.Topic, e.Count, before, g.name, v.chosen(g))
 		}
 	}
 }

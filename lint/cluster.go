@@ -18,9 +18,9 @@ func illegalTopic(v *view) {
 				at = element
 			}
 			if !consumers.IsLegalTopic(topic) {
-				v.report(at, cure{instead: "letters, digits, dots, _ and -, at most 249 of them"},
-					"%q is no topic that Kafka allows, and %s asks for it: the leader looks up the topics of all members, gets "+
-						"INVALID_TOPIC_EXCEPTION and cannot assign, so the whole group goes without partitions", topic, who)
+				v.report(at, cure{instead: "use at most 249 letters, digits, dots, _ and -"},
+					"%q is not a valid topic name, but %s subscribes to it. The leader gets INVALID_TOPIC_EXCEPTION and cannot "+
+						"assign partitions to any member", topic, who)
 			}
 		}
 	}
@@ -62,12 +62,12 @@ func assignmentLongerThanTimeouts(v *view) {
 			c := f.Plan.Config
 			switch {
 			case need >= c.SessionTimeout:
-				v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "a session longer than the assignment", "fleet."+f.Name+".config."+sessionTimeout, seconds(need)+time.Second),
-					"%s, and the leader sends no heartbeat meanwhile: %s %s removes it, and its SyncGroup comes too late for everybody",
+				v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout above the assignment time", "fleet."+f.Name+".config."+sessionTimeout, seconds(need)+time.Second),
+					"%s, and the leader sends no heartbeats meanwhile. It is evicted after %s (%s), before it can send the assignment",
 					lasts("the assignment", e.For), sessionTimeout, in(c.SessionTimeout))
 			case need >= c.RequestTimeout:
-				v.report(eventKey(i, "for"), cure{"a request time-out longer than the assignment", fleetSet(f, requestTimeout, seconds(need)+time.Second)},
-					"%s: the others give their SyncGroup up after %s %s and join anew, so the assignment is for a generation that is over",
+				v.report(eventKey(i, "for"), cure{"raise the request timeout above the assignment time", fleetSet(f, requestTimeout, seconds(need)+time.Second)},
+					"%s. The followers' SyncGroup requests time out after %s (%s). They rejoin, and the assignment is discarded",
 					lasts("the assignment", e.For), requestTimeout, in(c.RequestTimeout))
 			}
 		}
@@ -78,10 +78,9 @@ func appendSlowerThanCommitTimeout(v *view) {
 	limit := v.Broker.CommitTimeout
 	check := func(path string, append random.Distribution) {
 		if need := rare(append); need >= limit {
-			v.report(path, cure{"a log that is faster, or a longer time-out", setTo("broker.offsets.commit.timeout.ms", seconds(need)+time.Second)},
-				"%s, and offsets.commit.timeout.ms is %s: commits fail, which members make before they join, and an assignment that "+
-					"fails makes the group rebalance again",
-				lasts("an append", append), in(limit))
+			v.report(path, cure{"speed up writes to the offsets topic, or raise the timeout", setTo("broker.offsets.commit.timeout.ms", seconds(need)+time.Second)},
+				"%s, but offsets.commit.timeout.ms is %s. Commits before a rejoin fail, and each failed assignment write starts another rebalance",
+				lasts("a write to the offsets topic", append), in(limit))
 		}
 	}
 	check("brokers.append", v.Append)
@@ -95,8 +94,8 @@ func appendSlowerThanCommitTimeout(v *view) {
 func onlyBrokerRestarts(v *view) {
 	for i := range v.Events {
 		if e := &v.Events[i]; e.Do == scenario.BrokerRestart && v.Brokers == 1 {
-			v.report(eventKey(i, "do"), cure{"as many brokers as your cluster has", "brokers.count=3"},
-				"there is one broker: while it is away no group has a coordinator, which a cluster of several spares")
+			v.report(eventKey(i, "do"), cure{"set the broker count to that of your cluster", "brokers.count=3"},
+				"the scenario has one broker, so no group has a coordinator during the restart. A larger cluster would fail over")
 		}
 	}
 }

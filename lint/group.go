@@ -109,11 +109,11 @@ func moreMembersThanPartitions(v *view) {
 		if partitions == 0 || surplus <= 0 {
 			continue
 		}
-		c := cure{instead: "at most as many members as partitions"}
+		c := cure{instead: "run no more members than partitions"}
 		if g.fleet > surplus {
 			c.set = g.to + "=" + strconv.Itoa(g.fleet-surplus)
 		}
-		v.report(g.path, c, "group %s has %s then, and what it reads has %s: %s too many, without work and part of each rebalance all the same",
+		v.report(g.path, c, "group %s reaches %s for %s. That leaves %s idle but still part of every rebalance",
 			g.name, metrics.Plural(g.members, "member"), metrics.Plural(partitions, "partition"), metrics.Plural(surplus, "member"))
 	}
 }
@@ -121,9 +121,8 @@ func moreMembersThanPartitions(v *view) {
 func groupMaxSize(v *view) {
 	for _, g := range v.growths() {
 		if g.members > v.Broker.MaxSize {
-			v.report(g.path, cure{"a larger limit, or fewer members", "broker.group.max.size=" + strconv.Itoa(g.members)},
-				"group %s has %s then, and group.max.size is %d: those who come last are refused with GROUP_MAX_SIZE_REACHED, which "+
-					"leaves poll() as an exception", g.name, metrics.Plural(g.members, "member"), v.Broker.MaxSize)
+			v.report(g.path, cure{"raise the limit, or run fewer members", "broker.group.max.size=" + strconv.Itoa(g.members)},
+				"group %s reaches %s, but group.max.size is %d. The last members to join get GROUP_MAX_SIZE_REACHED, and their poll() throws", g.name, metrics.Plural(g.members, "member"), v.Broker.MaxSize)
 		}
 	}
 }
@@ -140,12 +139,12 @@ func oneGroupDifferentTopics(v *view) {
 			if f.Plan.Pattern != "" {
 				key = "pattern"
 			}
-			c := cure{instead: "a group of its own for each application"}
+			c := cure{instead: "give each application its own group"}
 			if !slices.ContainsFunc(v.groups, func(g group) bool { return g.name == f.Name }) {
 				c.set = "fleet." + f.Name + ".group=" + f.Name
 			}
 			v.report(fleetKey(i, key), c,
-				"%s reads %s and %s reads %s, but both are in group %s: whenever a member of one comes or goes, the other is rebalanced too",
+				"%s reads %s and %s reads %s, but both are in group %s. A membership change in either one rebalances both",
 				f.Name, listed(v.topics[f.Name]), v.Fleets[first].Name, listed(v.topics[v.Fleets[first].Name]), g.name)
 		}
 	}
@@ -176,8 +175,8 @@ func initialDelayZero(v *view) {
 			members += v.Fleets[i].Count
 		}
 		if members >= many {
-			v.report("broker.group.initial.rebalance.delay.ms", cure{"Kafka's default", "broker.group.initial.rebalance.delay.ms=3s"},
-				"the first of %s of group %s is a group by itself at once, and those who come later rebalance it again", metrics.Plural(members, "member"), g.name)
+			v.report("broker.group.initial.rebalance.delay.ms", cure{"use Kafka's default of 3s", "broker.group.initial.rebalance.delay.ms=3s"},
+				"without an initial delay, the first of %s forms group %s alone. Later members trigger more rebalances", metrics.Plural(members, "member"), g.name)
 		}
 	}
 }
@@ -188,9 +187,9 @@ func startsOutlastInitialDelay(v *view) {
 		if f.Count < many || f.StartEvery <= delay || delay == 0 || f.StartEvery > v.Duration {
 			continue
 		}
-		v.report(fleetKey(i, "start.every"), cure{"starts that are closer together, or a longer delay",
+		v.report(fleetKey(i, "start.every"), cure{"start members closer together, or raise the delay",
 			setTo("broker.group.initial.rebalance.delay.ms", seconds(f.StartEvery)+time.Second)},
-			"members of %s start %s apart; group.initial.rebalance.delay.ms waits %s for the next one, so each of %d starts may be a rebalance of its own",
+			"members of %s start %s apart, but group.initial.rebalance.delay.ms is %s. Each of the %d starts may cause its own rebalance",
 			f.Name, in(f.StartEvery), in(delay), f.Count)
 	}
 }
@@ -202,8 +201,7 @@ func sameInstantStart(v *view) {
 		if f.Count < several || f.StartEvery > 0 || !f.Plan.Boot.IsConstant() {
 			continue
 		}
-		v.report(fleetKey(i, "count"), cure{"a distance between starts, or a boot time that varies", "fleet." + f.Name + ".start.every=100ms"},
-			"%s of %s start in the same instant, and from then on send heartbeats in the same instant: whether they learn of a change at "+
-				"once or one %s later hangs on a millisecond", metrics.Plural(f.Count, "member"), f.Name, heartbeat)
+		v.report(fleetKey(i, "count"), cure{"stagger the starts, or use a distribution for boot", "fleet." + f.Name + ".start.every=100ms"},
+			"%s of %s start simultaneously, so their heartbeats are synchronized. A shift of 1 ms can change a rebalance's duration by a whole %s", metrics.Plural(f.Count, "member"), f.Name, heartbeat)
 	}
 }

@@ -46,13 +46,13 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution) {
 	if need < interval || !s.watchesPolls() {
 		return
 	}
-	then := "the client leaves its group meanwhile and joins again later: two rebalances"
+	then := "The consumer leaves the group and rejoins later, which causes two rebalances"
 	if s.fleet.Static {
-		then = "the static member stops its heartbeats and is removed one session later"
+		then = "The static member stops heartbeating and is evicted one session timeout later"
 	}
 	enough := seconds(need+s.plan.Config.HeartbeatInterval+rare(s.plan.OnRevoke)) + time.Second // to rejoin in time, too
-	v.report(path, cure{"smaller batches (max.poll.records), or a longer " + maxPollInterval, s.set(maxPollInterval, enough)},
-		"%s, and %s is %s: %s", lasts(what, d), maxPollInterval, in(interval), then)
+	v.report(path, cure{"lower max.poll.records, or raise " + maxPollInterval, s.set(maxPollInterval, enough)},
+		"%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
 }
 
 // fullBatchAbovePollInterval reports consumers that do not get through max.poll.records in time, once there is a backlog.
@@ -69,12 +69,11 @@ func fullBatchAbovePollInterval(v *view) {
 		if int64(c.MaxPollRecords) <= fits {
 			continue
 		}
-		of := cure{instead: "batches that fit"}
+		of := cure{instead: "make a full batch fit within max.poll.interval.ms"}
 		if fits > 0 {
 			of.set = s.to + maxPollRecords + "=" + strconv.FormatInt(fits, 10)
 		}
-		v.report(s.at(maxPollRecords), of, "%s, so a batch of %s = %d takes longer than %s (%s): behind an outage the consumer "+
-			"leaves in the middle of it, and reads it again", lasts("per-record", s.plan.PerRecord), maxPollRecords, c.MaxPollRecords,
+		v.report(s.at(maxPollRecords), of, "%s, so a full batch (%s = %d) exceeds %s (%s). With a backlog, the consumer leaves the group mid-batch and the records are redelivered", lasts("per-record", s.plan.PerRecord), maxPollRecords, c.MaxPollRecords,
 			maxPollInterval, in(c.MaxPollInterval))
 	}
 }
@@ -87,9 +86,8 @@ func pollIntervalUnlimited(v *view) {
 			continue
 		}
 		finite := max(5*time.Minute, seconds(2*rare(s.plan.Processing)))
-		v.report(s.at(maxPollInterval), cure{"twice the slowest batch", s.set(maxPollInterval, finite)},
-			"%s is %s, and the rebalance timeout with it: one application that hangs while its heartbeats go on holds every "+
-				"rebalance of group %s for as long", maxPollInterval, in(interval), s.plan.Group)
+		v.report(s.at(maxPollInterval), cure{"set max.poll.interval.ms to twice the slowest batch", s.set(maxPollInterval, finite)},
+			"%s is %s, and it is also the rebalance timeout. One hung consumer that still heartbeats blocks a rebalance of group %s for that long", maxPollInterval, in(interval), s.plan.Group)
 	}
 }
 
@@ -115,11 +113,11 @@ func pollIntervalAboveStuckAfter(v *view) {
 		if interval <= v.StuckAfter || !v.places.Has(path) {
 			continue
 		}
-		c := cure{instead: "the longest wait that you accept, if batches are shorter"}
+		c := cure{instead: "lower max.poll.interval.ms to the longest wait that you accept, if batches are shorter than that"}
 		if alone := len(v.groupOf(s.fleet).fleets) == 1; alone && v.slowest(s)+s.plan.Config.HeartbeatInterval < v.StuckAfter {
 			c.set = s.set(maxPollInterval, v.StuckAfter.Truncate(time.Millisecond))
 		}
-		v.report(path, c, "a group that waits for %s is stuck (stuck-after), but %s lets one member that does not poll hold a rebalance for up to %s",
+		v.report(path, c, "stuck-after is %s, but %s lets a member that stops polling block a rebalance for up to %s",
 			in(v.StuckAfter), maxPollInterval, in(interval))
 	}
 }
@@ -135,9 +133,9 @@ func pollIntervalBelowRejoin(v *view) {
 		if !s.watchesPolls() || rare(p.Processing) >= interval || rare(p.OnRevoke) >= interval || need < v.rebalanceTimeout(p.Group) {
 			continue
 		}
-		v.report(s.at(maxPollInterval), cure{"more than heartbeat, batch and callback together", s.set(maxPollInterval, seconds(need)+time.Second)},
-			"a member learns of a rebalance after up to %s %s, ends its batch and gives up its partitions: it may join after %s; "+
-				"the coordinator waits for %s %s and goes on without whoever is late",
+		v.report(s.at(maxPollInterval), cure{"raise max.poll.interval.ms above the sum of heartbeat interval, batch time and callback time", s.set(maxPollInterval, seconds(need)+time.Second)},
+			"with %s (%s), one batch and the revoke callback, a member can take %s to rejoin. The coordinator waits "+
+				"only for %s (%s) and continues without late members",
 			heartbeat, in(p.Config.HeartbeatInterval), in(need), maxPollInterval, in(v.rebalanceTimeout(p.Group)))
 	}
 }
@@ -167,8 +165,8 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 	if need < interval || !s.watchesPolls() {
 		return
 	}
-	v.report(path, cure{"a callback that waits for a bounded time only", s.set(maxPollInterval, seconds(need)+time.Second)},
-		"%s, and %s is %s: the member loses its membership inside the callback, and a rebalance that it holds up waits until then",
+	v.report(path, cure{"limit the time spent in the callback, or raise max.poll.interval.ms", s.set(maxPollInterval, seconds(need)+time.Second)},
+		"%s, but %s is %s. The callback blocks the rebalance until the member is removed from the group",
 		lasts(what, d), maxPollInterval, in(interval))
 }
 
@@ -179,9 +177,8 @@ func processingLongerThanSession(v *view) {
 		if !s.profile().OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}
-		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "a session longer than a batch and a heartbeat", s.to+sessionTimeout, seconds(need)+time.Second),
-			"%s, and where poll() returns before its JoinGroup is answered the first heartbeat goes out %s after the next poll(): "+
-				"%s %s is over by then", lasts("processing", s.plan.Processing), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout))
+		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, seconds(need)+time.Second),
+			"%s. If poll() returns during a join, heartbeats resume only %s after the next poll(). By then %s (%s) has expired", lasts("processing", s.plan.Processing), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout))
 	}
 }
 
@@ -212,9 +209,8 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution) 
 		return
 	}
 	enough := seconds(need+c.HeartbeatInterval+c.FetchMaxWait) + time.Second
-	v.report(path, v.longerSession(s.plan, "less work in one call, or a longer session", s.to+sessionTimeout, enough),
-		"%s, and %s sends no heartbeats until its handler returns: %s %s is over by then, the member is removed and what it "+
-			"did is done again by another one",
+	v.report(path, v.longerSession(s.plan, "do less work per call, or raise the session timeout", s.to+sessionTimeout, enough),
+		"%s, and %s sends no heartbeats until its handler returns. The member is evicted after %s (%s), and its records are redelivered",
 		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout))
 }
 
@@ -225,9 +221,9 @@ func joinDeadline(v *view) {
 		if deadline >= timeout || !s.profile().OnJava() {
 			continue
 		}
-		v.report(s.at(maxPollInterval), cure{"one " + maxPollInterval + " for the whole group", s.set(maxPollInterval, timeout)},
-			"consumers of %s give a JoinGroup up after %s (%s and 5s), but a rebalance of group %s may last %s, the largest "+
-				"%s in it: they give up and join anew, again and again",
+		v.report(s.at(maxPollInterval), cure{"use the same " + maxPollInterval + " for the whole group", s.set(maxPollInterval, timeout)},
+			"consumers of %s time out a JoinGroup after %s (%s plus 5s). A rebalance of group %s can last %s, its "+
+				"largest %s, so they time out and rejoin repeatedly",
 			s.fleet.Name, in(deadline), maxPollInterval, s.plan.Group, in(timeout), maxPollInterval)
 	}
 }

@@ -11,22 +11,22 @@ import (
 
 func noExpectation(v *view) {
 	if len(v.Expectations) == 0 {
-		v.report("", cure{instead: "an [[expect]] with a number that matters to you, such as rebalances(" + v.groups[0].name + ") <= 3"},
-			"nothing is expected of this scenario: simulate check passes whatever happens")
+		v.report("", cure{instead: "add an [[expect]] table, such as rebalances(" + v.groups[0].name + ") <= 3"},
+			"the scenario has no expectations, so simulate check always passes")
 	}
 }
 
 func expectationDecidesNothing(v *view) {
 	for i := range v.Expectations {
 		e := &v.Expectations[i]
-		verdict := "always holds"
+		verdict := "always passes"
 		switch always, never := decided(e, v.Duration); {
 		case never:
-			verdict = "can never hold"
+			verdict = "always fails"
 		case !always:
 			continue
 		}
-		v.report(fmt.Sprintf("expect[%d].that", i), cure{instead: "a bound that a bad run would break"}, "%s %s, whatever happens", e.That, verdict)
+		v.report(fmt.Sprintf("expect[%d].that", i), cure{instead: "choose a limit that separates good runs from bad ones"}, "%s %s", e.That, verdict)
 	}
 }
 
@@ -70,8 +70,8 @@ func observed(e *scenario.Expectation, duration time.Duration) time.Duration {
 
 func stuckAfterLongerThanRun(v *view) {
 	if v.StuckAfter >= v.Duration {
-		v.report("stuck-after", cure{"the longest wait that you accept", setTo("stuck-after", min(30*time.Second, v.Duration/2))},
-			"stuck-after is %s and the run lasts %s: nothing can count as stuck", in(v.StuckAfter), in(v.Duration))
+		v.report("stuck-after", cure{"set stuck-after to the longest wait that you accept", setTo("stuck-after", min(30*time.Second, v.Duration/2))},
+			"stuck-after is %s but the run lasts %s, so no rebalance can count as stuck", in(v.StuckAfter), in(v.Duration))
 	}
 }
 
@@ -87,8 +87,8 @@ func runEndsBeforeRefresh(v *view) {
 			if !slices.Contains(v.read(g), e.Topic) || need <= v.Duration {
 				continue
 			}
-			v.report(eventKey(i, "at"), cure{"a run that lasts beyond the refresh", setTo("duration", seconds(need)+time.Minute)},
-				"consumers of group %s learn of it when they refresh their metadata, up to %s later; the run ends %s after it, perhaps before anything happens",
+			v.report(eventKey(i, "at"), cure{"extend the run past the metadata refresh", setTo("duration", seconds(need)+time.Minute)},
+				"consumers of group %s notice this change at their next metadata refresh, up to %s later. The run ends %s after the change",
 				g.name, in(f.Plan.Config.MetadataMaxAge), in(v.Duration-e.At))
 		}
 	}
@@ -106,8 +106,8 @@ func runEndsBeforeEviction(v *view) {
 			if e.At+session < v.Duration || v.startsAgain(e.At, f) {
 				continue
 			}
-			v.report(eventKey(i, "at"), cure{"a run that lasts beyond the session", setTo("duration", seconds(e.At+session)+time.Minute)},
-				"the coordinator removes a killed member of %s when its session is over, %s after its last heartbeat; the run ends %s after the kill, before the rebalance",
+			v.report(eventKey(i, "at"), cure{"extend the run past the session timeout", setTo("duration", seconds(e.At+session)+time.Minute)},
+				"a killed member of %s is evicted %s after its last heartbeat. The run ends %s after the kill, before the rebalance",
 				f.Name, in(session), in(v.Duration-e.At))
 		}
 	}

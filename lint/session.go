@@ -27,9 +27,9 @@ func sessionOutsideBounds(v *view) {
 			continue
 		}
 		near := min(max(session, least), most)
-		v.report(s.at(sessionTimeout), cure{"a session between the two, or other bounds of the broker", s.set(sessionTimeout, near)},
-			"%s %s is outside of what the broker takes, group.min.session.timeout.ms %s to group.max.session.timeout.ms %s: "+
-				"JoinGroup is answered INVALID_SESSION_TIMEOUT and %s never joins",
+		v.report(s.at(sessionTimeout), cure{"choose a session timeout in that range, or change the broker's limits", s.set(sessionTimeout, near)},
+			"%s (%s) is outside the range from group.min.session.timeout.ms (%s) to group.max.session.timeout.ms (%s). "+
+				"%s gets INVALID_SESSION_TIMEOUT and never joins",
 			sessionTimeout, in(session), in(least), in(most), s.fleet.Name)
 	}
 }
@@ -44,8 +44,8 @@ func heartbeatNearSession(v *view) {
 		if third >= time.Second {
 			third = third.Truncate(time.Second)
 		}
-		v.report(s.at(heartbeat), cure{"at most a third of the session", s.set(heartbeat, third.Truncate(time.Millisecond))},
-			"%s %s is more than a third of %s %s: %s late in a row and the coordinator removes the member",
+		v.report(s.at(heartbeat), cure{"lower the heartbeat interval to a third of the session timeout or less", s.set(heartbeat, third.Truncate(time.Millisecond))},
+			"%s (%s) is more than a third of %s (%s). The member is evicted after missing only %s",
 			heartbeat, in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout),
 			metrics.Plural(max(int(c.SessionTimeout/max(c.HeartbeatInterval, 1)), 1), "heartbeat"))
 	}
@@ -59,9 +59,8 @@ func sessionBelowRequestTimeout(v *view) {
 		if !s.profile().OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
-		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "a session of "+in(need)+", or a shorter "+requestTimeout, s.to+sessionTimeout, need),
-			"a connection to the coordinator that dies without a word is noticed after %s + %s, %s, and made anew in up to %s; "+
-				"%s %s is over by then",
+		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout to "+in(need)+", or lower "+requestTimeout, s.to+sessionTimeout, need),
+			"detecting a dead coordinator connection takes %s + %s (%s), and reconnecting up to %s more. By then %s (%s) has expired",
 			heartbeat, requestTimeout, in(noticed), in(c.ReconnectMax), sessionTimeout, in(c.SessionTimeout))
 	}
 }
@@ -81,9 +80,9 @@ func sessionShorterThanOutage(v *view) {
 				continue
 			}
 			enough := seconds(need) + time.Second
-			v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "a session of "+in(enough), "fleet."+f.Name+".config."+sessionTimeout, enough),
-				"%s; with up to %s since the last heartbeat that is no less than %s %s of %s: "+
-					"the coordinator may remove the member, which joins again: two rebalances",
+			v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), "fleet."+f.Name+".config."+sessionTimeout, enough),
+				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. The member may be evicted and "+
+					"rejoin, which causes two rebalances",
 				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout), f.Name)
 		}
 	}
@@ -95,9 +94,8 @@ func heartbeatAboveStuckAfter(v *view) {
 		if h < v.StuckAfter {
 			continue
 		}
-		v.report(s.at(heartbeat), cure{"a heartbeat well below stuck-after", s.set(heartbeat, min(3*time.Second, v.StuckAfter/2).Truncate(time.Millisecond))},
-			"members learn of a rebalance from the answer to their next heartbeat, up to %s %s late; a group that waits longer "+
-				"than stuck-after, %s, counts as stuck", heartbeat, in(h), in(v.StuckAfter))
+		v.report(s.at(heartbeat), cure{"set the heartbeat interval well below stuck-after", s.set(heartbeat, min(3*time.Second, v.StuckAfter/2).Truncate(time.Millisecond))},
+			"members take up to %s (%s) to learn of a rebalance, but a rebalance counts as stuck after %s (stuck-after)", heartbeat, in(h), in(v.StuckAfter))
 	}
 }
 
@@ -113,11 +111,11 @@ func unequalSessions(v *view) {
 		if mine == theirs {
 			continue
 		}
-		text := fmt.Sprintf("%s of group %s has %s %s, %s has %s", s.fleet.Name, s.plan.Group, sessionTimeout, in(mine), other.fleet.Name, in(theirs))
+		text := fmt.Sprintf("%s of group %s has %s %s, but %s has %s", s.fleet.Name, s.plan.Group, sessionTimeout, in(mine), other.fleet.Name, in(theirs))
 		if s.fleet == other.fleet {
 			text = fmt.Sprintf("some members of %s have %s %s, others %s", s.fleet.Name, sessionTimeout, in(mine), in(theirs))
 		}
-		v.report(s.at(sessionTimeout), cure{"one session for the whole group", s.set(sessionTimeout, theirs)},
-			"%s: how long a dead member keeps its partitions depends on which one dies", text)
+		v.report(s.at(sessionTimeout), cure{"use the same session timeout for the whole group", s.set(sessionTimeout, theirs)},
+			"%s. Failure detection time depends on which member fails", text)
 	}
 }

@@ -73,18 +73,18 @@ func (v *view) awayTooLong(path string, f *scenario.Fleet, away time.Duration) {
 		return
 	}
 	need := seconds(away+c.HeartbeatInterval) + time.Second
-	v.report(path, v.longerSession(&f.Plan, "a session longer than the restart", "fleet."+f.Name+".config."+sessionTimeout, need),
-		"a static member of %s is away for %s (down and boot, p99.9) and its last heartbeat up to %s older, but its session "+
-			"lasts %s: the coordinator removes it, and the restart costs the two rebalances that the static id was to spare",
+	v.report(path, v.longerSession(&f.Plan, "raise the session timeout above the restart time", "fleet."+f.Name+".config."+sessionTimeout, need),
+		"a static member of %s is down for %s (down plus boot, p99.9), and its last heartbeat can be %s older. Its "+
+			"session expires after %s, so the restart causes two rebalances",
 		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
 
 func staticMemberLeaves(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
 		if f.Static && leaves(e, f) {
-			v.report(eventKey(i, "group-membership-operation"), cure{"DEFAULT, with which static members stay",
+			v.report(eventKey(i, "group-membership-operation"), cure{"use DEFAULT, which keeps static members in the group",
 				fmt.Sprintf("event.%d.group-membership-operation=DEFAULT", i+1)},
-				"close() with LEAVE_GROUP takes static members of %s out of the group: each restart costs two rebalances, as without a static id", f.Name)
+				"close() with LEAVE_GROUP removes static members of %s from the group, so each restart causes two rebalances", f.Name)
 		}
 	})
 }
@@ -105,12 +105,12 @@ func staticMemberGone(v *view) {
 			if !f.Static || !shrinks && (e.Do != scenario.Stop || leaves(e, f) || v.startsAgain(e.At, f)) || v.removed(e.At, f.Plan.Group) {
 				continue
 			}
-			c := cure{instead: "close() with LEAVE_GROUP (KIP-1092), or do = \"remove-members\" after it, as an administrator can"}
+			c := cure{instead: `close with LEAVE_GROUP (KIP-1092), or follow the stop with do = "remove-members"`}
 			if e.Do == scenario.Stop && v.takeCloseOptions(e.Who) {
 				c.set = fmt.Sprintf("event.%d.group-membership-operation=LEAVE_GROUP", i+1)
 			}
 			v.report(eventKey(i, "do"), c,
-				"static members of %s that are stopped for good stay in the group until their session is over: nobody reads their partitions for up to %s",
+				"stopped static members of %s stay in the group until their sessions expire. Their partitions are not consumed for up to %s",
 				f.Name, in(f.Plan.Config.SessionTimeout))
 		}
 	}
@@ -139,9 +139,9 @@ func staticIDChanges(v *view) {
 		}
 		for _, at := range v.fleetsOf(e.Who) {
 			if f := &v.Fleets[at]; f.Static {
-				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "the same id at each start"},
-					"%s starts with another group.instance.id than before: the coordinator knows a new member, and its old id keeps its "+
-						"partitions until its session of %s is over", e.Who[0].Name, in(f.Plan.Config.SessionTimeout))
+				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "keep the instance ID across restarts"},
+					"%s restarts with a different group.instance.id and joins as a new member. The old member keeps its "+
+						"partitions until its %s session timeout expires", e.Who[0].Name, in(f.Plan.Config.SessionTimeout))
 			}
 		}
 	}
@@ -152,9 +152,8 @@ var randomSuffix = regexp.MustCompile(`-[bcdf0-9ghjklmnpqrstvwxz]{8,10}-[bcdfghj
 	`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-\d+)?$`)
 
 func staticIDRandom(v *view) {
-	const text = "the static id %s looks as if a part of it were drawn anew for each process: after a deployment nobody has the old ids, " +
-		"and each keeps its partitions until its session is over"
-	c := cure{instead: "ids that outlive the process, such as the names of a StatefulSet's pods"}
+	const text = "instance ID %s looks randomly generated. After a deployment, each old ID keeps its partitions until its session expires"
+	c := cure{instead: "use stable IDs, such as StatefulSet pod names"}
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.Static && randomSuffix.MatchString(f.Name) {
 			v.report(fleetKey(i, "name"), c, text, f.Member(1))
@@ -181,9 +180,9 @@ func instanceIDTaken(v *view) {
 		}
 		for _, at := range v.fleetsOf(e.Who) {
 			if v.Fleets[at].Plan.Group == v.Fleets[owner].Plan.Group {
-				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "an id of its own for each process"},
-					"%s starts with the group.instance.id of %s, which runs: the one that was there is fenced with FENCED_INSTANCE_ID, "+
-						"which is fatal, and its partitions have two readers until it notices", e.Who[0].Name, *e.Instance)
+				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "give each process a unique instance ID"},
+					"%s starts with the group.instance.id of the running member %s. That member fails with FENCED_INSTANCE_ID. "+
+						"Until it notices, both consume the same partitions", e.Who[0].Name, *e.Instance)
 			}
 		}
 	}
@@ -231,8 +230,8 @@ func restartWithoutStaticIDs(v *view) {
 		if e.Do != scenario.RollingRestart || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
 			return
 		}
-		c := cure{"static ids, with a session longer than one restart", v.staticSet(f)}
-		v.report(eventKey(i, "do"), c, "%s of %s restart in %d steps, and in each of them somebody leaves and joins again: up to %d rebalances",
+		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f)}
+		v.report(eventKey(i, "do"), c, "%s of %s restart in %d steps. Each step has a leave and a join, which causes up to %d rebalances in total",
 			metrics.Plural(f.Count, "dynamic member"), f.Name, batches, 2*batches)
 	})
 }
@@ -248,9 +247,9 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
-		v.report(eventKey(i, "do"), cure{"a process that leaves its group when it ends, or static ids", v.staticSet(f)},
-			"members of %s end without LeaveGroup and come back after about %s under new member ids; their session lasts %s, and "+
-				"the rebalance waits for the old ones, up to %s", f.Name, in(back), in(c.SessionTimeout), in(wait))
+		v.report(eventKey(i, "do"), cure{"leave the group on shutdown, or use static membership", v.staticSet(f)},
+			"members of %s exit without LeaveGroup and return after about %s with new member IDs. With a %s session "+
+				"timeout, the stale members block the rebalance for up to %s", f.Name, in(back), in(c.SessionTimeout), in(wait))
 	})
 }
 
@@ -259,17 +258,17 @@ func restartGap(v *view) {
 		if e.Do != scenario.RollingRestart || !whole(e, f) || f.Count <= e.Batch {
 			return
 		}
-		need, parts, then := rare(f.Plan.Boot), "boot", "two are away at once"
+		need, parts, then := rare(f.Plan.Boot), "boot", "Two members are down at the same time"
 		if !f.Static {
 			need += f.Plan.Config.HeartbeatInterval
-			parts += ", and a heartbeat in which the others learn of it"
-			then += ", and rebalances run into one another"
+			parts += " plus one heartbeat interval"
+			then += ", and their rebalances overlap"
 		}
 		if e.Gap >= need {
 			return
 		}
-		v.report(eventKey(i, "gap"), cure{"a gap of " + in(seconds(need)), setTo(fmt.Sprintf("event.%d.gap", i+1), seconds(need))},
-			"the next member of %s stops %s after the start of the one before, which may take %s until it has joined (%s): %s",
+		v.report(eventKey(i, "gap"), cure{"raise the gap to " + in(seconds(need)), setTo(fmt.Sprintf("event.%d.gap", i+1), seconds(need))},
+			"the next member of %s stops %s after the previous one starts, but joining can take %s (%s). %s",
 			f.Name, in(e.Gap), in(need), parts, then)
 	})
 }

@@ -60,17 +60,17 @@ func (v *view) suppress(disabled []string) {
 // unused reports a comment that takes nothing back.
 func (v *view) unused(s suppression) {
 	rule, _ := Find(unusedSuppression)
-	f := Finding{Rule: rule, Line: s.Line, Column: s.Column, Instead: "# lint:ignore RULE reason, in the line of the finding or above it"}
+	f := Finding{Rule: rule, Line: s.Line, Column: s.Column, Instead: "write # lint:ignore RULE reason on or above the line of the finding"}
 	_, known := Find(s.rule)
 	switch {
 	case s.rule == "":
 		f.Text = "this comment names no rule"
 	case !known:
-		f.Text = "there is no rule " + strconv.Quote(s.rule) + scenario.DidYouMean(s.rule, IDs())
+		f.Text = "unknown rule " + strconv.Quote(s.rule) + scenario.DidYouMean(s.rule, IDs())
 	case s.reason == "":
-		f.Text = "this comment gives no reason, and so ignores nothing"
+		f.Text = "this comment has no effect, because it gives no reason"
 	default:
-		f.Text, f.Instead = s.rule+" finds nothing here that this comment could ignore", "no comment"
+		f.Text, f.Instead = s.rule+" has no finding here to suppress", "delete the comment"
 	}
 	v.found = append(v.found, f)
 }

@@ -177,10 +177,10 @@ func setTo(key string, d time.Duration) string {
 func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Duration) cure {
 	profile, _ := consumers.FindProfile(p.Client)
 	if most := p.Config.MaxPollInterval; profile.PollCoversSession && d > most {
-		return cure{instead: instead + ", for which " + maxPollInterval + " (" + in(most) + ") is too short"}
+		return cure{instead: instead + "; a longer session timeout needs a higher " + maxPollInterval + " (" + in(most) + ")"}
 	}
 	if most := v.Broker.MaxSessionTimeout; d > most {
-		return cure{instead: instead + ", for which group.max.session.timeout.ms (" + in(most) + ") is too short"}
+		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
 	return cure{instead, setTo(key, d)}
 }

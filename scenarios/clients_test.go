@@ -13,7 +13,7 @@ import (
 	"simulate/sim/scenario"
 )
 
-// asked is what docs/clients.md shows of a run, from the minute in which something happens on.
+// asked is what docs/reference/clients.md shows of a run, from the minute in which something happens on.
 const asked = `
 [[expect]]
 that = "rebalances(orders) >= 0"
@@ -26,7 +26,7 @@ that = "unassigned(orders) >= 0s"
 from = "1m"
 `
 
-// TestClientsPage holds that docs/clients.md tells what each client makes of the scenarios in clients, with the
+// TestClientsPage holds that docs/reference/clients.md tells what each client makes of the scenarios in clients, with the
 // figures that are measured.
 func TestClientsPage(t *testing.T) {
 	prose, err := os.ReadFile("testdata/clients-page.md")
@@ -53,7 +53,7 @@ func TestClientsPage(t *testing.T) {
 		fmt.Fprintf(&table, "%d. `%s`: %s\n", i+1, name, load(t, name).Scenario.Description)
 	}
 	page := strings.Replace(string(prose), "{{table}}\n", table.String(), 1)
-	compareGolden(t, "../docs/clients.md", page+rest.String())
+	compareGolden(t, "../docs/reference/clients.md", page+rest.String())
 }
 
 // measured runs a scenario with a client: rebalances, the longest that the group waited for its members, and for how
@@ -64,7 +64,9 @@ func measured(t *testing.T, name, client string) string {
 	var got []string
 	for _, e := range all[len(all)-strings.Count(asked, "[[expect]]"):] {
 		text := shown(e)
-		if d, err := time.ParseDuration(text); err == nil && d > 0 {
+		if d, err := time.ParseDuration(text); err == nil && strings.HasPrefix(e.That, "unassigned") {
+			text = fmt.Sprintf("%.1f", d.Seconds())
+		} else if err == nil && d > 0 {
 			text = metrics.Duration(d.Round(100 * time.Millisecond))
 		}
 		got = append(got, text)
@@ -85,11 +87,14 @@ func describe(t *testing.T, w *bytes.Buffer, c scenario.Client) {
 	if len(c.Remember) != 3 {
 		t.Errorf("client %s has %d surprises to remember, want 3", c.Name, len(c.Remember))
 	}
-	fmt.Fprintf(w, "\n## %s\n\n%s. `simulate clients %s` lists its settings, and what is modelled.\n\n", c.Name, c.About, c.Name)
+	fmt.Fprintf(w, "\n## %s\n\n%s.\n\n", c.Name, c.About)
 	for i, text := range c.Remember {
 		fmt.Fprintf(w, "%d. %s\n", i+1, text)
 	}
 	if len(c.NotModelled) > 0 {
-		fmt.Fprintf(w, "\nNot modelled: %s.\n", strings.Join(c.NotModelled, "; "))
+		w.WriteString("\nNot modelled:\n\n")
+	}
+	for _, text := range c.NotModelled {
+		fmt.Fprintf(w, "- %s\n", strings.TrimPrefix(text, c.Name+": "))
 	}
 }

@@ -16,7 +16,7 @@ type turn struct {
 	fails bool
 }
 
-var turnLine = regexp.MustCompile(`(?m)^#   (--set \S+(?: --set \S+)*) +(.+)$`)
+var turnLine = regexp.MustCompile(`(?m)^#   (--set \S+(?: --set \S+)*)\n# {7}(.+)$`)
 
 // turns reads the settings that a family lists.
 func turns(text string) []turn {

@@ -35,7 +35,7 @@ client = "java-2.8"
 		t.Fatal(err)
 	}
 	list := missing(loaded.Scenario)
-	for prefix, want := range map[string]int{"streams:": 1, "java-2.8 ": 1, "connect:": 0, "TLS": 1} {
+	for prefix, want := range map[string]int{"streams:": 1, "java-2.8: ": 1, "connect:": 0, "TLS": 1} {
 		got := 0
 		for _, text := range list {
 			if strings.HasPrefix(text, prefix) {

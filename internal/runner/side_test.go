@@ -71,7 +71,7 @@ func TestReadTraceErrors(t *testing.T) {
 		{header, `f.jsonl: the last line is no "run-ended", so the file is only a part of a trace; record it again, or copy it whole`},
 		{whole[:len(whole)-9], `f.jsonl:4: the file ends in the middle of a line; record it again, or copy it whole`},
 		{header[:40], `f.jsonl:1: the file ends in the middle of a line; record it again, or copy it whole`},
-		{header + `{"at_ms":5}`, `f.jsonl:2: the event has no kind; write "kind":"group-became" or another one`},
+		{header + `{"at_ms":5}`, `f.jsonl:2: the event has no kind; add one such as "kind":"group-became"`},
 		{header + `{"at_ms":` + "\n" + first, `f.jsonl:2: not JSON: unexpected EOF`},
 		{strings.Replace(header, "trace/1", "trace/9", 1) + first, `f.jsonl:1: the schema is "simulate.trace/9"; this version reads "simulate.trace/1"`},
 		{`{"schema": "simulate.run/1"}`, `f.jsonl:1: the schema is "simulate.run/1"; this version reads "simulate.trace/1"`},

@@ -12,7 +12,7 @@ import (
 
 // ErrOtherRecord says that a record of the offsets topic belongs to a newer kind of group. Kafka's
 // coordinator skips what it does not know.
-var ErrOtherRecord = errors.New("coordinator: the record is neither a classic group's nor an offset's")
+var ErrOtherRecord = errors.New("coordinator: the record is not a classic group or offset record")
 
 // Decode returns the record with these bytes; a nil value is a tombstone. It reads every version that a
 // broker has ever written. The error is ErrOtherRecord, or says what is malformed, which fails a load. The
@@ -46,7 +46,7 @@ func DecodeMarker(key []byte, producerID int64, producerEpoch int16) (Transactio
 	case 1:
 		m.Commit = true
 	default:
-		return m, fmt.Errorf("coordinator: control record of type %d ends no transaction", kind)
+		return m, fmt.Errorf("coordinator: control record of type %d is not a transaction marker", kind)
 	}
 	return m, nil
 }
@@ -105,7 +105,7 @@ func readValue(v interface{ ReadFrom([]byte) error }, value []byte, latest uint1
 		return fmt.Errorf("value %x is too short for a version", value)
 	}
 	if version := binary.BigEndian.Uint16(value); version > latest {
-		return fmt.Errorf("value version %d is not known; the latest is %d", version, latest)
+		return fmt.Errorf("unknown value version %d; the latest is %d", version, latest)
 	}
 	return v.ReadFrom(value)
 }

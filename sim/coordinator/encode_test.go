@@ -199,7 +199,7 @@ func TestDecodeErrors(t *testing.T) {
 		{[]byte{0}, nil, "coordinator: key 00 is too short for a version"},
 		{offset[:5], nil, "coordinator: offset key 0001000167: response did not contain enough data to be valid"},
 		{group[:3], nil, "coordinator: group key 000200: response did not contain enough data to be valid"},
-		{group, []byte{0, 5}, `coordinator: group "g": value version 5 is not known; the latest is 4`},
+		{group, []byte{0, 5}, `coordinator: group "g": unknown value version 5; the latest is 4`},
 		{group, []byte{0}, `coordinator: group "g": value 00 is too short for a version`},
 		{offset, []byte{0, 4, 1}, `coordinator: offset of group "g": response did not contain enough data to be valid`},
 	}

@@ -56,25 +56,24 @@ type AnomalyDefinition struct {
 var AnomalyDefinitions = [...]AnomalyDefinition{
 	LongRebalance: {"rebalancing-too-long",
 		"the group is in PreparingRebalance or CompletingRebalance for longer than `limit` without a break"},
-	LongCompleting: {"completing-too-long", "a stay in CompletingRebalance is longer than `limit`"},
-	LongEmpty:      {"empty-too-long", "a stay in Empty is longer than `limit`"},
-	Frequent:       {"frequent-rebalances", "at least `count` rebalances in a row begin within `within`"},
-	Storm:          {"rebalance-storm", "at least `count` rebalances in a row begin with a mean interval shorter than `interval`"},
+	LongCompleting: {"completing-too-long", "the group remains in CompletingRebalance for longer than `limit`"},
+	LongEmpty:      {"empty-too-long", "the group remains Empty for longer than `limit`"},
+	Frequent:       {"frequent-rebalances", "at least `count` rebalances start in a period of `within`"},
+	Storm:          {"rebalance-storm", "at least `count` consecutive rebalances start with a mean interval shorter than `interval`"},
 	GhostMembers: {"ghost-members",
-		"a member that no running process goes by (its process ended without leaving, or goes by another id), or an id " +
-			"that was handed out and not used, counts at the coordinator for longer than `limit`"},
+		"a stale member or an unused member ID stays registered for longer than `limit`; a member is stale if its " +
+			"process exited without leaving or now uses another ID"},
 	FlappingMember: {"flapping-member",
-		"one process is added to its group at least `count` times within `within`, replacements of static members included"},
+		"one process is added to its group at least `count` times in a period of `within`, including replacements of a static member"},
 	LeaderChurn: {"leader-churn",
-		"at least `count` times within `within` another process is elected leader than the one before; the first election is none"},
+		"the group leader changes at least `count` times in a period of `within`, excluding the first election"},
 	GenerationLoop: {"generation-loop",
-		"at least `count` rebalances in a row between which the group is never Stable or Empty for as long as `rest`"},
+		"at least `count` rebalances occur back to back, with less than `rest` in Stable or Empty between them"},
 	Imbalance: {"assignment-imbalance",
-		"for longer than `limit` of one stay in Stable, a member holds at least two partitions more than another one that " +
-			"subscribes to the same topics, and more than `ratio` times as many"},
+		"for longer than `limit` in Stable, a member owns at least two more partitions than another with the same " +
+			"subscription, and more than `ratio` times as many"},
 	ViciousCircle: {"vicious-circle",
-		"at least `count` times in a row members leave because max.poll.interval.ms ran out, each time with a lag that is no " +
-			"smaller than the time before"},
+		"members exceed max.poll.interval.ms and leave at least `count` times in a row, and the lag does not shrink from one time to the next"},
 }
 
 func (k AnomalyKind) String() string { return AnomalyDefinitions[k].Name }

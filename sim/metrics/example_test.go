@@ -29,5 +29,5 @@ func Example() {
 	// Output:
 	// rebalances 1 <nil>
 	// stuck 1 <nil>
-	// leader 0 nobody leads orders
+	// leader 0 orders has no leader
 }

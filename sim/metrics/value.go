@@ -110,17 +110,17 @@ func (g *Group) sampled(d Definition) (Value, error) {
 		return counted(int(g.Generation)), nil
 	case "leader":
 		if g.Leader.Member == "" {
-			return Value{}, fmt.Errorf("nobody leads %s", g.Name)
+			return Value{}, fmt.Errorf("%s has no leader", g.Name)
 		}
 		return Value{Type: NameType, Name: g.Leader.String()}, nil
 	case "lag", "max_lag", "redelivered":
 		if g.Records == nil {
-			return Value{}, fmt.Errorf("no topic of %s holds records; give it a rate", g.Name)
+			return Value{}, fmt.Errorf("the topics of %s have no records; set rate in [[topic]]", g.Name)
 		}
 		return g.Records.value(d.Name), nil
 	case "unassigned":
 		if !g.Assigned {
-			return Value{}, fmt.Errorf("no join phase of %s ended; unassigned time counts from the first one on", g.Name)
+			return Value{}, fmt.Errorf("%s never completed a join phase; unassigned time counts from the end of the first one", g.Name)
 		}
 		return Value{Type: PartitionSeconds, Duration: g.Unassigned}, nil
 	case "downtime":
@@ -152,7 +152,7 @@ func (g *Group) ofState(d Definition, arg string, observed time.Duration) (Value
 		return lasting(g.Longest[state]), nil
 	}
 	if observed == 0 {
-		return Value{}, fmt.Errorf("no time passed; there is no share of it")
+		return Value{}, fmt.Errorf("the observed time is 0s, so the share is undefined")
 	}
 	return Value{Type: ShareType, Share: g.Share[state]}, nil
 }

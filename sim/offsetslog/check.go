@@ -37,14 +37,14 @@ func checkGroup(r coordinator.GroupMetadataRecord) error {
 	for _, m := range r.Members {
 		switch {
 		case known[m.Member]:
-			return wrong("member %q is there twice", m.Member)
+			return wrong("member %q is listed twice", m.Member)
 		case m.SessionTimeoutMs < 0 || m.RebalanceTimeoutMs < -1:
 			return wrong("a timeout of member %q is negative", m.Member)
 		}
 		known[m.Member] = true
 	}
 	if len(r.Members) > 0 && (!known[r.Leader] || r.Protocol == "") {
-		return wrong("it has members but no leader among them or no protocol")
+		return wrong("it has members but no valid leader or no protocol")
 	}
 	return nil
 }

@@ -99,11 +99,11 @@ func TestRefusedRecords(t *testing.T) {
 	}{
 		{`group "g": its timestamp is out of range`, change(func(r *coordinator.GroupMetadataRecord) { r.StateTimestampMs = -2 })},
 		{`group "g": generation -1 is negative`, change(func(r *coordinator.GroupMetadataRecord) { r.Generation = -1 })},
-		{`group "g": member "a-1" is there twice`, change(func(r *coordinator.GroupMetadataRecord) { r.Members[1].Member = "a-1" })},
+		{`group "g": member "a-1" is listed twice`, change(func(r *coordinator.GroupMetadataRecord) { r.Members[1].Member = "a-1" })},
 		{`group "g": a timeout of member "b-1" is negative`, change(func(r *coordinator.GroupMetadataRecord) { r.Members[1].SessionTimeoutMs = -1 })},
 		{`group "g": a timeout of member "b-1" is negative`, change(func(r *coordinator.GroupMetadataRecord) { r.Members[1].RebalanceTimeoutMs = -2 })},
-		{`group "g": it has members but no leader among them or no protocol`, change(func(r *coordinator.GroupMetadataRecord) { r.Leader = "c-1" })},
-		{`group "g": it has members but no leader among them or no protocol`, change(func(r *coordinator.GroupMetadataRecord) { r.Protocol = "" })},
+		{`group "g": it has members but no valid leader or no protocol`, change(func(r *coordinator.GroupMetadataRecord) { r.Leader = "c-1" })},
+		{`group "g": it has members but no valid leader or no protocol`, change(func(r *coordinator.GroupMetadataRecord) { r.Protocol = "" })},
 		{`offset of group "g": a timestamp is out of range`, late},
 		{`offset of group "g": a timestamp is out of range`, expired},
 	} {

@@ -58,11 +58,11 @@ func (r *reader) header(text []byte) {
 	case len(text) == 0:
 		r.wrong("the file is empty; an offsets log begins with a line that names its schema, %q", Schema)
 	case err == nil && h.Schema != Schema, err != nil && !strings.Contains(string(text), Schema):
-		r.wrong("no offsets log: the first line does not name the schema %q", Schema)
+		r.wrong("not an offsets log: the first line must name the schema %q", Schema)
 	case err != nil:
 		r.wrong("%v", err)
 	case h.Partitions != r.partitions:
-		r.wrong("offsets_partitions is %d; offsets.topic.num.partitions of the scenario is %d", h.Partitions, r.partitions)
+		r.wrong("offsets_partitions is %d, but the scenario's offsets.topic.num.partitions is %d", h.Partitions, r.partitions)
 	}
 }
 
@@ -78,10 +78,10 @@ func (r *reader) entry(text []byte) {
 		r.wrong("the line has no key")
 		return
 	case l.Value == nil:
-		r.wrong("the line has no value; that of a tombstone is null")
+		r.wrong("the line has no value; use null for a tombstone")
 		return
 	case err != nil:
-		r.wrong("value is no base64")
+		r.wrong("value is not valid base64")
 		return
 	}
 	record, err := coordinator.Decode(l.Key, value)
@@ -104,9 +104,9 @@ func (r *reader) add(e Entry) {
 	home := coordinator.PartitionOf(group, r.partitions)
 	switch {
 	case e.Partition != home:
-		r.wrong("partition is %d; group %q belongs to %d", e.Partition, group, home)
+		r.wrong("partition is %d, but group %q belongs to partition %d", e.Partition, group, home)
 	case e.Offset < r.next[e.Partition]:
-		r.wrong("offset is %d; the next one of partition %d is %d or more", e.Offset, e.Partition, r.next[e.Partition])
+		r.wrong("offset is %d, but the next offset of partition %d must be at least %d", e.Offset, e.Partition, r.next[e.Partition])
 	default:
 		r.next[e.Partition] = e.Offset + 1
 		r.entries = append(r.entries, e)
@@ -121,14 +121,14 @@ func strictly(text []byte, into any) error {
 		var other *json.UnmarshalTypeError
 		switch {
 		case !errors.As(err, &other):
-			return fmt.Errorf("no line of an offsets log: %s", strings.TrimPrefix(err.Error(), "json: "))
+			return fmt.Errorf("invalid offsets log line: %s", strings.TrimPrefix(err.Error(), "json: "))
 		case other.Field == "":
-			return fmt.Errorf("no line of an offsets log: %s where an object belongs", other.Value)
+			return fmt.Errorf("invalid offsets log line: found %s, expected an object", other.Value)
 		}
 		return fmt.Errorf("%s cannot be %s", other.Field, other.Value)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return errors.New("no line of an offsets log: there is more than one object")
+		return errors.New("invalid offsets log line: more than one object")
 	}
 	return nil
 }

@@ -65,12 +65,12 @@ func (v *validator) checkCommit(path string, e *Event) {
 	who, group, topics := v.given(path+".who") || len(e.Who) > 0, v.given(path+".group"), v.given(path+".topics") || len(e.Topics) > 0
 	switch {
 	case who && group:
-		v.wrongKey(path+".group", "commit takes who, the members that commit, or group and topics, for a commit from outside; not both")
+		v.wrongKey(path+".group", "commit cannot have both who and group; use who for a member's commit, or group and topics for an admin commit")
 	case who && topics:
-		v.wrongKey(path+".topics", "a member commits what is assigned to it; topics go with group, for a commit from outside")
+		v.wrongKey(path+".topics", "a member commits its assigned partitions; use topics only with group, for an admin commit")
 	case group && !topics:
-		v.wrongKey(path+".group", "commit of a group needs topics: %s", meaning("topics"))
+		v.wrongKey(path+".group", "commit with group needs topics: %s", meaning("topics"))
 	case !who && !group:
-		v.wrongKey(path, "commit needs who, the members that commit, or group and topics, for a commit from outside")
+		v.wrongKey(path, "commit needs who for a member's commit, or group and topics for an admin commit")
 	}
 }

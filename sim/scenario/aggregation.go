@@ -69,7 +69,7 @@ func (c *cast) parseAggregated(e *Expectation, name, inner, rest string) (proble
 		return problem
 	}
 	if c.replications == 1 {
-		return fmt.Sprintf("%s(...) is over replications, and there is one; write replications = 100, or another number, at the top of the file",
+		return fmt.Sprintf("%s(...) needs more than one run; add a line such as replications = 100 at the top of the file",
 			name)
 	}
 	return ""
@@ -87,13 +87,13 @@ func (c *cast) inner(e *Expectation, name, inner string) (kind metrics.Type, pro
 		return metrics.ShareType, problem
 	}
 	if compares {
-		return 0, fmt.Sprintf("%s(...) takes a metric and no comparison; only fraction(...) takes one", name)
+		return 0, fmt.Sprintf("%s(...) takes a metric; only fraction(...) takes a comparison", name)
 	}
 	d, problem := c.metric(inner, &e.Query)
 	switch {
 	case problem != "":
 	case d.Type == metrics.StateType, d.Type == metrics.NameType:
-		problem = fmt.Sprintf("%s has no order and no %s; write fraction(%s == ...) >= 95%%", inner, name, inner)
+		problem = fmt.Sprintf("%s is not numeric, so it has no %s; write fraction(%s == ...) >= 95%%", inner, name, inner)
 	case d.Type == metrics.CountType && e.Over.Kind == OfMean:
 		return metrics.NumberType, ""
 	}
@@ -115,5 +115,5 @@ func aggregationNamed(name string) (p metrics.Percentile, k AggregationKind, pro
 			return metrics.Percentile(n), OfPercentile, ""
 		}
 	}
-	return 0, InEach, fmt.Sprintf("%s is no percentile; write one such as p95 or p99.9, and min or max for the ends", quote(name))
+	return 0, InEach, fmt.Sprintf("%s is not a valid percentile; write one such as p95 or p99.9, or use min or max", quote(name))
 }

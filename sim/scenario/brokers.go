@@ -58,7 +58,7 @@ func (l *loader) eventError(t *table) wire.Err {
 	}
 	err, ok := wire.ParseErr(name)
 	if !ok || !slices.Contains(logErrors, err) {
-		l.wrong(t.at("error"), "no log answers %s; write one of %s", quote(name), strings.Join(logErrorNames(), ", "))
+		l.wrong(t.at("error"), "%s is not a log write error; write one of %s", quote(name), strings.Join(logErrorNames(), ", "))
 	}
 	return err
 }
@@ -75,7 +75,7 @@ func logErrorNames() []string {
 func (v *validator) checkBroker(path string, e *Event) {
 	switch n := v.s.Brokers; {
 	case e.Do == MoveCoordinator && n == 1:
-		v.wrong(path+".do", "move-coordinator needs several brokers; write count in [brokers]")
+		v.wrong(path+".do", "move-coordinator needs at least two brokers; set count in [brokers]")
 	case int(e.Broker) > n && !v.bad[path+".broker"]:
 		v.wrong(path+".broker", "no broker %d; [brokers] has a count of %d", e.Broker, n)
 	}

@@ -10,17 +10,17 @@ import (
 
 // otherSettings are those that no Java consumer has, in the order in which they are printed.
 var otherSettings = []setting[consumers.Config]{
-	{key: "rebalance.timeout.ms", means: "how long the group waits for the member in a rebalance", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.RebalanceTimeout }},
-	{key: "Consumer.Group.Rebalance.Retry.Backoff", means: "how long a join that failed waits before the next one", least: 0, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.JoinRetryBackoff }},
-	{key: "BlockRebalanceOnPoll", means: "whether a rebalance waits until the application has handled what it has polled", truth: func(c *consumers.Config) *bool { return &c.BlockRebalance }},
-	{key: "fetch.max.wait.ms", means: "how long a broker keeps a fetch that finds no records", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.FetchMaxWait }},
-	{key: "retries", means: "how often it tries again before it crashes", most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.Retries }},
-	{key: "eachBatch", means: "whether the handler takes all messages of a partition at once", truth: func(c *consumers.Config) *bool { return &c.EachBatch }},
-	{key: "handlerHeartbeat", means: "how often the handler calls `heartbeat()`; 0: never", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.HandlerHeartbeat }},
-	{key: "JoinGroupBackoff", means: "how long a member waits after it could not join", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.JoinGroupBackoff }},
-	{key: "WatchPartitionChanges", means: "whether every member looks for new partitions", truth: func(c *consumers.Config) *bool { return &c.WatchPartitionChanges }},
-	{key: "PartitionWatchInterval", means: "how often it looks for them", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.PartitionWatchInterval }},
-	{key: "CommitInterval", means: "how often commits are sent; 0: one for each message, before the next is read", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.CommitInterval }},
+	{key: "rebalance.timeout.ms", means: "maximum time the group waits for this member in a rebalance", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.RebalanceTimeout }},
+	{key: "Consumer.Group.Rebalance.Retry.Backoff", means: "delay before retrying a failed join", least: 0, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.JoinRetryBackoff }},
+	{key: "BlockRebalanceOnPoll", means: "whether a rebalance waits until the application has processed the polled records", truth: func(c *consumers.Config) *bool { return &c.BlockRebalance }},
+	{key: "fetch.max.wait.ms", means: "maximum time the broker holds a fetch that finds no records", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.FetchMaxWait }},
+	{key: "retries", means: "number of retries before the consumer crashes", most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.Retries }},
+	{key: "eachBatch", means: "whether the handler receives all fetched messages of a partition at once", truth: func(c *consumers.Config) *bool { return &c.EachBatch }},
+	{key: "handlerHeartbeat", means: "interval at which the handler calls `heartbeat()`; 0 means never", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.HandlerHeartbeat }},
+	{key: "JoinGroupBackoff", means: "delay before retrying a failed join", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.JoinGroupBackoff }},
+	{key: "WatchPartitionChanges", means: "whether each member checks for new partitions", truth: func(c *consumers.Config) *bool { return &c.WatchPartitionChanges }},
+	{key: "PartitionWatchInterval", means: "interval between checks for new partitions", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.PartitionWatchInterval }},
+	{key: "CommitInterval", means: "interval between commits; 0 commits each message before reading the next", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.CommitInterval }},
 }
 
 // settingsOf returns the settings of a client: those of the Java consumer, or those that its profile lists.

@@ -29,7 +29,7 @@ func WithChanges(name string, text []byte, changes []Change) ([]byte, error) {
 		e := edit{text: text, places: file.places}
 		if !e.set(path, rest, tomlOf(c.Value)) {
 			line, column := e.places.at(e.places.find(join(path, rest)).key)
-			return nil, fmt.Errorf("%s:%d:%d: this is spelled in a way that cannot be changed; write %s = %s by hand", name, line, column, rest, c.Value)
+			return nil, fmt.Errorf("%s:%d:%d: this TOML syntax cannot be edited automatically; write %s = %s by hand", name, line, column, rest, c.Value)
 		}
 		text = e.text
 	}

@@ -137,7 +137,7 @@ func (l *loader) eventConfig(t *table, e *Event) {
 	}
 	fleets := l.cast.fleetsOfAll(e.Who)
 	if len(fleets) > 1 {
-		l.wrongKey(t.at("config"), "config needs who to name members of one fleet; these are of %s", strings.Join(fleetNamesOf(fleets), ", "))
+		l.wrongKey(t.at("config"), "with config, who must name members of one fleet; these belong to %s", strings.Join(fleetNamesOf(fleets), ", "))
 	}
 	if len(fleets) == 0 {
 		fleets = []*Fleet{{}} // who is wrong; the settings are read for their own mistakes
@@ -159,7 +159,7 @@ func (l *loader) instance(config *table, e *Event, v any) {
 	case !isText:
 		l.wrong(config.at(key), "%s is %s; write a string in quotes", key, show(v))
 	case e.Do != Start || !one && !l.bad[config.path]:
-		l.wrongKey(config.at(key), "%s can be given when one member is started, and only then", key)
+		l.wrongKey(config.at(key), "%s is allowed only in a start event for a single member", key)
 	case name != "":
 		l.checkName(config.at(key), key, name)
 	}
@@ -192,7 +192,7 @@ func (l *loader) strayKeys(t *table, v *verbSpec) {
 		switch {
 		case key == "at" || key == "do" || slices.Contains(v.keys(), key):
 		case find(eventKeys, key) != nil:
-			l.wrongKey(t.at(key), "%s takes no %s; it takes %s", v.verb, key, strings.Join(v.keys(), ", "))
+			l.wrongKey(t.at(key), "%s does not accept %s; valid keys: %s", v.verb, key, strings.Join(v.keys(), ", "))
 		default:
 			t.unknown(key, append(v.keys(), "at", "do"))
 		}

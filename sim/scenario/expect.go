@@ -57,7 +57,7 @@ func (c *cast) parse(e *Expectation) (problem string) {
 func (c *cast) compares(e *Expectation, text string) (problem string) {
 	parts := comparison.FindStringSubmatch(text)
 	if parts == nil {
-		return fmt.Sprintf("%s compares nothing; write METRIC OP VALUE, such as rebalances(GROUP) == 1", quote(text))
+		return fmt.Sprintf("%s is not a comparison; write METRIC OP VALUE, such as rebalances(GROUP) == 1", quote(text))
 	}
 	metric, op, value := parts[1], parts[2], parts[3]
 	if op == "=" {
@@ -69,7 +69,7 @@ func (c *cast) compares(e *Expectation, text string) (problem string) {
 		return problem
 	}
 	if e.Op != Equal && e.Op != NotEqual && !ordered(definition.Type) {
-		return fmt.Sprintf("%s has no order; compare it with == or !=", metric)
+		return fmt.Sprintf("%s is not numeric; compare it with == or !=", metric)
 	}
 	e.Value, problem = c.value(definition.Type, metric, value)
 	return problem
@@ -79,10 +79,10 @@ func (c *cast) compares(e *Expectation, text string) (problem string) {
 func (c *cast) metric(text string, q *metrics.Query) (d metrics.Definition, problem string) {
 	name, arguments, ok := call(text)
 	if aggregation.MatchString(name) {
-		return d, fmt.Sprintf("%s(...) is over all replications; write it once, as %s(METRIC) OP VALUE", name, name)
+		return d, fmt.Sprintf("%s(...) is an aggregation and cannot be nested; write %s(METRIC) OP VALUE", name, name)
 	}
 	if !ok {
-		return d, fmt.Sprintf("%s is no metric; write NAME(GROUP), such as rebalances(GROUP)", quote(text))
+		return d, fmt.Sprintf("%s is not a metric; write NAME(GROUP), such as rebalances(GROUP)", quote(text))
 	}
 	d, known := metrics.Find(name)
 	if !known {
@@ -101,7 +101,7 @@ func (c *cast) subject(d metrics.Definition, name string) (problem string) {
 	case d.Subject == metrics.OfGroup && !c.knowsGroup(name):
 		return c.noGroup(name)
 	case d.Subject == metrics.OfMember && c.fleet(name) != nil:
-		return fmt.Sprintf("%s is about one member; %s is a fleet", d.Name, quote(name))
+		return fmt.Sprintf("%s takes one member, but %s is a fleet", d.Name, quote(name))
 	case d.Subject == metrics.OfMember && !c.isMember(name):
 		return c.noMember(name)
 	}
@@ -115,9 +115,9 @@ func argumentProblem(d metrics.Definition, q metrics.Query, given bool) (problem
 		return fmt.Sprintf("%s needs a state, such as %s(%s, %v)", d.Name, d.Name, q.Subject, wire.PreparingRebalance)
 	case !given:
 	case d.Argument == metrics.NoArgument:
-		return fmt.Sprintf("%s takes nothing beside its %s", d.Name, subjectWord(d))
+		return fmt.Sprintf("%s takes only a %s", d.Name, subjectWord(d))
 	case !slices.Contains(known, q.Arg):
-		return fmt.Sprintf("%s cannot be about %s%s", d.Name, quote(q.Arg), oneOf(q.Arg, known))
+		return fmt.Sprintf("%s does not accept %s%s", d.Name, quote(q.Arg), oneOf(q.Arg, known))
 	}
 	return ""
 }
@@ -152,10 +152,10 @@ func metricNames() []string {
 var typeWords = map[metrics.Type]string{
 	metrics.CountType:        "is a count; compare it with a whole number, such as 3",
 	metrics.DurationType:     "is a duration; compare it with one, such as 30s",
-	metrics.PartitionSeconds: "is partitions times time; compare it with a duration, such as 30s",
+	metrics.PartitionSeconds: "is partition-time; compare it with a duration, such as 30s",
 	metrics.ShareType:        "is a share; compare it with a percentage, such as 90%",
 	metrics.StateType:        "is a state; compare it with one, such as Stable",
-	metrics.NameType:         "is a member; compare it with one",
+	metrics.NameType:         "is a member; compare it with a member name",
 	metrics.NumberType:       "is a number; compare it with one, such as 2.5",
 }
 
@@ -176,7 +176,7 @@ func (c *cast) value(kind metrics.Type, metric, text string) (v metrics.Value, p
 	case metrics.StateType:
 		v.State, ok = wire.ParseGroupState(text)
 		if hint := didYouMean(text, metrics.StateArgument.Values()); !ok && hint != "" {
-			return v, fmt.Sprintf("no state %s%s", quote(text), hint)
+			return v, fmt.Sprintf("unknown state %s%s", quote(text), hint)
 		}
 	case metrics.NameType:
 		v.Name = text

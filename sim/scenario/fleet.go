@@ -30,7 +30,7 @@ func (l *loader) fleet(t *table) Fleet {
 	f.Plan = l.plan(t, f.Name)
 	f.Pauses, f.Pod, f.Autoscaler = l.pauses(t), l.pod(t), l.autoscaler(t)
 	if f.Autoscaler != nil && f.Pod == nil {
-		l.wrongKey(t.at("autoscaler"), "autoscaler needs a [fleet.pod]; an empty one has the defaults of Kubernetes")
+		l.wrongKey(t.at("autoscaler"), "autoscaler needs a [fleet.pod] table; an empty one uses the Kubernetes defaults")
 	}
 	t.done() // member-ids are read when all fleets are known
 	return f
@@ -63,7 +63,7 @@ func (l *loader) plan(t *table, fleet string) consumers.Plan {
 // checkGroup reports a group that expectations could not name.
 func (l *loader) checkGroup(path, group string) {
 	if !LegalGroup(group) {
-		l.wrong(path, "a group cannot be called %s; use no spaces, commas or parentheses", quote(group))
+		l.wrong(path, "invalid group name %s; remove spaces, commas and parentheses", quote(group))
 	}
 }
 
@@ -83,7 +83,7 @@ func (l *loader) client(t *table) consumers.Profile {
 		}
 	}
 	if len(like) > 0 {
-		l.wrong(t.at("client"), "client %s is not supported yet; of that kind there are %s", quote(name), strings.Join(like, ", "))
+		l.wrong(t.at("client"), "client %s is not supported yet; similar clients: %s", quote(name), strings.Join(like, ", "))
 	} else {
 		l.wrong(t.at("client"), "unknown client %s%s", quote(name), meantOrAll(name, known, known))
 	}
@@ -112,7 +112,7 @@ func become(p *consumers.Plan, profile consumers.Profile) {
 func (l *loader) config(t *table, client string, c consumers.Config) consumers.Config {
 	c.Assignors = slices.Clone(c.Assignors)
 	if protocol := t.text("group.protocol", "classic"); !strings.EqualFold(protocol, "classic") {
-		l.wrong(t.at("group.protocol"), "group.protocol %s is not supported yet; classic is", quote(protocol))
+		l.wrong(t.at("group.protocol"), "group.protocol %s is not supported yet; use classic", quote(protocol))
 	}
 	settings := settingsOf(client)
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
@@ -137,11 +137,11 @@ func (l *loader) memberIDs(fleet *table, f *Fleet) {
 		for j, id := range ids {
 			switch {
 			case id == "" || len(id) > math.MaxInt16:
-				l.wrong(paths[j], "a member id has 1 to %d bytes; this one has %d", math.MaxInt16, len(id))
+				l.wrong(paths[j], "a member ID must have 1 to %d bytes; this one has %d", math.MaxInt16, len(id))
 			case seen[id]:
-				l.wrong(paths[j], "member id %s is pinned twice", quote(id))
+				l.wrong(paths[j], "member ID %s is listed twice", quote(id))
 			}
-			l.checkPlain(paths[j], "the member id", id)
+			l.checkPlain(paths[j], "the member ID", id)
 			seen[id] = true
 		}
 		if f.MemberIDs == nil {

@@ -34,34 +34,34 @@ const maxLong = int64(longest / time.Millisecond) // Kafka allows more, the cloc
 // consumerSettings are the settings of the Java consumer, in the order in which they are printed.
 // Kafka: ConsumerConfig.CONFIG.
 var consumerSettings = []setting[consumers.Config]{
-	{key: "session.timeout.ms", means: "the coordinator removes a member of which it heard nothing for so long", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.SessionTimeout }},
-	{key: "heartbeat.interval.ms", means: "how often a member says that it lives; the answer tells it of a rebalance", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.HeartbeatInterval }},
-	{key: "max.poll.interval.ms", means: "a consumer that does not call `poll()` for so long leaves its group; also how long the group waits for its members in a rebalance", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.MaxPollInterval }},
-	{key: "request.timeout.ms", means: "how long a client waits for an answer before it gives the connection up", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.RequestTimeout }},
-	{key: "retry.backoff.ms", means: "how long a client waits before it tries again, at first", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.RetryBackoff }},
-	{key: "retry.backoff.max.ms", means: "how long it waits at most", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.RetryBackoffMax }},
-	{key: "reconnect.backoff.ms", means: "how long a client waits before it connects again, at first; without reconnect.backoff.max.ms, always", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.ReconnectBackoff }},
-	{key: "reconnect.backoff.max.ms", means: "how long it waits before it connects again at most", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.ReconnectMax }},
-	{key: "metadata.max.age.ms", means: "how often a client asks for topics and partitions when nothing else makes it", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.MetadataMaxAge }},
-	{key: "default.api.timeout.ms", means: "how long calls of the consumer without a time of their own may take", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.DefaultAPITimeout }},
+	{key: "session.timeout.ms", means: "time without a heartbeat after which the coordinator evicts a member", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.SessionTimeout }},
+	{key: "heartbeat.interval.ms", means: "interval between heartbeats; members learn of a rebalance from the response", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.HeartbeatInterval }},
+	{key: "max.poll.interval.ms", means: "maximum time between `poll()` calls before the consumer leaves its group; also the rebalance timeout", least: 1, most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.MaxPollInterval }},
+	{key: "request.timeout.ms", means: "time the client waits for a response before it closes the connection", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.RequestTimeout }},
+	{key: "retry.backoff.ms", means: "initial delay before retrying a request", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.RetryBackoff }},
+	{key: "retry.backoff.max.ms", means: "maximum delay before retrying a request", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.RetryBackoffMax }},
+	{key: "reconnect.backoff.ms", means: "initial delay before reconnecting; constant if set without reconnect.backoff.max.ms", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.ReconnectBackoff }},
+	{key: "reconnect.backoff.max.ms", means: "maximum delay before reconnecting", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.ReconnectMax }},
+	{key: "metadata.max.age.ms", means: "interval between periodic metadata refreshes", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.MetadataMaxAge }},
+	{key: "default.api.timeout.ms", means: "timeout of consumer calls that have no timeout argument", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.DefaultAPITimeout }},
 	{key: "enable.auto.commit", means: "whether `poll()` commits offsets", truth: func(c *consumers.Config) *bool { return &c.AutoCommit }},
-	{key: "auto.commit.interval.ms", means: "how often `poll()` commits offsets", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.AutoCommitInterval }},
-	{key: "auto.offset.reset", means: "where a consumer begins for which nothing is committed", text: func(c *consumers.Config) *string { return &c.AutoOffsetReset }, words: []string{"earliest", "latest", "none"}},
-	{key: "max.poll.records", means: "how many records `poll()` returns at most", least: 1, most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.MaxPollRecords }},
-	{key: "partition.assignment.strategy", means: "the assignors that a member offers, the preferred one first, by name or by class", names: func(c *consumers.Config) *[]string { return &c.Assignors }},
-	{key: "client.rack", means: "where the consumer stands", text: func(c *consumers.Config) *string { return &c.Rack }},
-	{key: "connections.max.idle.ms", means: "a connection without traffic is closed after so long", least: 1, most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.IdleTimeout }},
+	{key: "auto.commit.interval.ms", means: "interval between automatic commits", most: math.MaxInt32, millis: func(c *consumers.Config) *time.Duration { return &c.AutoCommitInterval }},
+	{key: "auto.offset.reset", means: "starting position in a partition without a committed offset", text: func(c *consumers.Config) *string { return &c.AutoOffsetReset }, words: []string{"earliest", "latest", "none"}},
+	{key: "max.poll.records", means: "maximum number of records that one `poll()` returns", least: 1, most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.MaxPollRecords }},
+	{key: "partition.assignment.strategy", means: "assignors in order of preference, by name or class", names: func(c *consumers.Config) *[]string { return &c.Assignors }},
+	{key: "client.rack", means: "rack of the consumer", text: func(c *consumers.Config) *string { return &c.Rack }},
+	{key: "connections.max.idle.ms", means: "time after which an idle connection is closed", least: 1, most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.IdleTimeout }},
 	{key: "internal.leave.group.on.close", means: "whether `close()` leaves the group; Kafka Streams sets it to false", truth: func(c *consumers.Config) *bool { return &c.LeaveOnClose }},
 }
 
 // brokerSettings are the settings of the coordinator. Kafka: GroupCoordinatorConfig.
 var brokerSettings = []setting[coordinator.Config]{
-	{key: "group.min.session.timeout.ms", means: "members with a shorter session.timeout.ms are refused", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.MinSessionTimeout }},
-	{key: "group.max.session.timeout.ms", means: "members with a longer session.timeout.ms are refused", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.MaxSessionTimeout }},
-	{key: "group.initial.rebalance.delay.ms", means: "how long an empty group waits for more members before its first rebalance ends", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.InitialRebalanceDelay }},
-	{key: "group.max.size", means: "how many members a group takes", least: 1, most: math.MaxInt32, number: func(c *coordinator.Config) *int { return &c.MaxSize }},
-	{key: "offsets.commit.timeout.ms", means: "how long the coordinator waits until a record is written", least: 1, most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.CommitTimeout }},
-	{key: "offsets.topic.num.partitions", means: "how many partitions the topic of the groups' offsets has", least: 1, most: math.MaxInt32, number: func(c *coordinator.Config) *int { return &c.OffsetsPartitions }},
+	{key: "group.min.session.timeout.ms", means: "minimum session.timeout.ms that the broker accepts", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.MinSessionTimeout }},
+	{key: "group.max.session.timeout.ms", means: "maximum session.timeout.ms that the broker accepts", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.MaxSessionTimeout }},
+	{key: "group.initial.rebalance.delay.ms", means: "time an empty group waits for more members in its first rebalance", most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.InitialRebalanceDelay }},
+	{key: "group.max.size", means: "maximum number of members in a group", least: 1, most: math.MaxInt32, number: func(c *coordinator.Config) *int { return &c.MaxSize }},
+	{key: "offsets.commit.timeout.ms", means: "timeout of a write to the offsets topic", least: 1, most: math.MaxInt32, millis: func(c *coordinator.Config) *time.Duration { return &c.CommitTimeout }},
+	{key: "offsets.topic.num.partitions", means: "number of partitions of the offsets topic", least: 1, most: math.MaxInt32, number: func(c *coordinator.Config) *int { return &c.OffsetsPartitions }},
 }
 
 // Every other key that Kafka 4 knows: it is without effect here, which is worth a warning, not an error.
@@ -168,7 +168,7 @@ func (s setting[C]) readMillis(t *table, v any) (time.Duration, bool) {
 			return 0, false
 		}
 		if d%time.Millisecond != 0 {
-			t.l.wrong(path, "%s is %s; Kafka counts it in whole milliseconds", s.key, shown(v))
+			t.l.wrong(path, "%s is %s; Kafka requires whole milliseconds", s.key, shown(v))
 			return 0, false
 		}
 		n = d.Milliseconds()

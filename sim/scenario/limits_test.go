@@ -13,7 +13,7 @@ func TestGarbage(t *testing.T) {
 	for _, unit := range []string{"\x00", "\xff", "x", "#", "[", "{", "a = [", "[[fleet]]\n", "a.", "\"", "\n", "€"} {
 		text := bytes.Repeat([]byte(unit), 10<<20/len(unit))
 		_, _, err := Load("garbage.toml", text)
-		want := "garbage.toml: the file has 10.0 MB; a scenario has at most 1 MB\ngarbage.toml: 1 problem"
+		want := "garbage.toml: the file is 10.0 MB; the limit for a scenario is 1 MB\ngarbage.toml: 1 problem"
 		if err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", unit, err, want)
 		}

@@ -111,7 +111,7 @@ func (l *loader) source(path string) string {
 func (l *loader) reportLost() {
 	for _, lost := range l.lost() {
 		key := lastDotted(unnumbered(lost.path))
-		l.wrongKey(lost.path, "%q is a value here and the beginning of a longer key elsewhere; quote the longer key", key)
+		l.wrongKey(lost.path, "%q is both a value and the prefix of a longer key; quote the longer key", key)
 	}
 }
 
@@ -153,7 +153,7 @@ func (l *loader) reportTwice(key, path string) {
 		spots = []spot{l.places.find(path)}
 	}
 	first, _ := l.places.at(spots[0].key)
-	l.report(path, spots[len(spots)-1].key, "%s is given twice, quoted and as nested tables; the other is in line %d", key, first)
+	l.report(path, spots[len(spots)-1].key, "%s is set twice, once quoted and once as nested tables; see line %d", key, first)
 }
 
 // elements returns the tables of an array of tables, however it is written.
@@ -177,7 +177,7 @@ func (l *loader) warnings() []Warning {
 	}
 	slices.Sort(l.ignored)
 	keys := slices.Compact(l.ignored)
-	return []Warning{Warning("not modelled and without effect: " + strings.Join(keys, ", "))}
+	return []Warning{Warning("ignored settings (not modelled): " + strings.Join(keys, ", "))}
 }
 
 // nameOf makes a scenario's name of its file's.

@@ -23,7 +23,7 @@ func (l *loader) readLog(t *table, s *Scenario) {
 		l.wrong(at, "offsets-log is empty; name a file")
 		return
 	case l.files == nil:
-		l.wrong(at, "offsets-log names a file beside the scenario's; this scenario is no file")
+		l.wrong(at, "offsets-log is relative to the scenario file, but this scenario was not loaded from a file")
 		return
 	}
 	path := s.OffsetsLog

@@ -95,7 +95,7 @@ func TestBadOffsetsLog(t *testing.T) {
 		want  string
 	}{
 		"no file itself": {nil, nil,
-			"s.toml:4:15: offsets-log names a file beside the scenario's; this scenario is no file\ns.toml: 1 problem"},
+			"s.toml:4:15: offsets-log is relative to the scenario file, but this scenario was not loaded from a file\ns.toml: 1 problem"},
 		"missing": {filesOf(nil), nil,
 			"s.toml:4:15: offsets-log ops/before.jsonl: file does not exist\ns.toml: 1 problem"},
 		"empty name": {filesOf(nil), []string{`broker.offsets-log=""`},
@@ -106,10 +106,10 @@ func TestBadOffsetsLog(t *testing.T) {
 			"s.toml:4:15: offsets-log ops/before.jsonl: file does not exist\n" +
 				"--set broker.offset-log=x: unknown key \"offset-log\" in [broker]; did you mean \"offsets-log\"?\ns.toml: 2 problems"},
 		"both bad": {filesOf(map[string]string{"ops/before.jsonl": log + "?\n"}), []string{"fleet.a.count=-1"},
-			"ops/before.jsonl:3: no line of an offsets log: invalid character '?' looking for beginning of value\n" +
+			"ops/before.jsonl:3: invalid offsets log line: invalid character '?' looking for beginning of value\n" +
 				"--set fleet.a.count=-1: count is -1; it must be between 1 and 100000\ns.toml: 2 problems"},
 		"other number of partitions": {filesOf(map[string]string{"ops/before.jsonl": log}), []string{"broker.offsets.topic.num.partitions=3"},
-			"ops/before.jsonl:1: offsets_partitions is 50; offsets.topic.num.partitions of the scenario is 3\ns.toml: 1 problem"},
+			"ops/before.jsonl:1: offsets_partitions is 50, but the scenario's offsets.topic.num.partitions is 3\ns.toml: 1 problem"},
 		"unknown group": {filesOf(map[string]string{"ops/before.jsonl": log}), []string{"event.1.group=young"},
 			"--set event.1.group=young: no group \"young\"\ns.toml: 1 problem"},
 	} {

@@ -174,5 +174,5 @@ func howMany(n int) string {
 	case 1:
 		return "the only one is number 1"
 	}
-	return fmt.Sprintf("they go from 1 to %d", n)
+	return fmt.Sprintf("valid numbers are 1 to %d", n)
 }

@@ -14,7 +14,7 @@ var idleInRun = []string{"name", "description", "replications", "expect", "sweep
 func (s *Scenario) Paths(key string) (paths []string, problem string) {
 	first, _, _ := strings.Cut(key, ".")
 	if slices.Contains(idleInRun, first) {
-		return nil, first + " changes nothing in a run"
+		return nil, first + " does not affect a run"
 	}
 	if find(scenarioKeys, first) != nil {
 		return []string{key}, ""
@@ -36,7 +36,7 @@ func (s *Scenario) Paths(key string) (paths []string, problem string) {
 // noParam says why a key names nothing.
 func (s *Scenario) noParam(key string) (problem string) {
 	if KindOf(key) != UnknownKey {
-		return "no client of a fleet has " + quote(key)
+		return "no client in this scenario has the setting " + quote(key)
 	}
 	known := append(keyNames(scenarioKeys), keysOf(brokerSettings)...)
 	for i := range s.Fleets {
@@ -44,7 +44,7 @@ func (s *Scenario) noParam(key string) (problem string) {
 	}
 	hint := didYouMean(key, known)
 	if hint == "" {
-		hint = "; write a key of --set, such as fleet." + s.Fleets[0].Name + ".count, or one of Kafka's"
+		hint = "; use a --set key such as fleet." + s.Fleets[0].Name + ".count, or a Kafka setting"
 	}
 	return "unknown parameter " + quote(key) + hint
 }

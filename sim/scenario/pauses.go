@@ -37,7 +37,7 @@ func (l *loader) pauses(t *table) []Pauses {
 		return l.kinds(path, v)
 	}
 	if len(list) == 0 || len(list) > mostKinds {
-		l.wrong(path, "pauses must be 1 to %d kinds", mostKinds)
+		l.wrong(path, "pauses must have 1 to %d entries", mostKinds)
 		return nil
 	}
 	var all []Pauses
@@ -59,7 +59,7 @@ func (l *loader) kinds(path string, v any) []Pauses {
 		t.must("for")
 		p := Pauses{Name: t.text("name", ""), Every: t.distribution("every", none), For: t.distribution("for", none)}
 		if t.has("name") && !l.bad[t.at("name")] {
-			l.checkName(t.at("name"), "a kind of pauses", p.Name)
+			l.checkName(t.at("name"), "a pauses entry", p.Name)
 		}
 		if t.has("every") {
 			l.checkPauses(t.at("every"), p)
@@ -75,7 +75,7 @@ func (l *loader) presetKinds(path, name string) []Pauses {
 	p, ok := preset("pauses", name)
 	if !ok {
 		names, _ := presetsOf("pauses")
-		l.wrong(path, "unknown preset %s of pauses%s", quote(name), meantOrAll(name, names, names))
+		l.wrong(path, "unknown preset %s for pauses%s", quote(name), meantOrAll(name, names, names))
 		return nil
 	}
 	if p.Kinds == nil {
@@ -95,10 +95,10 @@ func (l *loader) checkKinds(path string, all []Pauses) {
 		switch {
 		case !slices.ContainsFunc(all[:i], same):
 		case p.Name == "":
-			l.wrong(path, "two kinds of pauses are without a name; give each one")
+			l.wrong(path, "two pauses entries have no name; give each a name")
 			return
 		default:
-			l.wrong(path, "pauses %s are there twice", quote(p.Name))
+			l.wrong(path, "pauses entry %s is listed twice", quote(p.Name))
 		}
 	}
 }

@@ -104,9 +104,9 @@ func (l *loader) autoscaler(fleet *table) *Autoscaler {
 	t.must("max")
 	switch demand, lag := t.has("demand"), t.has("lag"); {
 	case demand && lag:
-		l.wrongKey(t.at("lag"), "[fleet.autoscaler] has demand and lag; it follows one of them")
+		l.wrongKey(t.at("lag"), "[fleet.autoscaler] has both demand and lag; keep one")
 	case !demand && !lag:
-		l.wrongKey(t.path, "[fleet.autoscaler] has no demand and no lag: what it follows")
+		l.wrongKey(t.path, "[fleet.autoscaler] needs demand or lag")
 	}
 	a := &Autoscaler{
 		Min:           int(t.number("min", 1, 1, mostMembers)),
@@ -132,7 +132,7 @@ func (l *loader) demand(t *table) []Demand {
 		step.must("members")
 		d := Demand{At: step.duration("at", 0), Percent: l.members(step)}
 		if n := len(all); n > 0 && d.At <= all[n-1].At && step.has("at") && !l.bad[step.at("at")] {
-			l.wrong(step.at("at"), "at is %s; it must be after the step before (%s)", metrics.Duration(d.At), metrics.Duration(all[n-1].At))
+			l.wrong(step.at("at"), "at is %s; it must be after the previous step (%s)", metrics.Duration(d.At), metrics.Duration(all[n-1].At))
 		}
 		step.done()
 		all = append(all, d)

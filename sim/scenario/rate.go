@@ -25,12 +25,12 @@ func (t *table) rate(key string) records.Rate {
 	text, _ := t.values[key].(string)
 	parts := rateForm.FindStringSubmatch(text)
 	if parts == nil {
-		t.l.wrong(t.at(key), `%s is %s; write a whole number of records in a second, a minute or an hour, such as "200/s", "30/min" or "5/h"`, key, show(t.values[key]))
+		t.l.wrong(t.at(key), `%s is %s; write a whole number of records per second, minute or hour, such as "200/s", "30/min" or "5/h"`, key, show(t.values[key]))
 		return records.Rate{}
 	}
 	n, _ := strconv.ParseInt(parts[1], 10, 64)
 	if n > records.MostRecords {
-		t.l.wrong(t.at(key), "%s is %s; there can be at most %d records in a unit of time", key, text, records.MostRecords)
+		t.l.wrong(t.at(key), "%s is %s; the limit is %d records per unit of time", key, text, records.MostRecords)
 	}
 	for _, unit := range rateUnits {
 		if unit.name == parts[2] && n > 0 {

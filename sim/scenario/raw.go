@@ -24,7 +24,7 @@ type raw struct {
 // decode reads the text. When it is not TOML, the mistake says so; then there is no tree.
 func decode(text []byte) (raw, *Mistake) {
 	if len(text) > mostBytes {
-		return raw{}, &Mistake{Text: fmt.Sprintf("the file has %.1f MB; a scenario has at most %d MB", float64(len(text))/(1<<20), mostBytes>>20)}
+		return raw{}, &Mistake{Text: fmt.Sprintf("the file is %.1f MB; the limit for a scenario is %d MB", float64(len(text))/(1<<20), mostBytes>>20)}
 	}
 	text = trimMark(text)
 	places := locate(text)
@@ -66,7 +66,7 @@ func syntaxText(e toml.ParseError) string {
 	case !isKey || !twice:
 		return "not TOML: " + lowerFirst(text)
 	case strings.HasPrefix(e.LastKey, name+"."):
-		return fmt.Sprintf("%q is a value and cannot hold %q as well; quote the longer key", lastDotted(name), lastDotted(e.LastKey))
+		return fmt.Sprintf("%q is a value and cannot also contain %q; quote the longer key", lastDotted(name), lastDotted(e.LastKey))
 	}
 	return fmt.Sprintf("%s is given twice", lastDotted(name))
 }

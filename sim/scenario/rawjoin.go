@@ -28,17 +28,17 @@ func (v *validator) checkRawJoin(path string, e *Event) {
 	group, version, mode, hold := path+".group", path+".version", path+".mode", path+".hold"
 	oldest := oldestJoin(v.s.Broker.Kafka)
 	if e.Version < oldest && !v.bad[version] && !v.bad["kafka"] {
-		v.wrong(version, "version is %d; brokers of Kafka %s take a JoinGroup from version %d on", e.Version, v.s.Broker.Kafka, oldest)
+		v.wrong(version, "version is %d; Kafka %s accepts JoinGroup version %d and later", e.Version, v.s.Broker.Kafka, oldest)
 	}
 	if v.given(group) && !v.bad[group] && !slices.Contains(v.cast.groups, e.Group) {
-		v.wrong(group, "raw-join needs a fleet in group %s, to take the settings of its JoinGroup from", quote(e.Group))
+		v.wrong(group, "raw-join copies its settings from a fleet; add one to group %s", quote(e.Group))
 	}
 	switch {
 	case v.bad[mode] || !v.given(mode):
 	case e.Mode == HoldAfterJoin && !v.given(hold):
 		v.wrongKey(path, "%s needs hold: %s", e.Mode, meaning("hold"))
 	case e.Mode != HoldAfterJoin && v.given(hold):
-		v.wrongKey(hold, "%s takes no hold; %s does", e.Mode, HoldAfterJoin)
+		v.wrongKey(hold, "%s does not accept hold; only %s does", e.Mode, HoldAfterJoin)
 	}
 }
 
@@ -49,6 +49,6 @@ func (v *validator) checkHoldLeaderSync(path string, e *Event) {
 	case who && group:
 		v.wrongKey(path+".group", "hold-leader-sync takes who or group, not both")
 	case !who && !group:
-		v.wrongKey(path, "hold-leader-sync needs group, for whoever leads it by then, or who, for some of its members")
+		v.wrongKey(path, "hold-leader-sync needs group (for its current leader) or who (for specific members)")
 	}
 }

@@ -43,7 +43,7 @@ func (v *validator) checkLoop(up, down string, e *Event) {
 	switch {
 	case v.bad[up] || v.bad[down] || !v.given(up):
 	case neverAdvances(e.Up) && neverAdvances(e.Down):
-		v.wrong(up, "up and down are 0s; the loop would never move on")
+		v.wrong(up, "up and down are both 0s; at least one must be positive")
 	default:
 		v.checkBounded(up, "up and down are", e, typical(e.Up)+typical(e.Down))
 	}

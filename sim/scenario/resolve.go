@@ -63,7 +63,7 @@ func (l *loader) resolve() *Scenario {
 		s.Topics = append(s.Topics, l.topic(topic))
 	}
 	if !t.has("fleet") {
-		l.wrongKey("", "the scenario has no [[fleet]]: the consumers")
+		l.wrongKey("", "the scenario has no consumers; add a [[fleet]] table")
 	}
 	fleets := t.tables("fleet", fleetKeys)
 	for _, fleet := range fleets {
@@ -130,6 +130,6 @@ const longestName = 249
 // checkName reports a name that Kafka does not take for a topic or a group.instance.id.
 func (l *loader) checkName(path, whose, name string) {
 	if !LegalName(name) {
-		l.wrong(path, "%s cannot be called %s; use 1 to %d letters, digits, dots, _ and -", whose, quote(name), longestName)
+		l.wrong(path, "%s cannot be named %s; use 1 to %d letters, digits, dots, _ and -", whose, quote(name), longestName)
 	}
 }

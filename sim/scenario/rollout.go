@@ -68,19 +68,19 @@ func (v *validator) checkRollout(path string, e *Event) {
 	const surge, unavailable = ".max-surge", ".max-unavailable"
 	who := path + ".who"
 	if !v.bad[who] && slices.ContainsFunc(e.Who, func(w Selector) bool { return w.Kind != ByFleet }) {
-		v.wrong(who, "rollout replaces a whole fleet; who must name one")
+		v.wrong(who, "rollout replaces a whole fleet; set who to a fleet name")
 	}
 	for _, f := range v.cast.fleetsOfAll(e.Who) {
 		if f.Pod == nil && !v.bad[who] {
-			v.wrong(who, "rollout needs a [fleet.pod] of %s; an empty one has the defaults of Kubernetes", quote(f.Name))
+			v.wrong(who, "rollout needs a [fleet.pod] table in fleet %s; an empty one uses the Kubernetes defaults", quote(f.Name))
 		}
 	}
 	for _, key := range []string{surge, unavailable} {
 		if e.Kind == StatefulSet && v.given(path+key) && !v.bad[path+".kind"] {
-			v.wrongKey(path+key, "%s is for a deployment; a statefulset replaces one after the other", key[1:])
+			v.wrongKey(path+key, "%s applies only to a deployment; a statefulset replaces one pod at a time", key[1:])
 		}
 	}
 	if e.MaxSurge.N == 0 && e.MaxUnavailable.N == 0 && !v.bad[path+surge] && !v.bad[path+unavailable] && v.given(path+surge) {
-		v.wrong(path+surge, "max-surge and max-unavailable are 0; no pod could be replaced")
+		v.wrong(path+surge, "max-surge and max-unavailable are both 0; at least one must be positive")
 	}
 }

@@ -18,7 +18,7 @@ import (
 func Schema() []byte {
 	s := tableOf(scenarioKeys)()
 	s["$schema"] = "http://json-schema.org/draft-07/schema#"
-	s["title"] = "A scenario of simulate"
+	s["title"] = "simulate scenario"
 	s["definitions"] = definitions()
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)

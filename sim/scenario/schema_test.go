@@ -27,18 +27,18 @@ var unseen = []struct {
 	why  string
 }{
 	{regexp.MustCompile(`^no (fleet|group|member|topic|broker)\b`), "who there is"},
-	{regexp.MustCompile(`is a fleet$|is called like a member|names nobody|is not a glob`), "who there is"},
-	{regexp.MustCompile(`^move-coordinator needs|^raw-join needs a fleet`), "who there is"},
-	{regexp.MustCompile(`who must name one$|a \[fleet\.pod\]|to take the client\.id|members of one fleet|when one member is started`), "who there is"},
-	{regexp.MustCompile(`(listed|there|given|pinned) twice|are without a name`), "what else there is"},
-	{regexp.MustCompile(`the run ends (at|then)|; the event is at|must be after (from|the step)|must be at least 1s|must not be below|window is empty`), "arithmetic"},
-	{regexp.MustCompile(`(is|are) 0s; |so short that|up to two decimals|no pod could be replaced`), "arithmetic"},
-	{regexp.MustCompile(`longer than ten years|finer than a microsecond|whole milliseconds|in a unit of time$|can be at most \d+ ms`), "arithmetic"},
-	{regexp.MustCompile(` requires (no )?(more|less) than|looked at in one instant|has no CloseOptions|has no assignor|assignors together$|has no group\.instance\.id|take a JoinGroup from version`), "other settings"},
+	{regexp.MustCompile(`is a fleet$|has the same name as a member|is not a valid selector|is not a glob`), "who there is"},
+	{regexp.MustCompile(`^move-coordinator needs|^raw-join copies its settings`), "who there is"},
+	{regexp.MustCompile(`set who to a fleet name$|a \[fleet\.pod\]|copies the client\.id|members of one fleet|start event for a single member`), "who there is"},
+	{regexp.MustCompile(`(listed|defined|given|set) twice|entries have no name`), "what else there is"},
+	{regexp.MustCompile(`the run ends (at|then)|; the event is at|must be after (from|the previous step)|must be at least 1s|must not be below|window is empty`), "arithmetic"},
+	{regexp.MustCompile(`(is|are both) 0s[;,] |so short that|up to two decimals|max-unavailable are both 0`), "arithmetic"},
+	{regexp.MustCompile(`longer than ten years|finer than a microsecond|whole milliseconds|per unit of time$|can be at most \d+ ms`), "arithmetic"},
+	{regexp.MustCompile(` requires (no )?(more|less) than|evaluated at a single time|does not support CloseOptions|has no assignor|with eager assignors$|does not support group\.instance\.id|accepts JoinGroup version`), "other settings"},
 	{regexp.MustCompile(`too long for a group\.instance\.id|^pattern .* cannot be used`), "the value itself, beyond its form"},
 	{regexp.MustCompile(`^offsets-log `), "another file"},
-	{regexp.MustCompile(`(is over replications, and there is one|replications would have one above)`), "other settings"},
-	{regexp.MustCompile(`^a snapshot is one value|so it is no snapshot|take a snapshot of`), "other settings"},
+	{regexp.MustCompile(`(needs more than one run|the last seed would exceed)`), "other settings"},
+	{regexp.MustCompile(`^a snapshot records an exact value|so it cannot be a snapshot|take a snapshot of`), "other settings"},
 	{regexp.MustCompile(`\.0; write`), "3.0 is a whole number to JSON"},
 }
 

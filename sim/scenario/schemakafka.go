@@ -17,7 +17,7 @@ import (
 // definitions are what the schema says once and refers to.
 func definitions() schema {
 	consumer := kafkaTable(slices.Concat(eventConfigKeys, clientKeys()), consumerSettings, consumers.Defaults(), otherConsumerKeys)
-	consumer["description"] = "Kafka's keys of the consumer"
+	consumer["description"] = "Kafka consumer settings"
 	all := shapeRules()
 	all["consumer"] = consumer
 	all["limit"] = aLimit()
@@ -31,7 +31,7 @@ func clientKeys() []key {
 	var keys []key
 	add := func(name, whose string, s setting[consumers.Config]) {
 		if find(keys, name) == nil {
-			keys = append(keys, key{name: name, form: s.form, means: s.means, absent: "of " + whose})
+			keys = append(keys, key{name: name, form: s.form, means: s.means, absent: "as in " + whose})
 		}
 	}
 	for _, p := range consumers.Profiles() {
@@ -48,7 +48,7 @@ func clientKeys() []key {
 	return keys
 }
 
-const notModelled = "not modelled and without effect"
+const notModelled = "ignored (not modelled)"
 
 func refer(definition string) schema { return schema{"$ref": "#/definitions/" + definition} }
 
@@ -92,7 +92,7 @@ func kafkaTable[C any](keys []key, settings []setting[C], defaults C, others []s
 	}
 	dotted := slices.DeleteFunc(slices.Clone(others), func(name string) bool { return !strings.Contains(name, ".") })
 	quoted[anyOf(dotted...)] = schema{"description": notModelled}
-	quoted[anyOf(root.beginnings("")...)] = schema{"type": "object", "description": "the beginning of a longer key"}
+	quoted[anyOf(root.beginnings("")...)] = schema{"type": "object", "description": "prefix of a longer key"}
 
 	table := root.schema()
 	patterns := table["patternProperties"].(schema)
@@ -175,7 +175,7 @@ func (b *branch) schema() schema {
 		s["type"], s["minProperties"] = "object", 1
 	}
 	if b.known != nil {
-		s["description"] = "the beginning of " + strings.Join(b.known, ", ")
+		s["description"] = "prefix of " + strings.Join(b.known, ", ")
 	}
 	return s
 }

@@ -216,7 +216,7 @@ func (c *cast) callSelector(text, verb, name string) (s Selector, problem string
 	case verb == "any":
 		return s, fmt.Sprintf("no fleet or group %s%s", quote(name), didYouMean(name, append(c.fleetNames(), c.groups...)))
 	}
-	return s, fmt.Sprintf("%s names nobody; write a member, a fleet, a glob, leader(GROUP) or any(FLEET or GROUP)", quote(text))
+	return s, fmt.Sprintf("%s is not a valid selector; write a member, a fleet, a glob, leader(GROUP) or any(FLEET or GROUP)", quote(text))
 }
 
 func (c *cast) noGroup(name string) string {

@@ -15,11 +15,11 @@ import (
 func (c *cast) noSnapshot(e *Expectation) (problem string) {
 	switch {
 	case e.Op != Equal:
-		return "a snapshot is one value, which a run measured; compare it with =="
+		return "a snapshot records an exact value; compare it with =="
 	case e.Value.Type == metrics.ShareType || e.Value.Type == metrics.NumberType:
-		return "a share or a mean is rounded where it is written, so it is no snapshot; compare it with < or >"
+		return "a share or a mean is rounded, so it cannot be a snapshot; compare it with < or >"
 	case c.replications > 1 && e.Over.Kind == InEach:
-		return "the value may be another one in each replication; take a snapshot of max(...) or of another aggregation"
+		return "the value can differ between replications; take a snapshot of an aggregation such as max(...)"
 	}
 	return ""
 }
@@ -42,7 +42,7 @@ func WithSnapshots(name string, text []byte, values map[int]string) ([]byte, []R
 		line, column := places.at(offset)
 		begin, end, ok := valueIn(text, offset)
 		if !ok || strings.ContainsAny(values[i], `"'\`) {
-			problems = append(problems, fmt.Errorf("%s:%d:%d: this snapshot is spelled in a way that --update does not change; write %s by hand",
+			problems = append(problems, fmt.Errorf("%s:%d:%d: --update cannot edit a snapshot in this TOML syntax; write %s by hand",
 				name, line, column, values[i]))
 			continue
 		}

@@ -53,7 +53,7 @@ func TestWithSnapshotsInline(t *testing.T) {
 func TestWithSnapshotsRefuses(t *testing.T) {
 	text := snapshots + "[[expect]]\nthat = \"members(a) =\\u003d 1\"\nsnapshot = true\n"
 	got, lines, err := WithSnapshots("a.toml", []byte(text), map[int]string{0: "2"})
-	const want = "a.toml:11:8: this snapshot is spelled in a way that --update does not change; write 2 by hand"
+	const want = "a.toml:11:8: --update cannot edit a snapshot in this TOML syntax; write 2 by hand"
 	if err == nil || err.Error() != want || string(got) != text || lines != nil {
 		t.Errorf("got %v and %+v\n%s", err, lines, got)
 	}

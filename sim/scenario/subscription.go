@@ -17,11 +17,11 @@ func (l *loader) subscription(t *table) (topics []string, pattern string) {
 	pattern = t.text("pattern", "")
 	switch byName, byPattern := t.has("topics"), t.has("pattern"); {
 	case byName && byPattern:
-		l.wrongKey(t.at("pattern"), "%s has topics and a pattern; a consumer subscribes by one or the other", t.label)
+		l.wrongKey(t.at("pattern"), "%s has both topics and pattern; keep one", t.label)
 	case !byName && !byPattern:
-		l.wrongKey(t.path, "%s has neither topics nor pattern: what to subscribe to", t.label)
+		l.wrongKey(t.path, "%s has no subscription; set topics or pattern", t.label)
 	case byName && len(topics) == 0 && !l.bad[t.at("topics")]:
-		l.wrong(t.at("topics"), "topics is empty; a consumer without a subscription joins no group")
+		l.wrong(t.at("topics"), "topics is empty; name at least one")
 	}
 	return topics, pattern
 }
@@ -37,9 +37,9 @@ func (v *validator) checkSubscription(path string, topics []string, pattern stri
 		}
 		switch {
 		case strings.TrimSpace(topic) == "":
-			v.wrong(at, "topic %s is blank; no topic is called that", quote(topic))
+			v.wrong(at, "topic %s is blank; write a topic name", quote(topic))
 		case len(topic) > math.MaxInt16:
-			v.wrong(at, "a topic has at most %d bytes in a JoinGroup; this one has %d", math.MaxInt16, len(topic))
+			v.wrong(at, "a topic name in JoinGroup is limited to %d bytes; this one has %d", math.MaxInt16, len(topic))
 		case slices.Contains(topics[:i], topic):
 			v.wrong(at, "topic %s is listed twice", quote(topic))
 		case !consumers.IsLegalTopic(topic):
@@ -59,11 +59,11 @@ func (v *validator) checkPattern(path, pattern string) {
 	matches, err := compilePattern(pattern)
 	switch {
 	case pattern == "":
-		v.wrong(path, "pattern is empty; it has to match something")
+		v.wrong(path, "pattern is empty; write a regular expression")
 	case err != nil:
 		v.wrong(path, "pattern %s cannot be used: %s", quote(pattern), reasonOf(err))
 	case !slices.ContainsFunc(v.cast.topics, matches.MatchString):
-		v.wrong(path, "no topic's whole name matches %s", quote(pattern))
+		v.wrong(path, "no topic matches %s; the pattern must match the whole name", quote(pattern))
 	}
 }
 
@@ -81,7 +81,7 @@ func reasonOf(err error) string {
 	if errors.As(err, &e) {
 		switch e.Code {
 		case syntax.ErrInvalidPerlOp, syntax.ErrInvalidRepeatOp, syntax.ErrInvalidEscape:
-			return quote(e.Expr) + " is not supported; no look-around, back-references or possessive quantifiers, which Java has"
+			return quote(e.Expr) + " is not supported; unlike in Java, patterns cannot use lookaround, backreferences or possessive quantifiers"
 		}
 		return string(e.Code) + ": " + quote(e.Expr)
 	}

@@ -16,7 +16,7 @@ func meantOrAll(wrong string, known, all []string) string {
 	if hint := didYouMean(wrong, known); hint != "" {
 		return hint
 	}
-	return "; there are " + strings.Join(all, ", ")
+	return "; valid values: " + strings.Join(all, ", ")
 }
 
 // nearest returns the first of the known names that takes the fewest edits, at most a third of its length.

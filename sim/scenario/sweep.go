@@ -65,7 +65,7 @@ func (t *table) metrics(key string) []Metric {
 			continue
 		}
 		if slices.ContainsFunc(all, func(other Metric) bool { return other.Text == m.Text }) {
-			t.l.wrong(paths[i], "%s is there twice", quote(m.Text))
+			t.l.wrong(paths[i], "%s is listed twice", quote(m.Text))
 			continue
 		}
 		all = append(all, m)
@@ -86,14 +86,14 @@ func (c *cast) measured(text string) (m Metric, problem string) {
 	case problem != "":
 		return m, problem
 	case comparison.MatchString(text), m.Over.Kind == Fraction:
-		return m, quote(text) + " compares; write the metric alone, such as rebalances(GROUP)"
+		return m, quote(text) + " is a comparison; write only the metric, such as rebalances(GROUP)"
 	}
 	d, problem := c.metric(strings.TrimSpace(inner), &m.Query)
 	switch m.Text, m.Type = m.Query.String(), d.Type; {
 	case problem != "":
 		return m, problem
 	case !ordered(d.Type):
-		return m, m.Text + " is no number"
+		return m, m.Text + " is not numeric"
 	case over:
 		m.Text = name + "(" + m.Text + ")"
 	}

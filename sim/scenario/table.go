@@ -46,7 +46,7 @@ func (t *table) rename(from, to string) {
 	if t.has(to) {
 		byFlag, overridden := t.l.flagOf(old) != "", t.l.flagOf(here) != ""
 		if byFlag == overridden {
-			t.l.wrongKey(old, "%s and %s are two names of one setting; give one of them", from, to)
+			t.l.wrongKey(old, "%s and %s are the same setting; keep one", from, to)
 			return
 		}
 		if overridden {
@@ -103,7 +103,7 @@ func (t *table) must(key string) bool {
 	if place == "" {
 		place = "the scenario"
 	}
-	t.l.wrongKey(t.path, "%s has no %s: %s", place, key, find(t.keys, key).means)
+	t.l.wrongKey(t.path, "%s is missing the key %q: %s", place, key, find(t.keys, key).means)
 	return false
 }
 
@@ -242,7 +242,7 @@ func (t *table) elements(name, label string, keys []key) []*table {
 		for i, e := range list {
 			values, ok := e.(map[string]any)
 			if !ok {
-				t.l.wrong(t.at(name), "%s holds %s; write each as a table under %s", name, show(e), label)
+				t.l.wrong(t.at(name), "%s contains %s; write each entry as a table under %s", name, show(e), label)
 				break
 			}
 			add(i, values)
@@ -251,7 +251,7 @@ func (t *table) elements(name, label string, keys []key) []*table {
 		t.l.wrongKey(t.at(name), "%s is %s; write %s", name, show(v), label)
 	}
 	if len(all) > mostTables {
-		t.l.wrongKey(t.at(name), "there are %d of %s; at most %d are allowed", len(all), label, mostTables)
+		t.l.wrongKey(t.at(name), "there are %d %s tables; at most %d are allowed", len(all), label, mostTables)
 		all = all[:mostTables]
 	}
 	return all

@@ -53,7 +53,7 @@ func (t *table) objective(key string) *Metric {
 	}
 	m, problem := t.l.cast.measured(text)
 	if problem == "" && m.Over.Kind != InEach && m.Over.Kind != OfMean {
-		problem = fmt.Sprintf("the mean over all runs is what is minimised; write minimise = %q, and limit %s by subject-to", m.Query.String(), m.Text)
+		problem = fmt.Sprintf("tune always minimises the mean; write minimise = %q, and limit %s with subject-to", m.Query.String(), m.Text)
 	}
 	if problem != "" {
 		t.l.wrong(t.at(key), "%s", problem)
@@ -72,7 +72,7 @@ func (t *table) limits(key string) []Expectation {
 		e := Expectation{That: strings.Join(strings.Fields(text), " ")}
 		problem := over.parse(&e)
 		if d, _ := metrics.Find(e.Query.Name); problem == "" && d.Type == metrics.NameType {
-			problem = e.Query.String() + " is no number and no state"
+			problem = e.Query.String() + " is not a number or a state"
 		}
 		if problem != "" {
 			t.l.wrong(paths[i], "%s", problem)

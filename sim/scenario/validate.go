@@ -17,7 +17,7 @@ import (
 func (l *loader) validate(s *Scenario) {
 	v := &validator{l, s}
 	if last := uint64(s.Seed) + uint64(s.Replications-1); last > math.MaxInt64 && !v.bad["seed"] {
-		v.wrong("seed", "seed is %d; the last of %d replications would have one above %d", s.Seed, s.Replications, int64(math.MaxInt64))
+		v.wrong("seed", "seed is %d; with %d replications the last seed would exceed %d", s.Seed, s.Replications, int64(math.MaxInt64))
 	}
 	v.checkPositive("duration", s.Duration)
 	v.checkPositive("stuck-after", s.StuckAfter)
@@ -58,7 +58,7 @@ func (v *validator) checkTopics() {
 	for i, t := range v.s.Topics {
 		path := indexed("topic", i) + ".name"
 		if there, ok := first[t.Name]; ok && t.Name != "" {
-			v.wrong(path, "topic %s is there twice (%s)", quote(t.Name), v.source(there))
+			v.wrong(path, "topic %s is defined twice (%s)", quote(t.Name), v.source(there))
 			continue
 		}
 		first[t.Name] = path
@@ -77,9 +77,9 @@ func (v *validator) checkNames() {
 		switch owner, n := v.cast.split(f.Name); {
 		case f.Name == "":
 		case twice:
-			v.wrong(path, "fleet %s is there twice (%s)", quote(f.Name), v.source(there))
+			v.wrong(path, "fleet %s is defined twice (%s)", quote(f.Name), v.source(there))
 		case owner != nil && n <= v.cast.most[owner.Name]:
-			v.wrong(path, "fleet %s is called like a member of fleet %s", quote(f.Name), quote(owner.Name))
+			v.wrong(path, "fleet %s has the same name as a member of fleet %s", quote(f.Name), quote(owner.Name))
 		}
 	}
 }
@@ -91,25 +91,25 @@ func (v *validator) checkFleet(path string, f *Fleet) {
 	v.checkAssignors(&f.Plan, path+".config."+strategy, path+".client")
 	profile, _ := consumers.FindProfile(f.Plan.Client)
 	if poll := path + ".poll-timeout"; profile.PollTimeout > 0 && f.Plan.PollTimeout == 0 && neverAdvances(f.Plan.Processing) && !v.bad[poll] && !v.bad[path+".processing"] {
-		v.wrong(poll, "poll-timeout and processing are 0s; the application would poll without end in one instant")
+		v.wrong(poll, "poll-timeout and processing are both 0s, so simulated time would never advance; make one positive")
 	}
 	if f.Static {
 		v.checkInstance(path+".name", f.Member(f.Count))
-		v.checkDynamic(path+".static", &f.Plan, "leave static out")
+		v.checkDynamic(path+".static", &f.Plan, "remove static")
 	}
 }
 
 // checkDynamic reports a static member of a client that has none.
 func (v *validator) checkDynamic(path string, p *consumers.Plan, instead string) {
 	if profile, _ := consumers.FindProfile(p.Client); profile.AlwaysDynamic && !v.bad[path] {
-		v.wrong(path, "client %s has no group.instance.id; %s", quote(p.Client), instead)
+		v.wrong(path, "client %s does not support group.instance.id; %s", quote(p.Client), instead)
 	}
 }
 
 // checkInstance reports a static member whose name is too long for a group.instance.id.
 func (v *validator) checkInstance(path, member string) {
 	if len(member) > longestName && !v.bad[path] {
-		v.wrong(path, "%s is too long for a group.instance.id of %d characters", quote(member), longestName)
+		v.wrong(path, "%s is too long for a group.instance.id; the limit is %d characters", quote(member), longestName)
 	}
 }
 
@@ -189,9 +189,9 @@ func (v *validator) checkAssignors(p *consumers.Plan, list, client string) {
 		case !has:
 			v.wrong(at, "%s has no assignor %s; it has %s", clientCalled(profile), name, strings.Join(profile.Assignors(), ", "))
 		case once && slices.Contains(p.Config.Assignors[:i], name):
-			v.wrong(at, "assignor %s is listed twice; the Java client refuses that", name)
+			v.wrong(at, "assignor %s is listed twice; the Java client rejects duplicates", name)
 		case profile.OneProtocol && a.Cooperative != assignors.Cooperative(p.Config.Assignors[:1]) && !v.bad[whole]:
-			v.wrong(whole, "%s does not start with cooperative-sticky and eager assignors together", clientCalled(profile))
+			v.wrong(whole, "%s cannot combine cooperative-sticky with eager assignors", clientCalled(profile))
 		}
 	}
 }
@@ -231,11 +231,11 @@ func (v *validator) checkEvent(path string, e *Event) {
 		v.checkRollout(path, e)
 	case Scale:
 		if who := path + ".who"; !v.bad[who] && slices.ContainsFunc(e.Who, func(w Selector) bool { return w.Kind != ByFleet }) {
-			v.wrong(who, "scale changes a whole fleet; who must name one")
+			v.wrong(who, "scale changes a whole fleet; set who to a fleet name")
 		}
 	case AbandonMemberID:
 		if who := path + ".who"; !v.bad[who] && slices.ContainsFunc(e.Who, func(w Selector) bool { return w.Kind != ByFleet && w.Kind != ByMember }) {
-			v.wrong(who, "abandon-member-id needs a fleet or a member to take the client.id and the group from")
+			v.wrong(who, "abandon-member-id copies the client.id and group of who; name a fleet or a member")
 		}
 	}
 	if e.Plan != nil {
@@ -248,7 +248,7 @@ func (v *validator) checkClosing(path string, e *Event) {
 	const timeout, operation = ".timeout", ".group-membership-operation"
 	for _, key := range []string{timeout, operation} {
 		if v.given(path+key) && e.Do != Stop && !e.Graceful && !v.bad[path+".graceful"] {
-			v.wrongKey(path+key, "%s is for close(), which a process that is killed does not call", key[1:])
+			v.wrongKey(path+key, "%s applies only to a graceful shutdown; a killed process does not call close()", key[1:])
 		}
 	}
 	if !v.given(path+operation) || v.bad[path+operation] {
@@ -256,7 +256,7 @@ func (v *validator) checkClosing(path string, e *Event) {
 	}
 	for _, f := range v.cast.fleetsOfAll(e.Who) {
 		if profile, _ := consumers.FindProfile(f.Plan.Client); !profile.CloseOptions {
-			v.wrongKey(path+operation, "%s has no CloseOptions (KIP-1092); the newest Java consumer has", profile.Name)
+			v.wrongKey(path+operation, "%s does not support CloseOptions (KIP-1092); the newest Java consumer does", profile.Name)
 		}
 	}
 }
@@ -271,7 +271,7 @@ func (v *validator) checkEventConfig(path string, e *Event) {
 	static := func(f *Fleet) bool { return f.Static }
 	switch {
 	case e.Instance != nil && *e.Instance != "":
-		v.checkDynamic(paths[0]+".group.instance.id", e.Plan, "leave it out")
+		v.checkDynamic(paths[0]+".group.instance.id", e.Plan, "remove it")
 	case e.Instance == nil && v.given(path+".client") && slices.ContainsFunc(v.cast.fleetsOfAll(e.Who), static):
 		v.checkDynamic(path+".client", e.Plan, `add config = { group.instance.id = "" }`)
 	}
@@ -296,15 +296,15 @@ func (v *validator) checkExpectation(path string, e *Expectation) {
 	window := e.From != nil || e.To != nil
 	switch {
 	case e.At != nil && window:
-		v.wrongKey(path+".at", "at looks at one instant, from and to at a window; give one or the other")
+		v.wrongKey(path+".at", "at cannot be combined with from or to; give a time or a window")
 	case window && slices.Contains(atInstant, e.Query.Name):
-		v.wrong(path+".that", "%s is looked at in one instant; write at instead of from and to", e.Query.Name)
+		v.wrong(path+".that", "%s is evaluated at a single time; write at instead of from and to", e.Query.Name)
 	case e.From != nil && e.To != nil && *e.From >= *e.To && !v.bad[path+".from"] && !v.bad[path+".to"]:
 		v.wrong(path+".to", "to is %s; it must be after from (%s)", metrics.Duration(*e.To), metrics.Duration(*e.From))
 	case e.From == nil && e.To != nil && *e.To == 0 && !v.bad[path+".to"]:
 		v.wrong(path+".to", "to is 0s; the window is empty")
 	}
 	if e.From != nil && e.To == nil && *e.From == v.s.Duration && v.s.Duration > 0 {
-		v.wrong(path+".from", "from is %s; the run ends then and the window is empty", metrics.Duration(*e.From))
+		v.wrong(path+".from", "from is %s, the end of the run; the window is empty", metrics.Duration(*e.From))
 	}
 }

@@ -17,41 +17,41 @@ var repeats = []string{"every", "times", "until"}
 
 // verbSpecs has every verb that is supported.
 var verbSpecs = []verbSpec{
-	{Pause, words("who for"), repeats, "freezes whole processes, as a garbage collection or SIGSTOP does"},
-	{Stall, words("who for"), repeats, "the application does not poll; its heartbeats go on"},
-	{Kill, words("who"), repeats, "SIGKILL: nobody is told"},
-	{Stop, words("who"), words("timeout group-membership-operation every times until"), "closes the consumer in order"},
-	{Start, words("who"), words("every times until client config"), "starts processes that do not run; `config` changes settings of the fleet"},
-	{Restart, words("who"), words("down graceful timeout group-membership-operation every times until client config"), "stops a process, or kills it, and starts it again"},
-	{RollingRestart, words("who"), words("down gap batch graceful timeout group-membership-operation every times until client config"), "one after the other, in number order"},
-	{Rollout, words("who kind"), words("max-surge max-unavailable min-ready every times until client config"), "replaces the pods of a fleet as a Deployment or a StatefulSet does, each as soon as enough others are ready"},
-	{Scale, words("who to"), repeats, "starts or stops members"},
-	{CrashLoop, words("who up"), words("down until"), "starts and kills, again and again"},
-	{Drop, words("who for"), words("direction held broker every times until"), "cuts the link; what is lost is sent again as TCP does"},
+	{Pause, words("who for"), repeats, "pauses the whole process, like a GC pause or SIGSTOP"},
+	{Stall, words("who for"), repeats, "stops the application from polling; background heartbeats continue"},
+	{Kill, words("who"), repeats, "kills the process (SIGKILL) without a LeaveGroup"},
+	{Stop, words("who"), words("timeout group-membership-operation every times until"), "shuts the consumer down gracefully"},
+	{Start, words("who"), words("every times until client config"), "starts stopped members; `config` overrides the fleet's settings"},
+	{Restart, words("who"), words("down graceful timeout group-membership-operation every times until client config"), "stops or kills a process and starts it again"},
+	{RollingRestart, words("who"), words("down gap batch graceful timeout group-membership-operation every times until client config"), "restarts members in numerical order"},
+	{Rollout, words("who kind"), words("max-surge max-unavailable min-ready every times until client config"), "replaces the pods of a fleet like a Kubernetes Deployment or StatefulSet"},
+	{Scale, words("who to"), repeats, "changes the size of a fleet"},
+	{CrashLoop, words("who up"), words("down until"), "kills and restarts a process repeatedly"},
+	{Drop, words("who for"), words("direction held broker every times until"), "drops network traffic; TCP retransmits it later"},
 	{Reset, words("who"), repeats, "resets all TCP connections"},
-	{Delay, words("who add for"), words("direction every times until"), "makes the link slower"},
-	{AbandonMemberID, words("who"), repeats, "somebody asks for a member id and vanishes"},
-	{SlowAssign, words("who for"), repeats, "the next assignment as leader takes longer"},
-	{SlowRevoke, words("who for"), repeats, "the next `onPartitionsRevoked` takes longer"},
-	{ThrowInCallback, words("who"), repeats, "the next callback throws"},
-	{FreezeInAssign, words("who for"), repeats, "the process freezes in its next assignment"},
-	{HoldLeaderSync, words("for"), words("who group every times until"), "the network keeps the leader's next SyncGroup"},
-	{RawJoin, words("group version mode"), words("hold every times until"), "a client that is no consumer joins by hand: `vanish-after-id`, `send-and-vanish`, `hold-after-join`"},
-	{Subscribe, words("who"), words("topics pattern every times until"), "changes the subscription, before the next `poll()`; from topics to a pattern or back, `unsubscribe` first"},
-	{Unsubscribe, words("who"), repeats, "leaves the group; the application waits for a subscription"},
+	{Delay, words("who add for"), words("direction every times until"), "adds network latency"},
+	{AbandonMemberID, words("who"), repeats, "requests a member ID and never joins with it"},
+	{SlowAssign, words("who for"), repeats, "slows down the member's next assignment as leader"},
+	{SlowRevoke, words("who for"), repeats, "slows down the next `onPartitionsRevoked`"},
+	{ThrowInCallback, words("who"), repeats, "makes the next rebalance callback throw"},
+	{FreezeInAssign, words("who for"), repeats, "pauses the process during its next assignment as leader"},
+	{HoldLeaderSync, words("for"), words("who group every times until"), "delays the leader's next SyncGroup in the network; needs who or group"},
+	{RawJoin, words("group version mode"), words("hold every times until"), "sends JoinGroup from a bare protocol client: `vanish-after-id`, `send-and-vanish` or `hold-after-join`"},
+	{Subscribe, words("who"), words("topics pattern every times until"), "subscribes to topics or a pattern before the next `poll()`; `unsubscribe` first to switch between the two"},
+	{Unsubscribe, words("who"), repeats, "leaves the group until the next `subscribe`"},
 	{EnforceRebalance, words("who"), repeats, "calls `enforceRebalance()`"},
-	{Configure, words("who config"), nil, "the processes start with these settings from now on"},
-	{BrokerRestart, words("broker down"), words("graceful every times until"), "a broker stops in order, or is killed, and comes back"},
-	{MoveCoordinator, words("group"), repeats, "another broker leads the group's partition"},
-	{SlowAppend, words("append for"), words("group every times until"), "the log is slow"},
-	{FailAppend, words("error"), words("for group every times until"), "the log refuses"},
-	{Commit, nil, words("who group topics every times until"), "`commitAsync()`, or an administrator who sets offsets"},
-	{DeleteGroup, words("group"), repeats, "an administrator deletes the group"},
-	{DeleteOffsets, words("group topics"), repeats, "an administrator deletes the group's offsets of topics"},
-	{RemoveMembers, words("group"), words("who every times until"), "an administrator removes members, or all"},
-	{Partitions, words("topic count"), nil, "the topic has more partitions from then on; consumers learn of it by their refreshes"},
-	{CreateTopic, words("topic count"), nil, "the topic is there from then on; consumers learn of it by their refreshes"},
-	{DeleteTopic, words("topic"), nil, "the topic is gone; consumers learn of it by their refreshes"},
+	{Configure, words("who config"), nil, "changes the settings used at later process starts"},
+	{BrokerRestart, words("broker down"), words("graceful every times until"), "stops or kills a broker and starts it again"},
+	{MoveCoordinator, words("group"), repeats, "moves the group's coordinator to another broker"},
+	{SlowAppend, words("append for"), words("group every times until"), "slows down writes to the offsets topic"},
+	{FailAppend, words("error"), words("for group every times until"), "fails writes to the offsets topic"},
+	{Commit, nil, words("who group topics every times until"), "with who, calls `commitAsync()`; with group and topics, resets offsets to 0 through the admin API"},
+	{DeleteGroup, words("group"), repeats, "deletes the group through the admin API"},
+	{DeleteOffsets, words("group topics"), repeats, "deletes the group's offsets for the topics through the admin API"},
+	{RemoveMembers, words("group"), words("who every times until"), "removes the given members, or all members, through the admin API"},
+	{Partitions, words("topic count"), nil, "adds partitions; consumers notice at their next metadata refresh"},
+	{CreateTopic, words("topic count"), nil, "creates a topic; consumers notice at their next metadata refresh"},
+	{DeleteTopic, words("topic"), nil, "deletes a topic; consumers notice at their next metadata refresh"},
 }
 
 // laterVerbs have a meaning but no code yet.
@@ -87,9 +87,9 @@ func (l *loader) verb(t *table) *verbSpec {
 	default:
 		hint := didYouMean(name, verbNames())
 		if hint == "" {
-			hint = "; the verbs are " + strings.Join(verbNames()[:len(verbSpecs)], ", ")
+			hint = "; valid actions: " + strings.Join(verbNames()[:len(verbSpecs)], ", ")
 		}
-		l.wrong(t.at("do"), "unknown verb %s%s", quote(name), hint)
+		l.wrong(t.at("do"), "unknown action %s%s", quote(name), hint)
 	}
 	return v
 }

@@ -115,7 +115,7 @@ type millis int64
 func (m *millis) UnmarshalJSON(text []byte) error {
 	ns, ok := parseMillis(string(text))
 	if !ok {
-		return fmt.Errorf("%s is no number of milliseconds; write one such as 61200 or 61200.5", text)
+		return fmt.Errorf("%s is not a number of milliseconds; write one such as 61200 or 61200.5", text)
 	}
 	*m = millis(ns)
 	return nil
@@ -131,7 +131,7 @@ func (t *instant) UnmarshalJSON(text []byte) error {
 	}
 	ns, ok := parseMillis(string(text))
 	if !ok {
-		return fmt.Errorf(`%s is no instant; write milliseconds such as 61200 or 61200.5, or "never"`, text)
+		return fmt.Errorf(`%s is not a time; write milliseconds such as 61200 or 61200.5, or "never"`, text)
 	}
 	*t = instant(ns)
 	return nil
@@ -166,7 +166,7 @@ func (p *rawPartition) UnmarshalJSON(text []byte) error {
 		*p = rawPartition{Topic: s[:dash], Partition: int32(n)}
 	}
 	if err != nil || dash < 0 || p.Partition < 0 {
-		return fmt.Errorf(`%s is no partition; write one such as "orders-0"`, text)
+		return fmt.Errorf(`%s is not a partition; write one such as "orders-0"`, text)
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func parseName(text []byte, what string, names []string, found func(int)) error 
 func unquote(text []byte) (string, error) {
 	var s string
 	if json.Unmarshal(text, &s) != nil {
-		return "", errors.New(string(text) + " is no name; write a string")
+		return "", errors.New(string(text) + " is not a name; write a string")
 	}
 	return s, nil
 }

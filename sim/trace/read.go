@@ -111,9 +111,9 @@ func (f *reader) events(sink Sink) error {
 		e := raw.event()
 		switch {
 		case e.Kind == NoKind:
-			return f.problem(`the event has no kind; write "kind":"group-became" or another one`)
+			return f.problem(`the event has no kind; add one such as "kind":"group-became"`)
 		case e.At == clock.Never:
-			return f.problem("at_ms is never; an event has an instant")
+			return f.problem("at_ms is never; an event needs a finite time")
 		case e.At < 0:
 			return f.problem("event at %v is before the start of the run", e.At)
 		case e.At < last:
@@ -135,7 +135,7 @@ func decode(line []byte, into any) error {
 		return inOurWords(err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return errors.New("more follows the JSON object; a trace has one on each line")
+		return errors.New("unexpected text after the JSON object; a trace has one object per line")
 	}
 	return nil
 }

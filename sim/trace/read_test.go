@@ -117,20 +117,20 @@ func TestReadErrors(t *testing.T) {
 		{`{"schema":"simulate.trace/1","seed":-3}`, `trace:1: seed is a JSON number -3; it must be a whole number in the range of uint64`},
 		{head + `{"at_ms":61900,"kind":"polled"}` + "\n" + `{"at_ms":61200,"kind":"polled"}`, `trace:3: event at 61.200s follows one at 61.900s; the file is not in time order`},
 		{head + `{"at_ms":-1,"kind":"polled"}`, `trace:2: event at -0.001s is before the start of the run`},
-		{head + `{"at_ms":"never","kind":"polled"}`, `trace:2: at_ms is never; an event has an instant`},
-		{head + `{"at_ms":1e3,"kind":"polled"}`, `trace:2: 1e3 is no instant; write milliseconds such as 61200 or 61200.5, or "never"`},
-		{head + `{"at_ms":0.0000001,"kind":"polled"}`, `trace:2: 0.0000001 is no instant; write milliseconds such as 61200 or 61200.5, or "never"`},
-		{head + `{"at_ms":9223372036855,"kind":"polled"}`, `trace:2: 9223372036855 is no instant; write milliseconds such as 61200 or 61200.5, or "never"`},
-		{head + `{"kind":"polled","for_ms":"never"}`, `trace:2: "never" is no number of milliseconds; write one such as 61200 or 61200.5`},
-		{head + `{"at_ms":0}`, `trace:2: the event has no kind; write "kind":"group-became" or another one`},
+		{head + `{"at_ms":"never","kind":"polled"}`, `trace:2: at_ms is never; an event needs a finite time`},
+		{head + `{"at_ms":1e3,"kind":"polled"}`, `trace:2: 1e3 is not a time; write milliseconds such as 61200 or 61200.5, or "never"`},
+		{head + `{"at_ms":0.0000001,"kind":"polled"}`, `trace:2: 0.0000001 is not a time; write milliseconds such as 61200 or 61200.5, or "never"`},
+		{head + `{"at_ms":9223372036855,"kind":"polled"}`, `trace:2: 9223372036855 is not a time; write milliseconds such as 61200 or 61200.5, or "never"`},
+		{head + `{"kind":"polled","for_ms":"never"}`, `trace:2: "never" is not a number of milliseconds; write one such as 61200 or 61200.5`},
+		{head + `{"at_ms":0}`, `trace:2: the event has no kind; add one such as "kind":"group-became"`},
 		{head + `{"kind":"none"}`, `trace:2: unknown kind of event "none"`},
 		{head + `{"kind":"group-becomes"}`, `trace:2: unknown kind of event "group-becomes"`},
-		{head + `{"kind":7}`, `trace:2: 7 is no name; write a string`},
+		{head + `{"kind":7}`, `trace:2: 7 is not a name; write a string`},
 		{head + `{"kind":"polled","reason":"whim"}`, `trace:2: unknown reason "whim"`},
 		{head + `{"kind":"polled","to":"Steady"}`, `trace:2: unknown group state "Steady"`},
 		{head + `{"kind":"polled","err":"E_NOENT"}`, `trace:2: unknown Kafka error "E_NOENT"`},
-		{head + `{"kind":"assigned","partitions":["orders"]}`, `trace:2: "orders" is no partition; write one such as "orders-0"`},
-		{head + `{"kind":"assigned","partitions":["orders-x"]}`, `trace:2: "orders-x" is no partition; write one such as "orders-0"`},
+		{head + `{"kind":"assigned","partitions":["orders"]}`, `trace:2: "orders" is not a partition; write one such as "orders-0"`},
+		{head + `{"kind":"assigned","partitions":["orders-x"]}`, `trace:2: "orders-x" is not a partition; write one such as "orders-0"`},
 		{head + `{"kind":"assigned","partitions":"orders-0"}`, `trace:2: partitions is a JSON string; it must be an array`},
 		{head + `{"kind":"blocked","chain":[{"since":3}]}`, `trace:2: unknown field "since"`},
 		{head + `{"kind":"polled","members":"three"}`, `trace:2: members is a JSON string; it must be a whole number in the range of int32`},
@@ -139,7 +139,7 @@ func TestReadErrors(t *testing.T) {
 		{head + `{"kind":"polled","group":1}`, `trace:2: group is a JSON number; it must be a string`},
 		{head + `{"kind":"polled","details":1}`, `trace:2: details is a JSON number; it must be an object`},
 		{head + `{"kind":"polled","colour":"red"}`, `trace:2: unknown field "colour"`},
-		{head + `{"kind":"polled"} {"kind":"polled"}`, `trace:2: more follows the JSON object; a trace has one on each line`},
+		{head + `{"kind":"polled"} {"kind":"polled"}`, `trace:2: unexpected text after the JSON object; a trace has one object per line`},
 		{head + `{"kind":"pol`, `trace:2: not JSON: unexpected EOF`},
 		{head + `{"kind" "polled"}`, `trace:2: not JSON: invalid character '"' after object key`},
 		{head + "null", `trace:2: not a JSON object; a trace has one on each line`},
@@ -173,7 +173,7 @@ func TestReadNamesTheFile(t *testing.T) {
 	}
 	defer file.Close()
 	_, err = Read(file, Discard)
-	want := &ReadError{File: path, Line: 2, Problem: `the event has no kind; write "kind":"group-became" or another one`}
+	want := &ReadError{File: path, Line: 2, Problem: `the event has no kind; add one such as "kind":"group-became"`}
 	var got *ReadError
 	if !errors.As(err, &got) || *got != *want {
 		t.Errorf("got %v, want %v", err, want)

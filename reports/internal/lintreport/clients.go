@@ -27,13 +27,13 @@ func Clients(w io.Writer, clients []scenario.Client) error {
 func Client(w io.Writer, client scenario.Client) error {
 	p := &textfmt.Page{}
 	p.Para("", "  ", client.Name+": "+client.About)
+	writeSentences(p, "Key points", client.Remember)
 	p.Blank()
 	writeDefaults(p, client.Defaults)
 	p.Blank()
 	p.Para("", "  ", requests(client))
-	writeSentences(p, "unlike the Java consumer", client.Modelled)
-	writeSentences(p, "not modelled", client.NotModelled)
-	writeSentences(p, "remember", client.Remember)
+	writeSentences(p, "Differences from the Java consumer", client.Modelled)
+	writeSentences(p, "Not modelled", client.NotModelled)
 	_, err := w.Write(p.Bytes())
 	return err
 }
@@ -46,17 +46,17 @@ func writeDefaults(p *textfmt.Page, list []scenario.Default) {
 			source = ""
 		}
 	}
-	p.Line("its settings, with what holds when nobody sets them")
+	p.Line("Default settings")
 	if source != "" {
-		p.Para("  ", "  ", "("+source+")")
+		p.Para("  ", "  ", "(source: "+source+")")
 	}
 	for _, d := range list {
 		p.Para("  ", "    ", d.Key+" = "+d.Value)
 		if d.Name != d.Key {
-			p.Para("    ", "    ", "also called "+d.Name)
+			p.Para("    ", "    ", "native name: "+d.Name)
 		}
 		if source == "" {
-			p.Para("    ", "    ", "from "+d.Source)
+			p.Para("    ", "    ", "source: "+d.Source)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func writeSentences(p *textfmt.Page, title string, list []string) {
 	p.Blank()
 	p.Line(title)
 	for _, text := range list {
-		p.Para("  ", "    ", text)
+		p.Para("  - ", "    ", text)
 	}
 }
 
@@ -79,5 +79,5 @@ func requests(client scenario.Client) string {
 	for _, r := range client.Requests {
 		sent = append(sent, fmt.Sprintf("%v v%d", r.API, r.Version))
 	}
-	return fmt.Sprintf("sends %s; its subscription in JoinGroup is v%d", strings.Join(sent, ", "), client.Subscription)
+	return fmt.Sprintf("Protocol versions: %s, subscription v%d", strings.Join(sent, ", "), client.Subscription)
 }

@@ -72,14 +72,14 @@ func TestLint(t *testing.T) {
 	}
 }
 
-// docs/lint.md is what make docs writes.
+// docs/reference/lint.md is what make docs writes.
 func TestLintDocumentation(t *testing.T) {
 	var got bytes.Buffer
 	if err := LintMarkdown(&got, lint.Rules()); err != nil {
 		t.Fatal(err)
 	}
-	if want, err := os.ReadFile("../../../docs/lint.md"); err != nil || string(want) != got.String() {
-		t.Errorf("docs/lint.md is not what make docs writes (%v)", err)
+	if want, err := os.ReadFile("../../../docs/reference/lint.md"); err != nil || string(want) != got.String() {
+		t.Errorf("docs/reference/lint.md is not what make docs writes (%v)", err)
 	}
 }
 

@@ -11,14 +11,14 @@ import (
 	"simulate/sim/scenario"
 )
 
-// docs/presets.md is what make docs writes, and has every preset with its source.
+// docs/reference/presets.md is what make docs writes, and has every preset with its source.
 func TestPresetsDocumentation(t *testing.T) {
 	var got bytes.Buffer
 	if err := PresetsMarkdown(&got, scenario.Presets()); err != nil {
 		t.Fatal(err)
 	}
-	if want, err := os.ReadFile("../../../docs/presets.md"); err != nil || string(want) != got.String() {
-		t.Errorf("docs/presets.md is not what make docs writes (%v)", err)
+	if want, err := os.ReadFile("../../../docs/reference/presets.md"); err != nil || string(want) != got.String() {
+		t.Errorf("docs/reference/presets.md is not what make docs writes (%v)", err)
 	}
 	for _, p := range scenario.Presets() {
 		if !strings.Contains(got.String(), "| `"+p.Name+"` | "+p.About+" |") || !strings.Contains(got.String(), p.Source) {

@@ -145,7 +145,7 @@ func locationOf(file string, line, column int) sarifLocation {
 
 // findingWords words a finding in one paragraph.
 func findingWords(f *lint.Finding) string {
-	text := f.Text + ". Instead: " + f.Instead + "."
+	text := f.Text + ". Fix: " + f.Instead + "."
 	if f.Set != "" {
 		text += " To try it: --set " + f.Set
 	}

@@ -10,7 +10,7 @@ import (
 // Profile is franz-go. Sources: kgo's config.go and NewClient of v1.22.3, recordings.
 var Profile = core.NewProfile(core.Profile{
 	Name:  "franz-go",
-	About: "franz-go 1.22: cooperative-sticky, rebalance timeout 60 s, members that nobody has to poll",
+	About: "franz-go 1.22: cooperative-sticky, 60s rebalance timeout, no poll timeout",
 	Config: core.Config{
 		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second, RebalanceTimeout: time.Minute,
 		RequestTimeout: 10 * time.Second, RetryBackoff: 250 * time.Millisecond, RetryBackoffMax: 5 * time.Second,
@@ -39,26 +39,27 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "BlockRebalanceOnPoll", Name: "BlockRebalanceOnPoll", Source: "kgo/config.go: defaultCfg"},
 	},
 	Modelled: []string{
-		"One goroutine joins, syncs and heartbeats; the application's loop has no part in it, and nothing watches how often it polls.",
-		"JoinGroup and SyncGroup have a connection of their own, and each request is tried again with a back-off of 250 ms to 5 s.",
-		"A cooperative member heartbeats 500 ms after it has joined, and then after each heartbeat.interval.ms.",
-		"Heartbeats go on while OnPartitionsRevoked runs; without a callback of the application that commits.",
-		"A heartbeat that fails takes everything away (OnPartitionsLost); the member joins again with its old id after a back-off.",
-		"No commit is made while a JoinGroup or SyncGroup is outstanding, and no JoinGroup while a commit is.",
-		"It joins only when one of its topics exists; the leader rejoins when one of them has more partitions, any member when there is another one.",
-		"With BlockRebalanceOnPoll a rebalance waits until the application has handled what it has polled, and the member heartbeats meanwhile.",
-		"Its sticky assignors take from those who have most, where all members subscribe alike.",
-		"A process that is told to stop while its JoinGroup is outstanding joins and syncs first, then leaves.",
+		"A background goroutine joins, syncs and heartbeats. There is no poll timeout.",
+		"JoinGroup and SyncGroup use a separate connection. Requests are retried with a backoff of 250ms to 5s.",
+		"A cooperative member sends its first heartbeat 500ms after joining.",
+		"Heartbeats continue during OnPartitionsRevoked. The default callback commits offsets.",
+		"A failed heartbeat triggers OnPartitionsLost. The member rejoins with its old ID after a backoff.",
+		"Commits wait for JoinGroup and SyncGroup, and JoinGroup waits for commits.",
+		"A member joins only if one of its topics exists. The leader rejoins for new partitions, and any member for a new topic.",
+		"With BlockRebalanceOnPoll, a rebalance waits until the polled records are processed. Heartbeats continue.",
+		"With equal subscriptions, the sticky assignors take partitions from the members that own the most.",
+		"A consumer that is stopped during a join completes it before leaving.",
 	},
 	Remember: []string{
-		"Nothing watches the application: one that hangs keeps its partitions, and rebalances go on without it.",
-		"It waits 60 s for others in a rebalance, not five minutes, and knows cooperative-sticky alone by default: Java members with range alone never get into one group with it.",
-		"No error ends it: a member that is fenced, or whose balancer the group refuses, loses everything and tries to join again for ever, every 5 s.",
+		"There is no poll timeout. A hung application keeps its partitions, and rebalances do not wait for it.",
+		"The rebalance timeout is 60s. The only default assignor is cooperative-sticky, so Java members that list " +
+			"only range cannot share the group.",
+		"No group error is fatal. A fenced or rejected member loses its partitions and retries every 5s indefinitely.",
 	},
 	NotModelled: []string{
-		"franz-go: its sticky assignors where members subscribe to different topics, or have racks (Java's stand in)",
-		"franz-go: a context that ends Close early; regular expressions that are added later; topics that vanish from a pattern",
-		"franz-go: bounds in bytes of what it fetches; a PollFetches that waits for records returns after 100 ms at the earliest",
+		"franz-go: sticky assignment with unequal subscriptions or racks (Java's assignors are used)",
+		"franz-go: cancelling Close, adding patterns later, and topics that disappear from a pattern",
+		"franz-go: fetch size limits, and PollFetches waits shorter than 100ms",
 	},
 }, core.Machine{
 	Start:          startFranz,

@@ -18,9 +18,9 @@ var Profiles = []core.Profile{
 		CloseOptions: true,
 
 		Remember: []string{
-			"A rebalance waits for whoever is between two calls of poll(): for a busy member up to max.poll.interval.ms (5 minutes).",
-			"A process that is killed keeps its partitions for session.timeout.ms (45 s); one that is closed in order gives them up at once.",
-			"Only the leader looks for added partitions, when its metadata are as old as metadata.max.age.ms (5 minutes); nobody reads them before.",
+			"A member rejoins only inside poll(). A busy member blocks a rebalance for up to max.poll.interval.ms (5 minutes).",
+			"A killed consumer keeps its partitions for session.timeout.ms (45s). A graceful shutdown releases them immediately.",
+			"Only the leader detects added partitions. They are not consumed for up to metadata.max.age.ms (5 minutes).",
 		},
 	}, core.Machine{
 		Start:    startJava,
@@ -28,14 +28,14 @@ var Profiles = []core.Profile{
 	}),
 	core.NewProfile(core.Profile{
 		Name:        "java-3.9",
-		About:       "Java consumer 3.7 to 3.9: as the newest; close() cannot say whether to leave the group",
+		About:       "Java consumer 3.7 to 3.9: like 4.4, without CloseOptions",
 		Config:      core.Defaults(),
 		PollTimeout: time.Second,
 
 		Remember: []string{
-			"With its default assignors it is eager: range wins the vote as long as any member prefers it to cooperative-sticky.",
-			"close() of a dynamic member always leaves the group, that of a static one never: its partitions wait for it to come back.",
-			"A member learns of a rebalance from the answer to its next heartbeat: up to heartbeat.interval.ms (3 s) are part of each.",
+			"The default assignors are eager, because the list starts with range.",
+			"On close(), a dynamic member always leaves the group and a static member never does.",
+			"Members learn of a rebalance from a heartbeat response, which adds up to heartbeat.interval.ms (3s) to each rebalance.",
 		},
 	}, core.Machine{
 		Start:    startJava,
@@ -43,17 +43,17 @@ var Profiles = []core.Profile{
 	}),
 	core.NewProfile(core.Profile{
 		Name:           "java-2.8",
-		About:          "Java consumer 2.8: session 10 s, range alone, a constant retry back-off, no generation in its subscription",
+		About:          "Java consumer 2.8: 10s session timeout, range assignor, constant retry backoff",
 		Config:         defaults28(),
 		PollTimeout:    time.Second,
 		AssignorsTwice: true,
 
 		Remember: []string{
-			"Its session is 10 s: a pause that newer consumers survive costs it two rebalances.",
-			"ILLEGAL_GENERATION costs its member id too, so it comes back as somebody new (KAFKA-13419).",
-			"Its subscription names no generation: a follower that joins again in a stable group gets the same assignment, and no rebalance follows.",
+			"The session timeout is 10s. A pause that newer consumers survive causes two rebalances.",
+			"ILLEGAL_GENERATION also clears the member ID, so the consumer rejoins as a new member (KAFKA-13419).",
+			"The subscription has no generation, so a follower can rejoin a stable group without a rebalance.",
 		},
-		NotModelled: []string{"java-2.8 commits before it rejoins synchronously, retrying inside the hook"},
+		NotModelled: []string{"java-2.8: synchronous commit retries before a rejoin"},
 	}, core.Machine{
 		Start:         startJava,
 		Versions:      core.Versions{Join: 7, Sync: 5, Heartbeat: 4, Leave: 4, Commit: 8, Fetch: 7, Find: 3, Protocol: 1},
@@ -62,19 +62,19 @@ var Profiles = []core.Profile{
 	}),
 	core.NewProfile(core.Profile{
 		Name: "java-2.0",
-		About: "Java consumer 1.0 to 2.0.0: as 2.8; no heartbeats in a rebalance, joins without asking for an id first, " +
-			"and looks for topics that match its pattern only every metadata.max.age.ms",
+		About: "Java consumer 1.0 to 2.0.0: like 2.8, with a one-step join, no heartbeats during a rebalance, and pattern " +
+			"matching only every metadata.max.age.ms",
 		Config:         defaults28(),
 		PollTimeout:    time.Second,
 		AssignorsTwice: true,
 		AlwaysDynamic:  true,
 
 		Remember: []string{
-			"It sends no heartbeat while it waits for the leader's assignment: one that takes longer than the session costs everybody's membership.",
-			"A JoinGroup whose answer is lost leaves a member behind that nobody is (KIP-394 gave ids first); the group waits for it.",
-			"Of many members that subscribe by pattern each finds a new topic on its own, and each starts a rebalance.",
+			"Members send no heartbeats while they wait for the assignment. An assignment that outlasts the session timeout evicts them all.",
+			"A lost JoinGroup response leaves a stale member that blocks the rebalance (fixed by KIP-394).",
+			"Each pattern subscriber discovers a new topic separately and triggers its own rebalance.",
 		},
-		NotModelled: []string{"java-2.0 commits before it rejoins synchronously, retrying inside the hook"},
+		NotModelled: []string{"java-2.0: synchronous commit retries before a rejoin"},
 	}, core.Machine{
 		Start:         startJava,
 		Versions:      core.Versions{Join: 3, Sync: 2, Heartbeat: 2, Leave: 2, Commit: 5, Fetch: 4, Find: 2},

@@ -33,23 +33,23 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "CommitInterval", Name: "CommitInterval", Source: "reader.go ReaderConfig.CommitInterval"},
 	},
 	Modelled: []string{
-		"It joins without being given a member id first, so an answer to JoinGroup that is lost leaves a ghost.",
-		"Each generation begins with a lookup of the coordinator and a new connection to it.",
-		"Any error of a heartbeat ends the generation, which waits for the Fetches in flight, up to 9 s with the default MaxWait.",
-		"An error while it looks up, joins or syncs costs the member id and 5 s; only a rebalance in progress does not.",
-		"Heartbeats go on however long the application takes; a rebalance does not wait for it.",
-		"Every member, not the leader, looks for new partitions, and only with WatchPartitionChanges.",
+		"The member ID arrives only at the end of the join, so a lost JoinGroup response leaves a stale member.",
+		"Each generation starts with a coordinator lookup and a new connection.",
+		"Any heartbeat error ends the generation. The rejoin waits for fetches in flight, up to 9s with the default MaxWait.",
+		"A lookup, join or sync error other than REBALANCE_IN_PROGRESS clears the member ID and causes a 5s backoff.",
+		"Heartbeats and rebalances do not wait for the application.",
+		"New partitions are detected only with WatchPartitionChanges, and then by every member.",
 	},
 	Remember: []string{
-		"A broken connection during a rebalance leaves a ghost: the group waits for its session, 30 s, while the process " +
-			"joins again as somebody else, 5 s later.",
-		"MaxWait delays every rebalance: with the default of 10 s a generation on a quiet topic ends up to 9 s after the heartbeat.",
-		"What the application does never holds a rebalance up: messages it has got may be handled after their partitions have moved.",
+		"A broken connection during a join leaves a stale member that blocks the rebalance for 30s. The consumer " +
+			"rejoins with a new ID after 5s.",
+		"On an idle topic, the default MaxWait of 10s delays each rebalance by up to 9s.",
+		"Rebalances do not wait for processing, so messages may be handled after their partitions have moved.",
 	},
 	NotModelled: []string{
-		"kafka-go: the connections and requests of its fetchers, of which only the rhythm counts; the Metadata request of " +
-			"the leader and of the partition watcher; a commit for each message where several are handled within 100 ms; commits " +
-			"of messages whose generation has ended; topics that do not exist",
+		"kafka-go: fetch connections (only fetch timing is modelled), Metadata requests of the leader and " +
+			"partition watcher, separate commits for messages within 100ms, commits after a generation ends, missing " +
+			"topics",
 	},
 }, core.Machine{
 	Start:       startKafkaGo,

@@ -38,21 +38,21 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "handlerHeartbeat", Name: "handlerHeartbeat", Source: "how often the handler calls heartbeat(); 0: never"},
 	},
 	Modelled: []string{
-		"Heartbeats come only after a message, a batch or an empty fetch: a handler that takes longer than the session is evicted.",
-		"A rebalance is noticed by a heartbeat; the batches of other partitions are begun, or with eachBatch finished, before it rejoins.",
-		"It has no callbacks: it holds what it has until it joins.",
-		"A lost connection or an error that may pass costs 300 ms, doubled up to five times until the next rebalance; then it crashes and starts again.",
-		"A crash costs the member id, so a ghost stays where the coordinator could not be told.",
-		"Every member, not the leader, rejoins because of new partitions, as soon as its metadata are older than metadataMaxAge.",
+		"Heartbeats are sent only after a message, a batch or an empty fetch.",
+		"Before a rejoin, the batches of other partitions are still started. With eachBatch they are also finished.",
+		"There are no rebalance callbacks. A member keeps its partitions until it rejoins.",
+		"Retriable errors back off from 300ms, doubling each time. After five retries without a rebalance, the consumer crashes and restarts.",
+		"A crash clears the member ID. It leaves a stale member if the coordinator is unreachable.",
+		"Every member rejoins when a metadata refresh (metadataMaxAge) shows new partitions.",
 	},
 	Remember: []string{
-		"One handler call that takes longer than sessionTimeout is evicted, and gets the same message again: it makes no progress.",
-		"An idle consumer sends a heartbeat only every maxWaitTimeInMs, 5 s, whatever heartbeatInterval says.",
-		"Five failed retries crash the consumer: it comes back as another member, and the old one blocks rebalances for its session.",
+		"A handler call longer than sessionTimeout evicts the member. The message is redelivered, so the consumer makes no progress.",
+		"An idle consumer heartbeats only every maxWaitTimeInMs (5s), even with a shorter heartbeatInterval.",
+		"Five failed retries crash the consumer. It returns as a new member, and the stale one blocks rebalances until its session expires.",
 	},
 	NotModelled: []string{
-		"kafkajs: partitionsConsumedConcurrently, autoCommitInterval and autoCommitThreshold, restartOnFailure; the requests of its " +
-			"fetches, of which only the rhythm counts; rejoining because a broker leads other partitions than before",
+		"kafkajs: partitionsConsumedConcurrently, autoCommitInterval, autoCommitThreshold, restartOnFailure, fetch " +
+			"requests (only their timing is modelled), rejoins after partition leader changes",
 	},
 }, core.Machine{
 	Start:            startKafkaJS,

@@ -11,7 +11,7 @@ import (
 // Profile is kafka-python 3.0.12. Its numbers stand in the library and were seen on the wire.
 var Profile = core.NewProfile(core.Profile{
 	Name:           "kafka-python",
-	About:          "kafka-python 3.0.12: an event loop on a thread of its own, eager by default",
+	About:          "kafka-python 3.0.12: background event loop, eager by default",
 	Config:         kafkaPythonDefaults(),
 	PollTimeout:    100 * time.Millisecond,
 	OneProtocol:    true,
@@ -35,27 +35,25 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "connections.max.idle.ms", Name: "connections_max_idle_ms", Source: pythonConsumer},
 	},
 	Modelled: []string{
-		"max.poll.interval.ms is looked at only when a heartbeat is due, so that the member leaves up to one interval later.",
-		"A join goes on while the application is outside poll(), but its result counts only if poll() waits for it: " +
-			"otherwise the next poll() throws it away and sends JoinGroup again, with which a leader begins another rebalance.",
-		"The subscription does not change from generation to generation, so that a follower that rejoins a stable group " +
-			"gets the current generation at once.",
-		"A rebalance is noticed when poll() has waited out its time or got records, not at the heartbeat's answer.",
-		"Rebalance listeners and the leader's assignor run on the event loop: while they do, no heartbeat is sent.",
-		"After the assignment is lost, cooperative-sticky still names the old partitions as owned.",
+		"max.poll.interval.ms is checked only when a heartbeat is due.",
+		"A join that completes outside poll() is discarded, and the next poll() joins again. For the leader, this starts another rebalance.",
+		"The subscription has no generation, so a follower can rejoin a stable group without a rebalance.",
+		"The consumer acts on a rebalance only after poll() times out or gets records.",
+		"Rebalance listeners and the assignor run on the event loop and block heartbeats.",
+		"After losing its assignment, a cooperative-sticky member still claims the old partitions.",
 		"A member that cooperatively revoked partitions rejoins at its next poll().",
-		"unsubscribe() calls no listener; enforceRebalance() does not exist and does nothing.",
+		"unsubscribe() calls no listener. The enforce-rebalance event has no effect.",
 	},
 	Remember: []string{
-		"Whoever handles records for longer than max.poll.interval.ms leaves up to one heartbeat interval after that.",
-		"Between two calls of poll() a finished join is lost: short polls with work between them rejoin again and again.",
-		"A rebalance listener blocks the heartbeats: one that takes longer than session.timeout.ms costs the membership.",
+		"A consumer that exceeds max.poll.interval.ms leaves up to one heartbeat interval later.",
+		"A join that completes between two polls is discarded. Short polls with work between them cause repeated rejoins.",
+		"A rebalance listener blocks heartbeats. The member is evicted if it runs longer than session.timeout.ms.",
 	},
 	NotModelled: []string{
-		"poll() raises KafkaConnectionError while no broker answers; the application is taken to poll again at once",
-		"the constructor raises when no broker answers within bootstrap_timeout_ms",
-		"a pattern matches the beginning of a name; here it matches whole names, as in Java",
-		"a leader that does not subscribe to a member's topic first assigns without it, and rejoins when it knows the topic",
+		"kafka-python: KafkaConnectionError from poll() (the application is assumed to poll again immediately)",
+		"kafka-python: constructor failure after bootstrap_timeout_ms",
+		"kafka-python: prefix matching of patterns (whole names are matched, as in Java)",
+		"kafka-python: the extra rebalance when the leader does not yet know another member's topic",
 	},
 }, core.Machine{
 	Start:            startKafkaPython,
