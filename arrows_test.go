@@ -45,7 +45,7 @@ var arrows = map[string][]string{
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
 	"internal/runner":                 {"diff", "explain", "sim", "sim/...", "timeline"},
 	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "reports/internal/...", "reproduce", "sim/...", "tuning"},
-	"reports/internal/analysisreport": renderer("incident", "incident/logs", "timeline"),
+	"reports/internal/analysisreport": renderer("incident", "incident/logs", "internal/diagnosis", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
 	"reports/internal/cifmt":          {"reports/internal/textfmt"},
 	"reports/internal/htmlfmt":        {"reports/internal/textfmt", "sim/...", "timeline"},
@@ -56,7 +56,7 @@ var arrows = map[string][]string{
 	"reports/internal/reporttest":     {"explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
 	"reports/internal/reproreport":    renderer("reproduce"),
 	"reports/internal/runreport":      renderer("diff", "explain", "internal/runner"),
-	"reports/internal/textfmt":        {"sim/..."},
+	"reports/internal/textfmt":        {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
 	"reports/internal/tunereport":     renderer("tuning"),
 
@@ -67,7 +67,10 @@ var arrows = map[string][]string{
 	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
 
 	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
-	"incident":      {"incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
+	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
+
+	"internal/diagnosis": {"incident", "incident/logs", "internal/rounded", "sim/metrics"},
+	"internal/rounded":   {},
 
 	"internal/remedy": {"lint", "sim/..."},
 

@@ -221,7 +221,7 @@ func saidFor(said string) CauseKind {
 		return DuplicateInstance
 	case PolledLate(said):
 		return PollTimeouts
-	case name != "", mentions(said, "rebalance failed", "re-join with the given member-id", "previously errored", "heartbeat goroutine",
+	case name != "", mentions(said, "rebalance failed", "need to re", "encountered ", "pro-active", "previously errored", "heartbeat goroutine",
 		"group lifecycle", "assignor failed"):
 		return follows
 	case said == "", mentions(said, "metadata", "subscription", "config state", "topic", "partition change", "partition count"):
@@ -230,9 +230,10 @@ func saidFor(said string) CauseKind {
 	return Enforced
 }
 
-// enforced reports whether a reason is a known request of the application or its framework.
-func enforced(said string) bool {
-	return mentions(said, "enforced", "forcerebalance", "followup rebalance", "tasks corrupted", "consumeclaim", "shutdown requested")
+// enforced reports whether a reason is a request of the application or its framework. saidFor knows all of the Java
+// client's own reasons, so any other is the argument of enforceRebalance.
+func enforced(said string, library logs.Library) bool {
+	return library == logs.Java || mentions(said, "enforced", "forcerebalance", "consumeclaim")
 }
 
 // mentions reports whether text contains one of the lower-case phrases, in any case.

@@ -138,11 +138,16 @@ func (v *view) leave(g *group, c *client, e *logs.Event, at logs.Instant, late b
 	}
 	g.departures.add(l, g.room)
 	kind := g.causes.left(&l)
+	if l.Member != "" {
+		p := g.process(l.Member, "")
+		p.leftAt, p.leftFor = at, kind
+	}
 	others := slices.ContainsFunc(v.order, func(o *client) bool { return o != c && o.generation != logs.Unknown })
 	switch o := &v.course; {
 	case !others: // nobody else tells what the group does now
 		o.end(metrics.Abandoned, at, true)
 		o.become(Unknown, at)
+	case c.Instance != "": // a static member sends no LeaveGroup
 	case o.state == Stable && c.generation == o.generation:
 		v.begin(e, at)
 		o.now.Reason, o.now.Member = trace.Left, l.Member

@@ -132,7 +132,7 @@ func (v *view) statedReason(g *group, e *logs.Event, at logs.Instant) {
 	if e.Kind != logs.RejoinRequested || e.Text == "" {
 		return
 	}
-	if kind := saidFor(e.Text); kind == MetadataChanges || kind == Enforced && enforced(e.Text) {
+	if kind := saidFor(e.Text); kind == MetadataChanges || kind == Enforced && enforced(e.Text, e.Library) {
 		v.stated, v.statedAt = e.Text, at
 		g.causes.tallies[kind].sign(e.Place)
 		g.causes.tallies[kind].reason = e.Text

@@ -205,9 +205,11 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 		}
 		v.rejoined(g, c)
 	case logs.JoinAnswered, logs.LeaderElected:
+		g.noteReturn(c, at)
 		v.answered(c, e, at)
 		v.rejoined(g, c)
 	case logs.Synced:
+		g.noteReturn(c, at)
 		v.backdateJoin(g, c, e, at)
 		v.synced(g, c, e, at)
 		v.rejoined(g, c)
@@ -378,7 +380,7 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	case c.standing.removal != nil:
 		c.standing.removal.rebalances++
 	case r.ClientReason != "":
-		if kind := g.causes.rejoinedFor(r); (kind != Enforced || enforced(r.ClientReason)) && !isNotice(e) {
+		if kind := g.causes.rejoinedFor(r); (kind != Enforced || enforced(r.ClientReason, e.Library)) && !isNotice(e) {
 			g.causes.count(kind, r)
 		}
 	}

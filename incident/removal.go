@@ -26,6 +26,7 @@ type removal struct {
 	who        string
 	sinceJoin  time.Duration // 0 if unknown
 	sinceTold  time.Duration // since it was told to rejoin; 0 if it was not
+	last       logs.Instant  // of the latest error about it
 	rebalances int
 }
 
@@ -48,8 +49,15 @@ const lateRejoin = 5 * time.Second
 func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
 	c.ToldEvicted++
 	hint := e.ClientReason == logs.SlowPollHint
+	if r := c.standing.removal; r != nil && at.Sub(r.last) > time.Minute { // it rejoined without logging that
+		s := c.standing
+		v.rejoined(g, c)
+		c.standing.polledLate, c.standing.fenced, c.standing.sessionLost = s.polledLate, s.fenced, s.sessionLost
+	}
 	// Commits keep failing while the client rejoins.
 	if r := c.standing.removal; r != nil && (c.evicted || e.Kind == logs.CommitRefused) {
+		r.last, r.Member = at, cmp.Or(r.Member, e.Member)
+		r.who = cmp.Or(ClientOf(r.Member), r.who)
 		if hint && !r.SlowPoll {
 			r.SlowPoll, r.Line = true, e.Place
 		}
@@ -66,7 +74,7 @@ func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
 	if c.notified != logs.NoTime {
 		r.sinceTold = at.Sub(c.notified)
 	}
-	c.standing.removal = r
+	r.last, c.standing.removal = at, r
 }
 
 // rejoined starts a new membership.
@@ -157,4 +165,15 @@ func known(t logs.Instant) logs.Instant {
 		return 0
 	}
 	return t
+}
+
+// noteReturn counts a restart when, without a broker log, a new member has the client ID of one that just closed.
+func (g *group) noteReturn(c *client, at logs.Instant) {
+	if g.brokered() || c.Member == "" || c.established && !c.standing.left {
+		return
+	}
+	if p := g.process(c.Member, ""); p.leftAt != logs.NoTime && p.leftFor == Restarts && at.Sub(p.leftAt) <= restartWithin {
+		p.leftAt = logs.NoTime
+		g.causes.returned++
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
 
@@ -37,7 +38,7 @@ func (c *causes) newSentence(t *tally, out *Group) string {
 	if n == nil || n.times < 2 || n.times != t.rebalances || n.others || n.last == n.first {
 		return fmt.Sprintf("%s joined (scale-up, or a client lost its member ID)", metrics.Plural(t.rebalances, "new member"))
 	}
-	every := rounded(n.last.Sub(n.first) / time.Duration(n.times-1))
+	every := rounded.Duration(n.last.Sub(n.first) / time.Duration(n.times-1))
 	text := fmt.Sprintf("%s joined %s, every %s, each time with a new member ID", n.name, metrics.Times(n.times), every)
 	if n.times == 2 {
 		text = fmt.Sprintf("%s joined twice, %s apart, each time with a new member ID", n.name, every)
@@ -64,7 +65,7 @@ func startSentence(out *Group) string {
 	if times > 1 {
 		anew = ", extended as more members join"
 	}
-	return fmt.Sprintf("%s and waited %s for group.initial.rebalance.delay.ms (%s by default%s)", normal, rounded(waited),
+	return fmt.Sprintf("%s and waited %s for group.initial.rebalance.delay.ms (%s by default%s)", normal, rounded.Duration(waited),
 		metrics.Duration(initialDelay), anew)
 }
 
@@ -82,12 +83,12 @@ func firstWait(out *Group) time.Duration {
 // unsyncedSentence says how many members joined and did not go on, and after what time they were removed.
 func (c *causes) unsyncedSentence(t *tally, out *Group) string {
 	if c.noSync == 0 && t.stays > 0 {
-		return fmt.Sprintf("the group waited %s for the leader's assignment", rounded(out.Longest[CompletingRebalance]))
+		return fmt.Sprintf("the group waited %s for the leader's assignment", rounded.Duration(out.Longest[CompletingRebalance]))
 	}
 	text := fmt.Sprintf("%s joined and never sent SyncGroup", metrics.Plural(max(c.noSync, t.signs), "member"))
 	for i := range out.Evictions {
 		if e := &out.Evictions[i]; e.After == logs.Completing && e.Silent > 0 {
-			return text + fmt.Sprintf("; the session expired %s after the join phase ended", rounded(e.Silent))
+			return text + fmt.Sprintf("; the session expired %s after the join phase ended", rounded.Duration(e.Silent))
 		}
 	}
 	return text
@@ -121,14 +122,14 @@ func (c *causes) movedSentence(g *group, out *Group) string {
 	case g.stayed():
 		text = "a rebalance began with a coordinator error" + errorsOf(out)
 	case h.from != logs.Unknown && h.to != logs.Unknown && h.from != h.to:
-		text = fmt.Sprintf("broker %d was the coordinator %s after the last line of broker %d; the move itself is not logged", h.to, rounded(h.after), h.from)
+		text = fmt.Sprintf("broker %d was the coordinator %s after the last line of broker %d; the move itself is not logged", h.to, rounded.Duration(h.after), h.from)
 	}
 	if c.afterLoad == 0 {
 		return text
 	}
 	text += fmt.Sprintf("; %s did not reconnect", metrics.Plural(c.afterLoad, "member"))
 	if d := silentAfterLoad(out); d > 0 {
-		text += fmt.Sprintf(" within the session timeout (at most %s)", rounded(d))
+		text += fmt.Sprintf(" within the session timeout (at most %s)", rounded.Duration(d))
 	}
 	return text
 }
@@ -177,7 +178,7 @@ func migrating(out *Group) string {
 func hintedSentence(r *removals) string {
 	text := subject(r.first.who) + " was no longer a member"
 	if d := r.first.sinceJoin; d > 0 {
-		text += " " + rounded(d) + " after it joined"
+		text += " " + rounded.Duration(d) + " after it joined"
 	}
 	if !r.first.SlowPoll {
 		return text + repeated(r.count) + ". It had left while still running, as aiokafka does after max_poll_interval_ms"
@@ -200,15 +201,4 @@ func stated(reason string) string {
 	}
 	reason, _, _ = strings.Cut(reason, " from ") // Java appends the old and the new metadata
 	return fmt.Sprintf(" (client reason: %.80s)", reason)
-}
-
-// rounded writes a duration for a summary.
-func rounded(d time.Duration) string {
-	switch {
-	case d >= 10*time.Second:
-		return metrics.Duration(d.Round(time.Second))
-	case d >= time.Second:
-		return metrics.Duration(d.Round(100 * time.Millisecond))
-	}
-	return metrics.Brief(d)
 }

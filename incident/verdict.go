@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -209,7 +210,7 @@ func (g *group) silentSentence() (string, wire.MemberID) {
 	case worst.session > 0:
 		text += " (" + metrics.Duration(worst.session) + ")"
 	case worst.shortest > 0 && worst.shortest < time.Minute: // a longer bound says nothing new
-		text += " (at most " + rounded(worst.shortest) + ")"
+		text += " (at most " + rounded.Duration(worst.shortest) + ")"
 	}
 	return text + repeated(worst.times) + likewise(len(byClient)-1), wire.MemberID(who)
 }
@@ -271,12 +272,15 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer
 		text += ". The length of the stall is unknown: \"exceeded by\" is only how late the client noticed"
 	}
+	if strings.Contains(who, "#consumer-") { // librdkafka's handle is no member ID
+		return text, ""
+	}
 	return text, wire.MemberID(who)
 }
 
 func (c *causes) loopSentence(out *Group) (string, wire.MemberID) {
 	l := c.loop.found()
-	text := fmt.Sprintf("%s rejoined %s, every %s", l.member, metrics.Times(l.times), rounded(l.period))
+	text := fmt.Sprintf("%s rejoined %s, every %s", l.member, metrics.Times(l.times), rounded.Duration(l.period))
 	if out.UnseenCount > 0 {
 		text += fmt.Sprintf("; generation numbers show %s", metrics.Plural(out.UnseenCount, "more rebalance"))
 	}
@@ -291,7 +295,7 @@ func restartSentence(c *causes, out *Group) string {
 			": a new member with the same client ID had to wait until the old member's session expired")
 	case c.wait.stale:
 		parts = append(parts, fmt.Sprintf("%s waited %s to join and became the leader. A former member probably did not leave the group "+
-			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded(c.wait.took)))
+			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded.Duration(c.wait.took)))
 	}
 	if c.returned > 0 {
 		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"), c.returned))
@@ -311,17 +315,17 @@ func (c *causes) slowSentence(out *Group) string {
 	}
 	switch late := &c.missedJoin.first; {
 	case c.missedJoin.count > 0:
-		return fmt.Sprintf("%s was told to rejoin, and %s later it was no longer a member%s", subject(late.who), rounded(late.sinceTold), repeated(c.missedJoin.count))
+		return fmt.Sprintf("%s was told to rejoin, and %s later it was no longer a member%s", subject(late.who), rounded.Duration(late.sinceTold), repeated(c.missedJoin.count))
 	case longest != nil && len(longest.Missing) == 0:
-		return fmt.Sprintf("the rebalance waited %s for a member to rejoin. The logs do not say which member", rounded(longest.For()))
+		return fmt.Sprintf("the rebalance waited %s for a member to rejoin. The logs do not say which member", rounded.Duration(longest.For()))
 	case longest != nil && longest.Open:
-		return fmt.Sprintf("%s had not rejoined after %s, when the log ends", names(longest.Missing), rounded(longest.For()))
+		return fmt.Sprintf("%s had not rejoined after %s, when the log ends", names(longest.Missing), rounded.Duration(longest.For()))
 	case longest != nil:
-		return fmt.Sprintf("the rebalance waited %s for %s to rejoin", rounded(longest.For()), names(longest.Missing))
+		return fmt.Sprintf("the rebalance waited %s for %s to rejoin", rounded.Duration(longest.For()), names(longest.Missing))
 	case c.notRejoined > 0:
 		return metrics.Plural(c.notRejoined, "member") + " did not rejoin within the rebalance timeout"
 	case c.wait.took > 0:
-		return fmt.Sprintf("%s waited %s to join, because another member was busy or gone", subject(c.wait.who), rounded(c.wait.took))
+		return fmt.Sprintf("%s waited %s to join, because another member was busy or gone", subject(c.wait.who), rounded.Duration(c.wait.took))
 	case c.unexplained.count == 0:
 		return ""
 	}
@@ -351,7 +355,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, fmt.Sprintf("client logs, for the reason of %s (Kafka brokers log it since 2.1)", metrics.Plural(n, "rebalance")))
 	}
 	if n := out.TimeIn[Elsewhere]; n > 0 && len(g.writers) == 1 && g.away {
-		list = append(list, fmt.Sprintf("the other brokers' logs: this broker was not the coordinator for %s", rounded(n)))
+		list = append(list, fmt.Sprintf("the other brokers' logs: this broker was not the coordinator for %s", rounded.Duration(n)))
 	}
 	if n := g.causes.tallies[SessionTimeouts].signs; n > 0 && len(out.Clients) == 0 {
 		list = append(list, "the evicted consumers' logs, to tell a crash from a pause or network loss")
@@ -375,7 +379,7 @@ func unseenSentence(out *Group) string {
 		}
 	}
 	if d := most.Period(); most.Rebalances > 1 && d > 0 {
-		text += fmt.Sprintf("; %d of them were %s apart on average", most.Rebalances, rounded(d))
+		text += fmt.Sprintf("; %d of them were %s apart on average", most.Rebalances, rounded.Duration(d))
 	}
 	return text
 }

@@ -31,16 +31,18 @@ func newAnalyze(t *terminal) *cobra.Command {
 	var f analyzeFlags
 	c := &cobra.Command{
 		Use:   "analyze [LOG...]",
-		Short: "Say from logs what happened to consumer groups, and why",
-		Long: `Analyze reads what brokers and clients logged and says of each consumer group in
-which state it was and for how long, why it rebalanced, who was evicted, what
-was stuck and by whom, and which causes are likely, each with the lines that say
-so. What no line tells is unknown, and is called so.
+		Short: "Diagnose rebalance problems from broker and client logs",
+		Long: `Analyze reads broker and client logs and reports, for each consumer group, what
+went wrong, the likely cause and the fixes. A few client lines are enough to
+start. If the logs cannot decide between causes, it lists them and says which
+log line or metric would decide.
 
-LOG is a file, compressed or not, a directory, a pattern such as 'server.log*',
-or - for standard input. Brokers from 0.10 to 4.x and clients of Java,
-librdkafka, franz-go, sarama, kafkajs and others are understood, in any layout
-and mixed; docs/logs.md has the details.
+LOG is a file (plain or compressed), a directory, a pattern such as
+'server.log*', or - for standard input. It reads Kafka 0.10 to 4.x, Redpanda,
+and the Java, librdkafka, Go, Python, Node.js, Ruby and Erlang clients.
+See docs/diagnose.md for a guide and docs/logs.md for the formats.
+
+The exit code is 0 whatever the verdict.
 
 ` + thresholdsHelp(),
 		Example: `  simulate analyze /var/log/kafka/server.log*
@@ -57,11 +59,11 @@ and mixed; docs/logs.md has the details.
 		},
 	}
 	f.logInput.flags(c)
-	c.Flags().BoolVar(&f.follow, "follow", false, "go on reading as the logs grow and print what changes; an interrupt\nends it with the report")
-	c.Flags().StringVar(&f.format, "format", "text", "`FORM` of the report: text, html, or json (see \"simulate schema\nanalysis\")")
-	c.Flags().StringVarP(&f.out, "output", "o", "", "`FILE` to write the report to")
-	c.Flags().StringVar(&f.stuckAfter, "stuck-after", "30s", "`DURATION` beyond which a stay in PreparingRebalance or\nCompletingRebalance is stuck")
-	c.Flags().BoolVar(&f.showUnparsed, "show-unparsed", false, "list lines that may be about groups and were not understood")
+	c.Flags().BoolVar(&f.follow, "follow", false, "Keep reading as the logs grow; print the report on Ctrl-C")
+	c.Flags().StringVar(&f.format, "format", "text", "Write the report in this `FORMAT`: text, html or json")
+	c.Flags().StringVarP(&f.out, "output", "o", "", "Write the report to `FILE`")
+	c.Flags().StringVar(&f.stuckAfter, "stuck-after", "30s", "Report a join or sync phase longer than `DURATION` as stuck")
+	c.Flags().BoolVar(&f.showUnparsed, "show-unparsed", false, "List coordinator lines that were not recognised")
 	anomalyFlag(c, &f.anomalies)
 	return c
 }
@@ -96,8 +98,8 @@ func analyze(t *terminal, paths []string, f *analyzeFlags) error {
 	if err := f.read(ctx, t, reader, fold); err != nil && ctx.Err() == nil {
 		return err
 	}
-	a := f.report(reader, fold, stdin)
-	a.StuckAfter, a.Thresholds, a.Cut = o.StuckAfter, o.Thresholds, ctx.Err() != nil
+	a := f.report(reader, fold, stdin, o)
+	a.Cut = ctx.Err() != nil
 	if err := f.write(t, &out, a); err != nil {
 		return err
 	}
@@ -118,7 +120,7 @@ func (f *analyzeFlags) options() (incident.Options, error) {
 	if o.StuckAfter, err = scenario.ParseDuration(f.stuckAfter); err != nil {
 		wrong = errors.Join(wrong, fmt.Errorf("--stuck-after: %w", err))
 	} else if o.StuckAfter <= 0 {
-		wrong = errors.Join(wrong, fmt.Errorf("--stuck-after %s: write a longer duration, such as 30s", f.stuckAfter))
+		wrong = errors.Join(wrong, fmt.Errorf("--stuck-after %s: use a positive duration, such as 30s", f.stuckAfter))
 	}
 	return o, wrong
 }
@@ -137,7 +139,7 @@ func (f *analyzeFlags) read(ctx context.Context, t *terminal, r *logs.Reader, fo
 	return r.Each(ctx, func(e *logs.Event) error {
 		fold.Add(e)
 		if n++; n%progressEvery == 0 {
-			t.progress("read %d records, of %d lines", n, lines(r))
+			t.progress("read %d records from %d lines", n, lines(r))
 		}
 		if !f.follow {
 			return nil
@@ -163,9 +165,9 @@ func lines(r *logs.Reader) (sum int64) {
 }
 
 // report puts together what was read, with the lines that it names.
-func (f *analyzeFlags) report(r *logs.Reader, fold *incident.Fold, stdin *heard) reports.Analysis {
+func (f *analyzeFlags) report(r *logs.Reader, fold *incident.Fold, stdin *heard, o incident.Options) reports.Analysis {
 	fold.Read(r)
-	a := reports.Analysis{Analysis: fold.Analysis(), Sources: r.Sources, Location: f.location()}
+	a := reports.Analysis{Analysis: fold.Analysis(), Sources: r.Sources, Location: f.location(), StuckAfter: o.StuckAfter, Thresholds: o.Thresholds}
 	if f.showUnparsed {
 		a.Unparsed = r.Unparsed.Lines
 	}
@@ -181,7 +183,7 @@ func (f *analyzeFlags) write(t *terminal, out *output, a reports.Analysis) error
 	if f.out == "" {
 		return write(t.stdout, a, t.textOptions())
 	}
-	if err := write(out.buffer, a, reports.TextOptions{}); err != nil {
+	if err := write(out.buffer, a, reports.TextOptions{All: t.verbose}); err != nil {
 		return out.wrong(err)
 	}
 	return out.keep()

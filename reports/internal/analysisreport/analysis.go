@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -26,6 +27,8 @@ type Analysis struct {
 	StuckAfter time.Duration
 	Thresholds metrics.Thresholds // zero: metrics.Defaults()
 	Cut        bool               // the user did not wait for the end
+
+	diagnosed map[*incident.Group][]diagnosis.Finding // of one rendering
 }
 
 // mostQuoted is how many lines of logs a report holds.
@@ -35,8 +38,12 @@ const mostQuoted = 20_000
 // whole report then those of everything that happened.
 func (a *Analysis) Places(whole bool) []logs.Place {
 	var list []logs.Place
+	scratch := *a // the caller may still change the thresholds
 	for i := range a.Groups {
 		g := &a.Groups[i]
+		for _, f := range scratch.findings(g) {
+			list = append(list, f.Lines...)
+		}
 		for j := range g.Causes {
 			list = append(list, g.Causes[j].Lines...)
 		}
@@ -89,7 +96,11 @@ func (a *Analysis) source(p logs.Place) string {
 
 // place writes file:line, without the directory in which all files are.
 func (a *Analysis) place(p logs.Place) string {
-	return textfmt.Short(a.source(p)[len(a.directory()):]) + ":" + strconv.FormatInt(p.Line, 10)
+	text := textfmt.Short(a.source(p)[len(a.directory()):]) + ":" + strconv.FormatInt(p.Line, 10)
+	if p.Line == 1 && p.Record > 0 { // an export on one line
+		text += "#" + strconv.Itoa(int(p.Record))
+	}
+	return text
 }
 
 // directory is what the names of all sources begin with, up to a slash; "" when that is nothing.
@@ -138,12 +149,14 @@ func (a *Analysis) span(since, until logs.Instant) string {
 // urgent returns the groups with what is wrong first.
 func (a *Analysis) urgent() []*incident.Group {
 	list := make([]*incident.Group, len(a.Groups))
+	urgency := map[*incident.Group]int{}
 	for i := range a.Groups {
 		list[i] = &a.Groups[i]
+		urgency[list[i]] = slices.Index(diagnosis.Verdicts(), a.findings(list[i])[0].Verdict)
 	}
 	slices.SortStableFunc(list, func(x, y *incident.Group) int {
 		return cmp.Or(
-			-cmp.Compare(x.StuckCount, y.StuckCount), -cmp.Compare(anomalyCount(x), anomalyCount(y)),
+			cmp.Compare(urgency[x], urgency[y]), -cmp.Compare(x.StuckCount, y.StuckCount), -cmp.Compare(anomalyCount(x), anomalyCount(y)),
 			-cmp.Compare(evictedCount(x), evictedCount(y)), -cmp.Compare(x.Count, y.Count))
 	})
 	return list
@@ -217,7 +230,7 @@ func rebalanceSaid(r *incident.Rebalance) string {
 	rare := r.Rarely()
 	text := whySaid(r)
 	if rare.ToldTo > 0 {
-		text += "; its clients were told after " + timed(rare.ToldFrom)
+		text += "; clients noticed after " + timed(rare.ToldFrom)
 		if rare.ToldTo > rare.ToldFrom {
 			text += " to " + timed(rare.ToldTo)
 		}
@@ -226,7 +239,7 @@ func rebalanceSaid(r *incident.Rebalance) string {
 		text += "; " + metrics.Plural(r.Members, "member")
 	}
 	if r.Lost && r.Ended == metrics.Completed {
-		text += "; when it ended was not logged"
+		text += "; end not logged"
 	}
 	if rare.Unstored != "" {
 		return text + "; its assignment could not be stored (" + truncated(textfmt.Clean(rare.Unstored), textfmt.LongestReason) + ")"
@@ -245,15 +258,15 @@ func whySaid(r *incident.Rebalance) string {
 	case r.Reason != trace.NoReason:
 		return phrase.RebalanceWords(m)
 	case r.ClientReason != "":
-		return "a client says: " + truncated(textfmt.Clean(r.ClientReason), 120)
+		return "client reason: " + truncated(textfmt.Clean(r.ClientReason), 120)
 	case r.Headless && rare.LeftBefore != "":
-		return "its begin was not logged; " + memberName(rare.LeftBefore) + " had left " + timed(rare.LeftAgo) + " before"
+		return "start not logged; " + memberName(rare.LeftBefore) + " had left " + timed(rare.LeftAgo) + " before"
 	case r.Headless:
-		return "its begin was not logged"
+		return "start not logged"
 	case rare.Requested:
-		return "a request of a member, by the thread that logs it"
+		return "a member's request (inferred from the thread name)"
 	}
-	return "the log does not say why"
+	return "reason not logged"
 }
 
 // ordinaryJoin: the first JoinGroup of a member is always refused to give it an id.

@@ -12,6 +12,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/reports/internal/reporttest"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/clock"
@@ -345,7 +346,7 @@ func TestAnalysisLanes(t *testing.T) {
 func TestCauseKinds(t *testing.T) {
 	text, _ := reporttest.ReadSchema("analysis")
 	for kind := range incident.NumCauseKinds {
-		if causeTitles[kind] == "" {
+		if len(diagnosis.Describe(&incident.Cause{Kind: kind, Text: "x"})) <= len(": x") {
 			t.Errorf("%v has no title", kind)
 		}
 		if !bytes.Contains(text, []byte(`"`+kind.String()+`"`)) {
@@ -415,7 +416,7 @@ func TestAnalysisDrawsSome(t *testing.T) {
 	if drawn > mostLanes {
 		t.Errorf("%d members are drawn", drawn)
 	}
-	want := fmt.Sprintf("the last %d of %d member ids", mostLanes/len(a.Groups), g.FleetCount)
+	want := fmt.Sprintf("the last %d of %d member IDs", mostLanes/len(a.Groups), g.FleetCount)
 	if page := analysisPageOf(t, a); !strings.Contains(page, want) {
 		t.Errorf("the page does not say %q", want)
 	}

@@ -17,7 +17,7 @@ const lastOfClient = 6
 
 // clientWords says what a client logged.
 func (a *Analysis) clientWords(c *incident.Client) string {
-	text := cmp.Or(textfmt.Short(c.Name), "one without a name")
+	text := cmp.Or(textfmt.Short(c.Name), "unnamed client")
 	if c.Member != "" {
 		text = memberName(c.Member)
 	}
@@ -97,9 +97,9 @@ func joinWords(j *incident.ClientJoin, sameLeader bool) string {
 		return text
 	}
 	if end == logs.NoTime {
-		return text + after(", sent ", j.Told, j.Sent) + " after it was told to"
+		return text + after(", sent ", j.Told, j.Sent) + " after the rebalance notice"
 	}
-	return text + after(", ", j.Told, end) + " after it was told to"
+	return text + after(", ", j.Told, end) + " after the rebalance notice"
 }
 
 // after writes how long it was from one instant to another; "" when one is not known.
@@ -134,7 +134,7 @@ func askedWords(c *incident.Client) string {
 			apart = append(apart, timed(d))
 		}
 	}
-	text := "asked to join again"
+	text := "told to rejoin"
 	if c.AskedBy == logs.HeartbeatThread {
 		text += " by its " + c.AskedBy
 	}
@@ -158,10 +158,10 @@ func (a *Analysis) countsWords(c *incident.Client) string {
 		words = append(words, metrics.Plural(c.Fenced, "fencing"))
 	}
 	if c.CommitsRefused > 0 {
-		words = append(words, metrics.Plural(c.CommitsRefused, "refused commit"))
+		words = append(words, metrics.Plural(c.CommitsRefused, "rejected commit"))
 	}
 	if c.SessionsLost > 0 {
-		text := metrics.Plural(c.SessionsLost, "lost session") + a.at(c.SessionLostAt)
+		text := metrics.Plural(c.SessionsLost, "session timeout") + a.at(c.SessionLostAt)
 		if c.Silent > 0 {
 			text += " (its log is silent for " + timed(c.Silent) + " before)"
 		}
@@ -170,25 +170,21 @@ func (a *Analysis) countsWords(c *incident.Client) string {
 	if c.HeartbeatsFailed > 0 {
 		text := metrics.Plural(c.HeartbeatsFailed, "failed heartbeat")
 		if c.HeartbeatsUnexplained == c.HeartbeatsFailed {
-			text += " of which the log does not say why"
+			text += " (error not logged)"
 		}
 		words = append(words, text)
 	}
 	return strings.Join(words, ", ")
 }
 
-// pollWords says how often and by how much a client polled late, and whether it was heard meanwhile.
+// pollWords says how often a client polled late, and whether it was heard meanwhile.
 func pollWords(c *incident.Client) string {
 	if c.PollTimeouts == 0 {
 		return ""
 	}
 	text := metrics.Plural(c.PollTimeouts, "poll timeout")
-	if c.Exceeded > 0 {
-		text += ": max.poll.interval.ms"
-		if c.PollInterval != "" {
-			text += " of " + textfmt.Clean(c.PollInterval)
-		}
-		text += " exceeded by up to " + timed(c.Exceeded)
+	if c.PollInterval != "" {
+		text += " (max.poll.interval.ms " + textfmt.Clean(c.PollInterval) + ")"
 	}
 	if c.SinceHeartbeat >= 0 {
 		text += ", " + timed(c.SinceHeartbeat) + " after its last heartbeat"
@@ -204,7 +200,7 @@ func partitionsWords(c *incident.Client) string {
 	for i := range shown {
 		words[i] = moveOfPartitions(&shown[i])
 		if shown[i].All {
-			eager = " (it is eager)"
+			eager = " (eager)"
 		}
 	}
 	if c.NoOffsets > 0 {
@@ -239,7 +235,7 @@ func moveOfPartitions(m *incident.PartitionMove) string {
 	case m.All:
 		count = "all " + count
 	}
-	return count + " given up"
+	return count + " revoked"
 }
 
 // coordinatorWords says at which brokers a client found its coordinator, and how it lost it.
@@ -279,7 +275,7 @@ func metadataWords(c *incident.Client) string {
 	if c.MetadataAge < staleMetadata {
 		return ""
 	}
-	return "what it knew of its topics when it joined was " + timed(c.MetadataAge) + " old, and counted as up to date"
+	return "joined with topic metadata that was " + timed(c.MetadataAge) + " old"
 }
 
 // generationOf says the generation of a client of which no join is logged that has one.

@@ -22,9 +22,9 @@ var followed = map[logs.Kind]string{
 	logs.Completing:         "CompletingRebalance: generation {generation}{members}",
 	logs.AssignmentReceived: "Stable: generation {generation}{members}",
 	logs.EmptyGroup:         "Empty: no member is left",
-	logs.DeadGroup:          "Dead: deleted, or expired",
-	logs.NobodyRejoined:     "nobody rejoined in time",
-	logs.StaticReplaced:     "{instance} came back under its group.instance.id",
+	logs.DeadGroup:          "Dead: deleted or expired",
+	logs.NobodyRejoined:     "no member rejoined in time",
+	logs.StaticReplaced:     "{instance} rejoined with its group.instance.id",
 	logs.MemberFailed:       "the session of {member} expired",
 	logs.MemberLeft:         "{member} left{because}",
 	logs.NotRejoined:        "{list} did not rejoin in time",
@@ -37,7 +37,7 @@ var followed = map[logs.Kind]string{
 	logs.LoadedPartition:   "loaded partition {partition}{for}",
 	logs.UnloadedPartition: "unloaded partition {partition}",
 	logs.GroupLoaded:       "loaded{members}",
-	logs.GroupUnloaded:     "no coordinator here any more",
+	logs.GroupUnloaded:     "unloaded by this coordinator",
 	logs.AppendFailed:      "an append to partition {partition} failed{text}",
 	logs.BrokerStarted:     "started",
 	logs.BrokerStopping:    "is stopping",
@@ -46,14 +46,15 @@ var followed = map[logs.Kind]string{
 	logs.EpochBumped:    "epoch {generation}",
 	logs.ConsumerLeft:   "{member} left",
 	logs.ConsumerFenced: "{member} was removed{text}",
-	logs.Migrated:       "is of the {text} protocol now",
+	logs.Migrated:       "now uses the {text} protocol",
 
 	logs.CoordinatorLost:  "lost its coordinator{text}",
 	logs.JoinSent:         "joins",
 	logs.Synced:           "has its assignment, generation {generation}",
-	logs.HeartbeatEvicted: "was told that nobody knows it",
-	logs.SessionLost:      "had no answer for its session timeout",
-	logs.PollTimeout:      "exceeded max.poll.interval.ms{for}",
+	logs.HeartbeatEvicted: "is no longer a member",
+	logs.SessionLost:      "got no response within its session timeout",
+	logs.PollTimeout:      "exceeded max.poll.interval.ms",
+	logs.ClientError:      "logged an error{text}",
 	logs.LeaveSent:        "leaves{text}",
 	logs.ClientFenced:     "was fenced: another process has its group.instance.id",
 	logs.CommitRefused:    "could not commit{text}",
@@ -78,7 +79,7 @@ func FollowEvent(w io.Writer, e *logs.Event, location *time.Location) error {
 // subject names whom a record is about: a group, a broker, or a client.
 func subject(e *logs.Event) string {
 	switch {
-	case e.Kind >= logs.CoordinatorFound:
+	case e.Kind >= logs.ClientError:
 		return strings.TrimSpace(cmp.Or(textfmt.Short(e.Client), memberName(e.Member)) + "  " + textfmt.Short(e.Group))
 	case e.Group != "":
 		return textfmt.Short(e.Group)
@@ -98,10 +99,7 @@ func eventSaid(template string, e *logs.Event) string {
 		members = ", " + metrics.Plural(int(e.Members), "member")
 	}
 	if e.For > 0 {
-		lasted = " by " + timed(e.For)
-		if e.Kind == logs.LoadedPartition {
-			lasted = " in " + timed(e.For)
-		}
+		lasted = " in " + timed(e.For)
 	}
 	if e.Kind == logs.Migrated {
 		text = textfmt.Clean(e.Text)

@@ -29,8 +29,8 @@ func (a *Analysis) inputNotes() []string {
 		words, more string
 	}{
 		{func(s *logs.Source) bool { return s.Reversed }, "the newest line came first in ", ""},
-		{func(s *logs.Source) bool { return s.Dateless }, "the stamps have no day, or no year, in ", ""},
-		{func(s *logs.Source) bool { return s.Seconds }, "stamps are of whole seconds in ", ": within one, what came first is told by the lines alone"},
+		{func(s *logs.Source) bool { return s.Dateless }, "timestamps have no date or no year in ", ""},
+		{func(s *logs.Source) bool { return s.Seconds }, "timestamps have whole seconds in ", "; line order decides within a second"},
 	} {
 		if names := a.sourcesThat(said.of); len(names) > 0 {
 			notes = append(notes, said.words+textfmt.Listed(names)+said.more)
@@ -55,14 +55,14 @@ func (a *Analysis) countNotes(sum *logs.Source) []string {
 	count := func(n int64, noun string) string { return metrics.Plural(int(n), noun) }
 	text := fmt.Sprintf("%s in %s; %s about groups", count(sum.Lines, "line"), metrics.Plural(len(a.Sources), "source"), count(sum.Events, "record"))
 	if sum.Unwanted > 0 {
-		text += fmt.Sprintf(", %d not asked for", sum.Unwanted)
+		text += fmt.Sprintf(", %d filtered out", sum.Unwanted)
 	}
 	if others := sum.Records - sum.Events - sum.Duplicates - sum.Unparsed - sum.Unwanted; others > 0 {
-		text += fmt.Sprintf(", %d about something else", others)
+		text += fmt.Sprintf(", %d unrelated", others)
 	}
 	notes := []string{text}
 	if sum.Unparsed > 0 {
-		text := count(sum.Unparsed, "line") + " that may be about groups not understood"
+		text := count(sum.Unparsed, "line") + " from a coordinator not recognised"
 		if len(a.Unparsed) == 0 {
 			text += "; --show-unparsed lists them"
 		}
@@ -72,10 +72,10 @@ func (a *Analysis) countNotes(sum *logs.Source) []string {
 		notes = append(notes, count(sum.Duplicates, "record")+" logged twice and counted once")
 	}
 	if sum.Cut > 0 {
-		notes = append(notes, count(sum.Cut, "line")+" cut short")
+		notes = append(notes, count(sum.Cut, "line")+" truncated")
 	}
 	if sum.Late > 0 {
-		notes = append(notes, count(sum.Late, "record")+" came too late to be put in order: what they changed counts as of the record before")
+		notes = append(notes, count(sum.Late, "record")+" too far out of order to sort, and given the time of the previous record")
 	}
 	return notes
 }
@@ -88,19 +88,19 @@ func sourceNotes(s *logs.Source) []string {
 	}
 	switch {
 	case s.CutAt > 0 && s.CutAs == "":
-		say("its last line, %d, ends in its middle", s.CutAt)
+		say("its last line, %d, is truncated", s.CutAt)
 	case s.CutAt > 0:
-		say("its last line, %d, ends in the middle of its message and was taken for \"%s\"", s.CutAt, textfmt.Clean(s.CutAs))
+		say("its last line, %d, is truncated and was read as \"%s\"", s.CutAt, textfmt.Clean(s.CutAs))
 	}
 	if s.Back > farBack {
-		say("its stamps go back by %s in line %d, as when daylight saving time ends, a clock is set or logs stand one behind the other; they were "+
-			"put in order by their stamps", timed(s.Back), s.BackAt)
+		say("timestamps go back by %s at line %d (daylight saving time, a clock change or concatenated logs); records were "+
+			"sorted by timestamp", timed(s.Back), s.BackAt)
 	}
 	if s.Jitter > 0 {
-		say("stamps of neighbouring lines are out of order by up to %s", metrics.Duration(s.Jitter.Round(time.Microsecond)))
+		say("timestamps of adjacent lines are out of order by up to %s", metrics.Duration(s.Jitter.Round(time.Microsecond)))
 	}
 	if s.Outside != 0 {
-		say("stamps outside of its records are %s from those inside, which count: another time zone", signed(s.Outside))
+		say("the log shipper's timestamps are %s from the records' own (another time zone); the records' own are used", signed(s.Outside))
 	}
 	if s.Warning != "" {
 		say("%s", s.Warning)

@@ -67,6 +67,7 @@ type logSourceJSON struct {
 
 type analysedGroupJSON struct {
 	Group              string                         `json:"group"`
+	Findings           []findingJSON                  `json:"findings"`
 	Protocol           string                         `json:"protocol"`
 	View               string                         `json:"view"`
 	Brokers            []int32                        `json:"brokers"`
@@ -240,6 +241,7 @@ type loggedAnomaly struct {
 
 type causeJSON struct {
 	Kind       string     `json:"kind"`
+	Confirmed  bool       `json:"confirmed"`
 	Rebalances int        `json:"rebalances"`
 	MemberID   *string    `json:"member_id"`
 	Sentence   string     `json:"sentence"`
@@ -325,8 +327,9 @@ func (a *Analysis) groupJSON(g *incident.Group) analysedGroupJSON {
 		Leaves: jsonfmt.Each(g.Leaves, a.leaveJSON), LeaveCount: g.LeaveCount, PendingExpired: g.PendingExpired,
 		Fleet: jsonfmt.Each(g.Fleet, a.memberJSON), FleetCount: g.FleetCount, Clients: jsonfmt.Each(g.Clients, a.clientJSON),
 		Stuck: jsonfmt.Each(g.Stuck, a.stayJSON), StuckCount: g.StuckCount, Anomalies: jsonfmt.Each(g.Anomalies, a.anomalyJSON),
-		Causes: jsonfmt.Each(g.Causes, func(c *incident.Cause) causeJSON {
-			return causeJSON{c.Kind.String(), c.Rebalances, jsonfmt.Given(string(c.Member)), causeSentence(c, g.Count), jsonfmt.Each(c.Lines, a.lineJSON)}
+		Findings: a.findingsJSON(g),
+		Causes: jsonfmt.Each(a.causesOf(g), func(c *listedCause) causeJSON {
+			return causeJSON{c.kind, !c.Possible, c.Rebalances, jsonfmt.Given(string(c.Member)), c.sentence, jsonfmt.Each(c.Lines, a.lineJSON)}
 		}),
 		Missing: jsonfmt.Each(g.Missing, func(m *string) string { return *m }), Samples: a.samplesJSON(g.Samples), Sentence: a.verdict(g),
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // memberFacts says who was in the group and how members ended.
-func (a *Analysis) memberFacts(g *incident.Group) textfmt.Facts {
+func (a *Analysis) memberFacts(g *incident.Group, all bool) textfmt.Facts {
 	var f textfmt.Facts
 	if g.Samples != nil {
 		f.Add("Seen", a.sampleWords(g))
@@ -28,20 +28,22 @@ func (a *Analysis) memberFacts(g *incident.Group) textfmt.Facts {
 	addPast(&f, g)
 	switch {
 	case g.ClientView:
-		f.Add("Brokers", "none logged: this is what the clients saw")
+		f.Add("Brokers", "no broker log; this is the clients' view")
 	case len(g.Brokers) > 0:
 		f.Add("Brokers", brokerList(g.Brokers))
 	}
-	if len(g.Fleet) > 0 {
+	if len(g.Fleet) > 0 && all {
 		f.Add("Members", a.fleetWords(g))
 	}
 	f.Add("Evicted", a.evictedWords(g))
 	if g.LeaveCount > 0 {
 		f.Add("Left", a.leavesWords(g))
 	}
-	a.clientFacts(&f, g)
+	if all {
+		a.clientFacts(&f, g)
+	}
 	if g.PendingExpired > 0 {
-		f.Add("Unused ids", metrics.Plural(g.PendingExpired, "member id")+" handed out and not used in time")
+		f.Add("Unused IDs", metrics.Plural(g.PendingExpired, "member ID")+" issued and never used")
 	}
 	return f
 }
@@ -65,7 +67,7 @@ func addPast(f *textfmt.Facts, g *incident.Group) {
 	if g.Period > 0 {
 		text += "; one every " + timed(g.Period) + ", as here, would be " + hoursOrDays(g.Period*time.Duration(g.First))
 	}
-	f.Add("Before", text)
+	f.Add("History", text)
 }
 
 // hoursOrDays writes a long time roughly.
@@ -90,7 +92,7 @@ func addLost(f *textfmt.Facts, g *incident.Group) {
 	name := "Uncertain"
 	for s := range incident.NumStates {
 		if n[s] > 0 {
-			f.Add(name, "when "+metrics.Plural(n[s], "stay")+" in "+s.String()+" ended was not logged: up to "+timed(sum[s])+" of it may be another state")
+			f.Add(name, "the end of "+metrics.Plural(n[s], "period")+" in "+s.String()+" is not logged, so up to "+timed(sum[s])+" may belong to another state")
 			name = ""
 		}
 	}
@@ -101,7 +103,7 @@ func (a *Analysis) clientFacts(f *textfmt.Facts, g *incident.Group) {
 	name := "Clients"
 	for i := range g.Clients {
 		if i == 2*textfmt.Few {
-			f.Add(name, "... "+metrics.Plural(len(g.Clients)-i, "more client")+" left out ...")
+			f.Add(name, "... "+metrics.Plural(len(g.Clients)-i, "more client")+" omitted ...")
 			return
 		}
 		f.Add(name, a.clientWords(&g.Clients[i]))
@@ -141,7 +143,7 @@ func brokerList(list []int32) string {
 
 func brokerName(b int32) string {
 	if b == logs.Unknown {
-		return "one that does not print its id"
+		return "unknown"
 	}
 	return strconv.Itoa(int(b))
 }
@@ -150,7 +152,7 @@ func brokerName(b int32) string {
 func (a *Analysis) fleetWords(g *incident.Group) string {
 	fleet := g.Fleet
 	if g.FleetCount > 2*textfmt.Few {
-		return metrics.Plural(g.FleetCount, "member id") + " in all, of " + textfmt.Tally(owners(fleet))
+		return metrics.Plural(g.FleetCount, "member ID") + " in total, from " + textfmt.Tally(owners(fleet))
 	}
 	names := make([]string, len(fleet))
 	for i := range fleet {
@@ -175,7 +177,7 @@ func owners(fleet []incident.Member) []string {
 }
 
 func (a *Analysis) memberWords(m *incident.Member) string {
-	text := cmp.Or(memberName(m.ID), "one that the log does not name")
+	text := cmp.Or(memberName(m.ID), "an unnamed member")
 	if m.ID == logs.Masked {
 		text += " (masked)"
 	}
@@ -198,7 +200,7 @@ func (a *Analysis) memberWords(m *incident.Member) string {
 func (a *Analysis) evictedWords(g *incident.Group) string {
 	list, all := g.Evictions, evictedCount(g)
 	if all == 0 {
-		return "nobody"
+		return "none logged"
 	}
 	names := make([]string, len(list))
 	if all <= textfmt.Few {
@@ -229,7 +231,7 @@ func evictedFor(e *incident.Eviction) string {
 	}
 	text := phrase.CauseWords(e.Cause)
 	if e.Member == "" && !e.Seen && e.Cause == trace.SessionExpired {
-		text += ", by the thread that logs the rebalance"
+		text += ", inferred from the thread name"
 	}
 	if e.Silent == 0 || e.Cause != trace.SessionExpired {
 		return text
@@ -240,12 +242,12 @@ func evictedFor(e *incident.Eviction) string {
 // sinceWords are what a session may have begun anew with.
 var sinceWords = map[logs.Kind]string{
 	logs.GroupLoaded: "the group was loaded", logs.Completing: "the join phase ended", logs.MemberAdded: "it joined",
-	logs.AssignmentReceived: "the assignment came",
+	logs.AssignmentReceived: "the assignment",
 }
 
 func someMember(id wire.MemberID) string {
 	if id == "" {
-		return "a member that the log does not name"
+		return "an unnamed member"
 	}
 	return memberName(id)
 }
@@ -270,7 +272,7 @@ func (a *Analysis) leavesWords(g *incident.Group) string {
 	if g.LeaveCount > textfmt.Few {
 		text := metrics.Plural(g.LeaveCount, "member")
 		if late > 0 {
-			text += ", " + strconv.Itoa(late) + " because max.poll.interval.ms ran out"
+			text += ", " + strconv.Itoa(late) + " because max.poll.interval.ms expired"
 		}
 		return text + ": " + textfmt.Tally(names)
 	}
@@ -280,7 +282,7 @@ func (a *Analysis) leavesWords(g *incident.Group) string {
 			names[i] += ", " + timed(list[i].Stayed) + " after it joined"
 		}
 		if list[i].PollTimeout {
-			names[i] += " (max.poll.interval.ms ran out)"
+			names[i] += " (max.poll.interval.ms expired)"
 		} else {
 			names[i] += phrase.Because(list[i].ClientReason)
 		}

@@ -12,7 +12,7 @@ import (
 // sampleWords says at what moments a group was seen, and what that tells at least.
 func (a *Analysis) sampleWords(g *incident.Group) string {
 	s := g.Samples
-	text := "at " + metrics.Plural(s.Count, "moment")
+	text := metrics.Plural(s.Count, "sample")
 	if s.From != logs.NoTime && s.Count > 1 {
 		text += a.span(s.From, s.To) + ", at most " + timed(s.Apart) + " apart"
 	} else if s.Count == 1 {
@@ -30,7 +30,7 @@ func (a *Analysis) sampleWords(g *incident.Group) string {
 	if s.Most != logs.Unknown {
 		text += "; " + strconv.Itoa(s.Least) + " to " + metrics.Plural(s.Most, "member")
 	}
-	return text + ". Between them nothing is known."
+	return text + ". The state between samples is unknown."
 }
 
 // onlySampled reports whether nobody logged about a group, so that nothing is known but samples.
@@ -41,7 +41,7 @@ func onlySampled(g *incident.Group) bool {
 // lastSeen says how a group was when it was seen last.
 func (a *Analysis) lastSeen(s *incident.Samples) string {
 	if len(s.Seen) == 0 {
-		return " was sampled, but not its state"
+		return " has samples, but none has its state"
 	}
 	last := s.Seen[len(s.Seen)-1]
 	text := " was rebalancing"
@@ -49,9 +49,9 @@ func (a *Analysis) lastSeen(s *incident.Samples) string {
 		text = " was " + last.State.String()
 	}
 	if last.At == logs.NoTime {
-		return text + " when it was seen last"
+		return text + " in the last sample"
 	}
-	return text + " when it was seen last, at " + a.when(last.At)
+	return text + " in the last sample, at " + a.when(last.At)
 }
 
 type samplesJSON struct {

@@ -22,7 +22,7 @@ func (a *Analysis) rebalanceRows(g *incident.Group, from int) [][]string {
 			rested[s.Since] = s
 		}
 	}
-	rows := [][]string{{"at", "gen.", "join", "sync", "total", "Stable", "why"}}
+	rows := [][]string{{"start", "gen.", "join", "sync", "total", "Stable", "reason"}}
 	for i := from; i < len(g.Rebalances); i++ {
 		r := &g.Rebalances[i]
 		join, sync, total := rebalanceTimes(r)

@@ -19,37 +19,51 @@ import (
 
 // Of how many groups and how many rebalances a text tells, unless all are wanted.
 const (
-	mostRows       = 40 // of the overview
-	mostTold       = 10 // groups with a section of their own
-	lastRebalances = 12
+	mostRows       = 20 // of the overview
+	mostTold       = 5  // groups with a section of their own
+	lastRebalances = 8
 )
 
-// AnalysisText writes what logs say for people, at 80 columns: what is wrong first, then what supports it.
+// AnalysisText writes the report at 80 columns: verdict, cause and fixes of the worst group first, then the detail.
 func AnalysisText(w io.Writer, a Analysis, o textfmt.TextOptions) error {
 	p := &textfmt.Page{Color: o.Color, All: o.All}
 	t := analysisText{Page: p, stuckAfter: metrics.Duration(a.StuckAfter), a: &a, quoted: map[logs.Place]bool{}}
-	t.Para("", "  ", a.headline())
-	a.notes(p)
 	groups := a.urgent()
-	if len(groups) > 1 {
-		t.overview(groups)
+	if len(groups) == 0 {
+		a.notes(p)
 	}
-	told := groups
-	if !o.All && len(groups) > 1 {
-		told = told[:min(len(told), mostTold)]
-		told = slices.DeleteFunc(slices.Clone(told), quiet)
-	}
-	for _, g := range told {
+	for i, g := range groups {
+		s := a.summary(g)
+		if i > 0 {
+			t.Blank()
+		}
+		if i > 0 && !o.All && (i == mostTold || !s.Verdict.Problem()) {
+			t.Para("", "  ", metrics.Plural(len(groups)-i, "more group")+" not shown in detail. Use --group NAME or --verbose.")
+			break
+		}
+		t.verdictLine(&s)
+		if i == 0 {
+			if len(groups) > 1 {
+				t.Line(a.problemCount(groups) + " (table below)")
+			}
+			a.notes(p)
+		}
+		t.advice(&s)
+		if i == 0 && len(groups) > 1 {
+			t.overview(groups)
+		}
 		t.g = g
 		t.group()
 	}
-	if left := len(groups) - len(told); left > 0 {
-		t.Blank()
-		t.Para("", "  ", metrics.Plural(left, "more group")+" in no section of their own; --group NAME tells of one, --format json of all")
+	if o.All || len(groups) == 0 {
+		t.moves()
 	}
-	t.moves()
-	p.List("Of the input", a.inputNotes())
+	p.List("Input", append([]string{a.headline()}, a.inputNotes()...))
 	t.unparsed()
+	if !o.All && len(groups) > 0 {
+		t.Blank()
+		t.Line("--verbose adds log lines, members, clients and coordinator events.")
+	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
@@ -65,28 +79,53 @@ type analysisText struct {
 
 // overview has a line for each group.
 func (t *analysisText) overview(groups []*incident.Group) {
+	shown := groups
+	if !t.All {
+		shown = groups[:min(len(groups), mostRows)]
+	}
+	table := textfmt.Table{Head: []string{"Group", "Verdict", "Rebalances", "Evicted", "Stuck", "Stable"}, Align: "ll"}
+	for _, g := range shown {
+		table.Rows = append(table.Rows, []string{
+			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Verdict.Label()), strconv.Itoa(g.Count),
+			strconv.Itoa(evictedCount(g)), stuckCount(g), stableShare(g),
+		})
+	}
 	t.Blank()
-	t.Line(fmt.Sprintf("%-21s %-11s %6s %5s %5s %7s  %s", "group", "state", "rebal.", "evict", "stuck", "Stable", "likely cause"))
-	for i, g := range groups {
-		if i == mostRows && !t.All {
-			t.Para("", "", "... "+metrics.Plural(len(groups)-i, "more group")+" left out ...")
-			return
-		}
-		first := fmt.Sprintf("%-21s %-11s %6d %5d %5d %7s  ",
-			textfmt.Shorten(groupName(g), 21), stateColumns[g.State], g.Count, evictedCount(g), g.StuckCount, stableShare(g))
-		t.Line(first + leadingCause(g))
+	t.Table(table)
+	if more := len(groups) - len(shown); more > 0 {
+		t.Line("... and " + metrics.Plural(more, "more group"))
 	}
 }
 
-// quiet reports whether there is nothing to tell of a group but its state.
-func quiet(g *incident.Group) bool {
-	return len(g.Rebalances) == 0 && g.EpochCount == 0 && g.Samples == nil && len(g.Causes) == 0 && wrongWords(g) == ""
+// stuckCount is "?" for a group of which no rebalance could be timed.
+func stuckCount(g *incident.Group) string {
+	timed := func(r incident.Rebalance) bool { return !untimed(r) }
+	if g.StuckCount == 0 && !slices.ContainsFunc(g.Rebalances, timed) {
+		return noTime
+	}
+	return strconv.Itoa(g.StuckCount)
 }
 
-// stateColumns are the states of the overview.
-var stateColumns = [incident.NumStates]string{
-	incident.Unknown: "unknown", incident.Elsewhere: "elsewhere", incident.Empty: "Empty", incident.PreparingRebalance: "Preparing",
-	incident.CompletingRebalance: "Completing", incident.Stable: "Stable", incident.Dead: "Dead", incident.Reconciling: "reconciling",
+func untimed(r incident.Rebalance) bool {
+	return r.At == logs.NoTime || r.Headless || r.Lost || r.Ended == metrics.Open
+}
+
+// stuckWords says whether the group was stuck. It says "none" only of rebalances whose start and end are logged.
+func (t *analysisText) stuckWords() string {
+	g, threshold := t.g, " (threshold "+t.stuckAfter+")"
+	switch {
+	case g.StuckCount > 0:
+		return t.Bad(metrics.Plural(g.StuckCount, "rebalance")) + threshold
+	case g.From == logs.NoTime:
+		return "unknown: the log has no timestamps"
+	case len(g.Stuck) > 0:
+		return "a member blocked a rebalance; the logged wait is below " + t.stuckAfter
+	case stuckCount(g) == noTime:
+		return "unknown: the log has no complete rebalance"
+	case g.UnseenCount > 0 || slices.ContainsFunc(g.Rebalances, untimed):
+		return "none of the fully logged rebalances" + threshold + "; unknown for the others"
+	}
+	return "none" + threshold
 }
 
 // stableShare says for which part of the time that the log knows the group was Stable.
@@ -95,7 +134,7 @@ func stableShare(g *incident.Group) string {
 	if known <= 0 {
 		return noTime
 	}
-	return phrase.Percent(float64(g.TimeIn[incident.Stable])/float64(known), 1) + " %"
+	return phrase.Percent(float64(g.TimeIn[incident.Stable])/float64(known), 1) + "%"
 }
 
 // observed is the time that the spans of a group cover.
@@ -111,48 +150,36 @@ func (t *analysisText) group() {
 	t.Blank()
 	t.Para("", "", t.a.verdict(t.g))
 	if onlySampled(t.g) {
-		t.Facts(t.a.memberFacts(t.g))
+		t.Facts(t.a.memberFacts(t.g, t.All))
 		t.missing()
 		return
-	}
-	wrong := wrongWords(t.g)
-	if wrong == "" {
-		t.Fact("Wrong", t.Good("nothing")+" that these logs would show")
-	} else {
-		t.Fact("Wrong", t.Bad(wrong))
 	}
 	t.causes()
 	t.rebalances()
 	t.epochs()
 	t.times()
-	t.Facts(t.a.memberFacts(t.g))
+	t.Facts(t.a.memberFacts(t.g, t.All))
 	t.stays()
 	t.anomalies()
 	t.missing()
 }
 
 func (t *analysisText) causes() {
-	if len(t.g.Causes) == 0 {
-		return
-	}
-	t.Para("  ", "    ", "Likely causes")
-	for i := range t.g.Causes {
-		c := &t.g.Causes[i]
-		t.Para("    "+strconv.Itoa(i+1)+"  ", "       ", causeSentence(c, t.g.Count))
+	for i, c := range t.a.causesOf(t.g) {
+		if i == 0 {
+			t.Line("  All causes")
+		}
+		t.Para("    "+strconv.Itoa(i+1)+"  ", "       ", c.sentence)
 		t.quotes("       ", c.Lines)
 	}
 }
 
-// mostQuotes is how many lines a text shows of those that say one thing.
-const mostQuotes = 3
-
-// quotes writes where lines are and what they say.
+// quotes writes the log lines behind a statement, with --verbose.
 func (t *analysisText) quotes(margin string, lines []logs.Place) {
-	for i, place := range lines {
-		if i == mostQuotes && !t.All {
-			t.Para(margin, margin, "... and "+metrics.Plural(len(lines)-i, "more line")+", the last at "+t.a.place(lines[len(lines)-1]))
-			return
-		}
+	if !t.All {
+		return
+	}
+	for _, place := range lines {
 		t.quote(margin, place)
 	}
 }
@@ -171,7 +198,7 @@ func (t *analysisText) quote(margin string, place logs.Place) {
 
 // What a layout and Kafka's own prefix put before a message of the coordinator or of a client, and a logger behind it.
 var (
-	stamped  = regexp.MustCompile(`^\[?\d{4}-\d\d-\d\d[ T][\d:.,]+\]? [A-Z]+ +`)
+	stamped  = regexp.MustCompile(`^(?:[A-Z]+,? )?\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z?(?: #\d+)?\]? +(?:[A-Z]+ +)?(?:-- : )?|^.*?\[thrd:[^\]]*\]: `)
 	envelope = regexp.MustCompile(`^.*?\[(?:GroupCoordinator|GroupMetadataManager|Group Metadata Manager|Consumer|Worker) [^\]]*\]:? `)
 	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+\).*$`)
 	anyUUID  = regexp.MustCompile(`([0-9a-f]{8})-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
@@ -207,7 +234,7 @@ func (t *analysisText) rebalances() {
 		return
 	}
 	if shown := len(g.Rebalances) - t.skipped(); shown < g.Count {
-		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.Count-shown, "earlier one")+" left out")
+		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.Count-shown, "earlier one")+" omitted")
 	}
 	t.table(t.a.rebalanceRows(g, t.skipped()))
 }
@@ -218,13 +245,13 @@ func (t *analysisText) epochs() {
 	if g.EpochCount == 0 {
 		return
 	}
-	t.Para("  ", "    ", metrics.Plural(g.EpochCount, "epoch")+": members learn of one with their heartbeats, every 5s by default")
+	t.Para("  ", "    ", metrics.Plural(g.EpochCount, "epoch")+": members learn of each with their heartbeats, every 5s by default")
 	first := 0
 	if !t.All {
 		first = max(0, len(g.Epochs)-lastRebalances)
 	}
 	if shown := len(g.Epochs) - first; shown < g.EpochCount {
-		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.EpochCount-shown, "earlier one")+" left out")
+		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.EpochCount-shown, "earlier one")+" omitted")
 	}
 	for i := first; i < len(g.Epochs); i++ {
 		t.Para("    "+t.a.when(g.Epochs[i].At)+" ", "      ", epochSaid(&g.Epochs[i]))
@@ -244,7 +271,7 @@ func (t *analysisText) times() {
 	if len(rows) == 0 {
 		return
 	}
-	t.Para("  ", "    ", fmt.Sprintf("%-21s %14s  %8s  %14s", "Time in state", "total", "share", "longest stay"))
+	t.Para("  ", "    ", fmt.Sprintf("%-21s %14s  %8s  %14s", "Time in state", "total", "share", "longest"))
 	for _, row := range rows {
 		t.Para("    ", "    ", fmt.Sprintf("%-19s %14s  %8s  %14s", row.State, row.Total, row.Share, row.Longest))
 	}
@@ -256,7 +283,7 @@ var stateTitles = []struct {
 	title string
 }{
 	{incident.Empty, "Empty"}, {incident.PreparingRebalance, "PreparingRebalance"}, {incident.CompletingRebalance, "CompletingRebalance"},
-	{incident.Reconciling, "reconciling"}, {incident.Stable, "Stable"}, {incident.Dead, "Dead"}, {incident.Elsewhere, "at no broker here"},
+	{incident.Reconciling, "reconciling"}, {incident.Stable, "Stable"}, {incident.Dead, "Dead"}, {incident.Elsewhere, "other coordinator"},
 	{incident.Unknown, "unknown"},
 }
 
@@ -265,7 +292,7 @@ func statesOf(g *incident.Group) []textfmt.TimeRow {
 	var rows []textfmt.TimeRow
 	for _, s := range stateTitles {
 		if total := g.TimeIn[s.state]; total > 0 {
-			rows = append(rows, textfmt.TimeRow{State: s.title, Total: timed(total), Share: phrase.Percent(g.Share(s.state), 1) + " %", Longest: timed(g.Longest[s.state])})
+			rows = append(rows, textfmt.TimeRow{State: s.title, Total: timed(total), Share: phrase.Percent(g.Share(s.state), 1) + "%", Longest: timed(g.Longest[s.state])})
 		}
 	}
 	return rows
@@ -273,16 +300,8 @@ func statesOf(g *incident.Group) []textfmt.TimeRow {
 
 func (t *analysisText) stays() {
 	list := t.g.Stuck
-	if len(list) == 0 {
-		t.Fact("Stuck", "never longer than "+t.stuckAfter)
-		return
-	}
-	if t.g.StuckCount > 0 {
-		t.Fact("Stuck", t.Bad(metrics.Plural(t.g.StuckCount, "stay"))+" longer than "+t.stuckAfter)
-	} else {
-		t.Fact("Stuck", "never longer than "+t.stuckAfter+", but somebody was waited for in vain")
-	}
-	t.Long(len(list), "stay", func(int) int { return 1 }, func(i int) {
+	t.Fact("Stuck", t.stuckWords())
+	t.Long(len(list), "rebalance", func(int) int { return 1 }, func(i int) {
 		for n, line := range t.a.stuckStory(t.g, &list[i]) {
 			t.Para(textfmt.Indent(4+2*min(n, 1)), textfmt.Indent(6+2*min(n, 1)), line)
 		}
@@ -299,10 +318,11 @@ func (t *analysisText) anomalies() {
 }
 
 func (t *analysisText) missing() {
-	name := "To be sure"
-	for _, text := range t.g.Missing {
-		t.Fact(name, textfmt.Clean(text))
-		name = ""
+	for i, text := range t.g.Missing {
+		if i == 0 {
+			t.Line("  Logs to collect next")
+		}
+		t.Para("    - ", "      ", textfmt.Clean(text))
 	}
 }
 
@@ -323,7 +343,7 @@ func (t *analysisText) unparsed() {
 		return
 	}
 	t.Blank()
-	t.Para("", "", "Not understood")
+	t.Para("", "", "Unrecognised lines")
 	for _, q := range t.a.Unparsed {
 		t.Para("  ", "    ", t.a.place(q.Place)+"  "+truncated(spoken(q.Text), 400))
 	}

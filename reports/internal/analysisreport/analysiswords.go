@@ -8,6 +8,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -18,7 +19,7 @@ const dayLayout = "2006-01-02 15:04:05.000"
 // notes tells what a reader has to know before the numbers.
 func (a *Analysis) notes(p *textfmt.Page) {
 	if a.Cut {
-		p.Para("", "", p.Bad("INTERRUPTED")+": what follows is true of what was read.")
+		p.Para("", "", p.Bad("INTERRUPTED")+": this report covers only the lines read so far.")
 	}
 	if text := phrase.ThresholdsWords(a.Thresholds); text != "" {
 		p.Para("", "", text)
@@ -26,6 +27,7 @@ func (a *Analysis) notes(p *textfmt.Page) {
 	if len(a.Groups) == 0 {
 		p.Para("", "  ", a.nothing())
 	}
+	p.Labelled("Warning", a.cautions()...)
 }
 
 // nothing says why an analysis has no groups.
@@ -34,21 +36,21 @@ func (a *Analysis) nothing() string {
 	if unwanted == 0 {
 		return nothingFound
 	}
-	text := "Nothing is left: " + metrics.Plural(int(unwanted), "record") + " about groups are "
+	text := "INCONCLUSIVE: the filters exclude everything. " + metrics.Plural(int(unwanted), "record") + " about groups are "
 	if len(others) == 0 {
 		return text + "before --since."
 	}
 	for i, name := range others {
 		others[i] = textfmt.Clean(name)
 	}
-	return text + "of others than --group names, or before --since. The logs have " + textfmt.ListedTo(mostOthers, others) + "."
+	return text + "not matched by --group, or are before --since. The logs contain " + textfmt.ListedTo(mostOthers, others) + "."
 }
 
 // mostOthers is how many groups are named that were not asked for.
 const mostOthers = 10
 
-const nothingFound = "No line says anything of a consumer group. The coordinator's lines are in the server.log of the broker that leads the group's partition of " +
-	"__consumer_offsets; clients log theirs at INFO."
+const nothingFound = "INCONCLUSIVE: no line is about a consumer group. Use the server.log of the group's coordinator, or a consumer's log " +
+	"at INFO. librdkafka needs debug=cgrp, and Redpanda needs trace logging."
 
 // headline says what was read and of which time.
 func (a *Analysis) headline() string {
@@ -56,19 +58,19 @@ func (a *Analysis) headline() string {
 	if len(a.Sources) > 0 {
 		text = a.sourceNames()
 	}
-	text += "  " + metrics.Plural(len(a.Groups), "group")
+	text += ": " + metrics.Plural(len(a.Groups), "group")
 	if a.From == logs.NoTime {
-		return text + "  without times"
+		return text + ", no timestamps"
 	}
-	text += "  " + a.time(a.From).Format(dayLayout) + " to " + a.time(a.To).Format(dayLayout) + " (" + timed(a.To.Sub(a.From)) + ")"
+	text += ", " + a.time(a.From).Format(dayLayout) + " to " + a.time(a.To).Format(dayLayout) + " (" + timed(a.To.Sub(a.From)) + ")"
 	if a.Location != nil {
-		text += "  " + a.Location.String()
+		text += ", " + a.Location.String()
 	}
 	return text
 }
 
 // groupName names a group; what clients log without saying of which group is put together.
-func groupName(g *incident.Group) string { return cmp.Or(textfmt.Short(g.Name), "(not named)") }
+func groupName(g *incident.Group) string { return cmp.Or(textfmt.Short(g.Name), "(unnamed)") }
 
 // verdict says how a group is at the end of the logs.
 func (a *Analysis) verdict(g *incident.Group) string {
@@ -78,11 +80,11 @@ func (a *Analysis) verdict(g *incident.Group) string {
 	}
 	switch g.State {
 	case incident.Unknown:
-		text += " is in a state that these logs do not tell"
+		text += " is in an unknown state"
 	case incident.Elsewhere:
-		text += " has its coordinator at none of the brokers that logged"
+		text += " has no coordinator among the brokers in these logs"
 	case incident.Dead:
-		text += " is dead: deleted, or expired"
+		text += " is Dead (deleted or expired)"
 	case incident.Reconciling:
 		text += " is still reconciling" + afterLast(g)
 	case incident.PreparingRebalance, incident.CompletingRebalance:
@@ -109,7 +111,7 @@ func afterLast(g *incident.Group) string {
 	case last.For() == 0:
 		return ""
 	case last.Lost:
-		return ", as far as the logs tell"
+		return ", or its end is not logged"
 	}
 	return " after " + timed(last.For())
 }
@@ -121,96 +123,11 @@ func generationNoun(g *incident.Group) string {
 	return "generation"
 }
 
-// wrongWords says in a line what is wrong with a group, "" when nothing is.
-func wrongWords(g *incident.Group) string {
-	var words []string
-	if g.StuckCount > 0 {
-		words = append(words, stuckSummary(g))
-	}
-	for kind, n := range g.AnomalyCount {
-		if n > 0 {
-			words = append(words, strings.ReplaceAll(metrics.AnomalyKind(kind).String(), "-", " "))
-		}
-	}
-	if n := evictedCount(g); n > 0 {
-		words = append(words, metrics.Plural(n, "eviction"))
-	}
-	if g.StuckCount == 0 && len(g.Stuck) > 0 {
-		words = append(words, "waited in vain for a member")
-	}
-	for _, c := range g.Causes {
-		if alarming[c.Kind] {
-			words = append(words, causeTitles[c.Kind])
-		}
-	}
-	return strings.Join(words, "; ")
-}
-
-// alarming are the causes that are wrong in themselves, however few rebalances they explain and whether or not anybody was
-// evicted.
-var alarming = [incident.NumCauseKinds]bool{
-	incident.PollTimeouts: true, incident.LeaderLoop: true, incident.StoreErrors: true, incident.DuplicateInstance: true,
-	incident.BrokerPause: true, incident.OverCapacity: true, incident.NoCommonAssignor: true,
-}
-
-// stuckSummary says how often a group was stuck, and whether it is.
-func stuckSummary(g *incident.Group) string {
-	longest, last := &g.Stuck[0], &g.Stuck[len(g.Stuck)-1]
-	for i := range g.Stuck {
-		if g.Stuck[i].For() > longest.For() {
-			longest = &g.Stuck[i]
-		}
-	}
-	text := "stuck for " + timed(longest.For()) + " in " + longest.State.String()
-	if g.StuckCount > 1 {
-		text = "stuck " + metrics.Plural(g.StuckCount, "time") + ", up to " + timed(longest.For()) + " in " + longest.State.String()
-	}
-	if last.Open {
-		text += ", and still at the end"
-	}
-	return text
-}
-
-// leadingCause is the kind of the likeliest cause, "" when there is none.
-func leadingCause(g *incident.Group) string {
-	if len(g.Causes) == 0 {
-		return ""
-	}
-	return g.Causes[0].Kind.String()
-}
-
-// causeTitles name the kinds of causes.
-var causeTitles = [incident.NumCauseKinds]string{
-	incident.SessionTimeouts:   "session timeouts",
-	incident.PollTimeouts:      "poll timeouts",
-	incident.Restarts:          "restarts",
-	incident.Departures:        "members left",
-	incident.NewMembers:        "new members",
-	incident.LeaderLoop:        "one member rejoins again and again",
-	incident.MetadataChanges:   "changed topics or subscriptions",
-	incident.CoordinatorMoved:  "the coordinator moved or was lost",
-	incident.StoreErrors:       "assignments could not be stored",
-	incident.DuplicateInstance: "two processes with one group.instance.id",
-	incident.SlowRejoin:        "a member rejoins late",
-	incident.NoCommonAssignor:  "no common assignor",
-	incident.NeverSynced:       "no SyncGroup after the join",
-	incident.BrokerPause:       "many failed at once",
-	incident.Enforced:          "rejoins that were asked for",
-	incident.OverCapacity:      "more members than group.max.size",
-	incident.Startup:           "start-up",
-	incident.Shutdown:          "everybody left",
-	incident.Admin:             "an administrator",
-	incident.Migration:         "migration between the protocols",
-}
-
 // causeSentence says what may be behind rebalances, and behind how many.
 func causeSentence(c *incident.Cause, all int) string {
-	text := causeTitles[c.Kind]
-	if c.Text != "" {
-		text += ": " + anyUUID.ReplaceAllString(textfmt.Clean(c.Text), "$1")
-	}
+	text := shortIDs(diagnosis.Describe(c))
 	if c.Rebalances > 0 {
-		text += fmt.Sprintf(" (explains %d of %s)", c.Rebalances, metrics.Plural(all, "rebalance"))
+		text += fmt.Sprintf(" [%d of %s]", c.Rebalances, metrics.Plural(all, "rebalance"))
 	}
 	return text
 }
@@ -237,9 +154,9 @@ func epochSaid(e *incident.Epoch) string {
 	}
 	switch {
 	case e.Superseded:
-		text += "; the next one began" + after(" after ", e.At, e.Until) + ", before all had"
+		text += "; the next one began" + after(" after ", e.At, e.Until) + ", before all members reached it"
 	case e.Open:
-		text += "; not over at the end"
+		text += "; still in progress"
 	}
 	return text
 }
@@ -260,7 +177,7 @@ func unseenWords(g *incident.Group) string {
 	if g.UnseenCount == 0 {
 		return ""
 	}
-	return "; the generations tell of " + strconv.Itoa(g.UnseenCount) + " more that nobody logged"
+	return "; generation numbers show " + strconv.Itoa(g.UnseenCount) + " more that are not logged"
 }
 
 // stuckStory tells of a stay: how long, who was missing, and until when.
@@ -315,7 +232,7 @@ func (a *Analysis) anomalyLines(g *incident.Group, all bool) []string {
 	var lines []string
 	for i, row := range rows {
 		if i == 2*textfmt.Few && len(rows) > 2*textfmt.Few+1 && !all {
-			return append(lines, "... "+metrics.Plural(len(rows)-i, "more line")+" left out ...")
+			return append(lines, "... "+metrics.Plural(len(rows)-i, "more line")+" omitted ...")
 		}
 		lines = append(lines, a.alike(row))
 	}

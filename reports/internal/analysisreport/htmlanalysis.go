@@ -2,6 +2,7 @@ package analysisreport
 
 import (
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 	"simulate/timeline"
 )
 
@@ -38,6 +40,7 @@ type analysisPage struct {
 	Cut         bool
 	Meta        []textfmt.Fact
 	Overview    []overviewRow
+	Problems    string
 	Untold      string
 	Groups      []analysedGroup
 	Moves       []htmlfmt.ChainLine
@@ -47,14 +50,15 @@ type analysisPage struct {
 }
 
 type overviewRow struct {
-	ID, Name, State, Stable, Cause string
-	Rebalances, Evicted, Stuck     int
+	ID, Name, State, Stable, Stuck, Verdict string
+	Rebalances, Evicted                     int
 }
 
 // analysedGroup is a group of the page; what it has in common with one of a run is drawn alike.
 type analysedGroup struct {
 	htmlfmt.Group
-	Wrong       string
+	Summary     summary
+	Evidence    []htmlfmt.ChainLine
 	Causes      []toldCause
 	StuckUntold int
 	Missing     []string
@@ -84,7 +88,7 @@ func newAnalysisPage(a *Analysis) *analysisPage {
 		p.Groups = append(p.Groups, a.htmlGroup("g"+strconv.Itoa(i+1), g, &t, p.Lanes != nil))
 	}
 	if len(groups) > 1 {
-		p.overview(groups)
+		p.overview(a, groups)
 	}
 	for i := range a.Moves {
 		m := &a.Moves[i]
@@ -100,11 +104,12 @@ func newAnalysisPage(a *Analysis) *analysisPage {
 }
 
 // overview lists the groups; the first of them have a section.
-func (p *analysisPage) overview(groups []*incident.Group) {
+func (p *analysisPage) overview(a *Analysis, groups []*incident.Group) {
+	p.Problems = a.problemCount(groups)
 	for i, g := range groups[:min(len(groups), mostPageRows)] {
 		row := overviewRow{
-			Name: groupName(g), State: g.State.String(), Stable: stableShare(g), Cause: leadingCause(g),
-			Rebalances: g.Count, Evicted: evictedCount(g), Stuck: g.StuckCount,
+			Name: groupName(g), State: g.State.String(), Stable: stableShare(g), Verdict: strings.ToLower(a.findings(g)[0].Verdict.Label()),
+			Rebalances: g.Count, Evicted: evictedCount(g), Stuck: stuckCount(g),
 		}
 		if i < len(p.Groups) {
 			row.ID = p.Groups[i].ID
@@ -112,32 +117,29 @@ func (p *analysisPage) overview(groups []*incident.Group) {
 		p.Overview = append(p.Overview, row)
 	}
 	if left := len(groups) - len(p.Overview); left > 0 {
-		p.Untold = metrics.Plural(left, "more group") + " left out"
+		p.Untold = metrics.Plural(left, "more group") + " omitted"
 	}
 }
 
 func (a *Analysis) htmlGroup(id string, g *incident.Group, t *timeline.Timeline, crowded bool) analysedGroup {
-	h := analysedGroup{Wrong: wrongWords(g), Missing: jsonfmt.Each(g.Missing, func(m *string) string { return textfmt.Clean(*m) })}
+	h := analysedGroup{Summary: a.summary(g), Missing: jsonfmt.Each(g.Missing, func(m *string) string { return textfmt.Clean(*m) })}
 	h.Group = htmlfmt.Group{
-		ID: id, Verdict: a.verdict(g), StuckAfter: metrics.Duration(a.StuckAfter), Times: statesOf(g), Facts: a.memberFacts(g),
+		ID: id, Verdict: a.verdict(g), StuckAfter: metrics.Duration(a.StuckAfter), Times: statesOf(g), Facts: a.memberFacts(g, true),
 		Rebalances: rebalanceCounts(g) + unseenWords(g),
 	}
-	if onlySampled(g) {
-		h.Wrong = "nobody logged: what is wrong, samples do not tell"
-	}
+	h.Evidence = a.quoteLines(h.Summary.Evidence[:min(len(h.Summary.Evidence), 2)])
 	for _, line := range a.anomalyLines(g, false) {
 		h.Anomalies.Add("", line)
 	}
-	for i := range g.Causes {
-		c := &g.Causes[i]
-		h.Causes = append(h.Causes, toldCause{causeSentence(c, g.Count), a.quoteLines(c.Lines)})
+	for _, c := range a.causesOf(g) {
+		h.Causes = append(h.Causes, toldCause{c.sentence, a.quoteLines(c.Lines)})
 	}
 	if a.From != logs.NoTime {
 		h.Drawing = htmlfmt.DrawLanes(t, g.Name, crowded, func(at clock.Time) string { return a.when(a.From.Add(at.SinceStart())) })
 		h.Drawing.Whole, h.Drawing.Ticks = "whole log", htmlfmt.Ticks(t.End, a.tick)
 		h.Drawing.Start = a.clockSeconds()
 		if drawn := mostLanes / len(t.Groups); len(g.Fleet) > drawn {
-			h.Facts.Add("Drawn", "the last "+strconv.Itoa(drawn)+" of "+metrics.Plural(g.FleetCount, "member id"))
+			h.Facts.Add("Drawn", "the last "+strconv.Itoa(drawn)+" of "+metrics.Plural(g.FleetCount, "member ID"))
 		}
 	}
 	most := htmlfmt.MostChains / max(1, len(t.Groups))
@@ -163,7 +165,7 @@ func lastOf[T any](list []T, most int) []T { return list[max(0, len(list)-most):
 func (a *Analysis) tellRebalance(h *htmlfmt.Group, r *incident.Rebalance) {
 	join, sync, total := rebalanceTimes(r)
 	c := htmlfmt.Chain{ID: h.ID + "-rebalance-" + strconv.Itoa(len(h.Chains)+1), Title: a.when(r.At) + "  " + rebalanceSaid(r), Took: total}
-	c.Lines = append([]htmlfmt.ChainLine{{When: "join phase", What: join}, {When: "until the assignment", What: sync}}, a.quoteLines(r.Lines)...)
+	c.Lines = append([]htmlfmt.ChainLine{{When: "join phase", What: join}, {When: "sync phase", What: sync}}, a.quoteLines(r.Lines)...)
 	htmlGroupAdd(h, a, c, r.At, r.Until)
 }
 
@@ -236,7 +238,7 @@ func (a *Analysis) timeline(groups []*incident.Group) timeline.Timeline {
 		of := timeline.Group{Name: g.Name, States: a.stateLane(g, t.End)}
 		for _, fleet := range fleets(lastOf(g.Fleet, mostLanes/len(groups))) {
 			for _, m := range fleet {
-				of.Members = append(of.Members, timeline.Lane{Who: memberName(m.ID), Segments: a.memberLane(m, of.States, t.End)})
+				of.Members = append(of.Members, timeline.Lane{Who: memberName(m.ID), Segments: a.memberLane(g, m, of.States, t.End)})
 			}
 		}
 		t.Groups = append(t.Groups, of)
@@ -270,14 +272,19 @@ func (a *Analysis) sinceFrom(t logs.Instant, otherwise clock.Time) clock.Time {
 }
 
 // memberLane is the lane of a member: gone, or in the group, which rebalances or not.
-func (a *Analysis) memberLane(m *incident.Member, states []timeline.Segment, end clock.Time) []timeline.Segment {
+func (a *Analysis) memberLane(g *incident.Group, m *incident.Member, states []timeline.Segment, end clock.Time) []timeline.Segment {
 	joined, left := a.sinceFrom(m.Joined, 0), a.sinceFrom(m.Left, end)
 	lane := timeline.Extend(nil, timeline.Segment{Until: joined, State: timeline.Gone})
+	absent := absentState(g, m)
 	for _, s := range states {
+		missing := a.missedRebalance(g, m, s)
 		s.Since, s.Until, s.Count = max(s.Since, joined), min(s.Until, left), 0
 		switch s.State {
 		case timeline.PreparingRebalance, timeline.CompletingRebalance, timeline.Reconciling:
 			s.State = timeline.Joining
+			if missing {
+				s.State = absent
+			}
 		case timeline.Unknown, timeline.Elsewhere:
 			s.State = timeline.Unknown
 		default:
@@ -313,4 +320,45 @@ func (a *Analysis) sourceNames() string {
 		name += " and " + strconv.Itoa(more) + " more"
 	}
 	return strings.TrimSpace(name)
+}
+
+// missedRebalance reports whether a member took no part in a phase of a rebalance: the group waited for it, or it timed out
+// meanwhile.
+func (a *Analysis) missedRebalance(g *incident.Group, m *incident.Member, phase timeline.Segment) bool {
+	if phase.State != timeline.PreparingRebalance && phase.State != timeline.CompletingRebalance && phase.State != timeline.Reconciling {
+		return false
+	}
+	during := func(t logs.Instant) bool {
+		return t != logs.NoTime && a.sinceFrom(t, 0) > phase.Since && a.sinceFrom(t, 0) <= phase.Until
+	}
+	if during(m.Left) {
+		evicted := func(e incident.Eviction) bool { return e.Member == m.ID && e.Cause != trace.NewMemberExpired }
+		stalled := func(l incident.Leave) bool { return l.Member == m.ID && l.PollTimeout }
+		if m.Instance != "" || slices.ContainsFunc(g.Evictions, evicted) || slices.ContainsFunc(g.Leaves, stalled) {
+			return true
+		}
+	}
+	for i := range g.Stuck {
+		if s := &g.Stuck[i]; during(s.Until) && slices.Contains(s.Missing, m.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+var faultStates = map[incident.FaultKind]timeline.State{
+	incident.FaultCrash: timeline.Down, incident.FaultRestart: timeline.Down, incident.FaultPause: timeline.Paused,
+	incident.FaultNetwork: timeline.Unreachable, incident.FaultSlow: timeline.Stalled,
+}
+
+// absentState is what a member did instead of joining, if the logs decide it.
+func absentState(g *incident.Group, m *incident.Member) timeline.State {
+	for i := range g.Faults {
+		if f := &g.Faults[i]; f.Member == m.ID && len(f.Kinds) == 1 {
+			if state, ok := faultStates[f.Kinds[0]]; ok {
+				return state
+			}
+		}
+	}
+	return timeline.Unknown
 }

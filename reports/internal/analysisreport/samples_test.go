@@ -27,7 +27,7 @@ type saidOf struct {
 // TestSampleTexts holds what the text says of logs that people have posted in public, in the words of their index: incident's
 // TestSamples holds the numbers behind it. They lie beside the repository, or where LOGS_DIR says; it need not have them.
 func TestSampleTexts(t *testing.T) {
-	folder := cmp.Or(os.Getenv("LOGS_DIR"), filepath.Join("..", "..", "shared", "logs"))
+	folder := cmp.Or(os.Getenv("LOGS_DIR"), filepath.Join("..", "..", "..", "..", "shared", "logs"))
 	schema := reporttest.Compile(t, "analysis")
 	for _, of := range sampleTexts {
 		files, err := filepath.Glob(filepath.Join(folder, of.name+"*.log"))
@@ -40,7 +40,7 @@ func TestSampleTexts(t *testing.T) {
 		t.Run(of.name, func(t *testing.T) {
 			a := analysisOf(t, files)
 			var b bytes.Buffer
-			if err := AnalysisText(&b, a, textfmt.TextOptions{}); err != nil {
+			if err := AnalysisText(&b, a, textfmt.TextOptions{All: true}); err != nil {
 				t.Fatal(err)
 			}
 			text := strings.Join(strings.Fields(b.String()), " ")
@@ -64,5 +64,7 @@ func analysisOf(t *testing.T, files []string) Analysis {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Analysis{Analysis: a, Sources: r.Sources, StuckAfter: 30 * time.Second, Thresholds: metrics.Defaults()}
+	report := Analysis{Analysis: a, Sources: r.Sources, StuckAfter: 30 * time.Second, Thresholds: metrics.Defaults()}
+	report.Quotes = r.Quote(report.Places(false), nil)
+	return report
 }

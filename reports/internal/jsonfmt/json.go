@@ -83,6 +83,10 @@ type Millis time.Duration
 
 // MarshalJSON writes it without an exponent and without trailing zeros.
 func (m Millis) MarshalJSON() ([]byte, error) {
+	if m < 0 { // clock offsets
+		text, err := Millis(time.Duration(m).Abs()).MarshalJSON()
+		return append([]byte("-"), text...), err
+	}
 	whole, part := m/Millis(time.Millisecond), m%Millis(time.Millisecond)
 	s := strconv.FormatInt(int64(whole), 10)
 	if part != 0 {

@@ -10,7 +10,7 @@ import (
 // brokerTables are the messages of brokers, 0.9 to 4.x. A text for several versions has what only some of them print in angle
 // brackets. The comments name what a version changed.
 func brokerTables() [][]template {
-	return [][]template{brokerPrefixes(), brokerStates(), brokerMembers(), brokerJoins(), brokerMoves(), brokerConsumers(), brokerAsides(), redpanda()}
+	return [][]template{brokerPrefixes(), brokerStates(), brokerMembers(), brokerJoins(), brokerMoves(), brokerConsumers(), brokerAsides(), redpanda(), eventHubs()}
 }
 
 var coordinatorPrefix = template{literal: "[GroupCoordinator ", prefix: true, library: Broker, parse: coordinator}

@@ -51,6 +51,7 @@ var errorPhrases = []struct{ phrase, name string }{
 	{"memberidisnotknown", unknownMemberID},
 	{"partitionassignmentlost", unknownMemberID},
 	{"memberepochisfenced", fencedMemberEpoch},
+	{"fencediderror", fencedInstanceID},
 	{"unreleasedinstanceid", fencedInstanceID},
 	{"instanceidisstillused", fencedInstanceID},
 	{"executingarebalance", rebalanceInProgress},

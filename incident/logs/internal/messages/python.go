@@ -23,6 +23,7 @@ func kafkaPython() []template {
 		python(HeartbeatSent, "Sending heartbeat for group ", pythonGeneration),
 		python(HeartbeatRebalances, "Group {group} is rebalancing; rejoining"),
 		python(HeartbeatRebalances, "Heartbeat failed for group {group} because it is rebalancing"),
+		python(ClientFenced, "Heartbeat failed for group {group} due to fenced id error: {instance}"),
 		python(HeartbeatFailed, "Heartbeat failed for group {group}: {text}", pythonError, pythonHeartbeat),
 		python(HeartbeatEvicted, "local member_id was not recognized", saying(unknownMemberID)),
 		python(SessionLost, "Heartbeat session expired", notAsCause),
@@ -30,7 +31,7 @@ func kafkaPython() []template {
 		python(CoordinatorFound, "Discovered coordinator {text} for group {group}", pythonNode),
 		python(CoordinatorLost, "Marking the coordinator dead (node {text}", pythonDead),
 		python(ClientFenced, "Heartbeat thread caught fenced group_instance_id {instance} error"),
-		python(ClientFenced, " due to fenced id error: {instance}"),
+		python(ClientFenced, "OffsetCommit for group {group} failed due to fenced id error: {instance}"),
 		python(CommitRefused, "Offset commit failed: group membership out of date", saying(unknownMemberID)),
 		python(ClientStarted, "Updating subscribed topics to: ", saying("subscribed")),
 		python(LeaveSent, "Leaving consumer group ", pythonLeave),
@@ -125,7 +126,7 @@ func notAsCause(m *message, _ *Event) bool {
 // pythonList reads " {TopicPartition(topic='a', partition=0)} for group orders", " set() for group orders".
 func pythonList(m *message, e *Event) bool {
 	if _, group, ok := bytes.Cut(withoutTail(m.after), []byte(" for group ")); ok {
-		e.Group = m.names.Text(group)
+		e.Group = m.names.Text(bytes.TrimSuffix(group, []byte(" on close")))
 	}
 	e.Partitions = pythonPartitions(e.Partitions, m.after, m.names)
 	e.Count = int32(len(e.Partitions))

@@ -74,7 +74,7 @@ func errorTexts(library Library, texts ...string) []template {
 
 // reportedError picks the event for the error in Text, from the request that the line names before it.
 func reportedError(m *message, e *Event) bool {
-	before := bytes.ToLower(m.before)
+	before := bytes.ToLower(append([]byte(m.value("msg", "message")), m.before...)) // the error may be a field of its own
 	coordinatorError := bytes.Contains([]byte(e.Text), []byte("COORDINATOR"))
 	switch {
 	case containsAny(before, "[groupcoordinator", "%7|"): // a broker's line, or a debug line that repeats one we read
@@ -87,12 +87,15 @@ func reportedError(m *message, e *Event) bool {
 	if e.Library == KafkaPython {
 		byLogger(m, e)
 	}
+	if _, group, ok := bytes.Cut(m.after, []byte("authorized to access group: ")); ok && e.Library == Java {
+		e.Group = m.names.Text(withoutTail(group))
+	}
 	switch {
 	case e.Text == fencedInstanceID:
 		e.Kind = ClientFenced
 	case coordinatorError:
 		e.Kind = CoordinatorLost
-	case bytes.Contains(before, []byte("commit")):
+	case bytes.Contains(before, []byte("commit")), e.Text == illegalGeneration && e.Library != Sarama && e.Library != FranzGo:
 		e.Kind = CommitRefused
 	default:
 		heartbeatAnswer(m, e)

@@ -1,0 +1,350 @@
+// Package diagnosis turns the history of a group into a verdict: what went wrong, why, and what to change.
+//
+// Faults of members come from incident.Group.Faults, which reproduce simulates, so both commands name the same causes. The
+// fixes here are rules; only reproduce measures them.
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+// Verdict classifies a finding. The values appear in JSON.
+type Verdict string
+
+// The verdicts.
+const (
+	Stuck           Verdict = "stuck-rebalance"
+	Fenced          Verdict = "fenced"
+	CannotJoin      Verdict = "cannot-join"
+	BrokerError     Verdict = "broker-error"
+	ClientError     Verdict = "client-error"
+	PollTimeout     Verdict = "poll-timeout"
+	Eviction        Verdict = "eviction"
+	Frequent        Verdict = "frequent-rebalances"
+	Slow            Verdict = "slow-rebalance"
+	CoordinatorLost Verdict = "coordinator-lost"
+	CommitRejected  Verdict = "commit-rejected"
+	Anomaly         Verdict = "anomaly"
+	Inconclusive    Verdict = "inconclusive"
+	NoProblem       Verdict = "no-problem-found"
+)
+
+// Verdicts lists all verdicts, the most urgent first.
+func Verdicts() []Verdict {
+	return []Verdict{
+		Stuck, Fenced, CannotJoin, BrokerError, ClientError, PollTimeout, Eviction, Frequent, Slow, CoordinatorLost, CommitRejected, Anomaly,
+		Inconclusive, NoProblem,
+	}
+}
+
+// Label returns the verdict as a report prints it.
+func (v Verdict) Label() string { return strings.ToUpper(strings.ReplaceAll(string(v), "-", " ")) }
+
+// Problem reports whether something went wrong.
+func (v Verdict) Problem() bool { return v != Inconclusive && v != NoProblem }
+
+// Finding is one thing that went wrong.
+type Finding struct {
+	Verdict Verdict
+	Summary string       // follows the group's name: "waited 4m in PreparingRebalance"
+	At      logs.Instant // when the wait began, or the last member was lost; logs.NoTime
+	Explanation
+}
+
+// Explanation says why something went wrong and what to do.
+type Explanation struct {
+	Name       string // of the likeliest cause, as an identifier
+	Cause      string // full sentences; empty if the logs suggest nothing
+	Lines      []logs.Place
+	Candidates []Candidate // set if the logs cannot decide; the likeliest first
+	Fixes      []Fix
+	Simulated  bool // reproduce can test the fixes
+}
+
+// Candidate is a possible cause and the log line or metric that would confirm it.
+type Candidate struct{ Cause, Check string }
+
+// Fix is a change and its effect.
+type Fix struct {
+	If     string // the candidate that it applies to; empty if the cause is decided
+	Change string
+	Effect string
+}
+
+type diagnoser struct {
+	*incident.Group
+	client     client
+	faults     [][]incident.Fault
+	stuckAfter time.Duration
+	thresholds metrics.Thresholds
+	findings   []Finding
+}
+
+// Diagnose returns the findings for a group, the most important first. There is always at least one.
+func Diagnose(g *incident.Group, o incident.Options) []Finding {
+	d := &diagnoser{
+		Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults),
+		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
+	}
+	stuck := d.worstStuck()
+	if stuck != nil && len(stuck.Missing) > 0 {
+		d.stuck(stuck)
+	}
+	d.rejections()
+	d.clientErrors(true)
+	if stuck != nil {
+		d.stuck(stuck)
+	}
+	if c := d.mainCause(); c != nil && c.Rebalances > 2*(d.evictions()+d.pollTimeouts()+1) && c.Kind != incident.CoordinatorMoved {
+		d.frequent()
+	}
+	d.lostMembers()
+	d.clientErrors(false)
+	d.slow()
+	d.coordinator()
+	d.frequent()
+	d.sampled()
+	if len(d.findings) == 0 {
+		d.remaining()
+	}
+	return d.findings
+}
+
+// add keeps the first finding of each verdict, and every client error.
+func (d *diagnoser) add(v Verdict, summary string, e Explanation) {
+	d.addAt(logs.NoTime, v, summary, e)
+}
+
+func (d *diagnoser) addAt(at logs.Instant, v Verdict, summary string, e Explanation) {
+	if v == ClientError || !d.found(v) {
+		d.findings = append(d.findings, Finding{v, summary, at, e})
+	}
+}
+
+func (d *diagnoser) found(verdicts ...Verdict) bool {
+	return slices.ContainsFunc(d.findings, func(f Finding) bool { return slices.Contains(verdicts, f.Verdict) })
+}
+
+// cause returns the likeliest cause that is of one of the kinds, or nil.
+func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {
+	for i := range d.Causes {
+		if slices.Contains(kinds, d.Causes[i].Kind) {
+			return &d.Causes[i]
+		}
+	}
+	return nil
+}
+
+// mainCause returns the cause behind the most rebalances, or nil. A start or a shutdown comes last.
+func (d *diagnoser) mainCause() *incident.Cause {
+	var main *incident.Cause
+	for i := range d.Causes {
+		if c := &d.Causes[i]; main == nil || c.Rebalances > main.Rebalances && c.Kind != incident.Startup && c.Kind != incident.Shutdown {
+			main = c
+		}
+	}
+	return main
+}
+
+// fault returns the first of the most common faults with one of the symptoms, or nil.
+func (d *diagnoser) fault(symptoms ...incident.Symptom) *incident.Fault {
+	for _, same := range d.faults {
+		if slices.Contains(symptoms, same[0].Symptom) {
+			return &same[0]
+		}
+	}
+	return nil
+}
+
+// worstStuck returns the rebalance that is still stuck, or else the longest.
+func (d *diagnoser) worstStuck() *incident.Stuck {
+	var worst *incident.Stuck
+	for i := range d.Stuck {
+		s := &d.Stuck[i]
+		if s.For() > 0 && (worst == nil || s.For() > worst.For() || s.Open && !s.Evident) {
+			worst = s
+		}
+	}
+	return worst
+}
+
+func (d *diagnoser) stuck(s *incident.Stuck) {
+	verdict, summary := Stuck, fmt.Sprintf("waited %s in %s", rounded.Duration(s.For()), s.State)
+	switch {
+	case s.Open:
+		summary = fmt.Sprintf("is still in %s after %s, when the log ends", s.State, rounded.Duration(s.For()))
+	case s.Evident:
+		verdict = Slow
+	case d.StuckCount > 1:
+		summary = fmt.Sprintf("was stuck %s, for up to %s in %s", metrics.Times(d.StuckCount), rounded.Duration(s.For()), s.State)
+	}
+	f := d.blocker(s)
+	e := d.explain(f, d.cause(s.Cause), true)
+	if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
+		e = d.fromCause(d.cause(incident.NeverSynced), true)
+	} else if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && f.Kinds[0] != incident.FaultRestart {
+		e.Cause += " The rebalance had to wait for it."
+	}
+	if d.ClientView && f != nil && slices.Contains(f.Kinds, incident.FaultCoordinator) { // the group's state is unknown then
+		verdict, summary = CoordinatorLost, "had a consumer that could not rejoin for "+rounded.Duration(s.For())
+	}
+	d.addAt(s.Since, verdict, summary, e)
+}
+
+// blocker returns the fault that a rebalance waited for: that of its last missing member, or else the most serious one meanwhile.
+func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
+	var found *incident.Fault
+	for i := range d.Faults {
+		f := &d.Faults[i]
+		during := f.At > s.Since.Add(time.Second) || f.At >= s.Since && f.Symptom >= incident.SymptomLateJoin
+		// A client that was removed during the wait may notice only afterwards.
+		noticedLater := d.ClientView && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
+		switch {
+		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
+		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:
+			return f
+		case !during || f.At > s.Until.Add(time.Second) && !noticedLater:
+		case found == nil, found.Peer && !f.Peer, f.Symptom < found.Symptom && !f.Peer && f.At <= s.Until.Add(time.Second):
+			found = f
+		}
+	}
+	return found
+}
+
+// rejections finds errors that persist until someone changes the configuration or repairs the cluster.
+func (d *diagnoser) rejections() {
+	if f, c := d.fault(incident.SymptomFenced), d.cause(incident.DuplicateInstance); c != nil {
+		d.add(Fenced, "has two consumers with one group.instance.id", d.fromCause(c, false))
+	} else if f != nil {
+		d.add(Fenced, "has two consumers with one group.instance.id", d.fromFault(f, false))
+	}
+	if c := d.cause(incident.NoCommonAssignor, incident.OverCapacity); c != nil {
+		d.add(CannotJoin, "rejected a consumer", d.fromCause(c, false))
+	}
+	if c := d.cause(incident.StoreErrors); c != nil {
+		d.add(BrokerError, "could not be stored by its coordinator", d.fromCause(c, false))
+	}
+}
+
+// clientErrors adds either the errors that are a root cause, or those that often follow from another problem.
+func (d *diagnoser) clientErrors(root bool) {
+	for i := range d.Errors {
+		if known := d.client.describeError(d.Errors[i].Name); known.root == root {
+			d.add(ClientError, known.summary, ExplainError(d.Group, &d.Errors[i]))
+		}
+	}
+}
+
+func (d *diagnoser) evictions() int {
+	n := 0
+	for _, count := range d.Evicted {
+		n += count
+	}
+	return n
+}
+
+func (d *diagnoser) pollTimeouts() int {
+	leaves, logged := 0, 0
+	for i := range d.Leaves {
+		if d.Leaves[i].PollTimeout {
+			leaves++
+		}
+	}
+	for i := range d.Clients {
+		logged += d.Clients[i].PollTimeouts
+	}
+	return max(leaves, logged)
+}
+
+// lostMembers finds poll timeouts and evictions, the more common first.
+func (d *diagnoser) lostMembers() {
+	polls, evictions := d.pollTimeouts(), d.evictions()
+	f := d.fault(incident.SymptomExpired, incident.SymptomNotRejoined, incident.SymptomRemoved)
+	c := d.cause(incident.SessionTimeouts, incident.PollTimeouts, incident.SlowRejoin, incident.NeverSynced, incident.CoordinatorMoved)
+	lastEviction, lastPoll := logs.NoTime, logs.NoTime
+	for i := range d.Evictions {
+		lastEviction = d.Evictions[i].At
+	}
+	for i := range d.Leaves {
+		if d.Leaves[i].PollTimeout {
+			lastPoll = d.Leaves[i].At
+		}
+	}
+	evicted := func() {
+		switch {
+		case evictions > 0:
+			d.addAt(lastEviction, Eviction, "lost "+metrics.Plural(evictions, "member"), d.explain(f, c, false))
+		case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
+			d.add(Eviction, "has a consumer whose session timed out", d.explain(f, d.cause(incident.SessionTimeouts), false))
+		}
+	}
+	// A paused process also logs a poll timeout when it resumes.
+	if evictions > polls || f != nil && f.Kinds[0] != incident.FaultSlow && d.fault(incident.SymptomPollTimeout) == nil {
+		evicted()
+	}
+	switch late := d.cause(incident.PollTimeouts); {
+	case late == nil:
+	case !late.Possible:
+		d.addAt(lastPoll, PollTimeout, "lost "+metrics.Plural(max(1, polls), "member")+" that stopped polling", d.fromCause(late, false))
+	case evictions == 0:
+		d.add(PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
+	}
+	evicted()
+}
+
+// slow finds a join phase that is shorter than the stuck threshold, but longer than heartbeats explain.
+func (d *diagnoser) slow() {
+	if d.found(Stuck) {
+		return
+	}
+	const noticeable = 7 * time.Second
+	var longest time.Duration
+	var worst incident.Stuck
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		took, ok := r.Join()
+		if !ok && !r.Headless && !r.Lost && r.Assigned != logs.NoTime { // some clients log only the assignment
+			took = r.For()
+		}
+		if first := r.Old == 0 || r.Generation == 1 || r.From == incident.Empty; !first && took > longest {
+			longest, worst.Since, worst.Until = took, r.At, r.At.Add(took)
+		}
+	}
+	if longest < noticeable {
+		return
+	}
+	c := d.cause(incident.SlowRejoin)
+	if restart := d.cause(incident.Restarts); restart != nil && restart.NoLeave {
+		c = restart
+	}
+	if c == nil {
+		c = &incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: "the logs do not say which member was late"}
+	}
+	d.addAt(worst.Since, Slow, "waited "+rounded.Duration(longest)+" for its members to join", d.explain(d.blocker(&worst), c, true))
+}
+
+func (d *diagnoser) coordinator() {
+	c := d.cause(incident.CoordinatorMoved)
+	if c == nil || c.Possible {
+		return
+	}
+	e := d.fromCause(c, false)
+	if f := d.fault(incident.SymptomCoordinator); f != nil && d.ClientView {
+		e = d.fromFault(f, false)
+	} else if f == nil && d.TimeIn[incident.Elsewhere] == 0 && d.State != incident.Elsewhere && len(d.Brokers) < 2 && c.Rebalances == 0 {
+		if d.found(Eviction) {
+			return // the member's own trouble
+		}
+		e = d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: []incident.FaultKind{incident.FaultCoordinator, incident.FaultNetwork}}, false)
+	}
+	d.add(CoordinatorLost, "lost its coordinator, or got a new one", e)
+}

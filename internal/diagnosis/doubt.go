@@ -1,0 +1,87 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/sim/metrics"
+)
+
+// remaining gives the verdict when no major problem shows. It is NoProblem only if the logs could have shown one.
+func (d *diagnoser) remaining() {
+	e := Explanation{}
+	if c := d.mainCause(); c != nil && c.Kind == incident.Startup {
+		e = d.fromCause(c, false)
+	} else if c != nil {
+		e = d.trigger()
+	}
+	if slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.CommitsRefused > 0 }) {
+		d.add(CommitRejected, "rejected an offset commit during a rebalance", rejectedCommit(e))
+		return
+	}
+	for kind, n := range d.AnomalyCount {
+		if n > 0 && metrics.AnomalyKind(kind) != metrics.Frequent {
+			d.add(Anomaly, "exceeds the threshold for "+metrics.AnomalyKind(kind).String(), e)
+			return
+		}
+	}
+	if doubt := d.doubt(); doubt != "" {
+		switch {
+		case e.Cause != "":
+		case d.State == incident.CompletingRebalance:
+			e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
+			e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
+		case d.Count+d.UnseenCount > 0, d.Samples != nil && d.Samples.Rebalances > 0:
+			e = unknownTrigger()
+		}
+		d.add(Inconclusive, doubt, e)
+		return
+	}
+	f := d.fault(incident.SymptomLeft, incident.SymptomReplaced)
+	if f != nil && slices.Contains(f.Kinds, incident.FaultSlow) && (d.cause(incident.Shutdown) == nil || d.LeaveCount < 2) {
+		d.add(Inconclusive, "has a member that left, and the log does not say why", d.fromFault(f, false))
+		return
+	}
+	if d.ClientView && d.unexplained() > 0 {
+		d.add(Inconclusive, "rebalanced without delay, but these logs do not say why", unknownTrigger())
+		return
+	}
+	e.Candidates = nil
+	if e.Name != incident.MetadataChanges.String() && e.Name != incident.Enforced.String() {
+		e.Fixes, e.Simulated = nil, false
+	}
+	summary := fmt.Sprintf("rebalanced %s and is %s", metrics.Times(max(d.Count, len(d.Rebalances))+d.EpochCount), d.State)
+	d.add(NoProblem, summary, e)
+}
+
+// doubt says why the logs cannot clear the group, or returns "".
+func (d *diagnoser) doubt() string {
+	untimed := func(r incident.Rebalance) bool { return r.Lost || r.At == logs.NoTime }
+	timed := func(r incident.Rebalance) bool { return !r.Headless }
+	switch s := d.Samples; {
+	case s != nil && s.Rebalances > 0 && d.Count == 0:
+		return "was seen rebalancing; samples do not show why or for how long"
+	case s != nil && s.Count == 0 && d.SpanCount == 0:
+		return "was sampled without its state"
+	case s != nil && d.SpanCount == 0:
+		return "was not rebalancing in any sample; the time between samples is unknown"
+	case d.From == logs.NoTime:
+		return "has no timestamps, so durations are unknown"
+	case d.State == incident.PreparingRebalance, d.State == incident.CompletingRebalance, d.State == incident.Reconciling:
+		return "began a rebalance, and the log does not show its end"
+	case slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.HeartbeatsFailed > 0 }):
+		return "has a consumer with failed heartbeats, but no eviction is logged"
+	case d.UnseenCount > 0, slices.ContainsFunc(d.Rebalances, untimed):
+		return "had rebalances that the log does not cover completely"
+	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed):
+		if d.Generation >= highGeneration {
+			return fmt.Sprintf("is at generation %d, but the log shows no complete rebalance", d.Generation)
+		}
+		return "has no complete rebalance in the log"
+	case d.State == incident.Unknown, d.State == incident.Elsewhere:
+		return "shows no problem, but its final state is unknown"
+	}
+	return ""
+}

@@ -1,0 +1,144 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/incident"
+)
+
+var causeTitles = [incident.NumCauseKinds]string{
+	incident.SessionTimeouts:   "session timeout",
+	incident.PollTimeouts:      "poll timeout",
+	incident.Restarts:          "restart",
+	incident.Departures:        "members leaving",
+	incident.NewMembers:        "new members",
+	incident.LeaderLoop:        "rejoin loop",
+	incident.MetadataChanges:   "metadata change",
+	incident.CoordinatorMoved:  "coordinator moved or unavailable",
+	incident.StoreErrors:       "offsets topic unavailable",
+	incident.DuplicateInstance: "duplicate group.instance.id",
+	incident.SlowRejoin:        "slow rejoin",
+	incident.NoCommonAssignor:  "no common assignor",
+	incident.NeverSynced:       "missing SyncGroup",
+	incident.BrokerPause:       "simultaneous failures",
+	incident.Enforced:          "requested rebalance",
+	incident.OverCapacity:      "group full",
+	incident.Startup:           "normal startup",
+	incident.Shutdown:          "normal shutdown",
+	incident.Admin:             "administrative action",
+	incident.Migration:         "protocol migration",
+}
+
+// Describe returns a cause with its title, without a full stop.
+func Describe(c *incident.Cause) string {
+	text := causeTitles[c.Kind]
+	if c.Possible {
+		text = "possible " + strings.Replace(text, "moved or unavailable", "move", 1)
+	}
+	if c.Text != "" {
+		text += ": " + c.Text
+	}
+	return capitalized(text)
+}
+
+func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+
+// explain prefers a fault, which uses more evidence, to a cause. blocking says that a rebalance waited for the member.
+func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool) Explanation {
+	if f == nil {
+		return d.fromCause(c, blocking)
+	}
+	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
+	if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 {
+		e.Cause += " " + burst.Text + "."
+	}
+	return e
+}
+
+func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) Explanation {
+	e := Explanation{Name: f.Kinds[0].String(), Cause: f.Evidence, Lines: f.Lines, Simulated: !d.Consumer}
+	if len(f.Kinds) == 1 {
+		e.Cause = capitalized(f.Kinds[0].Title()) + ". " + f.Evidence
+		e.Fixes = d.client.faultFixes(f.Kinds[0], blocking)
+		if f.Callback {
+			e.Fixes = []Fix{fix("Return quickly from onPartitionsRevoked", "The member rejoins only after the callback")}
+		}
+		return e
+	}
+	for _, kind := range f.Kinds {
+		check := kind.Check()
+		if kind == incident.FaultSlow && d.client.slowSign != "" {
+			check = d.client.slowSign
+		}
+		first := d.client.faultFixes(kind, blocking)[0]
+		first.If = kind.Title()
+		e.Candidates, e.Fixes = append(e.Candidates, Candidate{kind.Title(), check}), append(e.Fixes, first)
+	}
+	return e
+}
+
+func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) Explanation {
+	if c == nil {
+		return Explanation{}
+	}
+	e := d.client.causeAdvice(c)
+	if kinds := faultsBehind(c); kinds != nil {
+		e = d.fromFault(&incident.Fault{Kinds: kinds}, blocking || c.Kind == incident.SlowRejoin)
+		e.Simulated = e.Simulated && (!d.ClientView || len(d.Faults) > 0)
+	}
+	e.Name, e.Cause, e.Lines = c.Kind.String(), Describe(c)+".", c.Lines
+	return e
+}
+
+// faultsBehind returns the faults that can produce a cause, or nil if it is not the fault of a member or a broker.
+func faultsBehind(c *incident.Cause) []incident.FaultKind {
+	type kinds = []incident.FaultKind
+	switch {
+	case c.Kind == incident.SessionTimeouts && c.Possible:
+		return kinds{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}
+	case c.Kind == incident.SessionTimeouts, c.Kind == incident.BrokerPause:
+		return kinds{incident.FaultCrash, incident.FaultPause, incident.FaultNetwork}
+	case c.Kind == incident.SlowRejoin && c.Possible:
+		return kinds{incident.FaultSlow, incident.FaultCrash}
+	case c.Kind == incident.PollTimeouts && c.Possible:
+		return kinds{incident.FaultSlow, incident.FaultDeployment}
+	case c.Kind == incident.PollTimeouts, c.Kind == incident.SlowRejoin:
+		return kinds{incident.FaultSlow}
+	case c.NoLeave && c.Possible:
+		return kinds{incident.FaultRestart, incident.FaultSlow}
+	case c.NoLeave:
+		return kinds{incident.FaultRestart}
+	case c.Kind == incident.Restarts, c.Kind == incident.Departures:
+		return kinds{incident.FaultDeployment}
+	case c.Kind == incident.CoordinatorMoved:
+		return kinds{incident.FaultCoordinator}
+	case c.Kind == incident.DuplicateInstance:
+		return kinds{incident.FaultDuplicate}
+	}
+	return nil
+}
+
+func unknownTrigger() Explanation {
+	return Explanation{
+		Cause: `These logs do not say what triggers the rebalances. The coordinator logs the reason in its "Preparing to rebalance group" line.`,
+		Candidates: []Candidate{
+			{"scale-up or restart", `reason "Adding new member"`},
+			{"shutdown or poll timeout", `reason "LeaveGroup"`},
+			{"crash, pause or network loss", `reason "heartbeat expiration"`},
+			{"topic or subscription change", `reason "Updating metadata" or "re-joining"`},
+		},
+	}
+}
+
+func rejectedCommit(trigger Explanation) Explanation {
+	return Explanation{
+		Name:  trigger.Name,
+		Cause: strings.TrimSpace("The group rebalanced before the commit, so some records may be processed twice. " + trigger.Cause),
+		Lines: slices.Clone(trigger.Lines),
+		Fixes: []Fix{
+			fix("Catch the error and keep polling", "Exiting would cause another rebalance"),
+			fix("Commit when partitions are revoked", "The next owner repeats fewer records"),
+		},
+	}
+}

@@ -1,0 +1,100 @@
+package diagnosis
+
+import (
+	"fmt"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+// Limits beyond the anomaly thresholds. An excerpt of a loop is too short for those, and a loop with the period of
+// max.poll.interval.ms is too slow.
+const (
+	highGeneration = 100
+	loopCount      = 6
+	loopPeriod     = 15 * time.Minute
+)
+
+func (d *diagnoser) frequent() {
+	if d.From == logs.NoTime {
+		return
+	}
+	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
+	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
+	switch counts := &d.AnomalyCount; {
+	case counts[metrics.Frequent] > 0 && n-d.expectedRebalances() >= d.thresholds.FrequentCount:
+	case counts[metrics.Storm]+counts[metrics.GenerationLoop] > 0:
+	case n-d.expectedRebalances() >= loopCount && span < time.Duration(n)*loopPeriod:
+	case n-d.expectedRebalances() >= 2 && d.Generation >= highGeneration && span < time.Minute, d.cause(incident.LeaderLoop) != nil:
+		summary += fmt.Sprintf(" and is at generation %d", d.Generation)
+	default:
+		return
+	}
+	var burst incident.Anomaly
+	for _, a := range d.Anomalies {
+		if a.Kind == metrics.Frequent && a.Count > burst.Count {
+			burst = a
+		}
+	}
+	at := logs.NoTime
+	if took := burst.Until.Sub(burst.Since); burst.Count > 0 && 2*took < span { // the average would hide it
+		at = burst.Since
+		summary += fmt.Sprintf(", %d of them within %s", burst.Count, rounded.Duration(took))
+	}
+	d.addAt(at, Frequent, summary, d.trigger())
+}
+
+// expectedRebalances counts those that a healthy group has too: its first, and the second round of a cooperative one.
+func (d *diagnoser) expectedRebalances() int {
+	n := 0
+	for i := range d.Rebalances {
+		if r := &d.Rebalances[i]; i == 0 && (r.Old == 0 || r.Generation == 1) || secondRound(*r) {
+			n++
+		}
+	}
+	return n
+}
+
+// unexplained counts the rebalances that no cause accounts for.
+func (d *diagnoser) unexplained() int {
+	n := d.Count - d.expectedRebalances()
+	for i := range d.Causes {
+		n -= d.Causes[i].Rebalances
+	}
+	return n
+}
+
+// trigger explains why a group rebalances.
+func (d *diagnoser) trigger() Explanation {
+	switch c := d.mainCause(); {
+	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
+		return unknownTrigger()
+	case c.Kind == incident.SessionTimeouts:
+		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
+	case c.Kind == incident.Restarts || c.Kind == incident.Departures:
+		e := d.fromCause(c, false)
+		if f := d.fault(incident.SymptomLeft, incident.SymptomReplaced); f != nil && len(f.Kinds) > 1 && !c.NoLeave {
+			return d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: f.Kinds}, false)
+		}
+		return e
+	default:
+		return d.fromCause(c, false)
+	}
+}
+
+// sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.
+func (d *diagnoser) sampled() {
+	if d.Samples == nil {
+		return
+	}
+	if longest := d.Samples.Longest; longest > d.stuckAfter {
+		const text = "samples cannot tell one long rebalance from many short ones, or which member is late"
+		d.add(Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), d.fromCause(&incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: text}, true))
+	}
+	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); n >= loopCount && span > 0 && span < time.Duration(n)*loopPeriod {
+		d.add(Frequent, fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span)), unknownTrigger())
+	}
+}
