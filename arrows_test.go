@@ -55,10 +55,11 @@ var arrows = map[string][]string{
 	"reports/internal/plotfmt":        {"reports/internal/htmlfmt", "sim/..."},
 	"reports/internal/reporttest":     {"explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
 	"reports/internal/reproreport":    renderer("reproduce"),
-	"reports/internal/runreport":      renderer("diff", "explain", "internal/runner"),
+	"reports/internal/runreport":      renderer("reports/internal/verdict", "diff", "explain", "internal/runner"),
 	"reports/internal/textfmt":        {"internal/rounded", "sim/..."},
-	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
+	"reports/internal/timelinereport": renderer("reports/internal/verdict", "internal/brokerlog", "internal/runner", "timeline"),
 	"reports/internal/tunereport":     renderer("tuning"),
+	"reports/internal/verdict":        renderer("internal/remedy", "internal/runner"),
 
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},

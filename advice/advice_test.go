@@ -41,6 +41,10 @@ func TestAdvice(t *testing.T) {
 // stuckPart cuts what a report says of stuck stays out of it.
 func stuckPart(text string) string {
 	var b strings.Builder
+	if _, table, ok := strings.Cut(text, "\nOption "); ok {
+		table, _, _ = strings.Cut(table, "\n\n")
+		b.WriteString("Option " + table + "\n")
+	}
 	inside := false
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "  Stuck ") {

@@ -69,7 +69,7 @@ func (t *Tally) Add(r Result) {
 	default:
 		t.Failed++
 	}
-	f := CheckedFile{Name: r.Source.Name, IsPath: r.Source.File, Verdict: fileVerdicts[r.Verdict], Report: r.Report}
+	f := CheckedFile{Name: r.Source.Name, IsPath: r.Source.File, Verdict: fileVerdicts[r.Verdict], Report: r.Report, Jitter: r.Source.Jitter}
 	if r.Err != nil {
 		f.Problem = r.Err.Error()
 	}

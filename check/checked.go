@@ -20,6 +20,7 @@ type CheckedFile struct {
 	Verdict FileVerdict
 	Problem string // why there is no Report, each line with its place; "" when there is one
 	Report  runner.Report
+	Jitter  string // as in Source
 }
 
 // FileVerdict says how checking one scenario ended.

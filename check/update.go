@@ -28,12 +28,12 @@ func (r *Result) Update() (runner.Source, []scenario.Rewritten, error) {
 	s.Text = text
 	loaded, err := s.Load()
 	if err != nil {
-		return s, nil, fmt.Errorf("%s is left as it is, since with what was measured it would be wrong:\n%w", s.Name, err)
+		return s, nil, fmt.Errorf("%s was not updated, because the measured values would make it invalid:\n%w", s.Name, err)
 	}
 	for i := range loaded.Scenario.Expectations {
 		got, changed := measured[i]
 		if is := loaded.Scenario.Expectations[i].Value.String(); changed && is != got {
-			return s, nil, fmt.Errorf("%s is left as it is: %s would become %s", s.Name, got, is)
+			return s, nil, fmt.Errorf("%s was not updated: %s would become %s", s.Name, got, is)
 		}
 	}
 	return s, lines, nil

@@ -41,7 +41,7 @@ func NewSide(name string, h trace.Header, events []trace.Event) Side {
 		end = events[n-1].At
 	}
 	happened := slices.DeleteFunc(memory.Events, func(e trace.Event) bool { return e.Kind.Routine() })
-	return Side{Name: name, Header: h, Digest: digest.Sum(), Summary: fold.Summary(end), Events: happened}
+	return Side{Name: name, Header: h, Digest: digest.Sum(), Summary: fold.Detailed(end), Events: happened}
 }
 
 // Cut says why the run ended early, "interrupted" or "event limit"; "" when it did not.

@@ -24,10 +24,15 @@ func Example() {
 		panic(err)
 	}
 	// Output:
+	// GROUP NEVER FORMED: orders consumed nothing
+	//
+	// Cause    No JoinGroup request reached the coordinator.
+	// Fix      Check that the consumers start within the scenario's duration, can
+	//          reach the broker and subscribe to a topic that exists.
+	//
 	// nothing happens  seed 1  Kafka 4  1m  trace cbf29ce484222325
 	//
-	// Group orders never came to exist: no JoinGroup of its consumers reached the
-	// broker
+	// Group orders was never created: no JoinGroup request reached the broker
 	//
 	// Not modelled
 	//   - transactions

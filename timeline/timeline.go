@@ -147,3 +147,11 @@ func Times(lane []Segment) [NumStates]time.Duration {
 	}
 	return times
 }
+
+// Label names the state for people. String is its name in machine-read formats.
+func (s State) Label() string {
+	if s == Parked {
+		return "waiting for assignment"
+	}
+	return s.String()
+}

@@ -27,6 +27,7 @@ type checkFlags struct {
 
 	shuffleTies string
 	strict      bool
+	jitter      string
 }
 
 func newCheck(t *terminal) *cobra.Command {
@@ -74,6 +75,7 @@ func (f *checkFlags) flags(c *cobra.Command) {
 	c.Flags().BoolVar(&f.update, "update", false, "Write measured values into expectations that have snapshot = true")
 	c.Flags().StringVar(&f.shuffleTies, "shuffle-ties", "1,2,3", "Reorder simultaneous events using each of `SEEDS`, or none")
 	c.Flags().BoolVar(&f.strict, "strict", false, "Fail expectations that depend on the order of simultaneous events")
+	c.Flags().StringVar(&f.jitter, "jitter", "", jitterHelp)
 	anomalyFlag(c, &f.anomalies)
 }
 
@@ -144,6 +146,12 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 	if err != nil {
 		return nil, err
 	}
+	if f.jitter == "0" {
+		f.jitter = "0s"
+	}
+	if f.jitter != "" && f.update {
+		return nil, fmt.Errorf("--jitter %s: --update would write values that the file alone does not produce; set jitter in the file instead", f.jitter)
+	}
 	only, err := regexp.Compile(f.only)
 	if err != nil {
 		return nil, fmt.Errorf("--run %s: invalid regular expression: %w", f.only, err)
@@ -163,6 +171,7 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 	for i := range some {
 		s := &some[i]
 		s.Thresholds, s.ShuffleTies, s.Strict = thresholds, ties, f.strict
+		s.Jitter = f.jitter
 	}
 	return some, nil
 }

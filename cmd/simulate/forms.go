@@ -51,11 +51,11 @@ type formFlags struct {
 
 func (f *formFlags) flags(c *cobra.Command) {
 	f.given = c.Flags().Changed
-	c.Flags().StringVar(&f.format, "format", "text", "`FORM` of the report: "+either(runFormNames()))
-	c.Flags().StringVar(&f.rebalance, "rebalance", "", "`NUMBER` of a rebalance, from 1: --format mermaid draws what was sent in\nit, instead of the states of the groups")
-	c.Flags().StringVar(&f.group, "group", "", "`NAME` of the group that --rebalance is about, where there are several")
-	c.Flags().StringVar(&f.out, "out", "", "`DIR` to write the report to, besides, in several forms; it has to be new,\nempty or from an earlier run, which is replaced")
-	c.Flags().StringSliceVar(&f.formats, "formats", usualForms(), "`FORMS` that --out writes, with commas between: those of --format, or plots")
+	c.Flags().StringVar(&f.format, "format", "text", "Print the report in `FORMAT`: "+either(runFormNames()))
+	c.Flags().StringVar(&f.rebalance, "rebalance", "", "Draw rebalance `N` as a sequence diagram (with --format mermaid)")
+	c.Flags().StringVar(&f.group, "group", "", "Select the group `NAME` for --rebalance")
+	c.Flags().StringVar(&f.out, "out", "", "Also write the report to `DIR` in several formats; DIR must be new, empty or from an earlier run")
+	c.Flags().StringSliceVar(&f.formats, "formats", usualForms(), "Choose the comma-separated `FORMATS` for --out: any --format, or plots")
 }
 
 func runFormNames() []string {
@@ -103,13 +103,13 @@ func (f *formFlags) check() error {
 	}
 	switch n, err := strconv.Atoi(f.rebalance); {
 	case f.rebalance == "" && f.group != "":
-		return fmt.Errorf("--group %s: it chooses whose rebalance is drawn; add --rebalance, too", f.group)
+		return fmt.Errorf("--group %s: requires --rebalance", f.group)
 	case f.rebalance == "":
 		return nil
 	case err != nil || n < 1:
 		return fmt.Errorf("--rebalance %s: write a whole number from 1", f.rebalance)
 	case f.format != "mermaid":
-		return fmt.Errorf("--rebalance %s: only --format mermaid draws a single one; see also \"simulate explain\"", f.rebalance)
+		return fmt.Errorf("--rebalance %s: requires --format mermaid; see also \"simulate explain\"", f.rebalance)
 	}
 	return nil
 }
@@ -120,9 +120,9 @@ func (f *formFlags) checkFolder() error {
 	case f.out == "" && f.given("out"):
 		return errors.New("--out has no value; name a folder that is new, empty or from an earlier run")
 	case f.out == "" && f.given("formats"):
-		return errors.New("--formats says what --out writes; add --out DIR, or choose one with --format")
+		return errors.New("--formats requires --out DIR; use --format to print one format")
 	case len(f.formats) == 0:
-		return fmt.Errorf("--formats has no value; write %s, with commas between", either(append(runFormNames(), plotsForm)))
+		return fmt.Errorf("--formats has no value; write %s, separated by commas", either(append(runFormNames(), plotsForm)))
 	}
 	var formats []string
 	for _, name := range f.formats {

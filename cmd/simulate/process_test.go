@@ -166,7 +166,7 @@ func TestInterrupt(t *testing.T) {
 		t.Errorf("got exit code %d, want 130", code)
 	}
 	for _, want := range []string{
-		"\nINTERRUPTED at ", " of 8760h: what follows is true up to that instant.\n",
+		"INTERRUPTED: the report covers only ", " of 8760h\n",
 		"\n  FAIL  members(jobs) == 64\n", "no value: the run ended at ",
 	} {
 		if !strings.Contains(printed, want) {

@@ -33,16 +33,15 @@ func newRun(t *terminal) *cobra.Command {
 	var f runFlags
 	c := &cobra.Command{
 		Use:   "run FILE|NAME|-",
-		Short: "Run one scenario and report what happened",
-		Long: `Run runs one scenario: a file, one of those that "simulate scenarios list"
-shows, or standard input. It reports every rebalance with its reason, the time
-in each state, who held the group up and until when, and whether what the
-scenario expects holds. For each stay that is stuck it tries what would have
-helped, in more runs of the same scenario, and says what came of it.
+		Short: "Run a scenario and report problems, causes and fixes",
+		Long: `Run one scenario: a file, a built-in scenario (see "simulate scenarios list")
+or standard input. The report starts with the verdict, its cause and a table of
+simulated options. Details of each group and the expectations follow. The exit
+code is 1 if an expectation fails, whatever the verdict on the groups.
 
-A scenario with replications = N stands for N runs with consecutive seeds. Run
-shows the first and judges what is expected in all of them; with --seed it runs
-that one alone, and with --replications it reports how the numbers are spread.
+If the scenario sets replications = N, the report shows the first run and
+evaluates the expectations in all N. Use --seed to show a single run, or
+--replications for statistics over many.
 
 ` + thresholdsHelp(),
 		Args: exactly(1, "scenario"),
@@ -53,12 +52,12 @@ that one alone, and with --replications it reports how the numbers are spread.
 	f.flags(c)
 	anomalyFlag(c, &f.anomalies)
 	f.forms.flags(c)
-	c.Flags().StringVar(&f.trace, "trace", "", "`FILE` to write every event to, one JSON object a line")
-	c.Flags().StringVar(&f.offsetsLog, "offsets-log", "", "`FILE` to write the records of the offsets topic to, for a\nscenario that starts from them")
-	c.Flags().StringVar(&f.replications, "replications", "", "`NUMBER` of runs with consecutive seeds to report over, instead of\nshowing one")
+	c.Flags().StringVar(&f.trace, "trace", "", "Write every event to `FILE` as JSON Lines")
+	c.Flags().StringVar(&f.offsetsLog, "offsets-log", "", "Write the __consumer_offsets records to `FILE`, from which another scenario can start")
+	c.Flags().StringVar(&f.replications, "replications", "", "Summarize `N` runs with consecutive seeds")
 	tiesFlag(c, &f.shuffleTies)
-	c.Flags().BoolVar(&f.noFastForward, "no-fast-forward", false, "take every heartbeat, poll and commit step by step: the same\nresults, only slower; --trace and openmetrics always do")
-	c.Flags().BoolVar(&f.noVerify, "no-verify", false, "no advice on stuck stays, and no runs to find it")
+	c.Flags().BoolVar(&f.noFastForward, "no-fast-forward", false, "Simulate every heartbeat, poll and commit (same results, slower; implied by --trace and openmetrics)")
+	c.Flags().BoolVar(&f.noVerify, "no-verify", false, "Skip the extra runs that compare options")
 	return c
 }
 
@@ -130,7 +129,7 @@ func (f *runFlags) check() error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s is about one run; leave out --replications, and choose the run with --seed", single)
+	return fmt.Errorf("%s needs a single run; remove --replications and choose the run with --seed", single)
 }
 
 // read reads the scenario as all flags have it, and returns how to read it again.
@@ -182,7 +181,7 @@ func (f *runFlags) advise(ctx context.Context, t *terminal, r *reports.Report, l
 	}
 	defer t.noProgress()
 	o := advice.Options{Load: read, Progress: func(runs int) {
-		t.progress("looking for advice: run %d of at most %d", runs, advice.MostRuns)
+		t.progress("comparing options: run %d of at most %d", runs, advice.MostRuns)
 	}}
 	if err := advice.Verify(ctx, r, l.Scenario, o); err != nil {
 		return t.broke(l.Name, err)

@@ -41,7 +41,8 @@ func TestPage(t *testing.T) {
 	p.counts(".mark.rebalance", len(r.Summary.Groups[0].Rebalances))
 	p.counts(".mark.stuck", 1)
 	p.counts(".panel .story", 0)
-	p.counts("main > section > details:not([open])", 1) // all expectations hold
+	p.counts("main > section > details:not([open])", 2) // the expectations, which pass, and the limits
+	p.says("main > .verdict.bad:first-child", "STUCK REBALANCE")
 
 	p.do(chromedp.Click(".mark.rebalance:nth-child(2)"))
 	p.says(".panel", "Rebalance 2 at 1m17.01s: orders-4 joined", "event 2: scale of orders", "orders-4 started")
@@ -115,7 +116,7 @@ func TestWithoutScript(t *testing.T) {
 	p.does("the drawing", chromedp.WaitVisible(".lane.member svg", chromedp.ByQuery))
 	p.does("the tools", chromedp.WaitNotVisible(".tools", chromedp.ByQuery))
 	p.counts(".lane rect", r.Timeline.Segments())
-	p.says("main", "waited for JoinGroup from orders-2", "event 2: scale of orders", "2 of 2 hold")
+	p.says("main", "waited for JoinGroup from orders-2", "event 2: scale of orders", "2 passed")
 	p.do(chromedp.Click(".mark.rebalance:nth-child(2)"))
 	var at string
 	p.do(chromedp.Location(&at))

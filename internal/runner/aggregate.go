@@ -98,7 +98,7 @@ func missingIn(sample []measured) string {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	if len(seeds) == 1 {
-		return fmt.Sprintf("1 of %d runs (seed %s) has none: %v", len(sample), list, first)
+		return fmt.Sprintf("1 of %d runs (seed %s) has no value: %v", len(sample), list, first)
 	}
-	return fmt.Sprintf("%d of %d runs (seeds %s) have none: %v", len(seeds), len(sample), list, first)
+	return fmt.Sprintf("%d of %d runs (seeds %s) have no value: %v", len(seeds), len(sample), list, first)
 }

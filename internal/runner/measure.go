@@ -10,7 +10,7 @@ import (
 )
 
 // ErrSpins is the error of a run that spins.
-var ErrSpins = errors.New("the run spins: it reached the limit of events")
+var ErrSpins = errors.New("the run reached the event limit")
 
 // Measure runs replication number r of a scenario, from 0, and returns what these metrics come to at its end, in their
 // order; nil where one has no value. The error is that of ctx, an invariant of the simulator that broke, or

@@ -7,21 +7,42 @@ import (
 	"simulate/sim/scenario"
 )
 
+// Limits of the model that bear only on some scenarios.
+const (
+	noRecords     = "lag: no topic has a rate or a backlog, so polls return no records"
+	withRecords   = "record sizes, key skew, retention, producer outages and prefetching: records arrive evenly in all partitions"
+	metadataLimit = "metadata refresh after a lost connection: consumers see topic changes only at periodic refreshes or when a topic is missing"
+	brokerLimit   = "controller, replication and leader balancing: failover uses measured delays, and leadership does not move back"
+	dataLimit     = "leaders of data partitions: a broker fault affects only __consumer_offsets"
+	rackLimit     = "racks: client.rack neither changes the assignment nor triggers a rebalance (KIP-881)"
+)
+
 // notModelled says what a real cluster has and no run has.
 var notModelled = []string{
-	"records: nothing is produced or fetched, so poll() returns empty at its time-out, lag is unknown, and processing takes what the scenario says",
-	"metadata refreshes that a lost connection causes: consumers learn of changed topics by their periodic ones, or because a topic is missing",
-	"controller, replication and the balancing of leaders: a broker that stops hands over in measured times, and gets nothing back",
-	"brokers beside the offsets topic: where the partitions of other topics are led makes no difference",
-	"load: requests cost the broker no time, and the consumers no CPU",
+	noRecords, metadataLimit, brokerLimit, dataLimit, rackLimit,
+	"CPU load: requests cost brokers and consumers no processing time",
 	"TLS, SASL, ACLs and quotas",
 	"clock skew between machines",
-	"the consumer protocol of KIP-848, and transactions",
+	"the KIP-848 consumer protocol, and transactions",
 }
 
-// withRecords takes the place of the first of them where topics hold records.
-const withRecords = "of records their sizes and keys, retention, producers that stop, fetches ahead and quotas of bytes: " +
-	"a fetch returns at once what is there, else at the next arrival, and partitions get equal parts"
+// limits returns the items of missing that can change the result of this scenario.
+func limits(s *scenario.Scenario) []string {
+	var list []string
+	if s.HasRecords() {
+		list = append(list, withRecords)
+	}
+	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Topic != "" }) {
+		list = append(list, metadataLimit)
+	}
+	if s.MovesCoordinators() {
+		list = append(list, brokerLimit, dataLimit)
+	}
+	if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Plan.Config.Rack != "" }) {
+		list = append(list, rackLimit)
+	}
+	return append(list, missing(s)[len(notModelled):]...)
+}
 
 // missing adds what the clients of a scenario do besides, those included that come by an event.
 func missing(s *scenario.Scenario) []string {

@@ -136,7 +136,7 @@ func TestOneOfMany(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "not judged, since one run does not decide it: p95(settled(jobs)) < 1s (line 16)"
+	want := "not evaluated, because it needs all replications: p95(settled(jobs)) < 1s (line 16)"
 	if len(report.Expectations) != 1 || len(report.Warnings) != 1 || report.Warnings[0] != want {
 		t.Errorf("got %+v and %q, want %q", report.Expectations, report.Warnings, want)
 	}

@@ -6,6 +6,7 @@ import (
 	"simulate/explain"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 	"simulate/timeline"
@@ -37,6 +38,9 @@ type Report struct {
 	Curves   []metrics.Curves         // of the groups, sorted by name
 	Clients  []*metrics.ClientCurves  // of the Java consumers
 	Names    map[wire.MemberID]string // the processes behind members; "" for one without
+
+	Input  *scenario.Scenario // what was run; nil in a report that was built by hand
+	Limits []string           // the items of NotModelled that bear on this scenario
 }
 
 // Scenario is what a report says about its input.

@@ -44,7 +44,7 @@ func Run(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, error) {
 		if e.Over.Kind == scenario.InEach {
 			return false
 		}
-		r.Warnings = append(r.Warnings, fmt.Sprintf("not judged, since one run does not decide it: %s (line %d)", Worded(&e), e.Line))
+		r.Warnings = append(r.Warnings, fmt.Sprintf("not evaluated, because it needs all replications: %s (line %d)", Worded(&e), e.Line))
 		return true
 	})
 	r.Expectations = judge(&alone, []*Sample{NewSample(&alone, r.Outcome, r.At, fold)})
@@ -65,10 +65,12 @@ func RunUnjudged(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, *m
 		Outcome:     outcomes[result.Outcome],
 		At:          result.At,
 		Digest:      digest.Sum(),
-		Summary:     fold.Summary(result.At),
+		Summary:     fold.Detailed(result.At),
 		Thresholds:  l.Thresholds,
 		ShuffleTies: l.ShuffleTies,
 		NotModelled: missing(s),
+		Limits:      limits(s),
+		Input:       s,
 	}
 	for _, w := range l.Warnings {
 		r.Warnings = append(r.Warnings, string(w))

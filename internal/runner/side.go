@@ -36,15 +36,15 @@ func (s Source) ReadTrace() (diff.Side, error) {
 	var wrong *trace.ReadError
 	switch n := len(events.Events); {
 	case errors.As(err, &wrong) && s.cut(wrong.Line):
-		return diff.Side{}, fmt.Errorf("%s:%d: the file ends in the middle of a line; record it again, or copy it whole", s.Name, wrong.Line)
+		return diff.Side{}, fmt.Errorf("%s:%d: the file ends in the middle of a line; record or copy it again", s.Name, wrong.Line)
 	case err != nil:
 		return diff.Side{}, err
 	case h.StuckAfter == 0:
-		return diff.Side{}, fmt.Errorf("%s:1: the header lacks stuck_after_ms, topics and fleets, without which nothing can be counted; "+
+		return diff.Side{}, fmt.Errorf("%s:1: the header lacks stuck_after_ms, topics and fleets, which metrics need; "+
 			"record the trace again", s.Name)
 	case n == 0 || events.Events[n-1].Kind != trace.RunEnded:
-		return diff.Side{}, fmt.Errorf("%s: the last line is no \"run-ended\", so the file is only a part of a trace; "+
-			"record it again, or copy it whole", s.Name)
+		return diff.Side{}, fmt.Errorf("%s: the trace is incomplete: its last line is not \"run-ended\"; "+
+			"record or copy it again", s.Name)
 	}
 	return diff.NewSide(s.Name, h, events.Events), nil
 }

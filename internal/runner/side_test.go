@@ -67,17 +67,17 @@ func TestReadTraceErrors(t *testing.T) {
 	header, first := lines[0], lines[1]
 	whole := strings.Join(lines[:4], "")
 	for _, test := range []struct{ text, want string }{
-		{whole, `f.jsonl: the last line is no "run-ended", so the file is only a part of a trace; record it again, or copy it whole`},
-		{header, `f.jsonl: the last line is no "run-ended", so the file is only a part of a trace; record it again, or copy it whole`},
-		{whole[:len(whole)-9], `f.jsonl:4: the file ends in the middle of a line; record it again, or copy it whole`},
-		{header[:40], `f.jsonl:1: the file ends in the middle of a line; record it again, or copy it whole`},
+		{whole, `f.jsonl: the trace is incomplete: its last line is not "run-ended"; record or copy it again`},
+		{header, `f.jsonl: the trace is incomplete: its last line is not "run-ended"; record or copy it again`},
+		{whole[:len(whole)-9], `f.jsonl:4: the file ends in the middle of a line; record or copy it again`},
+		{header[:40], `f.jsonl:1: the file ends in the middle of a line; record or copy it again`},
 		{header + `{"at_ms":5}`, `f.jsonl:2: the event has no kind; add one such as "kind":"group-became"`},
 		{header + `{"at_ms":` + "\n" + first, `f.jsonl:2: not JSON: unexpected EOF`},
 		{strings.Replace(header, "trace/1", "trace/9", 1) + first, `f.jsonl:1: the schema is "simulate.trace/9"; this version reads "simulate.trace/1"`},
 		{`{"schema": "simulate.run/1"}`, `f.jsonl:1: the schema is "simulate.run/1"; this version reads "simulate.trace/1"`},
 		{"{\n  \"schema\": \"simulate.run/1\"\n}\n", `f.jsonl:1: no header; a trace begins with a line that names its schema, "simulate.trace/1"`},
 		{`{"schema":"simulate.trace/1","scenario":"s","seed":1,"duration_ms":60000,"kafka":"4"}` + "\n" + `{"at_ms":0,"kind":"run-ended"}`,
-			`f.jsonl:1: the header lacks stuck_after_ms, topics and fleets, without which nothing can be counted; record the trace again`},
+			`f.jsonl:1: the header lacks stuck_after_ms, topics and fleets, which metrics need; record the trace again`},
 	} {
 		_, err := Source{Name: "f.jsonl", Text: []byte(test.text)}.ReadTrace()
 		if err == nil || err.Error() != test.want {

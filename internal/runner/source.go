@@ -26,6 +26,7 @@ type Source struct {
 	Thresholds  metrics.Thresholds // of anomalies, for what is loaded
 	ShuffleTies []uint64           // seeds of further orders of equal instants in which it is checked
 	Strict      bool               // an expectation that hangs on such an order counts as a failure
+	Jitter      string             // overrides the scenario's jitter, as --jitter takes it; "" does not
 }
 
 // Library returns the text of a shipped scenario; ok is false when there is none of that name.
@@ -45,8 +46,8 @@ func Open(name string, library Library) Source {
 		if ok {
 			return Source{Name: name, Text: shipped}
 		}
-		err = fmt.Errorf("%s: there is no such file, and no shipped scenario of that name; "+
-			"\"simulate scenarios list\" shows those", name)
+		err = fmt.Errorf("%s: no such file or built-in scenario; "+
+			"\"simulate scenarios list\" shows the built-in ones", name)
 	}
 	return Source{Name: name, Text: text, File: true, Err: place(name, err)}
 }
@@ -93,7 +94,7 @@ func matching(pattern string) []Source {
 	names, err := doublestar.FilepathGlob(pattern, doublestar.WithFilesOnly(), doublestar.WithFailOnIOErrors())
 	switch {
 	case errors.Is(err, doublestar.ErrBadPattern):
-		err = fmt.Errorf("%s: this is no pattern; * and ? stand for parts of a name, ** for folders, [a-z] for a letter, {a,b} for a choice", pattern)
+		err = fmt.Errorf("%s: invalid pattern; use * and ? within a name, ** for directories, [a-z] for a character, {a,b} for alternatives", pattern)
 	case err == nil && len(names) == 0:
 		err = fmt.Errorf("%s: no file matches this pattern", pattern)
 	}
@@ -126,7 +127,7 @@ func below(dir string) []Source {
 		return nil
 	})
 	if err == nil && len(all) == 0 {
-		err = errors.New(dir + ": there is no *.toml in this directory")
+		err = errors.New(dir + ": no *.toml files in this directory")
 	}
 	if err != nil {
 		all = append(all, Source{Name: dir, Err: place(dir, err)})
@@ -147,6 +148,9 @@ func place(name string, err error) error {
 func (s Source) Load(overrides ...scenario.Override) (Loaded, error) {
 	if s.Err != nil {
 		return Loaded{}, s.Err
+	}
+	if s.Jitter != "" {
+		overrides = append([]scenario.Override{scenario.OverrideText("--jitter", "jitter", s.Jitter)}, overrides...)
 	}
 	var files scenario.Files
 	if s.File {

@@ -18,11 +18,11 @@ func ParseThresholds(changes []string) (metrics.Thresholds, error) {
 	for _, change := range changes {
 		name, value, ok := strings.Cut(change, "=")
 		if !ok {
-			return thresholds, fmt.Errorf("%q is no KIND.WORD=VALUE, such as %s", change, each[3])
+			return thresholds, fmt.Errorf("%q is not KIND.WORD=VALUE, such as %s", change, each[3])
 		}
 		i := slices.IndexFunc(each, func(t metrics.Threshold) bool { return t.Name == name })
 		if i < 0 {
-			return thresholds, fmt.Errorf("there is no threshold %q; there are %s", name, thresholdNames(each))
+			return thresholds, fmt.Errorf("unknown threshold %q; use one of %s", name, thresholdNames(each))
 		}
 		if err := setThreshold(each[i], value); err != nil {
 			return thresholds, fmt.Errorf("%s: %w", name, err)
@@ -44,7 +44,7 @@ func setThreshold(t metrics.Threshold, value string) error {
 	case t.Count != nil:
 		n, err := strconv.Atoi(value)
 		if err != nil || n < 2 {
-			return fmt.Errorf("%q is no count; write a whole number of at least 2", value)
+			return fmt.Errorf("%q is not a valid count; use a whole number of at least 2", value)
 		}
 		*t.Count = n
 	case t.Time != nil:
@@ -56,7 +56,7 @@ func setThreshold(t metrics.Threshold, value string) error {
 	default:
 		x, err := strconv.ParseFloat(value, 64)
 		if err != nil || !(1 <= x && x <= 1e6) {
-			return fmt.Errorf("%q is no ratio; write a number from 1 to 1000000", value)
+			return fmt.Errorf("%q is not a valid ratio; use a number from 1 to 1000000", value)
 		}
 		*t.Ratio = x
 	}

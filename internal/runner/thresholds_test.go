@@ -51,15 +51,15 @@ func TestThresholdsReadBack(t *testing.T) {
 // TestParseThresholdsRefuses holds what is said about each mistake.
 func TestParseThresholdsRefuses(t *testing.T) {
 	for change, want := range map[string]string{
-		"ghosts":                            `"ghosts" is no KIND.WORD=VALUE, such as frequent-rebalances.count=3`,
-		"ghosts.limit=1s":                   `there is no threshold "ghosts.limit"; there are rebalancing-too-long.limit, `,
+		"ghosts":                            `"ghosts" is not KIND.WORD=VALUE, such as frequent-rebalances.count=3`,
+		"ghosts.limit=1s":                   `unknown threshold "ghosts.limit"; use one of rebalancing-too-long.limit, `,
 		"ghost-members.limit=30":            `ghost-members.limit: "30" has no unit; write "30s" or "30ms"`,
 		"ghost-members.limit=":              `ghost-members.limit: `,
-		"flapping-member.count=1":           `flapping-member.count: "1" is no count; write a whole number of at least 2`,
-		"flapping-member.count=2.5":         `flapping-member.count: "2.5" is no count; `,
-		"assignment-imbalance.ratio=0.5":    `assignment-imbalance.ratio: "0.5" is no ratio; write a number from 1 to 1000000`,
-		"assignment-imbalance.ratio=NaN":    `assignment-imbalance.ratio: "NaN" is no ratio; `,
-		"assignment-imbalance.ratio=double": `assignment-imbalance.ratio: "double" is no ratio; `,
+		"flapping-member.count=1":           `flapping-member.count: "1" is not a valid count; use a whole number of at least 2`,
+		"flapping-member.count=2.5":         `flapping-member.count: "2.5" is not a valid count; `,
+		"assignment-imbalance.ratio=0.5":    `assignment-imbalance.ratio: "0.5" is not a valid ratio; use a number from 1 to 1000000`,
+		"assignment-imbalance.ratio=NaN":    `assignment-imbalance.ratio: "NaN" is not a valid ratio; `,
+		"assignment-imbalance.ratio=double": `assignment-imbalance.ratio: "double" is not a valid ratio; `,
 	} {
 		if _, err := ParseThresholds([]string{change}); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", change, err, want)

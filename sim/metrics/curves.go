@@ -21,6 +21,8 @@ type Curves struct {
 	Completed  []clock.Time             // when rebalances were completed, as Kafka's group-completed-rebalance-count counts
 	Began      map[trace.Reason][]Level // rebalances by why they began
 	Evicted    map[trace.Reason][]Level // members that were removed without a request, by why
+
+	LagExtremes []Level // the peaks and troughs of the lag, for plots
 }
 
 // Level is a number that holds from an instant on.
@@ -49,7 +51,7 @@ func (f *Fold) Curves(end clock.Time) []Curves {
 
 func (h *history) curves(p period) Curves {
 	c := Curves{
-		Group: h.name, Unassigned: h.unassignedLevels(p), Lag: h.lagLevels(p),
+		Group: h.name, Unassigned: h.unassignedLevels(p), Lag: h.lagLevels(p), LagExtremes: h.lagExtremes(p),
 		Began: map[trace.Reason][]Level{}, Evicted: map[trace.Reason][]Level{},
 	}
 	for i := range h.stays {

@@ -53,6 +53,7 @@ func TestCurves(t *testing.T) {
 		want[0].Lag = append(want[0].Lag, Level{at(s), n})
 	}
 	got := fold.Curves(at(12))
+	got[0].LagExtremes = nil // TestLagPlotDoesNotAlias in package reports covers it
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("curves (-want +got):\n%s", diff)
 	}

@@ -188,9 +188,13 @@ func (f *Fold) consumer(e trace.Event) {
 		if !p.timedOut {
 			p.closeGap(e.At, true) // it is closed or unsubscribes: nobody stopped it
 		}
+	case trace.ProcessingBegan:
+		p.busy = Busy{e.Kind, e.At, e.For}
 	case trace.StallBegan:
+		p.busy = Busy{e.Kind, e.At, e.For}
 		p.halt(&p.stalls, e.At, e.At.Add(e.For))
 	case trace.CallbackBegan:
+		p.busy = Busy{e.Kind, e.At, e.For}
 		p.halt(&p.stalls, e.At, e.At.Add(e.For))
 		p.calling, p.called = true, e.At
 	case trace.StallEnded:
@@ -247,20 +251,27 @@ func (f *Fold) subscriptions(fleet Fleet) []string {
 
 func (f *Fold) faultBegan(e trace.Event) {
 	p := f.process(e.Who)
+	event := Happening{At: e.At, Verb: e.Text, Who: e.Who, By: e.Operation}
+	if e.Until > e.At && e.Until != clock.Never {
+		event.For = e.Until.Sub(e.At)
+	}
 	group := e.Group
 	if p != nil {
 		group = p.group.name
 	}
 	for _, h := range f.groups {
 		if e.Cause >= 0 && (group == h.name || group == "" && h.concerns(e)) { // a source never rests
-			h.faults = append(h.faults, Happening{At: e.At, Verb: e.Text})
+			h.faults = append(h.faults, event)
 		}
 	}
 	if p == nil {
 		return
 	}
+	if n := len(p.acts); n > 0 && event.By == "grace period" && p.acts[n-1].By != "" {
+		event.By = p.acts[n-1].By + ", then " + event.By // keep what started the shutdown
+	}
 	if !e.Passes() {
-		p.acts = append(p.acts, act{Happening{At: e.At, Verb: e.Text}, e.Until})
+		p.acts = append(p.acts, act{event, e.Until})
 	}
 	if e.Freezes() {
 		p.halt(&p.pauses, e.At, e.Until)
@@ -318,7 +329,10 @@ func (f *Fold) removal(e trace.Event) change {
 	p := f.processes[c.who]
 	c.healthy = f.healthy(p, e)
 	if p != nil {
-		c.behind = p.actSince(e.Since)
+		c.behind, c.busy = p.actSince(e.Since), p.busyAt(e.At)
+		if p.timedOut {
+			c.pollLimit = p.limit
+		}
 	}
 	if e.Reason == trace.SessionExpired {
 		c.limit, c.ghost = e.At.Sub(e.Since), p != nil && p.started > e.Since

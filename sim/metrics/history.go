@@ -69,6 +69,9 @@ type change struct {
 	behind      Happening     // the last event that acted on its process since it was heard of
 	ghost       bool          // its process has started anew since
 	alike       int           // how many came or went at the same instant for the same reason, itself included
+
+	busy      Busy
+	pollLimit time.Duration // the max.poll.interval.ms that had expired
 }
 
 // during reports whether the change is part of what happened at an instant.
@@ -181,9 +184,12 @@ func (h *history) remove(c change) {
 		h.evictions = append(h.evictions, Eviction{
 			At: e.At, Member: e.Member, Who: c.who, Cause: e.Reason,
 			Heard: e.Since, Loaded: e.Since == h.loaded && e.Since > 0, Event: c.behind, Alive: h.alive(e.Member), Healthy: c.healthy,
+			Busy: c.busy, PollLimit: c.pollLimit,
 		})
 	case trace.Left:
-		h.leaves = append(h.leaves, Leave{At: e.At, Member: e.Member, Who: c.who, PollTimeout: c.pollTimeout, Healthy: c.healthy})
+		h.leaves = append(h.leaves, Leave{
+			At: e.At, Member: e.Member, Who: c.who, PollTimeout: c.pollTimeout, Healthy: c.healthy, Busy: c.busy, PollLimit: c.pollLimit,
+		})
 	}
 }
 

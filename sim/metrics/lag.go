@@ -17,6 +17,8 @@ type Records struct {
 	MaxAt        clock.Time // when it was that
 	Redelivered  int        // that an application got although one of the group had got them before
 	Redeliveries []Redelivery
+
+	Trend LagTrend
 }
 
 // Redelivery is a batch with records that an application of the group had got before.

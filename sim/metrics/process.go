@@ -34,6 +34,8 @@ type process struct {
 	gap        int           // index of the open gap in its group, -1 when there is none
 	timedOut   bool          // max.poll.interval.ms ran out since its last JoinGroup
 	limit      time.Duration // that max.poll.interval.ms
+
+	busy Busy // the latest period in which it did not poll
 }
 
 // act is an event of the scenario that acts on a process.
@@ -132,6 +134,7 @@ func (p *process) exited(at clock.Time) {
 	p.released(at, slices.Collect(maps.Keys(p.held))) // in any order: they are only counted
 	p.closeGap(at, true)
 	p.pauses, p.stalls, p.timedOut, p.calling = nil, nil, false, false
+	p.busy = Busy{}
 }
 
 func (p *process) closeGap(at clock.Time, gone bool) {

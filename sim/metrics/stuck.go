@@ -20,6 +20,8 @@ type Stuck struct {
 	Blocked    []Blocked // who held the group, each time that changed; empty when nobody recorded it
 	Freed      Freed     // when not Open
 	Clients    []string  // the libraries of the group's processes so far, "" for what is built on the Java consumer
+
+	Stopped time.Duration // the part of it in which no running process held a partition
 }
 
 // stuckInRebalance counts the stays but for those without a coordinator.

@@ -74,6 +74,12 @@ type Group struct {
 	Settled   time.Duration
 	IsSettled bool
 	LastEvent Happening // the event whose begin Settled counts from; no Verb when there is none
+
+	// Only Fold.Detailed sets these.
+
+	Partitions int         // that the group subscribes to at the end of the run
+	Outages    []Outage    // the periods that Downtime sums up
+	Events     []Happening // the scripted events that affected the group
 }
 
 // Routine counts requests and calls of a group's processes, whether the run took each as an event or skipped it.
@@ -109,6 +115,9 @@ type Eviction struct {
 	Alive  bool         // there was a process behind it: it ran, or was only frozen or cut off for a while
 
 	Healthy bool // its process was running, or resumed before the end of the run
+
+	Busy      Busy          // what kept its application from polling
+	PollLimit time.Duration // the max.poll.interval.ms that had expired before; 0 if it had not
 }
 
 // Leave is a member that left by LeaveGroup.
@@ -118,6 +127,9 @@ type Leave struct {
 	Who         string
 	PollTimeout bool // because its max.poll.interval.ms ran out
 	Healthy     bool // as in Eviction
+
+	Busy      Busy          // what kept its application from polling
+	PollLimit time.Duration // the max.poll.interval.ms that expired; 0 without PollTimeout
 }
 
 // Fencing is a request that was refused with FENCED_INSTANCE_ID.
@@ -141,6 +153,10 @@ type Failure struct {
 type Happening struct {
 	At   clock.Time
 	Verb string // "kill", "pause", ...
+
+	Who string        // the process; "" if it affects the group or the cluster
+	For time.Duration // 0 if it has no length or no end
+	By  string        // what did it, such as a probe or an autoscaler; "" for the event itself
 }
 
 // Joins says how often a process was added to its group as a member, replacements of static members

@@ -27,21 +27,21 @@ func fileWords(f *check.CheckedFile) string {
 	r := &f.Report
 	switch {
 	case f.Verdict == check.FileWrong:
-		return "it cannot be read, or is wrong, and did not run"
+		return "not run: the file is unreadable or invalid"
 	case f.Problem != "":
-		return "the simulator broke; this is a bug of its own, not of the scenario"
+		return "internal error: this is a bug in the simulator"
 	case r.Outcome == runner.Interrupted:
 		return "interrupted at " + phrase.Instant(r.At) + " of " + metrics.Duration(r.Scenario.Duration)
 	case r.Outcome == runner.EventLimit:
-		return "the event limit was reached at " + phrase.Instant(r.At) + ": something spins"
+		return "the event limit was reached at " + phrase.Instant(r.At) + ", probably in a retry loop"
 	case r.Replicated.Spins != nil:
-		return "the event limit was reached at " + phrase.Instant(r.Replicated.Spins.At) + " in one of its runs: something spins"
+		return "the event limit was reached at " + phrase.Instant(r.Replicated.Spins.At) + " in one of its runs, probably in a retry loop"
 	case r.Replicated.Cut():
 		return fmt.Sprintf("interrupted after %d of %d runs", r.Replicated.Ended, r.Replicated.Planned)
 	case r.RacesCut:
-		return "interrupted before it had run in all orders of equal instants"
+		return "interrupted before all --shuffle-ties runs finished"
 	case len(r.Expectations) == 0:
-		return "nothing is expected"
+		return "no expectations"
 	}
 	return expectedWords(r)
 }
@@ -58,9 +58,9 @@ func expectedWords(r *runner.Report) string {
 	switch n := len(r.Races); n {
 	case 0:
 	case 1:
-		text += ", 1 hangs on the order of equal instants"
+		text += ", 1 depends on the order of simultaneous events"
 	default:
-		text += fmt.Sprintf(", %d hang on the order of equal instants", n)
+		text += fmt.Sprintf(", %d depend on the order of simultaneous events", n)
 	}
 	return text
 }
@@ -110,7 +110,11 @@ func fileRunWith(f *check.CheckedFile, seed uint64) string {
 }
 
 func fileCommand(f *check.CheckedFile, name string, seed uint64) string {
-	return fmt.Sprintf("simulate %s %s --seed %d", name, textfmt.ShellWord(textfmt.Clean(f.Name)), seed)
+	text := fmt.Sprintf("simulate %s %s --seed %d", name, textfmt.ShellWord(textfmt.Clean(f.Name)), seed)
+	if f.Jitter != "" {
+		text += " --jitter " + textfmt.ShellWord(textfmt.Clean(f.Jitter))
+	}
+	return text
 }
 
 // fileReplays lists the commands that show why an expectation failed, the nearest first.

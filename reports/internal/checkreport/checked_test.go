@@ -225,7 +225,7 @@ func TestCheckTextQuiet(t *testing.T) {
 	if err := CheckText(&b, c, CheckTextOptions{Quiet: true}); err != nil {
 		t.Fatal(err)
 	}
-	const want = "FAIL  ops/wrong.toml: it cannot be read, or is wrong, and did not run\n\n1 passed, 1 failed\n"
+	const want = "FAIL  ops/wrong.toml: not run: the file is unreadable or invalid\n\n1 passed, 1 failed\n"
 	if b.String() != want {
 		t.Errorf("got\n%s", b.String())
 	}

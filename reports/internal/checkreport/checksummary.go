@@ -28,7 +28,7 @@ func CheckSummary(w io.Writer, c check.Checked) error {
 	}
 	if len(bad) > 0 {
 		m.Line("")
-		m.Line("### " + metrics.Plural(len(bad), "more file") + " failed: the log of the job has them")
+		m.Line("### " + metrics.Plural(len(bad), "more file") + " failed: see the job log")
 	}
 	markdownOthers(&m, c.Files)
 	_, err := io.WriteString(w, m.String())

@@ -44,7 +44,7 @@ func TestCheckSummaryIsShown(t *testing.T) {
 	if len(text) > 1<<20 {
 		t.Errorf("it has %d bytes", len(text))
 	}
-	if !regexp.MustCompile(`(?m)^### \d+ more files failed: the log of the job has them$`).MatchString(text) {
+	if !regexp.MustCompile(`(?m)^### \d+ more files failed: see the job log$`).MatchString(text) {
 		t.Error("it does not say that it is cut")
 	}
 }

@@ -55,7 +55,7 @@ func (t *tap) subtest(f *check.CheckedFile) {
 	expectations := f.Report.Expectations
 	plan := "    1.." + strconv.Itoa(len(expectations))
 	if len(expectations) == 0 {
-		plan += " # SKIP nothing is expected"
+		plan += " # SKIP no expectations"
 	}
 	t.line(plan)
 	for i := range expectations {

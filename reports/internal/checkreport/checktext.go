@@ -52,6 +52,7 @@ func writeFailedFile(p *textfmt.Page, f *check.CheckedFile) {
 	}
 	writeRaces(p, f)
 	if fileWorthReplay(f) {
+		p.Line("  For the full report and options to fix it:")
 		p.Line("  " + fileReplay(f))
 	}
 	p.Blank()

@@ -43,7 +43,7 @@ func expectationBecause(e *runner.Expectation, above known) []told {
 	case e.Pass || e.Problem != "" || e.Got != "0":
 		return nil
 	}
-	return []told{{"", "nothing that counts happened"}}
+	return []told{{"", "no matching event occurred"}}
 }
 
 // responsibleLines says which moment was responsible, how it came about, and which settings had a part in it.
@@ -77,9 +77,9 @@ func responsibleMoment(r *runner.Responsible) []told {
 	which := ""
 	switch {
 	case m.Outside:
-		which = "nothing that counts happened; the nearest at another time: "
+		which = "no matching event in this period; nearest: "
 	case m.Low && m.Nth > 0:
-		which = "the last that counts: "
+		which = "last match: "
 	}
 	if m.Stuck == nil {
 		return []told{{"", which + responsibleMomentWords(r)}}
@@ -110,41 +110,41 @@ func responsibleMomentWords(r *runner.Responsible) string {
 		return name + " was removed from the group at " + phrase.Instant(m.At) + " (" + m.Reason.String() + ")"
 	case metrics.LeaderChosen:
 		if m.Member == "" {
-			return "nobody led from " + phrase.Instant(m.At) + " on"
+			return "the group had no leader from " + phrase.Instant(m.At) + " on"
 		}
 		return name + " led from " + phrase.Instant(m.At) + " on"
 	case metrics.MemberEvicted:
 		return name + " was evicted at " + phrase.Instant(m.At) + " (" + phrase.EvictionWords(m.Eviction) + ")"
 	case metrics.IDUnused:
-		return "the member id given to " + name + " was not used by " + phrase.Instant(m.At)
+		return "the member ID given to " + name + " was not used by " + phrase.Instant(m.At)
 	case metrics.MemberLeft:
 		if m.Leave.PollTimeout {
-			return name + " left at " + phrase.Instant(m.At) + ": its max.poll.interval.ms ran out"
+			return name + " left at " + phrase.Instant(m.At) + ": its max.poll.interval.ms expired"
 		}
 		return name + " left at " + phrase.Instant(m.At)
 	case metrics.RequestFenced:
 		return "a request of " + name + " was fenced at " + phrase.Instant(m.At) + ": another process had its group.instance.id"
 	case metrics.DeathUnnoticed:
-		return name + " was dead and counted as a member" + span
+		return name + " was dead but still a member" + span
 	case metrics.PollFailed:
 		return name + " failed with " + phrase.FailureName(m.Failure) + " at " + phrase.Instant(m.At)
 	case metrics.NobodyHeld:
-		return "up to " + metrics.Plural(m.Partitions, "partition") + " had no consumer" + span
+		return "the group did not consume up to " + metrics.Plural(m.Partitions, "partition") + span
 	case metrics.NobodyRan:
-		return "no running consumer held anything" + span
+		return "no consumer was working" + span
 	case metrics.LagGrew:
 		return lagWords(m)
 	case metrics.Redelivered:
-		return name + " got " + metrics.Plural(int(m.Records), "record") + " at " + phrase.Instant(m.At) + " that its group had got before"
+		return name + " got " + metrics.Plural(int(m.Records), "redelivered record") + " at " + phrase.Instant(m.At)
 	}
 	return phrase.AnomalyWords(m.Anomaly)
 }
 
 // lagWords says since when the lag was too great, and how great it was in the end.
 func lagWords(m *metrics.Moment) string {
-	text := metrics.Plural(int(m.Records), "record") + " had arrived and were not committed at " + phrase.Instant(m.Until)
+	text := "the lag was " + metrics.Plural(int(m.Records), "record") + " at " + phrase.Instant(m.Until)
 	if m.At < m.Until {
-		text += "; the lag was too great from " + phrase.Instant(m.At) + " on"
+		text += "; it exceeded the limit from " + phrase.Instant(m.At) + " on"
 	}
 	return text
 }
@@ -156,7 +156,7 @@ func responsibleRebalance(r *runner.Responsible) string {
 	if c := r.Cause.Chain; c != nil {
 		title = rebalanceTitle(c)
 		if !m.Low && m.Nth > 0 && m.Nth != c.Number {
-			title += " (the " + runreport.Ordinal(m.Nth) + " that counts)"
+			title += " (the " + runreport.Ordinal(m.Nth) + " match)"
 		}
 	}
 	return title + endedSo(m.Rebalance)
@@ -194,7 +194,7 @@ func lastJoinWords(m *metrics.Moment) string {
 func chainLines(c *explain.Chain) []told {
 	var list []told
 	if c.Parent > 0 {
-		list = append(list, told{"from", fmt.Sprintf("rebalance %d, which goes back to %s", c.Parent, runreport.RootWords(c))})
+		list = append(list, told{"from", fmt.Sprintf("rebalance %d, root cause: %s", c.Parent, runreport.RootWords(c))})
 	}
 	steps := c.Since()
 	return append(list, stepLines(steps[:len(steps)-1])...)
@@ -208,7 +208,7 @@ func stepLines(steps []*explain.Step) []told {
 		}
 	}
 	if n := len(list); n > mostSteps {
-		list = append(list[:1], append([]told{{"...", metrics.Plural(n-mostSteps+1, "step") + " left out"}}, list[n-mostSteps+2:]...)...)
+		list = append(list[:1], append([]told{{"...", metrics.Plural(n-mostSteps+1, "step") + " omitted"}}, list[n-mostSteps+2:]...)...)
 	}
 	return list
 }
@@ -234,11 +234,11 @@ func fileUpdateWords(f *check.CheckedFile, e *runner.Expectation) string {
 	if !e.Snapshot || e.Problem != "" || !f.IsPath {
 		return ""
 	}
-	return "it is a snapshot: simulate check --update writes the value that was measured"
+	return "to accept the new value of this snapshot, run simulate check --update"
 }
 
 // raceWords says that another order of equal instants decides the expectation otherwise.
 func raceWords(r *runner.Race) string {
-	return fmt.Sprintf("%s: hangs on the order of equal instants: %s, but with --shuffle-ties %d %s",
+	return fmt.Sprintf("%s: depends on the order of simultaneous events: %s, but with --shuffle-ties %d %s",
 		textfmt.Clean(r.That), textfmt.Clean(r.Unshuffled), r.ShuffleSeed, textfmt.Clean(r.Got))
 }

@@ -96,9 +96,9 @@ func legend(g *timeline.Group, crowded bool) []htmlState {
 		if all[s] == 0 || s == timeline.NoGroup {
 			continue
 		}
-		name := s.String()
+		name := s.Label()
 		if s == timeline.Consuming && !crowded {
-			name += " (a number: so many partitions)"
+			name += " (number of partitions)"
 		}
 		list = append(list, htmlState{stateClass(s), name})
 	}
@@ -121,7 +121,7 @@ func newHTMLLane(class, name string, lane []timeline.Segment, when func(clock.Ti
 		case s.State == timeline.Consuming:
 			segment.Label = strconv.Itoa(s.Count)
 		case s.State != timeline.Down && s.State != timeline.NoGroup && s.State != timeline.Gone:
-			segment.Label = s.State.String()
+			segment.Label = s.State.Label()
 		}
 		l.Segments = append(l.Segments, segment)
 	}
@@ -153,7 +153,7 @@ func segmentWords(s *timeline.Segment) string {
 	case s.State >= timeline.Joining:
 		return s.State.String()
 	}
-	return s.State.String() + ", holds " + metrics.Plural(s.Count, "partition")
+	return s.State.Label() + ", owns " + metrics.Plural(s.Count, "partition")
 }
 
 // laneSummary says for how long a lane was in each state, for those who do not see it.

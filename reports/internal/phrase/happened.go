@@ -12,31 +12,31 @@ import (
 
 // Happened says of every kind of event what happened.
 var Happened = map[trace.Kind]string{
-	trace.GroupCreated:          "group {group} came to exist",
+	trace.GroupCreated:          "group {group} was created",
 	trace.GroupBecame:           "group {group} went from {from} to {to}",
 	trace.MemberAdded:           "{who} became a member",
-	trace.MemberRemoved:         "{who} is no member any more",
-	trace.MemberIDIssued:        "{who} was given a member id",
-	trace.PendingRemoved:        "an unused member id of {who} is gone",
-	trace.LeaderElected:         "{who} leads from now on",
-	trace.LeaderReplaced:        "{who} leads from now on; {other} did not rejoin",
-	trace.NobodyRejoined:        "nobody rejoined; the join phase of {group} goes on",
+	trace.MemberRemoved:         "{who} was removed from the group",
+	trace.MemberIDIssued:        "{who} was given a member ID",
+	trace.PendingRemoved:        "an unused member ID of {who} is gone",
+	trace.LeaderElected:         "{who} became the leader",
+	trace.LeaderReplaced:        "{who} became the leader; {other} did not rejoin",
+	trace.NobodyRejoined:        "no member rejoined; the join phase of {group} continues",
 	trace.NotRejoined:           "members did not rejoin in time",
 	trace.SyncTimedOut:          "members never sent a SyncGroup",
 	trace.AssignmentReceived:    "the assignment of {who}, the leader, arrived",
-	trace.AssignmentMissing:     "the leader gave nothing to some members",
+	trace.AssignmentMissing:     "the assignment omitted some members",
 	trace.AssignmentEmpty:       "{who} gets an empty assignment",
-	trace.StaticNoRebalance:     "{who} came back under its group.instance.id without a rebalance",
+	trace.StaticNoRebalance:     "{who} rejoined with its group.instance.id without a rebalance",
 	trace.Fenced:                "{who} was refused: {other} took over its group.instance.id",
 	trace.SyncTimerUnexpected:   "the sync timer of {group} fired without effect",
 	trace.GroupLoaded:           "group {group} was loaded",
-	trace.GroupUnloaded:         "the coordinator gave up group {group}",
+	trace.GroupUnloaded:         "the coordinator unloaded group {group}",
 	trace.GroupsDeleted:         "groups were deleted",
-	trace.DeletionRefused:       "the coordinator could not look whether {group} may be deleted",
+	trace.DeletionRefused:       "the coordinator could not check whether {group} may be deleted",
 	trace.OffsetsExpired:        "committed offsets expired",
-	trace.TopicDeleted:          "the offsets of a deleted topic went",
+	trace.TopicDeleted:          "the offsets of a deleted topic were removed",
 	trace.OffsetSuperseded:      "an offset of a transaction came too late",
-	trace.SubscriptionMalformed: "what a member of {group} subscribes to cannot be read",
+	trace.SubscriptionMalformed: "a member of {group} has a malformed subscription",
 	trace.AppendRefused:         "the log refused records",
 	trace.GroupRecordRefused:    "the log did not store the record of {group}",
 	trace.GhostPrepared:         "a failed request began a rebalance of {group}, which is gone",
@@ -47,27 +47,27 @@ var Happened = map[trace.Kind]string{
 	trace.Blocked:               "group {group} is stuck in {to}",
 
 	trace.ProcessStarted:      "{who} started",
-	trace.ProcessExited:       "{who} ended",
+	trace.ProcessExited:       "{who} exited",
 	trace.PartitionsAssigned:  "{who} was assigned partitions",
-	trace.PartitionsRevoked:   "{who} gave up partitions",
+	trace.PartitionsRevoked:   "{who} revoked partitions",
 	trace.PartitionsLost:      "{who} lost partitions",
-	trace.RejoinRequested:     "{who} decided to join again",
+	trace.RejoinRequested:     "{who} requested a rejoin",
 	trace.JoinSent:            "{who} sent a JoinGroup",
 	trace.LeaveSent:           "{who} sent a LeaveGroup",
 	trace.PollTimeout:         "{who} exceeded its max.poll.interval.ms",
 	trace.CoordinatorLost:     "{who} lost its coordinator",
 	trace.CoordinatorFound:    "{who} found its coordinator",
-	trace.MembershipReset:     "{who} forgot its membership",
+	trace.MembershipReset:     "{who} reset its membership",
 	trace.SubscriptionChanged: "{who} changed its subscription",
-	trace.ConsumerFailed:      "{who} got an exception and its application ended",
+	trace.ConsumerFailed:      "{who} got an exception and its application exited",
 	trace.ProcessingBegan:     "{who} began a long batch",
 	trace.CallbackBegan:       "{who} entered a rebalance callback",
 	trace.CallbackEnded:       "{who} left a rebalance callback",
-	trace.PollThrew:           "{who} got an exception and its application goes on",
-	trace.StallBegan:          "the application of {who} stopped to take records",
-	trace.StallEnded:          "the application of {who} takes records again",
-	trace.PositionsSet:        "{who} knows from where it reads on",
-	trace.RecordsRedelivered:  "{who} got {members} records that its group had got before",
+	trace.PollThrew:           "{who} got an exception and its application continued",
+	trace.StallBegan:          "the application of {who} stopped polling",
+	trace.StallEnded:          "the application of {who} resumed polling",
+	trace.PositionsSet:        "{who} set its fetch positions",
+	trace.RecordsRedelivered:  "{who} got {members} redelivered records",
 
 	trace.FaultBegan:   "the scenario's {text} of {target} began",
 	trace.FaultEnded:   "the scenario's {text} of {target} ended",
@@ -79,7 +79,7 @@ var Happened = map[trace.Kind]string{
 // EventWords says what happened, as a sentence without a full stop; nil is nothing.
 func EventWords(e *trace.Event) string {
 	if e == nil {
-		return "nothing more happened"
+		return "no further events"
 	}
 	template := Happened[e.Kind]
 	if e.Operation != "" {
@@ -124,9 +124,9 @@ func eventDetails(e *trace.Event, withText bool) []string {
 func owesWords(l *trace.Link) string {
 	t := teller{stay: &metrics.Stuck{}, blocked: &metrics.Blocked{}, open: true}
 	if doing := t.doing(l); doing != "" {
-		return doing + " and owes " + l.On
+		return doing + "; missing: " + l.On
 	}
-	return memberWords(l.Who, l.Member) + " owes " + l.On
+	return "missing: " + l.On + " of " + memberWords(l.Who, l.Member)
 }
 
 // targetWords names what an event of the scenario acts on.

@@ -48,16 +48,16 @@ func (l Library) TookTime() string {
 	if l.Handler {
 		return "was inside its handler"
 	}
-	return "processed what " + l.PollCall() + " had returned"
+	return "processed a batch from " + l.PollCall()
 }
 
 // AfterFailure says that an error ended the application.
-func (l Library) AfterFailure() string { return l.threw() + "; the application ended" }
+func (l Library) AfterFailure() string { return l.threw() + "; the application exited" }
 
 // AfterException says that an application goes on after an error.
 func (l Library) AfterException() string {
 	if l.Call != "" {
-		return l.threw() + "; the application went on"
+		return l.threw() + "; the application continued"
 	}
 	return l.threw() + "; the application polled again"
 }

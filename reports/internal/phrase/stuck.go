@@ -27,7 +27,7 @@ func StuckLines(group string, s *metrics.Stuck) []string {
 		case i == 0:
 		case i >= firstHolders && i < last:
 			if i == firstHolders {
-				lines = append(lines, "then for others in turn ("+metrics.Plural(last-firstHolders, "change")+" left out)")
+				lines = append(lines, "then waited for other members ("+metrics.Plural(last-firstHolders, "change")+" omitted)")
 			}
 			continue
 		default:
@@ -119,7 +119,7 @@ func (t *teller) waiting(chain []trace.Link) string {
 	case first.Because == trace.CauseDelay:
 		return wait + " for group.initial.rebalance.delay.ms, to let more members join"
 	case first.On == trace.OwesCoordinator:
-		return wait + " for a broker that coordinates it"
+		return wait + " for a coordinator"
 	case first.On == trace.OwesAppend:
 		return wait + " for the log to store the assignment"
 	}
@@ -136,7 +136,7 @@ func (t *teller) waiting(chain []trace.Link) string {
 // has its name among the members.
 func (t *teller) holder(l *trace.Link) string {
 	if l.Because == trace.CausePendingID {
-		return "the holder of the member id given out at " + Instant(l.Since)
+		return "the member ID issued at " + Instant(l.Since)
 	}
 	return t.name(l)
 }
@@ -144,7 +144,7 @@ func (t *teller) holder(l *trace.Link) string {
 // name names the member of a link; what the process was before it started anew is not what it is now.
 func (t *teller) name(l *trace.Link) string {
 	if slices.Contains(t.blocked.Ghosts, l.Member) {
-		return "the earlier " + NameOf(l.Who, l.Member)
+		return "the previous " + NameOf(l.Who, l.Member)
 	}
 	return NameOf(l.Who, l.Member)
 }
@@ -160,9 +160,9 @@ func (t *teller) parked(chain []trace.Link) string {
 	case 0:
 		return ""
 	case 1:
-		return "; " + others + "member " + t.tense("was", "is") + " parked"
+		return "; " + others + "member " + t.tense("was", "is") + " waiting for assignment"
 	}
-	return "; " + others + metrics.Plural(n, "member") + " " + t.tense("were", "are") + " parked"
+	return "; " + others + metrics.Plural(n, "member") + " " + t.tense("were", "are") + " waiting for assignment"
 }
 
 // doing says what the process did instead of what it owed.
@@ -178,39 +178,38 @@ func (t *teller) doing(l *trace.Link) string {
 	case trace.CauseAssigning:
 		return name + t.tense(" was", " is") + " computing the assignment" + during(l)
 	case trace.CauseFrozen:
-		return name + t.tense(" was", " is") + " frozen" + during(l)
+		return name + t.tense(" was", " is") + " paused" + during(l)
 	case trace.CauseDead:
-		return name + " ended at " + Instant(l.Since) + " without leaving the group"
+		return name + " exited at " + Instant(l.Since) + " without leaving the group"
 	case trace.CauseDeadParked:
-		return name + " ended at " + Instant(l.Since) + ", while its JoinGroup was parked; that counted, and " +
+		return name + " exited at " + Instant(l.Since) + " with its JoinGroup pending, and " +
 			"the coordinator made it the leader"
 	case trace.CauseStaticGhost:
-		return name + " ended at " + Instant(l.Since) + " without leaving the group, as a static member does: its " +
-			"place is kept"
+		return name + " exited at " + Instant(l.Since) + " without leaving the group (a static member " +
+			"keeps its place)"
 	case trace.CausePendingID:
 		return t.pending(l)
 	case trace.CauseForgotten:
-		return "the process of " + name + t.tense(" had", " has") + " given this member id up without leaving: nobody " +
-			t.tense("answered", "answers") + " for it"
+		return name + " abandoned its member ID without leaving the group"
 	case trace.CauseUnreachable:
-		return name + t.tense(" was", " is") + " cut off from the broker" + during(l)
+		return name + t.tense(" was", " is") + " unable to reach the broker" + during(l)
 	case trace.CauseUnaware:
 		return name + t.tense(" was", " is") + " alive but learns of a rebalance only at its next heartbeat"
 	case trace.CauseUnsubscribed:
-		return name + t.tense(" was", " is") + " subscribed to nothing, and a static member does not leave for that"
+		return name + t.tense(" was", " is") + " unsubscribed but, as a static member, still in the group"
 	case trace.CauseConnecting:
 		return name + t.tense(" was", " is") + " looking for its coordinator"
 	case trace.CauseQueued:
-		return "the request of " + name + t.tense(" waited", " waits") + " behind a parked one on the same connection"
+		return "the request of " + name + t.tense(" waited", " waits") + " behind a pending request on the same connection"
 	case trace.CauseCommitting:
-		return name + t.tense(" could", " can") + " not commit its offsets, as it does before it rejoins," + during(l)
+		return name + t.tense(" could", " can") + " not commit its offsets before rejoining" + during(l)
 	case trace.CauseLoading:
 		return "the new coordinator " + t.tense("was", "is") + " loading the offsets partition" + during(l)
 	case trace.CauseDeadBroker:
-		return "the old coordinator went at " + Instant(l.Since) + ", and no broker " +
+		return "the old coordinator stopped at " + Instant(l.Since) + ", and no broker " +
 			t.tense("had", "has") + " taken over"
 	case trace.CauseRejoining:
-		return "the request of " + name + t.tense(" was", " is") + " on its way"
+		return "the request of " + name + t.tense(" was", " is") + " in flight"
 	}
 	return ""
 }
@@ -218,9 +217,9 @@ func (t *teller) doing(l *trace.Link) string {
 // pending says who was given a member id and did not use it.
 func (t *teller) pending(l *trace.Link) string {
 	if l.Who == "" {
-		return "nobody " + t.tense("had joined", "has joined") + " with that id"
+		return "no consumer " + t.tense("had joined", "has joined") + " with that ID"
 	}
-	return "a process with the client.id " + textfmt.Short(l.Who) + " asked for that id and " +
+	return "a process with the client.id " + textfmt.Short(l.Who) + " requested a member ID and " +
 		t.tense("had", "has") + " not joined with it"
 }
 
@@ -281,7 +280,7 @@ func (t *teller) sessionEnd(l *trace.Link) string {
 	case t.open:
 		return ", so its session expires at " + Instant(l.Fires)
 	}
-	return ", but its session was to last until " + Instant(l.Fires)
+	return ", but its session was valid until " + Instant(l.Fires)
 }
 
 // someSessionExpired reports whether the stay ended with the session of some member, which may have been held like the
@@ -320,11 +319,11 @@ func deadlineWords(s *metrics.Stuck) string {
 	l := lastLink(s)
 	switch {
 	case l == nil:
-		return "nobody recorded whom it waits for"
+		return "the trace does not record what blocks it"
 	case l.Timer == trace.TimerNone || l.Fires == clock.Never:
 		return "no timer ends the wait"
 	}
-	return "will end at " + Instant(l.Fires) + " at the latest, when " + timerWords(l.Timer, s) + " runs out" + timerOf(l)
+	return "the wait ends at " + Instant(l.Fires) + " at the latest, when " + timerWords(l.Timer, s) + " expires" + timerOf(l)
 }
 
 // inVain names the timer that would have ended the stay, when something else did earlier. The session of
@@ -346,7 +345,7 @@ func timerOf(l *trace.Link) string {
 	case l.Timer != trace.TimerSession && l.Timer != trace.TimerPoll:
 		return ""
 	case l.Because == trace.CausePendingID:
-		return " for the unused member id"
+		return " for the unused member ID"
 	}
 	return " for " + NameOf(l.Who, l.Member)
 }
@@ -374,7 +373,7 @@ func FreedWords(s *metrics.Stuck) string {
 	case trace.JoinPhaseComplete:
 		switch {
 		case f.Delayed:
-			return trace.TimerDelay + " was over"
+			return trace.TimerDelay + " elapsed"
 		case f.Who == "":
 			return "the last missing JoinGroup arrived"
 		}
@@ -384,15 +383,15 @@ func FreedWords(s *metrics.Stuck) string {
 	case trace.AssignmentStored:
 		return "the assignment was stored"
 	case trace.Unloaded:
-		return "its coordinator went"
+		return "its coordinator stopped"
 	case trace.Loaded:
 		return "the new coordinator had loaded it"
 	case trace.Left:
 		return leftWords(f, name)
 	case trace.SessionExpired:
-		return "session.timeout.ms" + limitWords(f.Limit) + " ran out for " + expiredWords(f, name)
+		return "session.timeout.ms" + limitWords(f.Limit) + " expired for " + expiredWords(f, name)
 	case trace.NewMemberExpired:
-		return "the five minutes ran out in which " + name + ", a new member, had to be answered"
+		return "the 5m join timeout of " + name + ", a new member, expired"
 	case trace.NotRejoinedInTime:
 		return timerWords(trace.TimerRebalance, s) + " removed " + textfmt.AndOthers(name, f.Alike)
 	case trace.SyncExpired:
@@ -406,9 +405,9 @@ func FreedWords(s *metrics.Stuck) string {
 func expiredWords(f *metrics.Freed, name string) string {
 	switch {
 	case f.Pending:
-		return "the unused member id"
+		return "the unused member ID"
 	case f.Ghost:
-		return "the earlier " + name
+		return "the previous " + name
 	}
 	return name
 }
@@ -424,9 +423,9 @@ func limitWords(limit time.Duration) string {
 func leftWords(f *metrics.Freed, name string) string {
 	switch {
 	case f.Pending:
-		return "the unused member id was given back"
+		return "the unused member ID was released"
 	case f.PollTimeout:
-		return "max.poll.interval.ms" + limitWords(f.Limit) + " made " + name + " leave"
+		return "max.poll.interval.ms" + limitWords(f.Limit) + " expired for " + name
 	}
 	return textfmt.AndOthers(name, f.Alike) + " left"
 }

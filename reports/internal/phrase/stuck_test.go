@@ -42,7 +42,7 @@ func TestStuckSentences(t *testing.T) {
 	vanished.Open = true
 	tell(&got, "a process vanished with its member id", &vanished)
 	tell(&got, "only a member id is missing", new(onlyAnID()))
-	tell(&got, "the earlier incarnation of a process", new(ghost()))
+	tell(&got, "the previous incarnation of a process", new(ghost()))
 	tell(&got, "the one that can last longest is not the first", new(unequalHolders()))
 	tell(&got, "the leader does not sync", new(leaderAway()))
 	tell(&got, "the holder changes", new(twoHolders()))

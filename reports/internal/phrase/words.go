@@ -37,12 +37,12 @@ func RebalanceWords(r *metrics.Rebalance) string {
 	case trace.MemberJoined:
 		return name + " joined"
 	case trace.MemberRejoined:
-		return name + " joined again" + Because(r.ClientReason)
+		return name + " rejoined" + Because(r.ClientReason)
 	case trace.LeaderRejoined:
 		return "the leader, " + name + ", rejoined" + Because(r.ClientReason)
 	case trace.Left:
 		if r.PollTimeout {
-			return name + " left: its max.poll.interval.ms ran out"
+			return name + " left after max.poll.interval.ms expired"
 		}
 		return textfmt.AndOthers(name, len(r.Leavers)) + " left" + Because(r.ClientReason)
 	case trace.SessionExpired:
@@ -50,9 +50,9 @@ func RebalanceWords(r *metrics.Rebalance) string {
 	case trace.SyncExpired:
 		return textfmt.AndOthers(name, len(r.Leavers)) + " never sent a SyncGroup"
 	case trace.PendingLeft:
-		return "a member id was given back unused"
+		return "an unused member ID was released"
 	case trace.StaticReplaced:
-		return name + " came back under its group.instance.id"
+		return name + " rejoined with its group.instance.id"
 	case trace.AppendFailed:
 		return "the assignment could not be stored"
 	case trace.OverCapacity:
@@ -73,9 +73,9 @@ func FollowUpWords(list []metrics.Rebalance) string {
 	case 0:
 		return ""
 	case 1:
-		return "; 1 is a follow-up in which cooperative members hand over partitions"
+		return "; 1 is a cooperative follow-up"
 	}
-	return "; " + strconv.Itoa(n) + " are follow-ups in which cooperative members hand over partitions"
+	return "; " + strconv.Itoa(n) + " are cooperative follow-ups"
 }
 
 func Because(reason string) string {
@@ -103,13 +103,13 @@ func RebalanceSentence(r *metrics.Rebalance) string {
 func EndingWords(r *metrics.Rebalance) string {
 	switch r.Ended {
 	case metrics.Open:
-		return "not over at the end"
+		return "unfinished at the end"
 	case metrics.Emptied:
 		return "no member was left"
 	case metrics.Superseded:
-		return "the next one began before it was over"
+		return "superseded by the next rebalance"
 	case metrics.Abandoned:
-		return "its coordinator was gone, or it was deleted"
+		return "the group lost its coordinator or was deleted"
 	}
 	return ""
 }
@@ -125,11 +125,11 @@ func StoppedWords(r *metrics.Rebalance) string {
 	}
 	text := "stopped " + textfmt.Short(r.Stopped[0].Who) + " for "
 	if n := len(r.Stopped); n > 1 {
-		text = "stopped " + strconv.Itoa(n) + ", up to "
+		text = "stopped " + strconv.Itoa(n) + " consumers, up to "
 	}
 	text += metrics.Brief(longest.For)
 	if longest.Open {
-		text += " and on"
+		text += " (ongoing)"
 	}
 	return text
 }
@@ -138,13 +138,13 @@ func StoppedWords(r *metrics.Rebalance) string {
 func SettledWords(g *metrics.Group) string {
 	switch {
 	case !g.IsSettled:
-		return "never: it is not Stable at the end"
+		return "no: the group is not Stable at the end"
 	case g.LastEvent.Verb == "":
-		return metrics.Brief(g.Settled) + " after the start"
+		return textfmt.Duration(g.Settled) + " after the start"
 	case g.Settled == 0:
-		return "at once: the last event (" + happeningWords(g.LastEvent) + ") found it Stable and left it so"
+		return "the group stayed Stable after the last event (" + happeningWords(g.LastEvent) + ")"
 	}
-	return metrics.Brief(g.Settled) + " after the last event began (" + happeningWords(g.LastEvent) + ")"
+	return textfmt.Duration(g.Settled) + " after the last event began (" + happeningWords(g.LastEvent) + ")"
 }
 
 func happeningWords(h metrics.Happening) string {
@@ -163,7 +163,7 @@ func GotWords(e *runner.Expectation) string {
 	case e.Replications > 1:
 		return text + " in " + metrics.Plural(e.Replications, "run")
 	case e.Replications == 0 && e.FailedIn > 0:
-		return fmt.Sprintf("%s (seed %d shows it)", text, e.Seed)
+		return fmt.Sprintf("%s (example: seed %d)", text, e.Seed)
 	}
 	return text
 }
@@ -174,7 +174,7 @@ func CauseNoun(cause trace.Reason) string {
 	case trace.SessionExpired:
 		return "session expiry"
 	case trace.NewMemberExpired:
-		return "a first join that took too long"
+		return "the join timeout for new members"
 	case trace.NotRejoinedInTime:
 		return "the rebalance timeout"
 	case trace.SyncExpired:
@@ -189,7 +189,7 @@ func CauseWords(cause trace.Reason) string {
 	case trace.SessionExpired:
 		return "session expired"
 	case trace.NewMemberExpired:
-		return "first join took too long"
+		return "first join timed out"
 	case trace.NotRejoinedInTime:
 		return "did not rejoin in time"
 	case trace.SyncExpired:
@@ -207,11 +207,11 @@ func AnomalyWords(a *metrics.Anomaly) string {
 func AnomalyNoun(a *metrics.Anomaly) string {
 	switch a.Kind {
 	case metrics.LongRebalance:
-		return "rebalancing without a break"
+		return "continuous rebalancing"
 	case metrics.LongCompleting:
-		return "long in CompletingRebalance"
+		return "too long in CompletingRebalance"
 	case metrics.LongEmpty:
-		return "long in Empty"
+		return "too long in Empty"
 	case metrics.Storm:
 		return "rebalance storm: " + metrics.Plural(a.Count, "rebalance")
 	case metrics.GhostMembers:
@@ -219,16 +219,16 @@ func AnomalyNoun(a *metrics.Anomaly) string {
 	case metrics.FlappingMember:
 		return "flapping member: " + textfmt.Short(a.Who) + " was added to the group " + metrics.Plural(a.Count, "time")
 	case metrics.LeaderChurn:
-		return "leader churn: another process became the leader " + metrics.Plural(a.Count, "time")
+		return "leader churn: the leader changed " + metrics.Plural(a.Count, "time")
 	case metrics.GenerationLoop:
-		return "no rest: " + metrics.Plural(a.Count, "rebalance") + " in a row"
+		return "back-to-back: " + metrics.Plural(a.Count, "rebalance") + " in a row"
 	case metrics.Imbalance:
 		s := &a.Skew
 		return "uneven assignment: " + textfmt.Short(s.Most) + " held " + metrics.Plural(s.Held, "partition") + " and " + textfmt.Short(s.Least) + " " +
 			strconv.Itoa(s.Fewest)
 	case metrics.ViciousCircle:
-		return "vicious circle: " + metrics.Plural(a.Count, "time") + " in a row batches outlasted max.poll.interval.ms, and the backlog " +
-			"that makes them long was no smaller the next time"
+		return "poll timeout loop: " + metrics.Plural(a.Count, "time") + " in a row, batches exceeded max.poll.interval.ms and the backlog " +
+			"did not shrink"
 	}
 	return "frequent rebalances: " + strconv.Itoa(a.Count)
 }
@@ -237,13 +237,13 @@ func AnomalyNoun(a *metrics.Anomaly) string {
 func ghostWords(a *metrics.Anomaly) string {
 	switch {
 	case a.Pending && a.Who != "":
-		return "unused member id: one that was handed out for " + textfmt.Short(a.Who) + " counted"
+		return "unused member ID: an ID issued to " + textfmt.Short(a.Who) + " was pending"
 	case a.Pending:
-		return "unused member id: " + textfmt.Short(string(a.Member)) + " counted"
+		return "unused member ID: " + textfmt.Short(string(a.Member)) + " was pending"
 	case a.Who != "":
-		return "ghost member: a member of " + textfmt.Short(a.Who) + " counted with no process behind it"
+		return "stale member: an old member ID of " + textfmt.Short(a.Who) + " stayed in the group"
 	}
-	return "ghost member: " + textfmt.Short(string(a.Member)) + " counted with no process behind it"
+	return "stale member: " + textfmt.Short(string(a.Member)) + " stayed in the group"
 }
 
 // AnomaliesWords describes one or more anomalies of one kind and one process.
@@ -265,7 +265,7 @@ func ThresholdsWords(t metrics.Thresholds) string {
 	for i, t := range changed {
 		words[i] = t.String()
 	}
-	return "Anomalies are judged with " + strings.Join(words, ", ") + "."
+	return "Anomaly thresholds: " + strings.Join(words, ", ") + "."
 }
 
 // SnapshotWords says in what state a group is and since when, and what it has been through; nothing of a group that
@@ -276,7 +276,7 @@ func SnapshotWords(s *metrics.Snapshot) []string {
 	if last := s.Last; last != nil {
 		rebalances = metrics.Plural(s.Rebalances, "rebalance") + " so far; the last one began at " + Instant(last.At)
 		if last.Ended == metrics.Open {
-			rebalances += " and is not over after " + metrics.Brief(last.For())
+			rebalances += " and is still in progress after " + metrics.Brief(last.For())
 		} else {
 			rebalances += " and took " + metrics.Brief(last.For())
 		}
@@ -322,9 +322,9 @@ func EvictionWords(e *metrics.Eviction) string {
 	if e.Cause != trace.SessionExpired {
 		return CauseWords(e.Cause)
 	}
-	text := "session expired; last heard of at " + Instant(e.Heard)
+	text := "session expired; last contact at " + Instant(e.Heard)
 	if e.Loaded {
-		text = "session expired; not heard of since the group was loaded at " + Instant(e.Heard)
+		text = "session expired; no contact since the group was loaded at " + Instant(e.Heard)
 	}
 	if e.Event.Verb != "" {
 		text += ", " + happeningWords(e.Event)

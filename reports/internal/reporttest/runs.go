@@ -68,7 +68,7 @@ func (h *HandMade) Report() runner.Report {
 		Outcome:      h.Outcome,
 		At:           clock.At(h.End),
 		Digest:       "5e1f09c2d4b7a803",
-		Summary:      fold.Summary(clock.At(h.End)),
+		Summary:      fold.Detailed(clock.At(h.End)),
 		Expectations: h.expectation,
 		Warnings:     h.warnings,
 		NotModelled:  []string{"disks, CPU and threads of the broker", "transactions"},

@@ -110,9 +110,9 @@ func TestAdvisedReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"\nINTERRUPTED in the search for advice: the run is whole, the advice on stuck\nstays is not.\n",
-		"leave\n      max.poll.interval.ms = 1m would end the wait after 20s",
-		"\n        --set fleet.orders.config.max.poll.interval.ms=1m\n      1 more value not tried, to bound the number of runs\n",
+		"INTERRUPTED: the run is complete, but some options were not simulated",
+		"\nmax.poll.interval.ms = 1m    20s",
+		"\ncurrent                    4m37s",
 	} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the text has no %q:\n%s", want, b.String())

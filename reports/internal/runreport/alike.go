@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"simulate/internal/runner"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -17,12 +16,12 @@ const maxInstants = 8
 func (t *groupText) stuck() {
 	list := t.group.Stuck
 	if len(list) == 0 {
-		t.Fact("Stuck", "never longer than "+t.stuckAfter)
+		t.Fact("Stuck", "never (threshold "+t.stuckAfter+")")
 		return
 	}
-	t.Fact("Stuck", t.Bad(metrics.Plural(len(list), "stay"))+" longer than "+t.stuckAfter)
+	t.Fact("Stuck", t.Bad(metrics.Times(len(list)))+" (threshold "+t.stuckAfter+")")
 	groups := t.alikeStays()
-	t.Long(len(groups), "sort of stay", func(int) int { return 1 }, func(i int) {
+	t.Long(len(groups), "cause", func(int) int { return 1 }, func(i int) {
 		t.stay(groups[i][0])
 		if more := groups[i][1:]; len(more) > 0 {
 			t.Para("    ", "      ", alikeWords(more))
@@ -30,7 +29,7 @@ func (t *groupText) stuck() {
 	})
 }
 
-// stay tells the story of one stay, and what would have helped.
+// stay tells the story of one stay.
 func (t *groupText) stay(s *metrics.Stuck) {
 	for i, line := range phrase.StuckLines(t.group.Name, s) {
 		if i == 0 {
@@ -39,22 +38,6 @@ func (t *groupText) stay(s *metrics.Stuck) {
 		}
 		t.Para("      ", "        ", line)
 	}
-	for _, line := range adviceLines(t.adviceOn(s)) {
-		t.Para("      ", "        ", line.words)
-		if line.change != "" {
-			t.Para("        ", "          ", line.change)
-		}
-	}
-}
-
-// adviceOn returns the advice on one of the group's stays.
-func (t *groupText) adviceOn(s *metrics.Stuck) *runner.StayAdvice {
-	for i := range t.group.Stuck {
-		if &t.group.Stuck[i] == s {
-			return t.advice.Stay(t.group.Name, i)
-		}
-	}
-	return nil
 }
 
 // alikeStays groups the stays that tell one story, in the order of the first of each. A report of every
@@ -107,7 +90,7 @@ func moreWords(more []metrics.Rebalance) string {
 	if longest := metrics.Brief(most); longest != long {
 		long += " to " + longest
 	}
-	return "... " + strconv.Itoa(len(more)) + " more like it, each " + long + ", the last at " + phrase.Instant(more[len(more)-1].At) + " ..."
+	return "... " + strconv.Itoa(len(more)) + " similar, each " + long + ", the last at " + phrase.Instant(more[len(more)-1].At) + " ..."
 }
 
 // story is what alike stays have in common: the state, who held it and why, and what ended it. Instants,
@@ -141,6 +124,6 @@ func alikeWords(more []*metrics.Stuck) string {
 	if len(more) > 1 {
 		long = "each " + long
 	}
-	return metrics.Plural(len(more), "more stay") + " like it, " + long +
-		", which began at " + textfmt.ListedTo(maxInstants, begins)
+	return metrics.Plural(len(more), "similar wait") + ", " + long +
+		", starting at " + textfmt.ListedTo(maxInstants, begins)
 }

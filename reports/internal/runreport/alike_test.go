@@ -52,7 +52,7 @@ func TestAllTellsEachStay(t *testing.T) {
 		if all {
 			want = 3
 		}
-		if got := strings.Count(b.String(), "orders was in PreparingRebalance for 33s"); got != want {
+		if got := strings.Count(b.String(), "    orders was in PreparingRebalance for 33s"); got != want {
 			t.Errorf("all %v: %d stays in full, want %d", all, got, want)
 		}
 	}
@@ -66,9 +66,9 @@ func TestAlikeWords(t *testing.T) {
 		stays = append(stays, &s)
 	}
 	for n, want := range map[int]string{
-		1: "1 more stay like it, 2m, which began at 1m",
-		2: "2 more stays like it, each 1m59.95s to 2m, which began at 1m and 1m00.05s",
-		12: "12 more stays like it, each 1m59.45s to 2m, which began at 1m, 1m00.05s, 1m00.1s, 1m00.15s, " +
+		1: "1 similar wait, 2m, starting at 1m",
+		2: "2 similar waits, each 1m59.95s to 2m, starting at 1m and 1m00.05s",
+		12: "12 similar waits, each 1m59.45s to 2m, starting at 1m, 1m00.05s, 1m00.1s, 1m00.15s, " +
 			"1m00.2s, 1m00.25s, 1m00.3s, 1m00.35s and 4 others",
 	} {
 		if got := alikeWords(stays[:n]); got != want {
@@ -96,7 +96,7 @@ func TestAlikeRebalances(t *testing.T) {
 			t.Errorf("all %v: got rows of %v, want %v", all, got, want)
 		}
 	}
-	if got, want := moreWords(list[5:]), "... 4 more like it, each 5s to 8s, the last at 8m ..."; got != want {
+	if got, want := moreWords(list[5:]), "... 4 similar, each 5s to 8s, the last at 8m ..."; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -104,8 +104,8 @@ func TestAlikeRebalances(t *testing.T) {
 func TestFollowUpWords(t *testing.T) {
 	follow := metrics.Rebalance{ClientReason: "need to revoke partitions and re-join"}
 	for n, want := range []string{
-		"", "; 1 is a follow-up in which cooperative members hand over partitions",
-		"; 2 are follow-ups in which cooperative members hand over partitions",
+		"", "; 1 is a cooperative follow-up",
+		"; 2 are cooperative follow-ups",
 	} {
 		list := append([]metrics.Rebalance{{ClientReason: "rebalance enforced by user"}}, slices.Repeat([]metrics.Rebalance{follow}, n)...)
 		if got := phrase.FollowUpWords(list); got != want {

@@ -21,18 +21,21 @@ func Diff(w io.Writer, r diff.Result, o textfmt.TextOptions) error {
 }
 
 func writeDiff(p *textfmt.Page, r *diff.Result) {
+	writeDiffSummary(p, r)
+	p.Blank()
 	writeSide(p, "A", &r.A)
 	writeSide(p, "B", &r.B)
 	if a, b := r.A.Header.StuckAfter, r.B.Header.StuckAfter; a != b {
-		p.Para("   ", "   ", "A stay is stuck after "+metrics.Duration(a)+" in A, after "+metrics.Duration(b)+" in B")
+		p.Para("   ", "   ", "Stuck threshold: "+metrics.Duration(a)+" in A, "+metrics.Duration(b)+" in B")
+	}
+	if r.Same() {
+		return
 	}
 	p.Blank()
 	writeParting(p, r)
 	for i := range r.Groups {
-		if !r.Same() {
-			d := diffText{p, &r.Groups[i]}
-			d.write()
-		}
+		d := diffText{p, &r.Groups[i]}
+		d.write()
 	}
 }
 
@@ -48,33 +51,30 @@ func writeSide(p *textfmt.Page, letter string, s *diff.Side) {
 		p.Para(rest, rest, "with "+textfmt.Clean(strings.Join(s.Changes, ", ")))
 	}
 	if cut := s.Cut(); cut != "" {
-		p.Para(rest, rest, p.Bad(strings.ToUpper(textfmt.Clean(cut)))+" at "+phrase.Instant(s.Summary.To)+": its numbers end there")
+		p.Para(rest, rest, p.Bad(strings.ToUpper(textfmt.Clean(cut)))+" at "+phrase.Instant(s.Summary.To)+": its metrics end there")
 	}
 }
 
 func writeParting(p *textfmt.Page, r *diff.Result) {
 	part := r.Parting
 	switch {
-	case r.Same():
-		p.Para("", "", p.Good("The same")+": A and B have the same events and the same numbers.")
-		return
 	case r.SameEvents():
-		p.Para("", "", "A and B have the same events; only what is counted differs.")
+		p.Para("", "", "A and B have the same events; only their metrics differ.")
 		return
 	case part == nil:
-		p.Para("", "", "A and B differ only in what is set or drawn, such as timeouts and member ids, or in the order of what happens "+
-			"at one instant; nothing happens otherwise.")
+		p.Para("", "", "A and B differ only in settings, random values (such as member IDs) or the order of "+
+			"simultaneous events.")
 		return
 	}
 	after := "at their first event"
 	if part.Alike > 0 {
-		after = "after " + metrics.Plural(part.Alike, "event") + " that are alike"
+		after = "after " + metrics.Plural(part.Alike, "matching event")
 	}
-	p.Para("", "", "A and B part "+after+":")
+	p.Para("", "", "A and B diverge "+after+":")
 	p.Para("  A  ", textfmt.Indent(17), happeningLine(part.A))
 	p.Para("  B  ", textfmt.Indent(17), happeningLine(part.B))
 	if sameWords(part) {
-		p.Para("  ", "  ", "They differ in the trace's "+textfmt.ListedTo(8, part.DifferIn)+".")
+		p.Para("  ", "  ", "Trace fields that differ: "+textfmt.ListedTo(8, part.DifferIn)+".")
 	}
 }
 
@@ -100,9 +100,9 @@ func (t *diffText) write() {
 	name := "Group " + textfmt.Short(t.diff.Name)
 	switch {
 	case !t.diff.InB:
-		name += ", which only A has"
+		name += " (only in A)"
 	case !t.diff.InA:
-		name += ", which only B has"
+		name += " (only in B)"
 	}
 	rebalances, stuck, evictions := t.rebalanceRows(), t.stuckRows(), t.evictionRows()
 	if len(t.diff.Numbers) == 0 && rebalances.same() && stuck.same() && evictions.same() {
@@ -111,7 +111,7 @@ func (t *diffText) write() {
 	}
 	t.Para("", "", name)
 	t.numbers()
-	t.section("Rebalances", "rebalance", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "why"), rebalances)
-	t.section("Stuck", "stay", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "where, for whom"), stuck)
-	t.section("Evicted", "eviction", fmt.Sprintf("%-11s %-11s %s", "at in A", "at in B", "who and why"), evictions)
+	t.section("Rebalances", "rebalance", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "trigger"), rebalances)
+	t.section("Stuck", "wait", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "state and cause"), stuck)
+	t.section("Evicted", "eviction", fmt.Sprintf("%-11s %-11s %s", "at in A", "at in B", "member and cause"), evictions)
 }

@@ -222,16 +222,16 @@ func TestEventWords(t *testing.T) {
 		event *trace.Event
 		want  string
 	}{
-		{nil, "nothing more happened"},
+		{nil, "no further events"},
 		{&trace.Event{Kind: trace.FaultBegan, Text: "pause", Who: "orders-3"}, "the scenario's pause of orders-3 began"},
 		{&trace.Event{Kind: trace.FaultBegan, Text: "delete-group", Group: "billing"}, "the scenario's delete-group of group billing began"},
 		{&trace.Event{Kind: trace.RunEnded}, "the run ended"},
 		{&trace.Event{Kind: trace.NotRejoined, List: []wire.MemberID{"a-1", "orders-2" + reporttest.Uuid + "2"}},
 			"members did not rejoin in time (member a-1 and orders-2)"},
 		{&trace.Event{Kind: trace.PartitionsRevoked, Who: "orders-1", Generation: 3, Partitions: reporttest.OfTopic([]int32{0, 1, 2, 3, 4})},
-			"orders-1 gave up partitions (generation 3; orders-0, orders-1, orders-2 and 2 others)"},
+			"orders-1 revoked partitions (generation 3; orders-0, orders-1, orders-2 and 2 others)"},
 		{&trace.Event{Kind: trace.Blocked, Group: "billing", To: wire.PreparingRebalance, Chain: []trace.Link{{Who: "orders-3", On: trace.OwesJoin, Because: trace.CauseFrozen, Since: clock.At(time.Minute), Until: clock.At(2 * time.Minute)}}},
-			"group billing is stuck in PreparingRebalance (orders-3 is frozen from 1m to 2m (1m) and owes JoinGroup)"},
+			"group billing is stuck in PreparingRebalance (orders-3 is paused from 1m to 2m (1m); missing: JoinGroup)"},
 	} {
 		if got := phrase.EventWords(test.event); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
@@ -254,9 +254,9 @@ func TestNumberWords(t *testing.T) {
 		{number("stuck", metrics.Value{Count: 3}, metrics.Value{Count: 1}), "3", "1", "-2"},
 		{number("stopped", metrics.Value{Duration: time.Second}, metrics.Value{Duration: 91 * time.Second}), "1s", "1m31s", "+1m30s"},
 		{number("stopped", metrics.Value{Duration: 1500100}, metrics.Value{Duration: 1500000}), "1.5001ms", "1.5ms", "-0.1µs"},
-		{number("share", metrics.Value{Share: 0.5}, metrics.Value{Share: 0.25}), "50.0 %", "25.0 %", "-25.0 points"},
-		{number("share", metrics.Value{Share: 0.5}, metrics.Value{Share: 0.50001}), "50.000 %", "50.001 %", "+0.001 points"},
-		{number("share", metrics.Value{Share: 0.00054}, metrics.Value{Share: 0.00046}), "0.1 %", "0.0 %", "-<0.1 points"},
+		{number("share", metrics.Value{Share: 0.5}, metrics.Value{Share: 0.25}), "50.0%", "25.0%", "-25.0 points"},
+		{number("share", metrics.Value{Share: 0.5}, metrics.Value{Share: 0.50001}), "50.000%", "50.001%", "+0.001 points"},
+		{number("share", metrics.Value{Share: 0.00054}, metrics.Value{Share: 0.00046}), "0.1%", "0.0%", "-<0.1 points"},
 		{number("state", metrics.Value{State: wire.Empty}, metrics.Value{State: wire.Stable}), "Empty", "Stable", ""},
 	} {
 		if a, b, by := numberWords(test.n); a != test.a || b != test.b || by != test.by {

@@ -13,10 +13,10 @@ import (
 func (t *diffText) numbers() {
 	list := t.diff.Numbers
 	if len(list) == 0 {
-		t.Para("  ", "    ", "No number differs")
+		t.Para("  ", "    ", "No metric differs")
 		return
 	}
-	t.Para("  ", "    ", fmt.Sprintf("%-32s %13s  %13s  %14s", "What differs", "A", "B", "difference"))
+	t.Para("  ", "    ", fmt.Sprintf("%-32s %13s  %13s  %14s", "Metric", "A", "B", "difference"))
 	var ofMembers []*diff.Number // there may be thousands
 	for i := range list {
 		if list[i].Metric.Subject == metrics.OfMember {
@@ -25,7 +25,7 @@ func (t *diffText) numbers() {
 		}
 		t.number(&list[i])
 	}
-	t.Long(len(ofMembers), "number", func(int) int { return 1 }, func(i int) { t.number(ofMembers[i]) })
+	t.Long(len(ofMembers), "metric", func(int) int { return 1 }, func(i int) { t.number(ofMembers[i]) })
 }
 
 func (t *diffText) number(n *diff.Number) {
@@ -36,6 +36,9 @@ func (t *diffText) number(n *diff.Number) {
 	}
 	if n.Query.Arg != "" {
 		label += " " + n.Query.Arg
+	}
+	if n.Metric.Type == metrics.PartitionSeconds {
+		label += " (partition-min)"
 	}
 	a, b, by := numberWords(n)
 	if textfmt.Columns(label) <= name && textfmt.Columns(a) <= value && textfmt.Columns(b) <= value && textfmt.Columns(by) <= change {
@@ -87,7 +90,7 @@ func valueWords(m diff.Measured, write func(metrics.Value) string) string {
 	case m.Problem != "":
 		return "none"
 	case m.Value.Type == metrics.ShareType:
-		return write(m.Value) + " %"
+		return write(m.Value) + "%"
 	}
 	return write(m.Value)
 }
@@ -95,7 +98,9 @@ func valueWords(m diff.Measured, write func(metrics.Value) string) string {
 // briefly writes a value for people; a share without its unit.
 func briefly(v metrics.Value) string {
 	switch v.Type {
-	case metrics.DurationType, metrics.PartitionSeconds:
+	case metrics.PartitionSeconds:
+		return textfmt.PartitionMinutes(v.Duration)
+	case metrics.DurationType:
 		return metrics.Brief(v.Duration)
 	case metrics.ShareType:
 		return phrase.Percent(v.Share, 1)
@@ -112,9 +117,17 @@ func apart(n *diff.Number) func(metrics.Value) string {
 	for digits < most && phrase.Percent(n.A.Value.Share, digits) == phrase.Percent(n.B.Value.Share, digits) {
 		digits++
 	}
+	partitionMinutes := func(v metrics.Value, digits int) string { return fmt.Sprintf("%.*f", digits, v.Duration.Minutes()) }
+	minuteDigits := 1
+	for minuteDigits < most && strings.Trim(partitionMinutes(n.Change, minuteDigits), "-0.") == "" {
+		minuteDigits++
+	}
 	return func(v metrics.Value) string {
 		if v.Type == metrics.ShareType {
 			return phrase.Percent(v.Share, digits)
+		}
+		if v.Type == metrics.PartitionSeconds {
+			return partitionMinutes(v, minuteDigits)
 		}
 		return textfmt.Clean(v.String())
 	}

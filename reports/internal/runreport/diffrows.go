@@ -63,7 +63,7 @@ func (t *diffText) section(title, noun, head string, all rows) {
 	size := func(i int) int { return max(1, all[i].same) }
 	t.Long(len(all), noun, size, func(i int) {
 		if r := &all[i]; r.same > 1 {
-			t.Para("    ", "    ", fmt.Sprintf("... %d from %s on that are the same in both ...", r.same, r.beginsWith))
+			t.Para("    ", "    ", fmt.Sprintf("... %d identical, starting at %s ...", r.same, r.beginsWith))
 			return
 		}
 		all[i].write()
@@ -89,7 +89,7 @@ func rowCounts(all rows) string {
 	for _, c := range []struct {
 		n    int
 		what string
-	}{{same, "the same in both"}, {moved, "in both, but not the same"}, {onlyA, "only in A"}, {onlyB, "only in B"}} {
+	}{{same, "identical"}, {moved, "changed"}, {onlyA, "only in A"}, {onlyB, "only in B"}} {
 		if c.n > 0 {
 			parts = append(parts, strconv.Itoa(c.n)+" "+c.what)
 		}
@@ -176,7 +176,7 @@ func (t *diffText) bothStays(a, b *metrics.Stuck) string {
 
 func stayEnd(s *metrics.Stuck) string {
 	if s.Open {
-		return "not over at the end"
+		return "unfinished at the end"
 	}
 	return "ended when " + phrase.FreedWords(s)
 }

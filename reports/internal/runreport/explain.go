@@ -14,6 +14,7 @@ import (
 	"simulate/reports/internal/htmlfmt"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
+	"simulate/reports/internal/verdict"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -29,6 +30,13 @@ type Chosen struct {
 // Explain writes an explanation for people, at 80 columns.
 func Explain(w io.Writer, e runner.Explanation, chosen Chosen, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
+	if chosen == (Chosen{}) {
+		writeSummaries(&p, &e.Report)
+	} else { // the verdict on the whole run may be about another rebalance
+		for _, f := range verdict.Alerts(&e.Report) {
+			f.WriteHeadline(&p)
+		}
+	}
 	writeHeader(&p, &e.Report)
 	for i := range e.Chains {
 		x := explained{Page: &p, group: &e.Chains[i]}
@@ -52,6 +60,9 @@ func Explain(w io.Writer, e runner.Explanation, chosen Chosen, o textfmt.TextOpt
 	return err
 }
 
+// firstChains is how many rebalances are explained without --verbose.
+const firstChains = 20
+
 // explained writes what there is to say about one group.
 type explained struct {
 	*textfmt.Page
@@ -66,12 +77,20 @@ func (x explained) write(chosen Chosen) {
 	if none != "" {
 		x.Para("  ", "  ", none)
 	}
-	for i := 0; i < len(chains); i++ {
+	if len(chains) > 1 {
+		x.rootCauses()
+	}
+	for i, shown := 0, 0; i < len(chains); i, shown = i+1, shown+1 {
+		if shown == firstChains && !x.All {
+			x.Blank()
+			x.Para("", "", metrics.Plural(len(chains)-i, "more rebalance")+" omitted. Use --rebalance N or --verbose.")
+			break
+		}
 		c := &chains[i]
 		x.Blank()
 		x.chain(c)
 		if n := x.alike(chains[i+1:], c); n > 1 {
-			x.Para("  ", "  ", fmt.Sprintf("Rebalances %d to %d came the same way, each from the one before it.", c.Number+1, c.Number+n))
+			x.Para("  ", "  ", fmt.Sprintf("Rebalances %d to %d repeat this loop: each causes the next.", c.Number+1, c.Number+n))
 			i += n
 		}
 	}
@@ -95,7 +114,7 @@ func (x explained) choose(chosen Chosen) ([]explain.Chain, string) {
 		}
 	}
 	if last < 0 {
-		return nil, "There was no rebalance until " + phrase.Instant(*chosen.At) + "."
+		return nil, "There was no rebalance before " + phrase.Instant(*chosen.At) + "."
 	}
 	return all[last : last+1], ""
 }
@@ -126,7 +145,7 @@ func (x explained) lines(c *explain.Chain) []htmlfmt.ChainLine {
 	lines := chainSteps(c)
 	add := func(when, what string) { lines = append(lines, htmlfmt.ChainLine{When: when, What: what}) }
 	add(phrase.Instant(r.At), "the group "+endWords(r))
-	add("price", priceWords(c))
+	add("impact", priceWords(c))
 	if len(c.Children) > 0 {
 		add("led to", rebalancesWords(c.Children))
 	}
@@ -134,7 +153,7 @@ func (x explained) lines(c *explain.Chain) []htmlfmt.ChainLine {
 		add("needs", x.needsWords(c.Number))
 	}
 	if c.Loop > 0 {
-		add("loop", fmt.Sprintf("the %s rebalance in a row that came from the one before it the same way", Ordinal(c.Loop)))
+		add("loop", fmt.Sprintf("the %s consecutive rebalance with this cause", Ordinal(c.Loop)))
 	}
 	return lines
 }
@@ -146,11 +165,11 @@ func endWords(r *metrics.Rebalance) string {
 	case metrics.Completed:
 		return "rebalanced from generation " + from + " to " + to + took
 	case metrics.Emptied:
-		return "was left by its last member"
+		return "became empty"
 	case metrics.Superseded:
-		return "began to rebalance; the next rebalance began before this one was over" + took
+		return "started a rebalance that the next one superseded" + took
 	case metrics.Abandoned:
-		return "began to rebalance; its coordinator went before it was over" + took
+		return "lost its coordinator during the rebalance" + took
 	}
 	return "was still rebalancing at the end of the run" + took
 }
@@ -159,7 +178,7 @@ func endWords(r *metrics.Rebalance) string {
 func chainSteps(c *explain.Chain) []htmlfmt.ChainLine {
 	var lines []htmlfmt.ChainLine
 	if c.Parent > 0 {
-		lines = append(lines, htmlfmt.ChainLine{When: "from", What: fmt.Sprintf("rebalance %d, which goes back to %s", c.Parent, RootWords(c))})
+		lines = append(lines, htmlfmt.ChainLine{When: "from", What: fmt.Sprintf("rebalance %d, root cause: %s", c.Parent, RootWords(c))})
 	} else if c.Orphan {
 		lines = append(lines, htmlfmt.ChainLine{When: "from", What: "the trace does not say"})
 	}
@@ -176,7 +195,7 @@ func RootWords(c *explain.Chain) string {
 	first := c.First()
 	switch {
 	case c.Orphan:
-		return "something that the trace does not hold"
+		return "not recorded in the trace"
 	case first.Kind == explain.Scripted:
 		return sourceWords(first) + ", " + textfmt.Clean(first.Text) + " at " + phrase.Instant(first.At)
 	}
@@ -203,7 +222,7 @@ func (x explained) needsWords(number int) string {
 		}
 	}
 	if len(events) == 0 {
-		return "no event: it happens without any one of them"
+		return "no single event"
 	}
 	return textfmt.ListedTo(len(events), events)
 }
@@ -221,7 +240,7 @@ func (x explained) effects() {
 		return
 	}
 	x.Blank()
-	x.Para("", "  ", "Run again without one event, "+textfmt.Short(x.group.Name)+" differs like this:")
+	x.Para("", "  ", "Effect of removing each event on "+textfmt.Short(x.group.Name)+":")
 	for i := range x.ablations {
 		a := &x.ablations[i]
 		x.Para("  without ", "    ", ablatedWords(a)+": "+differenceWords(&a.Difference))
@@ -232,7 +251,7 @@ func (x explained) effects() {
 func differenceWords(d *explain.Difference) string {
 	var words []string
 	if n := len(d.Needed); n > 0 {
-		words = append(words, metrics.Plural(n, "rebalance")+" less: "+numbers(d.Needed))
+		words = append(words, metrics.Plural(n, "rebalance")+" avoided: "+numbers(d.Needed))
 	}
 	if d.Extra > 0 {
 		words = append(words, metrics.Plural(d.Extra, "other")+" instead")
@@ -242,7 +261,7 @@ func differenceWords(d *explain.Difference) string {
 		words = append(words, fmt.Sprintf("rebalance %d takes %s (%s now)", c.Number, metrics.Brief(c.Then), metrics.Brief(c.Took)))
 	}
 	if n := len(d.Changed) - textfmt.Few; n > 0 {
-		words = append(words, metrics.Plural(n, "more")+" take another time")
+		words = append(words, metrics.Plural(n, "other")+" changed in length")
 	}
 	if len(words) == 0 {
 		return "the same rebalances"
@@ -284,21 +303,17 @@ func (x explained) period(chosen Chosen) (from, to clock.Time, some bool) {
 
 func priceWords(c *explain.Chain) string {
 	var words []string
-	if n := len(c.Rebalance.Stopped); n > 0 {
-		stops := stopsWords(c.Rebalance.Stopped)
-		if n > 1 {
-			stops += ", " + metrics.Brief(c.Stopped) + " together"
-		}
-		words = append(words, stops)
+	if len(c.Rebalance.Stopped) > 0 {
+		words = append(words, stopsWords(c.Rebalance.Stopped))
 	}
 	if c.Idle >= time.Second { // shorter ones come with every eager rebalance
-		words = append(words, "no running consumer held anything for "+metrics.Brief(c.Idle))
+		words = append(words, "no consumer was working for "+textfmt.Duration(c.Idle))
 	}
 	if c.Unassigned > 0 {
-		words = append(words, "partitions without a consumer for "+metrics.Brief(c.Unassigned)+", summed over them")
+		words = append(words, textfmt.PartitionMinutes(c.Unassigned)+" partition-minutes unassigned")
 	}
 	if len(words) == 0 {
-		return "nothing"
+		return "none"
 	}
 	return strings.Join(words, "; ")
 }
@@ -310,9 +325,9 @@ func stopsWords(stops []metrics.Stop) string {
 	for _, s := range longest {
 		open := ""
 		if s.Open {
-			open = " and on"
+			open = " (ongoing)"
 		}
-		names = append(names, textfmt.Short(s.Who)+" for "+metrics.Brief(s.For)+open)
+		names = append(names, textfmt.Short(s.Who)+" for "+textfmt.Duration(s.For)+open)
 	}
 	return "stopped " + textfmt.Listed(names)
 }
@@ -370,7 +385,7 @@ func StepWords(s *explain.Step) string {
 	case explain.Failed, explain.Threw:
 		return name + " got " + textfmt.Clean(s.Text) + " from " + phrase.LibraryOf(s.Client).PollCall()
 	case explain.TimedOut:
-		return "max.poll.interval.ms (" + metrics.Brief(s.For) + ") of " + name + " ran out"
+		return "max.poll.interval.ms (" + metrics.Brief(s.For) + ") of " + name + " expired"
 	case explain.Subscribed:
 		if s.Text == "" {
 			return name + " unsubscribed"
@@ -383,17 +398,17 @@ func StepWords(s *explain.Step) string {
 		case s.Err == 0:
 			return ""
 		case s.Text == explain.Crash:
-			return name + " crashed, as kafkajs calls it, and gave its member id up"
+			return name + " had a kafkajs crash and dropped its member ID"
 		}
-		return name + " learned that it is no member any more (" + s.Err.String() + " for its " + textfmt.Clean(s.Text) + ")"
+		return name + " learned that it is no longer a member (" + s.Err.String() + " for its " + textfmt.Clean(s.Text) + ")"
 	case explain.Leaving:
 		return name + " sent LeaveGroup" + phrase.Because(s.Text)
 	case explain.Rejoining:
-		return name + " wants to join again" + phrase.Because(s.Text)
+		return name + " requested a rejoin" + phrase.Because(s.Text)
 	case explain.Joining:
 		return name + " sent its JoinGroup"
 	case explain.Silent:
-		return "the coordinator heard of " + name + " for the last time"
+		return "the coordinator last heard from " + name
 	case explain.Removed, explain.GivenUp:
 		return removedWords(s, name)
 	case explain.Loaded:
@@ -405,7 +420,7 @@ func StepWords(s *explain.Step) string {
 	case explain.Unserved:
 		return "the group lost its coordinator"
 	case explain.AppendRefused:
-		return "the log did not store what the coordinator wrote (" + s.Err.String() + ")"
+		return "a write to __consumer_offsets failed (" + s.Err.String() + ")"
 	}
 	return ""
 }
@@ -448,7 +463,7 @@ func endedWords(reason trace.Reason) string {
 
 func removedWords(s *explain.Step, name string) string {
 	if s.Kind == explain.GivenUp {
-		return "the member id given to " + name + " was not waited for any more (" + s.Reason.String() + ")"
+		return "the member ID given to " + name + " was dropped (" + s.Reason.String() + ")"
 	}
 	switch s.Reason {
 	case trace.Left:
@@ -460,7 +475,7 @@ func removedWords(s *explain.Step, name string) string {
 	case trace.SyncExpired:
 		return name + " had not sent its SyncGroup in time and was removed"
 	case trace.StaticReplaced:
-		return name + " took the place of its earlier self"
+		return name + " replaced its previous member ID"
 	}
 	return name + " was removed (" + s.Reason.String() + ")"
 }

@@ -15,18 +15,21 @@ func factsOf(g *metrics.Group) textfmt.Facts {
 	if len(g.Leaves) > 0 {
 		f.Add("Left", leavesWords(g))
 	}
+	if n := g.HealthyEvictions(); n > 0 {
+		f.Add("Healthy", metrics.Plural(n, "eviction")+" of a healthy consumer, poll timeouts included")
+	}
 	if g.PendingExpired > 0 {
-		f.Add("Unused ids", metrics.Plural(g.PendingExpired, "member id")+" handed out and not used in time")
+		f.Add("Unused IDs", metrics.Plural(g.PendingExpired, "member ID")+" expired unused")
 	}
 	if len(g.Fenced) > 0 {
 		f.Add("Fenced", fencedWords(g.Fenced))
 	}
 	if g.Assigned {
-		f.Add("Unassigned", metrics.Brief(g.Unassigned)+
-			", summed over the partitions that nobody held, from the first join phase on")
+		f.Add("Downtime", textfmt.PartitionMinutes(g.Downtime)+" partition-minutes not consumed, startup excluded")
+		f.Add("Unassigned", textfmt.PartitionMinutes(g.Unassigned)+" partition-minutes without an owner")
 	}
 	addRecords(&f, g.Records)
-	f.Add("Stopped", metrics.Brief(g.Stopped)+" in which no running consumer held anything, start-up included")
+	f.Add("Group down", textfmt.Duration(g.Stopped)+" with no consumer working, startup included")
 	f.Add("Settled", phrase.SettledWords(g))
 	return f
 }
@@ -36,19 +39,19 @@ func addRecords(f *textfmt.Facts, r *metrics.Records) {
 	if r == nil {
 		return
 	}
-	lag := metrics.Plural(int(r.Lag), "record") + " not committed at the end"
+	lag := textfmt.Count(r.Lag) + " uncommitted at the end"
 	if r.MaxLag > r.Lag {
-		lag += ", at most " + strconv.FormatInt(r.MaxLag, 10) + " at " + phrase.Instant(r.MaxAt)
+		lag += ", peak " + textfmt.Count(r.MaxLag) + " at " + phrase.Instant(r.MaxAt)
 	}
 	f.Add("Lag", lag)
-	again := "nothing"
+	again := "none"
 	if n := len(r.Redeliveries); n > 0 {
 		names := make([]string, n)
 		for i, batch := range r.Redeliveries {
 			names[i] = textfmt.Short(batch.Who)
 		}
-		again = metrics.Plural(r.Redelivered, "record") + " that the group had got before, the first at " + phrase.Instant(r.Redeliveries[0].At) +
-			", in batches of " + textfmt.Tally(names)
+		again = metrics.Plural(r.Redelivered, "record") + ", first at " + phrase.Instant(r.Redeliveries[0].At) +
+			", to " + textfmt.Tally(names)
 	}
 	f.Add("Redelivered", again)
 }
@@ -110,7 +113,7 @@ func neverWords(g *metrics.Group) string {
 		reasons = append(reasons, textfmt.AndOthers(textfmt.Short(alike[0].Who), len(alike))+" failed with "+phrase.FailureName(&alike[0]))
 	}
 	if len(reasons) == 0 {
-		return "no JoinGroup of its consumers reached the broker"
+		return "no JoinGroup request reached the broker"
 	}
 	return strings.Join(reasons, ", ")
 }
@@ -119,7 +122,7 @@ func neverWords(g *metrics.Group) string {
 func evictedWords(g *metrics.Group) string {
 	list := g.Evictions
 	if len(list) == 0 {
-		return "nobody"
+		return "none"
 	}
 	names := make([]string, len(list))
 	for i, e := range list {
@@ -160,7 +163,7 @@ func leavesWords(g *metrics.Group) string {
 	for i, l := range g.Leaves {
 		names[i] += " at " + phrase.Instant(l.At)
 		if l.PollTimeout {
-			names[i] += " (max.poll.interval.ms ran out)"
+			names[i] += " (max.poll.interval.ms expired)"
 		}
 	}
 	return strings.Join(names, ", ")
@@ -171,9 +174,9 @@ func pollTimeouts(g *metrics.Group) string {
 	case 0:
 		return ""
 	case len(g.Leaves):
-		return ", because max.poll.interval.ms ran out"
+		return ", because max.poll.interval.ms expired"
 	default:
-		return ", " + strconv.Itoa(n) + " because max.poll.interval.ms ran out"
+		return ", " + strconv.Itoa(n) + " because max.poll.interval.ms expired"
 	}
 }
 
@@ -182,5 +185,5 @@ func fencedWords(list []metrics.Fencing) string {
 	for i, f := range list {
 		names[i] = phrase.NameOf(f.Who, f.Member)
 	}
-	return metrics.Plural(len(list), "request") + " of a process whose group.instance.id another one took over: " + textfmt.Tally(names)
+	return metrics.Plural(len(list), "request") + " rejected with FENCED_INSTANCE_ID: " + textfmt.Tally(names)
 }

@@ -10,6 +10,7 @@ import (
 	"simulate/reports/internal/htmlfmt"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
+	"simulate/reports/internal/verdict"
 	"simulate/sim/metrics"
 )
 
@@ -25,12 +26,14 @@ func HTML(w io.Writer, r runner.Report) error {
 type htmlPage struct {
 	Name, About  string
 	Meta         []textfmt.Fact
-	Cut          bool
+	Alerts       []verdict.Finding
+	Summaries    []summary
 	Expectations []htmlExpectation
 	Held         string
 	Failed       bool // an expectation, so that they are shown at once
 	Groups       []htmlfmt.Group
 	Warnings     []string
+	Limits       []string
 	NotModelled  []string
 	Lanes        *htmlfmt.Data // of the members that the page only draws when it is asked to; nil when it draws all
 }
@@ -42,14 +45,15 @@ type htmlExpectation struct {
 
 func newHTMLPage(r *runner.Report) *htmlPage {
 	p := &htmlPage{
-		Name: textfmt.Clean(r.Scenario.Name), About: htmlfmt.Flowing(func(p *textfmt.Page) { writeNotes(p, r) }), Cut: r.Outcome != runner.Finished,
+		Name: textfmt.Clean(r.Scenario.Name), About: htmlfmt.Flowing(func(p *textfmt.Page) { writeNotes(p, r) }),
+		Alerts: verdict.Alerts(r), Summaries: summariesOf(r), Limits: r.Limits,
 		Meta: []textfmt.Fact{
 			{Name: "seed", Text: strconv.FormatUint(r.Scenario.Seed, 10)},
 			{Name: "Kafka", Text: textfmt.Clean(r.Scenario.Kafka)},
 			{Name: "simulated", Text: metrics.Duration(r.At.SinceStart())},
 			{Name: "trace", Text: r.Digest},
 		},
-		Held:   strconv.Itoa(len(r.Expectations)-r.Failed()) + " of " + strconv.Itoa(len(r.Expectations)) + " hold",
+		Held:   expectationCounts(r.Expectations),
 		Failed: r.Failed() > 0,
 	}
 	for i := range r.Expectations {
@@ -83,7 +87,7 @@ func newHTMLGroup(r *runner.Report, i int, crowded bool) htmlfmt.Group {
 	}
 	htmlGroupChains(&h, r, g)
 	for n := range g.Stuck {
-		h.Stuck = append(h.Stuck, newHTMLStay(h.ID, r.Advice, g, n))
+		h.Stuck = append(h.Stuck, newHTMLStay(h.ID, g, n))
 	}
 	h.Drawing = newHTMLDrawing(r, g, &h, crowded)
 	h.Drawn = h.Exists || len(h.Drawing.Lanes) > 1 || len(h.Drawing.Fleets) > 0
@@ -112,12 +116,8 @@ func newHTMLChain(group string, of *explain.Group, n int) htmlfmt.Chain {
 	}
 }
 
-func newHTMLStay(group string, advice *runner.Advice, g *metrics.Group, n int) htmlfmt.Stay {
-	s := htmlfmt.Stay{ID: group + "-stuck-" + strconv.Itoa(n+1), Lines: phrase.StuckLines(g.Name, &g.Stuck[n])}
-	for _, a := range adviceLines(advice.Stay(g.Name, n)) {
-		s.Advice = append(s.Advice, htmlfmt.Advice{Words: a.words, Change: a.change})
-	}
-	return s
+func newHTMLStay(group string, g *metrics.Group, n int) htmlfmt.Stay {
+	return htmlfmt.Stay{ID: group + "-stuck-" + strconv.Itoa(n+1), Lines: phrase.StuckLines(g.Name, &g.Stuck[n])}
 }
 
 func newHTMLDrawing(r *runner.Report, g *metrics.Group, h *htmlfmt.Group, crowded bool) htmlfmt.Drawing {

@@ -116,7 +116,7 @@ func TestUntold(t *testing.T) {
 	if n := strings.Count(page, "<summary>Rebalance "); n != 1000 {
 		t.Errorf("%d rebalances are told", n)
 	}
-	if !strings.Contains(page, "<p>3 more are in the lanes above and not told here;") {
+	if !strings.Contains(page, "<p>3 more appear only in the timeline.") {
 		t.Error("what is not told is not said")
 	}
 }

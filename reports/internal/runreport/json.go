@@ -69,6 +69,8 @@ type groupJSON struct {
 	Anomalies          []anomalyJSON                  `json:"anomalies"`
 	UnassignedMs       *jsonfmt.Millis                `json:"unassigned_partition_ms"`
 	StoppedMs          jsonfmt.Millis                 `json:"stopped_ms"`
+	DowntimeMs         *jsonfmt.Millis                `json:"downtime_partition_ms"`
+	HealthyEvictions   int                            `json:"healthy_evictions"`
 	Records            *recordsJSON                   `json:"records,omitempty"`
 	Routine            *routineJSON                   `json:"routine,omitempty"`
 	SettledMs          *jsonfmt.Millis                `json:"settled_ms"`
@@ -80,6 +82,7 @@ type recordsJSON struct {
 	MaxLag      int64          `json:"max_lag"`
 	MaxLagAtMs  jsonfmt.Millis `json:"max_lag_at_ms"`
 	Redelivered int            `json:"redelivered"`
+	LagGrowing  bool           `json:"lag_growing"`
 }
 
 type routineJSON struct {
@@ -224,9 +227,11 @@ func newGroupJSON(g *metrics.Group, a *runner.Advice) groupJSON {
 	}
 	if g.Assigned {
 		j.UnassignedMs = new(jsonfmt.Millis(g.Unassigned))
+		j.DowntimeMs = new(jsonfmt.Millis(g.Downtime))
 	}
+	j.HealthyEvictions = g.HealthyEvictions()
 	if r := g.Records; r != nil {
-		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered}
+		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered, r.Trend.Growth > 0}
 	}
 	if r := g.Routine; r != nil {
 		j.Routine = &routineJSON{r.Heartbeats, r.Commits, r.Polls}

@@ -16,15 +16,22 @@ import (
 // Text writes the report for people, at 80 columns.
 func Text(w io.Writer, r runner.Report, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
+	writeSummaries(&p, &r)
 	writeHeader(&p, &r)
 	for i := range r.Summary.Groups {
-		t := groupText{Page: &p, group: &r.Summary.Groups[i], advice: r.Advice}
+		t := groupText{Page: &p, group: &r.Summary.Groups[i]}
 		t.stuckAfter = metrics.Duration(r.Scenario.StuckAfter)
 		t.write()
 	}
 	writeExpectations(&p, r.Expectations)
 	p.List("Warnings", phrase.AllWarnings(&r))
-	p.List("Not modelled", r.NotModelled)
+	if o.All || r.Input == nil {
+		p.List("Not modelled", r.NotModelled)
+	} else {
+		p.List("Not modelled", r.Limits)
+		p.Blank()
+		p.Line("Use --verbose for full lists and all limits of the model.")
+	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
@@ -41,17 +48,6 @@ func writeNotes(p *textfmt.Page, r *runner.Report) {
 	s := &r.Scenario
 	writeAbout(p, s)
 	writeOptions(p, r.Thresholds, r.ShuffleTies)
-	when := " at " + phrase.Instant(r.At) + " of " + metrics.Duration(s.Duration) + ": "
-	switch r.Outcome {
-	case runner.Interrupted:
-		p.Para("", "", p.Bad("INTERRUPTED")+when+"what follows is true up to that instant.")
-	case runner.EventLimit:
-		p.Para("", "", p.Bad("EVENT LIMIT")+" reached"+when+
-			"something spins. What follows is true up to that instant.")
-	}
-	if r.Advice != nil && r.Advice.Interrupted {
-		p.Para("", "", p.Bad("INTERRUPTED")+" in the search for advice: the run is whole, the advice on stuck stays is not.")
-	}
 	writeReplicated(p, r)
 }
 
@@ -61,8 +57,8 @@ func writeAbout(p *textfmt.Page, s *runner.Scenario) {
 		p.Para("", "", textfmt.Clean(s.Description))
 	}
 	if n := len(s.Differences); n > 0 {
-		p.Para("", "", fmt.Sprintf("No recording proves the coordinator of Kafka %s: it is that of Kafka 4 but for %d differences from a written "+
-			"specification (listed by --format json).", textfmt.Clean(s.Kafka), n))
+		p.Para("", "", fmt.Sprintf("The Kafka %s coordinator is not validated against recordings. It is modelled as Kafka 4 with %d "+
+			"differences (listed by --format json).", textfmt.Clean(s.Kafka), n))
 	}
 }
 
@@ -72,7 +68,7 @@ func writeOptions(p *textfmt.Page, t metrics.Thresholds, ties uint64) {
 		p.Para("", "", text)
 	}
 	if ties != 0 {
-		p.Para("", "", fmt.Sprintf("What happens in one instant to different actors comes in the order of --shuffle-ties %d.", ties))
+		p.Para("", "", fmt.Sprintf("Simultaneous events are ordered by --shuffle-ties %d.", ties))
 	}
 }
 
@@ -82,14 +78,8 @@ func writeReplicated(p *textfmt.Page, r *runner.Report) {
 	if n == 0 {
 		return
 	}
-	p.Para("", "", fmt.Sprintf("The first of %d runs, seeds %d to %d, is shown; the expectations are judged in all of them. "+
-		"--seed shows another one, --replications an overview.", n, first, first+uint64(n-1)))
-	if r.Replicated.Cut() && r.Replicated.Ended > 0 {
-		p.Para("", "", p.Bad("INTERRUPTED")+fmt.Sprintf(" after %d of %d runs: the expectations are judged in these.", r.Replicated.Ended, n))
-	}
-	if spins := r.Replicated.Spins; spins != nil {
-		p.Para("", "", p.Bad("EVENT LIMIT")+fmt.Sprintf(" reached at %s with seed %d: something spins.", phrase.Instant(spins.At), spins.Seed))
-	}
+	p.Para("", "", fmt.Sprintf("This is the first of %d runs (seeds %d to %d). Expectations are evaluated in all of them. "+
+		"Use --seed for another run, or --replications for an overview.", n, first, first+uint64(n-1)))
 }
 
 func writeExpectations(p *textfmt.Page, all []runner.Expectation) {
@@ -97,8 +87,11 @@ func writeExpectations(p *textfmt.Page, all []runner.Expectation) {
 		return
 	}
 	p.Blank()
-	p.Para("", "", fmt.Sprintf("Expectations: %d of %d hold", len(all)-runner.CountFailed(all), len(all)))
+	p.Para("", "", "Expectations: "+expectationCounts(all))
 	for _, e := range all {
+		if e.Pass && !p.All {
+			continue
+		}
 		verdict := p.Good("ok") + "    "
 		if !e.Pass {
 			verdict = p.Bad("FAIL") + "  "
@@ -107,12 +100,19 @@ func writeExpectations(p *textfmt.Page, all []runner.Expectation) {
 	}
 }
 
+func expectationCounts(all []runner.Expectation) string {
+	failed := runner.CountFailed(all)
+	if failed == 0 {
+		return fmt.Sprintf("%d passed", len(all))
+	}
+	return fmt.Sprintf("%d passed, %d failed", len(all)-failed, failed)
+}
+
 // groupText writes what a report says about one group.
 type groupText struct {
 	*textfmt.Page
 	group      *metrics.Group
 	stuckAfter string
-	advice     *runner.Advice
 }
 
 func (t *groupText) write() {
@@ -139,15 +139,15 @@ func (t *groupText) verdict() string {
 	name := "Group " + textfmt.Short(g.Name)
 	switch {
 	case t.neverExisted():
-		return name + " never came to exist: " + neverWords(g)
+		return name + " was never created: " + neverWords(g)
 	case g.State == wire.NoGroup:
-		return name + " does not exist any more"
+		return name + " no longer exists"
 	case g.State == wire.Dead:
 		return name + " has no coordinator; its generation was " + phrase.Generation(g.Generation)
 	case g.State == wire.PreparingRebalance || g.State == wire.CompletingRebalance:
 		name += " is still in " + g.State.String()
 	default:
-		name += " is " + g.State.String()
+		name += " ends " + g.State.String()
 	}
 	text := name + " in generation " + phrase.Generation(g.Generation) + ", " + metrics.Plural(g.Members, "member")
 	if g.Leader.Member == "" {
@@ -163,7 +163,7 @@ func (t *groupText) rebalances() {
 		return
 	}
 	t.Para("  ", "    ", metrics.Plural(len(list), "rebalance")+", "+strconv.Itoa(t.group.Completed)+" completed"+phrase.FollowUpWords(list))
-	t.Para("    ", "    ", fmt.Sprintf("%-11s %-9s %s", "at", "took", "why, and whom it stopped"))
+	t.Para("    ", "    ", fmt.Sprintf("%-11s %-9s %s", "at", "took", "trigger and impact"))
 	rows := t.alikeRebalances()
 	size := func(i int) int { return len(rows[i]) }
 	t.Long(len(rows), "rebalance", size, func(i int) {
@@ -179,7 +179,7 @@ func (t *groupText) rebalance(r *metrics.Rebalance) {
 }
 
 func (t *groupText) times() {
-	t.Para("  ", "    ", fmt.Sprintf("%-21s %14s  %8s  %14s", "Time in state", "total", "share", "longest stay"))
+	t.Para("  ", "    ", fmt.Sprintf("%-21s %14s  %8s  %14s", "Time in state", "total", "share", "longest"))
 	for _, row := range timesOf(t.group) {
 		t.Para("    ", "    ", fmt.Sprintf("%-19s %14s  %8s  %14s", row.State, row.Total, row.Share, row.Longest))
 	}
@@ -199,8 +199,8 @@ func timesOf(g *metrics.Group) []textfmt.TimeRow {
 		case wire.Dead: // what Kafka shows of a group that nobody coordinates
 			name = "no coordinator"
 		}
-		share := strconv.FormatFloat(100*g.Share[s], 'f', 1, 64) + " %"
-		rows = append(rows, textfmt.TimeRow{State: name, Total: metrics.Brief(g.TimeIn[s]), Share: share, Longest: metrics.Brief(g.Longest[s])})
+		share := strconv.FormatFloat(100*g.Share[s], 'f', 1, 64) + "%"
+		rows = append(rows, textfmt.TimeRow{State: name, Total: textfmt.Duration(g.TimeIn[s]), Share: share, Longest: textfmt.Duration(g.Longest[s])})
 	}
 	return rows
 }
@@ -229,7 +229,7 @@ func anomaliesOf(g *metrics.Group, all bool) textfmt.Facts {
 			add(phrase.AnomaliesWords(row))
 		}
 		if shown < n {
-			add("... " + metrics.Plural(n-shown, "more line") + " of " + kind.String() + " left out ...")
+			add("... " + metrics.Plural(n-shown, "more line") + " of " + kind.String() + " omitted ...")
 		}
 		rows = rows[n:]
 	}

@@ -56,7 +56,7 @@ func (p *Page) Long(n int, noun string, size func(int) int, line func(int)) {
 		case p.All || n <= FirstLines+lastLines+1 || i < FirstLines || i >= n-lastLines:
 			line(i)
 		case i == FirstLines:
-			p.Para("    ", "    ", "... "+metrics.Plural(left, "more "+noun)+" left out ...")
+			p.Para("    ", "    ", "... "+metrics.Plural(left, "more "+noun)+" omitted ...")
 		}
 	}
 }

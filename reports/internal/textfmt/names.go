@@ -9,11 +9,11 @@ import (
 
 // ShellWord quotes a name for a shell where it needs that.
 func ShellWord(s string) string {
-	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./"
+	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./=,"
 	if strings.HasPrefix(s, "-") {
 		s = "./" + s // it would be taken for a flag
 	}
-	if s != "" && strings.Trim(s, safe) == "" {
+	if s != "" && s[0] != '=' && strings.Trim(s, safe) == "" {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"

@@ -26,12 +26,12 @@ const mostShown = 60
 // more stays than a chart can hold the longest are shown, and the title says so.
 func MermaidStates(w io.Writer, r runner.Report) error {
 	stays, all := longestStays(r.Timeline.Groups)
-	title := "States of the groups in " + mermaidText(textfmt.Short(r.Scenario.Name))
+	title := "Group states in " + mermaidText(textfmt.Short(r.Scenario.Name))
 	if len(stays) < all {
-		title += fmt.Sprintf(" (the longest %d of %d stays)", len(stays), all)
+		title += fmt.Sprintf(" (the longest %d of %d periods)", len(stays), all)
 	}
 	if all == 0 {
-		title += " (none came to exist)"
+		title += " (no group was created)"
 	}
 	title += phrase.CutShort(&r)
 	b := bufio.NewWriter(w)

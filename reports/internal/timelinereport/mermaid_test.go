@@ -43,7 +43,7 @@ func TestMermaidIsShort(t *testing.T) {
 	if n := strings.Count(text, "\n    ") - 3; n != mostShown+1 {
 		t.Errorf("%d messages and notes, want %d", n, mostShown+1)
 	}
-	if !strings.Contains(text, "Note over c: left out here: 89 × member added, 89 × starts, 177 × JoinGroup, 89 × MEMBER_ID_REQUIRED") {
+	if !strings.Contains(text, "Note over c: omitted: 89 × member added, 89 × starts, 177 × JoinGroup, 89 × MEMBER_ID_REQUIRED") {
 		t.Errorf("what was cut is not said:\n%s", text)
 	}
 	b.Reset()

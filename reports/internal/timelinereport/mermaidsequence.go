@@ -36,7 +36,7 @@ func MermaidRebalance(w io.Writer, r runner.Report, group string, n int) error {
 	}
 	for i, m := range shown {
 		if len(cut) > 0 && i == mostShown/2 {
-			fmt.Fprintf(b, "    Note over c: left out here: %s\n", tallied(cut))
+			fmt.Fprintf(b, "    Note over c: omitted: %s\n", tallied(cut))
 		}
 		text := phrase.Instant(m.at) + " " + m.text()
 		switch m.way {
@@ -188,13 +188,13 @@ func ofMember(m *message, e trace.Event) bool {
 	case trace.LeaveSent:
 		m.way, m.name, m.more = toCoordinator, "LeaveGroup", e.Text
 	case trace.PartitionsAssigned:
-		m.way, m.name, m.more = fromCoordinator, "SyncGroup is answered", metrics.Plural(len(e.Partitions), "partition")
+		m.way, m.name, m.more = fromCoordinator, "SyncGroup response", metrics.Plural(len(e.Partitions), "partition")
 	case trace.PartitionsRevoked:
 		m.name, m.more = "onPartitionsRevoked", metrics.Plural(len(e.Partitions), "partition")
 	case trace.PartitionsLost:
 		m.name, m.more = "onPartitionsLost", metrics.Plural(len(e.Partitions), "partition")
 	case trace.PollTimeout:
-		m.name, m.more = "max.poll.interval.ms ran out", metrics.Duration(e.For)
+		m.name, m.more = "max.poll.interval.ms expired", metrics.Duration(e.For)
 	case trace.ProcessStarted:
 		m.name = "starts"
 	case trace.ProcessExited:

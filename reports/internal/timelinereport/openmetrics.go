@@ -37,7 +37,7 @@ const repeated = 4 * time.Minute
 func OpenMetrics(w io.Writer, r runner.Report) error {
 	b := bufio.NewWriterSize(w, 1<<16)
 	o := exposition{b: b, end: r.At}
-	o.family("simulate_run", "info", "The run behind these numbers; time begins at 2026-01-01T00:00:00Z.")
+	o.family("simulate_run", "info", "The simulated run; time begins at 2026-01-01T00:00:00Z.")
 	o.sample("simulate_run_info", labelled("scenario", r.Scenario.Name, "seed", strconv.FormatUint(r.Scenario.Seed, 10),
 		"trace_digest", r.Digest, "outcome", r.Outcome.String()), "1", 0)
 	o.coordinator(r.Curves)
@@ -146,7 +146,7 @@ func (o *exposition) coordinator(all []metrics.Curves) {
 	o.levels(name, "", metrics.Counted(completed))
 
 	name = ofCoordinator + "group_completed_rebalance_rate"
-	o.family(name, "gauge", "The rate of classic group completed rebalances, a second.")
+	o.family(name, "gauge", "The rate of classic group completed rebalances per second.")
 	for _, rate := range metrics.Rates(completed, metrics.Scraped, o.end) {
 		o.sample(name, "", strconv.FormatFloat(rate.Value, 'f', -1, 64), rate.At)
 	}
@@ -161,27 +161,27 @@ var clientMetrics = []struct {
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Assigned }},
 	{"rebalance", "_total", "The total number of successful rebalance events of this consumer.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Rebalances.Total }},
-	{"rebalance_rate_per_hour", "", "The number of successful rebalance events of this consumer, an hour.",
+	{"rebalance_rate_per_hour", "", "The number of successful rebalance events of this consumer per hour.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Rebalances.Hourly() }},
 	{"rebalance_latency_avg", "", "The average time in milliseconds that this consumer took for a successful rebalance.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Rebalances.Mean }},
-	{"rebalance_latency_max", "", "The most milliseconds that this consumer took for a successful rebalance.",
+	{"rebalance_latency_max", "", "The maximum time in milliseconds that this consumer took for a successful rebalance.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Rebalances.Most }},
 	{"rebalance_latency", "_total", "The total number of milliseconds this consumer has spent in successful rebalances.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Rebalances.Sum }},
 	{"failed_rebalance", "_total", "The total number of failed rebalance events of this consumer.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Failed.Total }},
-	{"failed_rebalance_rate_per_hour", "", "The number of failed rebalance events of this consumer, an hour.",
+	{"failed_rebalance_rate_per_hour", "", "The number of failed rebalance events of this consumer per hour.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Failed.Hourly() }},
 	{"last_rebalance_seconds_ago", "", "The number of seconds since the last successful rebalance event, -1 before the first.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.SinceRebalance }},
 	{"heartbeat", "_total", "The total number of heartbeats.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Heartbeats.Total }},
-	{"heartbeat_rate", "", "The number of heartbeats, a second.",
+	{"heartbeat_rate", "", "The number of heartbeats per second.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Heartbeats.Rate }},
 	{"commit", "_total", "The total number of commit calls.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Commits.Total }},
-	{"commit_rate", "", "The number of commit calls, a second.",
+	{"commit_rate", "", "The number of commit calls per second.",
 		func(c *metrics.ClientCurves) []metrics.Reading { return c.Commits.Rate }},
 }
 
@@ -207,7 +207,7 @@ func (o *exposition) groups(all []metrics.Curves) {
 	}{
 		{"group_members", "Members of the group.", func(c *metrics.Curves) []metrics.Level { return c.Members }},
 		{"group_generation", "Generation of the group.", func(c *metrics.Curves) []metrics.Level { return c.Generation }},
-		{"unassigned_partitions", "Partitions that the group subscribes to and nobody holds.", func(c *metrics.Curves) []metrics.Level { return c.Unassigned }},
+		{"unassigned_partitions", "Subscribed partitions without an owner.", func(c *metrics.Curves) []metrics.Level { return c.Unassigned }},
 		{"lag_records", "Records that have arrived and that the group has not committed.", func(c *metrics.Curves) []metrics.Level { return c.Lag }},
 	} {
 		o.family(ofSimulate+m.name, "gauge", m.help)
@@ -215,9 +215,9 @@ func (o *exposition) groups(all []metrics.Curves) {
 			o.levels(ofSimulate+m.name, labelled("group", all[i].Group), m.curve(&all[i]))
 		}
 	}
-	o.reasons("group_rebalances", "reason", "Rebalances that began, by why.", all,
+	o.reasons("group_rebalances", "reason", "Rebalances started, by reason.", all,
 		func(c *metrics.Curves) map[trace.Reason][]metrics.Level { return c.Began })
-	o.reasons("group_evictions", "cause", "Members that the coordinator removed without a request, by why.", all,
+	o.reasons("group_evictions", "cause", "Members evicted by the coordinator, by cause.", all,
 		func(c *metrics.Curves) map[trace.Reason][]metrics.Level { return c.Evicted })
 }
 

@@ -22,8 +22,13 @@ import (
 // is load, the lag, each over time. Of many groups the first ones are drawn, and titles say so.
 func RunPlots(r runner.Report) []plotfmt.Plot {
 	unassigned := func(c *metrics.Curves) []metrics.Level { return stepped(c.Unassigned, r.At) }
-	lag := func(c *metrics.Curves) []metrics.Level { return c.Lag }
-	plots := []plotfmt.Plot{statePlot(&r), rebalancePlot(&r), levelPlot(&r, "unassigned", "Partitions without a consumer", "partitions", unassigned)}
+	lag := func(c *metrics.Curves) []metrics.Level {
+		if c.LagExtremes == nil { // curves that were built by hand
+			return c.Lag
+		}
+		return c.LagExtremes
+	}
+	plots := []plotfmt.Plot{statePlot(&r), rebalancePlot(&r), levelPlot(&r, "unassigned", "Unassigned partitions", "partitions", unassigned)}
 	if slices.ContainsFunc(r.Curves, func(c metrics.Curves) bool { return len(c.Lag) > 0 }) {
 		plots = append(plots, levelPlot(&r, "lag", "Lag", "records", lag))
 	}
@@ -108,7 +113,7 @@ func band(since, until, row float64, shade color.Color) plot.Plotter {
 
 // rebalancePlot draws a stem for each rebalance, at its begin, as high as it was long.
 func rebalancePlot(r *runner.Report) plotfmt.Plot {
-	p := overTime(r, "How long rebalances took", "seconds", namesOf(r.Summary.Groups, func(g *metrics.Group) string { return g.Name }))
+	p := overTime(r, "Rebalance duration", "seconds", namesOf(r.Summary.Groups, func(g *metrics.Group) string { return g.Name }))
 	p.Add(plotter.NewGrid())
 	var groups plotfmt.Key
 	for i := range r.Summary.Groups[:min(len(r.Summary.Groups), plotfmt.MostLines)] {

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/runner"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
+	"simulate/reports/internal/verdict"
 	"simulate/sim/clock"
 	"simulate/timeline"
 )
@@ -35,18 +36,20 @@ var stateWords = [timeline.NumStates]string{
 // fit beside each other, a line tells with each change of its state how many members do what.
 func TimelineText(w io.Writer, r runner.Report) error {
 	p := &textfmt.Page{}
+	verdict.WriteHeadlines(p, &r)
+	p.Blank()
 	p.Para("", "  ", fmt.Sprintf("Timeline of %s, seed %d, %s%s", textfmt.Short(r.Scenario.Name), r.Scenario.Seed, phrase.Instant(r.At), phrase.CutShort(&r)))
 	for i := range r.Timeline.Groups {
 		g := &r.Timeline.Groups[i]
 		p.Blank()
 		p.Para("Group ", "  ", textfmt.Short(g.Name))
 		if len(g.Members) > mostMembers {
-			p.Para("  ", "  ", fmt.Sprintf("its %d members are counted by what they do, at each change of its state", len(g.Members)))
+			p.Para("  ", "  ", fmt.Sprintf("%d members, counted by activity at each change of the group's state", len(g.Members)))
 			writeFolded(p, g)
 			continue
 		}
-		p.Para("  ", "  ", "a number: consumes so many partitions; join: waits for JoinGroup and SyncGroup; call: in a rebalance callback; "+
-			"busy: in a long batch; hang: does not poll; froz: paused; cut: unreachable; idle: holds nothing; -: does not run; .: as before")
+		p.Para("  ", "  ", "number: partitions consumed; join: waiting for assignment; call: in a rebalance callback; "+
+			"busy: in a long batch; hang: not polling; froz: paused; cut: unreachable; idle: no partitions; -: not running; .: unchanged")
 		for k, m := range g.Members {
 			p.Para("  ", "    ", fmt.Sprintf("column %d: %s", k+1, textfmt.Short(m.Who)))
 		}
@@ -115,7 +118,7 @@ func writeFolded(p *textfmt.Page, g *timeline.Group) {
 		var words []string
 		for s, n := range count {
 			if n > 0 {
-				words = append(words, fmt.Sprintf("%d %v", n, timeline.State(s)))
+				words = append(words, fmt.Sprintf("%d %v", n, timeline.State(s).Label()))
 			}
 		}
 		first := cell(phrase.Instant(at), timeColumn) + stateCell(state)

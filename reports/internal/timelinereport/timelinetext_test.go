@@ -33,7 +33,7 @@ func TestTimelineTextIsNarrow(t *testing.T) {
 				t.Errorf("%s: %q", run.Name, line)
 			}
 		}
-		if run == crowd && !strings.Contains(b.String(), "Completing 1    1000 parked") {
+		if run == crowd && !strings.Contains(b.String(), "Completing 1    1000 waiting for assignment") {
 			t.Errorf("members are not counted:\n%s", b.String())
 		}
 	}

@@ -309,7 +309,7 @@
 			const segments = decoded(row.lane);
 			const [since, until, state, held] = segments[at(segments, this.instant(e))];
 			const holds = isNaN(this.start) ? `, holds ${held}` : "";
-			row.title = `${data.states[state]}${holds}, from ${this.when(since)} to ${this.when(until)}`;
+			row.title = `${data.states[state].replace("parked", "waiting for assignment")}${holds}, from ${this.when(since)} to ${this.when(until)}`;
 		}
 	}
 

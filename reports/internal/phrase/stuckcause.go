@@ -1,0 +1,68 @@
+package phrase
+
+import (
+	"strings"
+	"time"
+
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/clock"
+	"simulate/sim/metrics"
+	"simulate/sim/trace"
+)
+
+// StuckCause summarizes a stuck rebalance in rounded times: the link that blocked it longest, what that did, and what
+// ended the wait. The link is zero and the activity empty if the trace does not say.
+func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) {
+	ending = "The group waited until " + FreedWords(s) + " at " + textfmt.Duration(s.Until.SinceStart()) + "."
+	if s.Open {
+		ending = "The group is still waiting; " + deadlineWords(s) + "."
+	}
+	turn := longestTurn(s)
+	if turn == nil {
+		return blocker, "", ending
+	}
+	blocker = turn.Chain[0]
+	for _, l := range turn.Chain {
+		if l.Member == s.Freed.Member {
+			blocker = l
+		}
+	}
+	rounded := blocker
+	rounded.Since, rounded.Until = toSecond(blocker.Since), toSecond(blocker.Until)
+	t := teller{stay: s, blocked: turn}
+	if activity = t.doing(&rounded); activity == "" {
+		activity = "the group " + t.waiting(turn.Chain)
+	}
+	if busy(&blocker) {
+		activity += " but kept heartbeating"
+	}
+	if !strings.HasPrefix(activity, NameOf(blocker.Who, blocker.Member)) { // names keep their case
+		activity = strings.ToUpper(activity[:1]) + activity[1:]
+	}
+	return blocker, activity + ".", ending
+}
+
+func longestTurn(s *metrics.Stuck) *metrics.Blocked {
+	var longest *metrics.Blocked
+	var length time.Duration
+	since := s.Since // the first turn is recorded only once the wait counts as stuck
+	turns := TurnsOf(s)
+	for i, turn := range turns {
+		until := s.Until
+		if i+1 < len(turns) {
+			until = turns[i+1].At
+		}
+		if len(turn.Chain) > 0 && until.Sub(since) > length {
+			longest, length = turn, until.Sub(since)
+		}
+		since = until
+	}
+	return longest
+}
+
+func toSecond(t clock.Time) clock.Time {
+	if t == clock.Never {
+		return t
+	}
+	return clock.At(t.SinceStart().Round(time.Second))
+}

@@ -1,0 +1,95 @@
+package runreport
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"simulate/diff"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+)
+
+// totals are the key figures of a run, over all its groups.
+type totals struct {
+	downtime, longest                    time.Duration
+	rebalances, stuck, evicted, failures int
+	lag                                  int64
+	unformed                             bool // some group has no downtime to measure
+}
+
+func totalsOf(s *metrics.Summary) totals {
+	var t totals
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		t.downtime += g.Downtime
+		t.rebalances += len(g.Rebalances)
+		t.stuck += len(g.Stuck)
+		t.evicted += g.HealthyEvictions()
+		t.failures += len(g.Failures)
+		t.unformed = t.unformed || !g.Assigned
+		for n := range g.Rebalances {
+			t.longest = max(t.longest, g.Rebalances[n].For())
+		}
+		if g.Records != nil {
+			t.lag += g.Records.Lag
+		}
+	}
+	return t
+}
+
+// diffHeadline compares the downtime of two runs, and names the harm that moves the other way.
+func diffHeadline(r *diff.Result, a, b totals) string {
+	switch {
+	case r.A.Summary.To != r.B.Summary.To:
+		return "the runs differ in length, so their totals are not comparable"
+	case a.unformed || b.unformed:
+		return "a group never formed, so downtime is not comparable"
+	}
+	text := "B has about the same downtime as A"
+	switch change := b.downtime - a.downtime; {
+	case change.Abs() <= max(6*time.Second, a.downtime/20):
+	case change < 0:
+		text = fmt.Sprintf("B has %d%% less downtime than A", int(-100*change.Seconds()/a.downtime.Seconds()))
+	default:
+		return "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A"
+	}
+	switch {
+	case b.failures > a.failures:
+		text += ", but more fatal errors"
+	case b.evicted > a.evicted:
+		text += ", but evicts more healthy consumers"
+	case b.stuck > a.stuck:
+		text += ", but is stuck more often"
+	case b.lag > 2*a.lag:
+		text += ", but more lag at the end"
+	}
+	return text
+}
+
+// writeDiffSummary writes the verdict of a comparison and the key figures of both runs.
+func writeDiffSummary(p *textfmt.Page, r *diff.Result) {
+	if r.Same() {
+		p.Para("", "", p.Good("IDENTICAL")+": A and B have the same events and metrics")
+		return
+	}
+	a, b := totalsOf(&r.A.Summary), totalsOf(&r.B.Summary)
+	p.Para("", "  ", "DIFFERENT: "+diffHeadline(r, a, b))
+	p.Blank()
+	t := textfmt.Table{Head: []string{"One run each", "A", "B"}, Align: "l"}
+	row := func(name string, value func(totals) string) {
+		if inA, inB := value(a), value(b); inA != "0" || inB != "0" {
+			t.Rows = append(t.Rows, []string{name, inA, inB})
+		}
+	}
+	if !a.unformed && !b.unformed {
+		row("Downtime (partition-minutes)", func(t totals) string { return textfmt.PartitionMinutes(t.downtime) })
+	}
+	row("Rebalances", func(t totals) string { return strconv.Itoa(t.rebalances) })
+	row("Longest rebalance", func(t totals) string { return textfmt.Duration(t.longest) })
+	row("Times stuck", func(t totals) string { return strconv.Itoa(t.stuck) })
+	row("Healthy consumers evicted", func(t totals) string { return strconv.Itoa(t.evicted) })
+	row("Fatal consumer errors", func(t totals) string { return strconv.Itoa(t.failures) })
+	row("Lag at the end (records)", func(t totals) string { return textfmt.Count(t.lag) })
+	p.Table(t)
+}

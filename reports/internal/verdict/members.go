@@ -1,0 +1,185 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"simulate/reports/internal/phrase"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+	"simulate/sim/trace"
+	"simulate/sim/wire"
+)
+
+// manyErrors is how many errors that the application survives are a serious finding.
+const manyErrors = 10
+
+func (g *group) neverFormed() *Finding {
+	if g.Assigned || len(g.Stuck) > 0 || g.Visited[wire.Stable] {
+		return nil
+	}
+	f := &Finding{
+		Level: Bad, Title: "GROUP NEVER FORMED", Summary: g.name + " consumed nothing",
+		Cause: []string{"No JoinGroup request reached the coordinator."},
+		Fix:   "Check that the consumers start within the scenario's duration, can reach the broker and subscribe to a topic that exists.",
+	}
+	if len(g.Transitions) > 0 {
+		f.Cause = []string{"No join phase completed before the run ended."}
+	}
+	if failure := cmp.Or(g.failed(), g.threw()); failure != nil {
+		f.Cause, f.Fix = failure.Cause, failure.Fix
+	}
+	return f
+}
+
+func (g *group) failed() *Finding {
+	return g.errors(g.Failures, Bad, "CONSUMER FAILED", "fatal consumer error", "The application exited.")
+}
+
+func (g *group) threw() *Finding {
+	level := Warn
+	if len(g.Thrown) >= manyErrors {
+		level = Bad
+	}
+	return g.errors(g.Thrown, level, "CONSUMER ERRORS", "consumer error", "The application continued.")
+}
+
+func (g *group) errors(list []metrics.Failure, level Level, title, noun, result string) *Finding {
+	if len(list) == 0 {
+		return nil
+	}
+	first, count := &list[0], metrics.Plural(len(list), noun)
+	return &Finding{
+		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count, Fix: fixError(first),
+		Cause: []string{textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
+	}
+}
+
+// timedOut returns the members that a timeout removed, in order of time. A poll timeout has the Cause trace.Left.
+func (g *group) timedOut(healthy bool) []metrics.Eviction {
+	list := slices.Clone(g.Evictions)
+	for _, l := range g.Leaves {
+		if l.PollTimeout {
+			list = append(list, metrics.Eviction{
+				At: l.At, Member: l.Member, Who: l.Who, Cause: trace.Left, Alive: true, Healthy: l.Healthy, Busy: l.Busy, PollLimit: l.PollLimit,
+			})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b metrics.Eviction) int { return cmp.Compare(a.At, b.At) })
+	return slices.DeleteFunc(list, func(e metrics.Eviction) bool { return e.Healthy != healthy })
+}
+
+func (g *group) healthyEvicted() *Finding {
+	list := g.timedOut(true)
+	if len(list) == 0 {
+		return nil
+	}
+	f := g.removal(typical(list))
+	f.Title, f.Brief = "HEALTHY CONSUMER EVICTED", metrics.Plural(len(list), "eviction")+" of a healthy consumer"
+	f.Summary = g.name + " had " + metrics.Plural(len(list), "eviction")
+	return f
+}
+
+func (g *group) lost() *Finding {
+	list := g.timedOut(false)
+	if len(list) == 0 {
+		return nil
+	}
+	f := g.removal(typical(list))
+	f.Title, f.Brief = "CONSUMER LOST", metrics.Plural(len(list), "unresponsive member")+" timed out"
+	f.Summary = metrics.Plural(len(list), "unresponsive member") + " of " + g.name + " timed out"
+	return f
+}
+
+// pollLoop reports poll timeouts that feed the backlog that causes them.
+func (g *group) pollLoop() *Finding {
+	list := slices.DeleteFunc(g.timedOut(true), func(e metrics.Eviction) bool { return e.Cause != trace.Left })
+	if len(list) == 0 || !slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == metrics.ViciousCircle }) {
+		return nil
+	}
+	f := g.removal(typical(list))
+	f.Title, f.Brief, f.Tunable = "REBALANCE LOOP", "poll timeout loop", false
+	f.Summary = "consumers of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(len(list))
+	f.Cause = append(f.Cause, "The backlog did not shrink between the timeouts.")
+	return f
+}
+
+// typical returns the first removal of the most frequent kind.
+func typical(list []metrics.Eviction) *metrics.Eviction {
+	type kind struct {
+		cause trace.Reason
+		busy  trace.Kind
+		verb  string
+	}
+	of := func(e metrics.Eviction) kind { return kind{e.Cause, e.Busy.Kind, e.Event.Verb} }
+	count := map[kind]int{}
+	for _, e := range list {
+		count[of(e)]++
+	}
+	return new(slices.MaxFunc(list, func(a, b metrics.Eviction) int { return cmp.Compare(count[of(a)], count[of(b)]) }))
+}
+
+// removal explains why a member timed out.
+func (g *group) removal(e *metrics.Eviction) *Finding {
+	activity, fix := g.activity(e)
+	return &Finding{Level: Bad, Cause: []string{phrase.NameOf(e.Who, e.Member) + " " + activity + ".", expiry(e)}, Fix: fix, Tunable: true}
+}
+
+var busyWords = map[trace.Kind]string{
+	trace.StallBegan: "stopped polling", trace.ProcessingBegan: "processed one batch", trace.CallbackBegan: "was in a rebalance callback",
+}
+
+// activity says what the member did instead of responding, and what to do about it.
+func (g *group) activity(e *metrics.Eviction) (words, fix string) {
+	verb, span := scenario.Verb(e.Event.Verb), " from "+at(e.Event.At)
+	if e.Event.For > 0 {
+		span = " for " + textfmt.Duration(e.Event.For) + span
+	}
+	switch {
+	case e.Cause == trace.NewMemberExpired:
+		return "waited for a rebalance that another member blocked", fixUnknown
+	case verb == scenario.Pause || verb == scenario.FreezeInAssign:
+		return "was paused" + span, fixSilence(e.Healthy, fixPauses)
+	case verb == scenario.Drop || verb == scenario.Delay:
+		return "could not reach the coordinator" + span, fixSilence(e.Healthy, "Fix the network fault.")
+	case !e.Alive && slices.Contains(exits, verb):
+		return "exited without leaving the group (" + exitWords(e.Event) + ")", g.fixExit(e.Event)
+	case e.Busy.Kind != trace.NoKind:
+		silent := e.Cause == trace.SessionExpired && e.PollLimit == 0
+		return busyWords[e.Busy.Kind] + " for " + textfmt.Duration(e.Busy.For) + " from " + at(e.Busy.Since), g.fixBusy(e.Busy.Kind, silent)
+	case e.Cause == trace.Left || e.PollLimit > 0:
+		return "did not poll in time", g.fixBusy(trace.StallBegan, false)
+	case e.Loaded:
+		return "sent no heartbeat to the coordinator that loaded the group at " + at(e.Heard), fixUnknown
+	case verb != "":
+		return "stopped responding after " + eventWords(e.Event), fixUnknown
+	}
+	return "last contacted the coordinator at " + at(e.Heard), fixUnknown
+}
+
+func exitWords(e metrics.Happening) string {
+	text := textfmt.Clean(e.Verb) + " at " + at(e.At)
+	if e.By != "" {
+		text = textfmt.Short(e.By) + ": " + text
+	}
+	return text
+}
+
+// expiry names the timeout that removed the member.
+func expiry(e *metrics.Eviction) string {
+	poll := "max.poll.interval.ms"
+	if e.PollLimit > 0 {
+		poll += " (" + metrics.Brief(e.PollLimit) + ")"
+	}
+	evicted := "The coordinator evicted it at " + at(e.At)
+	switch {
+	case e.Cause == trace.Left:
+		return "It left the group at " + at(e.At) + " when " + poll + " expired."
+	case e.Cause != trace.SessionExpired:
+		return evicted + " (" + phrase.CauseNoun(e.Cause) + ")."
+	case e.PollLimit > 0:
+		return "Its heartbeats stopped when " + poll + " expired. " + evicted + "."
+	}
+	return evicted + " when session.timeout.ms (" + metrics.Brief(e.At.Sub(e.Heard)) + ") expired."
+}
