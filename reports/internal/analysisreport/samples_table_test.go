@@ -25,7 +25,7 @@ var sampleTexts = []saidOf{
 	}},
 	{"08-", []string{"1>2 0s ? 0s", "lost 1 member", "the log shipper's timestamps are +5h30m from the records' own"}},
 	{"10-", []string{
-		"311127280 1ms 1ms 2ms 3ms connect-1-71149d8d joined again", "311127281 1ms ? 1ms+", "twice, every 5ms", "would be 18.0 days",
+		"311127280 1ms 1ms 2ms 3ms connect-1-71149d8d rejoined", "311127281 1ms ? 1ms+", "twice, every 5ms", "would be 18.0 days",
 	}},
 	{"11-", []string{
 		"2>3 3s ? 13.002s", "waited 3s for group.initial.rebalance.delay.ms", "10.001s after the join phase ended",
@@ -93,7 +93,7 @@ var sampleTexts = []saidOf{
 	{"46-", []string{"8 ? ? ? 5.781s", "8>9 145ms ? 145ms+ - client reason: config state does not match the assignment", "generation 8, generation 9 in 145ms"}},
 	{"47-", []string{"(max.poll.interval.ms 6000 ms), 1.185s after its last heartbeat", "generation 22", "at 14:20:34.520"}},
 	{"49-", []string{"15:56:35.171 ?", "1 join: failed after 0s (MEMBER_ID_REQUIRED)"}},
-	{"50-", []string{"19:31:50.528 102>?", "partitions: all 3 revoked (eager)", "not over at the end"}},
+	{"50-", []string{"19:31:50.528 102>?", "partitions: all 3 revoked (eager)", "unfinished at the end"}},
 	{"52-", []string{
 		"1 join: failed after 1ms (NOT_COORDINATOR)", "joined with topic metadata that was 3m37.189s old",
 	}},
