@@ -28,7 +28,7 @@ var pending = []string{
 
 	"logs.md",
 
-	"scenarios.md", "incidents.md", "studies.md",
+	"incidents.md", "studies.md",
 }
 
 var (

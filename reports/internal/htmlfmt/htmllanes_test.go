@@ -83,7 +83,7 @@ func contrast(a, b string) float64 {
 func luminance(colour string) float64 {
 	var r, g, b uint8
 	if n, _ := fmt.Sscanf(colour, "#%02x%02x%02x", &r, &g, &b); n != 3 {
-		fmt.Sscanf(colour, "#%1x%1x%1x", &r, &g, &b)
+		_, _ = fmt.Sscanf(colour, "#%1x%1x%1x", &r, &g, &b)
 		r, g, b = 17*r, 17*g, 17*b
 	}
 	linear := func(c uint8) float64 {

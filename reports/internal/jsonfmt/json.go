@@ -45,24 +45,24 @@ func EncodeEach[T, J any](w io.Writer, v any, key string, items []T, newItem fun
 	open := []byte("\n  \"" + key + "\": [")
 	before, after, _ := bytes.Cut(text, append(open, ']'))
 	out := bufio.NewWriter(w) // which keeps the first error
-	out.Write(before)
-	out.Write(open)
+	_, _ = out.Write(before)
+	_, _ = out.Write(open)
 	for i := range items {
 		item, err := encoded(newItem(&items[i]), "    ")
 		if err != nil {
 			return err
 		}
 		if i > 0 {
-			out.WriteByte(',')
+			_ = out.WriteByte(',')
 		}
-		out.WriteString("\n    ")
-		out.Write(bytes.TrimSuffix(item, []byte("\n")))
+		_, _ = out.WriteString("\n    ")
+		_, _ = out.Write(bytes.TrimSuffix(item, []byte("\n")))
 	}
 	if len(items) > 0 {
-		out.WriteString("\n  ")
+		_, _ = out.WriteString("\n  ")
 	}
-	out.WriteByte(']')
-	out.Write(after)
+	_ = out.WriteByte(']')
+	_, _ = out.Write(after)
 	return out.Flush()
 }
 
