@@ -37,12 +37,15 @@ type recordKey struct {
 	group    string
 	isOffset bool
 	offset   wire.TopicPartition
+	consumer coordinator.ConsumerRecord // without its value
 }
 
 func keyOf(r coordinator.Record) recordKey {
 	switch r := r.(type) {
 	case coordinator.GroupMetadataRecord:
 		return recordKey{group: r.Group}
+	case *coordinator.ConsumerRecord:
+		return recordKey{group: r.Group, consumer: coordinator.ConsumerRecord{Type: r.Type, Key: r.Key}}
 	case *coordinator.OffsetCommitRecord:
 		return recordKey{group: r.Group, isOffset: true, offset: r.TopicPartition}
 	}

@@ -39,6 +39,9 @@ func logged(level, logger, format string, args []any) []LogLine {
 // The texts are those of Apache Kafka 4.4.0, its slips included (a missing blank, two full stops). Kafka:
 // GroupMetadataManager, ClassicGroup.
 func LogLines(e trace.Event) []LogLine {
+	if e.ConsumerGroup || e.Kind == trace.GroupConverted {
+		return consumerLines(e)
+	}
 	switch e.Kind {
 	case trace.GroupCreated:
 		if e.Text == wire.OffsetCommit.String() {
@@ -103,6 +106,8 @@ func becameLine(e trace.Event) []LogLine {
 // logReason is what Kafka calls the reason of a rebalance. It hangs on the state that was left, too.
 func logReason(e trace.Event) string {
 	switch e.Reason {
+	case trace.Downgraded:
+		return downgradeReason(e)
 	case trace.MemberJoined:
 		return fmt.Sprintf("Adding new member %s with group instance id %s; %s",
 			e.Member, orNull(e.Instance), clientReason(e))

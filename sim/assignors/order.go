@@ -4,37 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
 
 	"simulate/sim/wire"
 )
 
-// compareJava orders strings as java.lang.String.compareTo does, by UTF-16 code units. It differs from
-// Go's order only beyond U+FFFF, whose surrogates sort before U+E000.
-func compareJava[S ~string](a, b S) int {
-	for len(a) > 0 && len(b) > 0 {
-		ra, na := utf8.DecodeRuneInString(string(a))
-		rb, nb := utf8.DecodeRuneInString(string(b))
-		if ra != rb {
-			if first := cmp.Compare(firstUnit(ra), firstUnit(rb)); first != 0 {
-				return first
-			}
-			return cmp.Compare(ra, rb)
-		}
-		a, b = a[na:], b[nb:]
-	}
-	return strings.Compare(string(a), string(b))
-}
-
-// firstUnit returns the first UTF-16 code unit of r.
-func firstUnit(r rune) rune {
-	if high, _ := utf16.EncodeRune(r); high != utf8.RuneError {
-		return high
-	}
-	return r
-}
+func compareJava[S ~string](a, b S) int { return wire.CompareStrings(a, b) }
 
 func compareByTopic(a, b wire.TopicPartition) int {
 	return cmp.Or(compareJava(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))

@@ -10,7 +10,7 @@ import (
 )
 
 // EncodeStickyUserData returns what a member with the sticky assignor puts into its subscription: the
-// assignment that it was given last, and in which generation (not negative). Before its first one it
+// assignment that it was given last, and in which generation. Before its first one it
 // sends null.
 // Kafka: StickyAssignor.serializeTopicPartitionAssignment.
 func EncodeStickyUserData(last []wire.TopicPartition, generation wire.Generation) []byte {
@@ -24,6 +24,9 @@ func EncodeStickyUserData(last []wire.TopicPartition, generation wire.Generation
 		}
 		topic := &m.CurrentAssignment[n-1]
 		topic.Partitions = append(topic.Partitions, tp.Partition)
+	}
+	if generation == wire.NoGeneration { // kmsg would write version 0, which has no generation
+		return binary.BigEndian.AppendUint32(m.AppendTo(nil), uint32(generation))
 	}
 	return m.AppendTo(nil)
 }

@@ -3,6 +3,8 @@ package coordinator
 import (
 	"math"
 	"time"
+
+	"simulate/sim/internal/consumergroup"
 )
 
 // Config holds the broker's settings that the coordinator reads.
@@ -22,6 +24,8 @@ type Config struct {
 
 	MaxMessageBytes  int   // max.message.bytes of the offsets topic, default 1048588; only for log lines
 	OffsetsPartition int32 // which partition of the offsets topic the shard is; only for log lines
+
+	Consumer ConsumerConfig // for groups of the consumer protocol (KIP-848)
 }
 
 // Defaults returns Kafka's defaults.
@@ -40,5 +44,7 @@ func Defaults() Config {
 		RetentionCheckInterval: 10 * time.Minute,
 
 		MaxMessageBytes: 1<<20 + 12,
+
+		Consumer: consumergroup.Defaults(),
 	}
 }

@@ -7,12 +7,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/wire"
 )
 
 // ErrOtherRecord says that a record of the offsets topic belongs to a newer kind of group. Kafka's
 // coordinator skips what it does not know.
-var ErrOtherRecord = errors.New("coordinator: the record is not a classic group or offset record")
+var ErrOtherRecord = errors.New("coordinator: the record is not about a classic group, a consumer group or an offset")
 
 // Decode returns the record with these bytes; a nil value is a tombstone. It reads every version that a
 // broker has ever written. The error is ErrOtherRecord, or says what is malformed, which fails a load. The
@@ -29,8 +30,15 @@ func Decode(key, value []byte) (Record, error) {
 	case groupKeyVersion:
 		return decodeGroup(key, value)
 	default:
-		return nil, ErrOtherRecord
+		if !consumergroup.RecordType(version).Known() {
+			return nil, ErrOtherRecord
+		}
 	}
+	r, err := consumergroup.Decode(key, value)
+	if err != nil {
+		return nil, fmt.Errorf("coordinator: %w", err)
+	}
+	return (*ConsumerRecord)(r), nil
 }
 
 // DecodeMarker returns the marker with the key of a control record, for the producer of its batch.

@@ -132,7 +132,7 @@ func (s *Shard) removeGroup(g *group, why trace.Reason) {
 		s.killGroup(g, why)
 		return
 	}
-	s.append(GroupMetadataRecord{Group: g.id, Tombstone: true})
+	s.appendGroupTombstones(g)
 	s.groups.remove(g.id)
 	g.vanish(why, wire.None)
 }

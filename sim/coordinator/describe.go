@@ -16,10 +16,13 @@ func (s *Shard) describeGroups(r *wire.Request, body *wire.DescribeGroupsRequest
 	response := &wire.DescribeGroupsResponse{}
 	for _, id := range body.Groups {
 		described := wire.DescribedGroup{Group: id, State: wire.Dead}
-		if g, ok := s.groups.committed(id); ok {
+		if g, ok := s.groups.committed(id); ok && g.consumer == nil {
 			described = g.describe()
 		} else if r.Version >= 6 {
 			described.Err, described.Message = wire.GroupIDNotFound, fmt.Sprintf("Group %s not found.", id)
+			if ok {
+				described.Message = fmt.Sprintf("Group %s is not a classic group.", id)
+			}
 		}
 		response.Groups = append(response.Groups, described)
 	}
@@ -60,11 +63,13 @@ func (s *Shard) listGroups(r *wire.Request, body *wire.ListGroupsRequest) {
 
 func (s *Shard) list(body *wire.ListGroupsRequest) *wire.ListGroupsResponse {
 	response := &wire.ListGroupsResponse{}
-	if typeListed(body.Types) {
-		for id, g := range s.groups.sorted(false) {
-			if s.stateListed(body.States, g.state) {
-				response.Groups = append(response.Groups, wire.ListedGroup{Group: id, ProtocolType: g.protocolType, State: g.state})
-			}
+	for id, g := range s.groups.sorted(false) {
+		listed, groupType := wire.ListedGroup{Group: id, ProtocolType: g.protocolType, State: g.state}, wire.ClassicProtocol
+		if g.consumer != nil {
+			listed.Consumer, listed.State, groupType = true, g.consumer.Committed().State(), wire.ConsumerProtocol
+		}
+		if typeListed(body.Types, groupType) && s.stateListed(body.States, listed.State) {
+			response.Groups = append(response.Groups, listed)
 		}
 	}
 	return response
@@ -80,6 +85,6 @@ func (s *Shard) stateListed(filter []string, state wire.GroupState) bool {
 }
 
 // typeListed takes a name as it is, unlike stateListed: blanks around it count.
-func typeListed(filter []string) bool {
-	return len(filter) == 0 || slices.ContainsFunc(filter, func(name string) bool { return strings.EqualFold(name, "classic") })
+func typeListed(filter []string, groupType string) bool {
+	return len(filter) == 0 || slices.ContainsFunc(filter, func(name string) bool { return strings.EqualFold(name, groupType) })
 }

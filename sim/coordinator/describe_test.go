@@ -14,7 +14,7 @@ func TestFilters(t *testing.T) {
 	if (&Shard{old: switchesOf("3")}).stateListed([]string{" preparingrebalance "}, wire.PreparingRebalance) {
 		t.Error("blanks around a state do not count in Kafka 3 (VD-15)")
 	}
-	if typeListed([]string{" classic"}) || !typeListed([]string{"consumer", "Classic"}) {
+	if typeListed([]string{" classic"}, "classic") || !typeListed([]string{"consumer", "Classic"}, "classic") {
 		t.Error("blanks around a type do not count, or its case does")
 	}
 }

@@ -1,4 +1,4 @@
-// Package coordinator is Kafka's classic group coordinator: the shard of one partition of the offsets
+// Package coordinator is Kafka's group coordinator: the shard of one partition of the offsets
 // topic, as a value that takes inputs and answers with effects. It agrees with Apache Kafka 4.4.0 event
 // for event; package conformance replays recordings of it.
 //
@@ -8,11 +8,13 @@
 // members; the append pipeline with replies that wait behind writes, write time-outs, and what a refused
 // append undoes and what it does not; loading, resigning, and leader epochs (Term); the bytes of records.
 // Config.Kafka = "3" switches to the older coordinator (Switches), which is not recorded.
-// Not modelled: metrics; groups of newer types; the moments between the states of a log that grows while it
+// Consumer groups (KIP-848) run in package consumergroup, in the same pipeline: ConsumerGroupHeartbeat 0-1,
+// ConsumerGroupDescribe and online migration. They need SetTopics.
+// Not modelled: metrics; share and streams groups; the moments between the states of a log that grows while it
 // is read; what the broker checks before the coordinator (authorization, unknown topics, the protocol name
 // that SyncGroup 5 must carry). The state Dead belongs to a shard that resigned, so no request sees it.
 //
-// A group moves between four states:
+// A classic group moves between four states:
 //
 //	Empty                no members; the first one begins a rebalance, which waits for the initial
 //	                     delay, extended while members keep coming

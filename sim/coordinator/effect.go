@@ -36,9 +36,16 @@ const (
 	SyncTimer                       // Kafka's sync-<group>: members that joined must sync
 	WriteTimer                      // offsets.commit.timeout.ms of an event that waits for the log
 	RetentionTimer                  // Kafka's expire-group-metadata: looks for offsets and groups that nobody needs
+
+	// The timers of a member of a consumer group, in the order of consumergroup.TimerKind.
+
+	ConsumerSessionTimer // Kafka's session-timeout-<group>-<member>
+	RevocationTimer      // Kafka's rebalance-timeout-<group>-<member>
+	MemberJoinTimer      // Kafka's join-<group>-<member>: a classic member must rejoin
+	MemberSyncTimer      // Kafka's sync-<group>-<member>: a classic member must sync
 )
 
-var timerKinds = [...]string{"session", "join", "sync", "write", "retention"}
+var timerKinds = [...]string{"session", "join", "sync", "write", "retention", "consumer-session", "revocation", "member-join", "member-sync"}
 
 func (k TimerKind) String() string { return timerKinds[k] }
 

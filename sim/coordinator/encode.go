@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"simulate/sim/internal/consumergroup"
 )
 
 // The versions in which Kafka 4.4.0 writes records.
@@ -25,6 +27,8 @@ func Encode(r Record) (key, value []byte) {
 		return r.key(), r.value()
 	case *OffsetCommitRecord:
 		return r.key(), r.value()
+	case *ConsumerRecord:
+		return (*consumergroup.Record)(r).Encode()
 	case TransactionMarker:
 		return r.control()
 	}

@@ -8,6 +8,11 @@ import "simulate/sim/wire"
 // Kafka: OffsetMetadataManager.fetchOffsets and fetchAllOffsets.
 func (s *Shard) fetchOffsets(r *wire.Request, body *wire.OffsetFetchRequest) {
 	response := wire.Response{Ticket: r.Ticket, API: wire.OffsetFetch}
+	if response.Err = s.fenceFetch(r, body.RequireStable); response.Err != wire.None {
+		response.Body = &wire.OffsetFetchResponse{}
+		s.reply(response)
+		return
+	}
 	if !body.RequireStable || s.old[PlainCommitUnstable] {
 		read := s.committedOffset
 		if body.RequireStable {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -12,6 +13,8 @@ import (
 type group struct {
 	shard *Shard
 	id    string
+
+	consumer *consumergroup.Group // set if this is only the entry of a consumer group: see consumerEntry
 
 	state, prev wire.GroupState // prev is Dead until the first transition
 	since       clock.Time      // of the last transition, or of the creation
@@ -88,7 +91,7 @@ func (g *group) record(e trace.Event) {
 
 // mention is record for what Kafka logs of a group even when it is gone.
 func (g *group) mention(e trace.Event) {
-	e.At, e.Group = g.shard.now, g.id
+	e.At, e.Group, e.ConsumerGroup = g.shard.now, g.id, g.consumer != nil
 	g.shard.sink.Record(e)
 }
 

@@ -45,6 +45,10 @@ func (s *Shard) joinGroup(r *wire.Request, body *wire.JoinGroupRequest) {
 	}
 	g, ok := s.groups.get(r.Group)
 	switch {
+	case ok && g.consumer != nil && g.state == wire.Empty:
+		s.joinEmptyConsumerGroup(g, join)
+	case ok && g.consumer != nil:
+		s.joinConsumerGroup(g.consumer, join)
 	case ok:
 		s.joinExisting(g, join)
 	case r.Member != "":

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -45,6 +46,7 @@ func (s *Shard) BeginLoad(now clock.Time, records []Record) {
 func (s *Shard) EndLoad(now clock.Time) []Effect {
 	s.begin(now)
 	s.serving = active
+	s.consumers.Activate()
 	for _, g := range s.groups.all() {
 		g.loaded()
 	}
@@ -56,6 +58,10 @@ func (s *Shard) EndLoad(now clock.Time) []Effect {
 // rebalance: those who come last are turned away then.
 func (g *group) loaded() {
 	g.record(trace.Event{Kind: trace.GroupCreated, To: g.state, Generation: g.generation})
+	if g.consumer != nil {
+		g.consumerLoaded()
+		return
+	}
 	for id, m := range g.members.all() {
 		g.record(trace.Event{Kind: trace.MemberAdded, Member: id, Instance: m.instance, To: g.state, Reason: trace.Loaded})
 	}
@@ -90,6 +96,8 @@ func (s *Shard) replay(r Record) {
 		}
 	case *OffsetCommitRecord:
 		s.replayOffset(r)
+	case *ConsumerRecord:
+		s.replayConsumer((*consumergroup.Record)(r))
 	case TransactionMarker:
 		s.endTransaction(r)
 	}
@@ -225,7 +233,7 @@ func (g *group) unload() {
 
 func (s *Shard) forget(now service) {
 	s.serving = now
-	s.memory = newMemory()
+	s.memory = s.newMemory()
 	s.pipeline = pipeline{lastAppend: s.lastAppend, lastEvent: s.lastEvent, forgotten: s.lastAppend}
 	s.history.batch = s.lastAppend + 1
 }

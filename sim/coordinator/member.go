@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
 // clientHost is what every client's address looks like to the coordinator.
-const clientHost = "/127.0.0.1"
+const clientHost = consumergroup.ClientHost
 
 // member is what the coordinator knows of a consumer (Kafka: ClassicGroupMember).
 type member struct {

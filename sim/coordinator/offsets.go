@@ -155,6 +155,8 @@ func (s *Shard) validatePending(r *wire.Request) wire.Err {
 	case !ok:
 		s.newGroup(r.Group, "")
 		return wire.None
+	case g.consumer != nil:
+		return s.consumers.CheckCommit(g.consumer, r, r.Body.(*wire.TxnOffsetCommitRequest).Offsets, s.fits)
 	case r.Generation < 0 && (g.state == wire.Empty || r.Member == "" && r.Instance == ""):
 		return wire.None
 	}

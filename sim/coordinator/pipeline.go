@@ -182,6 +182,9 @@ func (s *Shard) rollBack(batch AppendID, err wire.Err) {
 		if now != nil {
 			now.gone = false
 			now.record(trace.Event{Kind: trace.GroupCreated, To: now.state, Generation: now.generation})
+			if now.consumer != nil || b.g != nil && b.g.consumer != nil {
+				now.reannounce()
+			}
 		}
 	}
 }
@@ -200,7 +203,7 @@ func (s *Shard) groupsOf(batch AppendID) []named {
 			list = append(list, named{c.key, c.now.value})
 		}
 	}
-	return list
+	return slices.Compact(list) // a conversion changes its key twice
 }
 
 // writeExpired fails an event that waited too long. Its batch may be committed all the same.

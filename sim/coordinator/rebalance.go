@@ -59,7 +59,7 @@ func (g *group) maybeCompleteJoin() {
 // Kafka: GroupMetadataManager.tryCompleteInitialRebalanceElseSchedule.
 func (s *Shard) joinExpired(id string) {
 	g, ok := s.groups.get(id)
-	if !ok {
+	if !ok || g.consumer != nil {
 		return
 	}
 	g.joinDeadline = clock.Never
@@ -96,7 +96,9 @@ func (g *group) completeJoin() {
 		return
 	}
 	g.protocol = protocol
-	g.computeSubscribed()
+	if g.computeSubscribed(); g.shard.failure != "" {
+		return
+	}
 	g.become(wire.CompletingRebalance, trace.Event{
 		Reason: trace.JoinPhaseComplete, Member: g.leader, Members: int32(g.members.len()), Protocol: protocol,
 	})

@@ -2,7 +2,7 @@ package coordinator
 
 import "simulate/sim/wire"
 
-// Record is one record of the offsets topic: a GroupMetadataRecord, an *OffsetCommitRecord or a
+// Record is one record of the offsets topic: a GroupMetadataRecord, a *ConsumerRecord, an *OffsetCommitRecord or a
 // TransactionMarker.
 type Record interface{ record() }
 

@@ -21,9 +21,9 @@ func (s *Shard) armRetention() {
 //
 // Kafka: GroupCoordinatorShard.cleanupGroupMetadata.
 func (s *Shard) cleanUp() {
-	for id, g := range s.groups.all() {
+	for _, g := range s.groups.all() {
 		if s.expireOffsets(g) && g.state == wire.Empty {
-			s.append(GroupMetadataRecord{Group: id, Tombstone: true})
+			s.appendGroupTombstones(g)
 		}
 	}
 	if n := len(s.records); n > 0 {
@@ -44,6 +44,10 @@ func (s *Shard) bury() {
 		case GroupMetadataRecord:
 			g, _ := s.groups.get(r.Group)
 			s.removeGroup(g, trace.Retired)
+		case *ConsumerRecord:
+			if g, ok := s.groups.get(r.Group); ok { // its first tombstone stands for all
+				s.removeGroup(g, trace.Retired)
+			}
 		}
 	}
 }
@@ -73,7 +77,7 @@ func (s *Shard) expireOffsets(g *group) bool {
 // Kafka: ClassicGroup.offsetExpirationCondition.
 func (g *group) expiration() (sharedMs *int64, mayExpire bool) {
 	switch {
-	case g.protocolType == "":
+	case g.protocolType == "" || g.consumer != nil:
 		return nil, true
 	case g.state == wire.Empty && g.sinceUnknown:
 		return nil, true

@@ -2,11 +2,13 @@ package coordinator
 
 import (
 	"simulate/sim/clock"
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
-// MemberIDs hands out the ids of new members, "<instance id or client id>-<uuid>" in Kafka.
+// MemberIDs hands out the ids of new members, "<instance id or client id>-<uuid>" in Kafka. A consumer group
+// asks with the API ConsumerGroupHeartbeat, also for a classic member: its ids are a bare wire.UUID.
 type MemberIDs interface {
 	NewMemberID(r wire.Request) wire.MemberID
 }
@@ -19,6 +21,9 @@ type Shard struct {
 	cfg  Config
 	ids  MemberIDs
 	sink trace.Sink
+
+	topics       *ClusterTopics
+	groupConfigs map[string]*ConsumerConfig
 
 	old     switches // in what it behaves like Kafka 3
 	serving service
@@ -42,15 +47,17 @@ type memory struct {
 	history    *history
 	groups     *timelineMap[string, *group]
 	offsets    *offsets
+	consumers  *consumergroup.Machine
 	syncTimers map[string]wire.Generation // for which generation a group's sync timer was armed
 }
 
-func newMemory() memory {
+func (s *Shard) newMemory() memory {
 	h := &history{}
 	return memory{
 		history:    h,
 		groups:     newTimelineMap[string, *group](h, wire.StringHash),
 		offsets:    newOffsets(h),
+		consumers:  consumergroup.NewMachine(consumerHost{s}),
 		syncTimers: map[string]wire.Generation{},
 	}
 }
@@ -58,7 +65,8 @@ func newMemory() memory {
 // New returns the shard of an empty partition, which serves at once. It records what happens to sink. A
 // shard that looks after old offsets and groups is one that was loaded.
 func New(cfg Config, ids MemberIDs, sink trace.Sink) *Shard {
-	s := &Shard{cfg: cfg, ids: ids, sink: sink, old: switchesOf(cfg.Kafka), memory: newMemory(), ghosts: map[TimerKey]*group{}}
+	s := &Shard{cfg: cfg, ids: ids, sink: sink, old: switchesOf(cfg.Kafka), topics: &ClusterTopics{}, ghosts: map[TimerKey]*group{}}
+	s.memory = s.newMemory()
 	s.history.batch = s.lastAppend + 1
 	return s
 }
@@ -79,7 +87,14 @@ func (s *Shard) dispatch(r *wire.Request) {
 	if s.serving != active && s.unavailable(r) {
 		return
 	}
+	if c := s.consumerGroup(r.Group); c != nil && s.dispatchConsumer(c, r) {
+		return
+	}
 	switch r.API {
+	case wire.ConsumerGroupHeartbeat:
+		s.consumerHeartbeat(r)
+	case wire.ConsumerGroupDescribe:
+		s.describeConsumerGroups(r, wire.None)
 	case wire.JoinGroup:
 		s.joinGroup(r, r.Body.(*wire.JoinGroupRequest))
 	case wire.SyncGroup:
@@ -138,6 +153,8 @@ func (s *Shard) expired(k TimerKey) {
 		s.syncExpired(k.Group)
 	case RetentionTimer:
 		s.cleanUp()
+	default:
+		s.consumerTimerExpired(k)
 	}
 	if s.failure != "" {
 		s.event.timer = nil
@@ -147,7 +164,8 @@ func (s *Shard) expired(k TimerKey) {
 
 // Appended takes the end of an append: err is None once the batch is committed, and the log's error
 // when it refused the batch. Batches commit in the order in which they were handed out; a refused one
-// need not wait for those before it.
+// need not wait for those before it. After refusing a batch with a ConsumerRecord, the host must refuse all later
+// outstanding batches too: they build on it.
 func (s *Shard) Appended(now clock.Time, a AppendID, err wire.Err) []Effect {
 	s.begin(now)
 	if a <= s.forgotten {

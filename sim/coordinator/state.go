@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,11 +10,13 @@ import (
 )
 
 // successors lists the legal successors of each state (Kafka: ClassicGroupState).
-var successors = [wire.NumGroupStates][]wire.GroupState{
+var successors = [...][]wire.GroupState{
 	wire.Empty:               {wire.PreparingRebalance, wire.Dead},
 	wire.PreparingRebalance:  {wire.CompletingRebalance, wire.Empty, wire.Dead},
 	wire.CompletingRebalance: {wire.Stable, wire.PreparingRebalance, wire.Dead},
 	wire.Stable:              {wire.PreparingRebalance, wire.Dead},
+	wire.Assigning:           {wire.Dead},
+	wire.Reconciling:         {wire.Dead},
 }
 
 // become moves the group to another state and records why; it is the only writer of the state. It
@@ -29,7 +32,7 @@ func (g *group) become(to wire.GroupState, why trace.Event) bool {
 		}
 		panic(fmt.Sprintf("coordinator: invalid transition %v -> %v at %v in group %s (%v)", g.state, to, g.shard.now, g.id, why.Reason))
 	}
-	why.Kind, why.From, why.To = trace.GroupBecame, g.state, to
+	why.Kind, why.From, why.To = trace.GroupBecame, cmp.Or(why.From, g.state), to // a downgrade names the state that it left
 	why.Generation = g.generation
 	g.prev, g.state, g.since, g.sinceUnknown = g.state, to, g.shard.now, false
 	g.record(why)

@@ -24,19 +24,25 @@ type subscription struct {
 //
 // Kafka: ClassicGroup.computeSubscribedTopics.
 func (g *group) computeSubscribed() {
+	before := g.subscribed
 	g.subscribed = subscription{}
 	switch {
 	case g.protocolType != consumerProtocol:
 	case g.members.len() == 0:
 		g.subscribed.known = true
 	case g.protocol != "":
-		g.subscribed = g.readSubscriptions()
+		if g.subscribed = g.readSubscriptions(); g.shard.failure != "" {
+			g.subscribed = before
+		}
 	}
 }
 
 func (g *group) readSubscriptions() subscription {
 	topics := map[string]bool{}
 	for _, m := range g.members.all() {
+		if !g.requireProtocol(m) {
+			return subscription{}
+		}
 		if !readTopics(m.metadata(g.protocol), topics) {
 			g.record(trace.Event{Kind: trace.SubscriptionMalformed, Protocol: g.protocol, Text: g.protocolType})
 			return subscription{}
@@ -50,6 +56,9 @@ func (g *group) readSubscriptions() subscription {
 //
 // Kafka: ClassicGroup.isSubscribedToTopic.
 func (g *group) subscribesTo(topic string) bool {
+	if g.consumer != nil {
+		return g.consumer.SubscribesTo(topic)
+	}
 	if !g.subscribed.known {
 		return g.protocolType == consumerProtocol
 	}

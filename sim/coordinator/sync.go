@@ -173,7 +173,7 @@ func (g *group) syncResponse(m *member) wire.Response {
 func (s *Shard) syncExpired(id string) {
 	armedFor := s.syncTimers[id]
 	g, ok := s.groups.get(id)
-	if !ok {
+	if !ok || g.consumer != nil {
 		return
 	}
 	g.syncDeadline = clock.Never

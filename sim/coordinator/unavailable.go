@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -34,6 +35,13 @@ func (s *Shard) unavailable(r *wire.Request) bool {
 			return false
 		}
 		s.reply(failedResponse(emptyResponse(r), err))
+	case wire.ConsumerGroupHeartbeat:
+		if consumergroup.Validate(&s.cfg.Consumer, r) != nil {
+			return false
+		}
+		s.reply(failedResponse(emptyResponse(r), err))
+	case wire.ConsumerGroupDescribe:
+		s.describeConsumerGroups(r, err)
 	case wire.ListGroups:
 		if err == wire.NotCoordinator {
 			err = wire.None // the groups that are elsewhere are listed elsewhere

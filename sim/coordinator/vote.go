@@ -1,5 +1,11 @@
 package coordinator
 
+import (
+	"slices"
+
+	"simulate/sim/wire"
+)
+
 // vote elects the protocol of the next generation: each member votes for the first entry of its list
 // that every member lists. The protocol that comes first in Java's order wins a tie.
 //
@@ -34,4 +40,14 @@ func (g *group) choice(m *member) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+// requireProtocol fails the event if m does not list the elected protocol. Such a protocol can win when another member
+// lists it twice.
+func (g *group) requireProtocol(m *member) bool {
+	listed := slices.ContainsFunc(m.protocols, func(p wire.Protocol) bool { return p.Name == g.protocol })
+	if !listed {
+		g.shard.fail("Member does not support protocol " + g.protocol)
+	}
+	return listed
 }

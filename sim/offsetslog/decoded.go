@@ -42,6 +42,14 @@ type decodedOffset struct {
 	ExpireTimestampMs *int64 `json:"expire_timestamp_ms,omitempty"`
 }
 
+type decodedConsumerRecord struct {
+	Kind      string `json:"kind"`
+	Group     string `json:"group"`
+	Key       string `json:"key,omitempty"` // the member ID or the regex
+	Value     any    `json:"value,omitempty"`
+	Tombstone bool   `json:"tombstone,omitempty"`
+}
+
 type decodedTombstone struct {
 	Kind      string `json:"kind"`
 	Group     string `json:"group"`
@@ -64,6 +72,8 @@ func decoded(r coordinator.Record) any {
 			return decodedTombstone{Kind: groupKind, Group: r.Group, Tombstone: true}
 		}
 		return decodeGroup(r)
+	case *coordinator.ConsumerRecord:
+		return decodedConsumerRecord{r.Type.String(), r.Group, r.Key, r.Value, r.Value == nil}
 	case *coordinator.OffsetCommitRecord:
 		if r.Tombstone {
 			return decodedTombstone{Kind: offsetKind, Group: r.Group, Topic: r.Topic, Partition: &r.Partition, Tombstone: true}

@@ -9,6 +9,7 @@ package offsetslog
 
 import (
 	"simulate/sim/coordinator"
+	"simulate/sim/internal/consumergroup"
 	"simulate/sim/wire"
 )
 
@@ -34,6 +35,8 @@ func GroupOf(r coordinator.Record) string {
 	switch r := r.(type) {
 	case coordinator.GroupMetadataRecord:
 		return r.Group
+	case *coordinator.ConsumerRecord:
+		return r.Group
 	case *coordinator.OffsetCommitRecord:
 		return r.Group
 	}
@@ -47,6 +50,9 @@ func MembersOf(r coordinator.Record) []wire.MemberID {
 		for _, m := range r.Members {
 			ids = append(ids, m.Member)
 		}
+	}
+	if r, ok := r.(*coordinator.ConsumerRecord); ok && r.Type == consumergroup.MemberRecord {
+		ids = append(ids, wire.MemberID(r.Key))
 	}
 	return ids
 }

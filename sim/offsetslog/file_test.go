@@ -76,7 +76,7 @@ func TestRoundTrip(t *testing.T) {
 
 // TestOtherRecords: like Kafka's coordinator, Read leaves out what belongs to newer kinds of groups.
 func TestOtherRecords(t *testing.T) {
-	text := written(offset(0, -1)) + `{"partition":0,"offset":0,"timestamp_ms":0,"key":"AAMAAWc=","value":null}` + "\n"
+	text := written(offset(0, -1)) + `{"partition":0,"offset":0,"timestamp_ms":0,"key":"AAsAAWc=","value":null}` + "\n"
 	entries, problems := Read([]byte(text), partitions)
 	if len(entries) != 1 || problems != nil {
 		t.Errorf("got %d entries and %v", len(entries), problems)

@@ -24,6 +24,9 @@ type Event struct {
 	At   clock.Time
 	Kind Kind
 
+	// ConsumerGroup marks the coordinator's events about a group of the consumer protocol (KIP-848). Generation is then an epoch.
+	ConsumerGroup bool
+
 	Group      string
 	Member     wire.MemberID   // whom it is about
 	Other      wire.MemberID   // the second member: the one replaced, the current owner, the old leader
@@ -185,12 +188,25 @@ const (
 	Polled            // Who
 	RoutineCounted    // at the end, Group: Offsets = heartbeats, commits and polls of its processes in the whole run
 
+	// The coordinator of a consumer group. With Err, Kafka logged the step but then refused the request, so nothing changed.
+
+	JoinReceived       // Member (Instance) joins or rejoins using Protocol; Other = the static member that it replaces
+	LeaveReceived      // Member (Instance) leaves using Protocol; Generation = -2 if it is static and keeps its place; Text = reason
+	InstanceUnreleased // Member cannot join because Other still holds Instance
+	EpochBumped        // the group epoch is Generation: Reason, Member; Text = metadata hash
+	TargetComputed     // the assignor Protocol ran for epoch Generation and so many Members
+	TargetChanged      // the target of Member is Partitions from epoch Generation on
+	MemberAdvanced     // Member is at epoch Generation in state Text and owns Partitions, of which it must revoke the last Members; Reason unless it reconciled
+	RegexResolved      // the regexes of Text were matched against so many topics (Members)
+	GroupConverted     // the group's type is Protocol from now on; From = its state before; Generation, Members
+	MigrationRefused   // Operation = Upgrade, Downgrade or ClassicJoin; Text = Kafka's reason
+
 	numKinds
 )
 
 // Routine reports whether events of this kind are left out of the digest: they happen all the time
 // and, by themselves, change nothing.
-func (k Kind) Routine() bool { return k >= HeartbeatAnswered }
+func (k Kind) Routine() bool { return k >= HeartbeatAnswered && k <= RoutineCounted }
 
 var kindNames = [numKinds]string{
 	NoKind:                "none",
@@ -258,6 +274,16 @@ var kindNames = [numKinds]string{
 	CommitAnswered:        "commit",
 	Polled:                "polled",
 	RoutineCounted:        "routine",
+	JoinReceived:          "join-received",
+	LeaveReceived:         "leave-received",
+	InstanceUnreleased:    "instance-unreleased",
+	EpochBumped:           "epoch-bumped",
+	TargetComputed:        "target-computed",
+	TargetChanged:         "target-changed",
+	MemberAdvanced:        "member-advanced",
+	RegexResolved:         "regex-resolved",
+	GroupConverted:        "group-converted",
+	MigrationRefused:      "migration-refused",
 }
 
 func (k Kind) String() string { return kindNames[k] }
@@ -308,6 +334,18 @@ const (
 	Killed
 	Failed
 
+	// Why a consumer group changed.
+
+	RevocationExpired   // a member did not revoke within its rebalance timeout; also why it was removed
+	StaticLeft          // a static member left and keeps its partitions
+	SubscriptionUpdated // a member changed its subscription
+	MetadataChanged     // a subscribed topic was created, deleted or resized
+	RegexMatched        // a regex matches other topics than before
+	AssignorChanged     // the members prefer another assignor
+	Downgraded          // it became a classic group; Operation = the reason why its last consumer-protocol member went
+	Upgraded            // it was a classic group
+	Reconciled          // a heartbeat advanced it
+
 	numReasons
 )
 
@@ -341,6 +379,16 @@ var reasonNames = [numReasons]string{
 	Stopped:           "stopped",
 	Killed:            "killed",
 	Failed:            "failed",
+
+	RevocationExpired:   "rebalance-timeout",
+	StaticLeft:          "static-left",
+	SubscriptionUpdated: "subscription-changed",
+	MetadataChanged:     "metadata-changed",
+	RegexMatched:        "regex-resolved",
+	AssignorChanged:     "assignor-changed",
+	Downgraded:          "downgraded",
+	Upgraded:            "upgraded",
+	Reconciled:          "reconciled",
 }
 
 func (r Reason) String() string { return reasonNames[r] }

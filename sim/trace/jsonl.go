@@ -115,6 +115,10 @@ func AppendJSON(b []byte, e Event) []byte {
 	o.key("at_ms")
 	o.b = appendTime(o.b, e.At)
 	o.text("kind", e.Kind.String())
+	if e.ConsumerGroup {
+		o.key("consumer_group")
+		o.b = append(o.b, "true"...)
+	}
 	o.optText("group", e.Group)
 	o.optText("member", string(e.Member))
 	o.optText("other", string(e.Other))

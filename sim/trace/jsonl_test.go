@@ -21,7 +21,7 @@ func ms(n float64) clock.Time { return clock.Time(n * 1e6) }
 
 // everything is an event with no zero field.
 var everything = Event{
-	At: ms(61200.5), Kind: Blocked, Group: "orders", Member: "orders-3-a", Other: "orders-3-b",
+	At: ms(61200.5), Kind: Blocked, ConsumerGroup: true, Group: "orders", Member: "orders-3-a", Other: "orders-3-b",
 	Instance: "orders-3", Who: "orders-3", Generation: 7, From: wire.Stable, To: wire.PreparingRebalance,
 	Reason: LeaderRejoined, Err: wire.RebalanceInProgress, Members: 12, Static: 3, Since: ms(0.001),
 	Until: clock.Never, For: 1500 * time.Microsecond, Cause: 2, Text: "say \"hi\"\n\\ \x01 é \u2028 \xff.",
@@ -38,7 +38,7 @@ var everything = Event{
 	Offset:    &OffsetDetails{Offset: 42, LeaderEpoch: -1, Metadata: "m", CommitTimestampMs: 61200, ProducerID: 7, RecordOffset: 3, LastRecordOffset: 5},
 }
 
-const everythingJSON = `{"at_ms":61200.5,"kind":"blocked","group":"orders","member":"orders-3-a","other":"orders-3-b",` +
+const everythingJSON = `{"at_ms":61200.5,"kind":"blocked","consumer_group":true,"group":"orders","member":"orders-3-a","other":"orders-3-b",` +
 	`"instance":"orders-3","who":"orders-3","generation":7,"from":"Stable","to":"PreparingRebalance",` +
 	`"reason":"leader-rejoined","err":"REBALANCE_IN_PROGRESS","members":12,"static":3,"since_ms":0.001,` +
 	`"until_ms":"never","for_ms":1.5,"cause":2,"text":"say \"hi\"\n\\ \u0001 é ` + "\u2028 \ufffd" + `.",` +

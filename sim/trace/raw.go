@@ -51,6 +51,7 @@ func (r *rawHeader) header() Header {
 type rawEvent struct {
 	At         instant         `json:"at_ms"`
 	Kind       rawKind         `json:"kind"`
+	Consumer   bool            `json:"consumer_group"`
 	Group      string          `json:"group"`
 	Member     wire.MemberID   `json:"member"`
 	Other      wire.MemberID   `json:"other"`
@@ -82,7 +83,7 @@ type rawEvent struct {
 
 func (r *rawEvent) event() Event {
 	e := Event{
-		At: clock.Time(r.At), Kind: Kind(r.Kind),
+		At: clock.Time(r.At), Kind: Kind(r.Kind), ConsumerGroup: r.Consumer,
 		Group: r.Group, Member: r.Member, Other: r.Other, Instance: r.Instance, Who: r.Who,
 		Generation: r.Generation, From: wire.GroupState(r.From), To: wire.GroupState(r.To),
 		Reason: Reason(r.Reason), Err: wire.Err(r.Err), Members: r.Members, Static: r.Static,

@@ -36,6 +36,7 @@ const (
 	UnsupportedVersion        Err = 35
 	TopicAlreadyExists        Err = 36
 	InvalidPartitions         Err = 37
+	InvalidRequest            Err = 42
 	KafkaStorageError         Err = 56
 	NonEmptyGroup             Err = 68
 	GroupIDNotFound           Err = 69
@@ -44,6 +45,12 @@ const (
 	FencedInstanceID          Err = 82
 	GroupSubscribedToTopic    Err = 86
 	UnstableOffsetCommit      Err = 88
+	UnknownTopicID            Err = 100
+	FencedMemberEpoch         Err = 110
+	UnreleasedInstanceID      Err = 111
+	UnsupportedAssignor       Err = 112
+	StaleMemberEpoch          Err = 113
+	InvalidRegularExpression  Err = 128
 )
 
 // String returns Kafka's name of the error, such as "REBALANCE_IN_PROGRESS".

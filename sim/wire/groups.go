@@ -59,9 +59,10 @@ type ListGroupsResponse struct {
 	Groups []ListedGroup
 }
 
-// ListedGroup is one entry of a ListGroupsResponse. All of them are of the type "classic".
+// ListedGroup is one entry of a ListGroupsResponse.
 type ListedGroup struct {
 	Group        string
 	ProtocolType string
 	State        GroupState
+	Consumer     bool // its type is "consumer", not "classic"
 }

@@ -1,6 +1,11 @@
 package wire
 
-import "unicode/utf16"
+import (
+	"cmp"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+)
 
 // StringHash is java.lang.String.hashCode, a polynomial over UTF-16 units. Kafka's order of members, of
 // partitions and of assignments hangs on it.
@@ -21,4 +26,29 @@ func hashUTF16(s string) int32 {
 		h = 31*h + int32(unit)
 	}
 	return h
+}
+
+// CompareStrings orders strings as java.lang.String.compareTo does, by UTF-16 code units. It differs from
+// Go's order only beyond U+FFFF, whose surrogates sort before U+E000.
+func CompareStrings[S ~string](a, b S) int {
+	for len(a) > 0 && len(b) > 0 {
+		ra, na := utf8.DecodeRuneInString(string(a))
+		rb, nb := utf8.DecodeRuneInString(string(b))
+		if ra != rb {
+			if first := cmp.Compare(firstUnit(ra), firstUnit(rb)); first != 0 {
+				return first
+			}
+			return cmp.Compare(ra, rb)
+		}
+		a, b = a[na:], b[nb:]
+	}
+	return strings.Compare(string(a), string(b))
+}
+
+// firstUnit returns the first UTF-16 code unit of r.
+func firstUnit(r rune) rune {
+	if high, _ := utf16.EncodeRune(r); high != utf8.RuneError {
+		return high
+	}
+	return r
 }

@@ -1,7 +1,7 @@
 // Package wire holds what consumers and the group coordinator say to each other: identifiers, requests,
 // responses, group states and error codes.
 //
-// Modelled: the fields of the classic group protocol that change anybody's behaviour, with the request
+// Modelled: the fields of both group protocols that change anybody's behaviour, with the request
 // version. Not modelled: the bytes of requests and responses, throttling, authorization. Kafka's nullable
 // strings are plain strings here and "" is null, except where a doc comment says otherwise.
 package wire
@@ -29,7 +29,7 @@ type TopicPartition struct {
 
 func (tp TopicPartition) String() string { return fmt.Sprintf("%s-%d", tp.Topic, tp.Partition) }
 
-// GroupState is the state of a classic group, spelled as Kafka spells it.
+// GroupState is the state of a group, spelled as Kafka spells it.
 type GroupState uint8
 
 // The states of a classic group (Kafka: ClassicGroupState). NoGroup is the absence of one.
@@ -43,7 +43,7 @@ const (
 	NumGroupStates
 )
 
-var groupStates = [...]string{"None", "Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead"}
+var groupStates = [...]string{"None", "Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Assigning", "Reconciling"}
 
 func (s GroupState) String() string { return groupStates[s] }
 
@@ -81,7 +81,7 @@ const (
 )
 
 var apis = [...]string{"JoinGroup", "SyncGroup", "Heartbeat", "LeaveGroup", "OffsetCommit", "OffsetFetch", "FindCoordinator", "Metadata", "Fetch",
-	"TxnOffsetCommit", "WriteTxnMarkers", "OffsetDelete", "DeleteGroups", "DescribeGroups", "ListGroups"}
+	"TxnOffsetCommit", "WriteTxnMarkers", "OffsetDelete", "DeleteGroups", "DescribeGroups", "ListGroups", "ConsumerGroupHeartbeat", "ConsumerGroupDescribe"}
 
 func (a API) String() string { return apis[a] }
 
@@ -163,8 +163,8 @@ type Response struct {
 	Ticket     Ticket
 	API        API
 	Err        Err
-	Member     MemberID   // JoinGroup
-	Generation Generation // JoinGroup
+	Member     MemberID   // JoinGroup, ConsumerGroupHeartbeat
+	Generation Generation // JoinGroup; the member epoch of a ConsumerGroupHeartbeat
 	Body       any        // the body of API, such as *JoinGroupResponse; nil where there is none
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"simulate/reports"
+	"simulate/internal/brokerlog"
 	"simulate/sim/trace"
 )
 
@@ -30,7 +30,7 @@ func TestRecordings(t *testing.T) {
 // brokerLines renders events as the broker log of a run does.
 func brokerLines(e trace.Event) []Line {
 	var lines []Line
-	for _, l := range reports.LogLines(e) {
+	for _, l := range brokerlog.LogLines(e) {
 		lines = append(lines, Line{l.Level, l.Text})
 	}
 	return lines
@@ -71,10 +71,6 @@ func readFile(t *testing.T, file string) []*Trace {
 func replayFile(t *testing.T, file string) summary {
 	var s summary
 	for _, tr := range readFile(t, file) {
-		if reason := tr.Unsupported(); reason != "" {
-			s.unsupported.add(reason, 1)
-			continue
-		}
 		result, err := Replay(tr, brokerLines)
 		if err != nil {
 			t.Fatal(err)
@@ -88,7 +84,7 @@ func replayFile(t *testing.T, file string) summary {
 		}
 		s.agree++
 	}
-	if s.replayed > 0 && s.steps == 0 || s.replayed == 0 && len(s.unsupported.reasons) == 0 {
+	if s.steps == 0 {
 		t.Errorf("%s holds nothing to replay", file)
 	}
 	return s
@@ -98,7 +94,6 @@ func replayFile(t *testing.T, file string) summary {
 type summary struct {
 	agree, replayed int
 	steps, fields   int
-	unsupported     tally
 }
 
 func (s *summary) add(other summary) {
@@ -106,39 +101,9 @@ func (s *summary) add(other summary) {
 	s.replayed += other.replayed
 	s.steps += other.steps
 	s.fields += other.fields
-	for _, r := range other.unsupported.reasons {
-		s.unsupported.add(r, other.unsupported.counts[r])
-	}
 }
 
 func (s summary) String() string {
-	return fmt.Sprintf("%d of %d traces agree with Kafka in %d steps and %d fields; not replayed:%v",
-		s.agree, s.replayed, s.steps, s.fields, s.unsupported)
-}
-
-// tally counts reasons in the order in which they first appear.
-type tally struct {
-	reasons []string
-	counts  map[string]int
-}
-
-func (t *tally) add(reason string, n int) {
-	if t.counts == nil {
-		t.counts = map[string]int{}
-	}
-	if t.counts[reason] == 0 {
-		t.reasons = append(t.reasons, reason)
-	}
-	t.counts[reason] += n
-}
-
-func (t tally) String() string {
-	if len(t.reasons) == 0 {
-		return " none"
-	}
-	var text strings.Builder
-	for _, r := range t.reasons {
-		fmt.Fprintf(&text, " %d (%s)", t.counts[r], r)
-	}
-	return text.String()
+	return fmt.Sprintf("%d of %d traces agree with Kafka in %d steps and %d fields; not replayed: none",
+		s.agree, s.replayed, s.steps, s.fields)
 }

@@ -25,7 +25,7 @@ func TestCoverage(t *testing.T) {
 	for _, folder := range folders() {
 		for _, file := range recordings(t, folder) {
 			for _, tr := range readFile(t, file) {
-				if tr.Unsupported() == "" {
+				if tr.Family != "consumer" && tr.Family != "migration" { // the cells describe classic groups
 					strike(t, tr, folder == "testdata", missing)
 				}
 			}

@@ -1,23 +1,53 @@
 package conformance
 
 import (
-	"bytes"
+	"encoding/hex"
 	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // This file has everything in a recording that is not compared, with the reason. What is not here and
 // differs fails.
 
-// Unsupported says why a trace is not replayed, and "" when it is: groups of the consumer protocol
-// (KIP-848) are not modelled.
-func (t *Trace) Unsupported() string {
-	for _, line := range t.lines {
-		if bytes.Contains(line, []byte(`"op":"consumer-`)) {
-			return "has groups of the consumer protocol (KIP-848)"
-		}
+// Unsupported says why a trace is not replayed. Every trace is, so it returns "".
+func (t *Trace) Unsupported() string { return "" }
+
+// inFixedOrder sorts two runs of records whose order has no effect: those of a group's regexes, and the tombstones of
+// members that leave in one request, which Kafka orders by an identity hash.
+func inFixedOrder(records []Record) []Record {
+	byText := func(a, b Record) int { return strings.Compare(a.Consumer, b.Consumer) }
+	removal := []string{"consumer-current-member-assignment", "consumer-target-assignment-member", "consumer-member-metadata"}
+	n := 0
+	for n < len(records) && records[n].Type == removal[n%3] && strings.HasSuffix(records[n].Consumer, `"value":null}`) {
+		n++
 	}
-	return ""
+	slices.SortFunc(records[:n-n%3], byText)
+	start := 0
+	for i, r := range records {
+		if r.Type != "consumer-regular-expression" {
+			start = i + 1
+		}
+		slices.SortFunc(records[start:i+1], byText)
+	}
+	return records
+}
+
+// sortAssignments orders the partitions in SyncGroup responses. A consumer group lists those that share a hash bucket in
+// the order in which they were granted, which no client depends on.
+func sortAssignments(replies []Reply) {
+	for i, r := range replies {
+		var a kmsg.ConsumerMemberAssignment
+		if r.Assignment == nil || a.ReadFrom(bytesOf(*r.Assignment)) != nil {
+			continue
+		}
+		for _, topic := range a.Topics {
+			slices.Sort(topic.Partitions)
+		}
+		replies[i].Assignment = value(hex.EncodeToString(a.AppendTo(nil)))
+	}
 }
 
 // hidden reports whether the firing of a timer is not compared, only what comes of it. A recording also
@@ -32,6 +62,7 @@ func onWire(r Reply) Reply {
 
 var (
 	requestDump = regexp.MustCompile(`(?s)^(Operation \S+ with ).*( hit an unexpected exception: )`)
+	regexList   = regexp.MustCompile(`^(.* to refresh regular expressions \[)(.*)(\] in \d+ms\.)$`)
 	topicIDs    = regexp.MustCompile(`(DeletedTopic\[id=|state for topics \[)[\w-]*`)
 )
 
@@ -45,6 +76,11 @@ func bare(line string) string {
 	switch {
 	case strings.HasPrefix(line, "Operation "):
 		return requestDump.ReplaceAllString(line, "$1…$2")
+	case strings.Contains(line, "protocol is malformed: "): // Java's parser words the rest
+		return line[:strings.Index(line, "malformed: ")]
+	case strings.Contains(line, "] Scanned ") && regexList.MatchString(line):
+		parts := regexList.FindStringSubmatch(line)
+		return parts[1] + strings.Join(slices.Sorted(strings.SplitSeq(parts[2], ", ")), ", ") + parts[3]
 	case strings.HasPrefix(line, "Generated "):
 		return topicIDs.ReplaceAllString(line, "$1")
 	}

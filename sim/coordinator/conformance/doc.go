@@ -12,9 +12,7 @@
 //
 //	traces, err := conformance.Read(file)
 //	for _, t := range traces {
-//		if t.Unsupported() == "" {
-//			result, err := conformance.Replay(t, lines)
-//			...
-//		}
+//		result, err := conformance.Replay(t, lines)
+//		...
 //	}
 package conformance

@@ -15,11 +15,12 @@ import (
 type host struct {
 	names
 	brokerLog
-	shard  *coordinator.Shard
-	term   coordinator.Term
-	timers []armed
-	seq    int
-	nextID []string // real ids to hand out
+	shard   *coordinator.Shard
+	term    coordinator.Term
+	timers  []armed
+	seq     int
+	created int      // topics
+	nextID  []string // real ids to hand out
 	log
 }
 
@@ -39,6 +40,9 @@ func newHost(cfg coordinator.Config, render Renderer) *host {
 func (h *host) start(now clock.Time, cfg coordinator.Config) {
 	h.shard = coordinator.New(cfg, h, h)
 	h.shard.Unload(now)
+	if h.created > 0 {
+		h.changeTopics(&Op{}) // the recorder publishes the metadata again
+	}
 	h.term = coordinator.Term{}
 	h.timers = nil
 	h.log.restart(cfg.MaxMessageBytes)
@@ -181,6 +185,14 @@ func (h *host) timerName(k coordinator.TimerKey) string {
 		return "join/" + k.Group
 	case coordinator.SyncTimer:
 		return "sync/" + k.Group
+	case coordinator.ConsumerSessionTimer:
+		return "session/" + k.Group + "/" + h.name(k.Member)
+	case coordinator.RevocationTimer:
+		return "rebalance/" + k.Group + "/" + h.name(k.Member)
+	case coordinator.MemberJoinTimer:
+		return "join/" + k.Group + "/" + h.name(k.Member)
+	case coordinator.MemberSyncTimer:
+		return "sync/" + k.Group + "/" + h.name(k.Member)
 	case coordinator.RetentionTimer:
 		return retentionTimer
 	}

@@ -77,8 +77,9 @@ func (h *host) unload(now clock.Time, op *Op, s *segment) {
 	h.log.resign()
 }
 
-// metadata takes the news about topics. Only their deletion concerns the coordinator.
+// metadata takes the news about topics.
 func (h *host) metadata(now clock.Time, op *Op, s *segment) {
+	h.changeTopics(op)
 	var topics []coordinator.Topic
 	for _, name := range op.Delete {
 		topics = append(topics, coordinator.Topic{Name: name})

@@ -26,6 +26,9 @@ func (l *brokerLog) note(n names, e trace.Event) {
 		}
 		e.Members, l.refusing = int32(l.refusing), 0
 	}
+	if e.Kind == trace.EpochBumped {
+		e.Text = n.hashName(e.Text)
+	}
 	if len(e.List) > 1 && e.Reason != trace.Left && e.Reason != trace.PendingLeft {
 		e.List = slices.Clone(e.List)
 		slices.SortFunc(e.List, func(a, b wire.MemberID) int { return byName(n.name(a), n.name(b)) })

@@ -32,6 +32,8 @@ type Reply struct {
 	Partitions     []Partition  `json:"partitions"`
 	Groups         []ReplyGroup `json:"groups"`
 	Exception      *string      `json:"exception"` // how the handler failed; it is not on the wire
+
+	Consumer string `json:"-"` // the whole entry as canonical JSON, if it belongs to the consumer protocol
 }
 
 // ReplyGroup is a group in the response to a DeleteGroups, DescribeGroups or ListGroups.
@@ -77,6 +79,8 @@ type Record struct {
 	Topic     string       `json:"topic"`
 	Partition int32        `json:"partition"`
 	Value     *RecordValue `json:"value"`
+
+	Consumer string `json:"-"` // the whole entry as canonical JSON, if it belongs to the consumer protocol
 }
 
 // RecordValue is the value of either type of record.
@@ -123,6 +127,8 @@ type GroupState struct {
 	PendingSync    []string      `json:"pendingSync"`
 	NewMemberAdded bool          `json:"newMemberAdded"`
 	Topics         *[]string     `json:"topics"` // nil when nobody knows them
+
+	Consumer string `json:"-"` // the whole entry as canonical JSON, if it belongs to the consumer protocol
 }
 
 // MemberState is the memory of a member.
@@ -178,6 +184,9 @@ type Topics []wire.TopicPartition
 
 // UnmarshalJSON keeps the order of the recorded object.
 func (ts *Topics) UnmarshalJSON(data []byte) error {
+	if data[0] == '[' {
+		return nil // a subscription, which consumerHeartbeat reads
+	}
 	d := json.NewDecoder(bytes.NewReader(data))
 	if _, err := d.Token(); err != nil {
 		return err

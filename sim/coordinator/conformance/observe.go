@@ -16,12 +16,15 @@ type names struct {
 	nameOf map[wire.MemberID]string
 	idOf   map[string]wire.MemberID
 	inText func(string) string // replaces ids by names
+	hashes map[string]string
+	topics *coordinator.ClusterTopics
 }
 
 func newNames() names {
 	return names{
 		nameOf: map[wire.MemberID]string{}, idOf: map[string]wire.MemberID{},
 		inText: func(text string) string { return text },
+		hashes: map[string]string{}, topics: &coordinator.ClusterTopics{},
 	}
 }
 
@@ -70,6 +73,9 @@ func value[T any](v T) *T { return &v }
 
 func (n names) reply(at int64, r wire.Response) Reply {
 	reply := Reply{At: at, Req: int(r.Ticket), Error: r.Err.String()}
+	if r.API == wire.ConsumerGroupHeartbeat || r.API == wire.ConsumerGroupDescribe {
+		return n.consumerReply(reply, r)
+	}
 	switch body := r.Body.(type) {
 	case *wire.JoinGroupResponse:
 		n.joinReply(&reply, r, body)
@@ -141,6 +147,9 @@ func (n names) groups(body any) []ReplyGroup {
 			list = append(list, ReplyGroup{
 				Group: g.Group, ProtocolType: value(g.ProtocolType), State: value(g.State.String()), Type: value("classic"),
 			})
+			if g.Consumer {
+				list[len(list)-1].Type = value("consumer")
+			}
 		}
 	}
 	slices.SortStableFunc(list, func(a, b ReplyGroup) int { return byName(a.Group, b.Group) })
@@ -194,6 +203,8 @@ func commitError(partitions []Partition) string {
 
 func (n names) record(r coordinator.Record) Record {
 	switch r := r.(type) {
+	case *coordinator.ConsumerRecord:
+		return n.consumerRecord(r)
 	case coordinator.GroupMetadataRecord:
 		if r.Tombstone {
 			return Record{Type: "group", Group: r.Group}

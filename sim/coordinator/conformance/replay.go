@@ -26,7 +26,7 @@ func Replay(t *Trace, render Renderer) (Result, error) {
 	p := &player{host: newHost(cfg, render), states: map[string]GroupState{}}
 	var result Result
 	for i, line := range t.lines {
-		var op Op
+		op := Op{line: line}
 		if err := json.Unmarshal(line, &op); err != nil {
 			return result, fmt.Errorf("step %d of %q: %w", i+1, t.Title, err)
 		}
@@ -62,10 +62,13 @@ type player struct {
 	difference
 	states map[string]GroupState // what every group should be now
 	wanted Timers                // which timers should be armed now
+
+	mixed bool // the trace has used the consumer protocol
 }
 
 func (p *player) step(op *Op) error {
 	at := clock.At(ms(op.At))
+	p.mixed = p.mixed || op.Op == "consumer-heartbeat"
 	for _, name := range slices.SortedFunc(maps.Keys(op.IDs), byName) {
 		p.add(name, op.IDs[name])
 		p.nextID = append(p.nextID, op.IDs[name])
@@ -123,8 +126,12 @@ func (p *player) fire(limit clock.Time, now *segment, want []segment) []segment 
 func (p *player) check(path string, got *segment, want segment, state bool) {
 	p.compare(path+" timer", got.timer, want.timer)
 	p.compare(path+" timer at", got.at, want.at)
+	if p.mixed {
+		sortAssignments(got.replies)
+		sortAssignments(want.replies)
+	}
 	p.compare(path+" replies", byRequest(got.replies), byRequest(want.replies))
-	p.compare(path+" records", got.records, want.records)
+	p.compare(path+" records", inFixedOrder(got.records), inFixedOrder(want.records))
 	p.compare(path+" log", got.lines, want.lines)
 	for _, s := range want.state {
 		p.states[s.Group] = s
@@ -137,7 +144,9 @@ func (p *player) check(path string, got *segment, want segment, state bool) {
 	}
 	for _, group := range slices.Sorted(maps.Keys(p.states)) {
 		now := GroupState{Group: group}
-		if s, ok := p.shard.Snapshot(group); ok {
+		if s, ok := p.shard.ConsumerSnapshot(group); ok {
+			now = p.consumerState(group, s)
+		} else if s, ok := p.shard.Snapshot(group); ok {
 			now = p.state(group, s)
 		}
 		p.compare(path+" state of "+group, now, p.states[group])

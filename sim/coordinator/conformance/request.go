@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -12,7 +13,7 @@ import (
 	"simulate/sim/wire"
 )
 
-// settings are those of a recording's header that the classic coordinator reads.
+// settings are those of a recording's header that the coordinator reads.
 type settings struct {
 	InitialRebalanceDelay int64 `json:"group.initial.rebalance.delay.ms"`
 	MinSessionTimeout     int64 `json:"group.min.session.timeout.ms"`
@@ -23,6 +24,14 @@ type settings struct {
 	Retention             int64 `json:"offsets.retention.minutes"`
 	RetentionCheck        int64 `json:"offsets.retention.check.interval.ms"`
 	MaxMessage            int   `json:"max.message.bytes"`
+
+	ConsumerSession    int64   `json:"group.consumer.session.timeout.ms"`
+	ConsumerHeartbeat  int64   `json:"group.consumer.heartbeat.interval.ms"`
+	AssignmentInterval int64   `json:"group.consumer.assignment.interval.ms"`
+	RegexRefresh       int64   `json:"group.consumer.regex.refresh.interval.ms"`
+	ConsumerMaxSize    *int    `json:"group.consumer.max.size"`
+	Assignors          *string `json:"group.consumer.assignors"`
+	MigrationPolicy    *string `json:"group.consumer.migration.policy"`
 }
 
 // config reads the settings of a header, or of a restart. One that is not listed has its default.
@@ -38,6 +47,13 @@ func config(configs json.RawMessage) (coordinator.Config, error) {
 		Retention:             int64(c.OffsetsRetention.Minutes()),
 		RetentionCheck:        c.RetentionCheckInterval.Milliseconds(),
 		MaxMessage:            c.MaxMessageBytes,
+		ConsumerSession:       c.Consumer.SessionTimeout.Milliseconds(),
+		ConsumerHeartbeat:     c.Consumer.HeartbeatInterval.Milliseconds(),
+		AssignmentInterval:    c.Consumer.AssignmentInterval.Milliseconds(),
+		RegexRefresh:          c.Consumer.RegexRefreshInterval.Milliseconds(),
+		ConsumerMaxSize:       &c.Consumer.MaxSize,
+		Assignors:             &c.Consumer.Assignors,
+		MigrationPolicy:       &c.Consumer.MigrationPolicy,
 	}
 	if err := json.Unmarshal(configs, &s); err != nil {
 		return c, fmt.Errorf("settings: %w", err)
@@ -51,6 +67,8 @@ func config(configs json.RawMessage) (coordinator.Config, error) {
 	c.OffsetsRetention = time.Duration(s.Retention) * time.Minute
 	c.RetentionCheckInterval = ms(s.RetentionCheck)
 	c.MaxMessageBytes = s.MaxMessage
+	c.Consumer.SessionTimeout, c.Consumer.HeartbeatInterval = ms(s.ConsumerSession), ms(s.ConsumerHeartbeat)
+	c.Consumer.AssignmentInterval, c.Consumer.RegexRefreshInterval = ms(s.AssignmentInterval), ms(s.RegexRefresh)
 	return c, nil
 }
 
@@ -62,7 +80,16 @@ func (n names) request(op *Op) (wire.Request, bool) {
 		Ticket: wire.Ticket(op.Req), Version: op.Version, ClientID: op.Client, Group: op.Group,
 		Member: n.id(op.Member), Instance: wire.InstanceID(op.Instance), Generation: wire.Generation(op.Generation),
 	}
+	if op.MemberEpoch != nil {
+		r.Generation = wire.Generation(*op.MemberEpoch)
+	} else if op.Op == "fetch" {
+		r.Generation = wire.NoGeneration
+	}
 	switch op.Op {
+	case "consumer-heartbeat":
+		consumerHeartbeat(op, &r)
+	case "consumer-describe":
+		r.API, r.Body = wire.ConsumerGroupDescribe, &wire.DescribeGroupsRequest{Groups: op.Groups}
 	case "join":
 		r.API, r.Body = wire.JoinGroup, joinBody(op)
 	case "sync":
@@ -82,6 +109,9 @@ func (n names) request(op *Op) (wire.Request, bool) {
 			ProducerID: op.ProducerID, ProducerEpoch: op.ProducerEpoch, Commit: op.Result == "COMMIT",
 		}
 	case "fetch":
+		if bytes.Contains(op.line, []byte(`"memberId":"","memberEpoch"`)) {
+			r.Member = " " // an empty ID is an unknown one, but "" is null on our wire
+		}
 		r.API, r.Body = wire.OffsetFetch, &wire.OffsetFetchRequest{
 			RequireStable: op.RequireStable, All: op.Topics == nil, Partitions: op.partitions(),
 		}

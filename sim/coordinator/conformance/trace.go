@@ -59,6 +59,12 @@ type Op struct {
 	Configs            json.RawMessage   `json:"configs"`
 	Error              string            `json:"error"`
 	Hit                bool              `json:"hit"` // there was something to refuse
+
+	MemberEpoch *int32         `json:"memberEpoch"`
+	Create      map[string]int `json:"create"` // partitions of new topics
+	Resize      map[string]int `json:"partitions"`
+
+	line []byte
 }
 
 // Protocol is an entry of a JoinGroup's list; Metadata is hexadecimal.

@@ -5,6 +5,7 @@ import (
 
 	"simulate/sim/assignors"
 	"simulate/sim/consumers/internal/core"
+	"simulate/sim/wire"
 )
 
 // Profile is franz-go. Sources: kgo's config.go and NewClient of v1.22.3, recordings.
@@ -75,9 +76,18 @@ func franzSubscription(p *core.Client, assignor string) (assignors.Subscription,
 	s := assignors.Subscription{Topics: p.Subscription.Topics, Generation: p.Generation, Rack: p.Plan.Config.Rack}
 	switch assignor {
 	case "cooperative-sticky":
-		s.Owned, s.UserData = p.Assigned, assignors.EncodeStickyUserData(p.Assigned, p.Generation)
+		s.Owned, s.UserData = p.Assigned, stickyUserData(p)
 	case "sticky":
-		s.UserData = assignors.EncodeStickyUserData(p.Assigned, p.Generation)
+		s.UserData = stickyUserData(p)
 	}
 	return s, p.Machine.Versions.Protocol
+}
+
+// stickyUserData leaves out an unknown generation, unlike Java. kmsg: StickyMemberMetadata.AppendTo.
+func stickyUserData(p *core.Client) []byte {
+	data := assignors.EncodeStickyUserData(p.Assigned, p.Generation)
+	if p.Generation == wire.NoGeneration {
+		return data[:len(data)-4]
+	}
+	return data
 }

@@ -129,7 +129,7 @@ final class Broker extends OffsetRequests {
     /** Deletes topics. A topic that does not exist is created first. */
     void deleteTopics(long t, List<String> names) {
         for (String name : names) {
-            if (!topics.containsKey(name)) createTopic(t, name);
+            if (!topics.containsKey(name)) createTopic(t, name, 2);
         }
         MetadataDelta delta = delta();
         for (String name : names)
@@ -137,23 +137,31 @@ final class Broker extends OffsetRequests {
         metadata(t, in("metadata", "delete", new ArrayList<Object>(names)), delta);
     }
 
-    private void createTopic(long t, String name) {
+    void createTopic(long t, String name, int partitions) {
         Uuid id = new Uuid(7, ++topicSeq);
         topics.put(name, id);
+        names.topics.put(id, name);
         MetadataDelta delta = delta();
         delta.replay(new TopicRecord().setName(name).setTopicId(id));
-        for (int p = 0; p < 2; p++) {
-            delta.replay(
-                    new PartitionRecord()
-                            .setTopicId(id)
-                            .setPartitionId(p)
-                            .setReplicas(List.of(1))
-                            .setIsr(List.of(1))
-                            .setLeader(1)
-                            .setLeaderEpoch(0)
-                            .setPartitionEpoch(0));
-        }
-        metadata(t, in("metadata", "create", Json.obj(name, 2)), delta);
+        for (int p = 0; p < partitions; p++) delta.replay(partition(id, p));
+        metadata(t, in("metadata", "create", Json.obj(name, partitions)), delta);
+    }
+
+    void addPartition(long t, String name, int index) {
+        MetadataDelta delta = delta();
+        delta.replay(partition(topics.get(name), index));
+        metadata(t, in("metadata", "partitions", Json.obj(name, index + 1)), delta);
+    }
+
+    private static PartitionRecord partition(Uuid topic, int index) {
+        return new PartitionRecord()
+                .setTopicId(topic)
+                .setPartitionId(index)
+                .setReplicas(List.of(1))
+                .setIsr(List.of(1))
+                .setLeader(1)
+                .setLeaderEpoch(0)
+                .setPartitionEpoch(0);
     }
 
     private MetadataDelta delta() {

@@ -24,8 +24,11 @@ public final class Main {
         try (Writer out = open(Path.of(args[3]))) {
             for (int i = 0; i < count; i++) {
                 String family = families.get(i % families.size());
-                for (String line :
-                        new Walk(seed + i, Families.of(family)).run().trace(family, seed + i)) {
+                Recording recording =
+                        family.equals("migration")
+                                ? new Migration(seed + i).run()
+                                : new Walk(seed + i, Families.of(family)).run();
+                for (String line : recording.trace(family, seed + i)) {
                     out.write(line);
                     out.write('\n');
                 }

@@ -1,5 +1,7 @@
 package recorder;
 
+import org.apache.kafka.common.Uuid;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -31,7 +33,19 @@ final class Names {
 
     static final String UUID_RE = "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}";
 
+
+    /** A random (version 4) Uuid in base64, as a consumer group hands out. */
+    static final String BARE_RE = "(?<!\\w)\\w[\\w-]{7}[Q-T][\\w-][CGKOSWaeimquy26-][\\w-]{10}[AQgw](?![\\w-])";
+
+    private static final Pattern HASH = Pattern.compile("(?<=metadata hash )-?\\d{2,}");
+
+    final Map<Uuid, String> topics = new HashMap<>();
+    private final Map<String, String> hashes = new HashMap<>();
     private Pattern idPattern;
+
+    String hash(String real) {
+        return hashes.computeIfAbsent(real, k -> "H" + (hashes.size() + 1));
+    }
 
     Names() {
         addPrefix("");
@@ -43,7 +57,7 @@ final class Names {
         StringBuilder sb = new StringBuilder("(?:");
         for (String s : prefixes) sb.append(Pattern.quote(s)).append('|');
         sb.setLength(sb.length() - 1);
-        idPattern = Pattern.compile(sb + ")-" + UUID_RE);
+        idPattern = Pattern.compile(sb + ")-" + UUID_RE + "|" + BARE_RE);
     }
 
     /** Names a broker-made id in the order of first appearance: M1, M2, … Any other text stays. */
@@ -66,7 +80,8 @@ final class Names {
 
     /** Replaces every broker-made id in a text. */
     String norm(String s) {
-        if (s.length() < 37) return s;
+        if (s.length() < 22) return s;
+        s = HASH.matcher(s).replaceAll(found -> hash(found.group()));
         Matcher m = idPattern.matcher(s);
         StringBuilder sb = null;
         int last = 0;
@@ -159,6 +174,11 @@ final class Names {
                 return "heartbeat/" + g + "/" + id(key.substring(11 + g.length()));
             if (key.equals("join-" + g)) return "join/" + g;
             if (key.equals("sync-" + g)) return "sync/" + g;
+            for (String kind : List.of("session-timeout", "rebalance-timeout", "join", "sync")) {
+                String prefix = kind + "-" + g + "-";
+                if (key.startsWith(prefix))
+                    return kind.replace("-timeout", "") + "/" + g + "/" + id(key.substring(prefix.length()));
+            }
         }
         return key;
     }

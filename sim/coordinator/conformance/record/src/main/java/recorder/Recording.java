@@ -12,6 +12,7 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.Group;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -168,7 +169,10 @@ abstract class Recording extends Coordinator {
         List<Object> states = new ArrayList<>();
         Map<String, String> now = new TreeMap<>();
         for (Map.Entry<String, Group> e : new TreeMap<>(groups()).entrySet()) {
-            Map<String, Object> d = Snapshot.group(names, (ClassicGroup) e.getValue());
+            Map<String, Object> d =
+                    e.getValue() instanceof ConsumerGroup consumer
+                            ? ConsumerSnapshot.group(names, consumer)
+                            : Snapshot.group(names, (ClassicGroup) e.getValue());
             String js = Json.write(d);
             now.put(e.getKey(), js);
             if (!js.equals(lastState.get(e.getKey()))) {

@@ -11,6 +11,7 @@ final class Settings {
     int retentionMinutes = 10080;
     long retentionCheckMs = 600000;
     int metadataMax = 4096;
+    Map<String, Object> consumer = Map.of(); // group.consumer.* settings
 
     Settings copy() {
         Settings c = new Settings();
@@ -21,11 +22,12 @@ final class Settings {
         c.retentionMinutes = retentionMinutes;
         c.retentionCheckMs = retentionCheckMs;
         c.metadataMax = metadataMax;
+        c.consumer = consumer;
         return c;
     }
 
     Map<String, Object> properties() {
-        return Json.obj(
+        Map<String, Object> all = Json.obj(
                 "group.initial.rebalance.delay.ms", initialDelay,
                 "group.min.session.timeout.ms", minSession,
                 "group.max.session.timeout.ms", maxSession,
@@ -35,5 +37,7 @@ final class Settings {
                 "offset.metadata.max.bytes", metadataMax,
                 "offsets.commit.timeout.ms", 5000,
                 "offsets.topic.num.partitions", 1);
+        all.putAll(consumer);
+        return all;
     }
 }

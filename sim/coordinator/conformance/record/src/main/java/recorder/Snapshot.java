@@ -76,6 +76,8 @@ final class Snapshot {
 
     /** The fields of a record. */
     static Map<String, Object> record(Names names, CoordinatorRecord r) {
+        if (ConsumerSnapshot.TYPES.containsKey((int) r.key().apiKey()))
+            return ConsumerSnapshot.record(names, r);
         Map<String, Object> m = new LinkedHashMap<>();
         ApiMessage k = r.key();
         if (k instanceof GroupMetadataKey gk) {
