@@ -188,11 +188,14 @@ func (d *diagnoser) stuck(s *incident.Stuck) {
 		summary = fmt.Sprintf("was stuck %s, for up to %s in %s", metrics.Times(d.StuckCount), rounded.Duration(s.For()), s.State)
 	}
 	f := d.blocker(s)
+	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && f.Kinds[0] != incident.FaultRestart {
+		waited := *f
+		waited.Evidence += " The rebalance had to wait for it."
+		f = &waited
+	}
 	e := d.explain(f, d.cause(s.Cause), true)
 	if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
 		e = d.fromCause(d.cause(incident.NeverSynced), true)
-	} else if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && f.Kinds[0] != incident.FaultRestart {
-		e.Cause += " The rebalance had to wait for it."
 	}
 	if d.ClientView && f != nil && slices.Contains(f.Kinds, incident.FaultCoordinator) { // the group's state is unknown then
 		verdict, summary = CoordinatorLost, "had a consumer that could not rejoin for "+rounded.Duration(s.For())

@@ -21,6 +21,11 @@ func (d *diagnoser) remaining() {
 		d.add(CommitRejected, "rejected an offset commit during a rebalance", rejectedCommit(e))
 		return
 	}
+	if d.AnomalyCount[metrics.FlappingMember] > 0 && d.client.static && len(d.Clients) == 0 {
+		kinds := []incident.FaultKind{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
+		d.add(Anomaly, "has a static member that is replaced again and again", d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false))
+		return
+	}
 	for kind, n := range d.AnomalyCount {
 		if n > 0 && metrics.AnomalyKind(kind) != metrics.Frequent {
 			d.add(Anomaly, "exceeds the threshold for "+metrics.AnomalyKind(kind).String(), e)

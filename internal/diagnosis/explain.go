@@ -50,7 +50,9 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		return d.fromCause(c, blocking)
 	}
 	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
-	if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 {
+	if hint := d.hint(f); hint != "" {
+		e.Cause += " " + hint
+	} else if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 {
 		e.Cause += " " + burst.Text + "."
 	}
 	return e

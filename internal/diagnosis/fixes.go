@@ -12,7 +12,7 @@ func fix(change, effect string) Fix { return Fix{Change: change, Effect: effect}
 // faultFixes returns at least one fix, the best first. blocking says that a rebalance waited for the member.
 func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 	outlast := func(what string) Fix {
-		return fix("Raise "+c.session+" well above the longest "+what, "Avoids the eviction; a crash is detected later")
+		return fix("Raise "+c.session+" well above the "+what, "Avoids the eviction; a crash is detected later")
 	}
 	lower := fix("Lower "+c.session, "Shortens the outage; pauses evict more often")
 	switch kind {
@@ -42,7 +42,7 @@ func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 		return append(append([]Fix{closing}, c.stayStatic()...), lower)
 	case incident.FaultDeployment:
 		if c.static {
-			return []Fix{outlast("restart")}
+			return []Fix{outlast("restart time")}
 		}
 		return append(append(c.stayStatic(), c.cooperate()...),
 			fix("If no deployment was running, check for crash loops and autoscaling", "Each restart costs up to two rebalances"))

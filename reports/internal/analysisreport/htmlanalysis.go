@@ -346,8 +346,9 @@ func (a *Analysis) missedRebalance(g *incident.Group, m *incident.Member, phase 
 	return false
 }
 
+// faultStates draws a dead member as unreachable, because timeline.Down is blank like a member that has left.
 var faultStates = map[incident.FaultKind]timeline.State{
-	incident.FaultCrash: timeline.Down, incident.FaultRestart: timeline.Down, incident.FaultPause: timeline.Paused,
+	incident.FaultCrash: timeline.Unreachable, incident.FaultRestart: timeline.Unreachable, incident.FaultPause: timeline.Paused,
 	incident.FaultNetwork: timeline.Unreachable, incident.FaultSlow: timeline.Stalled,
 }
 

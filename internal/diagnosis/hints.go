@@ -1,0 +1,60 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/rounded"
+)
+
+// hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
+func (d *diagnoser) hint(f *incident.Fault) string {
+	i := slices.IndexFunc(d.Fleet, func(m incident.Member) bool { return m.ID == f.Member })
+	if i < 0 || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
+		return ""
+	}
+	m := &d.Fleet[i]
+	if f.Symptom == incident.SymptomNotRejoined {
+		const heartbeatInterval = 3 * time.Second
+		if r := d.rebalanceAt(f.At); r != nil && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
+			return "That timeout expired after only " + rounded.Duration(f.At.Sub(r.At)) + ", too soon for a healthy member. Raise it first."
+		}
+		return ""
+	}
+	switch {
+	case m.Instance == "" && d.retriedJoin(m):
+		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."
+	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow):
+		return ""
+	case m.Instance != "" && f.Successor == "":
+		return "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+	case m.Instance != "":
+		return "A static member also expires if it stops polling."
+	case libraryOf(d.Group) == logs.NoLibrary && !strings.HasPrefix(f.Client, "consumer-"):
+		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
+	}
+	return ""
+}
+
+// rebalanceAt returns the fully logged rebalance that was in progress at a time, or nil.
+func (d *diagnoser) rebalanceAt(t logs.Instant) *incident.Rebalance {
+	for i := range d.Rebalances {
+		if r := &d.Rebalances[i]; t != logs.NoTime && !r.Headless && !r.Lost && r.At <= t && t <= r.Until {
+			return r
+		}
+	}
+	return nil
+}
+
+// retriedJoin reports whether a member's client ID joined again while its first JoinGroup was waiting, and the member expired
+// soon afterwards.
+func (d *diagnoser) retriedJoin(m *incident.Member) bool {
+	const shortestRequestTimeout, longestUsualSession = 4 * time.Second, 2 * time.Minute
+	r := d.rebalanceAt(m.Joined)
+	return r != nil && m.Left.Sub(r.Until) < longestUsualSession && slices.ContainsFunc(d.Fleet, func(o incident.Member) bool {
+		return incident.ClientOf(o.ID) == incident.ClientOf(m.ID) && o.Joined >= m.Joined.Add(shortestRequestTimeout) && o.Joined <= r.Until
+	})
+}
