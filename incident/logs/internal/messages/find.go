@@ -7,11 +7,11 @@ import (
 	"simulate/incident/logs/internal/envelope"
 )
 
-// The search looks at blocks of three bytes, of which most are in no literal and let it skip nearly a window.
+// The search looks at blocks of four bytes, of which most are in no literal and let it skip nearly a window.
 const (
 	minLiteral = 8  // the shortest literal of a template: shorter ones would make every search slow
 	maxWindow  = 16 // how much of a literal is looked for; the rest is compared
-	skipBits   = 14
+	skipBits   = 15
 
 	maxLiterals = 24       // how many literals of a line are tried: no honest line has so many that are not of its message
 	maxMessage  = 64 << 10 // bytes behind a literal that are looked at
@@ -53,7 +53,7 @@ func finderOf(n *Names, tables ...[]template) *Finder {
 		panic("logs: a literal is too short to be looked for")
 	}
 	for i := range f.skips {
-		f.skips[i] = uint8(f.window - 2)
+		f.skips[i] = uint8(f.window - 3)
 	}
 	for _, table := range tables {
 		for i := range table {
@@ -72,11 +72,11 @@ func (f *Finder) add(t *template) {
 		h := beginHash(begin)
 		f.openings[h] = append(f.openings[h], opening{t.says.parts[0].fixed, t.says, t.library, len(t.literal)})
 	}
-	for end := 3; end <= f.window; end++ {
-		h := lastBlock([]byte(" "+t.literal), end+1)
+	for end := 4; end <= f.window; end++ {
+		h := lastBlock([]byte(t.literal), end)
 		f.skips[h] = min(f.skips[h], uint8(f.window-end))
 	}
-	last := lastBlock([]byte(" "+t.literal), f.window+1)
+	last := lastBlock([]byte(t.literal), f.window)
 	if f.bucket[last] == 0 {
 		f.bucket[last] = uint16(len(f.buckets))
 		f.buckets = append(f.buckets, nil)
@@ -85,10 +85,10 @@ func (f *Finder) add(t *template) {
 	*b = append(*b, t)
 }
 
-// lastBlock hashes the three bytes of b before end, which is at least 4.
+// lastBlock hashes the four bytes of b before end, which is at least 4.
 func lastBlock(b []byte, end int) uint32 {
 	const golden = 0x9E3779B1
-	return binary.LittleEndian.Uint32(b[end-4:]) >> 8 * golden >> (32 - skipBits)
+	return binary.LittleEndian.Uint32(b[end-4:]) * golden >> (32 - skipBits)
 }
 
 // coordinatorSays begins most messages about groups.
