@@ -22,8 +22,6 @@ var pending = []string{
 
 	"sweep.md",
 
-	"reports.md",
-
 	"reproduce.md",
 
 	"logs.md",

@@ -76,6 +76,9 @@ func TestFirstScreen(t *testing.T) {
 		{"rollout-deployment", "FREQUENT REBALANCES", "rollout", "Fix With cooperative-sticky"},
 		{"vicious-circle", "REBALANCE LOOP", "processed one batch for 1m14s", "max.poll.records"},
 		{"partitions-grow", "DOWNTIME", `"partitions" at 7m00s`, "metadata.max.age.ms"},
+		{"incidents/i-53-new-parts", "DOWNTIME", "has not recovered", "Force a rebalance"},
+		{"incidents/i-26-zero-timeout", "HEALTHY CONSUMER EVICTED", "could not rejoin in time", "Raise the rebalance timeout"},
+		{"incidents/i-29-short-socket", "STUCK REBALANCE", "without leaving", "wait for its JoinGroup response"},
 		{"gc-pause-short", "DOWNTIME: order-processor did not consume 3 partitions for 20s", `"pause" of order-processor-3`, "Shorten"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -11,29 +11,29 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/reports"
 )
 
 // runForm is a form of the report of a run.
 type runForm struct {
 	name    string
-	file    string      // in the folder of --out
-	usual   bool        // --out has it unless --formats says otherwise
-	shows   check.Shows // of the course of the run
-	advises bool        // it has a place for advice
+	file    string       // in the folder of --out
+	usual   bool         // --out has it unless --formats says otherwise
+	shows   runner.Shows // of the course of the run
+	advises bool         // it has a place for advice
 	write   func(io.Writer, reports.Report, reports.TextOptions) error
 }
 
 var runForms = []runForm{
 	{"text", "report.txt", true, 0, true, reports.Text},
 	{"json", "report.json", true, 0, true, plain(reports.JSON)},
-	{"html", "page.html", true, check.Lanes | check.Stories, true, plain(reports.HTML)},
-	{"broker-log", "broker.log", false, check.Stories, false, plain(reports.BrokerLog)},
-	{"timeline", "timeline.txt", true, check.Lanes, false, plain(reports.TimelineText)},
-	{"mermaid", "states.mmd", true, check.Lanes, false, plain(reports.MermaidStates)},
-	{"perfetto", "perfetto.json", false, check.Lanes, false, plain(reports.Perfetto)},
-	{"openmetrics", "metrics.openmetrics", false, check.Lanes | check.Clients, false, plain(reports.OpenMetrics)},
+	{"html", "page.html", true, runner.Lanes | runner.Stories, true, plain(reports.HTML)},
+	{"broker-log", "broker.log", false, runner.Stories, false, plain(reports.BrokerLog)},
+	{"timeline", "timeline.txt", true, runner.Lanes, false, plain(reports.TimelineText)},
+	{"mermaid", "states.mmd", true, runner.Lanes, false, plain(reports.MermaidStates)},
+	{"perfetto", "perfetto.json", false, runner.Lanes, false, plain(reports.Perfetto)},
+	{"openmetrics", "metrics.openmetrics", false, runner.Lanes | runner.Clients, false, plain(reports.OpenMetrics)},
 }
 
 // plotsForm is a form of --formats alone: several pictures, as PNG and SVG.
@@ -92,7 +92,7 @@ func form(flag, name string, choices []string) (runForm, error) {
 			return f, nil
 		}
 	}
-	return runForm{name: plotsForm, shows: check.Lanes}, nil
+	return runForm{name: plotsForm, shows: runner.Lanes}, nil
 }
 
 // check reports flags that make no sense, alone or together.
@@ -107,7 +107,7 @@ func (f *formFlags) check() error {
 	case f.rebalance == "":
 		return nil
 	case err != nil || n < 1:
-		return fmt.Errorf("--rebalance %s: write a whole number from 1", f.rebalance)
+		return fmt.Errorf("--rebalance %s: expected a whole number from 1", f.rebalance)
 	case f.format != "mermaid":
 		return fmt.Errorf("--rebalance %s: requires --format mermaid; see also \"simulate explain\"", f.rebalance)
 	}
@@ -122,7 +122,7 @@ func (f *formFlags) checkFolder() error {
 	case f.out == "" && f.given("formats"):
 		return errors.New("--formats requires --out DIR; use --format to print one format")
 	case len(f.formats) == 0:
-		return fmt.Errorf("--formats has no value; write %s, separated by commas", either(append(runFormNames(), plotsForm)))
+		return fmt.Errorf("--formats has no value; use %s, separated by commas", either(append(runFormNames(), plotsForm)))
 	}
 	var formats []string
 	for _, name := range f.formats {
@@ -142,7 +142,7 @@ func (f *formFlags) checkFolder() error {
 func (f *formFlags) chosen() runForm {
 	chosen, _ := form("--format", f.format, runFormNames())
 	if f.rebalance != "" {
-		chosen.shows, chosen.write = check.Lanes|check.Stories, plain(f.drawRebalance)
+		chosen.shows, chosen.write = runner.Lanes|runner.Stories, plain(f.drawRebalance)
 	}
 	return chosen
 }
@@ -184,8 +184,8 @@ func (f *formFlags) all() []runForm {
 }
 
 // shows returns what the forms show of the course of the run.
-func (f *formFlags) shows() check.Shows {
-	var all check.Shows
+func (f *formFlags) shows() runner.Shows {
+	var all runner.Shows
 	for _, one := range f.all() {
 		all |= one.shows
 	}
@@ -198,7 +198,7 @@ func (f *formFlags) advises() bool {
 }
 
 // fill writes the forms of --out.
-func (f *formFlags) fill(to *folder, r reports.Report) error {
+func (f *formFlags) fill(to *folder, r reports.Report, verbose bool) error {
 	if f.out == "" {
 		return nil
 	}
@@ -209,7 +209,7 @@ func (f *formFlags) fill(to *folder, r reports.Report) error {
 			}
 			continue
 		}
-		err := to.write(one.file, func(w io.Writer) error { return one.write(w, r, reports.TextOptions{}) })
+		err := to.write(one.file, func(w io.Writer) error { return one.write(w, r, reports.TextOptions{All: verbose}) })
 		if err != nil {
 			return err
 		}

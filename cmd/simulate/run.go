@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/advice"
-	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/reports"
 	"simulate/sim/scenario"
 )
@@ -102,10 +102,10 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 	if err := f.forms.chosen().write(t.stdout, report, t.textOptions()); err != nil {
 		return err
 	}
-	if err := f.forms.fill(&out, report); err != nil {
+	if err := f.forms.fill(&out, report, t.verbose); err != nil {
 		return err
 	}
-	return cmp.Or(broken, ended(check.Of(&report)))
+	return cmp.Or(broken, ended(runner.Of(&report)))
 }
 
 // check reports flags that make no sense, alone or together.
@@ -133,22 +133,22 @@ func (f *runFlags) check() error {
 }
 
 // read reads the scenario as all flags have it, and returns how to read it again.
-func (f *runFlags) read(t *terminal, name string) (check.Loaded, reader, error) {
+func (f *runFlags) read(t *terminal, name string) (runner.Loaded, reader, error) {
 	thresholds, err := thresholdsOf(f.anomalies)
 	if err != nil {
-		return check.Loaded{}, nil, err
+		return runner.Loaded{}, nil, err
 	}
 	ties, err := f.tie()
 	if err != nil {
-		return check.Loaded{}, nil, err
+		return runner.Loaded{}, nil, err
 	}
 	loaded, plain, err := f.again(t, name)
 	if err != nil {
-		return check.Loaded{}, nil, err
+		return runner.Loaded{}, nil, err
 	}
 	loaded.Thresholds, loaded.ShuffleTies = thresholds, ties
 	loaded.NoFastForward = f.noFastForward
-	again := func(more ...scenario.Override) (check.Loaded, error) {
+	again := func(more ...scenario.Override) (runner.Loaded, error) {
 		l, err := plain(more...)
 		l.ShuffleTies = ties
 		return l, err
@@ -157,16 +157,16 @@ func (f *runFlags) read(t *terminal, name string) (check.Loaded, reader, error) 
 }
 
 // run runs the scenario and gathers of its course what the forms need. With --seed it runs alone.
-func (f *runFlags) run(ctx context.Context, l check.Loaded, r *recording) (reports.Report, error) {
-	run := check.RunAll
+func (f *runFlags) run(ctx context.Context, l runner.Loaded, r *recording) (reports.Report, error) {
+	run := runner.RunAll
 	if f.seed != "" {
-		run = check.Run
+		run = runner.Run
 	}
 	shows := f.forms.shows()
 	if shows == 0 {
 		return run(ctx, l, r.sinks()...)
 	}
-	course := check.NewCourse(l, shows)
+	course := runner.NewCourse(l, shows)
 	report, err := run(ctx, l, append(r.sinks(), course)...)
 	if err == nil {
 		course.Tell(&report)
@@ -175,7 +175,7 @@ func (f *runFlags) run(ctx context.Context, l check.Loaded, r *recording) (repor
 }
 
 // advise adds advice to the report, unless there is to be none, and tells how far it is while that takes.
-func (f *runFlags) advise(ctx context.Context, t *terminal, r *reports.Report, l check.Loaded, read reader) error {
+func (f *runFlags) advise(ctx context.Context, t *terminal, r *reports.Report, l runner.Loaded, read reader) error {
 	if f.noVerify || !f.forms.advises() {
 		return nil
 	}

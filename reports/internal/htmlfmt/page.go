@@ -72,12 +72,9 @@ type Chain struct {
 
 // Stay is a stuck stay.
 type Stay struct {
-	ID     string
-	Lines  []string
-	Advice []Advice
+	ID    string
+	Lines []string
 }
-
-type Advice struct{ Words, Change string }
 
 // Flowing returns what is written to a page as one text.
 func Flowing(write func(*textfmt.Page)) string {

@@ -24,8 +24,12 @@ func summariesOf(r *runner.Report) []summary {
 	var all []summary
 	for _, v := range verdict.Groups(r) {
 		s := summary{Group: v, Options: optionsOf(r, v.Name)}
-		if s.Tunable && s.Options.Try != "" {
+		switch {
+		case s.Options.Try == "":
+		case s.Tunable:
 			s.Fix = ""
+		case s.Level == verdict.Bad:
+			s.Options.Notes = append(s.Options.Notes, "These options reduce downtime. They may not fix the cause above.")
 		}
 		all = append(all, s)
 	}

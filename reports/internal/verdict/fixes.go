@@ -50,6 +50,9 @@ func (g *group) fixBlocker(l *trace.Link) string {
 	case trace.CauseUnreachable, trace.CauseConnecting:
 		return "Fix the connection to the coordinator. " + fixDetection
 	case trace.CauseDead, trace.CauseDeadParked, trace.CauseStaticGhost, trace.CauseUnsubscribed:
+		if strings.HasPrefix(l.Who, "raw/") { // the one-off client of a raw-join event
+			return "Make the client wait for its JoinGroup response longer than a rebalance can take. Each abandoned request leaves a stale member."
+		}
 		return g.fixExit(g.exitOf(l))
 	case trace.CausePendingID, trace.CauseForgotten:
 		return fixUnusedID
@@ -131,6 +134,9 @@ func (g *group) fixChurn() string {
 		return fixAppend
 	}
 	var fixes []string
+	if happened(scenario.EnforceRebalance) {
+		fixes = append(fixes, "Find out why the application or its client forces rebalances.")
+	}
 	if slices.ContainsFunc(g.fleets, autoscaled) {
 		fixes = append(fixes, "Scale less often, with a longer stabilization window.")
 	}
@@ -150,11 +156,15 @@ func (g *group) fixChurn() string {
 }
 
 // fixEvent says what to do about an outage that a scripted event caused without a timeout.
-func fixEvent(verb string) string {
+func (g *group) fixEvent(verb string, o *metrics.Outage) string {
 	switch v := scenario.Verb(verb); {
 	case slices.Contains(exits, v):
 		return "Restart the consumer sooner. Its partitions wait until it returns or another member takes them over."
 	case v == scenario.Partitions || v == scenario.CreateTopic:
+		if g.all(func(f *scenario.Fleet) bool { return o.For() > f.Plan.Config.MetadataMaxAge+longOutage }) {
+			return "Force a rebalance: metadata refreshes did not assign the new partitions. Check that the client watches partition counts. " +
+				"A restarted static leader does so only with Kafka 3.2 or later."
+		}
 		return "Refresh metadata more often (metadata.max.age.ms in Java) so that consumers discover new partitions sooner."
 	case v == scenario.Pause || v == scenario.Stall || v == scenario.Drop:
 		return "Shorten the fault. The member keeps its partitions until a timeout expires, so no other consumer takes them over."

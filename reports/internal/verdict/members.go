@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"simulate/internal/remedy"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -150,6 +151,9 @@ func (g *group) activity(e *metrics.Eviction) (words, fix string) {
 		return busyWords[e.Busy.Kind] + " for " + textfmt.Duration(e.Busy.For) + " from " + at(e.Busy.Since), g.fixBusy(e.Busy.Kind, silent)
 	case e.Cause == trace.Left || e.PollLimit > 0:
 		return "did not poll in time", g.fixBusy(trace.StallBegan, false)
+	case e.Cause == trace.NotRejoinedInTime && g.all(func(f *scenario.Fleet) bool { return f.Plan.RebalanceTimeout() <= f.Plan.Config.HeartbeatInterval }):
+		return "could not rejoin in time: the rebalance timeout is no longer than the heartbeat interval",
+			"Raise the rebalance timeout (" + remedy.Profile(g.fleets[0]).RebalanceTimeoutKey() + ") well above heartbeat.interval.ms."
 	case e.Loaded:
 		return "sent no heartbeat to the coordinator that loaded the group at " + at(e.Heard), fixUnknown
 	case verb != "":

@@ -124,7 +124,7 @@ func (g *group) triggers(list []metrics.Rebalance) []string {
 		}
 	}
 	if len(verbs) > 0 {
-		cause = append(cause, "Scripted events up to then: "+textfmt.Listed(verbs)+".")
+		cause = append(cause, "Scripted events: "+textfmt.Listed(verbs)+".")
 	}
 	if slices.ContainsFunc(g.fleets, autoscaled) {
 		cause = append(cause, "An autoscaler adds and removes consumers.")
@@ -174,11 +174,11 @@ func (g *group) outage() *Finding {
 		Level: Warn, Title: "DOWNTIME", Summary: g.name + " did not consume " + partitions + " for " + textfmt.Duration(o.For()),
 		Tunable: true,
 	}
-	if o.For() > g.report.Scenario.StuckAfter {
+	if o.For() > g.report.Scenario.StuckAfter || o.Open && o.For() >= longOutage {
 		f.Level = Bad
 	}
 	if o.Open {
-		f.Level, f.Brief = Bad, "partitions still not consumed at the end"
+		f.Brief = "partitions still not consumed at the end"
 		f.Summary += " and has not recovered"
 	}
 	f.Cause, f.Fix = g.outageCause(&o)
@@ -195,7 +195,7 @@ func (g *group) outageCause(o *metrics.Outage) (cause []string, fix string) {
 	}
 	for _, e := range slices.Backward(g.Events) {
 		if e.At <= o.Since && o.Since.Sub(e.At) < max(e.For, longOutage) {
-			return append(cause, "It followed the scripted event "+eventWords(e)+"."), fixEvent(e.Verb)
+			return append(cause, "It followed the scripted event "+eventWords(e)+"."), g.fixEvent(e.Verb, o)
 		}
 	}
 	if slices.ContainsFunc(g.fleets, pauses) && !slices.ContainsFunc(g.Events, rolls) {
@@ -203,7 +203,7 @@ func (g *group) outageCause(o *metrics.Outage) (cause []string, fix string) {
 	}
 	for _, e := range slices.Backward(g.Events) {
 		if e.At <= o.Since { // a rolling restart, for example, records only its start
-			return append(cause, "The last scripted event before it was "+eventWords(e)+"."), fixEvent(e.Verb)
+			return append(cause, "The last scripted event before it was "+eventWords(e)+"."), g.fixEvent(e.Verb, o)
 		}
 	}
 	return cause, fix

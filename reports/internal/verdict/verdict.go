@@ -135,6 +135,7 @@ func (g *group) healthy() *Finding {
 	}
 	if len(g.Rebalances) > 1 {
 		f.Cause = g.triggers(g.Rebalances)
+		f.Summary = g.name + " rebalanced " + metrics.Times(len(g.Rebalances)) + ", with no eviction or long outage"
 	}
 	if g.report.Replicated.Planned > 1 {
 		f.Summary += fmt.Sprintf(" in the first of %d runs", g.report.Replicated.Planned)
