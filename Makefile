@@ -71,11 +71,11 @@ bench-growth:
 fidelity:
 	go run ./internal/fidelity/cmd/fidelity
 
-# Scenarios from the broker logs of recordings in LIVE_DIR=DIR:DIR, and from those of all shipped scenarios: how many of them log
-# the same again, and a row for each that does not. Three minutes of two cores.
+# Accuracy of `simulate reproduce` on the recordings in LIVE_DIR=DIR:DIR and on the built-in scenarios. About three CPU-minutes.
 reproduction:
 	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))) \
-		go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestOtherSeeds' -v | sed -n 's/^ *live_test.go:[0-9]*: //p'
+		SIMULATE_TEST_ALL=1 go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestClientSamples' -v | \
+		awk 'sub(/^ *[a-z]*_test.go:[0-9]*: /, "") || /^panic/; /^ok/ { ok = 1 } END { exit !ok }'
 
 # Writes docs/reference/fidelity.md, docs/reference/clients.md, docs/studies.md, docs/reference/lint.md and docs/reference/presets.md anew.
 docs:

@@ -56,7 +56,7 @@ var arrows = map[string][]string{
 	"reports/internal/phrase":         {"internal/runner", "reports/internal/textfmt", "sim/..."},
 	"reports/internal/plotfmt":        {"reports/internal/htmlfmt", "sim/..."},
 	"reports/internal/reporttest":     {"explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
-	"reports/internal/reproreport":    renderer("reproduce"),
+	"reports/internal/reproreport":    renderer("incident", "reproduce"),
 	"reports/internal/runreport":      renderer("reports/internal/verdict", "diff", "explain", "internal/runner"),
 	"reports/internal/textfmt":        {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("reports/internal/verdict", "internal/brokerlog", "internal/runner", "timeline"),
@@ -83,7 +83,7 @@ var arrows = map[string][]string{
 	"clientconfig": {"sim/scenario"},
 	"starter":      {"clientconfig", "internal/runner", "sim/..."},
 
-	"reproduce": {"incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"clientconfig", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
 		"advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",

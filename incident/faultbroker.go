@@ -13,7 +13,7 @@ import (
 )
 
 // LateJoin is the longest join phase that default heartbeat intervals explain.
-const LateJoin = 4 * time.Second
+const LateJoin = 3500 * time.Millisecond
 
 const (
 	prompt       = 2 * time.Second        // a running, connected client reacts within this time
@@ -66,7 +66,23 @@ func brokerFaults(all []clue, clients []*clientLog) []Fault {
 			c.faults = append(c.faults, f)
 		}
 	}
+	suspectSlow(c.faults)
 	return c.faults
+}
+
+// suspectSlow makes slow processing the first candidate for the undecided evictions of a client that also had a poll timeout.
+func suspectSlow(all []Fault) {
+	slow := map[string]bool{}
+	for i := range all {
+		if all[i].Symptom == SymptomPollTimeout {
+			slow[all[i].Client] = true
+		}
+	}
+	for i := range all {
+		if f := &all[i]; slow[f.Client] && f.Symptom == SymptomExpired && len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow) {
+			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
+		}
+	}
 }
 
 func (c *classifier) index() {
@@ -183,6 +199,13 @@ func (c *classifier) witness(f *Fault) (*clientLog, []clue) {
 	var said []clue
 	if own != nil {
 		said = own.between(logs.NoTime, until)
+		if added, ok := c.added[f.Member]; ok { // earlier lines are about an earlier membership
+			said = own.between(c.clues[added].at.Add(-simultaneous), until)
+			for len(said) > 0 && said[0].at <= c.clues[added].at && said[0].member != f.Member {
+				said = said[1:]
+			}
+			said = slices.DeleteFunc(slices.Clone(said), func(e clue) bool { return e.rejected() && elapsed(c.clues[added].at, e.at) < simultaneous })
+		}
 		for i, e := range slices.Backward(said) {
 			if e.joined() && e.at < f.At.Add(-simultaneous) && (f.Until == logs.NoTime || e.at < f.Until) {
 				said = said[i+1:]
@@ -319,6 +342,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
 		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
+		if f.Client == "rdkafka" { // librdkafka drops its member ID when its own session timer fires
+			f.Kinds = append(f.Kinds, FaultNetwork)
+		}
 	case reason == leftByItself:
 		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
 	case strings.HasPrefix(reason, "beginning to manage"):
@@ -371,6 +397,9 @@ func (c *classifier) joinPhase(end int) {
 		}
 	}
 	f.conclude("A rebalance waited "+roughly(took)+" for a member to rejoin.", FaultSlow, FaultPause, FaultNetwork)
+	if len(c.added) == 0 && len(c.removed) == 0 && begin.member == "" { // such a log would not show an eviction
+		f.Kinds = []FaultKind{FaultSlow, FaultCrash, FaultPause}
+	}
 	for _, l := range c.clients {
 		said := l.between(f.At.Add(-simultaneous), f.Until.Add(simultaneous))
 		sent := slices.IndexFunc(said, ofKind(logs.JoinSent))
@@ -388,6 +417,9 @@ func (c *classifier) joinPhase(end int) {
 			f.conclude(f.subject()+" rejoined last.", FaultPause, FaultSlow, FaultNetwork)
 		}
 		break
+	}
+	if len(f.Kinds) > 1 && took <= longWait+simultaneous {
+		f.Evidence += " A heartbeat interval that long would also explain it."
 	}
 	c.faults = append(c.faults, f)
 }

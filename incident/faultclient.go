@@ -60,18 +60,20 @@ func (f *Fault) survived(said []clue) {
 		if f.Symptom != SymptomExpired || f.Library == logs.Java && firstClue(said, ofKind(logs.JoinSent)) != nil {
 			kinds = []FaultKind{FaultSlow, FaultPause, FaultNetwork}
 		}
-		f.conclude("The process kept running and logged no connection error.", kinds...)
+		f.conclude("The process survived, and these lines show no connection error.", kinds...)
 		return
 	}
 	f.Lines = append(f.Lines, noticed.place)
 	late, outage := elapsed(f.At, noticed.at), elapsed(noticed.at, recovered)
 	timer := noticed.sessionTimer() || noticed.pollTimeout()
 	blocked := slices.DeleteFunc(f.silentKinds(), func(k FaultKind) bool { return k == FaultNetwork })
+	if noticed.kind == logs.SessionLost && noticed.took > LateJoin {
+		f.For = noticed.took
+	}
 	switch {
 	case timer && late >= prompt && outage < prompt:
 		f.conclude("Its own timer fired "+roughly(late)+" late, and the same process then rejoined.", blocked...)
 	case timer && noticed.took > time.Minute && noticed.library == logs.KafkaPython:
-		f.Since = noticed.at.Add(-noticed.took)
 		f.conclude("Its log was silent for "+roughly(noticed.took)+" before that.", FaultPause, FaultSlow, FaultNetwork)
 	case outage >= prompt:
 		f.conclude("It kept running but could not reach the coordinator for another "+roughly(outage)+".", FaultNetwork)
@@ -93,6 +95,9 @@ func (l *clientLog) faults() []Fault {
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
 		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
 		if f.episode(l.clues[from : i+1]); f.Kinds != nil {
+			if f.Kinds[0] == FaultNetwork {
+				f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
+			}
 			all = append(all, f)
 		}
 		c.member = cmp.Or(c.member, last.member)
@@ -120,11 +125,12 @@ func (f *Fault) episode(said []clue) {
 		f.conclude(f.subject()+" was fenced: another process joined with its group.instance.id.", FaultDuplicate)
 	case shows(SymptomPollTimeout, clue.pollTimeout):
 		f.conclude(f.subject()+" logged that max.poll.interval.ms expired.", FaultSlow)
+		if f.Library == logs.Java && f.Until != logs.NoTime && elapsed(f.At, f.Until) < simultaneous {
+			f.conclude("It rejoined at once, so the whole process may have been paused.", FaultSlow, FaultPause)
+		}
 	case shows(SymptomExpired, clue.sessionTimer):
 		f.Evidence = f.subject() + " got no heartbeat response for a whole session timeout."
-		if f.survived(said); f.Kinds[0] == FaultNetwork {
-			f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
-		}
+		f.survived(said)
 	case shows(SymptomRemoved, func(c clue) bool { return c.slowPoll }):
 		f.Evidence = f.subject() + " was no longer a member when it committed. The error blames max.poll.interval.ms."
 		if d := elapsed(f.Since, f.At); d > 5*time.Minute { // the default

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/sim/wire"
@@ -78,9 +79,10 @@ type Fault struct {
 	Peer      bool          // the fault is in another member than the client that logged it
 	Callback  bool          // the time was spent in the callback that revokes partitions
 
-	Since logs.Instant // when the member was last known to be healthy; logs.NoTime if unknown
-	At    logs.Instant // when the symptom appeared; logs.NoTime without timestamps
-	Until logs.Instant // when the member recovered; logs.NoTime if not logged
+	Since logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
+	At    logs.Instant  // when the symptom appeared; logs.NoTime without timestamps
+	Until logs.Instant  // when the member recovered; logs.NoTime if not logged
+	For   time.Duration // how long the client says it was silent; 0 if unknown
 }
 
 // Decide says what would tell the candidates apart. It is empty if there is only one.

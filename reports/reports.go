@@ -330,6 +330,9 @@ type Remaining = reproduce.Remaining
 // ReproductionText writes it for people, at 80 columns.
 func ReproductionText(w io.Writer, r Reproduction) error { return reproreport.ReproductionText(w, r) }
 
+// ReproductionVerbose is ReproductionText with every setting, difference and fix.
+func ReproductionVerbose(w io.Writer, r Reproduction) error { return reproreport.Text(w, r, true) }
+
 // ReproductionSchema is the id of the form that ReproductionJSON writes; Schema("reproduction") describes it.
 const ReproductionSchema = reproreport.ReproductionSchema
 

@@ -6,11 +6,13 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/sim/consumers"
+	"simulate/sim/scenario"
 	"simulate/starter"
 )
 
 // choices are what a draft takes for what the log leaves open.
 type choices struct {
+	hypothesis
 	silent     string        // the client of those that do not say which they are
 	heartbeat  time.Duration // 0: the default of the client
 	session    time.Duration // 0: as the evictions tell
@@ -18,8 +20,13 @@ type choices struct {
 	client     string        // of all, by --client
 	partitions int           // of each topic; 0: usualPartitions
 	fetchWait  time.Duration // how long a fetch waits for records; 0: the default
-	busy       bool          // everybody takes their time, as on hosts that are busy
-	set        []setting     // by --set
+	outage     outage
+	seed       int       // decides races; 0: the default
+	plain      bool      // the inferred libraries refused the scenario
+	static     bool      // the configuration has a group.instance.id
+	config     []setting // from a configuration
+	configured setting   // the client of that configuration
+	set        []setting // by --set
 }
 
 // tail is how long a run goes on after the end of the log, so that what comes too late is seen.
@@ -44,51 +51,91 @@ func begin(s *story, c choices) *draft {
 	if len(s.brokers) > 1 || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == logs.GroupLoaded && e.Broker > 1 }) {
 		d.brokers = 3
 	}
-	d.place()
+	d.allowSessions()
+	if s.sketch {
+		d.placeSketch()
+	} else {
+		d.place()
+		d.makeRoom()
+	}
+	d.sort()
 	return d
 }
 
-// giveFleets gives every process to a fleet. Who says nothing of itself is taken for what others are that do, or else for what
-// is tried for silent ones.
-func (d *draft) giveFleets() {
-	s := d.story
-	other := setting{key: "client", value: consumers.Newest, origin: assumed, why: "nothing says otherwise"}
-	silent := other
-	if d.choices.silent != "" {
-		silent.value, silent.why = d.choices.silent, "its members do not say why they join; this library fits best"
-		other = silent
+// allowSessions widens the broker's limits to the session timeouts of members that it did accept.
+func (d *draft) allowSessions() {
+	const key = "group.min.session.timeout.ms"
+	shortest := usualSessions[0]
+	for _, f := range d.fleets {
+		shortest = min(shortest, f.duration(sessionTimeout))
 	}
-	for _, p := range s.processes {
-		if name, _ := s.library(p); name != "" {
-			other.value, other.why = name, "as others of the group"
-			break
-		}
-	}
-	for _, p := range s.processes {
-		c := other
-		if name, why := s.library(p); name != "" {
-			c = setting{"client", name, derived, why}
-		} else if s.silent(p) {
-			c = silent
-		}
-		if d.choices.client != "" {
-			c = setting{"client", d.choices.client, given, "by --client"}
-		}
-		d.give(p, c)
+	if shortest < usualSessions[0] && !slices.ContainsFunc(d.broker, func(s setting) bool { return s.key == key }) {
+		d.broker = append(d.broker, setting{key, millis(shortest), assumed, "allows the session timeout"})
 	}
 }
 
-func (d *draft) give(p *process, c setting) {
-	i := slices.IndexFunc(d.fleets, func(f *fleet) bool { return f.client.value == c.value && f.static == p.static })
+// makeRoom starts the members earlier if a fault began before the log.
+func (d *draft) makeRoom() {
+	was := d.warmUp
+	for _, a := range d.acts {
+		if was > 0 && a.fault != "" && a.at < 0 && d.story.headless() < 0 {
+			d.warmUp = max(d.warmUp, gather-a.at.Round(time.Second))
+		}
+	}
+	for i := range d.acts {
+		if a := &d.acts[i]; a.do == scenario.Start && a.at == -was {
+			a.at = -d.warmUp
+		}
+	}
+}
+
+// giveFleets gives every process to a fleet of the first library that the evidence suggests and that can be such a member.
+func (d *draft) giveFleets() {
+	s, c := d.story, &d.choices
+	var logged, peers, silent setting
+	if len(s.clients) > 0 {
+		logged = s.clients[max(0, slices.IndexFunc(s.clients, func(c *clientFacts) bool { return c.member == "" }))].client()
+	}
+	for _, p := range slices.Backward(s.processes) {
+		if known := s.library(p); known.value != "" {
+			peers = setting{"client", known.value, assumed, "the library of other members"}
+		}
+	}
+	if c.silent != "" {
+		silent = setting{"client", c.silent, assumed, "members give no join reason; this library fits the log best"}
+	}
+	for _, p := range s.processes {
+		options := []setting{s.library(p), logged, c.configured, peers, silent}
+		if s.silent(p) {
+			options[3] = silent
+		}
+		static := p.static || c.static && s.vague
+		options = slices.DeleteFunc(options, func(o setting) bool {
+			profile, _ := consumers.FindProfile(o.value)
+			return o.value == "" || c.plain || static && profile.AlwaysDynamic
+		})
+		client := append(options, setting{"client", consumers.Newest, assumed, "the log does not show the library"})[0]
+		switch {
+		case c.client != "":
+			client = setting{"client", c.client, given, "--client"}
+		case client.value == consumers.Newest && c.configured.value == "spring":
+			client = c.configured
+		}
+		d.give(p, client, static)
+	}
+}
+
+func (d *draft) give(p *process, c setting, static bool) {
+	i := slices.IndexFunc(d.fleets, func(f *fleet) bool { return f.client.value == c.value && f.static == static })
 	if i < 0 {
-		name := starter.FleetName(d.story.group)
+		name := starter.FleetName(d.group())
 		if len(d.fleets) > 0 {
 			name += "-" + c.value
 		}
-		if p.static && len(d.fleets) > 0 {
+		if static && len(d.fleets) > 0 {
 			name += "-static"
 		}
-		d.fleets = append(d.fleets, &fleet{name: name, client: c, static: p.static})
+		d.fleets = append(d.fleets, &fleet{name: name, client: c, static: static})
 		i = len(d.fleets) - 1
 	}
 	d.fleets[i].members = append(d.fleets[i].members, p)

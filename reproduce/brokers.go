@@ -3,6 +3,7 @@ package reproduce
 import (
 	"time"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/sim/scenario"
 )
@@ -35,7 +36,7 @@ func (s *story) quiet(from, to int) bool {
 
 // placeMove brings a group to the coordinator that loaded it: another broker, or the only one once more.
 func (d *draft) placeMove(loaded int) {
-	a := act{aims: -1, ends: loaded, keys: []pair{{"broker", quoted("coordinator(" + d.group() + ")")}}, do: scenario.BrokerRestart}
+	a := act{fault: incident.FaultCoordinator, aims: -1, ends: loaded, keys: []pair{{"broker", quoted("coordinator(" + d.group() + ")")}}, do: scenario.BrokerRestart}
 	if calm := d.story.lastChange(loaded) + shortJoin; len(d.story.brokers) > 1 { // it was coordinated until then
 		d.placeTakeover(a, loaded, calm)
 	} else {
@@ -53,7 +54,7 @@ func (d *draft) placeTakeover(a act, loaded int, calm time.Duration) {
 	unloaded := s.nearest(loaded, logs.GroupUnloaded)
 	switch stopped := s.stopped(unloaded); {
 	case stopped >= 0:
-		a.at, a.note = s.at(loaded)-untilHandedOver, "the coordinator's broker stops in order, and another one takes over"
+		a.at, a.note = s.at(loaded)-untilHandedOver, "the coordinator's broker shuts down gracefully and another takes over"
 		a.lasts = s.away(stopped)
 	case unloaded >= 0:
 		a.at, a.note = min(s.at(unloaded), s.at(loaded))-untilHandedOver, "another broker becomes the coordinator"
@@ -72,15 +73,24 @@ func (d *draft) placeReturn(a act, loaded int, calm time.Duration) {
 	near := func(i int) bool { return i >= 0 && s.at(loaded)-s.at(i) < time.Minute }
 	switch {
 	case near(stopping):
-		a.at, a.note = s.at(stopping)-justTime, "the broker stops in order, and comes back"
+		a.at, a.note = s.at(stopping)-justTime, "the broker restarts gracefully"
 	case near(starting):
-		a.at, a.note = min(max(calm+time.Second, s.at(starting)-8*time.Second), s.at(starting)), "the broker starts again; when it had ended is not logged"
+		a.at, a.note = min(max(calm+time.Second, s.at(starting)-8*time.Second), s.at(starting)), "the broker restarts; the log does not show when it stopped"
 		a.keys = append(a.keys, killed)
 	case s.gaveUp(loaded) >= 0:
-		a.at, a.note = s.at(s.gaveUp(loaded))-untilGivenUp, "the broker stops in order, and comes back"
+		a.at, a.note = s.at(s.gaveUp(loaded))-untilGivenUp, "the broker restarts gracefully"
 	default:
-		a.at, a.note = max(s.at(loaded)-untilElected, calm), "the broker ends and starts again; neither is logged"
+		a.at, a.note = max(s.at(loaded)-untilElected, calm), "assumed: the broker crashes and restarts"
 		a.keys = append(a.keys, killed)
+	}
+	if !near(stopping) && s.gaveUp(loaded) < 0 {
+		a.at = d.outageBegan(a.at, max(calm, s.at(loaded)-longestSession))
+		if d.choices.outage == shortOutage {
+			a.at = max(a.at, s.at(loaded)-assumedRestart)
+		}
+		if d.choices.outage != crashOutage {
+			a.keys, a.note = a.keys[:1], "assumed: the broker restarts gracefully"
+		}
 	}
 	a.lasts = max(s.at(loaded)-a.at, time.Second)
 	d.add(a)
@@ -151,4 +161,29 @@ func (s *story) lastChange(i int) time.Duration {
 		}
 	}
 	return 0
+}
+
+// outage is what is assumed of a broker whose shutdown is not in the log.
+type outage uint8
+
+const (
+	crashOutage outage = iota
+	gracefulOutage
+	longOutage  // graceful, and as long as the log allows
+	shortOutage // graceful, and over within seconds
+)
+
+// outageBegan improves a guess of when a broker stopped without logging it.
+func (d *draft) outageBegan(guess, earliest time.Duration) time.Duration {
+	if d.choices.outage == longOutage {
+		return min(guess, earliest+time.Second)
+	}
+	for _, c := range d.story.clients {
+		for _, lost := range c.outages {
+			if at := lost.Sub(d.story.start); at > earliest {
+				guess = min(guess, at)
+			}
+		}
+	}
+	return guess
 }

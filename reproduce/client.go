@@ -14,17 +14,16 @@ var saysLibrary = []struct {
 	says    func(l *life) bool
 	why     string
 }{
-	{"franz-go", reasons("beginning to manage the group lifecycle", "client leaving group per normal operation"), "it says why it joins or leaves as franz-go does"},
+	{"franz-go", reasons("beginning to manage the group lifecycle", "client leaving group per normal operation"), "join and leave reasons are franz-go's"},
 	{"java", reasons("need to re-join with the given member-id", "rebalance failed due to", "the consumer is being closed", "consumer poll timeout has expired",
-		"the consumer unsubscribed from all topics", "consumer pro-actively leaving the group"), "it says why it joins or leaves as Java consumers since 3.2 do"},
-	{"librdkafka", ids("rdkafka"), "the client id is librdkafka's default"},
-	{"sarama", ids("sarama"), "the client id is sarama's default"},
-	{"franz-go", ids("kgo"), "the client id is franz-go's default"},
-	{"kafkajs", ids("kafkajs"), "the client id is kafkajs's default"},
-	{"aiokafka", idPrefix("aiokafka-"), "the client id is aiokafka's default"},
-	{"kafka-python", idPrefix("kafka-python-"), "the client id is kafka-python's default"},
-	{"kafka-go", old, "it joins with an old version, as kafka-go does"},
-	{"java", idPrefix("consumer-"), "the client id is like those of Java consumers"},
+		"the consumer unsubscribed from all topics", "consumer pro-actively leaving the group"), "join and leave reasons are Java's"},
+	{"librdkafka", ids("rdkafka"), "the client ID is librdkafka's default"},
+	{"sarama", ids("sarama"), "the client ID is sarama's default"},
+	{"franz-go", ids("kgo"), "the client ID is franz-go's default"},
+	{"kafkajs", ids("kafkajs"), "the client ID is kafkajs's default"},
+	{"aiokafka", idPrefix("aiokafka-"), "the client ID is aiokafka's default"},
+	{"kafka-python", idPrefix("kafka-python-"), "the client ID is kafka-python's default"},
+	{"java", idPrefix("consumer-"), "the client ID has Java's default format"},
 }
 
 func reasons(begin ...string) func(*life) bool {
@@ -46,25 +45,28 @@ func idPrefix(prefix string) func(*life) bool {
 	return func(l *life) bool { return strings.HasPrefix(incident.ClientOf(l.id), prefix) }
 }
 
-// old reports whether a member was added without being asked to come back with its id.
-func old(l *life) bool { return l.direct }
-
 // silentLibraries are those that give no reasons, in the order in which they are tried.
 var silentLibraries = []string{"librdkafka", "sarama", "kafkajs", "kafka-python", "java-2.8"}
 
 // library returns what is known of the library of a process; "" when nothing is.
-func (s *story) library(p *process) (name, why string) {
+func (s *story) library(p *process) setting {
+	if strings.Contains(string(p.lives[0].id), streamThread) {
+		return streamsClient
+	}
+	if facts := s.factsOf(p); facts != nil {
+		return facts.client()
+	}
 	for _, l := range p.lives {
-		if profile := s.libraries[incident.ClientOf(l.id)]; profile != "" {
-			return profile, "it logged itself"
-		}
 		for _, known := range saysLibrary {
 			if known.says(l) {
-				return known.library, known.why
+				return setting{"client", known.library, derived, known.why}
 			}
 		}
+		if l.direct && len(s.clients) == 0 {
+			return setting{"client", "kafka-go", assumed, "it joins with an old protocol version, as kafka-go does"}
+		}
 	}
-	return "", ""
+	return setting{}
 }
 
 // silent reports whether a process does not say why it joins, though clients like the Java consumer do.
@@ -80,3 +82,7 @@ func (s *story) silent(p *process) bool {
 	}
 	return false
 }
+
+const streamThread = "-StreamThread-"
+
+var streamsClient = setting{"client", "streams", derived, "the client ID names a stream thread"}

@@ -1,10 +1,12 @@
 package reproduce
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/align"
 	"simulate/sim/trace"
@@ -154,31 +156,14 @@ func (l lasted) apart() time.Duration { return (l.observed - l.simulated).Abs() 
 
 // score is the less the better, the first difference decides.
 type score struct {
+	removals   int           // by how many the evictions and leaves differ
+	miscount   int           // by how many the rebalances of each reason differ
+	waits      int           // 1 if the longest join phase has a clearly different length
 	rebalances int           // that are on one side only
 	changes    int           // of the state, likewise
 	off        int           // stays whose length differs by more than Within
 	details    int           // what else is on one side only
 	apart      time.Duration // by how much stays differ, all together
-}
-
-// near reports whether the group was in the same states for as long, whoever may have been behind it.
-func (a score) near() bool { return a.rebalances == 0 && a.changes == 0 && a.off == 0 }
-
-// right reports whether nothing is left to improve.
-func (a score) right() bool { return a.near() && a.details == 0 }
-
-func (a score) less(b score) bool {
-	switch {
-	case a.rebalances != b.rebalances:
-		return a.rebalances < b.rebalances
-	case a.changes != b.changes:
-		return a.changes < b.changes
-	case a.off != b.off:
-		return a.off < b.off
-	case a.details != b.details:
-		return a.details < b.details
-	}
-	return a.apart < b.apart
 }
 
 // lighter is how many moments together count less than one of the next sort.
@@ -224,6 +209,7 @@ func compare(observed, simulated []moment, end time.Duration) *comparison {
 		return s.at < 0 || s.at > until+Within || s.at >= cut && (s.kind == logs.Completing || s.kind == logs.AssignmentReceived)
 	})
 	c.judge()
+	c.tally()
 	return c
 }
 
@@ -361,4 +347,55 @@ func (c *comparison) stay(line int, l lasted) {
 	}
 	c.furthest = max(c.furthest, l.apart())
 	c.score.apart += min(l.apart(), most)
+}
+
+// rough keeps the differences that make a run another incident, and drops those of timing.
+func (a score) rough() score {
+	return score{removals: a.removals, miscount: a.miscount, waits: a.waits, rebalances: a.rebalances}
+}
+
+func (a score) less(b score) bool {
+	return cmp.Or(a.removals+a.miscount-b.removals-b.miscount, a.waits-b.waits, a.rebalances-b.rebalances,
+		a.changes-b.changes, a.off-b.off, a.details-b.details, cmp.Compare(a.apart, b.apart)) < 0
+}
+
+// tally compares the totals of both sides, whatever their order.
+func (c *comparison) tally() {
+	surplus := map[key]int{}
+	var observed, simulated []moment
+	for _, p := range c.lines {
+		m := *c.moment(p)
+		if m.reason == trace.LeaderRejoined { // which member rejoins first is a race
+			m.reason = trace.MemberRejoined
+		}
+		if p.Left >= 0 {
+			surplus[key{kind: m.kind, reason: m.reason}]++
+			observed = append(observed, c.observed[p.Left])
+		}
+		if p.Right >= 0 {
+			surplus[key{kind: m.kind, reason: m.reason}]--
+			simulated = append(simulated, c.simulated[p.Right])
+		}
+	}
+	for k, n := range surplus {
+		switch k.kind {
+		case logs.Preparing:
+			c.score.miscount += max(n, -n)
+		case logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced:
+			c.score.removals += max(n, -n)
+		}
+	}
+	if want := longestPhase(observed); want > 0 && (want-longestPhase(simulated)).Abs() > max(incident.LateJoin, want/4) {
+		c.score.waits++
+	}
+}
+
+func longestPhase(all []moment) (longest time.Duration) {
+	all = slices.DeleteFunc(all, func(m moment) bool { return !m.state })
+	for i := 1; i < len(all); i++ {
+		if all[i-1].kind == logs.Preparing && !all[i].unseen {
+			longest = max(longest, all[i].at-all[i-1].at)
+		}
+	}
+	return longest
 }

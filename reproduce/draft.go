@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/incident"
 	"simulate/sim/scenario"
 )
 
@@ -46,6 +47,8 @@ type fleet struct {
 	static   bool
 	members  []*process // member number n, from 1, is members[n-1]
 	settings []setting
+	every    time.Duration // between the first starts; 0: events start the members
+	pod      string        // as TOML; ""
 }
 
 // act is something that happens in the scenario.
@@ -58,6 +61,12 @@ type act struct {
 	aims  int           // the event of the story that it is to bring about; -1
 	ends  int           // the event that its end is to bring about; -1
 	note  string
+
+	fault    incident.FaultKind // that it stands for; ""
+	earliest time.Duration      // the log shows the member healthy until then; 0
+	guessed  bool               // the log does not show how long it lasts
+	group    []string           // all members, if it affects several
+	lengths  []time.Duration    // of its repetitions, if they vary
 }
 
 // pair is a key of an event in a scenario, and its value as TOML.

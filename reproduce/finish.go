@@ -27,7 +27,7 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	}
 	b.WriteByte('\n')
 	b.Write(d.text())
-	expectations, err := d.expectations(b.String(), r.Complete())
+	expectations, err := d.expectations(b.String())
 	if err != nil {
 		return nil, err
 	}
@@ -37,50 +37,42 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 
 // preface are the paragraphs of the comment at the beginning.
 func (d *draft) preface(r *Reproduction) []string {
-	who := "its brokers"
-	if r.ClientView {
-		who = "its clients"
-	}
-	zero := fmt.Sprintf("The log begins at 0s, which is %s there.", r.From)
-	if d.warmUp > 0 {
-		zero = fmt.Sprintf("The log begins at %s, which is %s there; before that, members gather that were there already.", d.warmUp, r.From)
-	}
+	verdict := strings.ToUpper(strings.ReplaceAll(string(r.Verdict), "-", " "))
 	all := []string{
-		fmt.Sprintf("The group %s, as %s logged it from %s to %s.", scenario.Brief(r.Group), who, r.From, r.To),
-		fmt.Sprintf("The run has %d of %d rebalances with the same reason and generation (%d in all), and %d of %d stays in a state within %s. %s",
-			r.Rebalances.Matched, r.Rebalances.Logged, r.Rebalances.Simulated, r.Stays.Matched, r.Stays.Logged, Within, zero),
-		"Behind a value stands where it comes from: observed (a line says it), derived (times lead to it), assumed (a default that " +
-			"nothing contradicts) or given (by a flag).",
+		fmt.Sprintf("%s: group %s, from %s to %s.", verdict, scenario.Brief(cmp.Or(r.Group, d.group())), r.From, r.To),
+		fmt.Sprintf("The log begins at %s in the run. Rebalances: %d logged, %d simulated.", d.warmUp, r.Rebalances.Logged, r.Rebalances.Simulated),
 	}
+	for i, h := range r.Hypotheses {
+		if i == 0 {
+			all = append(all, "Fault: "+h.Fault.Title()+".")
+		} else if h.Fits {
+			all = append(all, fmt.Sprintf("Also possible: %s (reproduce --assume %s).", h.Fault.Title(), h.Fault))
+		}
+	}
+	all = append(all, "", "Each setting is marked observed (a log line states it), derived (the log bounds it), given (by a flag) or assumed. "+
+		"Replace assumed values with your own.", "", "The logs do not show:")
 	for _, doubt := range r.Doubts {
-		all = append(all, "Not in the log: "+doubt+".")
+		all = append(all, "- "+doubt)
 	}
-	return append(all, "The run ends where the log does: a longer timeout may only seem to spare what it puts off, so let it go on when you ask "+
-		"what else could have come of it.")
+	return append(all, "", "Next steps:")
 }
 
-// questions are commands that ask the scenario what else could have come of it. What a shell would take for more than a name is
-// left to the reader to fill in.
+// questions are commands that ask the scenario what else could have come of it.
 func (d *draft) questions() []string {
-	group := d.group()
-	if !scenario.LegalName(group) {
-		group = "GROUP"
+	longer := ""
+	if d.duration < d.story.length+longestSession { // a longer timeout would expire after the end
+		longer = " --set duration=" + metrics.Duration(d.longer())
 	}
-	longer := " FILE --set duration=" + metrics.Duration(d.longer())
-	return []string{
-		"simulate explain FILE --ablate",
-		"simulate sweep" + longer + " --param session.timeout.ms=10s,30s,45s",
-		"simulate tune" + longer + " --minimise 'rebalances(" + group + ")' --param session.timeout.ms=10s..60s/6",
-	}
+	return []string{"simulate explain FILE --ablate", "simulate sweep FILE" + longer + " --param session.timeout.ms=10s,30s,90s"}
 }
 
 // longer returns a duration after which timeouts that are tried have run out that the log does not wait for.
 func (d *draft) longer() time.Duration {
-	return (d.warmUp + d.duration).Truncate(time.Minute) + 3*time.Minute
+	return (d.warmUp + d.duration).Truncate(time.Minute) + time.Minute + longestSession
 }
 
 // widest is how long lines of comments get.
-const widest = 110
+const widest = 80
 
 // comment writes a paragraph.
 func comment(b *strings.Builder, text string) {
@@ -105,7 +97,7 @@ var expected = []struct {
 }
 
 // expectations runs the scenario and writes what it measures.
-func (d *draft) expectations(text string, complete bool) (string, error) {
+func (d *draft) expectations(text string) (string, error) {
 	var asked strings.Builder
 	asked.WriteString(text)
 	for _, e := range expected {
@@ -120,11 +112,7 @@ func (d *draft) expectations(text string, complete bool) (string, error) {
 		return "", err
 	}
 	var b strings.Builder
-	if complete {
-		b.WriteString("\n# What the run measures, as the log had it.\n")
-	} else {
-		b.WriteString("\n# What the run measures, which is not all that the log had.\n")
-	}
+	b.WriteString("\n# Results of this scenario. They fail when a change alters the outcome.\n")
 	for i, e := range report.Expectations {
 		if e.Problem != "" {
 			continue
@@ -154,32 +142,15 @@ func (d *draft) doubts() []string {
 			all = append(all, text)
 		}
 	}
-	verbs := map[scenario.Verb]bool{}
-	for _, a := range d.acts {
-		verbs[a.do] = true
-	}
-	note(verbs[scenario.Kill], "whether a member that falls silent was killed, frozen or cut off")
-	note(verbs[scenario.Stall] || verbs[scenario.SlowRevoke], "who was late where all waited")
-	note(verbs[scenario.Pause] || verbs[scenario.Delay], "what held members up that took their time")
-	note(verbs[scenario.EnforceRebalance], "what made a member rejoin: the scenario calls enforceRebalance()")
+	note(slices.ContainsFunc(d.acts, func(a act) bool { return a.guessed }), "how long the fault lasted")
+	note(slices.ContainsFunc(d.acts, func(a act) bool { return a.do == scenario.EnforceRebalance }), "what made a member rejoin (the scenario calls enforceRebalance())")
 	if n := d.story.passed(); n > 0 {
-		note(true, fmt.Sprintf("when and why %s took place of which only the generations tell: the scenario spreads them evenly", rebalances(n)))
+		note(true, "the time and reason of "+metrics.Plural(n, "missing rebalance")+" (spread evenly)")
 	}
-	note(d.story.vague, "why the group rebalanced, and who else was in it")
-	if topics := fmt.Sprintf("a topic with %d partitions", d.partitions()); d.topics == 1 {
-		note(true, "what the members read: the scenario has "+topics)
-	} else {
-		note(true, fmt.Sprintf("what the members read: the scenario has %d times %s", d.topics, topics))
-	}
-	note(d.warmUp > 0, "how the members came that were there before it begins")
+	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
+	note(true, fmt.Sprintf("the workload (the scenario has %s, no records and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition")))
+	note(d.warmUp > 0, "when the existing members joined")
 	return all
-}
-
-func rebalances(n int) string {
-	if n == 1 {
-		return "a rebalance"
-	}
-	return fmt.Sprintf("%d rebalances", n)
 }
 
 // remaining are the differences between the log and the run, in the order of time.
@@ -204,37 +175,37 @@ func (t *trial) remaining() []Remaining {
 	return all
 }
 
-func somebody(whom string) string { return cmp.Or(whom, "nobody") }
+func somebody(whom string) string { return cmp.Or(whom, "an unnamed member") }
 
 // happened are the words for what happens to a member, or to the group, beside a change of state.
 var happened = map[logs.Kind]string{
-	logs.MemberIDIssued: "a new member id, MEMBER",
+	logs.MemberIDIssued: "a new member ID, MEMBER",
 	logs.MemberAdded:    "MEMBER as a new member",
-	logs.StaticReplaced: "another process in the place of MEMBER",
-	logs.MemberFailed:   "the end of the session of MEMBER",
-	logs.MemberLeft:     "a LeaveGroup of MEMBER",
+	logs.StaticReplaced: "the replacement of MEMBER",
+	logs.MemberFailed:   "the session expiry of MEMBER",
+	logs.MemberLeft:     "a LeaveGroup from MEMBER",
 	logs.NotRejoined:    "the removal of MEMBER, which did not rejoin",
-	logs.PendingExpired: "the end of the unused id MEMBER",
-	logs.GroupLoaded:    "the group at another broker",
+	logs.PendingExpired: "the expiry of the unused ID MEMBER",
+	logs.GroupLoaded:    "a coordinator move",
 }
 
 // words say what happened.
 func (m *moment) words() string {
 	switch {
 	case m.unseen:
-		return "by its generations a rebalance that nobody logged"
+		return "a gap in the generations"
 	case m.kind == logs.Preparing && m.reason != trace.NoReason:
 		return fmt.Sprintf("a rebalance (%s)", m.reason)
 	case m.kind == logs.Preparing:
 		return "a rebalance"
 	case m.kind == logs.Completing && m.members > 0:
-		return fmt.Sprintf("the end of a join phase of %d", m.members)
+		return fmt.Sprintf("the end of a join phase with %s", metrics.Plural(int(m.members), "member"))
 	case m.kind == logs.Completing:
 		return "the end of a join phase"
 	case m.kind == logs.AssignmentReceived:
 		return "the leader's assignment"
 	case m.kind == logs.EmptyGroup:
-		return "the empty group"
+		return "an empty group"
 	}
 	return strings.ReplaceAll(happened[m.kind], "MEMBER", m.member)
 }

@@ -31,7 +31,7 @@ func FuzzFrom(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if _, err := ran(result.Text, 0); err != nil {
+		if _, err := brokerLog(loaded(result.Text)); err != nil {
 			t.Fatalf("%v\n%s", err, result.Text)
 		}
 	})

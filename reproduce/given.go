@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"simulate/clientconfig"
+	"simulate/incident"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/starter"
@@ -16,14 +18,20 @@ import (
 func (o *Options) choices() (choices, error) {
 	c := choices{client: o.Client}
 	if _, ok := consumers.FindProfile(o.Client); !ok {
-		return c, fmt.Errorf("--client %s: there are %s", scenario.Brief(o.Client), strings.Join(starter.Clients(), ", "))
+		return c, fmt.Errorf("--client %s: unknown client; use one of %s", scenario.Brief(o.Client), strings.Join(starter.Clients(), ", "))
+	}
+	if o.Assume != "" && o.Assume.Title() == "" {
+		return c, fmt.Errorf("--assume %s: unknown fault; use one of %s", scenario.Brief(string(o.Assume)), kindList(incident.FaultKinds()))
+	}
+	for _, config := range o.Configs {
+		c.take(config)
 	}
 	for _, s := range o.Set {
 		value, err := s.written()
 		if err != nil {
 			return c, err
 		}
-		c.set = append(c.set, setting{s.Key, value, given, "by --set"})
+		c.set = append(c.set, setting{s.Key, value, given, "--set"})
 	}
 	return c, nil
 }
@@ -82,5 +90,24 @@ func (s *search) refused(group string) error {
 	if len(wrong) > 0 {
 		return errors.Join(slices.CompactFunc(wrong, func(a, b error) bool { return a.Error() == b.Error() })...)
 	}
-	return fmt.Errorf("group %s: no scenario could be made of it: %w", scenario.Brief(group), s.err)
+	return fmt.Errorf("not reproduced: no valid scenario fits group %s: %w", scenario.Brief(group), s.err)
+}
+
+// take adds the settings of a client configuration.
+func (c *choices) take(config *clientconfig.Config) {
+	from, where := given, "--from"
+	if config.Format == clientconfig.Logged {
+		from, where = observed, "ConsumerConfig values"
+	}
+	c.static, c.configured = config.Static != nil, setting{"client", config.Client, from, where}
+	for _, s := range config.Settings {
+		value := fmt.Sprint(s.Value)
+		switch v := s.Value.(type) {
+		case string:
+			value = quoted(v)
+		case []string:
+			value = quotedList(v)
+		}
+		c.config = set(c.config, setting{s.Key, value, from, fmt.Sprintf("%s, line %d", where, s.Line)})
+	}
 }

@@ -49,8 +49,8 @@ func (s *story) heartbeat(usual time.Duration) setting {
 			best, most = h, n
 		}
 	}
-	why := fmt.Sprintf("%d of %d join phases end when such heartbeats tell of them", most, len(all))
-	return setting{heartbeatInterval, millis(best), derived, why}
+	why := fmt.Sprintf("fits the end of %d of %d join phases", most, len(all))
+	return setting{heartbeatInterval, millis(best), assumed, why}
 }
 
 // news are the rebalances of which nothing but heartbeats tells when their join phases end.

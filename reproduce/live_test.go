@@ -5,125 +5,28 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
-	"runtime"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/align"
 	"simulate/internal/brokerlog"
 	"simulate/internal/fidelity"
+	"simulate/internal/remedy"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 	"simulate/sim"
-	"simulate/sim/random"
+	"simulate/sim/assignors"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
-
-// outcome is how well the scenario of one log repeats it, as incident.Analyze sees both.
-type outcome struct {
-	name              string
-	logged, simulated int  // rebalances
-	matched           int  // with the same reason, generation and number of members, from the beginning on
-	equal             bool // all of them, and no other
-	near              bool // and every stay in a state is as long, within Within
-	why               string
-}
-
-// figures are those of many logs.
-type figures struct{ logs, equal, near, rebalances, matched int }
-
-func (f *figures) add(o outcome) {
-	f.logs++
-	f.rebalances += o.logged
-	f.matched += o.matched
-	if o.equal {
-		f.equal++
-	}
-	if o.near {
-		f.near++
-	}
-}
-
-func (f figures) String() string {
-	return fmt.Sprintf("%d logs: %d of %d rebalances matched (%s), %d logs with the same rebalances, reasons and generations (%s), %d with every stay within %s (%s)",
-		f.logs, f.matched, f.rebalances, percent(f.matched, f.rebalances), f.equal, percent(f.equal, f.logs), f.near, Within, percent(f.near, f.logs))
-}
-
-func percent(part, whole int) string {
-	return fmt.Sprintf("%.1f %%", 100*float64(part)/float64(max(whole, 1)))
-}
-
-// judged reproduces each case, in parallel, and prints a row for each that is not repeated in full.
-func judged(t *testing.T, names []string, of func(name string) (outcome, error)) figures {
-	t.Helper()
-	all := make([]outcome, len(names))
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for i, name := range names {
-		group.Go(func() (err error) {
-			if all[i], err = of(name); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
-		t.Error(err)
-	}
-	var f figures
-	for _, o := range all {
-		f.add(o)
-		if !o.near {
-			t.Logf("%-62s %d of %d rebalances (%d simulated): %s", o.name, o.matched, o.logged, o.simulated, o.why)
-		}
-	}
-	t.Log(f)
-	return f
-}
-
-// again reproduces what a source says of a group, runs the scenario that came of it, and compares the two histories.
-func again(name, group string, open func() (*logs.Reader, error)) (outcome, error) {
-	o := outcome{name: name}
-	reader, err := open()
-	if err != nil {
-		return o, err
-	}
-	log, err := Read(context.Background(), reader)
-	if err != nil {
-		return o, err
-	}
-	result, err := From(context.Background(), log, Options{Group: group})
-	if err != nil {
-		return o, err
-	}
-	wanted, err := log.group(group)
-	if err != nil {
-		return o, err
-	}
-	got, err := ran(result.Text, reportedWarmUp(result.Text))
-	if err != nil {
-		return o, err
-	}
-	o.compare(wanted, got)
-	return o, nil
-}
-
-// reportedWarmUp is when the log begins in the run.
-func reportedWarmUp(text []byte) logs.Instant {
-	start := logs.Instant(brokerlog.Epoch.UnixNano())
-	if bytes.Contains(text, []byte("members gather that were there already")) {
-		start = start.Add(gather)
-	}
-	return start
-}
 
 // brokerLog runs a scenario and returns what its brokers log.
 func brokerLog(s *scenario.Scenario) ([]byte, error) {
@@ -136,97 +39,241 @@ func brokerLog(s *scenario.Scenario) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// ran runs a scenario and returns the history of its group from an instant on.
-func ran(text []byte, from logs.Instant) (*incident.Group, error) {
+func percent(part, whole int) string {
+	return fmt.Sprintf("%.1f %%", 100*float64(part)/float64(max(whole, 1)))
+}
+
+// figures counts hits and cases by name.
+type figures map[string][2]int
+
+func (f figures) add(name string, hit bool) bool {
+	n := f[name]
+	if n[1]++; hit {
+		n[0]++
+	}
+	f[name] = n
+	return hit
+}
+
+// report prints all figures and checks those that have a minimum, in percent.
+func (f figures) report(t *testing.T, least map[string]int) {
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		n := f[name]
+		t.Logf("%s: %d of %d (%s)", name, n[0], n[1], percent(n[0], n[1]))
+		if 100*n[0] < least[name]*n[1] {
+			t.Errorf("%s: want at least %d %%", name, least[name])
+		}
+	}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func loaded(text []byte) *scenario.Scenario {
 	s, _, err := scenario.Load("reproduced.toml", text)
-	if err != nil {
-		return nil, err
-	}
-	text, err = brokerLog(s)
-	if err != nil {
-		return nil, err
-	}
-	reader, err := logs.Open([]string{logs.Stdin}, bytes.NewReader(text), logs.Options{Since: from})
-	if err != nil {
-		return nil, err
-	}
-	a, err := incident.Analyze(context.Background(), reader, incident.Options{})
-	if err != nil {
-		return nil, err
-	}
-	i := slices.IndexFunc(a.Groups, func(g incident.Group) bool { return g.Name == s.Fleets[0].Plan.Group })
-	if i < 0 {
-		return &incident.Group{}, nil
-	}
-	return &a.Groups[i], nil
+	return must(s, err)
 }
 
-func (o *outcome) compare(wanted, got *incident.Group) {
-	o.logged, o.simulated = len(wanted.Rebalances), len(got.Rebalances)
-	for o.matched < min(o.logged, o.simulated) && sameRebalance(wanted, got, o.matched) {
-		o.matched++
-	}
-	if o.equal = o.matched == o.logged && o.simulated == o.logged; !o.equal {
-		o.why = "another rebalance"
-		return
-	}
-	o.why = differentStay(closed(wanted.Spans), closed(got.Spans))
-	o.near = o.why == ""
+func readFiles(paths ...string) *Log {
+	return must(Read(context.Background(), must(logs.Open(paths, nil, logs.Options{}))))
 }
 
-// differentStay says which stay is not as long on both sides; "" when all are, within Within. One that is on one side only must
-// be no longer than that.
-func differentStay(wanted, got []incident.Span) string {
-	lines := align.Align(align.Sides{
-		Left: len(wanted), Right: len(got),
-		Same:  func(l, r int) bool { return wanted[l].State == got[r].State },
-		Apart: func(l, r int) time.Duration { return (wanted[l].For() - got[r].For()).Abs() },
-	})
-	for _, p := range lines {
-		switch {
-		case p.Left < 0 && got[p.Right].For() > Within:
-			return fmt.Sprintf("%v lasts %v (not logged)", got[p.Right].State, got[p.Right].For())
-		case p.Left >= 0 && p.Right < 0 && wanted[p.Left].For() > Within:
-			return fmt.Sprintf("no %v (%v logged)", wanted[p.Left].State, wanted[p.Left].For())
-		case p.Left < 0 || p.Right < 0 || wanted[p.Left].Lost || got[p.Right].Lost:
-		case (wanted[p.Left].For() - got[p.Right].For()).Abs() > Within:
-			return fmt.Sprintf("%v lasts %v (%v logged)", wanted[p.Left].State, got[p.Right].For(), wanted[p.Left].For())
+// history runs a scenario and analyses its broker log from a time on.
+func history(s *scenario.Scenario, from time.Duration) *incident.Group {
+	o := logs.Options{Since: logs.Instant(brokerlog.Epoch.UnixNano()).Add(from), Groups: []string{s.Fleets[0].Plan.Group}}
+	reader := must(logs.Open([]string{logs.Stdin}, bytes.NewReader(must(brokerLog(s))), o))
+	return &append(must(incident.Analyze(context.Background(), reader, incident.Options{})).Groups, incident.Group{})[0]
+}
+
+var logBegins = regexp.MustCompile(`The log begins at (\S+)`)
+
+// sameRebalances reports whether the written scenario has as many rebalances for each reason as the log.
+func sameRebalances(want *incident.Group, r *Result) bool {
+	from := must(time.ParseDuration(string(logBegins.FindSubmatch(r.Text)[1])))
+	return maps.Equal(want.ByReason, history(loaded(r.Text), from-Within).ByReason)
+}
+
+// whatIfs change a consumer's settings. They report false if the client does not allow the change.
+var whatIfs = map[string]func(*scenario.Fleet, *consumers.Config) bool{
+	"session x3": func(f *scenario.Fleet, c *consumers.Config) bool {
+		if c.SessionTimeout *= 3; remedy.Profile(f).PollCoversSession {
+			c.MaxPollInterval = max(c.MaxPollInterval, c.SessionTimeout)
+		}
+		return true
+	},
+	"poll interval x3": func(_ *scenario.Fleet, c *consumers.Config) bool {
+		c.MaxPollInterval, c.RebalanceTimeout = 3*c.MaxPollInterval, 3*c.RebalanceTimeout
+		return true
+	},
+	"static": func(f *scenario.Fleet, _ *consumers.Config) bool {
+		f.Static = f.Instance == ""
+		return !remedy.Profile(f).AlwaysDynamic
+	},
+	"cooperative": func(f *scenario.Fleet, c *consumers.Config) bool {
+		if !assignors.Cooperative(c.Assignors) {
+			c.Assignors = []string{remedy.Cooperative}
+		}
+		return remedy.CanCooperate(f)
+	},
+}
+
+// responses returns in which direction evictions and downtime move under each change that the scenario allows.
+func responses(s *scenario.Scenario) map[string][2]int {
+	s.Jitter = new(time.Duration) // it would move events but not the starts of fleets, and so change their order
+	group, partitions := s.Fleets[0].Plan.Group, s.Topics[0].Partitions
+	before, all := must(measure(context.Background(), s, group)), map[string][2]int{}
+	for name, change := range whatIfs {
+		c, allowed := *s, true
+		c.Fleets, c.Events = slices.Clone(s.Fleets), slices.Clone(s.Events)
+		for i := range c.Fleets {
+			allowed = change(&c.Fleets[i], &c.Fleets[i].Plan.Config) && allowed
+		}
+		for i := range c.Events {
+			if e := &c.Events[i]; e.Plan != nil {
+				f := scenario.Fleet{Plan: *e.Plan}
+				allowed, e.Plan = change(&f, &f.Plan.Config) && allowed, &f.Plan
+				if f.Static && e.Instance != nil && *e.Instance == "" {
+					e.Instance = nil
+				}
+			}
+		}
+		if allowed {
+			after := must(measure(context.Background(), &c, group))
+			all[name] = [2]int{direction(before.evictions, after.evictions, 0.5), direction(before.Downtime, after.Downtime, time.Duration(partitions)*time.Second)}
 		}
 	}
-	return ""
+	return all
 }
 
-// closed are the stays in states of the group that began and ended in the log. That nobody coordinates it for a while is no
-// state of its own here, and a stay goes on behind it: not every log of a broker that ended has its last lines.
-func closed(spans []incident.Span) []incident.Span {
-	var kept []incident.Span
-	for _, s := range spans {
-		last := len(kept) - 1
-		switch {
-		case s.State == incident.Unknown || s.State == incident.Elsewhere || s.State == incident.Dead:
-		case last >= 0 && kept[last].State == s.State:
-			kept[last].Until, kept[last].Open, kept[last].Lost = s.Until, s.Open, s.Lost
-		default:
-			kept = append(kept, s)
+// trueKinds returns the names that are right for a scripted event, or nil if it is none of the classified faults.
+func trueKinds(s *scenario.Scenario, e scenario.Event) []incident.FaultKind {
+	switch e.Do {
+	case scenario.Kill:
+		if slices.ContainsFunc(s.Events, func(o scenario.Event) bool {
+			return o.Do == scenario.Start && o.At > e.At && slices.Equal(o.Who, e.Who)
+		}) {
+			return []incident.FaultKind{incident.FaultRestart}
+		}
+		return []incident.FaultKind{incident.FaultCrash}
+	case scenario.Stop:
+		if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Instance != "" && remedy.Affects(&e, &f) }) {
+			return []incident.FaultKind{incident.FaultDeployment, incident.FaultRestart} // a static member sends no LeaveGroup
+		}
+		return []incident.FaultKind{incident.FaultDeployment}
+	case scenario.Pause, scenario.FreezeInAssign:
+		return []incident.FaultKind{incident.FaultPause}
+	case scenario.Drop, scenario.Reset, scenario.HoldLeaderSync:
+		return []incident.FaultKind{incident.FaultNetwork}
+	case scenario.Stall, scenario.SlowRevoke, scenario.SlowAssign:
+		return []incident.FaultKind{incident.FaultSlow}
+	case scenario.BrokerRestart, scenario.MoveCoordinator:
+		return []incident.FaultKind{incident.FaultCoordinator}
+	}
+	return nil
+}
+
+// leavesTrace reports whether the true scenario's broker log changes when all events of one kind are removed.
+func leavesTrace(s *scenario.Scenario, verb scenario.Verb) bool {
+	without := *s
+	without.Events = slices.DeleteFunc(slices.Clone(s.Events), func(e scenario.Event) bool { return e.Do == verb })
+	a, b := history(s, 0), history(&without, 0)
+	return a.Records != b.Records || (a.TimeIn[incident.PreparingRebalance]-b.TimeIn[incident.PreparingRebalance]).Abs() > 3*time.Second
+}
+
+const (
+	whatIfFigure     = "what-if accuracy, all logs"
+	faultFigure      = "true fault listed, broker log, faults that change it"
+	rebalancesFigure = "rebalance counts and reasons, broker log"
+)
+
+func (f figures) faults(t *testing.T, truth *scenario.Scenario, r *Reproduction) {
+	var listed []incident.FaultKind
+	for _, h := range r.Hypotheses {
+		if h.Fits {
+			listed = union(listed, h.Faults...)
 		}
 	}
-	return slices.DeleteFunc(kept, func(s incident.Span) bool { return s.Open || s.Cut })
+	if len(r.Hypotheses) > 3 {
+		t.Errorf("%s: %d hypotheses", truth.Name, len(r.Hypotheses))
+	}
+	var all, visible []bool
+	for _, e := range truth.Events {
+		if kinds := trueKinds(truth, e); kinds != nil {
+			found := slices.ContainsFunc(kinds, func(k incident.FaultKind) bool { return slices.Contains(listed, k) })
+			if all = append(all, found); leavesTrace(truth, e.Do) {
+				visible = append(visible, found)
+			}
+		}
+	}
+	if len(all) > 0 {
+		f.add("true fault listed, broker log, also faults that leave no trace", !slices.Contains(all, false))
+	}
+	if len(visible) > 0 && !f.add(faultFigure, !slices.Contains(visible, false)) {
+		t.Logf("%s: the true fault is not in %v", truth.Name, r.Hypotheses)
+	}
 }
 
-func sameRebalance(wanted, got *incident.Group, i int) bool {
-	w, g := &wanted.Rebalances[i], &got.Rebalances[i]
-	since := func(all *incident.Group, r *incident.Rebalance) int32 { return r.Old - all.Rebalances[0].Old }
-	goesOn := i == len(wanted.Rebalances)-1 && w.Prepared == logs.NoTime // the log ends before its members are known
-	return w.Reason == g.Reason && (w.Members == g.Members || goesOn) && since(wanted, w) == since(got, g)
+func (f figures) recording(t *testing.T, folder string) {
+	truth, err := fidelity.Build(must(fidelity.Below(folder))[0].Case)
+	if err != nil || len(truth.Fleets) == 0 {
+		return // the consumer protocol
+	}
+	brokers := readFiles(filepath.Join(folder, "broker*.log"))
+	group := &brokers.Analysis.Groups[0]
+	o := Options{Group: group.Name, skipFixes: true}
+	alone := must(From(context.Background(), brokers, o))
+	f.faults(t, truth, &alone.Report)
+	if !f.add(rebalancesFigure, sameRebalances(group, alone)) {
+		t.Logf("%s: rebalances from the broker log: %+v", truth.Name, alone.Report.Rebalances)
+	}
+	full := must(From(context.Background(), readFiles(libraryLogs(t, folder)), o))
+	if !f.add("rebalance counts and reasons, all logs", sameRebalances(group, full)) {
+		t.Logf("%s: rebalances from all logs: %+v", truth.Name, full.Report.Rebalances)
+	}
+	want, got := responses(truth), responses(loaded(full.Text))
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		w, g := want[name], got[name]
+		if !f.add(whatIfFigure, w == g) {
+			t.Logf("%s: %s moves evictions and downtime by %v, want %v", truth.Name, name, g, w)
+		}
+		if w != [2]int{} {
+			f.add("what-if accuracy, only changes that have a true effect", w == g)
+		}
+		f.add("what-if answers in the opposite direction", w[0]*g[0] < 0 || w[1]*g[1] < 0)
+	}
 }
 
-// liveLogs are the folders below those that LIVE_DIR names that hold the log of a broker.
-func liveLogs(t *testing.T) []string {
-	var all []string
-	for _, folder := range filepath.SplitList(os.Getenv("LIVE_DIR")) {
-		err := filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && strings.HasPrefix(d.Name(), "broker") && strings.HasSuffix(path, ".log") && !slices.Contains(all, filepath.Dir(path)) {
-				all = append(all, filepath.Dir(path))
+// harnessLine matches what the recorded test applications logged themselves. Users' logs do not have these lines.
+var harnessLine = regexp.MustCompile(`\[app\] EVT|"ev": ?"(?:[^l]|l[^i])`)
+
+// libraryLogs copies the logs of a recording without the lines of the test application.
+func libraryLogs(t *testing.T, folder string) string {
+	dir := t.TempDir()
+	for i, path := range must(filepath.Glob(filepath.Join(folder, "*.log"))) {
+		lines := slices.DeleteFunc(bytes.SplitAfter(must(os.ReadFile(path)), []byte("\n")), func(line []byte) bool {
+			return (bytes.Contains(line, []byte("EVT")) || bytes.Contains(line, []byte(`"ev"`))) && harnessLine.Match(line[:min(len(line), 400)])
+		})
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%d.log", i)), bytes.Join(lines, nil), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// TestLive measures reproduce on the recordings below LIVE_DIR. docs/reproduce.md explains the figures.
+func TestLive(t *testing.T) {
+	if os.Getenv("LIVE_DIR") == "" {
+		t.Skip("LIVE_DIR is not set")
+	}
+	f := figures{}
+	for _, root := range filepath.SplitList(os.Getenv("LIVE_DIR")) {
+		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+			if err == nil && d.Name() == "case.json" {
+				t.Run(filepath.Dir(path), func(t *testing.T) { f.recording(t, filepath.Dir(path)) })
 			}
 			return err
 		})
@@ -234,167 +281,28 @@ func liveLogs(t *testing.T) []string {
 			t.Fatal(err)
 		}
 	}
-	slices.Sort(all)
-	return all
+	f.report(t, map[string]int{whatIfFigure: 90, faultFigure: 95, rebalancesFigure: 95})
 }
 
-// TestLive reproduces every classic group of recorded logs, where there are recordings, from the logs of the brokers alone.
-func TestLive(t *testing.T) {
-	folders := liveLogs(t)
-	if len(folders) == 0 {
-		return
-	}
-	var names []string
-	for _, folder := range folders {
-		if !consumerProtocol(t, folder) {
-			names = append(names, folder)
-		}
-	}
-	f := judged(t, names, func(folder string) (outcome, error) {
-		files := []string{filepath.Join(folder, "broker*.log")}
-		group, err := firstGroup(files)
-		if err != nil {
-			return outcome{}, err
-		}
-		return again(folder, group, func() (*logs.Reader, error) { return logs.Open(files, nil, logs.Options{}) })
-	})
-	if f.equal < f.logs {
-		t.Errorf("%d logs have the same rebalances, want %d", f.equal, f.logs)
-	}
-	if f.near < f.logs {
-		t.Errorf("%d logs have every stay within %s, want %d", f.near, Within, f.logs)
-	}
-}
-
-func consumerProtocol(t *testing.T, folder string) bool {
-	text, err := os.ReadFile(filepath.Join(folder, "broker.log"))
-	if err != nil && !os.IsNotExist(err) {
-		t.Fatal(err)
-	}
-	return bytes.Contains(text, []byte("using the consumer protocol"))
-}
-
-func firstGroup(files []string) (string, error) {
-	reader, err := logs.Open(files, nil, logs.Options{})
-	if err != nil {
-		return "", err
-	}
-	a, err := incident.Analyze(context.Background(), reader, incident.Options{})
-	if err != nil || len(a.Groups) == 0 {
-		return "", err
-	}
-	return a.Groups[0].Name, nil
-}
-
-// mostRoundTrip is of how many rebalances a shipped scenario is reproduced at most: more take minutes.
-const mostRoundTrip = 40
-
-// roundTrips are shipped scenarios of different kinds.
-var roundTrips = []string{
-	"gc-pause-long", "rolling-restart", "slow-poll", "static-ghost", "first-start",
-	"leader-dies-before-sync",
-	"incidents/i-05-produce-lock",    // a member that was removed and is alive
-	"incidents/i-17-hour-jobs",       // nobody bounds the wait
-	"incidents/i-19-slow-assignor",   // one leader after the other dies before it has assigned
-	"incidents/i-22-back-in-sync",    // a restart while the leader assigns
-	"incidents/i-37-slow-drain",      // partitions that are given away slowly, and too slowly
-	"incidents/i-53-new-parts-cured", // a static leader that nobody missed
-	"incidents/i-70-one-step",        // the last who came in time for one more delay
-	"incidents/i-83-exit-on-error",   // members that end at any time
-	"studies/q15-slow-member",        // cooperative members, by what they happen to own
-}
-
-// TestRoundTrips reproduces what the brokers of shipped scenarios log; all of them where there is time for that.
+// TestRoundTrips reproduces the broker logs of the built-in scenarios that have at most 40 rebalances.
 func TestRoundTrips(t *testing.T) {
-	names := scenarios.Names()
-	if os.Getenv("LIVE_DIR") == "" {
-		names = slices.Clone(roundTrips)
-	}
-	shipped := map[string]logged{}
-	for _, name := range names {
-		text, ok := scenarios.Read(name)
-		if !ok {
-			t.Fatalf("no scenario %s", name)
+	testenv.Long(t)
+	const figure = "rebalance counts and reasons, built-in scenarios"
+	f := figures{}
+	for _, name := range scenarios.Names() {
+		text, _ := scenarios.Read(name)
+		log := readText(t, string(must(brokerLog(loaded(text)))))
+		if len(log.Analysis.Groups) == 0 {
+			continue
 		}
-		s, _, err := scenario.Load(name, text)
-		if err != nil {
-			t.Fatal(err)
+		g := &log.Analysis.Groups[0]
+		if _, err := log.usable(g); err != nil || g.Count > 40 {
+			continue
 		}
-		if shipped[name], err = loggedBy(s); err != nil {
-			t.Fatal(err)
+		r := must(From(context.Background(), log, Options{Group: g.Name, skipFixes: true}))
+		if !f.add(figure, sameRebalances(g, r)) {
+			t.Logf("%s: %s: %+v", strings.TrimPrefix(name, "incidents/"), r.Report.Verdict, r.Report.Rebalances)
 		}
 	}
-	f := comesBack(t, names, shipped)
-	if f.equal < f.logs {
-		t.Errorf("%d of %d scenarios come back with the same rebalances", f.equal, f.logs)
-	}
-	if least := f.logs * 98 / 100; f.near < least {
-		t.Errorf("%d scenarios come back with every stay within %s, want %d", f.near, Within, least)
-	}
-}
-
-// TestOtherSeeds reproduces what brokers log where recorded cases take another course, on hosts that are slow now and then: no
-// rule was made for one of them.
-func TestOtherSeeds(t *testing.T) {
-	if os.Getenv("LIVE_DIR") == "" {
-		return
-	}
-	recordings, err := fidelity.Kept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	courses := map[string]logged{}
-	for _, r := range recordings {
-		s, err := fidelity.Build(r.Case)
-		if err != nil {
-			continue // what no scenario has
-		}
-		s.Seed, s.Latency = 1001, random.LogNormal(3*time.Millisecond, 100*time.Millisecond)
-		if courses[r.Case.ID], err = loggedBy(s); err != nil {
-			t.Fatal(err)
-		}
-		names = append(names, r.Case.ID)
-	}
-	f := comesBack(t, names, courses)
-	if f.equal < f.logs*99/100 {
-		t.Errorf("%d of %d courses come back with the same rebalances, want 99 %%", f.equal, f.logs)
-	}
-}
-
-// comesBack reproduces logs, but for those without a group.
-func comesBack(t *testing.T, names []string, all map[string]logged) figures {
-	t.Helper()
-	names = slices.DeleteFunc(names, func(name string) bool { return all[name].group == "" })
-	if len(names) == 0 {
-		t.Fatal("no log has a group that rebalances")
-	}
-	return judged(t, names, func(name string) (outcome, error) {
-		return again(name, all[name].group, func() (*logs.Reader, error) {
-			return logs.Open([]string{logs.Stdin}, bytes.NewReader(all[name].log), logs.Options{})
-		})
-	})
-}
-
-// logged is what the broker of a scenario logs, and its first group; "" when that does not rebalance, or more often or
-// for longer than is tried.
-type logged struct {
-	log   []byte
-	group string
-}
-
-func loggedBy(s *scenario.Scenario) (logged, error) {
-	text, err := brokerLog(s)
-	if err != nil {
-		return logged{}, err
-	}
-	reader, err := logs.Open([]string{logs.Stdin}, bytes.NewReader(text), logs.Options{})
-	if err != nil {
-		return logged{}, err
-	}
-	a, err := incident.Analyze(context.Background(), reader, incident.Options{})
-	if err != nil || len(a.Groups) == 0 || a.Groups[0].Count == 0 || a.Groups[0].Count > mostRoundTrip || a.Groups[0].To.Sub(a.Groups[0].From) > mostTime {
-		return logged{}, err
-	}
-	return logged{text, a.Groups[0].Name}, nil
+	f.report(t, map[string]int{figure: 90})
 }

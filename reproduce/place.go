@@ -14,6 +14,7 @@ import (
 const (
 	lead     = 10 * time.Millisecond // from the start of a process to its first JoinGroup; a first guess
 	justTime = 2 * time.Millisecond  // from an act to what it brings about; likewise
+	slowSync = 2 * time.Second       // a shorter wait for the assignment needs no explanation
 	gather   = 10 * time.Second      // for members that were there before the log began
 )
 
@@ -34,12 +35,11 @@ func (d *draft) place() {
 		}
 	}
 	d.placeBrokers()
-	slices.SortStableFunc(d.acts, func(a, b act) int { return int(a.at - b.at) })
 }
 
 func (d *draft) add(a act) {
 	if a.aims >= 0 && d.story.unseen[a.aims] {
-		a.note = "not logged: the generations tell that there was a rebalance, neither when nor why"
+		a.note = "assumed: a gap in the generations shows a rebalance, but not its time or reason"
 	}
 	d.acts = append(d.acts, a)
 }
@@ -54,22 +54,22 @@ func (d *draft) placeProcess(p *process) {
 		}
 		switch {
 		case l.pending:
-			d.add(act{at: d.story.at(l.from) - justTime, do: scenario.AbandonMemberID, who: who, aims: l.from, ends: -1, note: "a member id that nobody used"})
+			d.add(act{at: d.story.at(l.from) - justTime, do: scenario.AbandonMemberID, who: who, aims: l.from, ends: -1, note: "a consumer requests a member ID and never uses it", fault: incident.FaultCrash})
 			continue
 		case k > 0 && d.comesBackByItself(p.lives[k-1]):
 		case l.joins:
-			d.placeStart(who, l)
+			d.placeStart(l)
 		default:
 			d.add(d.placeBefore(who))
 		}
-		d.placeEnd(who, p, l, next)
+		d.placeEnd(l, next)
 	}
 }
 
 // placeBefore lets a process start that was there before the log began; where that begins in the middle of a rebalance, so that
 // it ends in time.
 func (d *draft) placeBefore(who string) act {
-	a := act{at: -d.warmUp, do: scenario.Start, who: who, aims: -1, ends: -1, note: "it was there before the log began"}
+	a := act{at: -d.warmUp, do: scenario.Start, who: who, aims: -1, ends: -1, note: "already a member when the log begins"}
 	s := d.story
 	i := s.headless()
 	if i < 0 {
@@ -86,176 +86,11 @@ func (d *draft) placeBefore(who string) act {
 	return a
 }
 
-// comesBackByItself reports whether the process of a life went on when that ended.
-func (d *draft) comesBackByItself(l *life) bool {
-	switch {
-	case l.end == left && (incident.PolledLate(l.said) || unsubscribed(l.said)), l.end == forgotten, l.end == notRejoined && d.alive(l):
-		return true
-	}
-	return d.story.neverJoined(l)
-}
-
-// alive reports whether a member that did not rejoin was alive: its session would have run out before.
-func (d *draft) alive(l *life) bool {
-	prepared := max(d.story.before(l.until, logs.Preparing), 0)
-	return d.fleetOf(l.process).duration(sessionTimeout) < d.story.at(l.until)-d.story.at(prepared)
-}
-
-func unsubscribed(said string) bool { return said == "the consumer unsubscribed from all topics" }
-
-// placeEnd lets a life end as it did.
-func (d *draft) placeEnd(who string, p *process, l, next *life) {
-	f := d.fleetOf(p)
-	a := act{who: who, aims: l.until, ends: -1}
-	if l.end == stays || l.end == forgotten || d.story.neverJoined(l) {
-		return
-	}
-	at := d.story.at(l.until)
-	switch l.end {
-	case left:
-		d.placeLeave(a, f, l, next)
-		return
-	case expired:
-		a = d.placeSilence(a, f, l)
-	case notRejoined:
-		a = d.placeAbsence(a, l, next)
-	case notSynced:
-		a = d.placeNoSync(a, l, next)
-	case replaced:
-		gap := min(time.Second, (at-d.story.at(l.active))/2)
-		a.do, a.at, a.aims, a.note = scenario.Kill, at-gap, -1, "it restarts; when it ended is not logged"
-	case vanished:
-		a.do, a.at = scenario.Stop, at-justTime
-	}
-	d.add(a)
-}
-
-// placeNoSync keeps a member from syncing: a static one that did not rejoin either, and was kept, or one that ends in between.
-func (d *draft) placeNoSync(a act, l, next *life) act {
-	completing := max(d.story.before(l.until, logs.Completing), 0)
-	prepared := max(d.story.before(completing, logs.Preparing), 0)
-	if d.story.joinedAt(l) >= prepared {
-		a.do, a.note, a.at = scenario.Kill, "it joins and never syncs", d.story.at(completing)+time.Millisecond
-		return a
-	}
-	until := d.story.length + time.Minute
-	a.aims, a.ends = -1, -1
-	if next != nil {
-		until, a.ends = d.story.at(next.from), next.from
-	}
-	a.do, a.at, a.note = scenario.Stall, d.story.at(prepared)-longPoll, "it neither rejoins nor syncs"
-	a.lasts = until - a.at
-	return a
-}
-
-// placeLeave lets a member leave by itself.
-func (d *draft) placeLeave(a act, f *fleet, l, next *life) {
-	at := d.story.at(l.until)
-	switch {
-	case incident.PolledLate(l.said):
-		a.do, a.at = scenario.Stall, at-f.patience()
-		until := d.story.length + time.Minute
-		if next != nil {
-			a.ends, until = next.from, d.story.at(next.from)
-		}
-		a.lasts = until - a.at
-		a.note = "it does not poll until max.poll.interval.ms makes it leave"
-	case unsubscribed(l.said):
-		a.do, a.at, a.note = scenario.Unsubscribe, at-justTime, l.said
-		if next != nil {
-			d.add(act{at: d.story.at(next.from) - lead, do: scenario.Subscribe, who: a.who, aims: next.from, ends: -1, keys: []pair{{"topics", `["topic-1"]`}}})
-		}
-	case l.said == "member was removed by an admin":
-		a.do, a.at, a.note = scenario.RemoveMembers, at-justTime, l.said
-		a.keys = []pair{{"group", quoted(d.group())}}
-	default:
-		a.do, a.at, a.note = scenario.Stop, at-justTime, l.said
-		d.placeUnread(l)
-		if d.placeHolder(l) {
-			a.at, a.aims = at-longPoll, -1
-		}
-	}
-	d.add(a)
-}
-
-// placeHolder keeps a member from rejoining that others waited for until it left, and then from leaving earlier; it reports
-// whether there is such a one.
-func (d *draft) placeHolder(l *life) bool {
-	s := d.story
-	prepared, completing := s.before(l.until, logs.Preparing), s.before(l.until, logs.Completing)
-	end := s.after(l.until, logs.Completing, logs.Preparing, logs.EmptyGroup)
-	if prepared < 0 || completing > prepared || end < 0 || s.events[end].Kind != logs.Completing || s.joinedAt(l) >= prepared {
-		return false
-	}
-	if s.at(l.until)-s.at(prepared) < max(d.leastWait(), shortJoin) || !d.choices.busy && s.at(end)-s.at(l.until) > 100*time.Millisecond {
-		return false
-	}
-	a := d.wait(d.holdsUp(d.processOf(l.id)), d.processOf(l.id), prepared, l.until)
-	a.note = "the others wait for it until it leaves"
-	d.add(a)
-	return true
-}
-
-// longJoin is how long a join phase takes no longer because of heartbeats alone.
-const longJoin = 3500 * time.Millisecond
-
 // longPoll is how long before a join phase somebody is told to stall, so that it does when that begins.
 const longPoll = 3 * pollTimeoutAssumed / 2
 
 // shortJoin is how long one takes at least in which anybody has to be told.
 const shortJoin = 100 * time.Millisecond
-
-// placeAbsence keeps a member from rejoining, until it comes back if it is alive.
-func (d *draft) placeAbsence(a act, l, next *life) act {
-	prepared := max(d.story.before(l.until, logs.Preparing), 0)
-	a.do, a.at, a.note = scenario.Kill, d.story.at(prepared)-justTime, "it does not rejoin"
-	if d.alive(l) {
-		until := d.story.length + time.Minute
-		if next != nil {
-			until, a.ends = d.story.at(next.from), next.from
-		}
-		a.do = scenario.Stall
-		if assigned := d.story.before(prepared, logs.AssignmentReceived); assigned >= 0 && d.story.drain() > 0 {
-			a.do, a.at = scenario.SlowRevoke, d.story.at(assigned)-justTime
-			a.note = "it takes so long to give partitions away that it does not rejoin"
-			until -= d.story.drain()
-		}
-		a.lasts = until - a.at
-	}
-	return a
-}
-
-// placeWait lets somebody rejoin late where a join phase lasted longer than heartbeats explain.
-func (d *draft) placeWait(i int) {
-	s := d.story
-	end := d.waitedFor(i)
-	if end < 0 {
-		return
-	}
-	from := s.phase(i)
-	if leader, _ := d.busyLeader(s.before(from, logs.Completing)); leader != nil {
-		return
-	}
-	p := d.slowest(from, end)
-	if p == nil {
-		return
-	}
-	a := d.wait(d.holdsUp(p), p, from, end)
-	if s.at(end)-s.at(from) < shortJoin {
-		a = d.nap(p, from, end)
-	}
-	d.add(a)
-}
-
-// holdsUp returns what keeps a process from rejoining: its application if that has to poll or to handle what comes, or else
-// something that stops all of it.
-func (d *draft) holdsUp(p *process) scenario.Verb {
-	profile, _ := consumers.FindProfile(d.fleetOf(p).client.value)
-	if profile.Has(maxPollInterval) || profile.Handler {
-		return scenario.Stall
-	}
-	return scenario.Pause
-}
 
 // waitedFor returns the end of a join phase that lasted longer than heartbeats explain; -1 when it did not.
 func (d *draft) waitedFor(i int) int {
@@ -264,7 +99,7 @@ func (d *draft) waitedFor(i int) int {
 	if end < 0 || s.events[end].Kind != logs.Completing || s.startsEmpty(i) {
 		return -1
 	}
-	if s.at(end)-s.at(i) < d.leastWait() || s.endedBy(i, end) {
+	if s.at(end)-s.at(i) <= max(incident.LateJoin, d.fleets[0].heartbeat()+atOnce) || s.endedBy(i, end) {
 		return -1
 	}
 	return end
@@ -285,7 +120,7 @@ func (s *story) phase(i int) int {
 // endedBy reports whether a join phase ended because a member did no longer count.
 func (s *story) endedBy(from, to int) bool {
 	for _, l := range s.lives {
-		if l.end != stays && l.until > from && l.until <= to && s.at(to)-s.at(l.until) < 100*time.Millisecond {
+		if l.end != stays && l.until > from && (l.until <= to || l.until == to+1 && incident.PolledLate(l.said)) && s.at(to)-s.at(l.until) < 100*time.Millisecond {
 			return true
 		}
 		if l.end == notSynced && s.before(l.until, logs.Completing) == to {
@@ -337,7 +172,7 @@ func (d *draft) placeSync(i int) {
 	a := act{at: s.at(max(s.before(i, logs.Preparing), 0)) + time.Millisecond, aims: -1, ends: end, lasts: took}
 	leader := d.processOf(s.events[end].Other)
 	switch {
-	case s.events[end].Kind == logs.AssignmentReceived && (took > 300*time.Millisecond || d.choices.busy && took > slowSync) && leader != nil:
+	case s.events[end].Kind == logs.AssignmentReceived && took > slowSync && leader != nil:
 		a.do, a.who, a.note = scenario.SlowAssign, d.member(leader), "the leader's assignment came late"
 	case s.events[end].Kind == logs.Preparing:
 		d.placeHeldSync(a, i, end)
@@ -357,8 +192,8 @@ func (d *draft) placeHeldSync(a act, i, next int) {
 	switch {
 	case leader != nil:
 		a.do, a.who, a.ends, a.lasts = scenario.SlowAssign, d.member(leader), until, s.at(until)-s.at(i)
-		a.note = "the leader's assignment came so late that the others waited for it in the next rebalance"
-	case a.lasts <= 60*time.Millisecond && !d.choices.busy || d.leaderGone(i, next) || rejoined != nil && rejoined == d.leads(i):
+		a.note = "assumed: the leader is still assigning during the next rebalance"
+	case a.lasts <= slowSync || d.leaderGone(i, next) || rejoined != nil && rejoined == d.leads(i):
 		return
 	default:
 		a.do, a.keys, a.ends, a.lasts = scenario.HoldLeaderSync, []pair{{"group", quoted(d.group())}}, -1, a.lasts+s.halfway(next)
@@ -408,8 +243,7 @@ func (f *fleet) heartbeat() time.Duration {
 	if d := f.duration(heartbeatInterval); d > 0 {
 		return d
 	}
-	profile, _ := consumers.FindProfile(f.client.value)
-	return profile.Config.HeartbeatInterval
+	return f.profile().Config.HeartbeatInterval
 }
 
 // patience is how long the client lets pass between two polls before it leaves.
@@ -417,6 +251,28 @@ func (f *fleet) patience() time.Duration {
 	if d := f.duration(maxPollInterval); d > 0 {
 		return d
 	}
+	return f.profile().Config.MaxPollInterval
+}
+
+// lateAlready reports whether a process is late before the end of a join phase, or may still be from the one before: it does
+// not stall before its poll() returns.
+func (d *draft) lateAlready(p *process, from, to int) bool {
+	return slices.ContainsFunc(d.acts, func(a act) bool {
+		return (a.do == scenario.Stall || a.do == scenario.Pause) && a.who == d.member(p) &&
+			a.at < d.story.at(to) && a.at+a.lasts+pollTimeoutAssumed > d.story.at(from)-longPoll
+	})
+}
+
+// halfway returns half of a join phase, but no more than a second.
+func (s *story) halfway(from int) time.Duration {
+	to := s.after(from, logs.Completing, logs.Preparing, logs.EmptyGroup)
+	if to < 0 {
+		return time.Second
+	}
+	return min(time.Second, (s.at(to)-s.at(from))/2)
+}
+
+func (f *fleet) profile() *consumers.Profile {
 	profile, _ := consumers.FindProfile(f.client.value)
-	return profile.Config.MaxPollInterval
+	return &profile
 }

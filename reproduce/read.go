@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 // mostEvents is how many events of one group are kept: nobody would read a scenario of more, and a comparison takes their square.
@@ -23,7 +24,9 @@ const mostTime = 7 * 24 * time.Hour
 type Log struct {
 	Analysis *incident.Analysis
 	events   map[string][]logs.Event // by group; "" has what is about brokers
-	cut      map[string]bool         // groups of which there is more than was kept
+	clients  []*clientFacts
+	writers  map[writer]*clientFacts
+	cut      map[string]bool // groups of which there is more than was kept
 }
 
 // Read reads a source to its end. What it read is returned beside an error.
@@ -34,7 +37,9 @@ func Read(ctx context.Context, source incident.Source) (*Log, error) {
 	return l, err
 }
 
-func newLog() *Log { return &Log{events: map[string][]logs.Event{}, cut: map[string]bool{}} }
+func newLog() *Log {
+	return &Log{events: map[string][]logs.Event{}, cut: map[string]bool{}, writers: map[writer]*clientFacts{}}
+}
 
 // eventsOf returns the events of one group, and nothing of what they come to.
 func eventsOf(ctx context.Context, source incident.Source, group string) ([]logs.Event, error) {
@@ -61,7 +66,10 @@ func (k keeper) Each(ctx context.Context, each func(*logs.Event) error) error {
 
 // keep copies an event that a story is told from.
 func (l *Log) keep(e *logs.Event) {
-	if e.At == logs.NoTime || e.Kind >= logs.CoordinatorFound || e.Group == "" && e.Kind < logs.Elected {
+	if e.Kind >= logs.ClientError && e.Kind != logs.GroupObserved {
+		l.keepClient(e)
+	}
+	if e.At == logs.NoTime || e.Kind >= logs.ClientError || e.Group == "" && e.Kind < logs.Elected {
 		return
 	}
 	if len(l.events[e.Group]) >= mostEvents {
@@ -85,15 +93,15 @@ func (l *Log) group(name string) (*incident.Group, error) {
 	case name != "":
 		i := slices.IndexFunc(groups, func(g incident.Group) bool { return g.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("--group %s: the logs know no such group%s", scenario.Brief(name), among(groups))
+			return nil, fmt.Errorf("--group %s: the logs have no such group%s", scenario.Brief(name), among(groups))
 		}
 		return l.usable(&groups[i])
 	case len(groups) == 0:
-		return nil, errors.New(`the logs say nothing of a consumer group; "simulate analyze --show-unparsed" tells what was read`)
-	case len(groups) > 1:
-		return nil, fmt.Errorf("the logs are of %d groups; choose one with --group%s", len(groups), among(groups))
+		return nil, errors.New(`not reproduced: the logs mention no consumer group; "simulate analyze --show-unparsed" shows what was read`)
+	case l.OnlyGroup() == nil:
+		return nil, fmt.Errorf("the logs have %d groups; choose one with --group%s", len(groups), among(groups))
 	}
-	return l.usable(&groups[0])
+	return l.usable(l.OnlyGroup())
 }
 
 // mostNamed is how many groups an error names.
@@ -118,16 +126,15 @@ func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
 	name := scenario.Brief(g.Name)
 	switch {
 	case g.Consumer:
-		return nil, fmt.Errorf("group %s is of the consumer protocol (KIP-848), which is not simulated", name)
-	case g.From == logs.NoTime:
-		return nil, fmt.Errorf("group %s: no line has a time stamp, and a scenario needs instants", name)
+		return nil, fmt.Errorf("not reproduced: group %s uses the consumer protocol (KIP-848), which is not simulated", name)
+	case g.From == logs.NoTime && !needsSketch(g):
+		return nil, fmt.Errorf("not reproduced: the lines of group %s have no timestamps and show no fault", name)
 	case l.cut[g.Name]:
-		return nil, fmt.Errorf("group %s: the logs have more than %d events of it; take the end with --since, or a part of the log", name, mostEvents)
+		return nil, fmt.Errorf("not reproduced: group %s has more than %d events; select the incident with --since", name, mostEvents)
 	case g.To.Sub(g.From) > mostTime || g.To.Sub(g.From) < 0:
-		return nil, fmt.Errorf("group %s: the logs of it are of more than %d days; take the end with --since, or a part of the log", name, mostTime/(24*time.Hour))
-	case g.Count == 0:
-		return nil, fmt.Errorf("group %s: the logs show no rebalance with a generation; what is missing is a broker's log at INFO, or clients' logs "+
-			"that tell of joins and their generations", name)
+		return nil, fmt.Errorf("not reproduced: the logs of group %s cover more than %d days; select the incident with --since", name, mostTime/(24*time.Hour))
+	case g.Count == 0 && !needsSketch(g):
+		return nil, fmt.Errorf("not reproduced: the logs show no fault and no rebalance of group %s; add broker or client logs at INFO level", name)
 	}
 	return g, nil
 }
@@ -138,6 +145,9 @@ func (l *Log) of(g *incident.Group) []logs.Event {
 		return imagined(g)
 	}
 	all := slices.Clone(l.events[g.Name])
+	if len(all) == 0 {
+		return nil
+	}
 	first := all[0].At
 	for _, e := range l.events[""] {
 		if e.At >= first {
@@ -146,4 +156,40 @@ func (l *Log) of(g *incident.Group) []logs.Event {
 	}
 	slices.SortStableFunc(all, func(a, b logs.Event) int { return int(a.At.Sub(b.At)) })
 	return all
+}
+
+func (l *Log) keepClient(e *logs.Event) {
+	w := writer{e.Place.Source, e.Client}
+	if l.writers[w] == nil && len(l.clients) < mostEvents {
+		l.writers[w] = &clientFacts{lastBeat: map[wire.MemberID]logs.Instant{}}
+		l.clients = append(l.clients, l.writers[w])
+	}
+	if c := l.writers[w]; c != nil && (e.Group == "" || c.group == "" || e.Group == c.group) {
+		c.add(e)
+	}
+}
+
+// story returns the story of a group under a hypothesis.
+func (l *Log) story(g *incident.Group, faults []incident.Fault, h hypothesis) *story {
+	var s *story
+	if needsSketch(g) {
+		s = sketchOf(g, faults)
+	} else {
+		s = tell(g.Name, l.of(g), faults, h)
+	}
+	s.vague = g.ClientView
+	s.clients = slices.DeleteFunc(slices.Clone(l.clients), func(c *clientFacts) bool {
+		return c.group != g.Name && (c.group != "" || len(l.Analysis.Groups) > 1)
+	})
+	return s
+}
+
+// OnlyGroup returns the group of the logs, or nil if they have none or several. Lines that name no group count as a
+// group only if there is no other.
+func (l *Log) OnlyGroup() *incident.Group {
+	groups := l.Analysis.Groups
+	if len(groups) == 1 || len(groups) == 2 && groups[0].Name == "" {
+		return &groups[len(groups)-1]
+	}
+	return nil
 }

@@ -32,31 +32,25 @@ func (d *draft) placeRejoin(i int) {
 		}
 		d.add(a)
 	case e.Reason == trace.NoReason && !d.explained(i):
-		a.do, a.note = scenario.EnforceRebalance, "why the group rebalances is not logged"
+		a.do, a.note = scenario.EnforceRebalance, "assumed: the log gives no reason for this rebalance"
 		if p := d.anybody(i); p != nil {
 			a.who = d.member(p)
 			d.add(a)
 		}
 	case !d.natural(i):
-		d.insist(i, false)
+		d.insist(i)
 	}
 }
 
-// insist lets the member rejoin that did in the log, or else subscribe to one more topic: a coordinator takes no notice of a
-// member that rejoins with what it said before, unless it leads. It reports whether there is such a member, and something
-// makes it.
-func (d *draft) insist(i int, subscribes bool) bool {
+// insist lets the member rejoin that did in the log. It reports whether there is such a member, and something makes it.
+func (d *draft) insist(i int) bool {
 	e := &d.story.events[i]
 	p := d.processOf(e.Member)
 	if p == nil || e.Reason != trace.LeaderRejoined && e.Reason != trace.MemberRejoined {
 		return false
 	}
 	a := act{at: d.story.at(i) - justTime, aims: i, ends: -1, who: d.member(p)}
-	if subscribes {
-		d.acts = slices.DeleteFunc(d.acts, func(other act) bool { return other.aims == i })
-		d.subscribes(&a, e)
-		a.note = "it rejoins: " + orUnknown(e.ClientReason) + "; here, since it reads one more topic"
-	} else if !d.rejoins(&a, p, e) {
+	if !d.rejoins(&a, p, e) {
 		return false
 	}
 	d.add(a)
@@ -80,10 +74,10 @@ func (d *draft) rejoins(a *act, p *process, e *logs.Event) bool {
 	case e.ClientReason == "subscription has changed":
 		d.subscribes(a, e)
 	case profile.OnJava(), slices.Contains(enforcing, profile.Name) && (e.Reason == trace.MemberRejoined || d.story.gives(a.aims)):
-		a.do, a.note = scenario.EnforceRebalance, "it rejoins: "+orUnknown(e.ClientReason)
+		a.do, a.note = scenario.EnforceRebalance, "the member rejoins: "+orUnknown(e.ClientReason)
 	case e.Reason == trace.LeaderRejoined:
 		d.more++
-		a.do, a.who, a.note = scenario.Partitions, "", "the leader rejoins, as when there are more partitions: "+orUnknown(e.ClientReason)
+		a.do, a.who, a.note = scenario.Partitions, "", "assumed: new partitions make the leader rejoin: "+orUnknown(e.ClientReason)
 		a.keys = []pair{{"topic", `"topic-1"`}, {"count", strconv.Itoa(d.partitions() + d.more)}}
 		d.watchTopics()
 	default:
@@ -141,11 +135,11 @@ func (d *draft) anybody(i int) *process {
 
 // watchTopics lets members notice soon that a topic has changed.
 func (d *draft) watchTopics() {
-	why := "that a topic changed is noticed at once"
+	why := "lets the leader notice a topic change at the logged time"
 	for _, f := range d.fleets {
 		profile, _ := consumers.FindProfile(f.client.value)
 		if profile.Has("WatchPartitionChanges") {
-			f.settings = set(f.settings, setting{"WatchPartitionChanges", "true", derived, why})
+			f.settings = set(f.settings, setting{"WatchPartitionChanges", "true", assumed, why})
 			f.settings = set(f.settings, setting{"PartitionWatchInterval", `"500ms"`, assumed, why})
 		} else if profile.Has(metadataMaxAge) {
 			f.settings = set(f.settings, setting{metadataMaxAge, "500", assumed, why})
@@ -168,7 +162,7 @@ func (d *draft) poisoned(i int) bool {
 
 func orUnknown(reason string) string {
 	if reason == "" {
-		return "it does not say why"
+		return "no reason given"
 	}
 	return reason
 }

@@ -1,10 +1,9 @@
-// Package reproduce turns what logs say of a consumer group into a scenario whose run says the same.
+// Package reproduce builds a scenario from the logs of an incident, and tests fixes on it.
 //
-// A log tells when members joined, left and were evicted, and what each rebalance was for; it does not tell what the consumers
-// did, and hardly their settings. So a first draft places what must have happened (a start before a first JoinGroup, a death one
-// session before an eviction, a stall where others waited), with the settings that fit the times. Then the draft runs, its
-// broker's log is read as the real one was, and both are compared. What came too early is moved, what is
-// missing or surplus is tried in another way, as long as that makes the run more like the log.
+// Package incident lists the faults that can explain the logs. Each candidate is a hypothesis and gets a draft: the members,
+// settings within the bounds that the log sets, and one event for each fault. The draft runs, its broker log is compared with
+// the real one, and its events are shifted to match. Series of events are then merged. Last, every candidate fix runs under
+// every hypothesis that fits.
 //
 // The same logs always give the same scenario.
 //
@@ -13,13 +12,15 @@
 package reproduce
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
+	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/sim/consumers"
 )
 
 // DefaultBudget is how many runs a search may make.
@@ -32,6 +33,11 @@ type Options struct {
 	Set    []Set
 	Budget int    // 0: DefaultBudget
 	File   string // where the text goes, for the report
+
+	Assume  incident.FaultKind     // the fault to take where the logs leave several; "": try each
+	Configs []*clientconfig.Config // of the consumers; later ones override earlier ones, and Set overrides all
+
+	skipFixes bool // for measurements that need only the scenario
 }
 
 // Set is a setting of consumers or of the brokers that is known.
@@ -54,57 +60,114 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{ctx: ctx, story: tell(g.Name, log.of(g)), budget: o.Budget}
-	s.story.vague, s.story.libraries = g.ClientView, libraries(g)
-	if s.budget == 0 {
-		s.budget = DefaultBudget
-	}
-	s.run(c)
-	switch {
-	case s.best == nil && ctx.Err() != nil:
-		return nil, ctx.Err()
-	case s.best == nil:
-		return nil, s.refused(g.Name)
-	}
-	if err := s.best.draft.unused(); err != nil {
+	faults := candidateFaults(g, &o, &c)
+	all, err := hypotheses(faults, o.Assume)
+	if err != nil {
 		return nil, err
 	}
-	return s.result(g, o)
-}
-
-// libraries returns the profiles of clients that logged themselves, by client id.
-func libraries(g *incident.Group) map[string]string {
-	known := map[string]string{}
-	for i := range g.Clients {
-		c := &g.Clients[i]
-		if profile, ok := consumers.FindProfile(c.Library.String()); ok {
-			known[incident.ClientOf(idOf(c))] = profile.Name
+	var searches []*search
+	budget := cmp.Or(o.Budget, DefaultBudget)
+	for i, h := range all {
+		left := len(all) - i
+		s := &search{ctx: ctx, story: log.story(g, faults, h), budget: (budget + left - 1) / left, tried: map[string]bool{}}
+		c.hypothesis = h
+		s.run(c)
+		searches, budget = append(searches, s), budget-s.runs
+	}
+	chosen := choose(searches)
+	switch {
+	case chosen.best == nil && ctx.Err() != nil:
+		return nil, ctx.Err()
+	case chosen.best == nil:
+		return nil, chosen.refused(g.Name)
+	}
+	if err := chosen.best.draft.unused(); err != nil {
+		return nil, err
+	}
+	r := chosen.report(g, o)
+	drafts := r.weigh(all, searches, chosen)
+	if r.Verdict != NotReproduced && !o.skipFixes {
+		if r.Current, r.Fixes, err = tryFixes(ctx, drafts); err != nil && ctx.Err() == nil {
+			return nil, err
 		}
 	}
-	return known
+	chosen.best.extend(ctx)
+	r.Ended = chosen.ended()
+	text, err := chosen.best.draft.finished(&r)
+	return &Result{Text: text, Report: r}, err
 }
 
-// result writes the best draft, with what its run measures as expectations.
-func (s *search) result(g *incident.Group, o Options) (*Result, error) {
-	t := s.best
-	t.draft.duration = t.until(t.draft.story.length) + Within
-	report := s.report(g, o)
-	text, err := t.draft.finished(&report)
-	return &Result{Text: text, Report: report}, err
+// choose returns the likeliest hypothesis among those with the best verdict.
+func choose(searches []*search) *search {
+	rank := func(s *search) int {
+		if s.best == nil {
+			return math.MaxInt
+		}
+		return slices.Index([]Verdict{Reproduced, Approximated, PartlyReproduced, NotReproduced}, s.best.verdict()) + s.best.score.removals
+	}
+	return slices.MinFunc(searches, func(a, b *search) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// weigh lists the hypotheses, and returns the drafts of those that survive. The chosen one comes first in both.
+func (r *Reproduction) weigh(all []hypothesis, searches []*search, chosen *search) []*draft {
+	drafts := []*draft{chosen.best.draft}
+	for i, s := range searches {
+		r.Runs += s.runs
+		h := Hypothesis{Fault: all[i].kind, Faults: all[i].kinds(s.story.faults), Fits: s.best.survives(chosen.best)}
+		switch {
+		case h.Fault == "":
+		case s == chosen:
+			r.Hypotheses = slices.Insert(r.Hypotheses, 0, h)
+		default:
+			if r.Hypotheses = append(r.Hypotheses, h); h.Fits {
+				drafts = append(drafts, s.best.draft)
+			}
+		}
+	}
+	return drafts
+}
+
+// extend lets the scenario run past the log, so that longer timeouts expire within it. If that adds rebalances which
+// the log cannot confirm, the scenario ends with the log.
+func (t *trial) extend(ctx context.Context) {
+	d := t.draft
+	end := t.until(d.story.length) + Within
+	d.duration = d.longer() - d.warmUp
+	if d.story.sketch {
+		return
+	}
+	longer, err := d.try(ctx)
+	if err != nil || slices.ContainsFunc(longer.simulated, func(m moment) bool { return m.at > end && m.kind == logs.Preparing }) {
+		d.duration = end
+	}
 }
 
 // stampForm is how instants of the log are shown; its zone is not known.
 const stampForm = "2006-01-02 15:04:05.000"
 
-func stamp(t logs.Instant) string { return time.Unix(0, int64(t)).UTC().Format(stampForm) }
+func stamp(t logs.Instant) string {
+	if t == logs.NoTime {
+		return "unknown"
+	}
+	return time.Unix(0, int64(t)).UTC().Format(stampForm)
+}
 
 // report says how well the best run repeats the log.
 func (s *search) report(g *incident.Group, o Options) Reproduction {
 	t := s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
-		Scenario: o.File, Runs: s.runs, Ended: s.ended(), Within: Within,
+		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
+	}
+	for _, same := range incident.GroupFaults(s.story.faults) {
+		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
+		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence})
+	}
+	for _, c := range g.Causes {
+		if len(s.story.faults) == 0 {
+			r.Causes = append(r.Causes, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: c.Text})
+		}
 	}
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
@@ -120,10 +183,10 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 
 func (s *search) ended() SearchEnd {
 	switch {
-	case s.best.score.right():
-		return SearchRight
 	case s.ctx.Err() != nil:
 		return SearchInterrupted
+	case s.fits():
+		return SearchRight
 	case s.budget <= 0:
 		return SearchSpent
 	}

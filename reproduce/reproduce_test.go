@@ -46,7 +46,7 @@ func TestScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !result.Report.Complete() || result.Report.Ended != SearchRight {
+		if result.Report.Verdict != Reproduced || result.Report.Ended != SearchRight {
 			t.Errorf("%s: %+v", name, result.Report)
 		}
 		again, err := From(context.Background(), fixture(t, name+".log"), Options{})
@@ -105,7 +105,7 @@ func TestKnown(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`client = "java-3.9"  # given: by --client`, `session.timeout.ms = "30s"  # given: by --set`, `group.initial.rebalance.delay.ms = 3000  # given: by --set`,
+		`client = "java-3.9"  # given: --client`, `session.timeout.ms = "30s"  # given: --set`, `group.initial.rebalance.delay.ms = 3000  # given: --set`,
 	} {
 		if !strings.Contains(string(result.Text), want) {
 			t.Errorf("no %s in\n%s", want, result.Text)
@@ -116,8 +116,8 @@ func TestKnown(t *testing.T) {
 // TestRefusals holds what is said of input from which no scenario can be made.
 func TestRefusals(t *testing.T) {
 	for want, o := range map[string]Options{
-		"--group payments: the logs know no such group: orders (rebalances: 4)": {Group: "payments"},
-		"--client cobol: there are java, java-3.9":                              {Client: "cobol"},
+		"--group payments: the logs have no such group: orders (rebalances: 4)": {Group: "payments"},
+		"--client cobol: unknown client; use one of java, java-3.9":             {Client: "cobol"},
 		`--set session.timout.ms=1: unknown key "session.timout.ms"`:            {Set: []Set{{"session.timout.ms", "1"}}},
 		`--set session.timeout.ms=soon: "soon" is not a duration`:               {Set: []Set{{"session.timeout.ms", "soon"}}},
 		"--set max.poll.records=5: librdkafka has no such setting":              {Client: "librdkafka", Set: []Set{{"max.poll.records", "5"}}},
@@ -125,45 +125,6 @@ func TestRefusals(t *testing.T) {
 		_, err := From(context.Background(), fixture(t, "orders.log"), o)
 		if err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%+v: got %v, want %s", o, err, want)
-		}
-	}
-}
-
-// TestInterrupted holds that the best so far is kept, and says so.
-func TestInterrupted(t *testing.T) {
-	ctx, stop := context.WithCancel(context.Background())
-	s := &search{ctx: ctx, budget: DefaultBudget}
-	log := fixture(t, "orders.log")
-	s.story = tell("orders", log.of(&log.Analysis.Groups[0]))
-	s.begin(choices{})
-	s.best.score.off++
-	stop()
-	s.improve()
-	if got := s.ended(); got != SearchInterrupted || s.runs != 1 {
-		t.Errorf("ended as %s after %d runs", got, s.runs)
-	}
-}
-
-// TestSessions holds which session is taken for silences of members.
-func TestSessions(t *testing.T) {
-	const usual, beat = 45 * time.Second, 3 * time.Second
-	for _, c := range []struct {
-		silences []time.Duration
-		want     time.Duration
-		fits     int
-	}{
-		{[]time.Duration{48005 * time.Millisecond}, 45 * time.Second, 1},
-		{[]time.Duration{16005 * time.Millisecond}, 10 * time.Second, 1},
-		{[]time.Duration{16 * time.Second, 13 * time.Second, 10 * time.Second}, 10 * time.Second, 3},
-		{[]time.Duration{7500 * time.Millisecond}, 0, 0},
-		{[]time.Duration{15*time.Minute + 1500*time.Millisecond}, usual, 1}, // too long ago to tell
-	} {
-		var all []silence
-		for _, s := range c.silences {
-			all = append(all, silence{known: s})
-		}
-		if got, fits := bestSession(all, usual, beat); got != c.want || fits != c.fits {
-			t.Errorf("%v: %v fits %d, want %v and %d", c.silences, got, fits, c.want, c.fits)
 		}
 	}
 }
@@ -186,7 +147,7 @@ func TestFirstPhase(t *testing.T) {
 // TestLives holds which member ids are taken for one process.
 func TestLives(t *testing.T) {
 	log := fixture(t, "orders.log")
-	s := tell("orders", log.of(&log.Analysis.Groups[0]))
+	s := tell("orders", log.of(&log.Analysis.Groups[0]), nil, hypothesis{})
 	var ends []ending
 	for _, p := range s.processes {
 		for _, l := range p.lives {
@@ -217,7 +178,7 @@ func TestHostile(t *testing.T) {
 			continue
 		}
 		for line := range strings.Lines(string(result.Text)) {
-			if strings.HasPrefix(line, "#   simulate tune") && strings.Contains(line, "d'ers") {
+			if strings.HasPrefix(line, "#   simulate") && strings.Contains(line, "d'ers") {
 				t.Errorf("%q: a shell would not take %q for one word", to, line)
 			}
 		}
@@ -303,13 +264,13 @@ func TestCompare(t *testing.T) {
 	}{
 		{"the same", log, Repeated{Logged: 3, Simulated: 3, Matched: 3}, nil},
 		{"longer", []moment{at(0, preparing), at(6, completing), at(7, assigned), at(20, key{kind: logs.GroupLoaded})}, Repeated{Logged: 3, Simulated: 3, Matched: 1}, []Remaining{
-			{At: 3 * time.Second, Logged: "the end of a join phase of 2 after 3s", Simulated: "after 6s"},
-			{At: 20 * time.Second, Logged: "the group at another broker after 16s", Simulated: "after 13s"},
+			{At: 3 * time.Second, Logged: "the end of a join phase with 2 members after 3s", Simulated: "after 6s"},
+			{At: 20 * time.Second, Logged: "a coordinator move after 16s", Simulated: "after 13s"},
 		}},
 		{"a line less", []moment{at(0, preparing), at(9, assigned), at(20, key{kind: logs.MemberFailed, member: "a"})}, Repeated{Logged: 2, Simulated: 1}, []Remaining{
-			{At: 3 * time.Second, Logged: "the end of a join phase of 2"},
-			{At: 20 * time.Second, Logged: "the group at another broker"},
-			{At: 20 * time.Second, Simulated: "the end of the session of a"},
+			{At: 3 * time.Second, Logged: "the end of a join phase with 2 members"},
+			{At: 20 * time.Second, Logged: "a coordinator move"},
+			{At: 20 * time.Second, Simulated: "the session expiry of a"},
 		}},
 	} {
 		tried := trial{comparison: compare(log, c.run, 20*time.Second)}
@@ -345,7 +306,7 @@ func TestOrder(t *testing.T) {
 	if want := (Repeated{Logged: 1, Simulated: 1, Matched: 1}); c.rebalances != want {
 		t.Errorf("rebalances %+v, want %+v", c.rebalances, want)
 	}
-	if !c.score.near() || c.score.right() {
+	if c.score.rough() != (score{}) || c.score.details == 0 {
 		t.Errorf("score %+v, want only details that differ", c.score)
 	}
 }

@@ -1,6 +1,10 @@
 package reproduce
 
-import "time"
+import (
+	"time"
+
+	"simulate/incident"
+)
 
 // Reproduction is how well a scenario that was made from logs repeats what they say.
 type Reproduction struct {
@@ -18,7 +22,73 @@ type Reproduction struct {
 	Settings   []Inferred
 	Remaining  []Remaining // what the run does otherwise, in order
 	Doubts     []string    // what the log does not say, and the scenario had to
+
+	Verdict    Verdict
+	Causes     []Cause            // the most serious first
+	Assumed    incident.FaultKind // by the user; ""
+	Hypotheses []Hypothesis       // at most three; the scenario has the first
+	Current    []Outcome          // without a fix, for each hypothesis that fits
+	Fixes      []Fix              // the best first
 }
+
+// Verdict says whether the scenario reproduces the incident.
+type Verdict string
+
+// The verdicts.
+const (
+	Reproduced       Verdict = "reproduced"   // the same rebalances and removals, and a similar longest join phase
+	Approximated     Verdict = "approximated" // the same symptom; the logs have no broker timeline to compare
+	PartlyReproduced Verdict = "partly-reproduced"
+	NotReproduced    Verdict = "not-reproduced"
+)
+
+// Cause is a symptom in the logs with the faults that can explain it.
+type Cause struct {
+	Faults   []incident.FaultKind // the likeliest first; none if the cause is no fault of a member or coordinator
+	Count    int
+	Evidence string // for the longest occurrence
+}
+
+// Hypothesis is one explanation of the logs.
+type Hypothesis struct {
+	Fault  incident.FaultKind   // the value of Options.Assume that selects it
+	Faults []incident.FaultKind // all that it includes
+	Fits   bool                 // its run is about as close to the log as the best one
+}
+
+// Fix is a change that was tested.
+type Fix struct {
+	Title    string
+	Effect   Effect    // over all hypotheses
+	Outcomes []Outcome // in the order of Reproduction.Current
+	Config   []string  // lines in the client's own syntax
+	Notes    []string  // costs, rollout steps and lint warnings
+}
+
+// Outcome is the mean of several runs under one hypothesis.
+type Outcome struct {
+	Fault            incident.FaultKind
+	Effect           Effect
+	Downtime         time.Duration // partition-time
+	HealthyEvictions float64
+	Rebalances       float64
+	Set              []string // arguments of --set that apply the fix to the hypothesis's scenario
+
+	evictions float64
+	fenced    int
+}
+
+// Effect is what a fix does to healthy evictions and downtime.
+type Effect string
+
+// The effects.
+const (
+	Helps    Effect = "helps"
+	TradeOff Effect = "trade-off" // fewer evictions or rebalances, but clearly more downtime
+	Depends  Effect = "depends"   // it helps under some hypotheses only
+	NoEffect Effect = "no-effect"
+	Harmful  Effect = "harmful"
+)
 
 // SearchEnd is why no further run was made.
 type SearchEnd string
@@ -52,7 +122,7 @@ type Remaining struct {
 
 // Complete reports whether every rebalance and every stay is repeated.
 func (r *Reproduction) Complete() bool {
-	return r.Rebalances.Complete() && r.Stays.Complete()
+	return (r.Verdict == "" || r.Verdict == Reproduced) && r.Rebalances.Complete() && r.Stays.Complete()
 }
 
 func (r Repeated) Complete() bool { return r.Matched == r.Logged && r.Matched == r.Simulated }

@@ -1,8 +1,6 @@
 package reproduce
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
 	"simulate/incident/logs"
@@ -20,68 +18,13 @@ const onGrid = 250 * time.Millisecond
 // silence is an eviction by the session, as evidence of how long that is.
 type silence struct {
 	known time.Duration // from the last event at which the member was heard to the eviction; the session is no longer
-	exact bool          // the session began then
-	least time.Duration // the session is at least as long, since the member had not heard of the rebalance either; 0: not known
-}
-
-// session finds the session of the lives of a fleet.
-func (s *story) session(lives []*life, usual, heartbeat time.Duration) setting {
-	if d := detailsOf(lives); d != nil && d.SessionTimeout > 0 {
-		return setting{value: millis(d.SessionTimeout), origin: observed, why: "dumped with a member"}
-	}
-	var all []silence
-	for _, l := range lives {
-		if l.end != expired || s.neverJoined(l) {
-			continue
-		}
-		if l.pending {
-			all = append(all, silence{known: s.at(l.until) - s.at(l.from), exact: true})
-			continue
-		}
-		if heard := s.lastHeard(l); heard >= 0 {
-			all = append(all, silence{known: s.at(l.until) - s.at(heard), least: s.deaf(l) - heartbeat - onGrid})
-		}
-	}
-	if len(all) == 0 {
-		return setting{value: millis(usual), origin: assumed, why: "the default of the client; nobody was evicted of whom more is logged"}
-	}
-	best, fits := bestSession(all, usual, heartbeat)
-	if fits == 0 {
-		best = slices.MinFunc(all, func(a, b silence) int { return int(a.known - b.known) }).known.Round(100 * time.Millisecond)
-		return setting{value: millis(best), origin: derived, why: "the shortest silence before an eviction"}
-	}
-	if best == usual && !slices.ContainsFunc(all, func(q silence) bool { return !q.vague(best, heartbeat) }) {
-		return setting{value: millis(best), origin: assumed, why: "the default of the client; it was long before that those were heard that were evicted"}
-	}
-	why := fmt.Sprintf("%d of %d evictions come that long after a heartbeat could have been", fits, len(all))
-	return setting{value: millis(best), origin: derived, why: why}
-}
-
-// bestSession returns the usual session that most silences fit, the default of the client before others; fits is how many.
-func bestSession(all []silence, usual, heartbeat time.Duration) (best time.Duration, fits int) {
-	candidates := append([]time.Duration{usual}, usualSessions...)
-	for _, c := range candidates {
-		n := 0
-		for _, q := range all {
-			if q.fits(c, heartbeat) {
-				n++
-			}
-		}
-		if n > fits {
-			best, fits = c, n
-		}
-	}
-	return best, fits
 }
 
 // fits reports whether a silence can be one session after a heartbeat.
 func (q silence) fits(session, heartbeat time.Duration) bool {
 	rest := q.known - session
-	switch {
-	case rest < -onGrid || session < q.least:
+	if rest < -onGrid {
 		return false
-	case q.exact:
-		return rest < onGrid
 	}
 	near := onGrid + rest/drift
 	return q.vague(session, heartbeat) || (rest+near)%heartbeat < 2*near
@@ -89,7 +32,7 @@ func (q silence) fits(session, heartbeat time.Duration) bool {
 
 // vague reports whether a member was last heard so long before that its heartbeats may have come at any time.
 func (q silence) vague(session, heartbeat time.Duration) bool {
-	return !q.exact && 4*(onGrid+(q.known-session)/drift) > heartbeat
+	return 4*(onGrid+(q.known-session)/drift) > heartbeat
 }
 
 // drift is by which part of the time heartbeats come later than on their grid, since the interval begins anew with each answer.

@@ -11,7 +11,6 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/sim/assignors"
-	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
@@ -35,55 +34,41 @@ func millis(d time.Duration) string {
 
 // configure infers the settings of a fleet.
 func (d *draft) configure(f *fleet) {
-	profile, _ := consumers.FindProfile(f.client.value)
-	lives := allLives(f.members)
-	beats := d.story.heartbeat(profile.Config.HeartbeatInterval)
-	if d.choices.heartbeat > 0 {
-		beats.value, beats.why = millis(d.choices.heartbeat), fitsBest
-	}
-	heartbeat := cmp.Or(d.known(heartbeatInterval), beats.duration())
-	session := d.story.session(lives, profile.Config.SessionTimeout, heartbeat)
-	if d.choices.session > 0 && session.origin != observed {
-		session = setting{value: millis(d.choices.session), origin: derived, why: fitsBest}
-	}
-	session.key = sessionTimeout
-	f.settings = append(f.settings, session)
-	if ms := f.duration(sessionTimeout); ms <= heartbeat {
-		f.settings = append(f.settings, setting{heartbeatInterval, millis(ms / 3), derived, "less than the session"})
-	} else if heartbeat != profile.Config.HeartbeatInterval {
-		f.settings = append(f.settings, beats)
-	}
-	f.settings = append(f.settings, d.story.patience(lives, &profile))
-	if a := d.story.assignor(f, &profile); a.value != "" && (a.origin == observed || d.choices.assignors == "") {
-		f.settings = append(f.settings, a)
-	} else if d.choices.assignors != "" {
-		f.settings = append(f.settings, setting{assignorList, d.choices.assignors, derived, fitsBest})
-	}
-	if d.choices.fetchWait > 0 && profile.Has(fetchMaxWait) && !profile.OnJava() {
-		f.settings = append(f.settings, setting{fetchMaxWait, millis(d.choices.fetchWait), derived, fitsBest + "; records that arrive do the same"})
-	}
-	for _, s := range d.choices.set {
+	profile, facts := f.profile(), d.facts(f)
+	for _, s := range slices.Concat(d.choices.config, d.choices.set) {
 		if !ofBroker(s.key) && profile.Has(s.key) {
 			f.settings = set(f.settings, s)
 		}
 	}
+	infer := func(s setting) {
+		if s.value != "" && !slices.ContainsFunc(f.settings, func(known setting) bool { return known.key == s.key }) {
+			f.settings = append(f.settings, s)
+		}
+	}
+	beats := d.story.heartbeat(profile.Config.HeartbeatInterval)
+	if len(facts.intervals) > 2 && median(facts.intervals) >= shortJoin {
+		beats = setting{heartbeatInterval, millis(median(facts.intervals).Round(shortJoin)), derived, "the client logs heartbeats at this interval"}
+	} else if d.choices.heartbeat > 0 {
+		beats.value, beats.why = millis(d.choices.heartbeat), fitsBest
+	}
+	infer(d.patience(f))
+	infer(d.session(f, cmp.Or(f.duration(heartbeatInterval), beats.duration())))
+	if session := f.duration(sessionTimeout); session <= beats.duration() {
+		infer(setting{heartbeatInterval, millis(session / 3), assumed, "a third of the session timeout"})
+	} else if beats.duration() != profile.Config.HeartbeatInterval {
+		infer(beats)
+	}
+	infer(d.assignor(f, &facts))
+	if d.choices.fetchWait > 0 && profile.Has(fetchMaxWait) && !profile.OnJava() {
+		infer(setting{fetchMaxWait, millis(d.choices.fetchWait), assumed, "stands in for a steady flow of records"})
+	}
 }
 
-const fitsBest = "the run comes nearest to the log with that"
+const fitsBest = "fits the log best"
 
 // ofBroker reports whether a key is one of the coordinator's.
 func ofBroker(key string) bool {
 	return key != "group.instance.id" && (strings.HasPrefix(key, "group.") || strings.HasPrefix(key, "offsets."))
-}
-
-// known returns a duration that --set gives; 0 when it does not.
-func (d *draft) known(key string) time.Duration {
-	for _, s := range d.choices.set {
-		if s.key == key {
-			return s.duration()
-		}
-	}
-	return 0
 }
 
 // duration returns the value of a setting that is one.
@@ -101,40 +86,11 @@ func (s *setting) duration() time.Duration {
 func (s *story) lastAnswer(l *life) time.Duration {
 	joined := s.joinedAt(l)
 	for i := l.until - 1; i > joined; i-- {
-		if s.events[i].Kind == logs.Completing && s.at(l.until)-s.at(i) > Within {
+		if s.events[i].Kind == logs.Completing && s.at(l.until)-s.at(i) > Within && !s.completesWithout(l, i) {
 			return s.at(i)
 		}
 	}
 	return s.at(joined)
-}
-
-// patience infers how long the group waits for the members of a fleet.
-func (s *story) patience(lives []*life, profile *consumers.Profile) setting {
-	key, usual := profile.RebalanceTimeoutKey(), profile.Config.MaxPollInterval
-	if key == rebalanceTimeout {
-		usual = profile.Config.RebalanceTimeout
-	}
-	if d := detailsOf(lives); d != nil && d.RebalanceTimeout > 0 {
-		return setting{key, millis(d.RebalanceTimeout), observed, "dumped with a member"}
-	}
-	if d, why := s.longestJoin(); d > 0 {
-		return setting{key, millis(d), derived, why}
-	}
-	if d := s.longestWait(); roundUsual(d) > usual {
-		return setting{key, millis(ceilUsual(d)), derived, "a join phase lasted " + d.Round(time.Second).String() + ", and nobody was removed"}
-	}
-	most := time.Duration(0)
-	for _, l := range lives {
-		if l.end == left && incident.PolledLate(l.said) {
-			if d := s.at(l.until) - s.lastAnswer(l); most == 0 || d < most {
-				most = d
-			}
-		}
-	}
-	if most > 0 && most < usual {
-		return setting{key, millis(floorUsual(most)), derived, "no longer than from the end of a join phase to the time-out of poll()"}
-	}
-	return setting{key, millis(usual), assumed, "the default of the client"}
 }
 
 // usualPatience are what people set max.poll.interval.ms to.
@@ -186,7 +142,7 @@ func (s *story) longestJoin() (time.Duration, string) {
 			}
 		case notSynced:
 			if i := s.before(l.until, logs.Completing); i >= 0 {
-				return roundUsual(s.at(l.until) - s.at(i)), fmt.Sprintf("%s was removed since it did not sync", incident.ClientOf(l.id))
+				return roundUsual(s.at(l.until) - s.at(i)), fmt.Sprintf("%s was removed because it did not sync", incident.ClientOf(l.id))
 			}
 		}
 	}
@@ -224,21 +180,31 @@ func (s *story) after(i int, kinds ...logs.Kind) int {
 }
 
 // assignor infers whether a fleet is cooperative; "" where the default of its client will do.
-func (s *story) assignor(f *fleet, profile *consumers.Profile) setting {
-	if d := detailsOf(allLives(f.members)); d != nil && len(d.Protocols) > 0 {
-		return setting{assignorList, quotedList(d.Protocols), observed, "dumped with a member"}
+func (d *draft) assignor(f *fleet, facts *clientFacts) setting {
+	s, profile := d.story, f.profile()
+	lacks := func(name string) bool {
+		_, has := profile.Assignor(name)
+		return !has || !profile.Has(assignorList)
 	}
-	for i := range s.events {
-		e := &s.events[i]
-		if e.Kind == logs.Preparing && hasPrefix(e.ClientReason, revoking...) {
-			return setting{assignorList, cooperative, derived, "members rejoin to revoke partitions"}
-		}
-		if s.followsUp(i) {
-			return setting{assignorList, cooperative, derived, "members rejoin as soon as they have an assignment"}
-		}
+	if m := detailsOf(allLives(f.members)); m != nil && len(m.Protocols) > 0 && !slices.ContainsFunc(m.Protocols, lacks) {
+		return setting{assignorList, quotedList(m.Protocols), observed, inMetadata}
 	}
-	if !profile.OnJava() && assignors.Cooperative(profile.Config.Assignors) && s.grew() {
-		return setting{assignorList, eager, derived, "members came, and nobody rejoined to give partitions away"}
+	switch {
+	case lacks("cooperative-sticky"):
+	case slices.ContainsFunc(s.events, func(e logs.Event) bool { return hasPrefix(e.ClientReason, revoking...) }):
+		return setting{assignorList, cooperative, derived, "members rejoin to revoke partitions"}
+	case !lacks(facts.assignor):
+		return setting{assignorList, quotedList([]string{facts.assignor}), observed, "the client logged it"}
+	case d.choices.assignors != "":
+		return setting{assignorList, d.choices.assignors, assumed, fitsBest}
+	case facts.eager:
+		return setting{assignorList, eager, assumed, "the client logs eager rebalances"}
+	case facts.rejoinedWith:
+		return setting{assignorList, cooperative, assumed, "the client rejoins without revoking its partitions"}
+	case s.followsUps():
+		return setting{assignorList, cooperative, assumed, "members rejoin right after an assignment"}
+	case !profile.OnJava() && assignors.Cooperative(profile.Config.Assignors) && s.grew():
+		return setting{assignorList, eager, assumed, "no second rebalance follows when the group grows"}
 	}
 	return setting{}
 }
@@ -337,16 +303,16 @@ func (s *story) delay() setting {
 		took := s.at(end) - s.at(i)
 		joins := s.joinsBetween(i, end)
 		if (firstPhase(usual, joins) - took).Abs() < time.Second {
-			return setting{initialDelay, millis(usual), derived, "the first join phase lasts as long as with the default"}
+			return setting{initialDelay, millis(usual), derived, "the length of the first join phase"}
 		}
 		for n := 1; n <= len(joins)+1; n++ {
 			d := (took / time.Duration(n)).Round(10 * time.Millisecond)
 			if (firstPhase(d, joins) - took).Abs() < 100*time.Millisecond {
-				return setting{initialDelay, millis(d), derived, "the first join phase lasts that long"}
+				return setting{initialDelay, millis(d), derived, "the length of the first join phase"}
 			}
 		}
 	}
-	return setting{initialDelay, millis(usual), assumed, "the default"}
+	return setting{initialDelay, millis(usual), assumed, "the broker's default"}
 }
 
 // startsEmpty reports whether an event is the entry of an empty group into a join phase.
@@ -390,4 +356,14 @@ func firstPhase(delay time.Duration, joins []time.Duration) time.Duration {
 		}
 	}
 	return 0
+}
+
+// completesWithout reports whether a join phase can have ended while a member was not polling: the coordinator keeps an
+// absent static member, and some cooperative clients rejoin in the background until they have to revoke.
+func (s *story) completesWithout(l *life, completing int) bool {
+	if prepared := s.before(completing, logs.Preparing); l.instance != "" && prepared > s.joinedAt(l) && s.at(completing)-s.at(prepared) >= usualPatience[0] {
+		return true
+	}
+	next := s.after(completing, logs.Preparing)
+	return next >= 0 && next < l.until && s.followsUp(next)
 }

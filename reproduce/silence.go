@@ -11,36 +11,35 @@ import (
 // atSessionEnd is how far an eviction may be from the end of a session that began with an event.
 const atSessionEnd = 10 * time.Millisecond
 
-// placeSilence lets a member fall silent that was evicted: soon after the event that began its last session, or between two
+// silentSince returns when an evicted member fell silent: soon after the event that began its last session, or between two
 // heartbeats.
-func (d *draft) placeSilence(a act, f *fleet, l *life) act {
+func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 	s, session, heartbeat := d.story, f.duration(sessionTimeout), f.heartbeat()
-	a.do, a.note = scenario.Kill, "it falls silent: killed, frozen or cut off; its session ran out "+session.String()+" later"
 	last := d.lastSession(l)
-	if last < 0 {
-		a.at = max(s.at(l.until)-session+heartbeat/2, s.at(l.active)+justTime)
-		return a
+	switch {
+	case last < 0 && s.lastHeard(l) < 0 && l.active == 0:
+		return s.at(l.until) - session + heartbeat/2
+	case last < 0:
+		return max(s.at(l.until)-session+heartbeat/2, s.at(l.active)+justTime)
+	case s.events[last].Kind == logs.AssignmentReceived:
+		return s.at(last) + min(shortJoin, heartbeat/2)
+	case s.events[last].Kind != logs.Completing:
+		return s.at(last) + time.Millisecond
 	}
-	a.at = s.at(last) + time.Millisecond
-	switch s.events[last].Kind {
-	case logs.Completing: // it did not sync: the answer to that begins a session
-		prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l)
-		switch {
-		case joined > prepared:
-			a.at = max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
-		case d.leads(last) == l.process && s.neverAssigned(last):
-			d.add(act{
-				at: s.at(last) - clearBefore, do: scenario.SlowAssign, who: a.who, aims: -1, ends: -1, lasts: session,
-				note: "it falls silent before it has assigned",
-			})
-			a.at = s.at(last) + shortJoin
-		case prepared >= 0 && d.waitedFor(prepared) == last:
-			a.at = s.at(last) - justTime // while it waited for others
-		}
-	case logs.AssignmentReceived:
-		a.at = s.at(last) + min(shortJoin, heartbeat/2)
+	// It rejoined but did not sync: the answer to that begins a session.
+	switch prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l); {
+	case joined >= prepared-1:
+		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
+	case d.waitedFor(prepared) == last:
+		return s.at(last) - time.Second/2 // while it waited for others
+	case d.leads(last) == l.process && s.neverAssigned(last):
+		d.add(act{
+			at: s.at(prepared), do: scenario.SlowAssign, who: d.member(l.process), aims: -1, ends: -1, lasts: session,
+			note: "the leader fails before it sends the assignment",
+		})
+		return s.at(last) + shortJoin
 	}
-	return a
+	return s.at(last) + time.Millisecond
 }
 
 // lastSession returns the event that began the session of a member that was evicted; -1 where a heartbeat did, or the log does
@@ -113,3 +112,6 @@ func (d *draft) leaderGone(from, to int) bool {
 			(leader == nil || slices.Contains(leader.lives, l))
 	})
 }
+
+// clearBefore is from an act to what must not come before it, in a run that is not exact.
+const clearBefore = 30 * time.Millisecond

@@ -17,13 +17,16 @@ type story struct {
 	unseen    []bool       // of each event, whether nobody logged it, and only the generations tell of it
 	start     logs.Instant // of the first of them
 	length    time.Duration
-	lives     []*life           // in the order in which they appear
-	processes []*process        // likewise
-	brokers   []int32           // the node ids that logged, in the order of appearance
-	libraries map[string]string // client id -> profile, of clients that logged themselves
-	reasons   bool              // rebalances have reasons, as those of brokers since 2.1
-	counts    bool              // generations have numbers of members, as those of brokers since 2.8
-	vague     bool              // only clients logged: neither reasons nor numbers of members are known
+	lives     []*life    // in the order in which they appear
+	processes []*process // likewise
+	brokers   []int32    // the node ids that logged, in the order of appearance
+	clients   []*clientFacts
+	faults    []incident.Fault
+	sketch    bool // there are faults but no events; see sketch.go
+	counted   int  // rebalances in the log of a sketch
+	reasons   bool // rebalances have reasons, as those of brokers since 2.1
+	counts    bool // generations have numbers of members, as those of brokers since 2.8
+	vague     bool // only clients logged: neither reasons nor numbers of members are known
 }
 
 // life is the time of one member id in the group.
@@ -41,7 +44,8 @@ type life struct {
 	asks     bool   // it got its id first, and came back with it
 	direct   bool   // it was added without that, as old clients are
 	details  *logs.MemberDetails
-	process  *process // that it is of
+	fault    *incident.Fault // that ends it; nil
+	process  *process        // that it is of
 }
 
 // ending is how a member id left the group.
@@ -65,8 +69,8 @@ type process struct {
 }
 
 // tell orders what a log says of a group.
-func tell(group string, events []logs.Event) *story {
-	s := &story{group: group}
+func tell(group string, events []logs.Event, faults []incident.Fault, h hypothesis) *story {
+	s := &story{group: group, faults: faults}
 	if len(events) == 0 {
 		return s
 	}
@@ -82,7 +86,8 @@ func tell(group string, events []logs.Event) *story {
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
 	s.populate()
-	s.giveProcesses()
+	s.attachFaults()
+	s.giveProcesses(h)
 	return s
 }
 
@@ -247,6 +252,8 @@ func (s *story) prepared(i int) {
 		s.finishAll(i, e.List, notSynced)
 	case e.Reason == trace.SessionExpired && e.Member == "":
 		s.evictedUnnamed(i)
+	case e.Reason == trace.Left && e.Member != "" && s.after(-1, logs.MemberLeft) < 0: // a log of rebalances only
+		s.finish(i, e.Member, left).said = e.ClientReason
 	case e.Reason == trace.SessionExpired:
 		if l := s.life(e.Member); l == nil || l.end == stays {
 			s.finish(i, e.Member, expired)
@@ -299,25 +306,39 @@ func (l *life) owner() string {
 }
 
 // giveProcesses gives every life to a process: that of the same client whose life before has ended, or a new one.
-func (s *story) giveProcesses() {
+func (s *story) giveProcesses(h hypothesis) {
 	byStart := slices.Clone(s.lives)
-	slices.SortStableFunc(byStart, func(a, b *life) int { return a.from - b.from })
+	order := func(l *life) int {
+		if !l.joins {
+			return -1
+		}
+		return l.from
+	}
+	slices.SortStableFunc(byStart, func(a, b *life) int { return order(a) - order(b) })
 	for _, l := range byStart {
 		if l.pending {
 			l.process = &process{lives: []*life{l}}
 			s.processes = append(s.processes, l.process)
 			continue
 		}
-		l.process = s.processFor(l)
+		l.process = s.processFor(l, h)
 		l.process.lives = append(l.process.lives, l)
 		l.process.static = l.instance != ""
 	}
 }
 
-func (s *story) processFor(l *life) *process {
+func (s *story) processFor(l *life, h hypothesis) *process {
+	for _, p := range s.processes {
+		if f := p.lives[len(p.lives)-1].fault; f != nil && f.Successor == l.id && l.id != "" {
+			return p
+		}
+	}
 	for _, p := range s.processes {
 		last := p.lives[len(p.lives)-1]
 		if last.pending || last.owner() != l.owner() {
+			continue
+		}
+		if f := last.fault; f != nil && (f.Successor != "" || h.pick(f) == incident.FaultDuplicate && last.until == l.from) {
 			continue
 		}
 		if loaded := s.lostAt(last, l); loaded >= 0 {
@@ -355,4 +376,19 @@ func (s *story) neverJoined(l *life) bool {
 	return (s.at(l.until)-s.at(joined)-newMemberTimeout).Abs() < onGrid && !slices.ContainsFunc(s.events[joined:l.until], func(e logs.Event) bool {
 		return e.Kind == logs.Completing
 	})
+}
+
+// memberThroughout reports whether a process had a member from before one event until after another.
+func (s *story) memberThroughout(p *process, from, to int) bool {
+	return s.throughout(p, from, to) != nil
+}
+
+// throughout returns the life in which a process was a member all the while; nil when it was not.
+func (s *story) throughout(p *process, from, to int) *life {
+	for _, l := range p.lives {
+		if !l.pending && (!l.joins || s.joinedAt(l) < from) && (l.end == stays || l.until > to) {
+			return l
+		}
+	}
+	return nil
 }

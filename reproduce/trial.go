@@ -42,6 +42,10 @@ func (d *draft) try(ctx context.Context) (*trial, error) {
 	if t.events, err = eventsOf(ctx, reader, d.group()); err != nil {
 		return nil, err
 	}
+	if d.story.sketch {
+		t.comparison = d.compareSketch(t.events)
+		return t, nil
+	}
 	from := logs.Instant(brokerlog.Epoch.UnixNano()).Add(d.warmUp)
 	t.comparison = compare(d.story.logged(), d.story.moments(t.events, from), d.story.length)
 	return t, nil
@@ -54,8 +58,9 @@ func (s *story) kinds() []logs.Kind {
 	if s.vague {
 		return all
 	}
+	expiry := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Reason == trace.SessionExpired })
 	for _, k := range details {
-		if k == logs.MemberFailed && s.reasons || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
+		if k == logs.MemberFailed && s.reasons && !expiry || slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == k }) {
 			all = append(all, k)
 		}
 	}

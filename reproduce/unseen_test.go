@@ -21,14 +21,14 @@ func TestCutLogs(t *testing.T) {
 		rebalances int
 		says       []string
 	}{
-		{"gap", 3, []string{"neither when nor why", "when and why 4 rebalances took place of which only the generations tell"}},
-		{"unnamed", 2, []string{"it falls silent", "why the group rebalances is not logged"}},
+		{"gap", 3, []string{"the time and reason of 4 missing rebalances"}},
+		{"unnamed", 2, []string{"assumed: crash", "the log gives no reason"}},
 	} {
 		result, err := From(context.Background(), fixture(t, c.name+".log"), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := &result.Report; !r.Complete() || r.Rebalances.Logged != c.rebalances {
+		if r := &result.Report; r.Verdict != Reproduced || r.Rebalances.Logged != c.rebalances {
 			t.Errorf("%s: %+v", c.name, r)
 		}
 		text := strings.Join(strings.Fields(strings.ReplaceAll(string(result.Text), "#", "")), " ")
@@ -103,7 +103,7 @@ func TestSamples(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !result.Report.Complete() {
+		if result.Report.Verdict != Reproduced {
 			t.Errorf("%s: %+v", filepath.Base(file), result.Report)
 		}
 	}

@@ -21,14 +21,33 @@ const pollTimeoutAssumed = 100 * time.Millisecond
 // usualPartitions are those of each topic, unless others fit better.
 const usualPartitions = 12
 
-func (d *draft) partitions() int { return cmp.Or(d.choices.partitions, usualPartitions) }
+func (d *draft) partitions() int {
+	logged, members := 0, 0
+	for _, c := range d.story.clients {
+		logged = max(logged, min(c.partitions, starter.MostPartitions))
+	}
+	for i := range d.story.events {
+		members = max(members, int(d.story.events[i].Members))
+	}
+	if logged == 0 { // some libraries log only how many partitions they get
+		for _, c := range d.story.clients {
+			if c.assigned > 0 && since(d.story.clients[0].assignedAt, c.assignedAt).Abs() < Within {
+				logged = min(logged+c.assigned, starter.MostPartitions)
+			}
+		}
+	}
+	if logged == 0 || len(d.story.clients) < max(members, 2) { // other members may hold higher partitions
+		logged = max(logged, usualPartitions, members)
+	}
+	return cmp.Or(d.choices.partitions, logged)
+}
 
 // group returns what the group is called in the scenario: by its own name, if expectations can say that.
 func (d *draft) group() string {
 	if scenario.LegalGroup(d.story.group) {
 		return d.story.group
 	}
-	return starter.FleetName(d.story.group)
+	return starter.FleetName(cmp.Or(d.story.group, "consumers"))
 }
 
 func memberName(fleet string, n int) string { return fleet + "-" + strconv.Itoa(n) }
@@ -67,8 +86,11 @@ func span(d time.Duration) string { return quoted(max(d, 0).Round(time.Milliseco
 func (d *draft) text() []byte {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	line("name     = %s", quoted(d.story.group+", reproduced"))
+	line("name     = %s", quoted(cmp.Or(d.story.group, d.group())+", reproduced"))
 	line("duration = %s", span(d.warmUp+d.duration))
+	if d.choices.seed > 0 {
+		line("seed     = %d", d.choices.seed)
+	}
 	if len(d.broker) > 0 {
 		line("\n[broker]")
 		writeSettings(&b, d.broker)
@@ -111,13 +133,13 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
 	profile, _ := consumers.FindProfile(f.client.value)
 	if profile.PollTimeout > pollTimeoutAssumed {
-		line("poll-timeout = %s  # assumed: no log of a broker says it", span(pollTimeoutAssumed))
+		line("poll-timeout = %s  # assumed: logs do not show it", span(pollTimeoutAssumed))
 	}
 	if d.throws() {
-		line("poll-again = \"1s\"  # derived: an exception of poll() is caught, and it is called again")
+		line("poll-again = \"1s\"  # assumed: the application polls again after an exception")
 	}
 	if drain := d.story.drain(); drain > 0 && (profile.OnJava() || profile.Name == "franz-go") {
-		line("on-revoke = %s  # derived: members rejoin so late after an assignment that takes partitions from them", span(drain))
+		line("on-revoke = %s  # assumed: members rejoin this long after losing partitions", span(drain))
 	}
 	if f.static {
 		line("static = true")
@@ -129,10 +151,17 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	}
 	if len(f.members) == 1 {
 		line("start  = { at = %s }", span(at))
+	} else if f.every > 0 {
+		line("start  = { at = %s, every = %s }", span(at), span(f.every))
 	} else {
-		line("start  = { at = %s, every = \"1000h\" }  # the others start by events", span(at))
+		line("start  = { at = %s, every = \"1000h\" }  # events start the other members", span(at))
 	}
-	line("[fleet.member-ids]")
+	if f.pod != "" {
+		line("pod    = %s", f.pod)
+	}
+	if !d.story.sketch {
+		line("[fleet.member-ids]")
+	}
 	for n, p := range f.members {
 		if ids := p.memberIDs(n); len(ids) > 0 {
 			line("%s = %s", quoted(memberName(f.name, n+1)), quotedList(ids))
@@ -173,19 +202,30 @@ func (d *draft) events() []act {
 func (d *draft) writeAct(b *strings.Builder, a act) {
 	line := func(format string, args ...any) { fmt.Fprintf(b, format+"\n", args...) }
 	line("")
+	if a.guessed {
+		a.note += unknownLength
+	}
 	if a.note != "" {
-		line("# %s", plain(a.note))
+		comment(b, plain(a.note))
 	}
 	line("[[event]]\nat  = %s\ndo  = %s", span(d.warmUp+a.at), quoted(string(a.do)))
-	if a.who != "" {
+	if len(d.fleets) == 1 && len(d.fleets[0].members) == len(a.group) {
+		line("who = %s", quoted(d.fleets[0].name))
+	} else if a.group != nil {
+		line("who = %s", quotedList(a.group))
+	} else if a.who != "" {
 		line("who = %s", quoted(a.who))
 	}
 	if a.lasts != 0 {
 		key := "for"
-		if a.do == scenario.BrokerRestart {
+		if a.do == scenario.BrokerRestart || a.do == scenario.Restart || a.do == scenario.RollingRestart {
 			key = "down"
 		}
-		line("%s = %s", key, span(max(a.lasts, time.Millisecond)))
+		value := span(max(a.lasts, time.Millisecond))
+		if a.lengths != nil {
+			value = fmt.Sprintf("{ min = %s, max = %s }", span(slices.Min(a.lengths)), value)
+		}
+		line("%s = %s", key, value)
 	}
 	for _, p := range a.keys {
 		line("%s = %s", p.key, p.value)

@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/clientconfig"
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/reports"
 	"simulate/reproduce"
@@ -21,34 +24,36 @@ import (
 // reproduceFlags are the flags of reproduce.
 type reproduceFlags struct {
 	logInput
+	assume string
+	from   string
 	client string
 	sets   []string
 	budget string
 	format string
 	out    string
+
+	warnings []string // about the input
 }
 
 func newReproduce(t *terminal) *cobra.Command {
 	var f reproduceFlags
 	c := &cobra.Command{
 		Use:   "reproduce [LOG...]",
-		Short: "Make a scenario of what logs say, whose run says the same",
-		Long: `Reproduce reads what brokers logged about a consumer group and writes a scenario
-in which the same happens: as many members, with the ids that they had; settings
-that fit the times, each with a comment that says how sure it is; and what must
-have happened to them, placed to the millisecond. It runs the scenario, reads
-the log of its broker as it read yours, compares, and changes what differs as
-long as that helps. How well the run repeats the log is reported.
+		Short: "Build a scenario that reproduces an incident from logs",
+		Long: `Reproduce reads the broker and client logs of a consumer group, identifies the
+fault, and writes a scenario with that fault. It then tests fixes on the
+scenario and ranks them. If the logs allow several faults, it tests each fix
+under each of them.
 
-The scenario goes to standard output and the report to standard error; with
---output the scenario goes to a file and the report to standard output. An
-interrupt keeps the best scenario so far, which says so.
+LOG is anything that "simulate analyze" accepts. A few client lines are enough
+for an approximation. Settings come from --set, --from, a "ConsumerConfig
+values:" block in the logs, or the timing of events, in that order.
 
-LOG is what "simulate analyze" takes. Of clients' logs alone only what the
-clients saw can be repeated; that is said, too.`,
-		Example: `  simulate reproduce server.log -o incident.toml
-  simulate reproduce logs/ --group orders --set session.timeout.ms=30000
-  simulate explain incident.toml --ablate`,
+The scenario goes to standard output and the report to standard error. With
+--output, the scenario goes to the file and the report to standard output.`,
+		Example: `  simulate reproduce server.log app-*.log -o incident.toml
+  simulate reproduce server.log --group orders --assume pause -o incident.toml
+  simulate reproduce app.log --from application.yml -o incident.toml`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			paths, err := f.paths(t, c, args)
@@ -60,11 +65,13 @@ clients saw can be repeated; that is said, too.`,
 	}
 	f.logInput.flags(c)
 	flags := c.Flags()
-	flags.StringVar(&f.client, "client", "", "`NAME` of the client library of all members: see \"simulate clients\"")
-	flags.StringArrayVar(&f.sets, "set", nil, "`KEY=VALUE` that is known, such as session.timeout.ms=30000; may be\nrepeated")
-	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("`NUMBER` of runs in all (default %d)", reproduce.DefaultBudget))
-	flags.StringVar(&f.format, "format", "text", "`FORM` of the report: text, or json (see \"simulate schema\nreproduction\")")
-	flags.StringVarP(&f.out, "output", "o", "", "`FILE` to write the scenario to")
+	flags.StringVar(&f.assume, "assume", "", "Choose the `FAULT` if the logs cannot decide: crash, restart, pause, network, slow-processing, deployment, coordinator-move or duplicate-instance")
+	flags.StringVar(&f.from, "from", "", "Read consumer settings from `FILE`, as \"simulate init\" does")
+	flags.StringVar(&f.client, "client", "", "Use the client library `NAME` (see \"simulate clients\")")
+	flags.StringArrayVar(&f.sets, "set", nil, "Use a known setting `KEY=VALUE`, such as session.timeout.ms=30000 (repeatable)")
+	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("Use at most `N` runs to fit the log (default %d)", reproduce.DefaultBudget))
+	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text or json")
+	flags.StringVarP(&f.out, "output", "o", "", "Write the scenario to `FILE`")
 	return c
 }
 
@@ -86,7 +93,7 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 	defer out.discard()
 	ctx, stop := interruptible(context.Background())
 	defer stop()
-	log, err := f.read(ctx, t, paths)
+	log, err := f.read(ctx, t, paths, &o)
 	if err != nil {
 		return err
 	}
@@ -95,11 +102,12 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 	case errors.Is(err, context.Canceled):
 		return ended(check.Interrupted)
 	case err != nil:
-		return err
+		return fmt.Errorf("%w%s", err, strings.TrimSuffix("\n"+f.warned(t), "\n"))
 	}
 	if err := f.write(t, &out, result); err != nil {
 		return err
 	}
+	fmt.Fprint(t.stderr, f.warned(t)) // after the report, whose first line is the verdict
 	if result.Report.Ended == reports.SearchInterrupted {
 		return ended(check.Interrupted)
 	}
@@ -107,8 +115,8 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 }
 
 // read reads what the logs say of the groups that are wanted.
-func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string) (*reproduce.Log, error) {
-	reader, _, err := f.open(ctx, t, paths)
+func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, o *reproduce.Options) (*reproduce.Log, error) {
+	reader, stdin, err := f.open(ctx, t, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -123,11 +131,29 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string) 
 			return nil, err
 		}
 	}
-	if !t.quiet {
-		for _, w := range log.Analysis.Warnings {
-			fmt.Fprintln(t.stderr, w)
+	warnings := log.Analysis.Warnings
+	for _, s := range reader.Sources {
+		if s.Warning != "" {
+			warnings = append(warnings, scenario.Brief(s.Name)+": "+s.Warning)
 		}
 	}
+	if group := log.OnlyGroup(); group != nil {
+		config, err := f.loggedConfig(reader.Sources, stdin.kept, group.Name)
+		if err != nil {
+			warnings = append(warnings, "the logged consumer settings are not used: "+err.Error())
+		} else if config != nil {
+			o.Configs = append(o.Configs, config)
+		}
+		if config, err = f.givenConfig(t, group); err != nil {
+			return nil, err
+		} else if config != nil {
+			o.Configs = append(o.Configs, config)
+		}
+	}
+	for _, config := range o.Configs {
+		warnings = append(warnings, notices(config)...)
+	}
+	f.warnings = warnings
 	return log, nil
 }
 
@@ -142,7 +168,7 @@ func (f *reproduceFlags) passedOver(sources []*logs.Source) error {
 		return fmt.Errorf("--group %s: the logs have no such group%s; they have %s", scenario.Brief(strings.Join(f.groups, ", ")),
 			sinceWhen(f.since), strings.Join(others, ", "))
 	case unwanted > 0:
-		return fmt.Errorf("--since %s: what the logs say of groups is from before that", f.since)
+		return fmt.Errorf("--since %s: all group events in the logs are earlier", f.since)
 	case len(f.groups) > 0:
 		return fmt.Errorf("--group %s: the logs have no such group", scenario.Brief(strings.Join(f.groups, ", ")))
 	}
@@ -159,13 +185,13 @@ func sinceWhen(since string) string {
 
 // options reads the flags that are not about the logs.
 func (f *reproduceFlags) options() (reproduce.Options, error) {
-	o := reproduce.Options{Client: f.client, File: f.out}
+	o := reproduce.Options{Client: f.client, File: f.out, Assume: incident.FaultKind(f.assume)}
 	wrong := []error{wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &o.Budget)}
 	if reproductionFormats[f.format] == nil {
 		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text or json", scenario.Brief(f.format)))
 	}
 	if f.out != "" && filepath.Ext(f.out) != ".toml" {
-		wrong = append(wrong, fmt.Errorf("--output %s: scenarios have names that end in .toml", scenario.Brief(f.out)))
+		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml", scenario.Brief(f.out)))
 	}
 	for _, s := range f.sets {
 		key, value, ok := strings.Cut(s, "=")
@@ -181,7 +207,11 @@ func (f *reproduceFlags) options() (reproduce.Options, error) {
 // write writes the scenario and the report to where each belongs.
 func (f *reproduceFlags) write(t *terminal, out *output, r *reproduce.Result) error {
 	var report bytes.Buffer
-	if err := reproductionFormats[f.format](&report, r.Report); err != nil {
+	render := reproductionFormats[f.format]
+	if f.format == "text" && t.verbose {
+		render = reports.ReproductionVerbose
+	}
+	if err := render(&report, r.Report); err != nil {
 		return err
 	}
 	to, reported := io.Writer(t.stdout), t.stderr
@@ -196,4 +226,45 @@ func (f *reproduceFlags) write(t *terminal, out *output, r *reproduce.Result) er
 	}
 	_, err := reported.Write(report.Bytes())
 	return err
+}
+
+func (f *reproduceFlags) warned(t *terminal) (lines string) {
+	for _, w := range f.warnings {
+		if !t.quiet {
+			lines += "warning: " + w + "\n"
+		}
+	}
+	return lines
+}
+
+// givenConfig reads --from; nil without it.
+func (f *reproduceFlags) givenConfig(t *terminal, g *incident.Group) (*clientconfig.Config, error) {
+	from := initFlags{from: f.from}
+	from.options.Client, from.options.Group = f.client, g.Name
+	return from.read(t)
+}
+
+// loggedConfig reads the sources again for the settings that a consumer of the group logged; nil if there are none.
+func (f *reproduceFlags) loggedConfig(sources []*logs.Source, stdin []byte, group string) (*clientconfig.Config, error) {
+	scan := func(name string, r io.Reader) (*clientconfig.Config, error) {
+		text, err := logs.Decode(name, r)
+		if err != nil {
+			return nil, nil // the first reading has reported it
+		}
+		return clientconfig.ReadLog(name, text, group, f.client)
+	}
+	for _, s := range sources {
+		if info, err := os.Stat(s.Name); err != nil || !info.Mode().IsRegular() {
+			continue // a pipe cannot be read twice
+		}
+		file, err := os.Open(s.Name)
+		if err != nil {
+			continue
+		}
+		config, err := scan(s.Name, file)
+		if err = errors.Join(err, file.Close()); config != nil || err != nil {
+			return config, err
+		}
+	}
+	return scan("stdin", bytes.NewReader(stdin))
 }

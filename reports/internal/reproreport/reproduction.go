@@ -1,126 +1,308 @@
 package reproreport
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"simulate/incident"
 	"simulate/reports/internal/textfmt"
 	"simulate/reproduce"
 	"simulate/sim/metrics"
 )
 
-// mostRemaining is how many differences a text lists.
-const mostRemaining = 12
+// Without --verbose, lists are cut to these lengths.
+const (
+	mostCauses    = 2
+	mostRemaining = 3
+)
 
-// ReproductionText writes it for people, at 80 columns.
-func ReproductionText(w io.Writer, r reproduce.Reproduction) error {
+// ReproductionText writes the verdict, the cause and the fixes, at 80 columns.
+func ReproductionText(w io.Writer, r reproduce.Reproduction) error { return Text(w, r, false) }
+
+// Text is ReproductionText, with all settings and differences if verbose is set.
+func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
 	p := &textfmt.Page{}
-	p.Para("", "  ", fmt.Sprintf("%s, from %s to %s: %s", textfmt.Short(r.Group), r.From, r.To, reproductionVerdict(&r)))
-	if r.ClientView {
-		p.Para("", "  ", "No broker's log is among these: this is what the clients saw. Reasons of rebalances, evictions and the "+
-			"members of others are not in it.")
-	}
+	p.All = verbose
+	p.Para("", "  ", headline(&r))
 	p.Blank()
-	p.Para("  Rebalances  ", textfmt.Indent(14), repeatedWords(r.Rebalances, "with the same reason and generation"))
-	p.Para("  Stays       ", textfmt.Indent(14), reproductionStays(&r))
-	p.Para("  Members     ", textfmt.Indent(14), processes(r.Members))
-	p.Para("  Runs        ", textfmt.Indent(14), fmt.Sprintf("%d, %s", r.Runs, searchEnds[r.Ended]))
-	reproductionSettings(&r, p)
-	reproductionRemaining(&r, p)
-	if len(r.Doubts) > 0 {
-		p.Blank()
-		p.Line("What the log does not say")
-		for _, d := range r.Doubts {
-			p.Para("  - ", "    ", textfmt.Clean(d))
-		}
+	causes(p, &r)
+	fixes(p, &r)
+	p.Blank()
+	basis(p, &r)
+	if verbose {
+		details(p, &r)
 	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
 
-var searchEnds = map[reproduce.SearchEnd]string{
-	reproduce.SearchRight:       "until nothing was left to improve",
-	reproduce.SearchSettled:     "until nothing improved it any more",
-	reproduce.SearchSpent:       "until the budget was spent; --budget allows more",
-	reproduce.SearchInterrupted: "until it was interrupted; this is the best so far",
-}
-
-func reproductionVerdict(r *reproduce.Reproduction) string {
-	switch {
-	case r.Complete():
-		return "the run repeats it"
-	case r.Rebalances.Complete():
-		return "the run has the same rebalances, not all of them as long"
-	case r.Rebalances.Matched == 0:
-		return "the run does not repeat it"
-	}
-	return "the run repeats a part of it"
-}
-
-func repeatedWords(r reproduce.Repeated, how string) string {
-	text := fmt.Sprintf("%d of %d %s", r.Matched, r.Logged, how)
-	if r.Logged == 0 {
-		text = "the log has none"
-	}
-	if extra := r.Simulated - r.Matched; extra > 0 {
-		text += fmt.Sprintf("; the run has %d more", extra)
-	}
-	return text
-}
-
-// reproductionStays says how many stays are as long as in the log.
-func reproductionStays(r *reproduce.Reproduction) string {
-	how := "within " + metrics.Duration(r.Within)
-	if r.Furthest > 0 {
-		how += "; the furthest is " + metrics.Duration(r.Furthest) + " off"
-	}
-	return repeatedWords(r.Stays, how)
-}
-
-func reproductionSettings(r *reproduce.Reproduction, p *textfmt.Page) {
-	p.Blank()
-	p.Line("Settings")
-	for _, s := range r.Settings {
-		where := "broker"
-		if s.Fleet != "" {
-			where = textfmt.Short(s.Fleet)
+func titles(kinds []incident.FaultKind) string {
+	var all []string
+	for _, k := range kinds {
+		title := k.Title()
+		if len(kinds) > 1 {
+			title, _, _ = strings.Cut(title, " or ")
 		}
-		p.Para("  ", "      ", fmt.Sprintf("%s: %s = %s", where, s.Key, textfmt.Shorten(s.Value, textfmt.LongestReason)))
-		p.Para("      ", "      ", s.Origin+": "+textfmt.Clean(s.Why))
+		all = append(all, title)
 	}
+	if n := len(all) - 1; n > 0 {
+		return strings.Join(all[:n], ", ") + " or " + all[n]
+	}
+	return strings.Join(all, "")
 }
 
-func reproductionRemaining(r *reproduce.Reproduction, p *textfmt.Page) {
-	if len(r.Remaining) == 0 {
+// verdict also handles a Reproduction that a caller built without one.
+func verdict(r *reproduce.Reproduction) reproduce.Verdict {
+	switch {
+	case r.Verdict != "":
+		return r.Verdict
+	case r.Rebalances.Complete():
+		return reproduce.Reproduced
+	case r.Rebalances.Matched == 0:
+		return reproduce.NotReproduced
+	}
+	return reproduce.PartlyReproduced
+}
+
+func headline(r *reproduce.Reproduction) string {
+	group := cmp.Or(textfmt.Short(r.Group), "an unnamed group")
+	what := metrics.Plural(r.Rebalances.Logged, "rebalance") + " in " + group
+	if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 0 {
+		what = titles(r.Causes[0].Faults) + " in " + group
+		if slices.Contains(r.Causes[0].Faults, r.Assumed) {
+			what = r.Assumed.Title() + " (assumed) in " + group
+		}
+	}
+	if r.Ended == reproduce.SearchInterrupted {
+		what += " (interrupted)"
+	}
+	return map[reproduce.Verdict]string{
+		reproduce.Reproduced: "REPRODUCED: ", reproduce.Approximated: "APPROXIMATED: ",
+		reproduce.PartlyReproduced: "NOT FULLY REPRODUCED: ", reproduce.NotReproduced: "NOT REPRODUCED: ",
+	}[verdict(r)] + what
+}
+
+func causes(p *textfmt.Page, r *reproduce.Reproduction) {
+	var texts []string
+	for i, c := range r.Causes {
+		if i == mostCauses && !p.All {
+			texts[i-1] += fmt.Sprintf(" --verbose lists %d more.", len(r.Causes)-i)
+			break
+		}
+		text := textfmt.Shorten(c.Evidence, 400)
+		if c.Count > 1 {
+			text += fmt.Sprintf(" The logs have %d such events.", c.Count)
+		}
+		texts = append(texts, text)
+	}
+	if texts == nil {
+		texts = []string{`The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace. ` +
+			`"simulate analyze" gives the reason of each rebalance.`}
+	}
+	p.Labelled("Cause", texts...)
+	if len(r.Hypotheses) < 2 {
 		return
 	}
-	p.Blank()
-	p.Line("What the run does otherwise, by the time since the log begins")
-	for i, d := range r.Remaining {
-		if i == mostRemaining {
-			p.Para("  ", "  ", fmt.Sprintf("and %d more; --format json has all", len(r.Remaining)-i))
-			return
+	t := textfmt.Table{Head: []string{"--assume", "The logs cannot decide. Look for:"}, Align: "ll"}
+	for _, h := range r.Hypotheses {
+		check := h.Fault.Check()
+		if !h.Fits {
+			check += " (did not reproduce the log)"
 		}
-		p.Para("  ", "      ", remainingWords(&d))
+		t.Rows = append(t.Rows, []string{string(h.Fault), check})
+	}
+	p.Blank()
+	p.Table(t)
+}
+
+func mean(x float64) string { return strings.TrimSuffix(strconv.FormatFloat(x, 'f', 1, 64), ".0") }
+
+func letter(i int) string { return string(rune('A' + i)) }
+
+func effect(f *reproduce.Fix) string {
+	switch {
+	case f.Effect == reproduce.Harmful:
+		return "HARMFUL"
+	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
+		return "CAN HARM"
+	case f.Effect == reproduce.NoEffect:
+		return "no effect"
+	}
+	return string(f.Effect)
+}
+
+func fixTable(r *reproduce.Reproduction) textfmt.Table {
+	t := textfmt.Table{Head: []string{"Fix", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
+	several := len(r.Current) > 1
+	if several {
+		t.Head = t.Head[:1]
+		for _, o := range r.Current {
+			name, _, _ := strings.Cut(string(o.Fault), "-")
+			t.Head = append(t.Head, "If "+name)
+		}
+	}
+	t.Align, t.Head = "l"+strings.Repeat("r", len(t.Head)-1)+"l", append(t.Head, "Effect")
+	add := func(title string, outcomes []reproduce.Outcome, effect string) {
+		row := []string{title}
+		for _, o := range outcomes {
+			if downtime := textfmt.PartitionMinutes(o.Downtime); several {
+				row = append(row, downtime+" / "+mean(o.HealthyEvictions))
+			} else {
+				row = append(row, downtime, mean(o.HealthyEvictions), mean(o.Rebalances))
+			}
+		}
+		t.Rows = append(t.Rows, append(row, effect))
+	}
+	add("current", r.Current, "")
+	for i := range r.Fixes {
+		add(letter(i)+" "+r.Fixes[i].Title, r.Fixes[i].Outcomes, effect(&r.Fixes[i]))
+	}
+	return t
+}
+
+func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
+	p.Blank()
+	switch {
+	case len(r.Current) == 0:
+		p.Labelled("Fix", "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set.")
+		return
+	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
+		p.Labelled("Fix", `The logs show no fault that a consumer timeout would fix. "simulate analyze" suggests other fixes.`)
+		return
+	case len(r.Fixes) == 0:
+		p.Labelled("Fix", "None of the known fixes applies to this incident and client.")
+		return
+	}
+	p.Table(fixTable(r))
+	if len(r.Current) > 1 {
+		p.Line("Each cell: downtime in partition-minutes / evictions of healthy members.")
+	}
+	p.Blank()
+	best := &r.Fixes[0]
+	switch best.Effect {
+	case reproduce.Helps, reproduce.TradeOff:
+		if len(r.Current) == 1 || best.Effect == reproduce.Helps {
+			advice(p, r, 0)
+			break
+		}
+		fallthrough
+	case reproduce.Depends:
+		text := "No fix helps in every case, so find the fault first."
+		for n, o := range r.Current {
+			if i := r.BestFix(n); i >= 0 {
+				text += fmt.Sprintf(" If %s: %s.", o.Fault, letter(i))
+			}
+		}
+		p.Labelled("Fix", text+" Then rerun with --assume.")
+	default:
+		p.Labelled("Fix", "No tested change helps with this incident.")
 	}
 }
 
-func remainingWords(d *reproduce.Remaining) string {
+func advice(p *textfmt.Page, r *reproduce.Reproduction, i int) {
+	f := &r.Fixes[i]
+	label := "Try " + letter(i)
+	if f.Effect != reproduce.Helps {
+		label = "Option " + letter(i)
+	}
+	lines := f.Config
+	if len(lines) == 0 {
+		lines = []string{strings.ToUpper(f.Title[:1]) + f.Title[1:] + "."}
+	}
+	p.Labelled(label, lines...)
+	notes := f.Notes
+	if o, now := f.Outcomes[0], r.Current[0]; o.HealthyEvictions < now.HealthyEvictions && o.Downtime > now.Downtime {
+		notes = append([]string{"The member stays in the group, so its partitions wait for it."}, notes...)
+	} else if o.Effect == reproduce.TradeOff {
+		notes = append([]string{"Partitions wait for each restart. This pays off only if your rebalances are expensive."}, notes...)
+	}
+	p.Labelled("", textfmt.Clean(strings.Join(notes, " ")))
+	if set := f.Outcomes[0].Set; p.All && len(set) > 0 {
+		parts := []string{"simulate run", textfmt.ShellWord(cmp.Or(r.Scenario, "FILE"))}
+		for _, s := range set {
+			parts = append(parts, "--set "+textfmt.ShellWord(s))
+		}
+		p.Command("", parts...)
+	}
+}
+
+// basis says what the result rests on.
+func basis(p *textfmt.Page, r *reproduce.Reproduction) {
+	var assumed []string
+	for _, s := range r.Settings {
+		if text := s.Key + "=" + textfmt.Short(strings.Trim(s.Value, `["]`)); s.Origin == "assumed" && s.Fleet != "" && !slices.Contains(assumed, text) {
+			assumed = append(assumed, text)
+		}
+	}
+	if assumed != nil {
+		p.Labelled("Assumed", strings.Join(assumed, ", ")+", no load. Give your settings with --from, --set or --client.")
+	}
+	match := []string{fmt.Sprintf("Rebalances: %d logged, %d simulated.", r.Rebalances.Logged, r.Rebalances.Simulated)}
+	switch {
+	case r.Verdict == reproduce.Approximated:
+		match[0] = "The run shows the same symptom. The rest of the group is assumed; add the coordinator's log to check it."
+	case r.ClientView:
+		match[0] += " Client logs do not show their reasons."
+	case verdict(r) == reproduce.Reproduced:
+		match[0] += " Reasons and evictions match."
+	case len(r.Fixes) > 0:
+		match[0] += " The run differs from the log, so treat the fixes as estimates."
+	}
+	if r.Ended == reproduce.SearchSpent {
+		match[0] += " A larger --budget may find a better fit."
+	}
+	for i := range r.Remaining {
+		if p.All || i < mostRemaining && verdict(r) != reproduce.Reproduced {
+			match = append(match, difference(&r.Remaining[i]))
+		}
+	}
+	p.Labelled("Match", match...)
+	text := cmp.Or(textfmt.Clean(r.Scenario), "standard output")
+	if len(r.Hypotheses) > 1 {
+		text += " (assumes " + string(r.Hypotheses[0].Fault) + ")"
+	}
+	if !p.All {
+		text += ". Use --verbose for details."
+	}
+	p.Labelled("Scenario", text)
+}
+
+func difference(d *reproduce.Remaining) string {
 	at := metrics.Duration(d.At.Truncate(time.Millisecond))
 	switch {
 	case d.Simulated == "":
-		return fmt.Sprintf("%s: the log has %s, the run has not", at, textfmt.Clean(d.Logged))
+		return fmt.Sprintf("%s: only the log has %s.", at, textfmt.Clean(d.Logged))
 	case d.Logged == "":
-		return fmt.Sprintf("%s: the run has %s, the log has not", at, textfmt.Clean(d.Simulated))
+		return fmt.Sprintf("%s: only the run has %s.", at, textfmt.Clean(d.Simulated))
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s: the log has %s, the run %s", at, textfmt.Clean(d.Logged), textfmt.Clean(d.Simulated)))
+	return fmt.Sprintf("%s: the log has %s, the run %s.", at, textfmt.Clean(d.Logged), textfmt.Clean(d.Simulated))
 }
 
-func processes(n int) string {
-	if n == 1 {
-		return "1 process"
+func details(p *textfmt.Page, r *reproduce.Reproduction) {
+	p.Labelled("Log", r.From+" to "+r.To)
+	p.Labelled("Search", metrics.Plural(r.Runs, "run")+" of "+metrics.Plural(r.Members, "consumer"))
+	for i, f := range r.Fixes {
+		if f.Effect == reproduce.Depends || i > 0 && (f.Effect == reproduce.Helps || f.Effect == reproduce.TradeOff) {
+			p.Blank()
+			advice(p, r, i)
+		}
 	}
-	return fmt.Sprintf("%d processes", n)
+	p.Blank()
+	p.Line("Settings")
+	for _, s := range r.Settings {
+		p.Para("  ", "      ", fmt.Sprintf("%s: %s = %s", cmp.Or(textfmt.Short(s.Fleet), "broker"), s.Key, textfmt.Shorten(s.Value, 200)))
+		p.Para("      ", "      ", s.Origin+": "+textfmt.Clean(s.Why))
+	}
+	if len(r.Doubts) > 0 {
+		p.Blank()
+		p.Line("Not in the logs")
+	}
+	for _, d := range r.Doubts {
+		p.Para("  - ", "    ", textfmt.Clean(d))
+	}
 }

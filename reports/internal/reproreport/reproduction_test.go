@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"simulate/incident"
 	"simulate/reports/internal/reporttest"
 	"simulate/reports/internal/textfmt"
 	"simulate/reproduce"
@@ -15,15 +16,24 @@ import (
 
 // reproductions has a scenario that repeats its log, and one of a hostile name that does not.
 func reproductions() map[string]reproduce.Reproduction {
+	kinds := []incident.FaultKind{incident.FaultPause, incident.FaultCrash}
 	return map[string]reproduce.Reproduction{
 		"reproduction": {
 			Group: "orders", From: "2026-03-04 09:15:00.120", To: "2026-03-04 09:18:12.496", Scenario: "incident.toml", Runs: 5, Ended: reproduce.SearchRight,
 			Rebalances: reproduce.Repeated{Logged: 4, Simulated: 4, Matched: 4}, Stays: reproduce.Repeated{Logged: 11, Simulated: 11, Matched: 11}, Within: time.Second, Furthest: 36 * time.Millisecond, Members: 3,
 			Settings: []reproduce.Inferred{
-				{Fleet: "orders", Key: "client", Value: "java", Origin: "derived", Why: "it says why it joins or leaves as Java consumers since 3.2 do"},
+				{Fleet: "orders", Key: "client", Value: "java", Origin: "derived", Why: "join and leave reasons are Java's"},
 				{Fleet: "", Key: "group.initial.rebalance.delay.ms", Value: "3000", Origin: "assumed", Why: "the default"},
 			},
-			Doubts: []string{"who was late where all waited"},
+			Doubts: []string{"how long the fault lasted"}, Verdict: reproduce.Reproduced,
+			Causes:     []reproduce.Cause{{Faults: kinds, Count: 2, Evidence: "app-2 was evicted when its session expired."}},
+			Hypotheses: []reproduce.Hypothesis{{Fault: kinds[0], Faults: kinds[:1], Fits: true}, {Fault: kinds[1], Faults: kinds[1:], Fits: true}},
+			Current: []reproduce.Outcome{
+				{Fault: kinds[0], Effect: reproduce.NoEffect, Downtime: time.Minute, HealthyEvictions: 2}, {Fault: kinds[1], Effect: reproduce.NoEffect, Downtime: time.Minute},
+			},
+			Fixes: []reproduce.Fix{{Title: "session.timeout.ms=30s", Effect: reproduce.Depends, Outcomes: []reproduce.Outcome{
+				{Fault: kinds[0], Effect: reproduce.Helps, Downtime: time.Minute}, {Fault: kinds[1], Effect: reproduce.Harmful, Downtime: 3 * time.Minute},
+			}}},
 		},
 		"reproduction-partly": reproductionOf("orders"),
 		"reproduction-none": {

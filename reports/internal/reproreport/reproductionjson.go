@@ -3,6 +3,7 @@ package reproreport
 import (
 	"io"
 
+	"simulate/incident"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/reproduce"
 )
@@ -23,7 +24,16 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		Differences: jsonfmt.Each(r.Remaining, func(d *reproduce.Remaining) remainingJSON {
 			return remainingJSON{jsonfmt.Millis(d.At), jsonfmt.Given(d.Logged), jsonfmt.Given(d.Simulated)}
 		}),
-		Doubts: jsonfmt.Each(r.Doubts, func(d *string) string { return *d }),
+		Doubts:  jsonfmt.Each(r.Doubts, func(d *string) string { return *d }),
+		Verdict: verdict(&r), Assumed: jsonfmt.Given(string(r.Assumed)),
+		Causes: jsonfmt.Each(r.Causes, func(c *reproduce.Cause) causeJSON { return causeJSON(*c) }),
+		Hypotheses: jsonfmt.Each(r.Hypotheses, func(h *reproduce.Hypothesis) hypothesisJSON {
+			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check()}
+		}),
+		Current: jsonfmt.Each(r.Current, newOutcome),
+		Fixes: jsonfmt.Each(r.Fixes, func(f *reproduce.Fix) fixJSON {
+			return fixJSON{f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself)}
+		}),
 	})
 }
 
@@ -53,6 +63,13 @@ type reproductionJSON struct {
 	Settings    []inferredJSON      `json:"settings"`
 	Differences []remainingJSON     `json:"differences"`
 	Doubts      []string            `json:"doubts"`
+
+	Verdict    reproduce.Verdict `json:"verdict"`
+	Assumed    *string           `json:"assumed"`
+	Causes     []causeJSON       `json:"causes"`
+	Hypotheses []hypothesisJSON  `json:"hypotheses"`
+	Current    []outcomeJSON     `json:"current"`
+	Fixes      []fixJSON         `json:"fixes"`
 }
 
 type repeatedJSON struct {
@@ -73,4 +90,38 @@ type remainingJSON struct {
 	AtMs      jsonfmt.Millis `json:"at_ms"`
 	Logged    *string        `json:"logged"`
 	Simulated *string        `json:"simulated"`
+}
+
+type causeJSON struct {
+	Faults   []incident.FaultKind `json:"faults"`
+	Count    int                  `json:"count"`
+	Evidence string               `json:"evidence"`
+}
+
+type hypothesisJSON struct {
+	Fault  incident.FaultKind   `json:"fault"`
+	Faults []incident.FaultKind `json:"faults"`
+	Fits   bool                 `json:"fits"`
+	Check  string               `json:"check"`
+}
+
+type fixJSON struct {
+	Title    string           `json:"title"`
+	Effect   reproduce.Effect `json:"effect"`
+	Outcomes []outcomeJSON    `json:"outcomes"`
+	Config   []string         `json:"config"`
+	Notes    []string         `json:"notes"`
+}
+
+type outcomeJSON struct {
+	Fault            *string          `json:"fault"`
+	Effect           reproduce.Effect `json:"effect"`
+	DowntimeMs       jsonfmt.Millis   `json:"downtime_ms"`
+	HealthyEvictions float64          `json:"healthy_evictions"`
+	Rebalances       float64          `json:"rebalances"`
+	Set              []string         `json:"set"`
+}
+
+func newOutcome(o *reproduce.Outcome) outcomeJSON {
+	return outcomeJSON{jsonfmt.Given(string(o.Fault)), o.Effect, jsonfmt.Millis(o.Downtime), o.HealthyEvictions, o.Rebalances, jsonfmt.Each(o.Set, jsonfmt.Itself)}
 }

@@ -1,0 +1,186 @@
+package reproduce
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/sim/scenario"
+)
+
+const (
+	assumedRestart = 3 * time.Second  // from the exit of a process to the JoinGroup of its successor
+	pastLog        = 15 * time.Second // how long a fault outlasts a log that does not show its end
+	unknownLength  = "; the log does not show how long it lasted"
+)
+
+var faultVerbs = map[incident.FaultKind]scenario.Verb{
+	incident.FaultCrash: scenario.Kill, incident.FaultRestart: scenario.Kill, incident.FaultDeployment: scenario.Stop,
+	incident.FaultPause: scenario.Pause, incident.FaultNetwork: scenario.Drop, incident.FaultSlow: scenario.Stall,
+}
+
+// transient reports whether a process survives a fault.
+func transient(k incident.FaultKind) bool {
+	return k == incident.FaultPause || k == incident.FaultNetwork || k == incident.FaultSlow || k == incident.FaultCoordinator
+}
+
+// faultAct returns the event for a fault, without its times. The fault is nil if the classifier did not see it.
+func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process) act {
+	a := act{do: faultVerbs[kind], who: d.member(p), fault: kind, aims: -1, ends: -1, note: "assumed: " + kind.Title()}
+	if f != nil && len(f.Kinds) == 1 {
+		a.note = "from the logs: " + kind.Title()
+	}
+	if f != nil && f.Callback && kind == incident.FaultSlow {
+		a.do = scenario.SlowRevoke
+	}
+	if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
+		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
+	}
+	if kind == incident.FaultNetwork { // the log shows when traffic resumed, which includes TCP's retransmission delay
+		a.keys = []pair{{"held", "true"}}
+	}
+	return a
+}
+
+// comesBackByItself reports whether the process outlived its membership.
+func (d *draft) comesBackByItself(l *life) bool {
+	return transient(d.fate(l)) || unsubscribed(l.said) || l.end == forgotten || d.story.neverJoined(l)
+}
+
+func unsubscribed(said string) bool { return said == "the consumer unsubscribed from all topics" }
+
+// placeEnd adds the fault that ends a membership. next is the process's following membership, or nil.
+func (d *draft) placeEnd(l, next *life) {
+	s, kind := d.story, d.fate(l)
+	if l.end == stays || l.end == forgotten || s.neverJoined(l) || faultVerbs[kind] == "" {
+		return
+	}
+	a := d.faultAct(kind, l.fault, l.process)
+	a.aims = l.until
+	d.onset(&a, l, next)
+	a.earliest = min(a.at, s.at(l.active)+lead)
+	switch {
+	case transient(kind) && next != nil:
+		a.ends, a.lasts = next.from, s.at(next.from)-a.at
+	case transient(kind):
+		a.lasts, a.guessed = s.length+pastLog-a.at, true
+	case next != nil && a.do == scenario.Kill && a.at > s.at(next.from)-time.Second:
+		a.at, a.aims = max(s.at(next.from)-time.Second, s.at(l.active)+justTime), -1
+	}
+	d.add(a)
+}
+
+// onset sets when a fault must have begun for the membership to end when it did.
+func (d *draft) onset(a *act, l, next *life) {
+	s, f := d.story, d.fleetOf(l.process)
+	end, slow := s.at(l.until), a.fault == incident.FaultSlow
+	prepared := max(s.before(l.until, logs.Preparing), 0)
+	switch {
+	case l.end == replaced:
+		a.at, a.aims = end-min(assumedRestart, (end-s.at(l.active))/2), -1
+		if l.fault != nil && l.fault.At < l.fault.Until {
+			a.at = l.fault.At.Sub(s.start)
+		}
+		if slow {
+			a.at -= f.patience()
+		}
+	case l.end == expired:
+		a.at = d.silentSince(f, l)
+		if slow && f.static && f.profile().Has(maxPollInterval) {
+			a.at -= f.patience() // a static member stops its heartbeats instead of leaving
+		} else if slow && !f.profile().HandlerSilent {
+			a.at, a.aims = a.at-longPoll, -1
+			if joined := s.joinedAt(l); l.joins && s.after(joined, logs.Completing) == d.lastSession(l) {
+				a.at = s.at(joined) + lead // it never polled for the answer to its first JoinGroup
+			}
+		}
+		if l.gaveUp() && next != nil {
+			a.at, a.aims = s.at(next.from)-l.fault.For-f.heartbeat()/2, -1
+		}
+	case l.end == notRejoined:
+		a.at, a.aims = s.at(prepared)-longPoll, -1
+		if slow && f.profile().OnJava() { // a stall would end in a poll timeout first
+			a.do = scenario.SlowRevoke
+		}
+		if assigned := s.before(prepared, logs.AssignmentReceived); slow && assigned >= 0 && s.drain() > 0 {
+			a.do, a.at = scenario.SlowRevoke, s.at(assigned)-justTime
+		}
+	case l.end == notSynced:
+		completing := max(s.before(l.until, logs.Completing), 0)
+		prepared = max(s.before(completing, logs.Preparing), 0)
+		if a.at, a.aims = s.at(prepared)-longPoll, -1; s.joinedAt(l) >= prepared {
+			a.at = s.at(completing) + time.Millisecond
+		}
+	case slow:
+		a.at = end - f.patience()
+	case unsubscribed(l.said):
+		a.do, a.at, a.note = scenario.Unsubscribe, end-justTime, l.said
+		if next != nil {
+			d.add(act{at: s.at(next.from) - lead, do: scenario.Subscribe, who: a.who, aims: next.from, ends: -1, keys: []pair{{"topics", `["topic-1"]`}}})
+		}
+	case l.said == "member was removed by an admin":
+		a.do, a.at, a.note, a.keys = scenario.RemoveMembers, end-justTime, l.said, []pair{{"group", quoted(d.group())}}
+	default:
+		a.at = end - justTime
+	}
+}
+
+// placeStart starts a process so that it joins when it did.
+func (d *draft) placeStart(l *life) {
+	joined := d.story.joinedAt(l)
+	a := act{at: d.story.at(joined) - lead, do: scenario.Start, who: d.member(l.process), aims: joined, ends: -1}
+	first := d.story.lives[slices.IndexFunc(d.story.lives, func(o *life) bool { return o.instance == l.instance })]
+	if l.instance != "" && first.process != l.process {
+		d.duplicates(&a, first.process)
+	}
+	d.add(a)
+}
+
+// duplicates gives a starting process the instance ID of another one.
+func (d *draft) duplicates(a *act, of *process) {
+	a.fault, a.note = incident.FaultDuplicate, "a second process starts with the same group.instance.id"
+	a.keys = []pair{{"config", "{ group.instance.id = " + quoted(d.member(of)) + " }"}}
+}
+
+// placeWait delays a member if a join phase lasted longer than heartbeats explain.
+func (d *draft) placeWait(i int) {
+	s := d.story
+	end, from := d.waitedFor(i), s.phase(i)
+	if end < 0 {
+		return
+	}
+	if leader, _ := d.busyLeader(s.before(from, logs.Completing)); leader != nil {
+		return
+	}
+	kind, p := incident.FaultSlow, d.slowest(from, end)
+	var fault *incident.Fault
+	for n := range s.faults {
+		if f := &s.faults[n]; f.Symptom == incident.SymptomLateJoin && f.Until == s.events[end].At {
+			fault, kind = f, d.choices.pick(f)
+			if named := d.processOf(f.Member); named != nil {
+				p = named
+			}
+		}
+	}
+	if p == nil {
+		return
+	}
+	a := d.faultAct(kind, fault, p)
+	if fault == nil || fault.Member == "" {
+		a.note += "; the log does not name the member that rejoined late"
+	}
+	a.at, a.ends = s.at(from)-longPoll, end
+	if assigned := s.before(from, logs.AssignmentReceived); assigned >= 0 && s.at(assigned) > a.at {
+		a.at = (s.at(assigned) + s.at(from)) / 2
+	}
+	if transient(kind) {
+		a.lasts = s.at(end) - a.at - justTime
+	}
+	d.add(a)
+}
+
+// gaveUp reports whether a client's own session timer made it rejoin before the coordinator evicted it.
+func (l *life) gaveUp() bool {
+	return l.fault != nil && l.fault.For > 0 && since(l.fault.Until, l.fault.At) > 0
+}

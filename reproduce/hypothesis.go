@@ -1,0 +1,152 @@
+package reproduce
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"simulate/incident"
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+// hypothesis chooses one candidate for every fault of a story.
+type hypothesis struct {
+	kind   incident.FaultKind
+	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
+}
+
+// pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
+func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
+	if slices.Contains(f.Kinds, h.kind) {
+		return h.kind
+	}
+	return f.Kinds[max(0, slices.IndexFunc(f.Kinds, func(k incident.FaultKind) bool { return !slices.Contains(h.rivals, k) }))]
+}
+
+// silencers are the faults that can make a session expire. The logs list the likeliest three; the user may know better.
+var silencers = []incident.FaultKind{incident.FaultCrash, incident.FaultRestart, incident.FaultPause, incident.FaultNetwork, incident.FaultSlow}
+
+// candidateFaults returns the faults of a group, with what the options add to the evidence.
+func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault {
+	known := fleet{settings: slices.Concat(c.set, c.config)}
+	all := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool {
+		return !needsSketch(g) && f.Symptom == incident.SymptomLateJoin && since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce
+	})
+	profile, _ := consumers.FindProfile(o.Client)
+	extra := o.Assume
+	if extra == "" && profile.HandlerSilent {
+		extra = incident.FaultSlow
+	}
+	for i := range all {
+		f := &all[i]
+		if f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra) && !slices.Contains(f.Kinds, extra) {
+			// For such a library a slow handler has the effect of a pause, so that is the candidate to drop.
+			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultPause })
+			f.Kinds = append([]incident.FaultKind{extra}, others...)
+		}
+	}
+	return all
+}
+
+// hypotheses returns one hypothesis for each candidate of the most serious undecided fault.
+func hypotheses(faults []incident.Fault, assume incident.FaultKind) ([]hypothesis, error) {
+	var kinds, possible []incident.FaultKind
+	for _, same := range incident.GroupFaults(faults) {
+		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 {
+			kinds = same[0].Kinds
+		}
+		possible = union(possible, same[0].Kinds...)
+	}
+	switch {
+	case slices.Contains(possible, assume):
+		return []hypothesis{{assume, kinds}}, nil
+	case assume != "" && kinds == nil:
+		return nil, fmt.Errorf("--assume %s: the logs show no fault to explain", scenario.Brief(string(assume)))
+	case assume != "":
+		return nil, fmt.Errorf("--assume %s: the logs do not support this fault; use %s", scenario.Brief(string(assume)), kindList(possible))
+	case kinds == nil:
+		return []hypothesis{{}}, nil
+	}
+	var all []hypothesis
+	for _, k := range kinds {
+		all = append(all, hypothesis{k, kinds})
+	}
+	return all, nil
+}
+
+func union[T comparable](set []T, more ...T) []T {
+	for _, v := range more {
+		if !slices.Contains(set, v) {
+			set = append(set, v)
+		}
+	}
+	return set
+}
+
+func kindList(kinds []incident.FaultKind) string {
+	var names []string
+	for _, k := range kinds {
+		names = append(names, string(k))
+	}
+	return strings.Join(names, ", ")
+}
+
+// kinds returns the faults that a hypothesis stands for, the most serious first.
+func (h hypothesis) kinds(faults []incident.Fault) []incident.FaultKind {
+	var all []incident.FaultKind
+	for _, same := range incident.GroupFaults(faults) {
+		all = union(all, h.pick(&same[0]))
+	}
+	return all
+}
+
+// fate returns the fault that ends a membership in this draft.
+func (d *draft) fate(l *life) incident.FaultKind {
+	switch {
+	case l.fault != nil:
+		return d.choices.pick(l.fault)
+	case l.end == left || l.end == vanished || l.end == replaced:
+		return incident.FaultDeployment
+	}
+	return incident.FaultCrash
+}
+
+// attachFaults links each membership to the fault that ended it.
+func (s *story) attachFaults() {
+	for i := range s.faults {
+		f := &s.faults[i]
+		if f.Symptom == incident.SymptomLateJoin {
+			continue
+		}
+		for _, l := range s.lives {
+			if l.end != stays && l.id == f.Member && (l.id != "" || s.events[l.until].At == f.At) {
+				l.fault = f
+			}
+		}
+	}
+}
+
+// survives reports whether a run fits the log about as well as the best one. A race can cost a true hypothesis a
+// rebalance or two, but not an eviction.
+func (t *trial) survives(best *trial) bool {
+	return t != nil && t.score.removals <= best.score.removals && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
+}
+
+func (t *trial) verdict() Verdict {
+	switch {
+	case t == nil:
+		return NotReproduced
+	case t.draft.story.sketch && t.score.removals > 0:
+		return NotReproduced
+	case t.draft.story.sketch && t.rebalances.Logged > 2*t.rebalances.Simulated+2:
+		return PartlyReproduced
+	case t.draft.story.sketch:
+		return Approximated
+	case t.score.removals == 0 && t.score.miscount == 0 && t.score.waits == 0:
+		return Reproduced
+	case t.score.miscount >= t.rebalances.Logged:
+		return NotReproduced
+	}
+	return PartlyReproduced
+}

@@ -1,0 +1,181 @@
+package reproduce
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/sim/scenario"
+)
+
+// A sketch is the scenario for logs that show a fault but not the coordinator's timeline: a small group in which the
+// same faults happen at the same times. It has to show the same symptom, not the same rebalances.
+
+const (
+	sketchMembers = 3
+	mostSketched  = 200 // faults; the latest are taken
+)
+
+// needsSketch reports whether the logs show a fault but no rebalance from a broker.
+func needsSketch(g *incident.Group) bool {
+	return (g.ClientView || g.Count == 0 || g.From == logs.NoTime) &&
+		slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
+}
+
+func sketchOf(g *incident.Group, faults []incident.Fault) *story {
+	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
+	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
+		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return c.Instance != "" })
+	for range max(sketchMembers, len(g.Clients), len(s.victims())) {
+		l := &life{until: -1}
+		l.process = &process{lives: []*life{l}, static: static}
+		s.lives, s.processes = append(s.lives, l), append(s.processes, l.process)
+	}
+	return s
+}
+
+func victim(f *incident.Fault) writer { return writer{f.Lines[0].Source, f.Client} }
+
+func (s *story) victims() []writer {
+	var all []writer
+	for i := range s.faults {
+		all = union(all, victim(&s.faults[i]))
+	}
+	return all
+}
+
+// since returns the time between two timestamps, or 0 if one is missing.
+func since(from, to logs.Instant) time.Duration {
+	if from == logs.NoTime || to == logs.NoTime {
+		return 0
+	}
+	return to.Sub(from)
+}
+
+// sketchBounds returns what the faults of a sketch say about the session timeout and the rebalance timeout.
+func (d *draft) sketchBounds(f *fleet) (session, patience bounds) {
+	for i := range d.story.faults {
+		fault, b := &d.story.faults[i], &session
+		if d.choices.pick(fault) == incident.FaultSlow && !f.profile().HandlerSilent {
+			b = &patience
+		}
+		switch healthy := cmp.Or(fault.For, since(fault.Since, fault.At)); {
+		case fault.Symptom == incident.SymptomLateJoin:
+			b.atLeast(since(fault.At, fault.Until))
+		case fault.Symptom != incident.SymptomFenced && fault.Symptom <= incident.SymptomRemoved && healthy >= usualSessions[0]:
+			b.atMost(healthy)
+		}
+	}
+	return session, patience
+}
+
+func (d *draft) placeSketch() {
+	s, f := d.story, d.fleets[0]
+	victims := s.victims()
+	for i := range s.faults {
+		fault := &s.faults[i]
+		n := slices.Index(victims, victim(fault))
+		if fault.Peer && d.choices.pick(fault) != incident.FaultRestart {
+			n = (n + 1) % len(s.processes)
+		}
+		d.sketchFault(fault, f, s.processes[n])
+	}
+	d.warmUp = 0
+	for _, a := range d.acts {
+		d.warmUp, d.duration = max(d.warmUp, -a.at), max(d.duration, a.at+a.lasts+f.duration(sessionTimeout)+tail)
+	}
+	d.warmUp = d.warmUp.Round(time.Second) + 3*gather
+	for n, p := range s.processes {
+		a := d.placeBefore(d.member(p))
+		a.at += time.Duration(n) * gather / time.Duration(10*len(s.processes))
+		d.add(a)
+	}
+}
+
+// newcomer returns the start of one more process.
+func (d *draft) newcomer(f *fleet, at time.Duration) act {
+	f.members = append(f.members, &process{static: f.static})
+	return act{
+		at: at, do: scenario.Start, who: memberName(f.name, len(f.members)), aims: -1, ends: -1,
+		note: "assumed: a new member starts the rebalance; the client log does not show what did",
+	}
+}
+
+func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
+	kind, profile := d.choices.pick(fault), f.profile()
+	at, rest := since(d.story.start, fault.At), since(fault.At, fault.Until)
+	timer := f.duration(sessionTimeout)
+	if kind == incident.FaultSlow && !profile.HandlerSilent {
+		timer = f.duration(profile.RebalanceTimeoutKey())
+	}
+	a := d.faultAct(kind, fault, p)
+	a.at = at
+	switch {
+	case kind == incident.FaultDuplicate:
+		a = d.newcomer(f, at)
+		d.duplicates(&a, p)
+	case kind == incident.FaultCoordinator && fault.Symptom == incident.SymptomCoordinator:
+		d.brokers, a.do, a.who, a.keys = 3, scenario.MoveCoordinator, "", []pair{{"group", quoted(d.group())}}
+	case kind == incident.FaultCoordinator:
+		a.do, a.who, a.keys = scenario.BrokerRestart, "", []pair{{"broker", "1"}, killed}
+		a.at, a.lasts, a.guessed = at-timer, timer+cmp.Or(rest, timer/2), rest == 0
+	case fault.Symptom == incident.SymptomCoordinator:
+		a.do, a.keys = scenario.Reset, nil
+	case kind == incident.FaultDeployment:
+	case fault.Symptom == incident.SymptomLateJoin && transient(kind):
+		a.at, a.lasts, a.guessed = at-time.Second, time.Second+cmp.Or(rest, d.story.length-at+pastLog), rest == 0
+		d.add(d.newcomer(f, at))
+	case fault.Symptom == incident.SymptomLateJoin:
+		a.at = min(at+rest-timer+f.heartbeat()/2, at-time.Second)
+		if kind == incident.FaultCrash {
+			d.add(d.newcomer(f, at))
+		}
+		rest = 0
+	case !transient(kind):
+		a.at = at - timer
+	case fault.Symptom == incident.SymptomPollTimeout, kind == incident.FaultNetwork && fault.Symptom == incident.SymptomExpired && rest > time.Second:
+		a.at, a.lasts, a.guessed = at-timer, timer+max(cmp.Or(rest, timer/2), f.heartbeat()), rest == 0
+	default: // the client noticed when the fault was over
+		a.lasts, a.guessed = cmp.Or(fault.For, timer*3/2), fault.For == 0
+		if healthy := since(fault.Since, fault.At); healthy >= usualSessions[0] {
+			a.lasts = min(a.lasts, healthy)
+		}
+		a.at = at - a.lasts
+		if kind == incident.FaultSlow && !profile.HandlerSilent && !profile.Has(maxPollInterval) {
+			d.add(d.newcomer(f, a.at+time.Second)) // only a rebalance can remove such a member
+		}
+	}
+	if slices.ContainsFunc(d.acts, func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }) {
+		return // another report of the same fault
+	}
+	if d.add(a); kind == incident.FaultRestart {
+		d.add(act{at: at + rest, do: scenario.Start, who: a.who, aims: -1, ends: -1})
+	}
+}
+
+// compareSketch checks that a run shows the most serious symptom of the log.
+func (d *draft) compareSketch(events []logs.Event) *comparison {
+	run := &story{events: events[max(0, slices.IndexFunc(events, func(e logs.Event) bool { return e.Kind == logs.Completing })):]}
+	c := &comparison{rebalances: Repeated{Logged: d.story.counted}}
+	for i := range run.events {
+		if run.events[i].Kind == logs.Preparing {
+			c.rebalances.Simulated++
+		}
+	}
+	worst := &incident.GroupFaults(d.story.faults)[0][0]
+	shown := run.after(-1, logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced) >= 0
+	switch {
+	case d.choices.pick(worst) == incident.FaultCoordinator:
+		shown = run.after(-1, logs.GroupLoaded) >= 0
+	case worst.Symptom == incident.SymptomCoordinator:
+		shown = true // the event itself is the symptom: a lost connection
+	case worst.Symptom == incident.SymptomLateJoin:
+		shown = run.longestWait() > max(incident.LateJoin, since(worst.At, worst.Until)/2)
+	}
+	if !shown {
+		c.score.removals++
+	}
+	return c
+}

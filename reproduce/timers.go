@@ -1,0 +1,180 @@
+package reproduce
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/sim/metrics"
+)
+
+// bounds is the range in which the log places a timeout. A zero limit is open.
+type bounds struct{ least, most time.Duration }
+
+func (b *bounds) atLeast(d time.Duration) { b.least = max(b.least, d) }
+
+func (b *bounds) atMost(d time.Duration) {
+	if d > 0 {
+		b.most = min(cmp.Or(b.most, d), d)
+	}
+}
+
+func (b bounds) allow(d time.Duration) bool {
+	return d >= b.least-onGrid && (b.most == 0 || d <= b.most+onGrid)
+}
+
+// choose returns the first candidate within the bounds, or else a limit.
+func (b bounds) choose(candidates ...time.Duration) time.Duration {
+	if i := slices.IndexFunc(candidates, b.allow); i >= 0 {
+		return candidates[i]
+	}
+	if b.most == 0 {
+		return ceilUsual(b.least)
+	}
+	return max(time.Second, (b.most + onGrid).Truncate(time.Second))
+}
+
+// setting describes a value. It is derived only if the log bounds it closely on both sides.
+func (b bounds) setting(key string, value, usual time.Duration) setting {
+	s := setting{key, millis(value), assumed, "fits the log"}
+	if value == usual {
+		s.why = "the client's default"
+	}
+	least, most := metrics.Duration(b.least.Round(time.Second)), metrics.Duration(b.most.Round(time.Second))
+	switch {
+	case !b.allow(value):
+	case b.most > 0 && least == most:
+		s.origin, s.why = derived, "the timer expired after "+most
+	case b.most > 0 && b.most-b.least <= value/3:
+		s.origin, s.why = derived, "the log bounds it between "+least+" and "+most
+	case b.most > 0:
+		s.why += "; it is at most " + most
+	}
+	return s
+}
+
+// session infers the session timeout of a fleet.
+func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
+	s, lives, usual := d.story, allLives(f.members), f.profile().Config.SessionTimeout
+	if details := detailsOf(lives); details != nil && details.SessionTimeout > 0 {
+		return setting{sessionTimeout, millis(details.SessionTimeout), observed, inMetadata}
+	}
+	var b bounds
+	var silences []silence
+	needed := time.Duration(0) // by the hypothesis, not by the log
+	if s.sketch {
+		b, _ = d.sketchBounds(f)
+		needed, b.least = b.least, 0
+	}
+	for _, l := range lives {
+		if l.end == notRejoined && d.fate(l) != incident.FaultSlow {
+			needed = max(needed, s.deaf(l)+heartbeat)
+		}
+		if l.end == expired && !s.neverJoined(l) {
+			if known := d.boundSession(&b, l, heartbeat); known > 0 {
+				silences = append(silences, silence{known: known})
+			}
+		}
+	}
+	for i := range s.faults {
+		if late := &s.faults[i]; late.Symptom == incident.SymptomLateJoin && d.choices.pick(late) != incident.FaultSlow {
+			needed = max(needed, since(late.At, late.Until)+heartbeat)
+		}
+	}
+	within := b
+	within.atLeast(min(needed, cmp.Or(b.most, needed)))
+	if f.profile().PollCoversSession {
+		within.atMost(f.patience())
+	}
+	candidates := slices.Concat([]time.Duration{10 * time.Second, 30 * time.Second}, usualSessions)
+	slices.SortStableFunc(candidates, func(x, y time.Duration) int { return fitting(silences, y, heartbeat) - fitting(silences, x, heartbeat) })
+	return b.setting(sessionTimeout, within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...), usual)
+}
+
+// boundSession narrows the session timeout by one eviction, and returns the time since the member was last heard.
+func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known time.Duration) {
+	s, f := d.story, d.fleetOf(l.process)
+	evicted, heard := s.events[l.until].At, s.lastHeard(l)
+	if heard >= 0 {
+		known = s.at(l.until) - s.at(heard)
+	}
+	if d.fate(l) == incident.FaultSlow && f.static {
+		if known > 0 {
+			b.atMost(s.at(l.until) - s.lastAnswer(l) - f.patience() + heartbeat)
+		}
+		return 0
+	}
+	b.atMost(known)
+	b.atLeast(s.deaf(l) - heartbeat)
+	switch facts := s.factsOf(l.process); {
+	case l.pending, d.fate(l) == incident.FaultCoordinator:
+		b.atLeast(known)
+	case d.fate(l) == incident.FaultDeployment:
+		b.atLeast(since(l.fault.Since, evicted) - heartbeat)
+		b.atMost(since(l.fault.Since, evicted) + onGrid)
+	case l.gaveUp(), d.fate(l) == incident.FaultNetwork && len(l.fault.Kinds) == 1 && l.fault.Library == logs.Librdkafka && l.fault.For > 0:
+		b.atLeast(l.fault.For - time.Second) // its own session timer fired on time
+		b.atMost(l.fault.For)
+	case facts != nil:
+		// The last heartbeat may have been lost, and a commit after it also renews the session.
+		if quiet := since(facts.lastBeat[l.id], evicted); quiet > heartbeat && quiet <= known {
+			if d.fate(l) == incident.FaultNetwork {
+				quiet += heartbeat
+			}
+			b.atLeast(quiet - heartbeat)
+			b.atMost(quiet)
+		}
+	}
+	return known
+}
+
+// fitting counts the evictions that come one session timeout after a regular heartbeat.
+func fitting(all []silence, session, heartbeat time.Duration) (n int) {
+	for _, q := range all {
+		if q.fits(session, heartbeat) {
+			n++
+		}
+	}
+	return n
+}
+
+const inMetadata = "the broker logged the member's metadata"
+
+// patience infers max.poll.interval.ms, or the rebalance timeout of a client that has one.
+func (d *draft) patience(f *fleet) setting {
+	s, lives, profile := d.story, allLives(f.members), f.profile()
+	key, usual := profile.RebalanceTimeoutKey(), profile.Config.MaxPollInterval
+	if key == rebalanceTimeout {
+		usual = cmp.Or(profile.Config.RebalanceTimeout, profile.Config.SessionTimeout)
+	}
+	if details := detailsOf(lives); details != nil && details.RebalanceTimeout > 0 {
+		return setting{key, millis(details.RebalanceTimeout), observed, inMetadata}
+	}
+	if logged := d.facts(f).pollInterval; logged > 0 && key == maxPollInterval {
+		return setting{key, millis(logged), observed, "the client logged it"}
+	}
+	if expired, why := s.longestJoin(); expired > 0 {
+		return setting{key, millis(expired), derived, why}
+	}
+	b := bounds{least: roundUsual(s.longestWait())}
+	if s.sketch {
+		_, b = d.sketchBounds(f)
+	}
+	for _, l := range lives {
+		if l.end == stays || d.fate(l) != incident.FaultSlow || key != maxPollInterval || !l.joins && s.before(l.until, logs.Completing) < 0 {
+			continue
+		}
+		switch polled := l.fault.At.Sub(s.start) - s.lastAnswer(l); {
+		case l.end == left:
+			b.atMost(polled)
+		case l.end == replaced:
+			b.atMost(polled - assumedRestart)
+		case f.static:
+			b.atMost(polled - usualSessions[0])
+			b.least = min(b.least, b.most/2) // the wait included a session timeout
+		}
+	}
+	return b.setting(key, b.choose(usual, floorUsual(cmp.Or(b.most, usual))), usual)
+}
