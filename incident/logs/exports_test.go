@@ -221,3 +221,10 @@ func TestSavedLogs(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowReadsAnExportOnce(t *testing.T) {
+	got := readPaths(t, "", Options{Follow: true}, "testdata/cases/time-last.csv")
+	if len(got.events) != 3 || !strings.Contains(got.warning, "read once") {
+		t.Errorf("%d events, warning %q", len(got.events), got.warning)
+	}
+}

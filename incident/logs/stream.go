@@ -99,8 +99,11 @@ func (s *stream) decode(source io.Reader) (plain io.Reader, err error) {
 // detect finds the format of a source. It returns false if the head is too short to settle the date order.
 func (s *stream) detect(head []byte, r *Reader) bool {
 	s.source.format = export.Detect(head)
-	if _, table := s.source.format.(*export.CSV); table && r.options.Follow {
-		s.source.format = nil // a growing file cannot be sorted
+	if _, table := s.source.format.(*export.CSV); table && r.options.Follow && head[0] == '"' {
+		s.source.format = nil // rows of quoted cells can be read line by line
+	}
+	if s.source.format != nil && r.options.Follow {
+		s.source.addWarning("--follow does not work with exports; the file was read once")
 	}
 	if s.source.format == nil {
 		s.source.wrapping = detectWrapping(head)

@@ -23,7 +23,12 @@ const (
 	maxWrapped = 24 // continuation lines of one record
 )
 
-func widthOf(line []byte) int { return utf8.RuneCount(bytes.TrimRight(line, " \r\n")) }
+func widthOf(line []byte) int {
+	if line = bytes.TrimRight(line, " \r\n"); len(line) > 2*maxWrap {
+		return len(line) // too long for the exact width to matter
+	}
+	return utf8.RuneCount(line)
+}
 
 // overflows reports whether the first word of next did not fit on a line of the given width.
 func (w wrapping) overflows(width int, next []byte) bool {

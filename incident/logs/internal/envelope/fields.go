@@ -50,6 +50,9 @@ var knownKeys = func() map[string]knownKey {
 
 // keyOf ignores case, and a suffix as in "TimeGenerated [UTC]".
 func keyOf(name string) knownKey {
+	if k, ok := knownKeys[name]; ok {
+		return k
+	}
 	if i := strings.IndexByte(name, ' '); i > 0 && (strings.HasPrefix(name[i:], " [") || strings.HasPrefix(name[i:], " (")) {
 		name = name[:i]
 	}
@@ -98,6 +101,9 @@ func messageIn(fields []Field, related func([]byte) bool) (string, bool) {
 	text, ok := fieldWith(fields, textRole)
 	for _, f := range fields {
 		if len(f.Value) < shortest || f.Value == text || strings.HasPrefix(f.Value, `[{`) || strings.HasPrefix(f.Value, `["`) {
+			continue
+		}
+		if role := keyOf(f.Key).role; role == timeRole || role == tagRole {
 			continue
 		}
 		inner := messageOf(f.Value)

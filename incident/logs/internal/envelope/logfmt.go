@@ -12,6 +12,9 @@ import (
 
 // logfmt unwraps a line that ends in key=value pairs, one of which is the message.
 func (r *Record) logfmt(related func([]byte) bool) bool {
+	if bytes.HasPrefix(r.Text, []byte("{")) {
+		return false
+	}
 	equals := bytes.IndexByte(r.Text, '=')
 	if equals < 0 || !bytes.Contains(r.Text, []byte(`="`)) && !bytes.Contains(r.Text, []byte("msg=")) {
 		return false

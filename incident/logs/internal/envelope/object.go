@@ -3,6 +3,7 @@ package envelope
 import (
 	"bytes"
 	"strings"
+	"unicode/utf8"
 
 	"simulate/incident/logs/internal/timestamp"
 
@@ -86,7 +87,7 @@ func (r *Record) member() bool {
 // flatten adds the members of an object, and those of objects in it with their keys joined by dots.
 func (r *Record) flatten(prefix string, v gjson.Result, depth int) {
 	v.ForEach(func(key, value gjson.Result) bool {
-		name := prefix + strings.ToValidUTF8(key.String(), "\uFFFD")
+		name := prefix + validUTF8(key.String())
 		if value.IsObject() && depth < maxDepth {
 			if name += "."; keyOf(name).role == wrapperRole {
 				name = ""
@@ -100,7 +101,7 @@ func (r *Record) flatten(prefix string, v gjson.Result, depth int) {
 			if value.Type == gjson.Number {
 				text = value.Raw
 			}
-			r.Fields = append(r.Fields, Field{name, strings.ToValidUTF8(text, "\uFFFD")})
+			r.Fields = append(r.Fields, Field{name, validUTF8(text)})
 		}
 		return len(r.Fields) < maxFields
 	})
@@ -168,4 +169,12 @@ func (r *Record) table(related func([]byte) bool) bool {
 	}
 	r.Text = cells[text]
 	return true
+}
+
+// validUTF8 checks first, which is much faster than ToValidUTF8.
+func validUTF8(s string) string {
+	if utf8.ValidString(s) {
+		return s
+	}
+	return strings.ToValidUTF8(s, "\uFFFD")
 }
