@@ -24,7 +24,7 @@ const leastIncidents = 40
 type pair struct {
 	number      string // in the catalogue from which it was taken
 	name        string // of the first; the second has the suffix "-cured"
-	said        string // the complaint, quoted
+	said        string // the complaint, paraphrased
 	source      string
 	helps       string
 	sick, cured check.Loaded
@@ -32,7 +32,7 @@ type pair struct {
 
 // The first lines of the two files.
 var (
-	complaint = regexp.MustCompile(`(?s)^# (I-\d\d): (".+?)\n# (https://\S+)`)
+	complaint = regexp.MustCompile(`(?s)^# (I-\d\d): ([^"].+?)\n# (https://\S+)`)
 	cure      = regexp.MustCompile(`(?s)^# (I-\d\d), cured: (.+?)\n# (https://\S+)`)
 )
 
@@ -63,7 +63,7 @@ func TestIncidentFiles(t *testing.T) {
 	}
 }
 
-// TestIncidentsPage holds that docs/incidents.md tells of all incidents, with the figures that are measured, finds each
+// TestIncidentsPage holds that docs/reference/incidents.md tells of all incidents, with the figures that are measured, finds each
 // by what is seen, and says of all others of the catalogue why they are not here.
 func TestIncidentsPage(t *testing.T) {
 	prose, err := os.ReadFile("testdata/incidents-page.md")
@@ -73,20 +73,20 @@ func TestIncidentsPage(t *testing.T) {
 	all := pairs(t)
 	holdNumbers(t, string(prose), all)
 	var table, page bytes.Buffer
-	table.WriteString("| | scenario | what goes wrong | what helps |\n|---|---|---|---|\n")
+	table.WriteString("| | Scenario | Problem | Fix |\n|---|---|---|---|\n")
 	for _, p := range all {
 		fmt.Fprintf(&table, "| %s | `%s` | %s | %s |\n", p.number, p.name, p.sick.Scenario.Description, p.cured.Scenario.Description)
 	}
 	page.WriteString(linked(strings.Replace(string(prose), "{{table}}\n", table.String()+"\n", 1), all))
 	for _, p := range all {
 		fmt.Fprintf(&page, "\n## %s\n\n", p.heading())
-		fmt.Fprintf(&page, "%s ([source](%s))\n\nWhat helps: %s\n\n", p.said, p.source, p.helps)
-		fmt.Fprintf(&page, "| | `%s` | cured |\n|---|---|---|\n", p.name)
+		fmt.Fprintf(&page, "%s ([source](%s))\n\nFix: %s\n\n", p.said, p.source, p.helps)
+		fmt.Fprintf(&page, "| Metric | `%s` | With the fix |\n|---|---|---|\n", p.name)
 		for _, f := range figures(t, p) {
 			fmt.Fprintf(&page, "| `%s`%s | %s | %s |\n", f.metric, f.when, f.sick, f.cured)
 		}
 	}
-	compareGolden(t, "../docs/incidents.md", page.String())
+	compareGolden(t, "../docs/reference/incidents.md", page.String())
 }
 
 // holdNumbers holds that the page's prose names each incident of the library before its table, and none but the rest
@@ -139,7 +139,7 @@ func anchor(heading string) string {
 	return strings.ReplaceAll(noAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
 }
 
-func (p *pair) heading() string { return p.number + ": " + p.sick.Scenario.Name }
+func (p *pair) heading() string { return p.number + ": " + p.sick.Scenario.Description }
 
 // TestIncidentsNeedTheirEvents holds that what an incident expects does not hold without any one of its events.
 func TestIncidentsNeedTheirEvents(t *testing.T) {

@@ -20,11 +20,11 @@ import (
 )
 
 const (
-	studiesPage = "../docs/studies.md"
+	studiesPage = "../docs/reference/studies.md"
 	questions   = 20 // of the catalogue
 )
 
-// What docs/studies.md has of a question: a heading, the short answer as a quotation, then tables and prose.
+// What docs/reference/studies.md has of a question: a heading, the short answer as a quotation, then tables and prose.
 var (
 	section  = regexp.MustCompile(`(?m)^## (Q-\d\d: .+)$`)
 	short    = regexp.MustCompile(`(?m)^> (.+)\n`)
@@ -34,7 +34,7 @@ var (
 	row      = regexp.MustCompile(`(?m)^\|.+\|$`)
 )
 
-// TestStudiesPage holds that docs/studies.md answers every question, each with the studies that the library has of it,
+// TestStudiesPage holds that docs/reference/studies.md answers every question, each with the studies that the library has of it,
 // and that what it says was measured: with -update all points of all studies are run, else the last point of each, and
 // the others are those of the page. What an answer has in bold, one of its tables has, too.
 func TestStudiesPage(t *testing.T) {
@@ -48,7 +48,7 @@ func TestStudiesPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	var index, page strings.Builder
-	index.WriteString("| | in short |\n|---|---|\n")
+	index.WriteString("| Question | Answer |\n|---|---|\n")
 	head, answers := sections(string(prose))
 	if len(answers) != questions {
 		t.Errorf("the page answers %d questions, want %d", len(answers), questions)
