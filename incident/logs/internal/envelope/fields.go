@@ -103,7 +103,7 @@ func messageIn(fields []Field, related func([]byte) bool) (string, bool) {
 		if len(f.Value) < shortest || f.Value == text || strings.HasPrefix(f.Value, `[{`) || strings.HasPrefix(f.Value, `["`) {
 			continue
 		}
-		if role := keyOf(f.Key).role; role == timeRole || role == tagRole {
+		if !strings.ContainsAny(f.Value, " {") {
 			continue
 		}
 		inner := messageOf(f.Value)
