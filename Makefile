@@ -77,7 +77,7 @@ reproduction:
 		SIMULATE_TEST_ALL=1 go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestClientSamples' -v | \
 		awk 'sub(/^ *[a-z]*_test.go:[0-9]*: /, "") || /^panic/; /^ok/ { ok = 1 } END { exit !ok }'
 
-# Writes docs/reference/fidelity.md, docs/reference/clients.md, docs/studies.md, docs/reference/lint.md and docs/reference/presets.md anew.
+# Writes docs/reference/fidelity.md, docs/reference/clients.md, docs/reference/studies.md, docs/reference/lint.md and docs/reference/presets.md anew.
 docs:
 	go run ./internal/fidelity/cmd/fidelity -markdown docs/reference/fidelity.md
 	go test ./scenarios -count=1 -run 'TestClientsPage|TestStudiesPage' -update

@@ -24,8 +24,6 @@ var pending = []string{
 
 	"reproduce.md",
 
-	"logs.md",
-
 	"incidents.md", "studies.md",
 }
 

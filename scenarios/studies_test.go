@@ -285,7 +285,7 @@ func (s *study) read(page string) [][]string {
 	_, text, _ = strings.Cut(text, "\n\n")
 	text, _, _ = strings.Cut(text, "\n\n")
 	var lines [][]string
-	for i, line := range strings.Split(text, "\n") {
+	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
 		if i != 1 { // that below the head
 			lines = append(lines, strings.Split(strings.Trim(line, "| "), " | "))
 		}
