@@ -40,9 +40,9 @@ fuzz:
 	for reader in FuzzProperties FuzzYAML FuzzLibrdkafka; do \
 		go test ./starter -run '^$$' -fuzz $$reader -fuzztime $(FUZZTIME) -fuzzminimizetime 100x || exit 1; done
 
-# Searches the shipped fleets, runs all combinations of their settings, and fails where a search found less: minutes.
+# Checks 40 searches on each of five fleets against 2,000 other seeds, and the coverage of intervals. Takes minutes.
 tune-check:
-	go test ./tuning -count=1 -run TestShippedFleets -whole -v -timeout 2h
+	SIMULATE_TEST_ALL=1 go test ./tuning -count=1 -run 'TestRecommendationsHold|TestCountIntervalCoverage' -whole -v -timeout 2h
 
 bench:
 	go test ./... -run '^$$' -bench . -benchmem

@@ -19,7 +19,7 @@ func Grid(params []Param) ([]Point, error) {
 	points := []Point{{}}
 	for _, p := range params {
 		if len(p.Values) == 0 {
-			return nil, fmt.Errorf("%s: a grid needs to know how many values there are; write a number behind the range, such as %s/10", p.place, p.place)
+			return nil, fmt.Errorf("%s: a grid needs a number of values; add /N to the range, such as %s/10", p.place, p.place)
 		}
 		if n := len(points) * len(p.Values); n > MostPoints {
 			return nil, fmt.Errorf("the grid has more than %d points; give fewer values, or take some of them with --design lhs --points N", MostPoints)

@@ -1,71 +1,109 @@
 package tuning
 
 import (
-	"context"
 	"flag"
-	"fmt"
-	"path"
+	"math"
+	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"simulate/internal/runner"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
 
-var whole = flag.Bool("whole", false, "search the shipped fleets as they are, and run every combination to compare: minutes")
+var whole = flag.Bool("whole", false, "make 40 searches of each fleet and check them on 2,000 other seeds")
 
-// briefly is what is searched without -whole: one fleet, with a shorter run and fewer values.
-var briefly = map[string][]string{
-	"studies/tune-slow-batches": {
-		"duration=30m",
-		`tune.params=["max.poll.interval.ms=20s..10m/6/log", "session.timeout.ms=10s,30s", "partition.assignment.strategy=range,cooperative-sticky"]`,
-	},
+// TestRecommendationsHold checks searches against seeds that none of them has seen.
+func TestRecommendationsHold(t *testing.T) {
+	fleets, _ := filepath.Glob("testdata/fleets/*.toml")
+	if len(fleets) < 5 {
+		t.Fatalf("there are only %d fleets", len(fleets))
+	}
+	searches, seeds := 2, 400
+	if *whole {
+		searches, seeds = 40, 2000
+	} else if !testenv.All() {
+		fleets = []string{"testdata/fleets/java-stalls.toml"}
+	}
+	for _, name := range fleets {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			values, holds, best := truth(t, name, seeds)
+			var met, missed, near int
+			for i := range searches {
+				r := search(t, name, "seed="+strconv.Itoa(1+20_000*i))
+				if !r.Met {
+					continue
+				}
+				met++
+				if at := slices.Index(values, r.Best.Values[0]); !holds[at] {
+					missed++
+				} else if r.Outcome == Recommended && max(at-best, best-at) <= 3 {
+					near++
+				}
+			}
+			t.Logf("%d searches: %d met, %d missed the limit, %d within three steps of %s", searches, met, missed, near, values[best])
+			if 20*missed > met || 5*near < 4*searches {
+				t.Error("want at most 5% missed and at least 80% within three steps")
+			}
+		})
+	}
 }
 
-// TestShippedFleets holds that for each shipped fleet the search finds settings that are no worse than the best of all
-// combinations, chance aside, with at most a fifth of the runs.
+// truth runs every value of a fleet's parameter, and last the current one. It returns which meet the limit, and the best.
+func truth(t *testing.T, name string, seeds int) (values []string, holds []bool, best int) {
+	t.Helper()
+	s := searchOf(t, name, "seed=900000000")
+	if err := s.prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	s.race.budget = math.MaxInt
+	least := math.Inf(1)
+	for i, c := range append(s.race.candidates, s.present) {
+		if err := s.spend(t.Context(), seeds, c); err != nil {
+			t.Fatal(err)
+		}
+		values, holds = append(values, c.settings[0]), append(holds, s.race.holds(c))
+		if mean := average(c.sample(0)); holds[i] && mean < least {
+			best, least = i, mean
+		}
+	}
+	if holds[0] || !holds[best] {
+		t.Fatalf("the limit does not divide the grid: %v", holds)
+	}
+	return values, holds, best
+}
+
+// TestShippedFleets checks that each built-in study gets a validated recommendation.
 func TestShippedFleets(t *testing.T) {
+	testenv.Long(t)
 	fleets := slices.DeleteFunc(scenarios.In("studies"), func(name string) bool { return !strings.Contains(name, "/tune-") })
 	if len(fleets) < 3 {
 		t.Errorf("there are %d fleets", len(fleets))
 	}
 	for _, name := range fleets {
-		flags, searched := briefly[name]
-		if *whole {
-			flags = nil
-		} else if !searched {
-			continue
+		if r := search(t, name); r.Outcome != Recommended || !r.Best.Holds() {
+			t.Errorf("%s: %s %v: %s", name, r.Outcome, r.Best.Values, r.Reason)
 		}
-		t.Run(path.Base(name), func(t *testing.T) { compareWithAll(t, searchOf(t, name, flags)) })
 	}
 }
 
-func compareWithAll(t *testing.T, s *Search) {
-	report, _, err := s.Run(context.Background())
+func search(t *testing.T, name string, flags ...string) Tune {
+	t.Helper()
+	r, _, err := searchOf(t, name, flags...).Run(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := everything(t, s)
-	best, found := all.ranked()[0], same(all, s.best)
-	t.Logf("%d of %d runs; found %s; best %s", report.Runs, report.Exhaustive, described(all, found), described(all, best))
-	if 5*report.Runs > report.Exhaustive {
-		t.Errorf("the search took %d runs, more than a fifth of %d", report.Runs, report.Exhaustive)
-	}
-	if report.Met != (all.miss(best) == 0) {
-		t.Errorf("that the goal can be met is %v, the search says %v", all.miss(best) == 0, report.Met)
-	}
-	if all.miss(found) > all.miss(best) || all.clearlyWorse(found, best) {
-		t.Error("another combination is better")
-	}
+	return r
 }
 
-func searchOf(t *testing.T, name string, flags []string) *Search {
+func searchOf(t *testing.T, name string, flags ...string) *Search {
 	t.Helper()
-	text, _ := scenarios.Read(name)
-	source := runner.Source{Name: name, Text: text}
+	source := runner.Open(name, scenarios.Read)
 	var overrides []scenario.Override
 	for _, flag := range flags {
 		o, err := scenario.ParseOverride(flag)
@@ -75,50 +113,24 @@ func searchOf(t *testing.T, name string, flags []string) *Search {
 		overrides = append(overrides, o)
 	}
 	read := func(more ...scenario.Override) (runner.Loaded, error) {
-		return source.Load(append(overrides[:len(overrides):len(overrides)], more...)...)
+		return source.Load(slices.Concat(overrides, more)...)
 	}
 	base, err := read()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Search{Study: Study{Base: base, Load: read}, Goal: base.Scenario.Tune, Parallel: runtime.GOMAXPROCS(0)}
+	s := &Search{Study: Study{Base: base, Load: read}, Goal: base.Scenario.Tune, Replications: 30, Parallel: runtime.GOMAXPROCS(0)}
+	if s.Goal == nil {
+		return s
+	}
 	if s.Study.Params, err = ParseParams(base, s.Goal.Params); err != nil {
 		t.Fatal(err)
 	}
 	if s.Points, err = Grid(s.Study.Params); err != nil {
 		t.Fatal(err)
 	}
-	s.Replications = base.Scenario.Replications
-	s.Budget = len(s.Points) * s.Replications / 5
+	if s.Budget = s.Goal.Budget; s.Goal.Replications > 0 {
+		s.Replications = s.Goal.Replications
+	}
 	return s
-}
-
-// everything runs all replications of all candidates.
-func everything(t *testing.T, s *Search) *race {
-	t.Helper()
-	all := &race{limits: s.race.limits, most: s.race.most, budget: 1 << 30, run: s.run}
-	for _, c := range s.race.candidates {
-		fresh := *c
-		fresh.runs = nil
-		all.candidates = append(all.candidates, &fresh)
-	}
-	if err := all.extend(context.Background(), all.candidates, all.most); err != nil {
-		t.Fatal(err)
-	}
-	return all
-}
-
-// same returns the candidate of a race that has the settings of one of another race.
-func same(r *race, as *candidate) *candidate {
-	for _, c := range r.candidates {
-		if differ(c.settings, as.settings) == 0 {
-			return c
-		}
-	}
-	return nil
-}
-
-func described(r *race, c *candidate) string {
-	e := Estimate(scenario.Aggregation{}, c.sample(0))
-	return fmt.Sprintf("%s: %.0f ± %.0f, miss %.3f", strings.Join(c.settings, " "), e.Mean, e.Interval.High-e.Mean, r.miss(c))
 }

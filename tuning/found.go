@@ -35,9 +35,23 @@ func (s *Search) describeGoal() {
 func (s *Search) describe(best *candidate) {
 	r, defaults := &s.report, s.defaults()
 	r.Settings = len(s.race.candidates) // with those that lay beside a winner
-	r.Best = s.cell(best, best)
-	r.Met = r.Best.Holds()
+	r.Met = r.Outcome == Recommended || r.Outcome == KeepCurrent
+	if r.Outcome != Inconclusive {
+		r.Reason = ""
+	}
+	r.Best = s.cell(best.shown(), best.shown())
+	r.ValidationSeed, r.ValidationRuns = r.Seed+freshOffset, len(best.fresh().runs)
 	r.Present, r.Defaults = s.other(s.present, best), s.other(defaults, best)
+	if r.Met {
+		r.Present = s.other(s.present.fresh(), best.fresh())
+	}
+	for _, c := range s.rejected {
+		if cell := s.other(c.fresh(), best.fresh()); cell != nil && c != s.present {
+			cell.Rejected = c.rejected
+			r.Rejected = append(r.Rejected, *cell)
+		}
+	}
+	s.describeAdvice(best)
 	s.describeEquals(best, defaults)
 	r.Back, r.Beside = s.steps(s.back(best), best), s.steps(s.beside(best), best)
 	r.Curve = s.curve(best)
@@ -58,9 +72,17 @@ func limitOf(e *scenario.Expectation) TuneMetric {
 
 // cell says what a candidate came to.
 func (s *Search) cell(c, best *candidate) *TuneCell {
-	cell := &TuneCell{Values: c.settings, Runs: len(c.runs), Objective: Estimate(s.Goal.Minimise.Over, c.sample(0))}
+	estimate := func(column int) MeanEstimate {
+		return estimateAs(s.Study.Metrics[column].Type, scenario.Aggregation{}, c.sample(column))
+	}
+	cell := &TuneCell{Values: c.settings, Runs: len(c.runs), Objective: estimate(0), Rejected: c.rejected}
+	cell.Downtime, cell.Rebalances = estimate(s.column(downtime)), estimate(s.column(rebalances))
+	cell.HealthyEvictions = estimate(s.column(healthyEvictions))
+	if cell.Rejected == "" && c.risky && c.shortfall > best.shortfall {
+		cell.Rejected = noMargin
+	}
 	if c != best {
-		cell.Objective.Difference = Differ(s.Goal.Minimise.Over, c.sample(0), best.sample(0))
+		cell.Objective.Difference = differAs(s.Goal.Minimise.Type, s.Goal.Minimise.Over, c.sample(0), best.sample(0))
 	}
 	for i := range s.race.limits {
 		cell.Limits = append(cell.Limits, s.race.limits[i].report(c.sample(1+i)))
@@ -74,7 +96,7 @@ func (l *limit) report(sample []float64) TuneLimit {
 		r.Value = &got
 	}
 	if l.over.Kind == scenario.OfMean || l.over.Kind == scenario.OfPercentile {
-		r.Interval = Estimate(l.over, sample).Interval
+		r.Interval = estimateAs(l.kind, l.over, sample).Interval
 	}
 	return r
 }
@@ -95,7 +117,7 @@ func (s *Search) describeEquals(best, defaults *candidate) {
 	}
 	nearest := best
 	for _, c := range s.race.ranked() {
-		if c == best || len(c.runs) < fewest || s.race.miss(c) > 0 || !mayBeEqual(Differ(s.Goal.Minimise.Over, c.sample(0), best.sample(0))) {
+		if c == best || c.rejected != "" || c.risky || len(c.runs) < fewest || s.race.miss(c) > 0 || !mayBeEqual(Differ(s.Goal.Minimise.Over, c.sample(0), best.sample(0))) {
 			continue
 		}
 		s.report.AsGood++
@@ -126,14 +148,16 @@ func (s *Search) curve(best *candidate) []TunePoint {
 	for _, c := range s.curved {
 		n = min(n, len(c.runs))
 	}
-	first := len(s.race.limits) + 1
+	if n == 0 {
+		return nil
+	}
 	var all []TunePoint
 	most := 0.0
 	for _, c := range s.curved {
 		common := &candidate{cell: c.cell, settings: c.settings, runs: c.runs[:n]}
 		p := TunePoint{Cell: *s.cell(common, best), Best: c == best}
-		p.Detection = Estimate(scenario.Aggregation{}, common.sample(first)).Mean
-		p.FalseEvictions = Estimate(scenario.Aggregation{}, common.sample(first+1)).Mean / s.report.Days
+		p.Detection = Estimate(scenario.Aggregation{}, common.sample(s.column(detection))).Mean
+		p.FalseEvictions = Estimate(scenario.Aggregation{}, common.sample(s.column(falseEvictions))).Mean / s.report.Days
 		most = max(most, p.FalseEvictions)
 		all = append(all, p)
 	}

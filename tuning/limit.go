@@ -12,6 +12,7 @@ import (
 
 // limit is what must hold of a metric over the replications of a candidate.
 type limit struct {
+	kind   metrics.Type
 	over   scenario.Aggregation
 	op     scenario.Op
 	bound  float64
@@ -19,7 +20,8 @@ type limit struct {
 }
 
 func newLimit(e *scenario.Expectation) limit {
-	l := limit{over: e.Over, op: e.Op, bound: number(e.Value)}
+	d, _ := metrics.Find(e.Query.Name)
+	l := limit{kind: d.Type, over: e.Over, op: e.Op, bound: number(e.Value)}
 	if e.Over.Kind == scenario.Fraction {
 		l.inside = number(e.Over.Value)
 	}

@@ -91,7 +91,7 @@ func listProblem(values []string) (problem string) {
 		case v == "":
 			return "a value is missing; write KEY=A,B,C"
 		case slices.Contains(values[:i], v):
-			return "the value " + scenario.Brief(v) + " is there twice"
+			return "the value " + scenario.Brief(v) + " is listed twice"
 		}
 	}
 	if len(values) > mostValues {
@@ -146,7 +146,7 @@ func (p *Param) set(value string) ([]scenario.Override, error) {
 func parseCount(text string) (n int, problem string) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 2 || n > mostValues {
-		return 0, fmt.Sprintf("%s is not how many values there are: write a whole number from 2 to %d, such as 6s..60s/10", scenario.Quote(text), mostValues)
+		return 0, fmt.Sprintf("%s is not a number of values: write a whole number from 2 to %d, such as 6s..60s/10", scenario.Quote(text), mostValues)
 	}
 	return n, ""
 }

@@ -29,6 +29,8 @@ type Plan struct {
 	Replications int             `json:"replications"` // of each cell, at most
 	UntilCI      float64         `json:"until_ci"`     // as Options has it
 	Base         int             `json:"base"`         // the cell that differences are to
+
+	Jitter bool `json:"jitter,omitempty"` // omitted when false, since stored digests cover the plan
 }
 
 // PlannedMetric is what a Plan has of a scenario.Metric.
@@ -69,7 +71,7 @@ func (s *Study) plan(o Options) (Plan, error) {
 	base := s.Base.Scenario
 	p := Plan{
 		Scenario: base.Name, Kafka: base.Broker.Kafka, Duration: base.Duration, Seed: uint64(base.Seed),
-		Design: o.Design, Replications: o.Replications, UntilCI: o.UntilCI,
+		Design: o.Design, Replications: o.Replications, UntilCI: o.UntilCI, Jitter: base.Jitter != nil && *base.Jitter > 0,
 	}
 	if base.Sweep != nil {
 		p.Question = base.Sweep.Question

@@ -34,6 +34,16 @@ type candidate struct {
 
 	cell     *Cell
 	settings []string // by parameter, as the resolved scenario has them
+
+	shortfall float64 // how far its timeouts are from tolerating the scenario's faults
+	risky     bool    // one of its changes is responsible for a shortfall
+	obstacle  string  // why it cannot be deployed
+	rejected  string  // why validation turned it down
+
+	offset             int        // the replication of its first run
+	validation, stress *candidate // see fresh and stressed
+	tested             int        // 1 + the number of runs that evidence is based on
+	evidence           evidence   // that it meets the limits
 }
 
 // entry is one replication of a candidate that is to be run.
@@ -72,22 +82,6 @@ func (r *race) decide(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-// winner returns the candidate that ranks first. When the budget ended before it had all its replications, doubt is not
-// enough any more: then it is the first that holds all limits and has half as many as that one.
-func (r *race) winner() *candidate {
-	ranked := r.ranked()
-	leader := ranked[0]
-	if len(leader.runs) >= r.most || r.holds(leader) {
-		return leader
-	}
-	for _, c := range ranked {
-		if len(c.runs) >= (len(leader.runs)+1)/2 && r.holds(c) {
-			return c
-		}
-	}
-	return leader
 }
 
 // holds reports whether all limits hold over the replications that there are.
@@ -191,7 +185,8 @@ func (r *race) ranked() []*candidate {
 		all = append(all, place{c, r.miss(c), c.estimate(0, reference)})
 	}
 	slices.SortStableFunc(all, func(a, b place) int {
-		return cmp.Or(cmp.Compare(min(len(b.runs), 1), min(len(a.runs), 1)), cmp.Compare(a.miss, b.miss), cmp.Compare(a.score, b.score), cmp.Compare(a.far, b.far))
+		return cmp.Or(cmp.Compare(min(len(b.runs), 1), min(len(a.runs), 1)), cmp.Compare(a.miss, b.miss),
+			cmp.Compare(a.shortfall, b.shortfall), cmp.Compare(a.score, b.score), cmp.Compare(a.far, b.far))
 	})
 	list := make([]*candidate, len(all))
 	for i := range all {

@@ -42,7 +42,7 @@ func parseRange(low, rest string, grain time.Duration) (r *Range, values []strin
 	}
 	switch {
 	case r.Log && r.Low <= 0:
-		return nil, nil, "a range with /log begins above 0"
+		return nil, nil, "a /log range must start above 0"
 	case len(options) > 1:
 		return nil, nil, "write a range as LOW..HIGH/N or LOW..HIGH/N/log, such as 6s..60s/10"
 	case len(options) == 0:
@@ -69,7 +69,7 @@ func newRange(low, high string, grain time.Duration) (r *Range, problem string) 
 		if !okA {
 			bad = low
 		}
-		return nil, scenario.Quote(bad) + " is no end of a range; write two numbers or two durations, such as 6s..60s/10, or a list a,b,c"
+		return nil, scenario.Quote(bad) + " is not a valid range bound; write two numbers or two durations, such as 6s..60s/10, or a list a,b,c"
 	case durations != (kindB == durationRange):
 		return nil, fmt.Sprintf("%s and %s have no common unit; write both with one, such as 6s..60s/10, or both without", low, high)
 	case a >= b:

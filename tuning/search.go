@@ -3,6 +3,7 @@ package tuning
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,14 +12,15 @@ import (
 	"simulate/sim/scenario"
 )
 
-// Search looks for the settings of a scenario that are the best for a goal.
+// Search looks for the settings of a scenario that are the best for a goal. Without a goal it minimises downtime, and
+// without parameters it tries round values of the usual settings. It validates the result on fresh seeds.
 type Search struct {
 	Study        Study // its metrics are those of the goal
 	Goal         *scenario.Tune
 	Points       []Point
 	Sampled      bool // there are more points than Points
 	Replications int  // of settings that are taken seriously, at least 2
-	Budget       int  // runs in all; 0: DefaultBudget
+	Budget       int  // runs in all; 0: DefaultBudget, and what validation needs
 	Parallel     int
 	Progress     func(runs, budget int) // is called whenever a run has ended; nil: nobody asks
 
@@ -29,6 +31,12 @@ type Search struct {
 	best    *candidate   // the winner, whatever its neighbours look like with the runs that they get later
 	curved  []*candidate // the points of the trade-off curve
 	ended   int          // runs
+
+	automatic          bool // the parameters are the default ones
+	strict             bool // a recommendation has to survive longer faults
+	guard              guard
+	minFresh, maxFresh int          // validation runs of one candidate
+	rejected           []*candidate // in the order of validation
 }
 
 // Settings are what a search recommends to change in the scenario.
@@ -37,34 +45,41 @@ type Settings []scenario.Change
 // Run searches. The report is about what was run until ctx ended. The error is a *BrokenError, or what the scenario has
 // against all points, or a budget that is too small.
 func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
-	if err := s.prepare(); err != nil {
+	if err := s.prepare(ctx); err != nil {
 		return s.report, nil, err
 	}
 	s.describeGoal()
 	err := s.search(ctx)
-	if err != nil && ctx.Err() == nil {
+	if errors.Is(err, errBudget) {
+		s.report.Reason = fmt.Sprintf("the budget of %d runs ended before a candidate was validated", s.Budget)
+	} else if err != nil && ctx.Err() == nil {
 		return s.report, nil, err
 	}
 	s.report.Cut, s.report.Runs = ctx.Err() != nil, s.ended
 	if s.best == nil {
-		s.best = s.race.winner()
+		s.best = s.nearestMiss()
 	}
 	if len(s.best.runs) == 0 {
 		return s.report, nil, nil
 	}
 	s.describe(s.best)
-	return s.report, s.settings(s.best), nil
+	return s.report, s.report.Changes, nil
 }
 
 // prepare puts the points into the scenario, each combination of settings once.
-func (s *Search) prepare() error {
+func (s *Search) prepare(ctx context.Context) error {
+	events, err := s.applyDefaults(ctx)
+	if err != nil {
+		return err
+	}
+	s.report.Outcome = Inconclusive
 	s.known = map[string]*candidate{}
 	s.Study.Metrics = s.measured()
 	s.race = &race{most: s.Replications, run: s.run}
 	for i := range s.Goal.SubjectTo {
 		s.race.limits = append(s.race.limits, newLimit(&s.Goal.SubjectTo[i]))
 	}
-	var err error
+	s.guard = s.newGuard()
 	if s.present, err = s.at(make(Point, len(s.Study.Params))); err != nil {
 		return err
 	}
@@ -74,17 +89,25 @@ func (s *Search) prepare() error {
 			s.report.Refused++
 			continue
 		}
-		if of := s.candidate(c); !slices.Contains(s.race.candidates, of) {
+		switch of := s.candidate(c); {
+		case of.obstacle != "":
+			s.report.Refused++
+			s.report.RefusedBecause, s.report.Untested = of.obstacle, appendNew(s.report.Untested, of.obstacle)
+		case s.strict && of.risky && len(s.race.limits) == 0: // no constraint could justify it
+		case !slices.Contains(s.race.candidates, of):
 			s.race.candidates = append(s.race.candidates, of)
 		}
 	}
 	if len(s.race.candidates) == 0 {
-		return err
+		if err != nil {
+			return err
+		}
+		s.race.candidates = []*candidate{s.present}
 	}
 	if err != nil {
 		s.report.RefusedBecause = firstOf(err)
 	}
-	return s.afford()
+	return s.afford(events)
 }
 
 // DefaultBudget is a fifth of what n settings take with all replications, and never less than a search needs.
@@ -95,28 +118,57 @@ func DefaultBudget(n, replications int) int {
 // leastBudget is what a race takes that decides by the first replications.
 func leastBudget(n, replications int) int { return n*fewest + replications }
 
-func (s *Search) afford() error {
+// Bounds on the validation of one candidate. Counting events instead of time keeps the result reproducible.
+const (
+	validationEvents = 8_000_000
+	fewestFresh      = 20
+	fewestDecisive   = 80 // enough to support a limit on the 95th percentile
+	mostFresh        = 1000
+)
+
+// afford sizes the validation and the budget for runs of so many events.
+func (s *Search) afford(events int64) error {
 	n := len(s.race.candidates)
+	s.minFresh = max(s.Replications, fewestFresh)
+	s.maxFresh = max(s.minFresh, fewestDecisive, s.Budget/6)
 	if s.Budget == 0 {
-		s.Budget = DefaultBudget(n, s.Replications)
+		s.maxFresh = max(s.maxFresh, int(min(mostFresh, validationEvents/max(1, events)))/10*10)
+		s.Budget = 3*DefaultBudget(n, s.Replications) + 8*s.maxFresh
 	}
 	if least := leastBudget(n, s.Replications); s.Budget < least {
-		return fmt.Errorf("a budget of %d runs is too small for %d settings: they take at least %d; give more, or fewer values or --points", s.Budget, n, least)
+		return fmt.Errorf("a budget of %d runs is too small for %d configurations, which need at least %d; increase --budget, or use fewer values or --points", s.Budget, n, least)
 	}
 	return nil
 }
 
-// What is measured beside the goal, behind it: the two sides of a session time-out.
-var tradeOff = []string{"detection", "false_evictions"}
+// The metrics that every search measures, after those of the goal.
+const (
+	detection = iota
+	falseEvictions
+	healthyEvictions
+	pollTimeouts
+	downtime
+	rebalances
+)
 
-// measured lists the objective, what limits are about, and the trade-off.
+var alwaysMeasured = []metrics.Query{
+	detection: {Name: "detection"}, falseEvictions: {Name: "false_evictions"}, healthyEvictions: {Name: "healthy_evictions"},
+	pollTimeouts: {Name: "leaves", Arg: "poll-timeout"}, downtime: {Name: "downtime"}, rebalances: {Name: "rebalances"},
+}
+
+// column returns the index in Values of one of these metrics.
+func (s *Search) column(metric int) int { return 1 + len(s.Goal.SubjectTo) + metric }
+
+// measured lists the objective, the metrics of the limits, and those that are always measured.
 func (s *Search) measured() []scenario.Metric {
 	all := []scenario.Metric{*s.Goal.Minimise}
 	for i := range s.Goal.SubjectTo {
 		all = append(all, scenario.Metric{Query: s.Goal.SubjectTo[i].Query})
 	}
-	for _, name := range tradeOff {
-		all = append(all, scenario.Metric{Query: metrics.Query{Name: name, Subject: s.group()}})
+	for _, q := range alwaysMeasured {
+		d, _ := metrics.Find(q.Name)
+		q.Subject = s.group()
+		all = append(all, scenario.Metric{Query: q, Type: d.Type})
 	}
 	return all
 }
@@ -143,7 +195,7 @@ func (s *Search) at(p Point) (*candidate, error) {
 func (s *Search) candidate(cell *Cell) *candidate {
 	text := cell.Loaded.Scenario.TOML()
 	if c := s.known[text]; c != nil {
-		if cell.Point.whole() {
+		if cell.Point.whole() || c.cell.Point == nil {
 			c.cell = cell
 		}
 		return c
@@ -152,6 +204,7 @@ func (s *Search) candidate(cell *Cell) *candidate {
 	if s.present != nil {
 		c.far = differ(c.settings, s.present.settings)
 	}
+	s.assess(c)
 	s.known[text] = c
 	return c
 }
@@ -185,7 +238,7 @@ func (s *Search) run(ctx context.Context, entries []entry) ([]Values, error) {
 	values := make([]Values, len(entries))
 	jobs := make([]Job, len(entries))
 	for i, e := range entries {
-		jobs[i] = Job{e.of.cell, e.replication}
+		jobs[i] = Job{e.of.cell, e.of.offset + e.replication}
 	}
 	err := s.Study.Evaluate(ctx, jobs, s.Parallel, func(i int, v Values) {
 		values[i] = v
@@ -197,37 +250,59 @@ func (s *Search) run(ctx context.Context, entries []entry) ([]Values, error) {
 	return values, err
 }
 
-// search spends three fifths of the budget on the race, unless that is not enough, and the rest on what the report compares
-// the winner with.
+// search runs the current settings, races the candidates, validates the best, and runs what the report compares it with.
 func (s *Search) search(ctx context.Context) error {
-	s.race.budget = max(s.Budget*3/5, leastBudget(len(s.race.candidates), s.Replications))
-	rest := s.Budget - s.race.budget
+	s.race.budget = s.Budget
+	if err := s.spend(ctx, s.Replications, s.present); err != nil {
+		return err
+	}
+	n := len(s.race.candidates)
+	share := min(s.Budget/4, DefaultBudget(n, s.Replications)*3/5)
+	if s.Sampled {
+		share = s.Budget / 4
+	}
+	s.race.budget = min(s.race.budget, max(share, leastBudget(n, s.Replications)))
 	if err := s.climb(ctx); err != nil {
 		return err
 	}
-	s.race.budget += rest
-	if err := s.race.decide(ctx); err != nil {
+	s.race.budget = s.Budget - s.ended
+	if err := s.choose(ctx); err != nil {
 		return err
 	}
-	s.best = s.race.winner()
-	return s.compare(ctx, s.best)
+	if s.best == nil {
+		s.best = s.nearestMiss()
+	}
+	others := s.others(s.best)
+	if c := s.defaults(); c != nil && !slices.Contains(others, c) {
+		others = append(others, c)
+	}
+	s.race.budget = min(s.race.budget, share)
+	return s.race.extend(ctx, others, s.race.payable(others))
 }
 
-// compare runs what the report compares the winner with: from half of what is left first what there is and what there
-// would be without any setting, and then all of it.
-func (s *Search) compare(ctx context.Context, best *candidate) error {
-	references := []*candidate{s.present}
-	if c := s.defaults(); c != nil && c != s.present {
-		references = append(references, c)
+// nearestMiss returns the candidate to show when none was validated.
+func (s *Search) nearestMiss() *candidate {
+	all := slices.DeleteFunc(slices.Clone(s.rejected), func(c *candidate) bool { return len(c.fresh().runs) == 0 })
+	if c := s.leader(); c != nil && len(c.runs) > 0 {
+		all = append(all, c)
 	}
-	later := s.race.budget / 2
-	s.race.budget -= later
-	if err := s.race.extend(ctx, references, s.race.payable(references)); err != nil {
-		return err
+	for _, c := range s.race.candidates {
+		if c.rejected == "" && len(c.runs) == s.Replications {
+			all = append(all, c)
+		}
 	}
-	s.race.budget += later
-	others := s.others(best)
-	return s.race.extend(ctx, others, s.race.payable(others))
+	all = slices.DeleteFunc(append(all, s.present), func(c *candidate) bool {
+		return s.report.Outcome == Infeasible && len(c.runs) < s.Replications
+	})
+	return slices.MinFunc(all, func(a, b *candidate) int { return cmp.Compare(s.race.miss(a.shown()), s.race.miss(b.shown())) })
+}
+
+// shown returns the runs that the report shows of a candidate: those of the validation, if there are enough.
+func (c *candidate) shown() *candidate {
+	if len(c.fresh().runs) >= max(1, len(c.runs)) {
+		return c.fresh()
+	}
+	return c
 }
 
 // climb races, and where points are only a sample goes on from the winner to what lies beside it as long as that is better.
@@ -314,7 +389,7 @@ func (s *Search) back(from *candidate) []step {
 func (s *Search) beside(from *candidate) []step {
 	var all []step
 	for i, p := range s.Study.Params {
-		at := slices.Index(p.Values, from.cell.Point[i])
+		at := slices.Index(p.Values, cmp.Or(from.cell.Point[i], from.settings[i]))
 		for _, beside := range []int{at - 1, at + 1} {
 			if at >= 0 && beside >= 0 && beside < len(p.Values) {
 				all = append(all, s.step(from, i, p.Values[beside]))
@@ -331,6 +406,9 @@ func (s *Search) step(from *candidate, param int, value string) step {
 	if err != nil {
 		return step{param, value, nil, firstOf(err)}
 	}
+	if to.obstacle != "" {
+		return step{param, value, nil, to.obstacle}
+	}
 	return step{param, value, to, ""}
 }
 
@@ -340,8 +418,7 @@ const mostPointsOfCurve = 8
 // front returns the candidates that nobody beats in both parts of the trade-off, by the first, evenly thinned, and the
 // winner.
 func (s *Search) front(best *candidate) []*candidate {
-	reference := s.race.reference()
-	first := len(s.race.limits) + 1
+	reference, first := s.present, s.column(detection)
 	of := func(c *candidate, i int) float64 { return c.estimate(first+i, reference) }
 	all := slices.DeleteFunc(slices.Clone(s.race.candidates), func(c *candidate) bool { return len(c.runs) < fewest })
 	slices.SortStableFunc(all, func(a, b *candidate) int {

@@ -110,7 +110,7 @@ func TestSearchInterrupted(t *testing.T) {
 		if err != nil || !report.Cut || report.Runs < after || report.Runs > after+1 || report.Scenario == "" {
 			t.Errorf("%v; cut %v after %d runs, not %d", err, report.Cut, report.Runs, after)
 		}
-		if (report.Best == nil) != (after == 0) || (settings == nil) != (after == 0) {
+		if (report.Best == nil) != (after == 0) || settings != nil || report.Met {
 			t.Errorf("after %d runs the best is %v", after, report.Best)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"simulate/sim/metrics"
@@ -15,14 +14,19 @@ import (
 const tail = 0.025
 
 // Estimate says what one value of a sample of runs is, and how sure that is; NaN stands for a run without a value.
+// A sample of whole numbers is treated as counts.
 func Estimate(over scenario.Aggregation, sample []float64) MeanEstimate {
+	return estimateAs(kindOf(sample), over, sample)
+}
+
+func estimateAs(kind metrics.Type, over scenario.Aggregation, sample []float64) MeanEstimate {
 	x := valued(sample)
 	e := MeanEstimate{Runs: len(x)}
 	if len(x) == 0 {
 		return e
 	}
 	e.Mean = average(x)
-	e.Value, e.Interval = value(over, x)
+	e.Value, e.Interval = value(kind, over, x)
 	slices.Sort(x)
 	e.Min, e.Max = x[0], x[len(x)-1]
 	e.P50, e.P95 = percentile(x, metrics.Hundred/2), percentile(x, metrics.Hundred*95/100)
@@ -33,7 +37,7 @@ func Estimate(over scenario.Aggregation, sample []float64) MeanEstimate {
 func valued(sample []float64) []float64 { return slices.DeleteFunc(slices.Clone(sample), math.IsNaN) }
 
 // value returns one value of many, and its interval if there is one.
-func value(over scenario.Aggregation, x []float64) (float64, *Interval) {
+func value(kind metrics.Type, over scenario.Aggregation, x []float64) (float64, *Interval) {
 	switch over.Kind {
 	case scenario.OfMin:
 		return slices.Min(x), nil
@@ -43,7 +47,7 @@ func value(over scenario.Aggregation, x []float64) (float64, *Interval) {
 		x = slices.Sorted(slices.Values(x))
 		return percentile(x, over.Percentile), percentileInterval(x, over.Percentile)
 	}
-	return mean(x)
+	return average(x), meanInterval(kind, x)
 }
 
 // hasInterval reports whether value ever has an interval.
@@ -52,8 +56,12 @@ func hasInterval(over scenario.Aggregation) bool {
 }
 
 // Differ compares two cells by the replications in which both have a value: those have one seed, so that what they share
-// by chance falls out. For means the interval is that of the mean of the differences (Student's t for pairs).
+// by chance falls out. For means the interval is that of the mean of the differences.
 func Differ(over scenario.Aggregation, sample, base []float64) *Difference {
+	return differAs(kindOf(slices.Concat(sample, base)), over, sample, base)
+}
+
+func differAs(kind metrics.Type, over scenario.Aggregation, sample, base []float64) *Difference {
 	var x, y, apart []float64
 	for i := range min(len(sample), len(base)) {
 		if a, b := sample[i], base[i]; !math.IsNaN(a) && !math.IsNaN(b) {
@@ -65,24 +73,13 @@ func Differ(over scenario.Aggregation, sample, base []float64) *Difference {
 	}
 	d := &Difference{Pairs: len(apart)}
 	if over.Kind == scenario.InEach || over.Kind == scenario.OfMean {
-		d.Value, d.Interval = mean(apart)
+		d.Value, d.Interval = average(apart), differenceInterval(kind, apart)
 		return d
 	}
-	a, _ := value(over, x)
-	b, _ := value(over, y)
+	a, _ := value(kind, over, x)
+	b, _ := value(kind, over, y)
 	d.Value = a - b
 	return d
-}
-
-// mean returns the mean and its interval by Student's t distribution, which takes two values at least.
-func mean(x []float64) (float64, *Interval) {
-	m, n := average(x), float64(len(x))
-	if n < 2 {
-		return m, nil
-	}
-	t := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile(1 - tail)
-	half := t * stat.StdErr(stat.StdDev(x, nil), n)
-	return m, &Interval{Low: m - half, High: m + half}
 }
 
 // average adds from left to right, which gives the same bits on all processors; gonum's sum does not. A mean of whole

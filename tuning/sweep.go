@@ -3,6 +3,7 @@ package tuning
 import (
 	"context"
 	"math"
+	"slices"
 )
 
 // Sweep is a plan and the runs that there are of it.
@@ -127,7 +128,11 @@ func (s *Sweep) narrow(cell, n int) bool {
 		if len(x) == 0 || !hasInterval(over) {
 			continue
 		}
-		if v, interval := value(over, x); !Narrow(v, interval, s.Plan.UntilCI) {
+		// Identical runs only show that a different run is rare. Stop once it is rarer than the requested precision.
+		if slices.Min(x) == slices.Max(x) && shareInterval(make([]float64, len(x))).High > s.Plan.UntilCI {
+			return false
+		}
+		if v, interval := value(s.Plan.Metrics[i].Type, over, x); !Narrow(v, interval, s.Plan.UntilCI) {
 			return false
 		}
 	}
@@ -167,7 +172,7 @@ func (s *Sweep) Report() SweepResult {
 	p := &s.Plan
 	r := SweepResult{
 		Scenario: p.Scenario, Question: p.Question, Seed: p.Seed, Kafka: p.Kafka, Duration: p.Duration, Design: p.Design,
-		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base,
+		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base, Jitter: p.Jitter,
 	}
 	for _, m := range p.Metrics {
 		r.Metrics = append(r.Metrics, SweepMetric{Text: m.Text, Type: m.Type})
@@ -186,9 +191,9 @@ func (s *Sweep) Report() SweepResult {
 
 func (s *Sweep) estimate(cell, metric int) MeanEstimate {
 	over, sample := s.Plan.Metrics[metric].over(), s.sample(cell, metric)
-	e := Estimate(over, sample)
+	e := estimateAs(s.Plan.Metrics[metric].Type, over, sample)
 	if base := s.Plan.Base; cell != base {
-		e.Difference = Differ(over, sample, s.sample(base, metric))
+		e.Difference = differAs(s.Plan.Metrics[metric].Type, over, sample, s.sample(base, metric))
 	}
 	return e
 }

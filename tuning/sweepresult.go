@@ -1,8 +1,10 @@
 package tuning
 
 import (
+	"fmt"
 	"time"
 
+	"simulate/internal/runner"
 	"simulate/sim/metrics"
 )
 
@@ -14,6 +16,7 @@ type SweepResult struct {
 	Seed     uint64 // of the first replication, in every cell
 	Kafka    string
 	Duration time.Duration
+	Jitter   bool   // scripted events were delayed at random
 	Design   string // "grid" or "lhs"
 
 	Params       []string // their keys
@@ -62,3 +65,22 @@ type Difference struct {
 
 // Cut reports whether runs are missing.
 func (s *SweepResult) Cut() bool { return s.Done < s.Planned }
+
+// Warnings returns the reasons to doubt the sweep's intervals.
+func (s *SweepResult) Warnings() []string {
+	var warnings []string
+	identical, wide := true, false
+	for _, c := range s.Cells {
+		for _, e := range c.Metrics {
+			identical = identical && c.Runs > 1 && runner.Alike(e.Min, e.Max)
+			wide = wide || c.Runs == s.Replications && e.Interval != nil && !Narrow(e.Value, e.Interval, s.UntilCI)
+		}
+	}
+	if identical && !s.Jitter {
+		warnings = append(warnings, runner.IdenticalRuns)
+	}
+	if wide && s.UntilCI > 0 {
+		warnings = append(warnings, fmt.Sprintf("Some intervals are still wider than --until-ci after %d runs. Rare events need more --replications.", s.Replications))
+	}
+	return warnings
+}

@@ -27,7 +27,7 @@ type Tune struct {
 	Exhaustive     int    // runs that all settings would take with all replications
 
 	Cut  bool      // the user did not wait
-	Met  bool      // Best holds all limits
+	Met  bool      // Best passed validation: the outcome is Recommended or KeepCurrent
 	Best *TuneCell // what is recommended, or else the nearest miss; nil when nothing was run
 
 	// What Best is compared with; nil where it is the same, or was not run.
@@ -41,6 +41,24 @@ type Tune struct {
 	Beside []TuneStep // Best with one setting at the value before or after its own
 
 	Curve []TunePoint // by the time in which the dead are noticed
+
+	Outcome        Outcome
+	Reason         string // why the search is inconclusive
+	Jitter         time.Duration
+	ValidationSeed uint64     // the first fresh seed
+	ValidationRuns int        // of Best; its figures come from these runs
+	Rejected       []TuneCell // candidates that looked better and failed validation
+
+	Changes   Settings
+	Config    []Snippet // Changes in the clients' own syntax
+	Rollout   []string
+	Margin    *Margin // nil unless Met
+	Load      float64 // the share of the group's processing capacity that its topics need
+	Warnings  []string
+	Undecided []string // timeouts with only one side of their trade-off in the scenario
+	Untested  []string
+
+	Command []string // the shell words that apply the result; the caller sets them
 }
 
 // TuneMetric is what is minimised, or what must hold.
@@ -63,6 +81,9 @@ type TuneCell struct {
 	Runs      int
 	Objective MeanEstimate // its difference is from that of Best
 	Limits    []TuneLimit
+
+	Downtime, HealthyEvictions, Rebalances MeanEstimate
+	Rejected                               string // why it is not recommended, if it was ruled out
 }
 
 // Holds reports whether the objective has a value in every run, and all limits hold.

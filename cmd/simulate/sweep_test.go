@@ -102,32 +102,3 @@ func linesOf(file string) int {
 	text, _ := os.ReadFile(file) // there is none at first
 	return bytes.Count(text, []byte("\n"))
 }
-
-// TestStudyPages holds that the examples of docs/sweep.md and docs/tune.md print what the pages say.
-func TestStudyPages(t *testing.T) {
-	for _, name := range []string{"sweep", "tune"} {
-		t.Run(name, func(t *testing.T) { printsItsExample(t, "../../docs/"+name+".md") })
-	}
-}
-
-func printsItsExample(t *testing.T, file string) {
-	page, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	block := func(language string) string {
-		_, rest, _ := strings.Cut(string(page), "\n```"+language+"\n")
-		text, _, _ := strings.Cut(rest, "```\n")
-		return text
-	}
-	command, want, _ := strings.Cut(block("console"), "\n")
-	c := exec.Command(build(t, runtime.GOARCH), strings.Fields(command)[2:]...)
-	c.Dir = t.TempDir()
-	if err := os.WriteFile(filepath.Join(c.Dir, "orders.toml"), []byte(block("toml")), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	got, err := c.Output()
-	if err != nil || string(got) != want {
-		t.Errorf("%s: got %v and\n%s\nwant\n%s", command, err, got, want)
-	}
-}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,21 +42,20 @@ func newTune(t *terminal) *cobra.Command {
 	var f tuneFlags
 	c := &cobra.Command{
 		Use:   "tune FILE|NAME|-",
-		Short: "Look for the settings of a scenario that are the best for a goal",
-		Long: `Tune looks for settings with which a metric is the least, on average over many
-runs, while expectations hold. It runs few of all combinations often: those that
-look bad after some runs get no more, and what it compares are runs with one
-seed. It tells what it recommends and how sure that is, what each of the
-settings is worth, what lies beside it, and how the time in which the dead are
-noticed trades against members that are evicted alive.
+		Short: "Recommend timeouts and group settings for a scenario",
+		Long: `Tune searches for the settings that minimise downtime. By default it tries round
+values of the session timeout, heartbeat interval and rebalance timeout, the
+cooperative assignor and static membership. It validates the result on fresh
+seeds and with faults 1.5 times as long, then prints configuration to paste.
 
-The goal stands in [tune] of the scenario, or in flags, which beat it.
-Parameters are those of "simulate sweep". Exit code 1: nothing meets the goal,
-and what is shown is the nearest miss.`,
-		Example: `  simulate tune studies/tune-gc
-  simulate tune orders.toml --minimise 'stopped(orders)' \
-    --subject-to 'max(detection(orders)) < 30s' \
-    --param session.timeout.ms=6s..60s/10 --param fleet.orders.static=true,false
+Use --minimise, --subject-to and --param, or [tune] in the scenario, to set your
+own goal. Flags override the file. Jitter is on by default.
+
+Exit code 0: a change is recommended, or the current settings should stay.
+Exit code 1: the search is inconclusive, or the constraints are infeasible.`,
+		Example: `  simulate tune orders.toml
+  simulate tune orders.toml --subject-to 'max(detection(orders)) < 30s'
+  simulate tune orders.toml --param session.timeout.ms=10s..60s/6
   simulate tune orders.toml --apply`,
 		Args: exactly(1, "scenario"),
 		RunE: func(c *cobra.Command, args []string) error { return f.tune(t, args[0]) },
@@ -67,17 +67,17 @@ and what is shown is the nearest miss.`,
 func (f *tuneFlags) add(c *cobra.Command) {
 	f.input.flags(c)
 	flags := c.Flags()
-	flags.StringVar(&f.minimise, "minimise", "", "`METRIC` whose mean is to be the least, such as stopped(orders)")
-	flags.StringArrayVar(&f.limits, "subject-to", nil, "`EXPECTATION` that has to hold, such as\n'max(detection(orders)) < 30s'; may be repeated")
-	flags.StringArrayVar(&f.params, "param", nil, "`KEY=VALUES` that may be changed, such as\nsession.timeout.ms=6s..60s/10; may be repeated")
-	flags.StringVar(&f.replications, "replications", "", "`NUMBER` of runs of settings that are taken seriously (default the\nscenario's, or 30)")
-	flags.StringVar(&f.budget, "budget", "", "`NUMBER` of runs in all (default a fifth of what all settings would\ntake, and ten times the replications at least)")
-	flags.StringVar(&f.points, "points", "", "`NUMBER` of combinations that take part at most; of more, a Latin\nhypercube is drawn (default 200)")
-	flags.StringVar(&f.parallel, "parallel", "", "`NUMBER` of runs at once (default one for each processor)")
-	flags.StringVar(&f.format, "format", "text", "`FORM` of the report: text, html, or json (see \"simulate schema\ntune\")")
-	flags.StringVar(&f.plots, "plots", "", "`DIR` to write the trade-off curve to, as PNG and SVG")
-	flags.BoolVar(&f.apply, "apply", false, "write what is recommended into the scenario's file")
-	flags.StringVarP(&f.out, "output", "o", "", "`FILE` to write the scenario to with what is recommended")
+	flags.StringVar(&f.minimise, "minimise", "", "Minimise the mean of `METRIC` (default downtime)")
+	flags.StringArrayVar(&f.limits, "subject-to", nil, "Require `EXPECTATION`, such as\n'max(detection(orders)) < 30s' (repeatable)")
+	flags.StringArrayVar(&f.params, "param", nil, "Search `KEY=VALUES`, such as\nsession.timeout.ms=6s..60s/10 (repeatable)")
+	flags.StringVar(&f.replications, "replications", "", "Run each shortlisted configuration `N` times\n(default: the scenario's, or 30)")
+	flags.StringVar(&f.budget, "budget", "", "Stop after `N` runs, validation included")
+	flags.StringVar(&f.points, "points", "", "Sample `N` configurations if --param gives more\n(default 200)")
+	flags.StringVar(&f.parallel, "parallel", "", "Run `N` simulations at once (default: one per CPU)")
+	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text, json or html")
+	flags.StringVar(&f.plots, "plots", "", "Write the trade-off plot to `DIR` as PNG and SVG")
+	flags.BoolVar(&f.apply, "apply", false, "Write the recommendation into the scenario file")
+	flags.StringVarP(&f.out, "output", "o", "", "Write the tuned scenario to `FILE`")
 }
 
 // tuneFormats are the forms of the report of a search.
@@ -118,6 +118,9 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	if err != nil {
 		return t.stopped(base.Name, err)
 	}
+	if report.Outcome == tuning.Recommended && source.File && !f.apply && f.out == "" {
+		report.Command = f.applyCommand(source.Name)
+	}
 	if err := tuneFormats[f.format](t.stdout, report, t.textOptions()); err != nil {
 		return err
 	}
@@ -127,6 +130,28 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	return f.finish(t, source, report, settings)
 }
 
+// applyCommand repeats the search with --apply.
+func (f *tuneFlags) applyCommand(name string) []string {
+	words := []string{"simulate", "tune", name}
+	add := func(flag string, values ...string) {
+		for _, v := range values {
+			if v != "" {
+				words = append(words, flag, v)
+			}
+		}
+	}
+	add("--set", f.sets...)
+	add("--seed", f.seed)
+	add("--jitter", f.jitter)
+	add("--minimise", f.minimise)
+	add("--subject-to", f.limits...)
+	add("--param", f.params...)
+	add("--replications", f.replications)
+	add("--budget", f.budget)
+	add("--points", f.points)
+	return append(words, "--apply")
+}
+
 // plot writes the picture of the trade-off, if that is wanted and there is one.
 func (f *tuneFlags) plot(t *terminal, r reports.Tune) error {
 	if f.plots == "" {
@@ -134,7 +159,7 @@ func (f *tuneFlags) plot(t *terminal, r reports.Tune) error {
 	}
 	p, ok := reports.TunePlot(r)
 	if !ok {
-		warn(t, "--plots", []string{"there is no trade-off to draw: fewer than two settings make a curve"})
+		warn(t, "--plots", []string{"no plot written: a trade-off needs at least two configurations"})
 		return nil
 	}
 	return writePlots(f.plots, []reports.Plot{p})
@@ -154,13 +179,13 @@ func (f *tuneFlags) options(source check.Source) (s *tuning.Search, points int, 
 	}
 	switch {
 	case f.apply && f.out != "":
-		wrong = append(wrong, errors.New("--apply writes into the scenario's own file, --output another one; choose one of them"))
+		wrong = append(wrong, errors.New("--apply and --output cannot be combined; choose one"))
 	case f.apply && !source.File && source.Err == nil:
-		wrong = append(wrong, fmt.Errorf("--apply: %s is no file that can be written; name one with --output", source.Name))
+		wrong = append(wrong, fmt.Errorf("--apply: %s is not a file; use --output FILE instead", source.Name))
 	case f.apply:
 		wrong = append(wrong, notReadOnly("--apply", source.Name))
 	case f.out != "" && filepath.Ext(f.out) != ".toml":
-		wrong = append(wrong, fmt.Errorf("--output %s: a scenario's file ends in .toml", f.out))
+		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml", f.out))
 	}
 	return s, points, errors.Join(wrong...)
 }
@@ -186,9 +211,7 @@ func (f *tuneFlags) prepare(t *terminal, source check.Source, s *tuning.Search, 
 		return err
 	}
 	s.Study = tuning.Study{Base: base, Load: read}
-	if s.Goal, err = goalOf(base); err != nil {
-		return err
-	}
+	s.Goal = cmp.Or(base.Scenario.Tune, &scenario.Tune{})
 	if s.Study.Params, err = tuning.ParseParams(base, s.Goal.Params); err != nil {
 		return err
 	}
@@ -205,25 +228,9 @@ func (f *tuneFlags) prepare(t *terminal, source check.Source, s *tuning.Search, 
 	return seedsFor(base.Scenario, s.Replications)
 }
 
-// goalOf returns the goal of a scenario, and reports all that it lacks.
-func goalOf(base check.Loaded) (*scenario.Tune, error) {
-	goal := base.Scenario.Tune
-	if goal == nil {
-		goal = &scenario.Tune{}
-	}
-	var wrong []error
-	if goal.Minimise == nil {
-		wrong = append(wrong, fmt.Errorf("%s: there is no goal; add --minimise, such as --minimise 'stopped(%s)', or minimise in [tune] of the file", base.Name, base.Scenario.Groups()[0]))
-	}
-	if len(goal.Params) == 0 {
-		wrong = append(wrong, fmt.Errorf("%s: there is nothing to change; add --param, such as --param session.timeout.ms=6s..60s/10, or params in [tune] of the file", base.Name))
-	}
-	return goal, errors.Join(wrong...)
-}
-
 func tunedReplicationsOf(s *scenario.Scenario) int {
 	switch {
-	case s.Tune.Replications > 0:
+	case s.Tune != nil && s.Tune.Replications > 0:
 		return s.Tune.Replications
 	case s.Replications > 1:
 		return s.Replications
@@ -279,9 +286,9 @@ func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
 	got, err := source.Load()
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("nothing is written, since with what is recommended the file would be wrong:\n%w", err)
+		return nil, fmt.Errorf("nothing was written: the recommended settings make the file invalid:\n%w", err)
 	case got.Scenario.TOML() != want.Scenario.TOML():
-		return nil, fmt.Errorf("nothing is written, since %s would say something else than what is recommended; change it by hand", source.Name)
+		return nil, fmt.Errorf("nothing was written: %s cannot be edited safely; change it by hand", source.Name)
 	}
 	return text, nil
 }

@@ -62,9 +62,15 @@ func (t Timer) Longest() time.Duration { return slices.Max(append([]time.Duratio
 
 // Required returns what a replacement for the timer has to tolerate if faults grow by factor. It exceeds what the timer
 // tolerates now only if a fault can already make the timer expire.
-func (t Timer) Required(factor float64) time.Duration {
+func (t Timer) Required(factor float64) time.Duration { return t.RequiredFor(t, factor) }
+
+// RequiredFor is Required for a change that also alters the faults, as fewer records per poll do.
+func (t Timer) RequiredFor(changed Timer, factor float64) time.Duration {
 	const latency = 100 * time.Millisecond // a heartbeat sent exactly at the deadline arrives too late
 	var required time.Duration
+	if len(changed.faults) <= len(t.faults) { // otherwise the change has reclassified a failure
+		t.faults = changed.faults
+	}
 	for _, length := range t.faults {
 		need := time.Duration(factor*float64(length)) + latency
 		if length < t.Tolerates || length > t.raisable {
@@ -101,6 +107,23 @@ type Exposure struct {
 	Pause, Batch, Restart time.Duration
 }
 
+// Tolerated returns the longest pause, batch and restart that a member of the fleet survives. A dynamic member survives no
+// restart.
+func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Duration) {
+	pause, batch = min(x.Session.Tolerates, x.Poll.Tolerates), x.Poll.Tolerates
+	if silentInHandler(f) {
+		batch = pause
+	}
+	if f.Static {
+		restart = x.Session.Tolerates
+	}
+	return pause, batch, restart
+}
+
+func silentInHandler(f *scenario.Fleet) bool {
+	return Profile(f).HandlerSilent && f.Plan.Config.HandlerHeartbeat == 0
+}
+
 const (
 	raisablePause = 35 * time.Second  // fits a 1m session timeout with the margin
 	raisableStall = 195 * time.Second // fits the default max.poll.interval.ms with the margin
@@ -120,7 +143,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 		rebalance = min(rebalance, c.MaxPollInterval)
 	}
 	x.Poll.Tolerates = max(0, rebalance-c.HeartbeatInterval)
-	silent := profile.HandlerSilent && c.HandlerHeartbeat == 0
+	silent := silentInHandler(f)
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
 		x.addPause(p.For.Quantile(percentile))

@@ -4,6 +4,7 @@ import "time"
 
 // Advice is which changes of the scenario would have helped with its stuck stays, as runs with them show.
 type Advice struct {
+	Groups      []GroupAdvice
 	Stays       []StayAdvice // those that something was to be tried for
 	Runs        int          // how often the scenario ran again
 	Interrupted bool         // by the user; what is missing was not tried
@@ -27,6 +28,7 @@ type Trial struct {
 	Outcome Outcome
 	Now     Measured // without the change
 	Then    Measured // with it, up to where the run came
+	Effect  Effect   // on the whole run
 }
 
 // AdviceKind is what a change is good for.
@@ -65,6 +67,58 @@ func (a *Advice) Stay(group string, stay int) *StayAdvice {
 	for i := range a.Stays {
 		if s := &a.Stays[i]; s.Group == group && s.Stay == stay {
 			return s
+		}
+	}
+	return nil
+}
+
+// GroupAdvice compares the options for one group.
+type GroupAdvice struct {
+	Group    string
+	Current  Impact
+	Options  []Option // by ascending downtime
+	Jittered int      // jittered runs behind each effect
+	Startup  bool     // downtime includes the startup, because the first rebalance was stuck
+	Untried  int      // changes left out to bound the number of runs
+}
+
+// Option is one change with its result on the report's seed.
+type Option struct {
+	Name    string
+	Changes []string // KEY=VALUE, as --set takes them
+	Setting bool     // it changes configuration, not the application or a fault
+	Impact
+	Effect  Effect
+	Notes   []string // lint warnings, and costs that the scenario cannot show
+	Rollout []string
+}
+
+// Impact is the harm that one run does to a group.
+type Impact struct {
+	Downtime                                      time.Duration // partition-time
+	Stopped, LongestWait                          time.Duration
+	Rebalances, HealthyEvictions, Stuck, Failures int
+}
+
+// Effect is the verdict on an option.
+type Effect string
+
+// The effects.
+const (
+	Helps      Effect = "helps"
+	TradeOff   Effect = "trade-off"  // fewer healthy evictions, but more downtime
+	Undecided  Effect = "undecided"  // it helps, but the scenario lacks the faults that would show its cost
+	NoMargin   Effect = "no-margin"  // it helps, but is harmful with longer faults
+	Unreliable Effect = "unreliable" // the result depends on the seed or on exact timing
+	NoGain     Effect = "no-gain"
+	Harmful    Effect = "harmful"
+)
+
+// Group returns the advice for a group, or nil.
+func (a *Advice) Group(name string) *GroupAdvice {
+	for i := 0; a != nil && i < len(a.Groups); i++ {
+		if a.Groups[i].Group == name {
+			return &a.Groups[i]
 		}
 	}
 	return nil

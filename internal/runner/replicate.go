@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -27,11 +29,14 @@ var overview = []metrics.Query{
 // ofRecords are those that follow where topics hold records.
 var ofRecords = []metrics.Query{{Name: "lag"}, {Name: "max_lag"}, {Name: "redelivered"}}
 
+// ofHarm come last, so that the others keep their positions in JSON.
+var ofHarm = []metrics.Query{{Name: "downtime"}, {Name: "healthy_evictions"}}
+
 func overviewOf(s *scenario.Scenario) []metrics.Query {
 	if s.HasRecords() {
-		return slices.Concat(overview, ofRecords)
+		return slices.Concat(overview, ofRecords, ofHarm)
 	}
-	return overview
+	return slices.Concat(overview, ofHarm)
 }
 
 // replicated is what is kept of one replication for an overview of all.
@@ -40,6 +45,7 @@ type replicated struct {
 	run      Replication
 	groups   []overviewed
 	warnings []string
+	downtime time.Duration // of all groups, startup included
 }
 
 // overviewed is what the metrics of a group came to, in the order of overviewOf; nil where there is no value.
@@ -72,8 +78,15 @@ func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 	}
 	if len(runs) > 0 {
 		r.Groups = spreadGroups(runs, overviewOf(l.Scenario))
+		if s := l.Scenario; r.identical() && (s.Jitter == nil || *s.Jitter == 0) {
+			r.Warnings = append(r.Warnings, IdenticalRuns)
+		}
 		r.Warnings = append(r.Warnings, warningsOf(runs)...)
 		r.Expectations = judge(l.Scenario, trials)
+		worst := slices.MaxFunc(runs, func(a, b *replicated) int { return cmp.Compare(a.downtime, b.downtime) })
+		if report, err := Run(ctx, l.Replication(int(worst.run.Seed-r.Scenario.Seed))); err == nil && report.Outcome == Finished && !r.Cut() {
+			r.Worst = &report
+		}
 	}
 	return r, nil
 }
@@ -90,6 +103,7 @@ func (l Loaded) overview(ctx context.Context) *replicated {
 	}
 	for i := range report.Summary.Groups {
 		name := report.Summary.Groups[i].Name
+		r.downtime += report.Summary.Groups[i].Downtime + report.Summary.Groups[i].StartupDowntime
 		g := overviewed{name: name}
 		for _, q := range overviewOf(l.Scenario) {
 			q.Subject = name

@@ -217,11 +217,11 @@ var sweepKeys = []key{
 // tuneKeys are those of [tune].
 var tuneKeys = []key{
 	{name: "question", form: aLine, means: "one-line question shown in the report"},
-	{name: "minimise", form: aMetric, means: "metric whose mean is minimised, such as downtime(GROUP)"},
+	{name: "minimise", form: aMetric, means: "metric whose mean is minimised", absent: "downtime of the group with the most"},
 	{name: "subject-to", form: someLimits, means: "constraints, such as max(detection(GROUP)) < 30s"},
-	{name: "params", form: someTexts, means: "parameters to search, in the syntax of `simulate tune --param`"},
+	{name: "params", form: someTexts, means: "parameters to search, in the syntax of `simulate tune --param`", absent: "round timeouts, the assignor and static membership"},
 	{name: "replications", form: whole(leastTuned, MostReplications), means: "number of runs per shortlisted configuration", absent: "the scenario's replications, or 30"},
-	{name: "budget", form: whole(1, MostBudget), means: "maximum number of runs", absent: "a fifth of the runs of a full sweep"},
+	{name: "budget", form: whole(1, MostBudget), means: "maximum number of runs", absent: "enough for the search and its validation"},
 }
 
 // shapeKeys are those of a table that stands for a distribution.

@@ -57,5 +57,6 @@ func tunedAs(name string) tuning.Tune {
 	t.Objective.Text, t.Limits[0].Text = "stopped("+name+")", "settled("+name+") < 1s"
 	t.Params[0] = tuning.TuneParam{Key: name, Values: []string{name}, Present: name, Default: name}
 	t.Best.Values[0], t.Beside[0].Value, t.Beside[1].Why, t.Curve[0].Cell.Values[0] = name, name, name, name
+	t.Config[0], t.Warnings[0] = tuning.Snippet{Where: name, Lines: []string{name}}, "about "+name
 	return t
 }

@@ -25,7 +25,8 @@ func SweepHTML(w io.Writer, s tuning.SweepResult) error {
 
 type sweepPage struct {
 	Name, Question, Plan string
-	Cut                  string // "" when all runs were done
+	Verdict              verdict
+	Findings             []string
 	Meta                 []textfmt.Fact
 	Params               []string
 	Metrics              []sweptTable
@@ -46,11 +47,9 @@ type sweptRow struct{ Values, Numbers []string }
 func newSweepPage(s *tuning.SweepResult) (*sweepPage, error) {
 	p := &sweepPage{
 		Name: textfmt.Clean(s.Scenario), Question: textfmt.Clean(s.Question), Plan: sweepPlan(s) + ".", Params: cleaned(s.Params), Notes: sweepNotes(s),
-		Meta: []textfmt.Fact{{Name: "", Text: sweepSeeds(s)}, {Name: "Kafka", Text: textfmt.Clean(s.Kafka)}, {Name: "a run", Text: sweepLength(s)}},
+		Meta: []textfmt.Fact{{Name: "", Text: sweepSeeds(s)}, {Name: "Kafka", Text: textfmt.Clean(s.Kafka)}, {Name: "run length", Text: sweepLength(s)}},
 	}
-	if s.Cut() {
-		p.Cut = sweepCut(s)
-	}
+	p.Verdict, p.Findings = sweepVerdict(s)
 	for m := range s.Metrics {
 		p.Metrics = append(p.Metrics, sweepSweptTable(s, m))
 	}

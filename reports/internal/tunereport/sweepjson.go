@@ -30,6 +30,7 @@ type sweepJSON struct {
 	Runs              int               `json:"runs"`
 	Interrupted       bool              `json:"interrupted"`
 	Cells             []sweepCellJSON   `json:"cells"`
+	Warnings          []string          `json:"warnings"`
 }
 
 type sweptMetricJSON struct {
@@ -67,7 +68,7 @@ type differenceJSON struct {
 
 func newSweepJSON(s *tuning.SweepResult) sweepJSON {
 	j := sweepJSON{
-		Schema: SweepSchema, Scenario: s.Scenario, Question: jsonfmt.Given(s.Question), Seed: s.Seed, Kafka: s.Kafka,
+		Schema: SweepSchema, Warnings: notNull(s.Warnings()), Scenario: s.Scenario, Question: jsonfmt.Given(s.Question), Seed: s.Seed, Kafka: s.Kafka,
 		PlannedDurationMs: jsonfmt.Millis(s.Duration), Design: s.Design, Params: s.Params, Replications: s.Replications,
 		BaseCell: s.Base + 1, PlannedRuns: s.Planned, Runs: s.Done, Interrupted: s.Cut(),
 		Metrics: jsonfmt.Each(s.Metrics, func(m *tuning.SweepMetric) sweptMetricJSON { return sweptMetricJSON{m.Text, jsonfmt.Units[m.Type]} }),

@@ -12,16 +12,19 @@ import (
 func SweepMarkdown(w io.Writer, s tuning.SweepResult) error {
 	m := cifmt.Markdown{}
 	m.Line("## simulate sweep: " + cifmt.Inert(s.Scenario))
+	v, findings := sweepVerdict(&s)
+	m.Line("")
+	m.Line("**" + v.Word + "**: " + cifmt.Inert(v.Text))
+	for _, text := range findings {
+		m.Line("")
+		m.Line(cifmt.Inert(text))
+	}
 	if s.Question != "" {
 		m.Line("")
 		m.Line(cifmt.Inert(s.Question))
 	}
 	m.Line("")
 	m.Line(cifmt.Inert(sweepPlan(&s) + ", " + sweepSeeds(&s) + ", Kafka " + s.Kafka + ", " + sweepLength(&s) + "."))
-	if s.Cut() {
-		m.Line("")
-		m.Line("**INTERRUPTED** " + cifmt.Inert(sweepCut(&s)))
-	}
 	for i := range s.Metrics {
 		markdownSweptMetric(&m, &s, i)
 	}

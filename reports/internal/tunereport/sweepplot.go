@@ -155,3 +155,6 @@ func sweepLine(s *tuning.SweepResult, p *plot.Plot, metric int, c *scale, x axis
 		p.Y.Min, p.Y.Max = 0, cmp.Or(p.Y.Max, 1)
 	}
 }
+
+// longestLabel bounds the label of a value on an axis.
+const longestLabel = 24

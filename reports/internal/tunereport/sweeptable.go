@@ -51,12 +51,15 @@ func sweepScaleOf(s *tuning.SweepResult, metric int) scale {
 		c.unit, c.per, c.whole = "%", 0.01, false
 	}
 	c.decimals = decimals(most / c.per)
+	if c.whole && most <= 3 && s.Replications > 100 {
+		c.decimals++ // rare events
+	}
 	return c
 }
 
-// decimals returns how many decimals show a number, and smaller ones, with four digits.
+// decimals returns how many decimals show a number, and smaller ones, with three digits.
 func decimals(most float64) int {
-	n := 3
+	n := 2
 	for limit := 10.0; n > 0 && most >= limit; limit *= 10 {
 		n--
 	}
@@ -89,7 +92,7 @@ func (c *scale) fixed(x float64, decimals int) string {
 
 // around writes a value and its interval: "4.20 ± 0.31", or both ends where it lies not in the middle.
 func (c *scale) around(x float64, i *tuning.Interval) string {
-	if i == nil {
+	if i == nil || c.text(i.Low) == c.text(i.High) {
 		return c.text(x)
 	}
 	if up, down := i.High-x, x-i.Low; math.Abs(up-down) <= 1e-9*(up+down) {
@@ -120,7 +123,7 @@ func sweepHeading(s *tuning.SweepResult, metric int, c *scale) string {
 	case c.unit == "":
 		return text
 	case s.Metrics[metric].Type == metrics.PartitionSeconds:
-		return text + ", partitions × " + c.unit
+		return text + ", partition-" + c.unit
 	}
 	return text + ", " + c.unit
 }
@@ -149,24 +152,25 @@ func valueHead(metric string) string {
 	return "mean"
 }
 
-// sweepCellLabel names a cell by its values.
-func sweepCellLabel(c *tuning.SweepCell) string { return strings.Join(c.Values, ", ") }
-
-// sweepSeeds says which seeds the runs of a cell have.
+// sweepSeeds says which seeds were run.
 func sweepSeeds(s *tuning.SweepResult) string {
-	if s.Replications == 1 {
+	runs := 1
+	for i := range s.Cells {
+		runs = max(runs, s.Cells[i].Runs)
+	}
+	if runs == 1 {
 		return "seed " + strconv.FormatUint(s.Seed, 10)
 	}
-	return "seeds " + strconv.FormatUint(s.Seed, 10) + " to " + strconv.FormatUint(s.Seed+uint64(s.Replications-1), 10)
+	return "seeds " + strconv.FormatUint(s.Seed, 10) + " to " + strconv.FormatUint(s.Seed+uint64(runs-1), 10)
 }
 
 // sweepPlan says in a line what was run.
 func sweepPlan(s *tuning.SweepResult) string {
 	each := "with " + metrics.Plural(s.Replications, "replication") + " each"
 	if s.UntilCI > 0 {
-		each = "with up to " + metrics.Plural(s.Replications, "replication") + " each, until intervals are within " + rounded(100*s.UntilCI).String() + " %"
+		each = "with up to " + metrics.Plural(s.Replications, "replication") + " each, until intervals are within " + rounded(100*s.UntilCI).String() + "%"
 	}
-	return designs[s.Design] + " of " + metrics.Plural(len(s.Cells), "point") + " " + each
+	return designs[s.Design] + " of " + metrics.Plural(len(s.Cells), "configuration") + " " + each
 }
 
 var designs = map[string]string{"grid": "Grid", "lhs": "Latin hypercube"}
@@ -175,22 +179,22 @@ var designs = map[string]string{"grid": "Grid", "lhs": "Latin hypercube"}
 func sweepNotes(s *tuning.SweepResult) []string {
 	var all []string
 	if s.Replications > 1 {
-		all = append(all, "± and (… to …): in there lies the truth with 95 % confidence, by Student's t of means and by order of percentiles.")
+		all = append(all, "± and (… to …) are 95% confidence intervals.")
 	} else {
-		all = append(all, "One replication does not tell what is due to chance; --replications 30 does.")
+		all = append(all, "One run per configuration cannot separate an effect from randomness. Add --replications 30 --jitter 6s.")
 	}
 	if len(s.Cells) > 1 {
-		all = append(all, "difference: from "+textfmt.Shorten(sweepCellLabel(&s.Cells[s.Base]), 60)+", replication by replication with one seed; ~ it may be nothing, 0 is in the interval.")
+		all = append(all, "Differences are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+". ~ is not statistically significant.")
 	}
 	for m := range s.Metrics {
 		for i := range s.Cells {
 			c := &s.Cells[i]
 			if n := c.Metrics[m].Runs; n > 0 && n < c.Runs {
-				all = append(all, textfmt.Shorten(s.Metrics[m].Text, 40)+" at "+textfmt.Shorten(sweepCellLabel(c), 40)+": "+strconv.Itoa(c.Runs-n)+" of "+metrics.Plural(c.Runs, "run")+" have no value.")
+				all = append(all, textfmt.Shorten(s.Metrics[m].Text, 40)+" at "+sweepCellLabel(s, c)+": "+strconv.Itoa(c.Runs-n)+" of "+metrics.Plural(c.Runs, "run")+" have no value.")
 			}
 		}
 	}
-	return all
+	return cleaned(all)
 }
 
 // sweepCut says that the sweep was interrupted.
@@ -199,7 +203,7 @@ func sweepCut(s *tuning.SweepResult) string {
 	if s.UntilCI > 0 {
 		least = "at least "
 	}
-	return "after " + strconv.Itoa(s.Done) + " of " + least + metrics.Plural(s.Planned, "run") + ": what follows is about these."
+	return "the sweep stopped after " + strconv.Itoa(s.Done) + " of " + least + metrics.Plural(s.Planned, "run") + "; the results are partial"
 }
 
 // sweepLength is how long a run lasts.

@@ -4,95 +4,59 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"simulate/reports/internal/textfmt"
 	"simulate/tuning"
 )
 
-// SweepText writes a sweep for people, at 80 columns: a table for each metric with a row for each point.
+// SweepText writes a sweep for people, at 80 columns: the verdict, then a table for each metric with a row for each point.
 func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
-	p := textfmt.Page{Color: o.Color, All: o.All}
-	p.Para("", "", fmt.Sprintf("%s  %s  Kafka %s  %s", textfmt.Clean(s.Scenario), sweepSeeds(&s), textfmt.Clean(s.Kafka), sweepLength(&s)))
-	if s.Question != "" {
-		p.Para("", "", textfmt.Clean(s.Question))
-	}
-	p.Para("", "", sweepPlan(&s)+": "+textfmt.Clean(strings.Join(s.Params, ", "))+".")
-	if s.Cut() {
-		p.Para("", "", p.Bad("INTERRUPTED")+" "+sweepCut(&s))
-	}
-	labels := sweepLabels(&s)
+	p := &textfmt.Page{Color: o.Color, All: o.All}
+	v, findings := sweepVerdict(&s)
+	writeVerdict(p, v)
+	writeLabelled(p, labels(labelled{"Question", []string{s.Question}}, labelled{"Result", findings}))
 	for m := range s.Metrics {
 		c := sweepScaleOf(&s, m)
 		p.Blank()
 		p.Para("", "", textfmt.Clean(sweepHeading(&s, m, &c)))
-		writeTable(&p, labels, sweepRows(&s, m, &c))
+		p.Table(sweepTable(&s, sweepRows(&s, m, &c)))
 	}
-	p.Blank()
-	for _, note := range sweepNotes(&s) {
-		p.Para("", "  ", note)
-	}
+	plan := fmt.Sprintf("%s: %s, %s, Kafka %s, %s per run.", s.Scenario, sweepPlan(&s), sweepSeeds(&s), s.Kafka, sweepLength(&s))
+	writeLabelled(p, labels(labelled{"Method", append([]string{plan}, sweepNotes(&s)...)}))
 	_, err := w.Write(p.Bytes())
 	return err
 }
 
-// longestLabel bounds what cells are called in tables.
-const longestLabel = 24
-
-// sweepLabels names the cells, below an empty head; where a name has to be cut, all have their number, too.
-func sweepLabels(s *tuning.SweepResult) []string {
-	labels, long := []string{""}, false
+// sweepTable labels the rows of a metric. Where they are wider than a line, the columns of single runs are left out.
+func sweepTable(s *tuning.SweepResult, rows [][]string) textfmt.Table {
+	labels := []string{"configuration"}
 	for i := range s.Cells {
-		label := textfmt.Clean(sweepCellLabel(&s.Cells[i]))
-		long = long || textfmt.Columns(label) > longestLabel
-		labels = append(labels, label)
-	}
-	for i := range labels[1:] {
-		if long {
-			labels[i+1] = fmt.Sprintf("%d  %s", i+1, textfmt.Shorten(labels[i+1], longestLabel-3))
+		labels = append(labels, sweepCellLabel(s, &s.Cells[i]))
+		if len(s.Params) == 1 {
+			labels[0], labels[i+1] = settingName(s.Params[0]), settingValue(s.Cells[i].Values[0])
 		}
 	}
-	return labels
+	for i := range rows {
+		rows[i] = slices.Insert(rows[i], 0, textfmt.Clean(labels[i]))
+	}
+	for _, column := range []int{2, 3, 2} { // p50, max, p95
+		if tableWidth(rows) > textfmt.Width {
+			for i := range rows {
+				rows[i] = slices.Delete(rows[i], column, column+1)
+			}
+		}
+	}
+	return textfmt.Table{Head: rows[0], Rows: rows[1:], Align: "l", Indent: 2}
 }
 
-// writeTable writes rows, the labels to the left and the other columns to the right. Where all are wider than a line, those of
-// single runs are left out.
-func writeTable(p *textfmt.Page, labels []string, rows [][]string) {
-	shown := []int{0, 1, 2, 3, 4}
-	for _, expendable := range []int{1, 3, 2} {
-		if tableWidth(labels, rows, shown) > textfmt.Width {
-			shown = slices.DeleteFunc(shown, func(i int) bool { return i == expendable })
+func tableWidth(rows [][]string) int {
+	all := 0
+	for column := range rows[0] {
+		most := 0
+		for _, row := range rows {
+			most = max(most, textfmt.Columns(row[column]))
 		}
-	}
-	for r, row := range rows {
-		line := "  " + labels[r] + textfmt.Indent(widest(labels)-textfmt.Columns(labels[r]))
-		for _, i := range shown {
-			line += textfmt.Indent(2+widestIn(rows, i)-textfmt.Columns(row[i])) + row[i]
-		}
-		p.Line(line)
-	}
-}
-
-func tableWidth(labels []string, rows [][]string, shown []int) int {
-	all := 2 + widest(labels)
-	for _, i := range shown {
-		all += 2 + widestIn(rows, i)
+		all += 2 + most
 	}
 	return all
-}
-
-func widest(texts []string) int {
-	most := 0
-	for _, t := range texts {
-		most = max(most, textfmt.Columns(t))
-	}
-	return most
-}
-
-func widestIn(rows [][]string, column int) int {
-	most := 0
-	for _, row := range rows {
-		most = max(most, textfmt.Columns(row[column]))
-	}
-	return most
 }

@@ -48,13 +48,22 @@ func handMadeSearches() map[string]tuning.Tune {
 		{Cell: *met.Beside[0].Cell, Best: false, Front: true, Detection: 8100.4, FalseEvictions: 24, Share: 1}, {Cell: *met.Beside[3].Cell, Best: false, Front: false, Detection: 13300, FalseEvictions: 25, Share: 1},
 		{Cell: *met.Best, Best: true, Front: true, Detection: 13400, FalseEvictions: 0.5, Share: 0.02}, {Cell: *met.Present, Best: false, Front: true, Detection: 41000, FalseEvictions: 0, Share: 0},
 	}
+	met.Outcome, met.Jitter, met.ValidationSeed, met.ValidationRuns = tuning.Recommended, 6*time.Second, 10007, 30
+	met.Changes = tuning.Settings{{Key: "fleet.payments.config.session.timeout.ms", Value: "12s"}}
+	met.Config = []tuning.Snippet{{Where: "consumer.properties", Lines: []string{"session.timeout.ms=12000"}}}
+	met.Rollout, met.Warnings, met.Rejected = []string{"One rolling restart."}, []string{"A warning."}, []tuning.TuneCell{*met.Beside[0].Cell}
+	met.Command = []string{"simulate", "tune", "my file.toml", "--apply"}
+	met.Margin = &tuning.Margin{
+		Pause: tuning.Tolerance{Limit: 9 * time.Second, Scenario: 5 * time.Second}, Batch: tuning.Tolerance{Limit: time.Minute},
+		Stressed: met.Best, StressedPresent: met.Present, Edges: []tuning.Edge{{Key: "heartbeat.interval.ms", Highest: true}},
+	}
 
 	missed := tuning.Tune{
 		Scenario: "a `b` <c> @d\x1b[31m", Seed: 1, Kafka: "3", Duration: time.Hour, Days: 1.0 / 24,
 		Objective: tuning.TuneMetric{Text: "share(orders, Stable)", Type: metrics.ShareType, Adds: false},
 		Limits:    []tuning.TuneMetric{{Text: "state(orders) == Stable", Type: metrics.StateType, Adds: false}, {Text: "settled(orders) < 1s", Type: metrics.DurationType, Adds: false}},
 		Params:    []tuning.TuneParam{{Key: "fleet.\x1b[31m.config.partition.assignment.strategy", Values: []string{`["range", "roundrobin"]`}, Present: "", Default: ""}},
-		Settings:  200, Sampled: true, Replications: 10, Budget: 500, Runs: 410, Exhaustive: 2000, Cut: true,
+		Settings:  200, Sampled: true, Replications: 10, Budget: 500, Runs: 410, Exhaustive: 2000, Load: 2.5, Outcome: tuning.Infeasible,
 	}
 	missed.Best = tuned(4, 0.12, nil, []float64{4, 0}, `["range", "roundrobin"]`)
 	missed.Best.Objective.Interval, missed.Best.Limits[0].Holds = nil, false
@@ -63,7 +72,7 @@ func handMadeSearches() map[string]tuning.Tune {
 	missed.Present.Objective.Runs = 3
 
 	unused := missed
-	unused.Best, unused.Present, unused.Runs = nil, nil, 0
+	unused.Best, unused.Present, unused.Runs, unused.Cut = nil, nil, 0, true
 	return map[string]tuning.Tune{"tune-met": met, "tune-missed": missed, "tune-nothing": unused}
 }
 

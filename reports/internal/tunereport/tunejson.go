@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"simulate/reports/internal/jsonfmt"
+	"simulate/sim/scenario"
 	"simulate/tuning"
 )
 
@@ -41,7 +42,49 @@ type tuneJSON struct {
 	Back              []tuneStepJSON  `json:"back"`
 	Beside            []tuneStepJSON  `json:"beside"`
 	Curve             []tunePointJSON `json:"curve"`
+
+	Outcome        tuning.Outcome   `json:"outcome"`
+	Reason         *string          `json:"reason"`
+	JitterMs       jsonfmt.Millis   `json:"jitter_ms"`
+	ValidationSeed uint64           `json:"validation_seed"`
+	ValidationRuns int              `json:"validation_runs"`
+	Rejected       []*tuneCellJSON  `json:"rejected"`
+	Changes        []string         `json:"changes"`
+	Config         []tuning.Snippet `json:"config"`
+	Rollout        []string         `json:"rollout"`
+	Margin         *marginJSON      `json:"margin"`
+	Load           rounded          `json:"load"`
+	Warnings       []string         `json:"warnings"`
+	Undecided      []string         `json:"undecided"`
+	Untested       []string         `json:"untested"`
 }
+
+type marginJSON struct {
+	Pause           toleranceJSON `json:"pause"`
+	Batch           toleranceJSON `json:"batch"`
+	Restart         toleranceJSON `json:"restart"`
+	Stressed        *tuneCellJSON `json:"longer_faults"`
+	StressedPresent *tuneCellJSON `json:"longer_faults_present"`
+	Edges           []tuning.Edge `json:"edges"`
+}
+
+type toleranceJSON struct {
+	LimitMs    jsonfmt.Millis `json:"tolerated_ms"`
+	ScenarioMs jsonfmt.Millis `json:"scenario_ms"`
+}
+
+func newMarginJSON(t *tuning.Tune) *marginJSON {
+	m := t.Margin
+	if m == nil {
+		return nil
+	}
+	of := func(x tuning.Tolerance) toleranceJSON {
+		return toleranceJSON{jsonfmt.Millis(x.Limit), jsonfmt.Millis(x.Scenario)}
+	}
+	return &marginJSON{of(m.Pause), of(m.Batch), of(m.Restart), newTuneCellJSON(t, m.Stressed), newTuneCellJSON(t, m.StressedPresent), notNull(m.Edges)}
+}
+
+func notNull[T any](list []T) []T { return append([]T{}, list...) }
 
 type tuneLimitOf struct {
 	Expectation string `json:"expectation"`
@@ -61,6 +104,11 @@ type tuneCellJSON struct {
 	Objective estimateJSON    `json:"objective"`
 	PerDay    *rounded        `json:"objective_per_day"`
 	Limits    []tuneLimitJSON `json:"limits"`
+
+	Downtime         estimateJSON `json:"downtime"`
+	HealthyEvictions estimateJSON `json:"healthy_evictions"`
+	Rebalances       estimateJSON `json:"rebalances"`
+	Rejected         *string      `json:"rejected_because"`
 }
 
 type tuneLimitJSON struct {
@@ -101,6 +149,12 @@ func newTuneJSON(t *tuning.Tune) tuneJSON {
 		Curve: jsonfmt.Each(t.Curve, func(p *tuning.TunePoint) tunePointJSON {
 			return tunePointJSON{*newTuneCellJSON(t, &p.Cell), p.Best, p.Front, rounded(p.Detection), rounded(p.FalseEvictions)}
 		}),
+		Outcome: outcome(t), Reason: jsonfmt.Given(t.Reason), JitterMs: jsonfmt.Millis(t.Jitter),
+		ValidationSeed: t.ValidationSeed, ValidationRuns: t.ValidationRuns,
+		Rejected: jsonfmt.Each(t.Rejected, func(c *tuning.TuneCell) *tuneCellJSON { return newTuneCellJSON(t, c) }),
+		Changes:  jsonfmt.Each(t.Changes, func(c *scenario.Change) string { return c.Key + "=" + c.Value }),
+		Config:   notNull(t.Config), Rollout: notNull(t.Rollout), Margin: newMarginJSON(t), Load: rounded(t.Load),
+		Warnings: notNull(t.Warnings), Undecided: notNull(t.Undecided), Untested: notNull(t.Untested),
 	}
 }
 
@@ -110,8 +164,10 @@ func newTuneCellJSON(t *tuning.Tune, c *tuning.TuneCell) *tuneCellJSON {
 		return nil
 	}
 	j := &tuneCellJSON{Values: c.Values, Runs: c.Runs, Objective: newEstimateJSON(t.Objective.Text, &c.Objective)}
+	j.Downtime, j.Rebalances = newEstimateJSON("downtime", &c.Downtime), newEstimateJSON("rebalances", &c.Rebalances)
+	j.HealthyEvictions, j.Rejected = newEstimateJSON("healthy_evictions", &c.HealthyEvictions), jsonfmt.Given(c.Rejected)
 	if t.Objective.Adds && c.Objective.Runs > 0 {
-		j.PerDay = there(tuneScaled(t, c.Objective.Value))
+		j.PerDay = there(c.Objective.Value / t.Days)
 	}
 	j.Limits = jsonfmt.Each(c.Limits, func(l *tuning.TuneLimit) tuneLimitJSON {
 		low, high := intervalEnds(l.Interval)

@@ -32,11 +32,8 @@ var (
 
 func tuneTradeOff(t *tuning.Tune) plotfmt.Plot {
 	title := tuneCurveTitle(t) + ", " + textfmt.Short(t.Scenario)
-	if names := tuneCurveNames(t); len(names) > 0 {
-		title += "\nwith " + textfmt.Shorten(strings.Join(names, ", "), longestTitle)
-	}
 	p := plotfmt.NewPlot(title)
-	p.X.Label.Text, p.Y.Label.Text = detectionMeans, evictionsMean
+	p.X.Label.Text, p.Y.Label.Text = "failure detection time", "false evictions per run"
 	p.X.Tick.Marker = plotfmt.TimeTicks{}
 	p.X.Min, p.Y.Min = 0, 0
 	p.Add(plotter.NewGrid())
@@ -44,7 +41,7 @@ func tuneTradeOff(t *tuning.Tune) plotfmt.Plot {
 	best := func(c *tuning.TunePoint) bool { return c.Best }
 	front := func(c *tuning.TunePoint) bool { return c.Front && !c.Best }
 	colours := tuneDrawFront(t, p)
-	colours = append(colours, tuneDrawPoints(t, p, "another one beats it", beaten, draw.GlyphStyle{Color: beatenColour, Shape: draw.CircleGlyph{}, Radius: vg.Points(2.5)})...)
+	colours = append(colours, tuneDrawPoints(t, p, "dominated", beaten, draw.GlyphStyle{Color: beatenColour, Shape: draw.CircleGlyph{}, Radius: vg.Points(2.5)})...)
 	colours = append(colours, tuneDrawPoints(t, p, strings.ToLower(tuneBestTitle(t)), best, draw.GlyphStyle{Color: bestColour, Shape: draw.CircleGlyph{}, Radius: vg.Points(4.5)})...)
 	tuneName(t, p, front, color.Black, text.XLeft, text.YBottom)
 	tuneName(t, p, best, bestColour, tuneRoomBelow(t), text.YTop)
@@ -52,15 +49,14 @@ func tuneTradeOff(t *tuning.Tune) plotfmt.Plot {
 	return plotfmt.Plot{Name: "trade-off", Plot: p, Key: colours}
 }
 
-// What a plot has room for, in a line above it and beside a point.
-const (
-	longestTitle    = 90
-	longestSettings = 36
-)
+// longestSettings is the room for a label beside a point.
+const longestSettings = 80
+
+var plotNames = strings.NewReplacer(".timeout.ms=", "=", ".interval.ms=", "=")
 
 // tunePointPlace is where a point of the curve stands.
-func tunePointPlace(c *tuning.TunePoint) plotter.XY {
-	return plotter.XY{X: c.Detection / 1000, Y: c.FalseEvictions}
+func tunePointPlace(t *tuning.Tune, c *tuning.TunePoint) plotter.XY {
+	return plotter.XY{X: c.Detection / 1000, Y: c.FalseEvictions * t.Days}
 }
 
 // tuneDrawFront draws a line of steps through what nothing beats: whatever lies above it and to the right is beaten.
@@ -72,7 +68,7 @@ func tuneDrawFront(t *tuning.Tune, p *plot.Plot) plotfmt.Key {
 	line.StepStyle, line.Color, line.Width = plotter.PostStep, lineColour, vg.Points(1.2)
 	points.Color, points.Shape, points.Radius = lineColour, draw.CircleGlyph{}, vg.Points(3)
 	p.Add(line, points)
-	return plotfmt.Key{{Shade: lineColour, Text: "nothing beats it in both"}}
+	return plotfmt.Key{{Shade: lineColour, Text: "Pareto-optimal"}}
 }
 
 func tuneDrawPoints(t *tuning.Tune, p *plot.Plot, name string, chosen func(*tuning.TunePoint) bool, style draw.GlyphStyle) plotfmt.Key {
@@ -89,7 +85,7 @@ func tunePlacesOf(t *tuning.Tune, chosen func(*tuning.TunePoint) bool) plotter.X
 	var places plotter.XYs
 	for i := range t.Curve {
 		if c := &t.Curve[i]; chosen(c) {
-			places = append(places, tunePointPlace(c))
+			places = append(places, tunePointPlace(t, c))
 		}
 	}
 	return places
@@ -117,7 +113,7 @@ func tuneName(t *tuning.Tune, p *plot.Plot, chosen func(*tuning.TunePoint) bool,
 	}
 	for i := range t.Curve {
 		if c := &t.Curve[i]; chosen(c) {
-			names.places = append(names.places, tunePointPlace(c))
+			names.places = append(names.places, tunePointPlace(t, c))
 			names.texts = append(names.texts, textfmt.Shorten(strings.Join(tuneTelling(t, c), ", "), longestSettings))
 		}
 	}
@@ -142,21 +138,10 @@ func tuneTelling(t *tuning.Tune, c *tuning.TunePoint) []string {
 	var values []string
 	for k := range t.Params {
 		if tuneCurveVaries(t, k) {
-			values = append(values, c.Cell.Values[k])
+			values = append(values, plotNames.Replace(setting(t.Params[k].Key, c.Cell.Values[k])))
 		}
 	}
 	return values
-}
-
-// tuneCurveNames lists the settings that differ along the curve.
-func tuneCurveNames(t *tuning.Tune) []string {
-	var names []string
-	for k := range t.Params {
-		if tuneCurveVaries(t, k) {
-			names = append(names, t.Params[k].Key)
-		}
-	}
-	return names
 }
 
 func tuneCurveVaries(t *tuning.Tune, param int) bool {

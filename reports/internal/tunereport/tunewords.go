@@ -1,244 +1,241 @@
 package tunereport
 
 import (
+	"cmp"
 	"fmt"
+	"html/template"
 	"math"
+	"regexp"
+	"slices"
 	"strings"
-	"time"
 
-	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
 )
 
-// What stands above and below the tables of a search, whatever the form.
-const (
-	comparisonTitle = "What that comes to"
-	backTitle       = "One setting as it is now, and the others as above"
-	besideTitle     = "One setting a step beside it"
-	detectionMeans  = "how long a dead member counts at most"
-	evictionsMean   = "how many are evicted a day that are alive"
-	tuneNote        = "±: in there lies the truth with 95 % confidence. Differences are between runs with one seed; ~ it may be nothing, 0 is in the interval. ! does not hold."
-)
-
-func tuneSeeds(t *tuning.Tune) string {
-	return fmt.Sprintf("seeds %d to %d", t.Seed, t.Seed+uint64(t.Replications-1))
+// tuneView is the content of a tune report. The text and HTML renderers only lay it out.
+type tuneView struct {
+	Name     string
+	Verdict  verdict
+	Overload string
+	Config   []tuning.Snippet
+	Results  *textfmt.Table // nil if nothing ran
+	Advice   []labelled
+	Command  []string
+	Details  []titledTable
+	Curve    *titledTable
+	Picture  template.HTML
+	Method   []labelled
 }
 
-// tuneGoal says what is minimised and what has to hold.
-func tuneGoal(t *tuning.Tune) string {
-	goal := "Minimise " + textfmt.Clean(t.Objective.Text)
-	for i := range t.Limits {
-		goal += map[bool]string{true: ", subject to ", false: ", "}[i == 0] + textfmt.Clean(t.Limits[i].Text)
-	}
-	return goal + "."
+// verdict is the first line of a report. Its level is "good", "warn" or "bad".
+type verdict struct{ Level, Word, Text string }
+
+type labelled struct {
+	Label string
+	Texts []string
 }
 
-// tuneEffort says how many settings took part, in how many runs.
-func tuneEffort(t *tuning.Tune) []string {
-	kind := "all combinations"
-	if t.Sampled {
-		kind = "drawn from more"
-	}
-	lines := []string{fmt.Sprintf("%s, %s; %s of %d. All of them with %s each would take %d.", metrics.Plural(t.Settings, "setting"), kind,
-		metrics.Plural(t.Runs, "run"), t.Budget, metrics.Plural(t.Replications, "replication"), t.Exhaustive)}
-	if t.Refused > 0 {
-		lines = append(lines, fmt.Sprintf("Refused besides: %d, such as: %s.", t.Refused, textfmt.Clean(t.RefusedBecause)))
-	}
-	return lines
+type titledTable struct {
+	Title string
+	Table textfmt.Table
 }
 
-// tuneCut says that the search was interrupted.
-func tuneCut(t *tuning.Tune) string {
-	return fmt.Sprintf("after %s: what follows is about these.", metrics.Plural(t.Runs, "run"))
-}
+var flagName = regexp.MustCompile(`^--[a-z-]+$`)
 
-func tuneVerdict(t *tuning.Tune) string {
-	if t.Met {
-		return "The goal is met."
-	}
-	return "Nothing meets the goal" + map[bool]string{true: " so far"}[t.Cut] + "."
-}
-
-// tuneDoubts say how sure the verdict is.
-func tuneDoubts(t *tuning.Tune) []string {
-	var lines []string
-	if t.Best.Runs < t.Replications {
-		lines = append(lines, fmt.Sprintf("The runs ended before it had all its replications: %d of %d.", t.Best.Runs, t.Replications))
-	}
-	if t.AsGood > 0 {
-		text := metrics.Plural(t.AsGood, "other setting") + " may be as good: what they look worse by may be chance."
-		if t.Nearest != nil {
-			text += " The nearest to the defaults of them (below: nearest) is " + textfmt.Clean(tuneNamed(t, t.Nearest)) + "."
+func newTuneView(t *tuning.Tune) *tuneView {
+	v := &tuneView{Name: textfmt.Clean(t.Scenario), Verdict: tuneVerdict(t)}
+	for _, word := range cleaned(t.Command) {
+		if !flagName.MatchString(word) {
+			word = textfmt.ShellWord(word)
 		}
-		lines = append(lines, text)
+		v.Command = append(v.Command, word)
 	}
-	return lines
+	if t.Load >= 1 {
+		v.Overload = fmt.Sprintf("The group needs %.0f%% of its processing capacity, so lag grows without bound. "+
+			"No timeout fixes that. Add consumers or process records faster.", 100*t.Load)
+	}
+	for _, s := range t.Config {
+		v.Config = append(v.Config, tuning.Snippet{Where: textfmt.Clean(s.Where), Lines: cleaned(s.Lines)})
+	}
+	v.Method = labels(labelled{"Goal", []string{t.Question, goal(t)}}, labelled{"Method", method(t)})
+	if t.Best == nil {
+		return v
+	}
+	v.Results = new(resultsTable(t))
+	undecided := slices.DeleteFunc(slices.Clone(t.Undecided), func(text string) bool { return slices.Contains(t.Warnings, text) })
+	for _, text := range t.Untested {
+		undecided = append(undecided, strings.ToUpper(text[:1])+text[1:]+".")
+	}
+	v.Advice = labels(
+		labelled{"Next", []string{nextStep(t)}}, labelled{"Warning", t.Warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
+		labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
+	)
+	for _, d := range []titledTable{
+		{"Effect of reverting each change", stepsTable(t, t.Back)}, {"Sensitivity", stepsTable(t, neighbours(t))},
+		{"Candidates that failed validation", rejectedTable(t)},
+	} {
+		if len(d.Table.Rows) > 0 {
+			v.Details = append(v.Details, d)
+		}
+	}
+	if len(t.Curve) > 1 {
+		v.Curve = &titledTable{tuneCurveTitle(t), curveTable(t)}
+	}
+	return v
 }
 
-func tuneNamed(t *tuning.Tune, c *tuning.TuneCell) string {
-	texts := make([]string, len(c.Values))
-	for i, v := range c.Values {
-		texts[i] = t.Params[i].Key + " = " + v
+// labels cleans the texts and drops the empty ones.
+func labels(all ...labelled) []labelled {
+	var kept []labelled
+	for _, l := range all {
+		if l.Texts = slices.DeleteFunc(cleaned(l.Texts), func(text string) bool { return text == "" }); len(l.Texts) > 0 {
+			kept = append(kept, l)
+		}
 	}
-	return strings.Join(texts, ", ")
+	return kept
 }
 
-func tuneKeys(t *tuning.Tune) []string {
-	keys := make([]string, len(t.Params))
-	for i := range t.Params {
-		keys[i] = t.Params[i].Key
+// outcome also covers a result that a program built without the Outcome field.
+func outcome(t *tuning.Tune) tuning.Outcome {
+	if t.Met {
+		return cmp.Or(t.Outcome, tuning.Recommended)
 	}
-	return keys
+	return cmp.Or(t.Outcome, tuning.Inconclusive)
+}
+
+func tuneVerdict(t *tuning.Tune) verdict {
+	v := verdict{"good", "KEEP THE CURRENT SETTINGS", "no safe change gives a material gain"}
+	switch {
+	case t.Cut || t.Best == nil:
+		return verdict{"bad", "INTERRUPTED", "the search stopped after " + metrics.Plural(t.Runs, "run") + "; the results are partial"}
+	case outcome(t) == tuning.Inconclusive:
+		return verdict{"warn", "INCONCLUSIVE", cmp.Or(t.Reason, "no candidate passed validation")}
+	case outcome(t) == tuning.Infeasible:
+		return verdict{"bad", "INFEASIBLE", "no tested configuration passes all constraints"}
+	case outcome(t) == tuning.Recommended:
+		v.Word, v.Text = "RECOMMENDED", gain(t)
+	}
+	if n := len(t.Warnings); n > 0 {
+		v.Level, v.Word = "warn", v.Word+", "+metrics.Plural(n, "warning")
+	}
+	return v
+}
+
+// gain summarises what a recommendation changes, including what it makes worse.
+func gain(t *tuning.Tune) string {
+	var parts []string
+	if now := t.Present; now != nil {
+		if before, after := now.HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean; before >= 0.1 && after == 0 {
+			parts = append(parts, "no more healthy evictions")
+		} else if before >= 0.1 && after < before/2 {
+			parts = append(parts, "fewer healthy evictions")
+		}
+		if change := 100 * (t.Best.Objective.Value/now.Objective.Value - 1); now.Objective.Value > 0 && math.Abs(change) >= 1 {
+			word := "less"
+			if change > 0 {
+				word = "more"
+			} else if t.Objective.Type == metrics.CountType {
+				word = "fewer"
+			}
+			parts = append(parts, fmt.Sprintf("%.0f%% %s %s", math.Floor(math.Abs(change)), word, metricName(t.Objective.Text)))
+		}
+	}
+	if len(t.Limits) > 0 {
+		parts = append(parts, "all constraints pass")
+	}
+	return cmp.Or(strings.Join(parts, "; "), "the change passed validation")
+}
+
+// metricName returns the plain name of a metric such as "stopped(orders)".
+func metricName(text string) string {
+	name, _, _ := strings.Cut(text, "(")
+	plain := map[string]string{"stopped": "group downtime", "unassigned": "unassigned time", "detection": "detection time", "time_in": "time in state"}
+	return cmp.Or(plain[name], strings.ReplaceAll(textfmt.Clean(name), "_", " "))
+}
+
+func nextStep(t *tuning.Tune) string {
+	switch {
+	case t.Met || t.Cut:
+		return ""
+	case outcome(t) == tuning.Infeasible:
+		return "Relax the failing constraint, or search other values with --param."
+	}
+	return fmt.Sprintf("Do not change anything yet. Run again with --budget %d.", max(2000, 4*t.Budget))
+}
+
+func margin(t *tuning.Tune) []string {
+	m := t.Margin
+	if m == nil {
+		return nil
+	}
+	upTo := func(what string, x tuning.Tolerance) string {
+		if what += " up to " + textfmt.Duration(x.Limit); x.Scenario > 0 {
+			what += " (scenario: " + textfmt.Duration(x.Scenario) + ")"
+		}
+		return what
+	}
+	restarts := "Every restart rebalances."
+	if m.Restart.Limit > 0 {
+		restarts = upTo("Restarts", m.Restart) + " do not rebalance."
+	}
+	texts := []string{"Tolerates " + upTo("pauses", m.Pause) + " and " + upTo("batches", m.Batch) + ". " + restarts}
+	if m.Stressed.Runs > 0 {
+		down, evicted := amount(metrics.PartitionSeconds, m.Stressed.Downtime.Mean), amount(metrics.CountType, m.Stressed.HealthyEvictions.Mean)
+		text := "With faults 1.5 times as long: downtime " + down + " partition-min, healthy evictions " + evicted
+		if now := m.StressedPresent; now != nil {
+			text += " (current: " + amount(metrics.PartitionSeconds, now.Downtime.Mean) + " and " + amount(metrics.CountType, now.HealthyEvictions.Mean) + ")"
+		}
+		texts = append(texts, text+".")
+	}
+	var edges []string
+	for _, e := range m.Edges {
+		edges = append(edges, e.Key+map[bool]string{true: " (highest)", false: " (lowest)"}[e.Highest])
+	}
+	if len(edges) > 0 {
+		texts = append(texts, "At the edge of the searched range: "+strings.Join(edges, ", ")+".")
+	} else if len(t.Changes) > 0 {
+		texts = append(texts, "No new value is at the edge of the searched range.")
+	}
+	return texts
+}
+
+func goal(t *tuning.Tune) string {
+	text, joint := "Minimise "+t.Objective.Text, ", subject to "
+	for i := range t.Limits {
+		text, joint = text+joint+t.Limits[i].Text, " and "
+	}
+	return text + "."
+}
+
+func method(t *tuning.Tune) []string {
+	searched := "Searched "
+	if t.Sampled {
+		searched = "Searched a sample of "
+	}
+	text := fmt.Sprintf("%s%s of %s on seeds %d to %d.", searched, metrics.Plural(t.Settings, "configuration"), t.Scenario, t.Seed, t.Seed+uint64(t.Replications-1))
+	if t.ValidationRuns > 0 {
+		text += fmt.Sprintf(" Validated on %d fresh seeds from %d.", t.ValidationRuns, t.ValidationSeed)
+	}
+	text += fmt.Sprintf(" %s with %s jitter, Kafka %s. Ranges are 95%% confidence intervals; ~ is not statistically significant.",
+		metrics.Plural(t.Runs, "run"), textfmt.Duration(t.Jitter), t.Kafka)
+	if t.Refused == 0 {
+		return []string{text}
+	}
+	return []string{text, fmt.Sprintf("Skipped %s: %s.", metrics.Plural(t.Refused, "invalid configuration"), t.RefusedBecause)}
 }
 
 func tuneBestTitle(t *tuning.Tune) string {
-	return map[bool]string{true: "Recommended", false: "Nearest miss"}[t.Met]
-}
-
-// comparedRow is what several settings come to in one respect.
-type comparedRow struct {
-	label string
-	texts []string
-}
-
-// tuneComparison compares the best settings with others, a column each.
-func tuneComparison(t *tuning.Tune) (heads []string, rows []comparedRow) {
-	heads = []string{"recommended"}
-	if !t.Met {
-		heads[0] = "this"
-	}
-	cells := []*tuning.TuneCell{t.Best}
-	for _, other := range []struct {
-		head string
-		cell *tuning.TuneCell
-	}{{"now", t.Present}, {"defaults", t.Defaults}, {"nearest", t.Nearest}} {
-		if other.cell != nil {
-			heads, cells = append(heads, other.head), append(cells, other.cell)
-		}
-	}
-	add := func(label string, text func(*tuning.TuneCell) string) {
-		row := comparedRow{label: label}
-		for _, c := range cells {
-			row.texts = append(row.texts, text(c))
-		}
-		rows = append(rows, row)
-	}
-	add(textfmt.Clean(t.Objective.Text)+tuneADay(t), func(c *tuning.TuneCell) string { return tuneObjective(t, c) })
-	add("  ±", func(c *tuning.TuneCell) string { return tuneHalf(t, c) })
-	for i := range t.Limits {
-		add(textfmt.Clean(t.Limits[i].Text), func(c *tuning.TuneCell) string { return tuneLimit(t, c, i) })
-	}
-	add("runs", func(c *tuning.TuneCell) string { return fmt.Sprint(c.Runs) })
-	return heads, rows
-}
-
-func tuneADay(t *tuning.Tune) string {
-	if t.Objective.Adds {
-		return " a day"
-	}
-	return ""
-}
-
-// tuneScaled puts a number of one run to a day, where that makes sense.
-func tuneScaled(t *tuning.Tune, x float64) float64 {
-	if t.Objective.Adds {
-		return x / t.Days
-	}
-	return x
-}
-
-func tuneObjective(t *tuning.Tune, c *tuning.TuneCell) string {
-	if c.Objective.Runs < c.Runs {
-		return "no value"
-	}
-	return amount(t.Objective.Type, tuneScaled(t, c.Objective.Value))
-}
-
-// tuneHalf is how far the interval of the objective goes to each side.
-func tuneHalf(t *tuning.Tune, c *tuning.TuneCell) string {
-	if c.Objective.Interval == nil {
-		return "unknown"
-	}
-	return amount(t.Objective.Type, tuneScaled(t, c.Objective.Interval.High-c.Objective.Value))
-}
-
-func tuneLimit(t *tuning.Tune, c *tuning.TuneCell, i int) string {
-	l := &c.Limits[i]
-	text := "no value"
-	if l.Value != nil {
-		text = amount(t.Limits[i].Type, *l.Value)
-	}
-	if !l.Holds {
-		text += " !"
-	}
-	return text
-}
-
-// amount writes a number of a type in ten columns.
-func amount(kind metrics.Type, x float64) string {
-	switch kind {
-	case metrics.DurationType, metrics.PartitionSeconds:
-		d := time.Duration(math.Round(math.Abs(x) * float64(time.Millisecond)))
-		grain := 10 * time.Millisecond
-		if d >= time.Minute {
-			grain = time.Second
-		}
-		return map[bool]string{true: "-"}[x < 0] + phrase.Brief(metrics.Value{Type: kind, Duration: d.Round(grain)})
-	case metrics.ShareType:
-		return metrics.Number(math.Round(1000*x)/10) + " %"
-	case metrics.StateType:
-		return "" // whether it holds says all
-	}
-	return metrics.Number(x)
-}
-
-func stepWords(t *tuning.Tune, s *tuning.TuneStep) string {
 	switch {
-	case s.Why != "":
-		return "refused, " + textfmt.Clean(s.Why)
-	case s.Cell == nil:
-		return "not run"
+	case outcome(t) == tuning.Recommended:
+		return "Recommended"
+	case t.Present == nil:
+		return "Current"
 	}
-	text := tuneDifference(t, s.Cell.Objective.Difference)
-	for i := range t.Limits {
-		if !s.Cell.Limits[i].Holds {
-			text += "; " + textfmt.Clean(t.Limits[i].Text) + " does not hold: " + strings.TrimSuffix(tuneLimit(t, s.Cell, i), " !")
-		}
-	}
-	return text
-}
-
-// tuneDifference says how much more or less of the objective there is.
-func tuneDifference(t *tuning.Tune, d *tuning.Difference) string {
-	name := " " + textfmt.Clean(t.Objective.Text) + tuneADay(t)
-	if d == nil {
-		return "no value"
-	}
-	if d.Value == 0 {
-		return "as much" + name
-	}
-	word := " more"
-	if d.Value < 0 {
-		word = " less"
-	}
-	text := amount(t.Objective.Type, tuneScaled(t, math.Abs(d.Value)))
-	if d.Interval != nil {
-		text += " ± " + amount(t.Objective.Type, tuneScaled(t, d.Interval.High-d.Value))
-		if d.Interval.Low <= 0 && d.Interval.High >= 0 {
-			text = "~ " + text
-		}
-	}
-	return text + word + name
+	return "Closest"
 }
 
 func tuneCurveTitle(t *tuning.Tune) string {
-	return "Trade-off over " + metrics.Plural(t.Curve[0].Cell.Runs, "run")
-}
-
-func tunePointDetection(p *tuning.TunePoint) string { return amount(metrics.DurationType, p.Detection) }
-
-func tunePointFalseEvictions(p *tuning.TunePoint) string {
-	return metrics.Number(math.Round(100*p.FalseEvictions) / 100)
+	return "Failure detection and false evictions over " + metrics.Plural(t.Curve[0].Cell.Runs, "run")
 }

@@ -1,0 +1,64 @@
+package tunereport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/tuning"
+)
+
+// sweepVerdict says which metrics the parameters change. A sweep has no goal, so it names extremes and recommends nothing.
+func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
+	var changed []string
+	compared := true
+	for m, metric := range s.Metrics {
+		cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c tuning.SweepCell) bool { return c.Metrics[m].Runs == 0 })
+		low, high, differs := 0, 0, false
+		for i := range cells {
+			e := &cells[i].Metrics[m]
+			if e.Value < cells[low].Metrics[m].Value {
+				low = i
+			}
+			if e.Value > cells[high].Metrics[m].Value {
+				high = i
+			}
+			if d := e.Difference; d != nil && d.Value != 0 {
+				differs = differs || d.Interval == nil || d.Interval.Low > 0 || d.Interval.High < 0
+				compared = compared && d.Interval != nil
+			}
+		}
+		at := func(i int) string {
+			return amount(metric.Type, cells[i].Metrics[m].Value) + " at " + sweepCellLabel(s, &cells[i])
+		}
+		if differs {
+			changed = append(changed, metric.Text)
+			findings = append(findings, withUnit(metric.Text, metric.Type)+": lowest "+at(low)+"; highest "+at(high)+".")
+		}
+	}
+	switch {
+	case s.Cut():
+		v = verdict{"bad", "INTERRUPTED", sweepCut(s)}
+	case len(s.Cells) == 1:
+		v = verdict{"warn", "ONE CONFIGURATION", "there is nothing to compare it with"}
+	case len(changed) == 0:
+		v = verdict{"warn", "NO CLEAR EFFECT", "no metric differs significantly from the baseline"}
+	default:
+		v = verdict{"good", "EFFECT FOUND", fmt.Sprintf("the configurations differ in %d of %s", len(changed), metrics.Plural(len(s.Metrics), "metric"))}
+		if !compared {
+			v.Level, v.Text = "warn", v.Text+"; differences without an interval may be random"
+		}
+	}
+	return v, cleaned(append(findings, s.Warnings()...))
+}
+
+// sweepCellLabel names a configuration by its settings.
+func sweepCellLabel(s *tuning.SweepResult, c *tuning.SweepCell) string {
+	var settings []string
+	for i, value := range c.Values {
+		settings = append(settings, setting(s.Params[i], textfmt.Shorten(value, 40)))
+	}
+	return strings.Join(settings, " ")
+}

@@ -1,0 +1,179 @@
+package tuning
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"simulate/internal/remedy"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// Outcome is the conclusion of a search.
+type Outcome string
+
+// The outcomes.
+const (
+	Recommended  Outcome = "recommended"  // a change passed validation
+	KeepCurrent  Outcome = "keep-current" // the current settings passed validation, and no change is worth making
+	Inconclusive Outcome = "inconclusive" // the runs support neither of these
+	Infeasible   Outcome = "infeasible"   // every configuration fails a constraint
+)
+
+// Margin says how much worse faults may get under the chosen settings.
+type Margin struct {
+	Pause, Batch, Restart Tolerance
+
+	Stressed, StressedPresent *TuneCell // the chosen and the current settings with faults 1.5 times as long
+	Edges                     []Edge
+}
+
+// Tolerance compares the longest fault that a member survives with the longest one in the scenario.
+type Tolerance struct {
+	Limit    time.Duration // 0 for the restart of a dynamic member, which always rebalances
+	Scenario time.Duration // the 99th percentile of random lengths; 0 if the scenario has no such fault
+}
+
+// Edge is a recommended value at one end of its searched range.
+type Edge struct {
+	Key     string `json:"key"`
+	Highest bool   `json:"highest"`
+}
+
+// Snippet is configuration to paste.
+type Snippet struct {
+	Where string   `json:"where"`
+	Lines []string `json:"lines"`
+}
+
+// describeAdvice adds what an operator needs to apply the result, and every reason to doubt it.
+func (s *Search) describeAdvice(best *candidate) {
+	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
+	for _, f := range remedy.Fleets(then, s.group()) {
+		r.Load = max(r.Load, remedy.Load(then, f))
+	}
+	s.describeUndecided(best)
+	if others := slices.DeleteFunc(now.Groups(), func(g string) bool { return g == s.group() }); s.automatic && len(others) > 0 {
+		r.Untested = append(r.Untested, fmt.Sprintf("only group %s was tuned; for another, add --minimise 'downtime(%s)'", s.group(), others[0]))
+	}
+	if !r.Met {
+		return
+	}
+	r.Changes, r.Margin = s.settings(best), s.margin(best)
+	s.describeConfig(now, then)
+	limited := slices.ContainsFunc(s.Goal.SubjectTo, func(e scenario.Expectation) bool { return strings.HasSuffix(e.Query.Name, "evictions") })
+	switch evictions := r.Best.HealthyEvictions.Mean; {
+	case !limited && increased(best.fresh(), s.present.fresh(), s.column(healthyEvictions)):
+		r.Warnings = append(r.Warnings, "These settings evict more healthy members than the current ones.")
+	case evictions >= 0.5 && s.guard.session:
+		r.Warnings = append(r.Warnings, fmt.Sprintf("Healthy members are still evicted (%.1f per run). To rule that out, add "+
+			"--subject-to 'max(healthy_evictions(%s)) == 0'.", evictions, s.group()))
+	}
+	if !s.race.holds(best.stressed()) || increased(best.stressed(), s.present.stressed(), s.column(healthyEvictions)) && s.guard.session {
+		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
+	}
+	for _, f := range remedy.Lint(then) {
+		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
+	}
+}
+
+// describeUndecided names the searched timeouts for which the scenario has only one side of the trade-off.
+func (s *Search) describeUndecided(best *candidate) {
+	r, now := &s.report, s.Study.Base.Scenario
+	for i, p := range s.Study.Params {
+		var all remedy.Timer
+		for _, f := range remedy.Fleets(now, s.group()) {
+			x := remedy.Expose(now, f, remedy.Usual)
+			for _, t := range []remedy.Timer{x.Session, x.Poll} {
+				if slices.Contains(p.Paths, remedy.Path(f, t.Key)) {
+					all.Key, all.Transient, all.Failure = t.Key, all.Transient || t.Transient, all.Failure || t.Failure
+				}
+			}
+		}
+		if text := all.Undecided(); all.Key != "" && text != "" {
+			r.Undecided = appendNew(r.Undecided, text)
+			if r.Met && best.settings[i] != s.present.settings[i] {
+				r.Warnings = appendNew(r.Warnings, text)
+			}
+		}
+	}
+}
+
+func (s *Search) describeConfig(now, then *scenario.Scenario) {
+	r := &s.report
+	rest := []scenario.Change(r.Changes)
+	for i := range then.Fleets {
+		f := &then.Fleets[i]
+		var snippet Snippet
+		snippet.Where, snippet.Lines, rest = remedy.Snippet(f, rest)
+		if len(then.Fleets) > 1 {
+			snippet.Where += " of " + f.Name
+		}
+		if len(snippet.Lines) > 0 {
+			r.Config = append(r.Config, snippet)
+		} else if f.Static == now.Fleets[i].Static {
+			continue
+		}
+		for _, step := range remedy.Rollout(&now.Fleets[i], f) {
+			r.Rollout = appendNew(r.Rollout, step)
+		}
+		if f.Plan.Config.HeartbeatInterval < now.Fleets[i].Plan.Config.HeartbeatInterval {
+			r.Untested = appendNew(r.Untested, "the broker load of more frequent heartbeats is not simulated")
+		}
+	}
+	if len(rest) > 0 {
+		other := Snippet{Where: "scenario keys"}
+		for _, c := range rest {
+			other.Lines = append(other.Lines, c.Key+"="+c.Value)
+		}
+		r.Config = append(r.Config, other)
+	}
+}
+
+// margin reports the least tolerant fleet of the group.
+func (s *Search) margin(best *candidate) *Margin {
+	m := &Margin{Stressed: s.cell(best.stressed(), best.stressed()), StressedPresent: s.other(s.present.stressed(), best.stressed())}
+	then := best.cell.Loaded.Scenario
+	for i, f := range remedy.Fleets(then, s.group()) {
+		add := func(t *Tolerance, limit, longest time.Duration) {
+			if i == 0 || limit < t.Limit {
+				t.Limit = limit
+			}
+			t.Scenario = max(t.Scenario, longest)
+		}
+		x := remedy.Expose(then, f, remedy.Usual)
+		pause, batch, restart := x.Tolerated(f)
+		add(&m.Pause, pause, x.Pause)
+		add(&m.Batch, batch, x.Batch)
+		add(&m.Restart, restart, x.Restart)
+	}
+	for i, p := range s.Study.Params {
+		value := best.cell.Point[i]
+		if _, ordered := magnitude(value); !ordered || best.settings[i] == s.present.settings[i] {
+			continue
+		}
+		if highest := value == slices.MaxFunc(p.Values, compareValues); highest || value == slices.MinFunc(p.Values, compareValues) {
+			m.Edges = append(m.Edges, Edge{p.Key, highest})
+		}
+	}
+	return m
+}
+
+// magnitude reads a number, or a duration as milliseconds.
+func magnitude(value string) (float64, bool) {
+	if d, err := scenario.ParseDuration(strings.Trim(value, `"`)); err == nil {
+		return number(metrics.Value{Type: metrics.DurationType, Duration: d}), true
+	}
+	x, err := strconv.ParseFloat(value, 64)
+	return x, err == nil
+}
+
+func compareValues(a, b string) int {
+	x, _ := magnitude(a)
+	y, _ := magnitude(b)
+	return cmp.Compare(x, y)
+}

@@ -1,0 +1,107 @@
+package tuning
+
+import (
+	"slices"
+	"time"
+
+	"simulate/internal/remedy"
+	"simulate/lint"
+	"simulate/sim/scenario"
+)
+
+// guard says which timeouts the search protects beyond the goal. An objective alone rewards evicting healthy members, and a
+// sample of runs can miss a rare pause. A constraint that puts its own limit on evictions replaces the guard.
+type guard struct {
+	session, poll bool
+	percentile    float64 // of random fault lengths
+	factor        float64 // by which faults may grow
+}
+
+func (s *Search) newGuard() guard {
+	g := guard{session: true, poll: true, percentile: remedy.Usual, factor: 1}
+	if s.strict {
+		g.factor = remedy.Margin
+	}
+	for i, e := range s.Goal.SubjectTo {
+		l, name := &s.race.limits[i], e.Query.Name
+		polls := name == "healthy_evictions" || name == "leaves"
+		switch {
+		case (polls || name == "false_evictions" || name == "evictions") && l.forbids():
+			g.percentile = remedy.Extreme
+		case polls:
+			g.session, g.poll = false, false
+		case name == "false_evictions" || name != "detection" && !s.automatic:
+			g.session = false
+		}
+	}
+	return g
+}
+
+// assess compares what a candidate's timeouts tolerate with the scenario's faults.
+func (s *Search) assess(c *candidate) {
+	now, then := s.Study.Base.Scenario, c.cell.Loaded.Scenario
+	weigh := func(before, after remedy.Timer, restart time.Duration) {
+		required := max(before.RequiredFor(after, s.guard.factor), time.Duration(s.guard.factor*float64(restart)))
+		if s.guard.percentile == remedy.Extreme {
+			required = max(required, after.Longest())
+		}
+		if s.strict && !before.Transient && after.Value < before.Value {
+			required = max(required, before.Value)
+		}
+		if after.Tolerates < required {
+			c.shortfall += 1 - float64(after.Tolerates)/float64(required)
+			c.risky = c.risky || after.Value != before.Value || after.Tolerates < before.Tolerates || restart > 0
+		}
+	}
+	for i := range now.Fleets {
+		before := remedy.Expose(now, &now.Fleets[i], s.guard.percentile)
+		after := remedy.Expose(then, &then.Fleets[i], s.guard.percentile)
+		var restart time.Duration
+		if then.Fleets[i].Static && !now.Fleets[i].Static {
+			restart = after.Restart
+			if obstacle := remedy.StaticObstacle(then, &then.Fleets[i]); obstacle != "" {
+				c.obstacle = obstacle
+			}
+		}
+		if s.guard.session {
+			weigh(before.Session, after.Session, restart)
+		}
+		if s.guard.poll {
+			weigh(before.Poll, after.Poll, 0)
+		}
+	}
+}
+
+// lintObjects reports whether a candidate adds a lint error. In a search over default parameters, new warnings also rule
+// it out, except the one about request.timeout.ms, which a second setting resolves and the report shows.
+func (s *Search) lintObjects(c *candidate) bool {
+	added := remedy.Introduced(remedy.Lint(s.Study.Base.Scenario), remedy.Lint(c.cell.Loaded.Scenario))
+	return slices.ContainsFunc(added, func(f lint.Finding) bool {
+		return f.Rule.Severity == lint.Error || s.automatic && len(s.race.limits) == 0 && f.Rule.ID != remedy.RequestTimeoutRule
+	})
+}
+
+// evictsMore reports whether c removes materially more healthy members than base, by the timeouts that the guard covers.
+func (s *Search) evictsMore(c, base *candidate) bool {
+	switch {
+	case s.guard.session:
+		return increased(c, base, s.column(healthyEvictions))
+	case s.guard.poll:
+		return increased(c, base, s.column(pollTimeouts))
+	}
+	return false
+}
+
+// increased reports whether a count is higher by more than 10%, and by more than one event in 20 runs. A single event
+// does not count.
+func increased(c, base *candidate, column int) bool {
+	n := min(len(c.runs), len(base.runs))
+	after, before := average(c.sample(column)[:n]), average(base.sample(column)[:n])
+	return after-before > max(0.05, before/10, 1.5/float64(n))
+}
+
+// forbids reports whether the limit allows no event at all.
+func (l *limit) forbids() bool {
+	each := l.over.Kind == scenario.InEach || l.over.Kind == scenario.OfMax
+	return each && l.missBy(1) > 0 && l.missBy(0) == 0 || l.over.Kind == scenario.OfMean && l.bound == 0
+}

@@ -1,0 +1,155 @@
+package tuning
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/internal/remedy"
+	"simulate/internal/runner"
+	"simulate/sim/assignors"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// applyDefaults fills in what the caller left open: jitter, the objective and the parameters. It returns the size of one
+// run in events.
+func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
+	base, load := s.Study.Base.Scenario, s.Study.Load
+	s.report.Jitter = base.JitterOrDefault()
+	s.Study.Load = func(changes ...scenario.Override) (runner.Loaded, error) {
+		l, err := load(changes...)
+		if err == nil && l.Scenario.Jitter == nil {
+			l.Scenario.Jitter = new(base.JitterOrDefault())
+		}
+		return l, err
+	}
+	pilot, events, err := runner.Summarize(ctx, s.Study.Base, 0)
+	if err != nil && !errors.Is(err, ctx.Err()) { // an interrupted search still reports its goal
+		return 0, &BrokenError{"the current settings", err}
+	}
+	goal := scenario.Tune{}
+	if s.Goal != nil {
+		goal = *s.Goal
+	}
+	s.Goal, s.automatic = &goal, len(s.Study.Params) == 0
+	s.strict = s.automatic || goal.Minimise == nil && len(goal.SubjectTo) == 0
+	if goal.Minimise == nil {
+		q := metrics.Query{Name: "downtime", Subject: worstGroup(base, &pilot)}
+		goal.Minimise = &scenario.Metric{Text: q.String(), Query: q, Type: metrics.PartitionSeconds}
+	}
+	if s.automatic {
+		s.Study.Params = s.defaultParams()
+		if len(s.Study.Params) == 0 {
+			return 0, fmt.Errorf("%s: group %s has no fleet to tune; name a fleet's group in --minimise", s.Study.Base.Name, s.group())
+		}
+		s.Points, err = Grid(s.Study.Params)
+		return events, err
+	}
+	return events, nil
+}
+
+// worstGroup returns the group with the most downtime.
+func worstGroup(s *scenario.Scenario, run *metrics.Summary) string {
+	worst := run.Group(s.Fleets[0].Plan.Group)
+	for i := range s.Fleets {
+		if g := run.Group(s.Fleets[i].Plan.Group); g.Downtime > worst.Downtime {
+			worst = g
+		}
+	}
+	return worst.Name
+}
+
+// defaultParams lists round values of the settings that the group's clients and deployment allow.
+func (s *Search) defaultParams() []Param {
+	base := s.Study.Base.Scenario
+	fleets := remedy.Fleets(base, s.group())
+	if len(fleets) == 0 {
+		return nil
+	}
+	session, heartbeat := Param{Key: remedy.SessionKey}, Param{Key: remedy.HeartbeatKey}
+	poll := Param{Key: remedy.Profile(fleets[0]).RebalanceTimeoutKey()}
+	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
+	var sessions, polls []time.Duration
+	cooperative, eager := true, false
+	for _, f := range fleets {
+		x, beat := remedy.Expose(base, f, remedy.Usual), f.Plan.Config.HeartbeatInterval
+		session.Paths = append(session.Paths, remedy.Path(f, session.Key))
+		heartbeat.Paths = append(heartbeat.Paths, remedy.Path(f, heartbeat.Key))
+		poll.Paths = append(poll.Paths, remedy.Path(f, x.Poll.Key))
+		assignor.Paths = append(assignor.Paths, remedy.Path(f, assignor.Key))
+		sessions = append(sessions, s.timeouts(x.Session, beat, 0)...)
+		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
+		cooperative = cooperative && remedy.CanCooperate(f)
+		eager = eager || !assignors.Cooperative(f.Plan.Config.Assignors)
+		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
+			s.report.Untested = appendNew(s.report.Untested, obstacle)
+			continue
+		}
+		static.Paths = append(static.Paths, "fleet."+f.Name+".static")
+		if x.Session.Failure && x.Restart > 0 {
+			sessions = append(sessions, remedy.RoundUp(remedy.WithMargin(x.Restart)+beat))
+		}
+	}
+	params := []Param{
+		withCurrent(base, session, durations(sessions)...), withCurrent(base, heartbeat, "1s", "3s"),
+		withCurrent(base, poll, durations(polls)...),
+	}
+	switch {
+	case eager && cooperative:
+		params = append(params, withCurrent(base, assignor, remedy.Cooperative))
+	case eager:
+		s.report.Untested = append(s.report.Untested, "a client of this group does not support cooperative-sticky")
+	}
+	if len(static.Paths) > 0 {
+		params = append(params, withCurrent(base, static, "false", "true"))
+	}
+	return params
+}
+
+// timeouts lists the round values to try for a timer. A timer that the scenario cannot decide is only raised, and only if
+// it expires today.
+func (s *Search) timeouts(t remedy.Timer, heartbeat, lowest time.Duration) []time.Duration {
+	required := t.Required(remedy.Margin)
+	highest := remedy.RoundUp(max(t.Value, required+heartbeat) + 1)
+	switch {
+	case len(s.Goal.SubjectTo) > 0: // a constraint can force either direction
+		highest = max(highest, remedy.RoundUp(remedy.WithMargin(t.Longest())+heartbeat))
+	case t.Undecided() == "":
+	case required > t.Tolerates:
+		return []time.Duration{remedy.RoundUp(required + heartbeat)}
+	default:
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(remedy.RoundTimeouts), func(d time.Duration) bool { return d < lowest || d > highest })
+}
+
+func durations(all []time.Duration) []string {
+	var texts []string
+	for _, d := range all {
+		texts = appendNew(texts, strings.Trim(scenario.Span(d), `"`))
+	}
+	return texts
+}
+
+// withCurrent gives a parameter its values and the scenario's own, in ascending order. Where fleets differ, "" stands for
+// their current values.
+func withCurrent(base *scenario.Scenario, p Param, values ...string) Param {
+	current := slices.Compact(base.Settings(p.Paths))
+	if len(current) > 1 {
+		current = []string{""}
+	}
+	p.Values, p.place = appendNew(values, current[0]), "--param"
+	slices.SortStableFunc(p.Values, compareValues)
+	return p
+}
+
+func appendNew(list []string, text string) []string {
+	if text != "" && slices.Contains(list, text) {
+		return list
+	}
+	return append(list, text)
+}
