@@ -81,7 +81,7 @@ var arrows = map[string][]string{
 	"advice": {"internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
 
 	"clientconfig": {"sim/scenario"},
-	"starter":      {"clientconfig", "internal/runner", "sim/..."},
+	"starter":      {"clientconfig", "internal/runner", "sim", "sim/..."},
 
 	"reproduce": {"clientconfig", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 

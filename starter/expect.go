@@ -4,59 +4,69 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"simulate/internal/runner"
+	"simulate/sim"
+	"simulate/sim/clock"
+	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
-// expected is something that a scenario may expect: what the run measures is the limit.
+// expected is something that a scenario may expect: what its runs measure gives the limit.
 type expected struct {
-	metric  string // with GROUP
-	op      string
-	zero    string // the least value of its type, or any where there is none
-	from    string
-	comment string
+	metric, arg string
+	final       bool // a state at the end, which has to be equal
+	afterStart  bool
+	comment     string
 }
 
 // happens is when the first event is; what went before is the start.
-const happens = "5m"
+const happens = 5 * time.Minute
 
 var pinned = []expected{
-	{"rebalances(GROUP)", "<=", "0", happens, "after the start"},
-	{"evictions(GROUP)", "<=", "0", "", "members that the coordinator gave up"},
-	{"longest(GROUP, PreparingRebalance)", "<=", "0s", "", "the longest wait for members to rejoin"},
-	{"unassigned(GROUP)", "<=", "0s", happens, "partition x time without a consumer"},
-	{"stuck(GROUP)", "<=", "0", "", "waits of more than 30 s"},
-	{"members(GROUP)", "==", "0", "", "at the end"},
-	{"state(GROUP)", "==", "Stable", "", "at the end"},
+	{metric: "rebalances", afterStart: true, comment: "after startup"},
+	{metric: "healthy_evictions", comment: "live members removed by a timeout"},
+	{metric: "longest", arg: "PreparingRebalance", comment: "longest join wait"},
+	{metric: "downtime", afterStart: true, comment: "summed over partitions"},
+	{metric: "stuck", comment: "rebalances longer than 30s"},
+	{metric: "members", final: true, comment: "at the end"},
+	{metric: "state", final: true, comment: "at the end"},
 }
+
+// Bounds on the runs behind the limits. Large fleets get fewer.
+const (
+	fewestRuns  = 5
+	mostRuns    = 40
+	eventBudget = 3_000_000
+)
 
 // ErrBroken is the error when an invariant of the simulator broke in the run.
 var ErrBroken = errors.New("the run broke")
 
-// expectations runs what is written so far and adds what it measured.
+// expectations runs what is written so far and adds limits that other seeds meet too.
 func (d *draft) expectations(ctx context.Context) error {
-	measured, err := d.measure(ctx)
+	measured, runs, err := d.measure(ctx)
 	if err != nil {
 		return err
 	}
 	d.text.WriteByte('\n')
-	d.comment("", `What this run measures. "simulate check" fails when a change of the settings makes it worse; write what you `+
-		"demand, and leave out what does not matter to you.")
+	d.comment("", fmt.Sprintf(`These limits are the worst results of %d seeds, plus headroom. "simulate check" fails if a change `+
+		"exceeds them. Replace them with your own requirements.", runs))
 	for i, e := range pinned {
-		got := measured[i]
-		if got.Problem != "" {
+		if len(measured[i]) < runs {
 			continue
 		}
-		op, limit := e.op, rounded(got.Got)
-		if limit == e.zero {
-			op = "==" // nothing is less
+		limit := e.limit(measured[i])
+		if limit == "" {
+			continue
 		}
-		all := []row{{"that", scenario.Literal(d.that(e) + " " + op + " " + limit), e.comment}}
-		if e.from != "" {
-			all = append(all, row{"from", scenario.Literal(e.from), ""})
+		all := []row{{"that", scenario.Literal(d.query(e).String() + " " + limit), e.comment}}
+		if e.afterStart {
+			all = append(all, row{"from", scenario.Span(happens), ""})
 		}
 		d.text.WriteString("[[expect]]\n")
 		d.rows("", all...)
@@ -64,40 +74,53 @@ func (d *draft) expectations(ctx context.Context) error {
 	return nil
 }
 
-func (d *draft) that(e expected) string { return strings.ReplaceAll(e.metric, "GROUP", d.named()) }
-
-// measure runs the scenario with expectations of which only the measured values count.
-func (d *draft) measure(ctx context.Context) ([]runner.Expectation, error) {
-	var text strings.Builder
-	text.WriteString(d.text.String())
-	for _, e := range pinned {
-		fmt.Fprintf(&text, "[[expect]]\nthat = %s\n", scenario.Literal(d.that(e)+" "+e.op+" "+e.zero))
-		if e.from != "" {
-			fmt.Fprintf(&text, "from = %q\n", e.from)
-		}
-	}
-	loaded, err := runner.Source{Name: "simulate init", Text: []byte(text.String())}.Load()
-	if err != nil {
-		return nil, err
-	}
-	report, err := runner.Run(ctx, loaded)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrBroken, err)
-	}
-	if report.Outcome != runner.Finished {
-		return nil, fmt.Errorf("a run with these settings does not come to its end; it got as far as %s", report.At.SinceStart())
-	}
-	return report.Expectations, nil
+func (d *draft) query(e expected) metrics.Query {
+	return metrics.Query{Name: e.metric, Subject: d.named(), Arg: e.arg}
 }
 
-// rounded rounds a duration up to what people write; other values stay.
-func rounded(got string) string {
-	d, err := scenario.ParseDuration(got)
+// limit returns the comparison for the measured values, or "" if a final state depends on the seed.
+func (e expected) limit(values []metrics.Value) string {
+	low, high := slices.MinFunc(values, metrics.Compare), slices.MaxFunc(values, metrics.Compare)
+	switch {
+	case e.final && low != high:
+		return ""
+	case e.final || high.Count == 0 && high.Duration == 0:
+		return "== " + high.String()
+	case high.Type == metrics.CountType:
+		return "<= " + strconv.FormatInt(high.Count+max((high.Count-low.Count+1)/2, (high.Count+2)/4), 10)
+	}
+	limit := high.Duration + max((high.Duration-low.Duration)/2, high.Duration/4)
+	return "<= " + strings.Trim(scenario.Span(limit.Truncate(5*time.Second)+5*time.Second), `"`)
+}
+
+// measure returns the values of each pinned metric over several seeds, and the number of seeds.
+func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int, err error) {
+	loaded, err := runner.Source{Name: "simulate init", Text: []byte(d.text.String())}.Load()
 	if err != nil {
-		return got
+		return nil, 0, err
 	}
-	if up := d.Truncate(time.Second); up < d {
-		d = up + time.Second
+	values = make([][]metrics.Value, len(pinned))
+	for events := int64(0); runs < fewestRuns || runs < mostRuns && events < eventBudget; runs++ {
+		s := loaded.Replication(runs).Scenario
+		fold := metrics.NewFold(s.MetricsOptions())
+		result, err := sim.Run(ctx, s, fold)
+		if err != nil {
+			return nil, 0, fmt.Errorf("%w: %w", ErrBroken, err)
+		}
+		if result.Outcome != sim.Finished {
+			return nil, 0, fmt.Errorf("a run with these settings does not finish; it stopped at %s", result.At.SinceStart())
+		}
+		events += result.Events + result.Heartbeats
+		whole, late := fold.Summary(result.At), fold.Window(clock.At(happens), result.At)
+		for i, e := range pinned {
+			summary := &whole
+			if e.afterStart {
+				summary = &late
+			}
+			if v, err := summary.Value(d.query(e)); err == nil {
+				values[i] = append(values[i], v)
+			}
+		}
 	}
-	return strings.Trim(scenario.Span(d), `"`)
+	return values, runs, nil
 }

@@ -9,11 +9,13 @@ import (
 	"pgregory.net/rapid"
 
 	"simulate/clientconfig"
+	"simulate/internal/testenv"
 )
 
 // TestAnyConfiguration holds that whatever is read of a random consumer.properties makes a scenario that loads, whose
 // settings to try load too, and whose expectations hold.
 func TestAnyConfiguration(t *testing.T) {
+	testenv.Long(t)
 	rapid.Check(t, func(t *rapid.T) {
 		text := properties(t)
 		config, err := clientconfig.Read("consumer.properties", []byte(text), clientconfig.Properties, "")

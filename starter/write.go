@@ -75,6 +75,7 @@ func (d *draft) header() {
 		row{key: "name", value: scenario.Literal(d.fleet)},
 		row{key: "description", value: scenario.Literal(d.named() + ": " + d.shape.about)},
 		row{key: "duration", value: scenario.Span(d.duration)},
+		row{"jitter", scenario.Span(max(6*time.Second, 2*d.time("heartbeat.interval.ms", d.profile.Config.HeartbeatInterval))), "varies event times, so that they do not line up with heartbeats"},
 	)
 }
 

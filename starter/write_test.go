@@ -12,6 +12,7 @@ import (
 	"simulate/check"
 	"simulate/clientconfig"
 	"simulate/internal/runner"
+	"simulate/internal/testenv"
 	"simulate/lint"
 	"simulate/sim/scenario"
 )
@@ -108,8 +109,11 @@ func loads(t tester, text []byte) {
 
 // TestEveryClient holds that what is written of each client library loads, passes, and has no error of lint.
 func TestEveryClient(t *testing.T) {
-	for _, client := range Clients() {
-		for _, shape := range Shapes() {
+	for i, client := range Clients() {
+		for j, shape := range Shapes() {
+			if !testenv.All() && j != i%len(Shapes()) {
+				continue
+			}
 			t.Run(client+"/"+shape, func(t *testing.T) {
 				text, err := Write(context.Background(), Options{Client: client, Shape: shape})
 				if err != nil {
