@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -34,29 +35,13 @@ func TestAdvice(t *testing.T) {
 		if err := reports.Text(&b, r, reports.TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		return stuckPart(b.String())
+		return optionsPart(b.String())
 	})
 }
 
-// stuckPart cuts what a report says of stuck stays out of it.
-func stuckPart(text string) string {
-	var b strings.Builder
-	if _, table, ok := strings.Cut(text, "\nOption "); ok {
-		table, _, _ = strings.Cut(table, "\n\n")
-		b.WriteString("Option " + table + "\n")
-	}
-	inside := false
-	for line := range strings.Lines(text) {
-		if strings.HasPrefix(line, "  Stuck ") {
-			inside = true
-		} else if !strings.HasPrefix(line, "    ") {
-			inside = false
-		}
-		if inside {
-			b.WriteString(line)
-		}
-	}
-	return b.String()
+// optionsPart cuts the options out of a report.
+func optionsPart(text string) string {
+	return strings.Join(regexp.MustCompile(`(?m)^(Option  |No gain ).*\n(.+\n)*`).FindAllString(text, -1), "")
 }
 
 // load reads a scenario with changes.
@@ -129,7 +114,7 @@ func stuckScenarios(t *testing.T) []string {
 
 // TestVerifyRepeats holds that the advice does not depend on how many runs go on at the same time.
 func TestVerifyRepeats(t *testing.T) {
-	for _, name := range stuckScenarios(t) {
+	for _, name := range []string{"slow-poll", "crash-loop", "testdata/mixed-clients.toml"} {
 		runtime.GOMAXPROCS(1)
 		want := advised(t, reader(t, name))
 		runtime.GOMAXPROCS(4)
@@ -140,17 +125,21 @@ func TestVerifyRepeats(t *testing.T) {
 	}
 }
 
-// TestVerifyIsBounded holds how often a scenario runs again: never without a stuck stay, and no more often than
+// TestVerifyIsBounded holds how often a scenario runs again: never for a healthy group, and no more often than
 // promised, of which the report speaks.
 func TestVerifyIsBounded(t *testing.T) {
-	if r := advised(t, reader(t, "rolling-restart")); r.Advice.Runs != 0 || len(r.Advice.Stays) != 0 {
-		t.Errorf("rolling-restart: got %+v, want no runs", r.Advice)
+	if r := advised(t, reader(t, "first-start")); r.Advice.Runs != 0 || len(r.Advice.Stays) != 0 {
+		t.Errorf("first-start: got %+v, want no runs", r.Advice)
 	}
 	r := advised(t, func(more ...scenario.Override) (check.Loaded, error) {
 		return check.Source{Name: "many", Text: []byte(manyFreezes())}.Load(more...)
 	})
-	if n := r.Advice.Runs; n != advice.MostRuns {
-		t.Errorf("got %d runs, want %d", n, advice.MostRuns)
+	n := 0
+	for _, g := range r.Advice.Groups {
+		n += len(g.Options)
+	}
+	if n != advice.MostRuns {
+		t.Errorf("got %d options, want %d", n, advice.MostRuns)
 	}
 	untried := 0
 	for _, s := range r.Advice.Stays {

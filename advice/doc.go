@@ -1,12 +1,10 @@
-// Package advice finds out which changes of a scenario would have helped with a stuck stay, and tries them.
+// Package advice simulates changes that may fix a group's stuck rebalances, evictions or frequent rebalances.
 //
-// Propose reads from the recorded chain of waiting which settings, and which events of the scenario, may end the stay
-// earlier or spare the member that the group waited for. Verify runs the scenario again with each, with the same seed
-// and so with the same random streams, and keeps beside it what came of it, better or worse. What no run has shown is
-// no advice.
+// Propose reads candidates from the recorded chain of waiting. Verify adds structural fixes and runs each candidate on the
+// report's seed. It then repeats those that had an effect with jitter, other seeds and longer faults. Values are round
+// and derive from the length of faults, never from their timing.
 //
-// A change is one --set KEY=VALUE, so that anybody can repeat it. Changes that only help together are not found, nor
-// are those of a broker's log, of member ids that no fleet owns, and of settings that an event gives a process.
+// Each option changes one setting, so changes that only help together are not found. Package tuning searches those.
 //
 //	report, err := check.Run(ctx, loaded)
 //	if err != nil {

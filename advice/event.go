@@ -24,19 +24,19 @@ func lasting(e *scenario.Event) random.Distribution { return e.For }
 
 // slowing has, for each cause in a chain, the events that may be behind it.
 var slowing = map[string][]slowed{
-	trace.CauseStalled:   {{scenario.Stall, "for", "a stall of at most %s", lasting}},
-	trace.CauseListener:  {{scenario.SlowRevoke, "for", "a callback of at most %s", lasting}},
-	trace.CauseAssigning: {{scenario.SlowAssign, "for", "an assignment within %s", lasting}},
+	trace.CauseStalled:   {{scenario.Stall, "for", "limit the stall to %s", lasting}},
+	trace.CauseListener:  {{scenario.SlowRevoke, "for", "limit the callback to %s", lasting}},
+	trace.CauseAssigning: {{scenario.SlowAssign, "for", "limit the assignor to %s", lasting}},
 	trace.CauseFrozen: {
-		{scenario.Pause, "for", "a freeze of at most %s", lasting},
-		{scenario.FreezeInAssign, "for", "a freeze of at most %s", lasting},
+		{scenario.Pause, "for", "limit the pause to %s", lasting},
+		{scenario.FreezeInAssign, "for", "limit the pause to %s", lasting},
 	},
 	trace.CauseUnreachable: {
-		{scenario.Drop, "for", "a cut of at most %s", lasting},
-		{scenario.HoldLeaderSync, "for", "a SyncGroup that is held for at most %s", lasting},
+		{scenario.Drop, "for", "limit the network drop to %s", lasting},
+		{scenario.HoldLeaderSync, "for", "limit SyncGroup to %s", lasting},
 	},
 	trace.CauseAppend: {
-		{scenario.SlowAppend, "append", "appends of at most %s", func(e *scenario.Event) random.Distribution { return e.Append }},
+		{scenario.SlowAppend, "append", "limit offset writes to %s", func(e *scenario.Event) random.Distribution { return e.Append }},
 	},
 }
 
@@ -44,7 +44,7 @@ var slowing = map[string][]slowed{
 func (p *proposer) event(l *trace.Link) {
 	for _, s := range slowing[l.Because] {
 		if n, e := p.cause(l, s.verb); e != nil {
-			p.shorten(eventKey(n, s.key), s.words, s.value(e), p.enough(l.Since))
+			p.shorten(eventKey(n, s.key), s.words, s.value(e))
 			return
 		}
 	}

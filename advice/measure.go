@@ -140,3 +140,29 @@ func holds(t *runner.Trial, stuckAfter time.Duration) bool {
 	}
 	return t.Then.Stay <= stuckAfter && t.Then.Stuck < t.Now.Stuck
 }
+
+// trials says what each single-key change does to one stuck rebalance.
+func (v *verifier) trials(g *metrics.Group, stay *metrics.Stuck, attempts []attempt) []runner.Trial {
+	about := subject{group: g, stay: stay}
+	for i := range v.scenario.Events {
+		if at := clock.At(v.scenario.Events[i].At); at <= stay.Since {
+			about.event = max(about.event, at)
+		}
+	}
+	if proposed := Propose(v.scenario, g, stay); len(proposed) > 0 {
+		about.member = proposed[0].Member
+	}
+	var trials []runner.Trial
+	for _, a := range attempts {
+		if len(a.Also) > 0 {
+			continue
+		}
+		t := runner.Trial{
+			Change: a.option.Changes[0], What: a.option.Name, Kind: a.Kind, Member: about.member, Effect: a.option.Effect,
+			Now: about.measure(v.now), Then: about.measure(a.run),
+		}
+		t.Holds = holds(&t, v.scenario.StuckAfter) && t.Effect != runner.Unreliable
+		trials = append(trials, t)
+	}
+	return trials
+}

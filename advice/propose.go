@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
@@ -22,20 +23,31 @@ type Candidate struct {
 	Values []string
 	Words  string // the change in words, with %s for the value
 	Member string // the process that the group waited for, "" when unknown or none
+
+	Also   []string // more keys that get the same value
+	Caveat string   // a cost that the scenario cannot show
 }
+
+// kafkaDefault is the default of both the heartbeat interval and the initial rebalance delay.
+const kafkaDefault = 3 * time.Second
 
 // mostHolders is how many of those that a group waits for at once are looked at, as many as a report tells of.
 const mostHolders = 3
 
 // Propose returns what is worth trying for a stuck stay of a group, for each key once.
 func Propose(s *scenario.Scenario, g *metrics.Group, stay *metrics.Stuck) []Candidate {
-	p := proposer{scenario: s, group: g, stay: stay}
+	p := proposer{scenario: s, group: g}
+	p.stuck(stay)
+	return p.found
+}
+
+func (p *proposer) stuck(stay *metrics.Stuck) {
+	p.stay = stay
 	for _, b := range longestFirst(stay) {
 		for i := range b.Chain[:min(mostHolders, len(b.Chain))] {
 			p.link(&b.Chain[i])
 		}
 	}
-	return p.found
 }
 
 // longestFirst returns whom a group waited for, those first that held it longest.
@@ -74,10 +86,8 @@ func (p *proposer) link(l *trace.Link) {
 	if l.Because == trace.CausePendingID {
 		p.member = "" // whoever asked for the id may have another membership
 	}
-	if l.Because == trace.CauseDelay {
-		now := p.scenario.Broker.InitialRebalanceDelay
-		p.add(runner.EndsWait, "broker."+trace.TimerDelay, trace.TimerDelay+" = %s",
-			lower(min(p.scenario.StuckAfter, now-time.Second), now))
+	if l.Because == trace.CauseDelay && p.scenario.Broker.InitialRebalanceDelay > kafkaDefault {
+		p.add(runner.EndsWait, "broker."+trace.TimerDelay, "initial rebalance delay of %s", written(kafkaDefault))
 	}
 	p.event(l)
 	f := p.fleetOf(l)
@@ -106,24 +116,19 @@ func (p *proposer) fleetOf(l *trace.Link) *scenario.Fleet {
 	return &p.scenario.Fleets[i]
 }
 
-// enough is how long something that began at an instant may take for the stay to end in time.
-func (p *proposer) enough(since clock.Time) time.Duration {
-	return p.stay.Since.Add(p.scenario.StuckAfter).Sub(since)
-}
-
 // work proposes shorter work of the application itself: batches, and callbacks that nobody slowed down.
 func (p *proposer) work(l *trace.Link, f *scenario.Fleet) {
 	switch l.Because {
 	case trace.CauseProcessing:
-		p.shorten("fleet."+f.Name+".processing", "batches of at most %s", f.Plan.Processing, p.enough(l.Since))
+		p.shorten("fleet."+f.Name+".processing", "limit batches to %s", f.Plan.Processing)
 	case trace.CauseListener:
-		p.shorten("fleet."+f.Name+".on-revoke", "an onPartitionsRevoked of at most %s", f.Plan.OnRevoke, p.enough(l.Since))
-		p.shorten("fleet."+f.Name+".on-assign", "an onPartitionsAssigned of at most %s", f.Plan.OnAssign, p.enough(l.Since))
+		p.shorten("fleet."+f.Name+".on-revoke", "limit revoke callback to %s", f.Plan.OnRevoke)
+		p.shorten("fleet."+f.Name+".on-assign", "limit assign callback to %s", f.Plan.OnAssign)
 	}
 }
 
 // shorten bounds what takes a while. The draws stay those that they are.
-func (p *proposer) shorten(key, words string, d random.Distribution, most time.Duration) {
+func (p *proposer) shorten(key, words string, d random.Distribution) {
 	longest := d.Cap
 	if d.IsConstant() {
 		longest = d.A
@@ -133,28 +138,30 @@ func (p *proposer) shorten(key, words string, d random.Distribution, most time.D
 	if longest == 0 && !d.IsConstant() {
 		longest = time.Duration(clock.Never)
 	}
-	p.add(runner.EndsWait, key, words, lower(most, longest))
+	p.add(runner.EndsWait, key, words, lower(p.scenario.StuckAfter, longest))
 }
 
 // timer proposes the setting behind the timer that ends the wait: a lower one to end it, a higher one to keep the
 // member. The session of a member that is silent could end the wait before its rebalance timeout does.
 func (p *proposer) timer(l *trace.Link, f *scenario.Fleet) {
-	c := &f.Plan.Config
+	t := remedy.Expose(p.scenario, f, remedy.Usual).Session
+	if l.Because == trace.CauseDead || l.Because == trace.CauseFrozen || l.Because == trace.CauseUnreachable {
+		p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
+	}
 	switch l.Timer {
 	case trace.TimerSession:
-		p.limit(l, f, trace.TimerSession, c.SessionTimeout)
-	case trace.TimerPoll, trace.TimerRebalance:
-		if l.Timer == trace.TimerRebalance {
-			longest := p.longest(f)
-			profile, _ := consumers.FindProfile(longest.Plan.Client)
-			p.limit(l, longest, profile.RebalanceTimeoutKey(), longest.Plan.RebalanceTimeout())
-		} else {
-			p.limit(l, f, trace.TimerPoll, c.MaxPollInterval)
-		}
-		if l.Because == trace.CauseDead || l.Because == trace.CauseFrozen || l.Because == trace.CauseUnreachable {
-			p.add(runner.EndsWait, setting(f, trace.TimerSession), trace.TimerSession+" = %s",
-				lower(p.enough(l.Since), c.SessionTimeout))
-		}
+	case trace.TimerRebalance:
+		f = p.longest(f)
+		fallthrough
+	case trace.TimerPoll:
+		t = remedy.Expose(p.scenario, f, remedy.Usual).Poll
+	default:
+		return
+	}
+	p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
+	mine := func(who string) bool { return who == l.Who }
+	if l.Until != clock.Never && l.Because != trace.CauseDead && removals(p.group, mine) > 0 {
+		p.timeout(runner.SparesMember, f, t, longerTimeout(f, t, l.Until.Sub(l.Since)))
 	}
 }
 
@@ -170,22 +177,6 @@ func (p *proposer) longest(f *scenario.Fleet) *scenario.Fleet {
 	return longest
 }
 
-// limit proposes other values of a setting that is now the length of the link's timer.
-func (p *proposer) limit(l *trace.Link, f *scenario.Fleet, key string, now time.Duration) {
-	armed := l.Fires.Add(-now)
-	if l.Timer == trace.TimerRebalance && armed < p.stay.Since {
-		return // the join phase is in the initial delay, which this setting does not bound
-	}
-	path, words := setting(f, key), key+" = %s"
-	p.add(runner.EndsWait, path, words, lower(p.enough(armed), now))
-	mine := func(who string) bool { return who == l.Who }
-	if l.Until != clock.Never && l.Because != trace.CauseDead && removals(p.group, mine) > 0 {
-		p.add(runner.SparesMember, path, words, higher(l.Until.Sub(armed), now))
-	}
-}
-
-func setting(f *scenario.Fleet, key string) string { return "fleet." + f.Name + ".config." + key }
-
 // death proposes what makes a process that ends leave the group, or what keeps its place.
 func (p *proposer) death(l *trace.Link, f *scenario.Fleet) {
 	if l.Because != trace.CauseDead {
@@ -197,14 +188,14 @@ func (p *proposer) death(l *trace.Link, f *scenario.Fleet) {
 	}
 	switch {
 	case e.Do == scenario.Kill:
-		p.add(runner.EndsWait, eventKey(n, "do"), "a graceful stop instead of the kill", []string{string(scenario.Stop)})
+		p.add(runner.EndsWait, eventKey(n, "do"), "graceful shutdown", []string{string(scenario.Stop)})
 	case e.Do == scenario.CrashLoop:
 	case !e.Graceful && e.Do != scenario.Stop:
-		p.add(runner.EndsWait, eventKey(n, "graceful"), "a graceful stop", []string{"true"})
+		p.add(runner.EndsWait, eventKey(n, "graceful"), "graceful shutdown", []string{"true"})
 	case !f.Plan.Config.LeaveOnClose:
-		p.add(runner.EndsWait, setting(f, "internal.leave.group.on.close"), "leaving the group on close", []string{"true"})
+		p.add(runner.EndsWait, remedy.Path(f, "internal.leave.group.on.close"), "leave the group on close", []string{"true"})
 	}
-	if !f.Static && e.Do != scenario.Kill && e.Do != scenario.Stop {
+	if !f.Static && remedy.StaticObstacle(p.scenario, f) == "" && e.Do != scenario.Kill && e.Do != scenario.Stop {
 		p.add(runner.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})
 	}
 }
@@ -214,8 +205,8 @@ func (p *proposer) requests(l *trace.Link, f *scenario.Fleet) {
 	c := &f.Plan.Config
 	switch l.Because {
 	case trace.CauseUnaware:
-		p.add(runner.EndsWait, setting(f, "heartbeat.interval.ms"), "heartbeat.interval.ms = %s",
-			lower(p.scenario.StuckAfter, c.HeartbeatInterval))
+		p.add(runner.EndsWait, remedy.Path(f, "heartbeat.interval.ms"), "heartbeat.interval.ms=%s",
+			lower(remedy.WithMargin(kafkaDefault), c.HeartbeatInterval))
 	case trace.CauseUnreachable, trace.CauseConnecting, trace.CauseQueued, trace.CauseCommitting:
 		p.sooner(f, c)
 	default:
@@ -226,6 +217,9 @@ func (p *proposer) requests(l *trace.Link, f *scenario.Fleet) {
 }
 
 func (p *proposer) sooner(f *scenario.Fleet, c *consumers.Config) {
-	p.add(runner.EndsWait, setting(f, "request.timeout.ms"), "request.timeout.ms = %s",
-		lower(min(p.scenario.StuckAfter, c.RequestTimeout-time.Second), c.RequestTimeout))
+	if c.RequestTimeout <= 10*time.Second { // anything shorter fails healthy requests
+		return
+	}
+	p.add(runner.EndsWait, remedy.Path(f, "request.timeout.ms"), "request.timeout.ms=%s",
+		lower(max(15*time.Second, min(p.scenario.StuckAfter, c.RequestTimeout)), c.RequestTimeout))
 }

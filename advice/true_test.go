@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/testenv"
 	"simulate/reports"
 	"simulate/sim/metrics"
 )
@@ -90,6 +91,7 @@ func decoded(t *testing.T, r reports.Report) printed {
 // TestAdviceIsTrue runs every change that is printed once more, on its own, and compares each number with what the
 // JSON report of that run has; and the numbers in each sentence with those.
 func TestAdviceIsTrue(t *testing.T) {
+	testenv.Long(t)
 	trials := 0
 	for _, name := range stuckScenarios(t) {
 		read := reader(t, name)

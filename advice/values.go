@@ -2,36 +2,45 @@ package advice
 
 import (
 	"slices"
+	"strings"
 	"time"
 
-	"simulate/sim/metrics"
+	"simulate/internal/remedy"
+	"simulate/sim/scenario"
 )
 
-// lower returns whole seconds below now, from the most that should do: that, a tenth less, and half of it. There are
-// none when that is no change.
-func lower(most, now time.Duration) []string {
-	most = most.Truncate(time.Second)
-	if most >= now {
-		return nil
-	}
-	return written(most, (most - step(most)).Truncate(time.Second), (most / 2).Truncate(time.Second))
-}
-
-// higher returns whole seconds above now, from the least that should do: that, a tenth more, and twice as much.
-func higher(least, now time.Duration) []string {
-	least = max(least, now).Truncate(time.Second) + time.Second
-	return written(least, (least + step(least)).Truncate(time.Second), 2*least)
-}
-
-func step(d time.Duration) time.Duration { return max(time.Second, d/10) }
-
-// written writes the positive ones of some values, each once.
-func written(values ...time.Duration) []string {
-	var all []string
-	for _, v := range values {
-		if text := metrics.Duration(v); v > 0 && !slices.Contains(all, text) {
-			all = append(all, text)
+// lower returns the largest round duration that leaves the margin below limit. It returns nothing if that is not below now.
+func lower(limit, now time.Duration) []string {
+	round := append([]time.Duration{time.Second, 3 * time.Second, 5 * time.Second}, remedy.RoundTimeouts...)
+	for _, d := range slices.Backward(round) {
+		if remedy.WithMargin(d) <= limit && d < now {
+			return written(d)
 		}
 	}
-	return all
+	return nil
 }
+
+// shorterTimeout returns the shortest round value of a timer that still tolerates the fleet's transient faults.
+func shorterTimeout(f *scenario.Fleet, t remedy.Timer) []string {
+	c := &f.Plan.Config
+	floor := max(20*time.Second, 3*c.HeartbeatInterval)
+	if t.Key != remedy.SessionKey {
+		floor = max(time.Minute, c.SessionTimeout)
+	} else if standard := 45 * time.Second; !t.Transient && t.Value > standard {
+		floor = max(floor, standard)
+	}
+	if d := remedy.RoundUp(max(floor, t.Required(remedy.Margin)+c.HeartbeatInterval)); d < t.Value {
+		return written(d)
+	}
+	return nil
+}
+
+// longerTimeout returns a round value of a timer that tolerates a fault with the margin.
+func longerTimeout(f *scenario.Fleet, t remedy.Timer, fault time.Duration) []string {
+	if d := remedy.RoundUp(remedy.WithMargin(fault) + f.Plan.Config.HeartbeatInterval); d > t.Value {
+		return written(d)
+	}
+	return nil
+}
+
+func written(d time.Duration) []string { return []string{strings.Trim(scenario.Span(d), `"`)} }

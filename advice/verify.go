@@ -1,7 +1,9 @@
 package advice
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -9,16 +11,24 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/remedy"
 	"simulate/internal/runner"
-	"simulate/sim/clock"
+	"simulate/lint"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
-// How often the scenario runs again, for one stay and for one report.
+// How many changes are tried, for one group and for one report.
 const (
 	MostRunsStay = 8
 	MostRuns     = 24
+)
+
+// Bounds on the jittered runs of one change. The budget counts simulated work, not time, to keep reports reproducible.
+const (
+	workBudget     = 3_000_000
+	fewestJittered = 2
+	mostJittered   = 9
 )
 
 // Options says how Verify goes about its work.
@@ -27,204 +37,219 @@ type Options struct {
 	// changes on top.
 	Load func(...scenario.Override) (runner.Loaded, error)
 
-	Progress func(runs int) // called after each round of runs, if set
+	Progress func(runs int) // if set, it is called after each change with the number of changes tried
 }
 
-// Verify adds advice on every stuck stay to a finished report of the scenario. A report of a run that did not finish
+// Verify adds advice for every troubled group to a finished report of the scenario. A report of a run that did not finish
 // gets none. When ctx is cancelled, what was found so far stays. The error is an invariant of the simulator that
 // broke in one of the runs; the report has no advice then.
 func Verify(ctx context.Context, r *runner.Report, s *scenario.Scenario, o Options) error {
 	if r.Outcome != runner.Finished {
 		return nil
 	}
-	v := verifier{Options: o, ctx: ctx, scenario: s, now: &r.Summary, runs: map[string]*rerun{}}
-	found := &runner.Advice{}
+	v := verifier{Options: o, ctx: ctx, scenario: s, now: &r.Summary, found: &runner.Advice{}}
 	for i := range r.Summary.Groups {
-		g := &r.Summary.Groups[i]
-		for j := range g.Stuck {
-			stay, err := v.stay(g, j)
-			if err != nil {
+		if g := &r.Summary.Groups[i]; troubled(g) {
+			if err := v.advise(g); ctx.Err() != nil {
+				v.found.Interrupted = true
+				break
+			} else if err != nil {
 				return err
-			}
-			if len(stay.Trials) > 0 || stay.Untried > 0 {
-				found.Stays = append(found.Stays, stay)
 			}
 		}
 	}
-	found.Runs, found.Interrupted = v.count, v.interrupted
-	r.Advice = found
+	r.Advice = v.found
 	return nil
 }
 
-// verifier runs the scenario again and again. A change that was tried for one stay is not run a second time for the
-// next.
 type verifier struct {
 	Options
-	ctx         context.Context
-	scenario    *scenario.Scenario
-	now         *metrics.Summary
-	runs        map[string]*rerun // by change
-	tried       []tried           // in order
-	count       int
-	interrupted bool
+	ctx      context.Context
+	scenario *scenario.Scenario
+	now      *metrics.Summary
+	found    *runner.Advice
+	tried    int
+
+	jittered, stressed []metrics.Summary // runs of the unchanged scenario, made when first needed
 }
 
-type tried struct {
-	kind       runner.AdviceKind
-	key, value string
-}
-
-// rerun is the scenario with one change.
-type rerun struct {
-	change string
-	loaded runner.Loaded
-	report runner.Report
-}
-
-// attempt is one candidate on its way to a value that holds.
+// attempt is a candidate that was simulated.
 type attempt struct {
 	Candidate
-	about subject
-	left  []string // values that are not judged yet
-	next  *rerun   // with the first of them, when it is still to be made
-	trial *runner.Trial
+	option runner.Option
+	run    *metrics.Summary // on the report's seed
 }
 
-// open reports whether there is a value to try yet.
-func (a *attempt) open() bool { return len(a.left) > 0 && (a.trial == nil || !a.trial.Holds) }
-
-func (a *attempt) change() string { return a.Key + "=" + a.left[0] }
-
-// stay tries what is proposed for a stay: round by round the next value of each candidate that has none that holds.
-func (v *verifier) stay(g *metrics.Group, j int) (runner.StayAdvice, error) {
-	found := runner.StayAdvice{Group: g.Name, Stay: j}
-	var attempts []*attempt
-	for _, c := range Propose(v.scenario, g, &g.Stuck[j]) {
-		about := subject{group: g, stay: &g.Stuck[j], member: c.Member, event: lastEvent(v.scenario, g.Stuck[j].Since)}
-		attempts = append(attempts, &attempt{Candidate: c, about: about, left: v.knownFirst(c)})
-	}
-	for left := MostRunsStay; v.ctx.Err() == nil; {
-		var round []*rerun
-		for _, a := range attempts {
-			v.judge(a)
-			if a.next != nil && left > 0 && v.count+len(round) < MostRuns {
-				left--
-				round = append(round, a.next)
-				v.tried = append(v.tried, tried{a.Kind, a.Key, a.left[0]})
-			}
-		}
-		if len(round) == 0 {
-			break
-		}
-		if err := v.run(round); err != nil {
-			return found, err
+// work estimates the size of a run from its results, so that it does not depend on fast-forward.
+func work(run *metrics.Summary) int64 {
+	total := int64(1)
+	for i := range run.Groups {
+		g := &run.Groups[i]
+		total += int64(100 * len(g.Rebalances) * len(g.Joins))
+		if r := g.Routine; r != nil {
+			total += 4*(r.Heartbeats+r.Commits) + r.Polls
 		}
 	}
-	v.close(&found, attempts)
-	return found, nil
+	return total
 }
 
-// lastEvent returns the instant of the scenario's last event by another instant, 0 when there is none.
-func lastEvent(s *scenario.Scenario, by clock.Time) clock.Time {
-	var last clock.Time
-	for i := range s.Events {
-		if at := clock.At(s.Events[i].At); at <= by {
-			last = max(last, at)
-		}
-	}
-	return last
+// repeats returns how many jittered runs and how many with longer faults confirm a change.
+func (v *verifier) repeats() (jittered, stressed int) {
+	n := int(min(mostJittered, max(fewestJittered, workBudget/MostRunsStay/work(v.now))))
+	return n, max(1, n/3)
 }
 
-// close adds what came of the attempts.
-func (v *verifier) close(found *runner.StayAdvice, attempts []*attempt) {
-	for _, a := range attempts {
-		v.judge(a)
-		if a.trial != nil {
-			found.Trials = append(found.Trials, *a.trial)
-		}
-		switch {
-		case !a.open():
-		case v.ctx.Err() != nil:
-			v.interrupted = true
-		default:
-			found.Untried += len(a.left)
-		}
-	}
-}
-
-// knownFirst returns the values of a candidate, those first that were tried for an earlier stay: one change had better
-// end all waits. How much it takes to keep a member differs from stay to stay.
-func (v *verifier) knownFirst(c Candidate) []string {
-	var values []string
-	for _, t := range v.tried {
-		if c.Kind == runner.EndsWait && t.kind == c.Kind && t.key == c.Key {
-			values = append(values, t.value)
-		}
-	}
-	for _, value := range c.Values {
-		if !slices.Contains(values, value) {
-			values = append(values, value)
-		}
-	}
-	return values
-}
-
-// judge measures what is known of a candidate's values, up to the first that holds or is to be run next. What the
-// scenario does not take is left out.
-func (v *verifier) judge(a *attempt) {
-	for a.next = nil; a.open(); a.left = a.left[1:] {
-		r := v.runs[a.change()]
-		if r == nil {
-			if a.next = v.load(a.change()); a.next != nil {
-				return
-			}
+func (v *verifier) advise(g *metrics.Group) (err error) {
+	advice := runner.GroupAdvice{Group: g.Name, Startup: stuckAtStartup(g)}
+	advice.Current = impactOf(g, advice.Startup)
+	advice.Jittered, _ = v.repeats()
+	tooLarge := work(v.now) > workBudget/4 && len(g.Stuck) == 0
+	var attempts []attempt
+	for _, c := range candidates(v.scenario, g) {
+		if tooLarge || len(attempts) == MostRunsStay || v.tried == MostRuns {
+			advice.Untried++
 			continue
 		}
-		t := runner.Trial{
-			Change: a.change(), What: strings.ReplaceAll(a.Words, "%s", a.left[0]), Kind: a.Kind, Member: a.Member,
-			Outcome: r.report.Outcome, Now: a.about.measure(v.now), Then: a.about.measure(&r.report.Summary),
+		a := attempt{Candidate: c}
+		if err = v.try(&a, &advice); errors.Is(err, errUnusable) || errors.Is(err, runner.ErrSpins) {
+			err = nil
+			continue
+		} else if err != nil {
+			err = fmt.Errorf("with %s: %w", a.option.Changes[0], err)
+			break
 		}
-		t.Holds = t.Outcome == runner.Finished && holds(&t, v.scenario.StuckAfter)
-		a.trial = &t
+		attempts = append(attempts, a)
+		if v.tried++; v.Progress != nil {
+			v.Progress(v.tried)
+		}
 	}
+	slices.SortStableFunc(attempts, func(a, b attempt) int { return cmp.Compare(a.option.Downtime, b.option.Downtime) })
+	for _, a := range attempts {
+		advice.Options = append(advice.Options, a.option)
+	}
+	if len(attempts)+advice.Untried > 0 {
+		v.found.Groups = append(v.found.Groups, advice)
+		for j := range g.Stuck {
+			v.found.Stays = append(v.found.Stays, runner.StayAdvice{Group: g.Name, Stay: j, Trials: v.trials(g, &g.Stuck[j], attempts), Untried: advice.Untried})
+		}
+	}
+	return err
 }
 
-// load makes a scenario with a change ready to run. It returns nil when the scenario does not take the change.
-func (v *verifier) load(change string) *rerun {
-	o, err := scenario.ParseOverride(change)
-	if err != nil {
-		return nil
+// errUnusable marks a change that the client, the broker or lint refuses.
+var errUnusable = errors.New("the change is not valid")
+
+// load applies a candidate to the scenario and describes it.
+func (v *verifier) load(a *attempt) (runner.Loaded, error) {
+	o := &a.option
+	o.Name = strings.ReplaceAll(a.Words, "%s", a.Values[0])
+	o.Setting = strings.Contains(a.Key, ".config.") || strings.HasSuffix(a.Key, ".static") || strings.HasPrefix(a.Key, "broker.")
+	var overrides []scenario.Override
+	for _, key := range append([]string{a.Key}, a.Also...) {
+		change := key + "=" + a.Values[0]
+		override, err := scenario.ParseOverride(change)
+		if err != nil {
+			return runner.Loaded{}, errUnusable
+		}
+		o.Changes, overrides = append(o.Changes, change), append(overrides, override)
 	}
-	loaded, err := v.Load(o)
+	loaded, err := v.Load(overrides...)
 	if err != nil {
-		return nil
+		return loaded, errUnusable
 	}
-	return &rerun{change: change, loaded: loaded}
+	if a.Caveat != "" {
+		o.Notes = append(o.Notes, a.Caveat)
+	}
+	for _, f := range remedy.Introduced(remedy.Lint(v.scenario), remedy.Lint(loaded.Scenario)) {
+		if f.Rule.Severity == lint.Error {
+			return loaded, errUnusable
+		}
+		o.Notes = append(o.Notes, remedy.Warning(loaded.Scenario, f))
+	}
+	for i := range v.scenario.Fleets {
+		if f := &v.scenario.Fleets[i]; o.Setting && strings.HasPrefix(a.Key, "fleet."+f.Name+".") {
+			o.Rollout = remedy.Rollout(f, &loaded.Scenario.Fleets[i])
+			if len(a.Also) == 0 && len(remedy.Fleets(v.scenario, f.Plan.Group)) > 1 {
+				o.Name += " for " + f.Name
+			}
+		}
+	}
+	return loaded, nil
 }
 
-// run makes some runs, as many at once as Go runs threads. Those that an interrupt cuts short do not count.
-func (v *verifier) run(round []*rerun) error {
+// try simulates a candidate on the report's seed and, if that shows an effect, checks that the effect lasts.
+func (v *verifier) try(a *attempt, group *runner.GroupAdvice) error {
+	loaded, err := v.load(a)
+	if err != nil {
+		return err
+	}
+	impacts := func(runs []metrics.Summary) (all []runner.Impact) {
+		for i := range runs {
+			all = append(all, impactOf(runs[i].Group(group.Group), group.Startup))
+		}
+		return all
+	}
+	first, err := v.run(loaded.Scenario, 0, 1)
+	if err != nil {
+		return err
+	}
+	o := &a.option
+	a.run, o.Impact = &first[0], impacts(first)[0]
+	if o.Effect = effectOf(impacts(first), []runner.Impact{group.Current}); o.Effect == runner.NoGain {
+		return nil
+	}
+	jittered, stressed := v.repeats()
+	runs, err := v.paired(loaded.Scenario, v.scenario, &v.jittered, jittered)
+	if err != nil {
+		return err
+	}
+	switch effect := effectOf(append(impacts(runs), o.Impact), append(impacts(v.jittered), group.Current)); {
+	case effect == runner.Harmful, effect == runner.TradeOff && o.Effect == runner.Helps:
+		o.Effect = effect
+	case effect != o.Effect:
+		o.Effect = runner.Unreliable
+	case effect == runner.Helps && a.Kind == runner.EndsWait && a.Caveat != "":
+		o.Effect = runner.Undecided
+	case effect == runner.Helps:
+		runs, err = v.paired(remedy.Stretch(loaded.Scenario), remedy.Stretch(v.scenario), &v.stressed, stressed)
+		if err == nil && effectOf(impacts(runs), impacts(v.stressed)) == runner.Harmful {
+			o.Effect = runner.NoMargin
+		}
+	}
+	return err
+}
+
+// paired makes n jittered runs of a changed scenario, and of its baseline unless that has run already.
+func (v *verifier) paired(changed, base *scenario.Scenario, baseline *[]metrics.Summary, n int) (runs []metrics.Summary, err error) {
+	jittered := func(s scenario.Scenario) *scenario.Scenario {
+		s.Jitter = new(v.scenario.JitterOrDefault())
+		return &s
+	}
+	if *baseline == nil {
+		if *baseline, err = v.run(jittered(*base), 1, n); err != nil {
+			return nil, err
+		}
+	}
+	return v.run(jittered(*changed), 1, n)
+}
+
+// run makes n replications in parallel, starting with the given one.
+func (v *verifier) run(s *scenario.Scenario, first, n int) ([]metrics.Summary, error) {
+	if err := v.ctx.Err(); err != nil {
+		return nil, err
+	}
+	runs := make([]metrics.Summary, n)
 	var running errgroup.Group
 	running.SetLimit(runtime.GOMAXPROCS(0))
-	for _, r := range round {
+	for i := range runs {
 		running.Go(func() (err error) {
-			if r.report, err = runner.Run(v.ctx, r.loaded); err != nil {
-				return fmt.Errorf("with %s: %w", r.change, err)
-			}
-			return nil
+			runs[i], _, err = runner.Summarize(v.ctx, runner.Loaded{Scenario: s}, first+i)
+			return err
 		})
 	}
 	if err := running.Wait(); err != nil {
-		return err
+		return nil, err
 	}
-	for _, r := range round {
-		if r.report.Outcome != runner.Interrupted {
-			v.runs[r.change] = r
-			v.count++
-		}
-	}
-	if v.Progress != nil {
-		v.Progress(v.count)
-	}
-	return nil
+	v.found.Runs += n
+	return runs, nil
 }

@@ -1,13 +1,53 @@
 package runreport
 
 import (
+	"fmt"
+
 	"simulate/internal/runner"
 	"simulate/reports/internal/jsonfmt"
+	"simulate/sim/metrics"
 )
 
 type adviceJSON struct {
-	Runs        int  `json:"runs"`
-	Interrupted bool `json:"interrupted"`
+	Runs        int               `json:"runs"`
+	Interrupted bool              `json:"interrupted"`
+	Groups      []groupAdviceJSON `json:"groups"`
+}
+
+type groupAdviceJSON struct {
+	Group    string       `json:"group"`
+	Current  impactJSON   `json:"current"`
+	Options  []optionJSON `json:"options"`
+	Jittered int          `json:"jittered_runs"`
+	Startup  bool         `json:"includes_startup"`
+	Untried  int          `json:"untried"`
+}
+
+type optionJSON struct {
+	Name    string        `json:"name"`
+	Changes []string      `json:"changes"`
+	Effect  runner.Effect `json:"effect"`
+	Impact  impactJSON    `json:"result"`
+	Notes   []string      `json:"notes"`
+	Rollout []string      `json:"rollout"`
+}
+
+type impactJSON struct {
+	DowntimeMs       jsonfmt.Millis `json:"downtime_partition_ms"`
+	StoppedMs        jsonfmt.Millis `json:"stopped_ms"`
+	LongestWaitMs    jsonfmt.Millis `json:"longest_wait_ms"`
+	Rebalances       int            `json:"rebalances"`
+	HealthyEvictions int            `json:"healthy_evictions"`
+}
+
+func newGroupAdviceJSON(g *runner.GroupAdvice) groupAdviceJSON {
+	impact := func(i runner.Impact) impactJSON {
+		return impactJSON{jsonfmt.Millis(i.Downtime), jsonfmt.Millis(i.Stopped), jsonfmt.Millis(i.LongestWait), i.Rebalances, i.HealthyEvictions}
+	}
+	options := jsonfmt.Each(g.Options, func(o *runner.Option) optionJSON {
+		return optionJSON{o.Name, o.Changes, o.Effect, impact(o.Impact), jsonfmt.Each(o.Notes, jsonfmt.Itself), jsonfmt.Each(o.Rollout, jsonfmt.Itself)}
+	})
+	return groupAdviceJSON{g.Group, impact(g.Current), options, g.Jittered, g.Startup, g.Untried}
 }
 
 // advisedJSON is a stuck stay with what was tried for it; Advice is null when nobody asked.
@@ -18,12 +58,13 @@ type advisedJSON struct {
 }
 
 type trialJSON struct {
-	Change   string  `json:"change"`
-	Kind     string  `json:"kind"`
-	Holds    bool    `json:"holds"`
-	Outcome  string  `json:"outcome"`
-	Member   *string `json:"member"`
-	Sentence *string `json:"sentence"`
+	Change   string        `json:"change"`
+	Kind     string        `json:"kind"`
+	Holds    bool          `json:"holds"`
+	Outcome  string        `json:"outcome"`
+	Member   *string       `json:"member"`
+	Sentence *string       `json:"sentence"`
+	Effect   runner.Effect `json:"effect,omitempty"`
 	outcomeJSON
 	Now outcomeJSON `json:"now"`
 }
@@ -46,7 +87,7 @@ func newAdviceJSON(a *runner.Advice) *adviceJSON {
 	if a == nil {
 		return nil
 	}
-	return &adviceJSON{a.Runs, a.Interrupted}
+	return &adviceJSON{a.Runs, a.Interrupted, jsonfmt.Each(a.Groups, newGroupAdviceJSON)}
 }
 
 func newAdvisedJSON(stuck stuckJSON, a *runner.Advice, stay *runner.StayAdvice) advisedJSON {
@@ -64,10 +105,11 @@ func newAdvisedJSON(stuck stuckJSON, a *runner.Advice, stay *runner.StayAdvice) 
 func newTrialJSON(t *runner.Trial) trialJSON {
 	j := trialJSON{
 		Change: t.Change, Kind: t.Kind.String(), Holds: t.Holds, Outcome: t.Outcome.String(), Member: jsonfmt.Given(t.Member),
-		outcomeJSON: newOutcomeJSON(&t.Then), Now: newOutcomeJSON(&t.Now),
+		outcomeJSON: newOutcomeJSON(&t.Then), Now: newOutcomeJSON(&t.Now), Effect: t.Effect,
 	}
 	if t.Holds {
-		j.Sentence = jsonfmt.Given(trialWords(t))
+		j.Sentence = jsonfmt.Given(fmt.Sprintf("%s (%s): the wait would be %s instead of %s, with %s instead of %d.",
+			t.What, t.Effect, metrics.Brief(t.Then.Stay), metrics.Brief(t.Now.Stay), metrics.Plural(t.Then.Rebalances, "rebalance"), t.Now.Rebalances))
 	}
 	return j
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 
 	"simulate/internal/runner"
 	"simulate/reports/internal/phrase"
@@ -14,31 +15,44 @@ import (
 // RunsText writes several replications for people, at 80 columns.
 func RunsText(w io.Writer, r runner.Runs, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
-	writeRunsHeader(&p, &r)
+	writeRunsVerdict(&p, &r)
+	p.List("Warnings", r.Warnings)
 	for i := range r.Groups {
 		writeSpreads(&p, &r.Groups[i], len(r.Runs))
 	}
 	writeExpectations(&p, r.Expectations)
-	p.List("Warnings", r.Warnings)
-	p.List("Not modelled", r.NotModelled)
+	s := &r.Scenario
+	p.Blank()
+	p.Para("", "", fmt.Sprintf("%s  seeds %d to %d  Kafka %s  %s",
+		textfmt.Clean(s.Name), s.Seed, s.Seed+uint64(r.Planned-1), textfmt.Clean(s.Kafka), metrics.Duration(s.Duration)))
+	writeAbout(&p, s)
+	writeOptions(&p, r.Thresholds, r.ShuffleTies)
+	if o.All {
+		p.List("Not modelled", r.NotModelled)
+	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
 
-func writeRunsHeader(p *textfmt.Page, r *runner.Runs) {
-	s := &r.Scenario
-	p.Para("", "", fmt.Sprintf("%s  seeds %d to %d  Kafka %s  %s",
-		textfmt.Clean(s.Name), s.Seed, s.Seed+uint64(r.Planned-1), textfmt.Clean(s.Kafka), metrics.Duration(s.Duration)))
-	writeAbout(p, s)
-	writeOptions(p, r.Thresholds, r.ShuffleTies)
+func writeRunsVerdict(p *textfmt.Page, r *runner.Runs) {
 	if r.Cut() {
-		p.Para("", "", p.Bad("INTERRUPTED")+fmt.Sprintf(" after %d of %d runs: what follows is about these.", len(r.Runs), r.Planned))
+		p.Para("", "  ", p.Bad("INTERRUPTED")+fmt.Sprintf(" after %d of %d runs: the results are partial", len(r.Runs), r.Planned))
 	}
-	for _, run := range r.Runs {
-		if run.Outcome == runner.EventLimit {
-			p.Para("", "", p.Bad("EVENT LIMIT")+fmt.Sprintf(" reached at %s with seed %d: something spins.", phrase.Instant(run.At), run.Seed))
-			break
-		}
+	if i := slices.IndexFunc(r.Runs, func(run runner.Replication) bool { return run.Outcome == runner.EventLimit }); i >= 0 {
+		p.Para("", "  ", p.Bad("EVENT LIMIT")+fmt.Sprintf(": the run with seed %d stopped at %s, probably in a retry loop", r.Runs[i].Seed, phrase.Instant(r.Runs[i].At)))
+	}
+	if n := r.Failed(); n > 0 {
+		p.Para("", "  ", p.Bad("FAILED")+fmt.Sprintf(": %d of %s", n, metrics.Plural(len(r.Expectations), "expectation")))
+	}
+	if r.Worst == nil {
+		return
+	}
+	if all := summariesOf(r.Worst); len(all) > 0 {
+		worst := &all[0]
+		worst.Summary += fmt.Sprintf(" (the worst of %s by downtime)", metrics.Plural(len(r.Runs), "run"))
+		worst.WriteHeadline(p)
+		worst.writeBody(p)
+		p.Labelled("Replay", fmt.Sprintf("Replace --replications with --seed %d.", r.Worst.Scenario.Seed))
 	}
 }
 
@@ -46,31 +60,47 @@ func writeRunsHeader(p *textfmt.Page, r *runner.Runs) {
 func writeSpreads(p *textfmt.Page, g *runner.GroupSpread, runs int) {
 	p.Blank()
 	p.Para("", "", "Group "+textfmt.Short(g.Group)+" over "+metrics.Plural(runs, "run"))
-	p.Line(fmt.Sprintf("  %-23s%11s%11s%11s%11s%11s", "", "mean", "min", "p50", "p95", "max"))
+	table := textfmt.Table{Head: []string{"", "mean", "min", "p50", "p95", "max"}, Align: "l", Indent: 2}
 	for i := range g.Metrics {
 		s := &g.Metrics[i]
-		label := spreadLabel(s.Query)
-		if s.Runs == 0 {
-			p.Line("  " + label + ": no run has a value")
-			continue
-		}
+		row := []string{cmp.Or(spreadLabels[s.Query], s.Query.Name)}
 		if s.Runs < runs {
-			label += ", " + metrics.Plural(s.Runs, "run")
+			row[0] += " (" + metrics.Plural(s.Runs, "run") + ")"
 		}
-		line := fmt.Sprintf("  %-23s", label)
 		for _, v := range []metrics.Value{s.Mean, s.Min, s.P50, s.P95, s.Max} {
-			line += fmt.Sprintf(" %10s", phrase.Brief(v))
+			switch {
+			case s.Runs == 0:
+				row = append(row, "-")
+			case s.Type == metrics.PartitionSeconds:
+				row = append(row, textfmt.PartitionMinutes(v.Duration))
+			case s.Type == metrics.DurationType:
+				row = append(row, textfmt.Duration(v.Duration))
+			case v.Number >= 1000:
+				row = append(row, fmt.Sprintf("%.0f", v.Number))
+			default:
+				row = append(row, phrase.Brief(v))
+			}
 		}
-		p.Line(line)
+		if s.Query.Name == "downtime" || s.Query.Name == "healthy_evictions" {
+			table.Rows = slices.Insert(table.Rows, 0, row)
+		} else {
+			table.Rows = append(table.Rows, row)
+		}
 	}
+	p.Table(table)
 }
 
-// spreadLabels are shorter than the metrics that they stand for.
 var spreadLabels = map[metrics.Query]string{
-	{Name: "leaves", Arg: "poll-timeout"}:        "left by poll timeout",
-	{Name: "stuck"}:                              "stuck stays",
-	{Name: "time_in", Arg: "PreparingRebalance"}: "in PreparingRebalance",
-	{Name: "longest", Arg: "PreparingRebalance"}: "longest of it",
+	{Name: "downtime"}:                           "downtime, partition-min",
+	{Name: "healthy_evictions"}:                  "healthy evictions",
+	{Name: "completed"}:                          "completed rebalances",
+	{Name: "leaves", Arg: "poll-timeout"}:        "poll timeouts",
+	{Name: "stuck"}:                              "stuck rebalances",
+	{Name: "time_in", Arg: "PreparingRebalance"}: "total join wait",
+	{Name: "longest", Arg: "PreparingRebalance"}: "longest join wait",
+	{Name: "stopped"}:                            "group downtime",
+	{Name: "unassigned"}:                         "unassigned, partition-min",
+	{Name: "settled"}:                            "time to settle",
+	{Name: "lag"}:                                "final lag",
+	{Name: "max_lag"}:                            "peak lag",
 }
-
-func spreadLabel(q metrics.Query) string { return cmp.Or(spreadLabels[q], q.Name) }

@@ -104,10 +104,10 @@ func (s *summary) writeBody(p *textfmt.Page) {
 		p.Blank()
 	}
 	p.Table(o.Table)
-	for _, note := range o.Notes {
-		p.Para("", "", note)
-	}
 	if o.Try != "" {
 		p.Command(o.Try, o.Command...)
+	}
+	for _, note := range o.Notes {
+		p.Para("", "", note)
 	}
 }

@@ -1,0 +1,63 @@
+package advice_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"simulate/internal/runner"
+)
+
+func optionNamed(t *testing.T, r *runner.Report, name string) runner.Option {
+	t.Helper()
+	for _, g := range r.Advice.Groups {
+		if i := slices.IndexFunc(g.Options, func(o runner.Option) bool { return o.Name == name }); i >= 0 {
+			return g.Options[i]
+		}
+	}
+	t.Fatalf("no option %q in %+v", name, r.Advice.Groups)
+	return runner.Option{}
+}
+
+func TestOptionsDoNotDependOnTiming(t *testing.T) {
+	for _, join := range []string{"6m", "5m10s"} {
+		read := reader(t, "slow-poll", "event.2.at="+join)
+		r := advised(t, read)
+		for name, want := range map[string]runner.Effect{
+			"cooperative-sticky": runner.Helps, "max.poll.interval.ms=1m": runner.Helps, "max.poll.interval.ms=15m": runner.Harmful,
+		} {
+			if got := optionNamed(t, &r, name).Effect; got != want {
+				t.Errorf("join at %s: %s is %s, want %s", join, name, got, want)
+			}
+		}
+		if got := optionNamed(t, &r, "cooperative-sticky").Stopped; got > 7*time.Second {
+			t.Errorf("group downtime with cooperative-sticky is %v, want the 6s of startup", got)
+		}
+		var previous time.Duration
+		for _, o := range r.Advice.Groups[0].Options {
+			again, _ := ran(t, read, o.Changes...)
+			if got := again.Summary.Groups[0].Downtime; got != o.Downtime || got < previous {
+				t.Errorf("%s shows %v after an option with %v; its own run gives %v", o.Name, o.Downtime, previous, got)
+			}
+			previous = o.Downtime
+		}
+	}
+}
+
+func TestStructuralOptions(t *testing.T) {
+	for _, c := range []struct {
+		scenario, change, option string
+		want                     runner.Effect
+	}{
+		{"rolling-restart", "event.1.graceful=false", "graceful shutdown", runner.Helps},
+		{"rolling-restart", "event.1.graceful=false", "static membership", runner.Helps},
+		{"rolling-restart", "event.1.graceful=false", "session.timeout.ms=20s", runner.Undecided},
+		{"vicious-circle", "seed=1", "max.poll.records=100", runner.Helps},
+		{"gc-pause-long", "seed=1", "session.timeout.ms=2m", runner.TradeOff},
+	} {
+		r := advised(t, reader(t, c.scenario, c.change))
+		if got := optionNamed(t, &r, c.option).Effect; got != c.want {
+			t.Errorf("%s: %s is %s, want %s", c.scenario, c.option, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package advice
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"simulate/internal/remedy"
+	"simulate/internal/runner"
+	"simulate/sim/assignors"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// troubled reports whether a group needs advice. A start, a leave and a return make three rebalances.
+func troubled(g *metrics.Group) bool {
+	return len(g.Stuck)+len(g.Evictions)+g.LeftByPollTimeout() > 0 || len(g.Rebalances) > 3
+}
+
+// candidates lists the structural fixes for a group, then those for each stuck rebalance.
+func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
+	p := proposer{scenario: s, group: g}
+	fleets := remedy.Fleets(s, g.Name)
+	p.cooperative(fleets)
+	for _, f := range fleets {
+		p.restarts(f)
+		p.fewerRecords(f)
+		x := remedy.Expose(s, f, remedy.Usual)
+		for _, t := range []remedy.Timer{x.Session, x.Poll} {
+			if len(g.Evictions)+g.LeftByPollTimeout() > 0 {
+				p.timeout(runner.SparesMember, f, t, longerTimeout(f, t, t.Longest()))
+			}
+			if t.Failure {
+				p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
+			}
+		}
+	}
+	for i := range g.Stuck {
+		p.stuck(&g.Stuck[i])
+	}
+	return p.found
+}
+
+// cooperative switches every fleet at once, because a group's members need a common assignor.
+func (p *proposer) cooperative(fleets []*scenario.Fleet) {
+	var keys []string
+	for _, f := range fleets {
+		if !remedy.CanCooperate(f) {
+			return
+		}
+		if !assignors.Cooperative(f.Plan.Config.Assignors) {
+			keys = append(keys, remedy.Path(f, remedy.AssignorKey))
+		}
+	}
+	if len(keys) > 0 {
+		p.found = append(p.found, Candidate{Key: keys[0], Also: keys[1:], Values: []string{remedy.Cooperative}, Words: "%s"})
+	}
+}
+
+// restarts proposes static membership and a graceful shutdown for a fleet whose members restart.
+func (p *proposer) restarts(f *scenario.Fleet) {
+	for i := range p.scenario.Events {
+		e := &p.scenario.Events[i]
+		restart := e.Do == scenario.Restart || e.Do == scenario.RollingRestart
+		if !remedy.Affects(e, f) || !restart && e.Do != scenario.Rollout && e.Do != scenario.CrashLoop {
+			continue
+		}
+		if !f.Static && remedy.StaticObstacle(p.scenario, f) == "" {
+			p.add(runner.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})
+		}
+		if restart && !e.Graceful {
+			p.add(runner.EndsWait, eventKey(i+1, "graceful"), "graceful shutdown", []string{"true"})
+		}
+	}
+}
+
+// fewerRecords proposes the largest round batch that neither blocks a rebalance nor exceeds a timeout.
+func (p *proposer) fewerRecords(f *scenario.Fleet) {
+	x := remedy.Expose(p.scenario, f, remedy.Usual)
+	_, tolerated, _ := x.Tolerated(f)
+	batch := func(records int) time.Duration {
+		changed := *f
+		changed.Plan.Config.MaxPollRecords = records
+		return remedy.WithMargin(remedy.FullBatch(p.scenario, &changed))
+	}
+	now, sizes := f.Plan.Config.MaxPollRecords, []int{500, 200, 100, 50, 20, 10, 5, 1}
+	limit := max(batch(1), min(tolerated, p.scenario.StuckAfter))
+	if batch(now) > limit {
+		n := sizes[slices.IndexFunc(sizes, func(n int) bool { return batch(n) <= limit })]
+		p.add(runner.SparesMember, remedy.Path(f, remedy.RecordsKey), remedy.RecordsKey+"=%s", []string{strconv.Itoa(n)})
+	}
+}
+
+// timeout proposes a new value of a timer, and notes whether the scenario can show its cost.
+func (p *proposer) timeout(kind runner.AdviceKind, f *scenario.Fleet, t remedy.Timer, values []string) {
+	n := len(p.found)
+	p.add(kind, remedy.Path(f, t.Key), t.Key+"=%s", values)
+	if len(p.found) > n && (kind == runner.EndsWait && !t.Transient || kind == runner.SparesMember && !t.Failure) {
+		p.found[n].Caveat = t.Undecided()
+	}
+}
