@@ -16,11 +16,6 @@ var update = flag.Bool("update", false, "rewrite the output shown in console blo
 
 // pending lists pages whose examples do not follow the convention yet.
 var pending = []string{
-	"README.md",
-
-	"tune.md",
-
-	"sweep.md",
 
 	"reproduce.md",
 
