@@ -297,7 +297,11 @@ func (d *diagnoser) lostMembers() {
 	switch late := d.cause(incident.PollTimeouts); {
 	case late == nil:
 	case !late.Possible:
-		d.addAt(lastPoll, PollTimeout, "lost "+metrics.Plural(max(1, polls), "member")+" that stopped polling", d.fromCause(late, false))
+		e := d.fromCause(late, false)
+		if f := d.fault(incident.SymptomPollTimeout); f != nil && len(f.Kinds) > 1 {
+			e = d.fromFault(f, false)
+		}
+		d.addAt(lastPoll, PollTimeout, "lost "+metrics.Plural(max(1, polls), "member")+" that stopped polling", e)
 	case evictions == 0:
 		d.add(PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
 
@@ -19,6 +20,11 @@ func (d *diagnoser) remaining() {
 	}
 	if slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.CommitsRefused > 0 }) {
 		d.add(CommitRejected, "rejected an offset commit during a rebalance", rejectedCommit(e))
+		return
+	}
+	if d.AnomalyCount[metrics.LongCompleting] > 0 {
+		late := &incident.Cause{Kind: incident.NeverSynced, Possible: true, Text: "the leader's assignment came late or not at all"}
+		d.add(Slow, "waited "+rounded.Duration(d.Longest[incident.CompletingRebalance])+" in CompletingRebalance", d.fromCause(late, true))
 		return
 	}
 	if d.AnomalyCount[metrics.FlappingMember] > 0 && d.client.static && len(d.Clients) == 0 {
@@ -70,6 +76,10 @@ func (d *diagnoser) doubt() string {
 		return "was seen rebalancing; samples do not show why or for how long"
 	case s != nil && s.Count == 0 && d.SpanCount == 0:
 		return "was sampled without its state"
+	case s != nil && d.SpanCount == 0 && s.In[incident.Dead] == s.Count:
+		return "does not exist; check the group ID and the cluster"
+	case s != nil && d.SpanCount == 0 && s.In[incident.Empty] == s.Count:
+		return "has no members in any sample"
 	case s != nil && d.SpanCount == 0:
 		return "was not rebalancing in any sample; the time between samples is unknown"
 	case d.From == logs.NoTime:

@@ -200,7 +200,7 @@ func (t *analysisText) quote(margin string, place logs.Place) {
 var (
 	stamped  = regexp.MustCompile(`^(?:[A-Z]+,? )?\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z?(?: #\d+)?\]? +(?:[A-Z]+ +)?(?:-- : )?|^.*?\[thrd:[^\]]*\]: `)
 	envelope = regexp.MustCompile(`^.*?\[(?:GroupCoordinator|GroupMetadataManager|Group Metadata Manager|Consumer|Worker) [^\]]*\]:? `)
-	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+\).*$`)
+	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+(?:\).*)?$`)
 	anyUUID  = regexp.MustCompile(`([0-9a-f]{8})-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
 )
 
