@@ -90,6 +90,13 @@ func TestProductionFleets(t *testing.T) {
 	if !r.Met || compareValues(r.Best.Values[0], "24s") < 0 {
 		t.Errorf("tune-winner: %s %v, want at least 24s", r.Outcome, r.Best.Values)
 	}
+	r = search(t, cases+"doc-tune.toml", "tune.budget=1200")
+	if got := changed(&r, "session.timeout.ms"); got != "15s" && got != "20s" {
+		t.Errorf("doc-tune: %s %v, want 15s or 20s", r.Outcome, r.Changes)
+	}
+	if r = search(t, cases+"python-overload.toml", "tune.replications=2", "tune.budget=10", `tune.params=["session.timeout.ms=30s"]`); r.Load != 2.5 {
+		t.Errorf("python-overload: the load is %v, want 2.5", r.Load)
+	}
 	r = search(t, cases+"spring-30m.toml")
 	if r.Outcome != Recommended || r.Present == nil || r.Best.HealthyEvictions.Max > 0 ||
 		changed(&r, "max.poll.interval.ms") != "" || changed(&r, "static") != "" {
@@ -103,6 +110,10 @@ func TestPhaseLock(t *testing.T) {
 		r, err := runner.Replicate(t.Context(), s.Study.Base)
 		if err != nil {
 			t.Fatal(err)
+		}
+		first, err := runner.RunAll(t.Context(), s.Study.Base)
+		if err != nil || slices.Contains(first.Warnings, runner.IdenticalRuns) != locked {
+			t.Errorf("jitter %s: the report of the first run has the warnings %q (%v)", jitter, first.Warnings, err)
 		}
 		median := r.Groups[0].Metrics[0].P50.Count
 		if slices.Contains(r.Warnings, runner.IdenticalRuns) != locked || (median == 4) != locked {

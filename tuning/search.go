@@ -250,22 +250,21 @@ func (s *Search) run(ctx context.Context, entries []entry) ([]Values, error) {
 	return values, err
 }
 
-// search runs the current settings, races the candidates, validates the best, and runs what the report compares it with.
+// search races the candidates, runs the current settings, validates the best, and runs what the report compares it with.
 func (s *Search) search(ctx context.Context) error {
-	s.race.budget = s.Budget
-	if err := s.spend(ctx, s.Replications, s.present); err != nil {
-		return err
-	}
 	n := len(s.race.candidates)
 	share := min(s.Budget/4, DefaultBudget(n, s.Replications)*3/5)
 	if s.Sampled {
 		share = s.Budget / 4
 	}
-	s.race.budget = min(s.race.budget, max(share, leastBudget(n, s.Replications)))
+	s.race.budget = min(s.Budget-s.Replications, max(share, leastBudget(n, s.Replications)))
 	if err := s.climb(ctx); err != nil {
 		return err
 	}
 	s.race.budget = s.Budget - s.ended
+	if err := s.spend(ctx, s.Replications, s.present); err != nil {
+		return err
+	}
 	if err := s.choose(ctx); err != nil {
 		return err
 	}
@@ -283,7 +282,7 @@ func (s *Search) search(ctx context.Context) error {
 // nearestMiss returns the candidate to show when none was validated.
 func (s *Search) nearestMiss() *candidate {
 	all := slices.DeleteFunc(slices.Clone(s.rejected), func(c *candidate) bool { return len(c.fresh().runs) == 0 })
-	if c := s.leader(); c != nil && len(c.runs) > 0 {
+	if c := s.leader(); c != nil {
 		all = append(all, c)
 	}
 	for _, c := range s.race.candidates {
@@ -292,8 +291,11 @@ func (s *Search) nearestMiss() *candidate {
 		}
 	}
 	all = slices.DeleteFunc(append(all, s.present), func(c *candidate) bool {
-		return s.report.Outcome == Infeasible && len(c.runs) < s.Replications
+		return len(c.runs) == 0 || s.report.Outcome == Infeasible && len(c.runs) < s.Replications
 	})
+	if len(all) == 0 {
+		return s.reference()
+	}
 	return slices.MinFunc(all, func(a, b *candidate) int { return cmp.Compare(s.race.miss(a.shown()), s.race.miss(b.shown())) })
 }
 
@@ -418,7 +420,7 @@ const mostPointsOfCurve = 8
 // front returns the candidates that nobody beats in both parts of the trade-off, by the first, evenly thinned, and the
 // winner.
 func (s *Search) front(best *candidate) []*candidate {
-	reference, first := s.present, s.column(detection)
+	reference, first := s.reference(), s.column(detection)
 	of := func(c *candidate, i int) float64 { return c.estimate(first+i, reference) }
 	all := slices.DeleteFunc(slices.Clone(s.race.candidates), func(c *candidate) bool { return len(c.runs) < fewest })
 	slices.SortStableFunc(all, func(a, b *candidate) int {

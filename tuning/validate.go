@@ -83,6 +83,7 @@ func (s *Search) failure() Outcome {
 func (s *Search) leader() *candidate {
 	var best *candidate
 	var bestRank []float64
+	reference := s.reference()
 	for _, c := range append([]*candidate{s.present}, s.race.candidates...) {
 		if c.rejected != "" {
 			continue
@@ -94,11 +95,22 @@ func (s *Search) leader() *candidate {
 		if s.evictsMore(c, s.present) {
 			harm = 1
 		}
-		if rank := []float64{miss, c.shortfall, harm, c.estimate(0, s.present), float64(c.far)}; best == nil || slices.Compare(rank, bestRank) < 0 {
+		if rank := []float64{miss, c.shortfall, harm, c.estimate(0, reference), float64(c.far)}; best == nil || slices.Compare(rank, bestRank) < 0 {
 			best, bestRank = c, rank
 		}
 	}
 	return best
+}
+
+// reference returns the best of the candidates with the most runs. Those with fewer runs are compared with it seed by
+// seed, and a poor reference would add its own variance to every comparison.
+func (s *Search) reference() *candidate {
+	return slices.MinFunc(append([]*candidate{s.present}, s.race.candidates...), func(a, b *candidate) int {
+		if len(a.runs) != len(b.runs) {
+			return len(b.runs) - len(a.runs)
+		}
+		return cmp.Compare(-average(b.sample(0)), -average(a.sample(0))) // negated, so that NaN sorts last
+	})
 }
 
 // simplify reverts each change that has no significant and material gain of its own.
