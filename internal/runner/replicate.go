@@ -78,7 +78,7 @@ func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 	}
 	if len(runs) > 0 {
 		r.Groups = spreadGroups(runs, overviewOf(l.Scenario))
-		if s := l.Scenario; r.identical() && (s.Jitter == nil || *s.Jitter == 0) {
+		if needsJitter(l.Scenario, trials) {
 			r.Warnings = append(r.Warnings, IdenticalRuns)
 		}
 		r.Warnings = append(r.Warnings, warningsOf(runs)...)

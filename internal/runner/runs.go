@@ -51,17 +51,5 @@ func (r *Runs) Cut() bool { return len(r.Runs) < r.Planned }
 // IdenticalRuns is the warning for replications that add no information.
 const IdenticalRuns = "All replications gave identical results. Round event times can line up with heartbeats; add --jitter 6s to vary the timing."
 
-// Alike reports whether the minimum and maximum of a metric differ by no more than rounding would hide.
-func Alike(low, high float64) bool { return high-low <= high/200 }
-
-// identical reports whether every metric has the same value in all of several runs.
-func (r *Runs) identical() bool {
-	for _, g := range r.Groups {
-		for _, m := range g.Metrics {
-			if m.Min.Count != m.Max.Count || !Alike(m.Min.Duration.Seconds(), m.Max.Duration.Seconds()) {
-				return false
-			}
-		}
-	}
-	return len(r.Runs) > 1
-}
+// Alike reports whether two values of a metric differ by no more than rounding would hide.
+func Alike(a, b float64) bool { return max(a-b, b-a) <= max(a, b)/200 }

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"runtime"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -21,6 +22,8 @@ type Sample struct {
 	at       clock.Time
 	Measured []measured // by expectation
 	Err      error      // an invariant of the simulator that broke
+
+	harm []float64 // rebalances, evictions and downtime of each group
 }
 
 // NewSample measures what a run came to.
@@ -30,7 +33,18 @@ func NewSample(s *scenario.Scenario, outcome Outcome, at clock.Time, fold *metri
 		value, err := measure(&s.Expectations[i], s.Duration, fold, at)
 		t.Measured = append(t.Measured, measured{t.seed, value, err})
 	}
+	if s.Replications > 1 {
+		for _, g := range fold.Summary(at).Groups {
+			t.harm = append(t.harm, float64(len(g.Rebalances)), float64(len(g.Evictions)), (g.StartupDowntime + g.Downtime).Seconds())
+		}
+	}
 	return t
+}
+
+// needsJitter reports whether several runs without jitter all gave the same result.
+func needsJitter(s *scenario.Scenario, runs []*Sample) bool {
+	differs := func(t *Sample) bool { return !slices.EqualFunc(t.harm, runs[0].harm, Alike) }
+	return len(runs) > 1 && (s.Jitter == nil || *s.Jitter == 0) && !slices.ContainsFunc(runs, differs)
 }
 
 // Try runs a scenario for the sake of what it expects, and of nothing else.
@@ -114,6 +128,9 @@ func JudgeReplicated(s *scenario.Scenario, r *Report, trials []*Sample) error {
 	}
 	if len(trials) > 1 {
 		r.Replicated.Planned, r.Replicated.Ended = len(trials), len(ended)
+	}
+	if needsJitter(s, ended) {
+		r.Warnings = append(r.Warnings, IdenticalRuns)
 	}
 	if len(ended) == 0 {
 		ended = trials[:1] // as far as it came

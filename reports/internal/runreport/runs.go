@@ -29,6 +29,8 @@ func RunsText(w io.Writer, r runner.Runs, o textfmt.TextOptions) error {
 	writeOptions(&p, r.Thresholds, r.ShuffleTies)
 	if o.All {
 		p.List("Not modelled", r.NotModelled)
+	} else if r.Worst != nil {
+		p.List("Not modelled", r.Worst.Limits)
 	}
 	_, err := w.Write(p.Bytes())
 	return err
