@@ -93,6 +93,7 @@ var arrows = map[string][]string{
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
 	"internal/align":                 {},
+	"internal/lab":                   {"incident/logs", "internal/fidelity", "sim", "sim/..."},
 	"internal/filelock":              {},
 	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},
@@ -115,7 +116,7 @@ func init() {
 	folders, _ := os.ReadDir(parent) // TestArrows reports a missing package
 	for _, f := range folders {
 		if pkg := parent + f.Name(); f.IsDir() && arrows[pkg] == nil {
-			arrows[pkg] = append([]string{parent + "core", parent + "python"}, belowClients...)
+			arrows[pkg] = append([]string{parent + "core", parent + "python", parent + "tasks"}, belowClients...)
 		}
 	}
 }

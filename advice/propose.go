@@ -192,8 +192,8 @@ func (p *proposer) death(l *trace.Link, f *scenario.Fleet) {
 	case e.Do == scenario.CrashLoop:
 	case !e.Graceful && e.Do != scenario.Stop:
 		p.add(runner.EndsWait, eventKey(n, "graceful"), "graceful shutdown", []string{"true"})
-	case !f.Plan.Config.LeaveOnClose:
-		p.add(runner.EndsWait, remedy.Path(f, "internal.leave.group.on.close"), "leave the group on close", []string{"true"})
+	case remedy.LeaveKey(f) != "":
+		p.add(runner.EndsWait, remedy.Path(f, remedy.LeaveKey(f)), "leave the group on close", []string{"true"})
 	}
 	if !f.Static && remedy.StaticObstacle(p.scenario, f) == "" && e.Do != scenario.Kill && e.Do != scenario.Stop {
 		p.add(runner.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})

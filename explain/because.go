@@ -197,6 +197,8 @@ func (c *causes) behindRejoin(e trace.Event, p *process) *Step {
 		"partitions of the group's topics", "partitions were added", "partition changes found", "topic has been updated",
 		"Metadata for subscribed topic"):
 		return later(c.topicChange(), c.brokerEvent(e.Group))
+	case e.Text == trace.CoordinatorUnreachable:
+		return cmp.Or(p.lost, p.life)
 	case says(e.Text, "enforced", "ForceRebalance"):
 		return p.lastAct(scenario.EnforceRebalance)
 	case says(e.Text, "max_poll_interval_ms is over", "max.poll.interval.ms exceeded"):

@@ -158,6 +158,9 @@ func (c *causes) consumer(e trace.Event, p *process) {
 		p.stallEnded(e.At)
 	case trace.ProcessingBegan:
 		s.Kind, s.Until, s.Records, s.because = Processing, e.Until, int(e.Members), p.behindBatch(e)
+		if e.Text == trace.ErrorBackOff {
+			s.because = p.lastAct(scenario.FailRecords)
+		}
 		p.batch = s
 		p.doing = append(p.doing, s)
 	case trace.CallbackBegan:

@@ -34,7 +34,7 @@ func (v *view) chosen(g group) string {
 		for _, i := range g.fleets {
 			f := &v.Fleets[i]
 			if common(f.Plan.Config.Assignors, candidates)[0] == candidate {
-				votes += f.Count
+				votes += f.Count * f.Plan.Consumers()
 			}
 		}
 		if votes > most {
@@ -52,8 +52,8 @@ func (v *view) stickyGroup(g group) bool {
 
 // kind is whose protocol a client speaks. A group takes members of one kind only.
 func kind(client string) string {
-	if client == "streams" || client == "connect" {
-		return client
+	if p, _ := consumers.FindProfile(client); p.Framework == consumers.Streams || p.Framework == consumers.KafkaConnect {
+		return p.Framework
 	}
 	return "consumer"
 }

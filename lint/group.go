@@ -94,7 +94,7 @@ func (v *view) groupOf(f *scenario.Fleet) group {
 func (v *view) sizeOf(g group, size map[string]int) int {
 	members := 0
 	for _, i := range g.fleets {
-		members += size[v.Fleets[i].Name]
+		members += size[v.Fleets[i].Name] * v.Fleets[i].Plan.Consumers()
 	}
 	return members
 }
@@ -110,7 +110,8 @@ func moreMembersThanPartitions(v *view) {
 			continue
 		}
 		c := cure{instead: "run no more members than partitions"}
-		if g.fleet > surplus {
+		threaded := slices.ContainsFunc(g.fleets, func(i int) bool { return v.Fleets[i].Plan.Consumers() > 1 })
+		if g.fleet > surplus && !threaded {
 			c.set = g.to + "=" + strconv.Itoa(g.fleet-surplus)
 		}
 		v.report(g.path, c, "group %s reaches %s for %s. That leaves %s idle but still part of every rebalance",

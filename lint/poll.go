@@ -18,6 +18,7 @@ const joinGrace = 5 * time.Second
 func pollIntervalBelowProcessing(v *view) {
 	for _, s := range v.setups(maxPollInterval) {
 		v.tooSlow(s, s.at(maxPollInterval), "processing", s.plan.Processing)
+		v.backOffTooLong(s)
 	}
 	for i := range v.Events {
 		e := &v.Events[i]
@@ -28,6 +29,22 @@ func pollIntervalBelowProcessing(v *view) {
 			v.tooSlow(v.setupOf(at), eventKey(i, "for"), "this stall", e.For)
 		}
 	}
+}
+
+// backOffTooLong reports a Spring error handler that sleeps beyond max.poll.interval.ms.
+func (v *view) backOffTooLong(s setup) {
+	c, interval := &s.plan.Config.Spring, s.plan.Config.MaxPollInterval
+	longest := c.BackOffBefore(c.MaxRetries)
+	if c.MaxRetries == 0 || longest < interval {
+		return
+	}
+	key := "back-off"
+	if c.BackOffMultiplier > 1 {
+		key = "back-off-max"
+	}
+	v.report(s.at(key), cure{"shorten the back-off, or use ContainerPausingBackOffHandler", s.set(key, seconds(interval/2))},
+		"the error handler sleeps for up to %s, but %s is %s. One failing record removes the consumer from the group",
+		in(longest), maxPollInterval, in(interval))
 }
 
 // watchesPolls reports whether the client leaves its group when it is not polled for too long, which those for Go and
@@ -64,6 +81,9 @@ func fullBatchAbovePollInterval(v *view) {
 		c, each, batch := s.plan.Config, s.plan.PerRecord.A, rare(s.plan.Processing)
 		if !s.plan.PerRecord.IsConstant() || each == 0 || batch >= c.MaxPollInterval {
 			continue // what is drawn for each of many records evens out
+		}
+		if s.plan.Framework() == consumers.Streams {
+			continue // a stream thread polls again in the middle of a batch
 		}
 		fits := int64((c.MaxPollInterval - batch - 1) / each)
 		if int64(c.MaxPollRecords) <= fits {

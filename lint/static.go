@@ -31,7 +31,7 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 	case e.Do != scenario.Stop && !e.Graceful:
 		return false
 	case e.Close.Operation == consumers.LeaveByDefault:
-		return f.Plan.Config.LeaveOnClose && !f.Static
+		return f.Plan.Config.LeaveOnClose && !f.Static || f.Plan.Config.Streams.LeaveGroup
 	}
 	return e.Close.Operation == consumers.LeaveGroup
 }

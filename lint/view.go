@@ -234,6 +234,7 @@ func (v *view) matches(glob string, f *scenario.Fleet) bool {
 
 // hasMember reports whether a fleet ever has a member of that name.
 func (v *view) hasMember(f *scenario.Fleet, name string) bool {
+	name, _ = scenario.SplitThread(name)
 	n, err := strconv.Atoi(name[strings.LastIndexByte(name, '-')+1:])
 	return err == nil && n >= 1 && n <= v.most[f.Name] && f.Member(n) == name
 }

@@ -65,6 +65,8 @@ func TestFirstScreen(t *testing.T) {
 		{"crash-loop", "STUCK REBALANCE", "mailer-4 exited", "Stop the crash loop"},
 		{"liveness-probe", "STUCK REBALANCE", "Reason: liveness probe", "Make the liveness probe tolerate"},
 		{"streams-bounce", "STUCK REBALANCE", "without leaving the group", "does not leave the group when it closes"},
+		{"streams-probing", "PROBING REBALANCES", "warm-up replica", "max.warmup.replicas"},
+		{"studies/q19-connect-bounce", "DOWNTIME", "even if the worker returns", "scheduled.rebalance.max.delay.ms"},
 		{"coordinator-loading", "COORDINATOR UNAVAILABLE", "loading the offsets partition", "compacted"},
 		{"broker-restart", "COORDINATOR UNAVAILABLE", "lost its coordinator at 9m00s", "gracefully"},
 		{"gc-pause-long", "HEALTHY CONSUMER EVICTED", "paused for 1m10s", "higher session.timeout.ms"},

@@ -87,7 +87,7 @@ func describe(t *testing.T, w *bytes.Buffer, c scenario.Client) {
 	if len(c.Remember) != 3 {
 		t.Errorf("client %s has %d surprises to remember, want 3", c.Name, len(c.Remember))
 	}
-	fmt.Fprintf(w, "\n## %s\n\n%s.\n\n", c.Name, c.About)
+	fmt.Fprintf(w, "\n## %s\n\n%s. The model is %s.\n\n", c.Name, c.About, scenario.Evidence(c.Name))
 	for i, text := range c.Remember {
 		fmt.Fprintf(w, "%d. %s\n", i+1, text)
 	}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"simulate/sim/clock"
@@ -17,6 +18,9 @@ type fleet struct {
 	plan    *consumers.Plan // what further members are started from; never changed, as all plans
 	members []*actor        // by number - 1
 	sources []source        // in the order of the scenario
+
+	consumers  []*actor              // the members and their threads
+	changelogs *consumers.Changelogs // of its group, under Streams
 
 	rollingOut bool               // a rollout is replacing its pods
 	scaler     *kubernetes.Scaler // nil when the scenario has none
@@ -56,6 +60,8 @@ type actor struct {
 
 	pinned []string // member ids that the coordinator hands out, in order
 	issued int
+
+	threading
 }
 
 // comeback is the second half of a restart.
@@ -70,6 +76,9 @@ type comeback struct {
 func (w *world) addFleet(sf *scenario.Fleet) {
 	f := &fleet{Fleet: sf, plan: &sf.Plan, sources: w.sourcesOf(sf)}
 	w.fleets = append(w.fleets, f)
+	if sf.TasksOf != "" {
+		return // the workers start its consumers
+	}
 	w.grow(f, sf.Count)
 	for n, a := range f.members {
 		w.startAt(a, clock.At(sf.StartAt+time.Duration(n)*sf.StartEvery), 0)
@@ -81,21 +90,30 @@ func (w *world) addFleet(sf *scenario.Fleet) {
 func (w *world) grow(f *fleet, n int) {
 	for len(f.members) < n {
 		name := f.Member(len(f.members) + 1)
-		a := &actor{
-			name: name, owner: w.newOwner(), fleet: f, pinned: f.MemberIDs[name], links: w.links(),
-			ids:     w.stream("coordinator/"+name, "member-id"),
-			latency: w.stream("network/"+name, "latency"),
-			backoff: w.stream("consumer/"+name, "backoff"),
-			work:    w.stream("consumer/"+name, "processing"),
-			listen:  w.stream("consumer/"+name, "listener"),
-			node:    w.stream("consumer/"+name, "node"),
-		}
+		a := w.newActor(f, name)
 		a.container = kubernetes.Container{Spec: f.Pod, Random: w.stream("pod/"+name, "probes")}
 		a.pauses = w.pausesOf(f, name)
 		a.adopt(f.plan)
 		f.members = append(f.members, a)
-		w.byName[name] = a
+		for n := 2; n <= f.plan.Consumers(); n++ {
+			w.thread(a, f, scenario.ThreadName(name, n))
+		}
 	}
+}
+
+func (w *world) newActor(f *fleet, name string) *actor {
+	a := &actor{
+		name: name, owner: w.newOwner(), fleet: f, pinned: f.MemberIDs[name], links: w.links(),
+		ids:     w.stream("coordinator/"+name, "member-id"),
+		latency: w.stream("network/"+name, "latency"),
+		backoff: w.stream("consumer/"+name, "backoff"),
+		work:    w.stream("consumer/"+name, "processing"),
+		listen:  w.stream("consumer/"+name, "listener"),
+		node:    w.stream("consumer/"+name, "node"),
+	}
+	f.consumers = append(f.consumers, a)
+	w.byName[name] = a
+	return a
 }
 
 // adopt makes plan the one that the next process is started from.
@@ -149,19 +167,26 @@ func (w *world) boot(a *actor) {
 	if back != nil && back.instance != nil {
 		a.instance = *back.instance
 	}
-	a.life++
-	w.tickets += 1 << 32
-	a.restarts = w.cluster.brokers[0].restarts
-	a.process = consumers.Start(w.now(), consumers.Identity{Name: a.name, Instance: a.instance}, a.plan, consumers.Env{
-		Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
-		Records: w.records.of(a.plan.Group), Brokers: len(w.cluster.brokers),
-	})
+	w.mountStateDir(a)
+	w.startConsumer(a)
+	w.startThreads(a, a.process.PollWait().Until)
 	w.planPauses(a)
 	w.probeAt(a, a.container.Start(w.now()), 0)
 	w.wake(a)
 	if back != nil && back.step != nil {
 		w.stepFault(back.step)
 	}
+}
+
+func (w *world) startConsumer(a *actor) {
+	a.life++
+	w.tickets += 1 << 32
+	a.restarts = w.cluster.brokers[0].restarts
+	a.process = consumers.Start(w.now(), consumers.Identity{Name: a.name, Instance: a.instance}, w.recordedPlan(a), consumers.Env{
+		Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
+		Records: w.records.of(a.plan.Group), Brokers: len(w.cluster.brokers), StateDir: a.stateDir,
+		EveryCommit: slices.ContainsFunc(w.scenario.Events, disturbsAppends),
+	})
 }
 
 // wake steps a process, unless it is paused: then the step waits for the thaw. A paused process keeps its
@@ -184,18 +209,23 @@ func (w *world) wake(a *actor) {
 		case consumers.Disconnect:
 			w.closeByClient(a, e.Conn)
 		case consumers.Exit:
-			w.ended(a)
+			w.consumerExited(a, e.Reason)
 			return
 		case consumers.Freeze:
+			for _, other := range append(processOf(a).running(), processOf(a)) {
+				if other != a {
+					w.settleConsumer(other)
+				}
+			}
 			until := w.now().Add(e.For)
 			if a.wokenAt > 0 {
 				until, a.wokenAt = max(a.wokenAt, w.now()), 0
 			}
 			w.Record(trace.Event{
-				At: w.now(), Kind: trace.FaultBegan, Who: a.name, Group: a.plan.Group,
+				At: w.now(), Kind: trace.FaultBegan, Who: processOf(a).name, Group: processOf(a).plan.Group,
 				Text: string(scenario.FreezeInAssign), Until: until,
 			})
-			w.freeze(a, until, scenario.FreezeInAssign)
+			w.freeze(processOf(a), until, scenario.FreezeInAssign)
 		}
 	}
 	w.setAlarm(a, p.Wake())
@@ -208,9 +238,20 @@ func (w *world) wake(a *actor) {
 // settle lets a process do what it has left out so far, because nothing of that is seen from outside, before something
 // happens to it that it is not told with the time of day. Only with records is there any such thing.
 func (w *world) settle(a *actor) {
-	if w.records.logs != nil {
-		w.wake(a)
+	for _, t := range a.threads {
+		w.settleConsumer(t)
 	}
+	w.settleConsumer(a)
+}
+
+func (w *world) settleConsumer(a *actor) {
+	if w.records.logs == nil {
+		return
+	}
+	if c, ok := a.process.(consumers.ListenerContainer); ok {
+		c.FlushCommits()
+	}
+	w.wake(a)
 }
 
 func (w *world) setAlarm(a *actor, at clock.Time) {
@@ -224,15 +265,25 @@ func (w *world) setAlarm(a *actor, at clock.Time) {
 	}
 }
 
-// ended forgets a process that is gone, and plans its restart if there is one.
-func (w *world) ended(a *actor) {
+// disconnect closes the connections of a consumer that has ended.
+func (w *world) disconnect(a *actor) {
 	w.queue.Cancel(a.alarm)
 	for c := range consumers.NumConns {
 		w.closeByClient(a, c)
 	}
+	a.exited = w.now()
+}
+
+// ended forgets a process that is gone, and plans its restart if there is one.
+func (w *world) ended(a *actor) {
+	w.disconnect(a)
+	if a.draining = false; a.stateDir != nil && a.host == nil {
+		a.stateDir.Close(w.now())
+		a.stateDir.Changelogs.Filled = true
+	}
 	w.warnOfPending(a)
 	a.done.Add(a.process.Routine())
-	a.process, a.exited = nil, w.now()
+	a.process = nil
 	w.watchActor(a)
 	if a.comeback != nil {
 		w.startAt(a, w.now().Add(a.comeback.down), a.comeback.cause)
@@ -243,6 +294,21 @@ func (w *world) ended(a *actor) {
 func (w *world) kill(a *actor) {
 	w.settle(a)
 	w.unfreeze(a)
+	for _, t := range a.running() {
+		t.dropTask()
+		w.killConsumer(t)
+	}
+	w.killConsumer(a)
+}
+
+func (w *world) killConsumer(a *actor) {
+	if a.process == nil {
+		return // it exited at this very time
+	}
+	if a.draining {
+		w.ended(a)
+		return
+	}
 	member := a.process.Member()
 	w.Record(trace.Event{
 		At: w.now(), Kind: trace.ProcessExited, Who: a.name, Group: a.plan.Group, Member: member, Reason: trace.Killed,
@@ -258,6 +324,11 @@ func (w *world) freeze(a *actor, until clock.Time, by scenario.Verb) {
 		a.process.Freeze()
 	}
 	a.frozen = max(a.frozen, until, clock.Time(1)) // a pause of no length at the start of the run ends too
+	for _, t := range a.running() {
+		t.process.Freeze()
+		t.frozen, t.frozenAt = a.frozen, a.frozenAt
+		w.watchActor(t)
+	}
 	w.queue.Schedule(a.frozen, event{kind: thaw, to: a, life: a.life, index: w.cause})
 }
 
@@ -267,6 +338,14 @@ func (w *world) thaw(a *actor) {
 	}
 	idle := w.now().Sub(a.frozenAt)
 	w.unfreeze(a)
+	w.resume(a, idle)
+	for _, t := range a.running() {
+		w.resume(t, idle)
+	}
+}
+
+// resume wakes a consumer after a pause.
+func (w *world) resume(a *actor, idle time.Duration) {
 	for _, c := range a.conns {
 		if c != nil && idle >= brokerIdle {
 			w.closedByBroker(c)
@@ -283,6 +362,9 @@ func (w *world) unfreeze(a *actor) {
 		return
 	}
 	a.frozen = 0
+	for _, t := range a.threads {
+		t.frozen = 0
+	}
 	w.Record(trace.Event{
 		At: w.now(), Kind: trace.FaultEnded, Who: a.name, Group: a.plan.Group,
 		Text: string(a.frozenBy), Since: a.frozenAt,

@@ -51,7 +51,7 @@ func (w *world) warnOfPending(a *actor) {
 // warnOfAllPending does so at the end of the run.
 func (w *world) warnOfAllPending() {
 	for _, f := range w.fleets {
-		for _, a := range f.members {
+		for _, a := range f.consumers {
 			if a.process != nil {
 				w.warnOfPending(a)
 			}

@@ -71,7 +71,7 @@ func (w *world) linkOf(o coordinator.Owed, waiting coordinator.Waiting) trace.Li
 		l.Because, l.Since = trace.CausePendingID, given.at
 	case a.frozen != 0 && given.life == a.life:
 		l.Because, l.Since, l.Until = trace.CauseFrozen, a.frozenAt, a.frozen
-	case p == nil || given.life != a.life:
+	case p == nil || a.draining || given.life != a.life:
 		l.Because, l.Since = deadCause(o, a.exited, waiting), a.exited
 	default:
 		w.explainLiving(&l, a)

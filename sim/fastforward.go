@@ -44,11 +44,12 @@ func newFastForward(w *world, o Options) fastForward {
 func (w *world) fastForward(now clock.Time) {
 	f := &w.forward
 	f.lookAt, f.patience = now.Add(f.patience), min(2*f.patience, mostPatience)
-	cycle, calm := w.calm()
+	cycle, until, calm := w.calm()
 	if !calm {
 		return
 	}
 	next, waking := w.pending()
+	next = min(next, until)
 	landing := w.landing(cycle)
 	to := next.Add(-landing)
 	if to.Sub(now) < landing {
@@ -91,31 +92,36 @@ func (w *world) sessionTimer(a *actor) *brokerTimer {
 	return w.shardOf(a.plan.Group).timers[key]
 }
 
-// calm reports whether nobody does anything but their routine, and how long the longest of its cycles is.
-func (w *world) calm() (cycle time.Duration, ok bool) {
+// calm reports whether nobody does anything but their routine, how long the longest of its cycles is, and when a
+// timer of a process ends it.
+func (w *world) calm() (cycle time.Duration, until clock.Time, ok bool) {
+	until = clock.Never
 	for _, g := range w.groups {
 		if g.state == wire.PreparingRebalance || g.state == wire.CompletingRebalance {
-			return 0, false
+			return 0, 0, false
 		}
 	}
 	for _, p := range w.cluster.partitions {
 		if !w.appendsAsEver(p) {
-			return 0, false
+			return 0, 0, false
 		}
 	}
 	for _, f := range w.fleets {
-		for _, a := range f.members {
+		for _, a := range f.consumers {
 			if a.process == nil {
 				continue
 			}
 			c, ok := a.process.Calm()
 			if !ok || a.frozen != 0 || !w.isUndisturbed(a) || !w.keepsUp(c) || !w.keepsSession(a, c.Heartbeat) {
-				return 0, false
+				return 0, 0, false
 			}
 			cycle = max(cycle, c.Cycle)
+			if c.Until != 0 {
+				until = min(until, c.Until)
+			}
 		}
 	}
-	return cycle, true
+	return cycle, until, true
 }
 
 // appendsAsEver reports whether nothing is wrong with the log of a partition, and nothing that was has an effect yet.
@@ -197,7 +203,7 @@ func (w *world) countRoutine(at clock.Time) {
 			if f.plan.Group != group {
 				continue
 			}
-			for _, a := range f.members {
+			for _, a := range f.consumers {
 				n.Add(a.done)
 				if a.process != nil {
 					n.Add(a.process.Routine())

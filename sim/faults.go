@@ -95,6 +95,9 @@ type streamKey struct {
 }
 
 func (w *world) begin(f *fault) {
+	if len(f.event.Who) == 0 || administers(f.event) {
+		w.flushCommits()
+	}
 	if w.beginsBesideMembers(f) {
 		return
 	}
@@ -169,6 +172,14 @@ func (w *world) act(f *fault, a *actor) {
 	case scenario.Pause, scenario.Configure, scenario.HoldLeaderSync, scenario.Drop, scenario.Delay, scenario.Reset,
 		scenario.AbandonMemberID:
 		w.actFromOutside(f, a)
+	case scenario.FailRecords:
+		if c, ok := a.process.(consumers.ListenerContainer); ok {
+			until := w.now().Add(w.lasting(f))
+			w.began(f, a, until)
+			c.FailRecords(until)
+			w.wake(a)
+			w.endsAt(f, a, until)
+		}
 	case scenario.SlowAssign, scenario.SlowRevoke, scenario.ThrowInCallback, scenario.FreezeInAssign:
 		w.began(f, a, w.now())
 		w.prepareCallback(f, a)
@@ -230,6 +241,9 @@ func (w *world) actFromOutside(f *fault, a *actor) {
 		w.holdSync(syncHold{of: a, lasting: w.lasting(f)})
 	case scenario.Reset:
 		w.resetConnections(a)
+		for _, t := range a.running() {
+			w.resetConnections(t)
+		}
 	case scenario.AbandonMemberID:
 		w.abandonMemberID(a)
 	}

@@ -27,7 +27,7 @@ func (w *world) brokerFor(a *actor, e *consumers.Effect) *broker {
 // hangUp closes all connections of a broker whose process ends. What it has sent arrives before the news.
 func (w *world) hangUp(b *broker) {
 	for _, f := range w.fleets {
-		for _, a := range f.members {
+		for _, a := range f.consumers {
 			for _, c := range a.conns {
 				if c == nil || c.broker != b || c.out.syn {
 					continue // a SYN that was lost is refused when it is sent again

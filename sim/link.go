@@ -41,7 +41,7 @@ func (c *connection) link() *link { return c.actor.linkTo(c.broker) }
 // oneWay draws the time of one message on a's link.
 func (w *world) oneWay(a *actor, dir int) time.Duration {
 	d := a.latency.Draw(w.scenario.Latency)
-	for _, x := range a.delays[dir] {
+	for _, x := range processOf(a).delays[dir] {
 		if w.now() < x.until {
 			d += a.latency.Draw(x.add)
 		}
@@ -57,6 +57,9 @@ func (w *world) drop(f *fault, a *actor, until clock.Time) {
 	for _, b := range w.droppedBy(f.event) {
 		for _, dir := range directions(f.event.Direction) {
 			w.cutOff(a, b, dir, cut{since: w.now(), until: until, held: f.event.Held})
+			for _, t := range a.threads {
+				w.cutOff(t, b, dir, cut{since: w.now(), until: until, held: f.event.Held})
+			}
 		}
 	}
 	w.endsAt(f, a, until)

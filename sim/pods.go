@@ -21,12 +21,15 @@ func (a *actor) Responds(deadline clock.Time) bool {
 	return a.process.PollWait().Kind != consumers.WaitBoot && a.frozen <= deadline
 }
 
-func (a *actor) Busy(now clock.Time) time.Duration {
+func (a *actor) Busy(now clock.Time) (longest time.Duration) {
+	for _, t := range a.running() {
+		longest = max(longest, t.Busy(now))
+	}
 	switch wait := a.process.PollWait(); wait.Kind {
 	case consumers.WaitProcessing, consumers.WaitStall, consumers.WaitListener:
-		return now.Sub(wait.Since)
+		return max(longest, now.Sub(wait.Since))
 	}
-	return 0
+	return longest
 }
 
 // limitClosing kills a process that is told to close when it has not ended by the end of its pod's grace period.
@@ -102,7 +105,7 @@ func (w *world) createPod(f *fleet, back comeback) *actor {
 	w.grow(f, n+1)
 	a := f.members[n]
 	w.order(a)
-	a.comeback = &back
+	a.comeback, a.stateDir = &back, nil
 	w.startAt(a, w.now().Add(a.container.Scheduling()), back.cause)
 	return a
 }

@@ -44,7 +44,7 @@ func (w *world) changeRecords(e *scenario.Event) {
 		return
 	}
 	for _, f := range w.fleets {
-		for _, a := range f.members {
+		for _, a := range f.consumers {
 			w.settle(a)
 		}
 	}

@@ -18,6 +18,9 @@ func (w *world) resolve(f *fault) []*actor {
 			named = named[:min(1, len(named))]
 		}
 		for _, a := range named {
+			if f.event.Do.AffectsProcess() {
+				a = processOf(a)
+			}
 			if !slices.Contains(found, a) && w.canAct(f.event.Do, a) {
 				found = append(found, a)
 			}
@@ -36,7 +39,7 @@ func (w *world) canAct(do scenario.Verb, a *actor) bool {
 		scenario.Configure:
 		return true
 	}
-	return a.process != nil
+	return a.process != nil && (!a.draining || do.AffectsProcess())
 }
 
 func (w *world) named(f *fault, s scenario.Selector) []*actor {
@@ -45,8 +48,9 @@ func (w *world) named(f *fault, s scenario.Selector) []*actor {
 		if a := w.byName[s.Name]; a != nil {
 			return []*actor{a}
 		}
+		return w.where(func(a *actor) bool { return a.task != nil && a.task.member == s.Name })
 	case scenario.ByFleet:
-		return w.fleetNamed(s.Name).members
+		return w.fleetNamed(s.Name).consumers
 	case scenario.ByGlob:
 		return w.where(func(a *actor) bool {
 			ok, _ := path.Match(s.Name, a.name)
@@ -81,7 +85,7 @@ func (w *world) fleetNamed(name string) *fleet {
 func (w *world) where(ok func(*actor) bool) []*actor {
 	var found []*actor
 	for _, f := range w.fleets {
-		for _, a := range f.members {
+		for _, a := range f.consumers {
 			if ok(a) {
 				found = append(found, a)
 			}

@@ -38,7 +38,7 @@ func (w *world) changeTopic(f *fault) {
 		w.deleteOffsets(e.Topic)
 	}
 	for _, fl := range w.fleets {
-		for _, a := range fl.members {
+		for _, a := range fl.consumers {
 			if a.process != nil {
 				a.process.TopicsChanged(now, topics)
 				w.wake(a)

@@ -99,6 +99,7 @@ func (w *world) lagOf(f *fleet, topics []string) signal {
 		if read == nil || w.shardOf(f.plan.Group) == nil {
 			return 0, false
 		}
+		w.flushCommits()
 		lag, partitions := int64(0), 0
 		for _, name := range topics {
 			partitions += w.topics[name].Partitions

@@ -81,6 +81,7 @@ const (
 	pauseDue     // a pause of kind index befalls it
 	graceOver    // it has had the time to close that its pod gives it
 	probed       // its liveness probe
+	taskMoved    // its worker has gained or given up its task
 
 	// To others.
 
@@ -144,6 +145,12 @@ func (w *world) Record(e trace.Event) {
 	}
 	w.sink.Record(e)
 	w.watch(e)
+	switch e.Kind {
+	case trace.FaultBegan, trace.FaultEnded:
+		w.recordForThreads(e)
+	case trace.PartitionsAssigned, trace.PartitionsRevoked, trace.PartitionsLost:
+		w.moveTasks(&e)
+	}
 }
 
 // IgnoresRoutine reports whether whoever takes the world's events does nothing with routine ones.
@@ -206,6 +213,8 @@ func (w *world) reach(a *actor, e event) {
 	case thaw:
 		w.cause = e.index
 		w.thaw(a)
+	case taskMoved:
+		w.syncTask(a)
 	case pauseDue, graceOver, probed:
 		if a.life == e.life && a.process != nil {
 			w.befall(a, e)

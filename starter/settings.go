@@ -56,7 +56,9 @@ func (d *draft) defaults() []clientconfig.Setting {
 			add(t.key, t.time.Milliseconds(), d.standard())
 		}
 	}
-	add("partition.assignment.strategy", c.Assignors, d.standard())
+	if !slices.Contains(d.profile.Lacks, "partition.assignment.strategy") {
+		add("partition.assignment.strategy", c.Assignors, d.standard())
+	}
 	if d.profile.Name == "spring" {
 		add("enable.auto.commit", false, "Spring Kafka's default")
 	}

@@ -159,6 +159,10 @@ func drawClient(t *rapid.T, label string) consumers.Profile {
 
 // common returns the assignors that both clients have.
 func common(a, b consumers.Profile) []string {
+	const key = "partition.assignment.strategy"
+	if a.Framework != b.Framework && (slices.Contains(a.Lacks, key) || slices.Contains(b.Lacks, key)) {
+		return nil // Streams and Connect have protocols of their own
+	}
 	return slices.DeleteFunc(a.Assignors(), func(name string) bool { return !slices.Contains(b.Assignors(), name) })
 }
 
@@ -182,7 +186,7 @@ func drawAssignors(t *rapid.T, label string, f fleet) string {
 func drawBecome(t *rapid.T, fleets map[string]fleet) string {
 	who, to := drawFrom(t, "fleet", "a", "b", "c"), drawClient(t, "becomes")
 	f := fleets[who]
-	if _, has := to.Assignor(f.shared); !has || to.AlwaysDynamic {
+	if _, has := to.Assignor(f.shared); !has || to.AlwaysDynamic || len(common(to, f.client)) == 0 {
 		to = f.client
 	}
 	return fmt.Sprintf("do = \"restart\", who = %q, client = %q, config.partition.assignment.strategy = %s", who, to.Name,

@@ -81,6 +81,12 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 		switch {
 		case c.Key == "fleet."+f.Name+".static" && f.Static:
 			name, value = s.instance[0], s.instance[1]
+		case isConfig && slices.ContainsFunc(profile.Adds, func(o consumers.Option) bool { return o.Key == key }):
+			own := frameworkLines(profile, &s, key, value)
+			if lines = append(lines, own...); own == nil {
+				rest = append(rest, c)
+			}
+			continue
 		case isConfig && key == AssignorKey:
 			value = s.assignorList(f.Plan.Config.Assignors)
 		case isConfig && strings.HasSuffix(key, ".ms"):

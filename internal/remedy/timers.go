@@ -175,10 +175,13 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 		} else {
 			x.addBatch(length, silent)
 		}
+	case scenario.FailRecords:
+		c := &f.Plan.Config.Spring
+		x.addBatch(c.BackOffBefore(c.MaxRetries), silent)
 	case scenario.Kill, scenario.CrashLoop:
 		x.Session.Failure = true
 	case scenario.Restart, scenario.RollingRestart:
-		x.Session.Failure = x.Session.Failure || !e.Graceful || !f.Static && !f.Plan.Config.LeaveOnClose
+		x.Session.Failure = x.Session.Failure || !e.Graceful || !f.Static && !f.Plan.Config.LeaveOnClose && !f.Plan.Config.Streams.LeaveGroup
 		if e.Graceful {
 			x.Restart = max(x.Restart, e.Down.Quantile(Usual)+boot)
 		}
@@ -217,6 +220,9 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 		batch += p.PerRecord.Quantile(rare)
 		if profile.Has(RecordsKey) && (!profile.Handler || p.Config.EachBatch) {
 			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(mean(p.PerRecord))
+			if profile.Framework == consumers.Streams { // a stream thread polls in the middle of a longer batch
+				others = min(others, float64(p.Config.MaxPollInterval/2))
+			}
 			batch += time.Duration(min(others, float64(24*time.Hour)))
 		}
 	}
@@ -236,7 +242,7 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 				n = max(n, e.To)
 			}
 		}
-		members += n
+		members += n * peer.Plan.Consumers()
 	}
 	for _, t := range s.Topics {
 		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {

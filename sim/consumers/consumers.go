@@ -52,6 +52,25 @@ type (
 	Calm = core.Calm
 	// Forwarded is what a process did while it was fast-forwarded.
 	Forwarded = core.Forwarded
+	// SpringConfig holds the settings of a Spring listener container.
+	SpringConfig = core.SpringConfig
+	// ListenerContainer is what a Process offers in addition when it runs a Spring listener.
+	ListenerContainer = core.ListenerContainer
+	// StreamsConfig holds the settings of a Kafka Streams application.
+	StreamsConfig = core.StreamsConfig
+	// StateDir is the state directory of a Streams instance.
+	StateDir = core.StateDir
+	// Store is the local copy of one task's state.
+	Store = core.Store
+	// Changelogs stands for the changelog topics of a Streams application.
+	Changelogs = core.Changelogs
+)
+
+// The values of Profile.Framework.
+const (
+	Spring       = core.Spring
+	Streams      = core.Streams
+	KafkaConnect = core.KafkaConnect
 )
 
 // Newest is the name of the default profile.

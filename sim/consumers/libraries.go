@@ -15,6 +15,7 @@ import (
 // The modelled libraries, in the order of reports.
 func init() {
 	core.Register(java.Profiles...)
+	core.Register(java.Frameworks...)
 	core.Register(librdkafka.Profile)
 	core.Register(franz.Profile)
 	core.Register(sarama.Profile)
@@ -22,4 +23,14 @@ func init() {
 	core.Register(kafkapython.Profile)
 	core.Register(kafkago.Profile)
 	core.Register(aiokafka.Profile)
+}
+
+// Recorded reports whether recordings of the real client verify a profile. The others are read from source only.
+// A test compares this list with the cases of make fidelity.
+func Recorded(client string) bool {
+	switch client {
+	case "", Newest, Spring, Streams, KafkaConnect, "librdkafka", "franz-go", "sarama", "kafkajs", "kafka-python", "kafka-go":
+		return true
+	}
+	return false
 }

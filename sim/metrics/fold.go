@@ -126,7 +126,7 @@ func (f *Fold) coordinator(e trace.Event) {
 	case trace.Fenced:
 		h.fenced = append(h.fenced, Fencing{At: e.At, Member: e.Member, Who: f.who(e)})
 	case trace.OffsetsCommitted:
-		h.read.committed(e)
+		h.read.committed(e, f.logs)
 	case trace.Blocked:
 		s := h.current()
 		s.blocked = append(s.blocked, f.blocked(h, e))
@@ -189,12 +189,12 @@ func (f *Fold) consumer(e trace.Event) {
 			p.closeGap(e.At, true) // it is closed or unsubscribes: nobody stopped it
 		}
 	case trace.ProcessingBegan:
-		p.busy = Busy{e.Kind, e.At, e.For}
+		p.busy = Busy{e.Kind, e.At, e.For, e.Text}
 	case trace.StallBegan:
-		p.busy = Busy{e.Kind, e.At, e.For}
+		p.busy = Busy{e.Kind, e.At, e.For, e.Text}
 		p.halt(&p.stalls, e.At, e.At.Add(e.For))
 	case trace.CallbackBegan:
-		p.busy = Busy{e.Kind, e.At, e.For}
+		p.busy = Busy{e.Kind, e.At, e.For, e.Text}
 		p.halt(&p.stalls, e.At, e.At.Add(e.For))
 		p.calling, p.called = true, e.At
 	case trace.StallEnded:

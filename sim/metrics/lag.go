@@ -43,6 +43,7 @@ func (r *Records) value(name string) Value {
 type readings struct {
 	from    map[wire.TopicPartition]int64 // now; for look-up only
 	changes []reading
+	held    map[wire.TopicPartition]int64 // the constant lag of partitions whose commits are coalesced; for look-up only
 }
 
 // reading says that the lag counts from another place from an instant on.
@@ -54,10 +55,27 @@ type reading struct {
 }
 
 // committed takes in a commit.
-func (r *readings) committed(e trace.Event) {
+func (r *readings) committed(e trace.Event, logs *records.Logs) {
 	for i, tp := range e.Partitions {
 		if i < len(e.Offsets) {
 			r.set(e.At, tp, e.Offsets[i])
+		}
+	}
+	if e.Text == trace.Coalesced && logs != nil {
+		r.hold(e, logs)
+	}
+}
+
+// hold keeps the lag of the event's partitions constant until their next commit.
+func (r *readings) hold(e trace.Event, logs *records.Logs) {
+	if r.held == nil {
+		r.held = map[wire.TopicPartition]int64{}
+	}
+	for _, tp := range e.Partitions {
+		if offset, known := r.from[tp]; known {
+			r.set(e.At, tp, -1)
+			r.held[tp] = logs.End(tp, e.At) - offset
+			r.changes[len(r.changes)-1].sum -= r.held[tp]
 		}
 	}
 }
@@ -80,6 +98,10 @@ func (r *readings) set(at clock.Time, tp wire.TopicPartition, offset int64) {
 	now := reading{at: at}
 	if n := len(r.changes); n > 0 {
 		now.sum = r.changes[n-1].sum
+	}
+	if lag, held := r.held[tp]; held && offset >= 0 {
+		now.sum += lag
+		delete(r.held, tp)
 	}
 	switch {
 	case offset < 0 && !known:

@@ -23,6 +23,7 @@ type Busy struct {
 	Kind  trace.Kind // StallBegan, ProcessingBegan or CallbackBegan
 	Since clock.Time
 	For   time.Duration
+	Why   string // the text of the event, such as trace.ErrorBackOff
 }
 
 // busyAt returns the busy period that the process is in at t. One that has just ended counts too, because its effect

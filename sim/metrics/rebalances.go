@@ -31,8 +31,8 @@ type Rebalance struct {
 func (r *Rebalance) For() time.Duration { return r.Until.Sub(r.At) }
 
 // followUps are what consumers say that gave up partitions in a cooperative rebalance and join again at once, so that
-// others can have them: Java, franz-go.
-var followUps = []string{"need to revoke partitions and re-join", "after revoking what we lost from a rebalance"}
+// others can have them: Java, franz-go, Streams.
+var followUps = []string{"need to revoke partitions and re-join", "after revoking what we lost from a rebalance", trace.TaskHandover}
 
 // FollowUp reports whether the rebalance is the second half of a cooperative one.
 func (r *Rebalance) FollowUp() bool { return slices.Contains(followUps, r.ClientReason) }

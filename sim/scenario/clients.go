@@ -1,6 +1,10 @@
 package scenario
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"simulate/sim/consumers"
 )
 
@@ -53,7 +57,39 @@ func clientOf(p *consumers.Profile) Client {
 		if p.Options != nil {
 			d.Name, d.Source = p.Options[i].Name, p.Options[i].Source
 		}
+		for _, o := range slices.Concat(p.Overrides, p.Adds) {
+			if o.Key == s.key {
+				d.Source = o.Source
+			}
+		}
 		c.Defaults = append(c.Defaults, d)
 	}
 	return c
+}
+
+// Evidence says what the model of a client rests on.
+func Evidence(client string) string {
+	if consumers.Recorded(client) {
+		return "verified by recordings"
+	}
+	return "read from source, not recorded"
+}
+
+// ClientEvidence names each client of the scenario with its Evidence, in one sentence.
+func (s *Scenario) ClientEvidence() string {
+	var all []string
+	add := func(p *consumers.Plan) {
+		if text := cmp.Or(p.Client, consumers.Newest) + " (" + Evidence(p.Client) + ")"; !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	for i := range s.Fleets {
+		add(&s.Fleets[i].Plan)
+	}
+	for _, e := range s.Events {
+		if e.Plan != nil {
+			add(e.Plan)
+		}
+	}
+	return "Client model: " + strings.Join(all, ", ") + "."
 }

@@ -26,6 +26,9 @@ var otherSettings = []setting[consumers.Config]{
 // settingsOf returns the settings of a client: those of the Java consumer, or those that its profile lists.
 func settingsOf(client string) []setting[consumers.Config] {
 	profile, _ := consumers.FindProfile(client)
+	if profile.Framework != "" {
+		return settingsOfFramework(&profile)
+	}
 	if profile.OnJava() {
 		return consumerSettings
 	}
@@ -38,7 +41,7 @@ func settingsOf(client string) []setting[consumers.Config] {
 
 // settingOf returns what an option of a library sets.
 func settingOf(o consumers.Option) setting[consumers.Config] {
-	for _, list := range [][]setting[consumers.Config]{consumerSettings, otherSettings} {
+	for _, list := range [][]setting[consumers.Config]{consumerSettings, otherSettings, frameworkSettings} {
 		i := slices.IndexFunc(list, func(s setting[consumers.Config]) bool { return s.key == o.Key })
 		if i < 0 {
 			continue
@@ -54,7 +57,7 @@ func settingOf(o consumers.Option) setting[consumers.Config] {
 
 // everySetting returns the settings of all clients, each once; s.own is empty.
 func everySetting() []setting[consumers.Config] {
-	return slices.Concat(consumerSettings, otherSettings)
+	return slices.Concat(consumerSettings, otherSettings, frameworkSettings)
 }
 
 // foreign lists the settings that other clients have and this one has not: without effect on it.

@@ -16,9 +16,10 @@ var versionOf = regexp.MustCompile(`-[0-9].*$`)
 func (l *loader) fleet(t *table) Fleet {
 	t.must("name")
 	f := Fleet{
-		Name:   t.text("name", ""),
-		Count:  int(t.number("count", 1, 1, mostMembers)),
-		Static: t.truth("static", false),
+		Name:    t.text("name", ""),
+		Count:   int(t.number("count", 1, 1, mostMembers)),
+		Static:  t.truth("static", false),
+		TasksOf: t.text("tasks-of", ""),
 	}
 	if t.has("name") && !l.bad[t.at("name")] {
 		l.checkName(t.at("name"), "a fleet", f.Name)
@@ -97,7 +98,9 @@ func become(p *consumers.Plan, profile consumers.Profile) {
 	config := profile.Config
 	config.Assignors = slices.Clone(config.Assignors)
 	for _, s := range everySetting() {
-		s.keep(&config, &p.Config, &old.Config)
+		if profile.Has(s.key) || !hasSetting(frameworkSettings, s.key) && !slices.Contains(profile.Lacks, s.key) {
+			s.keep(&config, &p.Config, &old.Config)
+		}
 	}
 	p.Client, p.Config = profile.Name, config
 	if p.PollTimeout == old.PollTimeout {
@@ -115,6 +118,9 @@ func (l *loader) config(t *table, client string, c consumers.Config) consumers.C
 		l.wrong(t.at("group.protocol"), "group.protocol %s is not supported yet; use classic", quote(protocol))
 	}
 	settings := settingsOf(client)
+	if client == consumers.KafkaConnect && !t.has(rebalanceTimeoutKey) {
+		t.rename(pollIntervalKey, rebalanceTimeoutKey) // older scenarios had only this name for it
+	}
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
 	// Kafka: CommonClientConfigs.postProcessReconnectBackoffConfigs. A back-off without a maximum does not grow.
 	if t.has("reconnect.backoff.ms") && !t.has("reconnect.backoff.max.ms") && c.ReconnectMax == consumers.Defaults().ReconnectMax {

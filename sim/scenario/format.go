@@ -87,6 +87,9 @@ func (w *writer) fleet(f *Fleet) {
 	w.pair("on-revoke", distribution(p.OnRevoke))
 	w.pair("on-assign", distribution(p.OnAssign))
 	w.pair("on-lost", distribution(p.OnLost))
+	if f.TasksOf != "" {
+		w.pair("tasks-of", literal(f.TasksOf))
+	}
 	w.pauses(f.Pauses)
 	if len(f.MemberIDs) > 0 {
 		w.pair("member-ids", pinned(f.MemberIDs))

@@ -97,6 +97,7 @@ var fleetKeys = []key{
 	{name: "topics", form: someTopics, means: "subscribed topics; required unless pattern is set"},
 	{name: "pattern", form: aFilledText, means: "regular expression to subscribe to; it must match the whole topic name"},
 	{name: "config", form: aFleetConfig, means: "Kafka consumer settings", absent: "depends on the client"},
+	{name: "tasks-of", form: aName, means: "the sink connector whose tasks these consumers are: a topic of a `connect` fleet", absent: "none"},
 	{name: "member-ids", form: idsOfMembers, means: "fixed member IDs for the coordinator to hand out, by member name", absent: "random"},
 }
 

@@ -69,6 +69,9 @@ func (l *loader) resolve() *Scenario {
 	for _, fleet := range fleets {
 		s.Fleets = append(s.Fleets, l.fleet(fleet))
 	}
+	for i, fleet := range fleets {
+		l.sinkTasks(fleet, s, &s.Fleets[i])
+	}
 	events := t.tables("event", eventKeys)
 	l.cast = newCast(s.Fleets, events)
 	l.cast.inLog = l.inLog

@@ -92,6 +92,12 @@ type Fleet struct {
 
 	// MemberIDs pins the member ids that the coordinator hands out, per member, in order.
 	MemberIDs map[string][]string
+
+	// TasksOf names the sink connector whose tasks the members are; "" for a fleet of processes.
+	TasksOf string
+
+	// Recorded pins the starts of each consumer, in order. A file cannot set it.
+	Recorded map[string][]RecordedStart
 }
 
 // Verb is what an event does.
@@ -120,6 +126,7 @@ const (
 	HoldLeaderSync  Verb = "hold-leader-sync"
 	RawJoin         Verb = "raw-join"
 	Configure       Verb = "configure"
+	FailRecords     Verb = "fail-records"
 
 	Subscribe        Verb = "subscribe"
 	Unsubscribe      Verb = "unsubscribe"

@@ -401,7 +401,11 @@ func bySignature(definitions []metrics.Definition) []metrics.Definition {
 }
 
 // someMetrics is METRIC, or what makes one value of those that it has in many replications, once or in a list.
-func someMetrics() schema { return textsOf(metricOver("mean|" + rankForm)) }
+func someMetrics() schema {
+	list := textsOf(metricOver("mean|" + rankForm))
+	delete(list, "minItems") // an empty list means the defaults
+	return list
+}
 
 // aMetric is METRIC, or its mean.
 func aMetric() schema { return metricOver("mean") }

@@ -35,7 +35,7 @@ func clientKeys() []key {
 		}
 	}
 	for _, p := range consumers.Profiles() {
-		for _, o := range p.Options {
+		for _, o := range slices.Concat(p.Options, p.Adds) {
 			s := settingOf(o)
 			if !hasSetting(consumerSettings, o.Key) {
 				add(o.Key, p.Name, s)

@@ -89,6 +89,11 @@ func (c *cast) fleet(name string) *Fleet {
 
 // split finds the fleet of a member by its name, and its number; nil when it cannot be one.
 func (c *cast) split(member string) (*Fleet, int) {
+	if process, thread := SplitThread(member); thread > 1 {
+		if f, n := c.split(process); f != nil && f.Member(n) == process && thread <= f.Plan.Consumers() {
+			return f, n
+		}
+	}
 	i := strings.LastIndexByte(member, '-')
 	if i < 0 || strings.HasPrefix(member[i+1:], "0") {
 		return nil, 0

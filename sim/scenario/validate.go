@@ -214,6 +214,7 @@ func (v *validator) checkEvent(path string, e *Event) {
 	}
 	v.checkRepetition(path, e)
 	v.checkBroker(path, e)
+	v.checkFrameworkEvent(path, e)
 	switch e.Do {
 	case Commit:
 		v.checkCommit(path, e)

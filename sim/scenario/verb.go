@@ -34,6 +34,7 @@ var verbSpecs = []verbSpec{
 	{SlowAssign, words("who for"), repeats, "slows down the member's next assignment as leader"},
 	{SlowRevoke, words("who for"), repeats, "slows down the next `onPartitionsRevoked`"},
 	{ThrowInCallback, words("who"), repeats, "makes the next rebalance callback throw"},
+	{FailRecords, words("who for"), repeats, "makes a Spring listener throw for every record; the error handler backs off and retries"},
 	{FreezeInAssign, words("who for"), repeats, "pauses the process during its next assignment as leader"},
 	{HoldLeaderSync, words("for"), words("who group every times until"), "delays the leader's next SyncGroup in the network; needs who or group"},
 	{RawJoin, words("group version mode"), words("hold every times until"), "sends JoinGroup from a bare protocol client: `vanish-after-id`, `send-and-vanish` or `hold-after-join`"},

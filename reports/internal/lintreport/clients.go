@@ -17,7 +17,7 @@ func Clients(w io.Writer, clients []scenario.Client) error {
 		wide = max(wide, textfmt.Columns(client.Name))
 	}
 	for _, client := range clients {
-		p.Para(fmt.Sprintf("%-*s  ", wide, client.Name), textfmt.Indent(wide+2), client.About)
+		p.Para(fmt.Sprintf("%-*s  ", wide, client.Name), textfmt.Indent(wide+2), client.About+" ("+scenario.Evidence(client.Name)+")")
 	}
 	_, err := w.Write(p.Bytes())
 	return err
@@ -27,6 +27,7 @@ func Clients(w io.Writer, clients []scenario.Client) error {
 func Client(w io.Writer, client scenario.Client) error {
 	p := &textfmt.Page{}
 	p.Para("", "  ", client.Name+": "+client.About)
+	p.Line("Model: " + scenario.Evidence(client.Name))
 	writeSentences(p, "Key points", client.Remember)
 	p.Blank()
 	writeDefaults(p, client.Defaults)

@@ -84,6 +84,10 @@ func Because(reason string) string {
 		return ""
 	case "the consumer is being closed": // what every Java consumer says that is stopped in order
 		return " (closed)"
+	case trace.ProbingRebalance:
+		return " (probing rebalance: Streams checks its warm-up replicas every probing.rebalance.interval.ms)"
+	case trace.TaskHandover:
+		return " (to take over revoked tasks)"
 	}
 	return " (" + textfmt.Shorten(reason, textfmt.LongestReason) + ")"
 }

@@ -371,6 +371,9 @@ func StepWords(s *explain.Step) string {
 	case explain.Started:
 		return name + " started"
 	case explain.Processing:
+		if s.Text == trace.ErrorBackOff || s.Text == trace.IdleBetweenPolls {
+			return name + " slept" + takingWords(s.For) + " (" + s.Text + ")"
+		}
 		if s.Records > 0 {
 			return name + " processed a batch of " + metrics.Plural(s.Records, "record") + takingWords(s.For)
 		}

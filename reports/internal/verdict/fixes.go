@@ -78,7 +78,7 @@ func (g *group) fixBusy(kind trace.Kind, silent bool) string {
 	case g.all(func(f *scenario.Fleet) bool { return remedy.Profile(f).Handler }):
 		fix = "Shorten the time that the handler spends on each call."
 	default:
-		fix = "Take fewer records per poll (max.poll.records in Java), or process them faster."
+		fix = g.sleeper() + "Take fewer records per poll (max.poll.records in Java), or process them faster."
 	}
 	if silent {
 		fix += " Otherwise raise session.timeout.ms above that time."
@@ -115,15 +115,16 @@ func (g *group) fixExit(exit metrics.Happening) string {
 		return "Stop the crash loop: each crash leaves a stale member behind. " + fixDetection
 	case g.all(func(f *scenario.Fleet) bool { return f.Static }):
 		return "Restart static members well within session.timeout.ms. Remove one that will not return with the admin API (removeMembersFromConsumerGroup)."
-	case g.all(func(f *scenario.Fleet) bool {
-		return remedy.Profile(f).Has(leaveOnClose) && !f.Plan.Config.LeaveOnClose
+	case scenario.Verb(exit.Verb) != scenario.Kill && g.all(func(f *scenario.Fleet) bool {
+		timeout := f.Plan.Config.Spring.ShutdownTimeout
+		return timeout > 0 && remedy.FullBatch(g.report.Input, f) > timeout
 	}):
+		return "A batch can outlast Spring's shutdown timeout. Set immediate-stop, or lower max.poll.records."
+	case scenario.Verb(exit.Verb) != scenario.Kill && g.all(func(f *scenario.Fleet) bool { return remedy.LeaveKey(f) != "" }):
 		return "This client does not leave the group when it closes. Make it leave, or use static membership for restarts."
 	}
 	return "Close the consumer on shutdown so that it leaves the group. For crashes, a lower session.timeout.ms shortens the wait but tolerates only shorter pauses."
 }
-
-const leaveOnClose = "internal.leave.group.on.close"
 
 // fixChurn names the remedies for rebalances that the group can use and does not use yet.
 func (g *group) fixChurn() string {

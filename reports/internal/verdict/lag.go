@@ -22,6 +22,7 @@ func (g *group) load() float64 {
 	}
 	fleet := *g.fleets[0]
 	fleet.Count, fleet.Autoscaler = g.Members, nil
+	fleet.Plan.Config.Concurrency = 1 // Count is in consumers here
 	return remedy.Load(&scenario.Scenario{Topics: g.report.Input.Topics, Fleets: []scenario.Fleet{fleet}}, &fleet)
 }
 

@@ -146,6 +146,8 @@ func (g *group) activity(e *metrics.Eviction) (words, fix string) {
 		return "could not reach the coordinator" + span, fixSilence(e.Healthy, "Fix the network fault.")
 	case !e.Alive && slices.Contains(exits, verb):
 		return "exited without leaving the group (" + exitWords(e.Event) + ")", g.fixExit(e.Event)
+	case e.Busy.Why == trace.ErrorBackOff:
+		return "slept in the error handler for " + textfmt.Duration(e.Busy.For) + " from " + at(e.Busy.Since), fixBackOff
 	case e.Busy.Kind != trace.NoKind:
 		silent := e.Cause == trace.SessionExpired && e.PollLimit == 0
 		return busyWords[e.Busy.Kind] + " for " + textfmt.Duration(e.Busy.For) + " from " + at(e.Busy.Since), g.fixBusy(e.Busy.Kind, silent)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/remedy"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -268,6 +269,9 @@ func (g *group) anomaly() *Finding {
 	switch {
 	case a.Kind == metrics.Imbalance:
 		f.Brief, f.Fix = "uneven assignment", "Use an assignor that balances across topics, such as roundrobin."
+		if !g.all(remedy.CanChooseAssignor) && len(g.fleets) > 0 {
+			f.Fix = "The framework is waiting to move tasks. Increase the scenario's duration to see it finish."
+		}
 	case a.Pending:
 		f.Fix = fixUnusedID
 	}

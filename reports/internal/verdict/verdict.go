@@ -74,7 +74,7 @@ type group struct {
 // finders are in order of priority within a level. Each returns nil if it finds nothing.
 var finders = []func(*group) *Finding{
 	(*group).neverFormed, (*group).failed, (*group).overloaded, (*group).pollLoop, (*group).stuck, (*group).healthyEvicted,
-	(*group).lost, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging,
+	(*group).lost, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
 	(*group).unsettled, (*group).anomaly,
 }
 
@@ -111,6 +111,16 @@ func (g *group) verdict() Group {
 		found = append(found, g.healthy())
 	}
 	slices.SortStableFunc(found, func(a, b *Finding) int { return cmp.Compare(b.Level, a.Level) })
+	for i := range g.Outages { // whichever finding opens the report, this wait is usually most of the downtime
+		o, first := &g.Outages[i], found[0]
+		if cause, fix := g.frameworkWait(o); cause != "" && o.For() >= longOutage {
+			if first.Cause = append(first.Cause, cause); first.Title != "DOWNTIME" {
+				fix += " " + first.Fix
+			}
+			first.Fix = fix
+			break
+		}
+	}
 	var also []string
 	for _, f := range found[1:] {
 		if f.Brief != "" {

@@ -44,7 +44,11 @@ func (p *Client) RecordPollTimeout(polled clock.Time) {
 // it does so only after those that may pass.
 func (p *Client) IsEndedBy(err wire.Err, exception string) bool {
 	e := trace.Event{Kind: trace.PollThrew, Member: p.MemberID, Err: err, Text: exception, For: p.Plan.PollAgain}
-	ends := p.Plan.PollAgain == 0 || neverPasses(err)
+	fatal := neverPasses(err)
+	if p.Machine.Fatal != nil {
+		fatal = p.Machine.Fatal(err, exception)
+	}
+	ends := p.Plan.PollAgain == 0 || fatal
 	if ends {
 		e.Kind, e.For = trace.ConsumerFailed, 0
 	}

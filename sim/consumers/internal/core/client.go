@@ -24,6 +24,9 @@ type Env struct {
 	Listen  *random.Stream             // callback times
 	Cores   Cores                      // nil: as many as needed
 	Records *records.Group             // what topics hold, as the process's group reads it; nil: no topic ever holds any
+
+	EveryCommit bool      // commits must not be coalesced
+	StateDir    *StateDir // of a Streams instance; nil: an empty one
 }
 
 // Cores is what a process computes on.
@@ -66,6 +69,7 @@ type Client struct {
 	CutUntil   clock.Time // no record arrives before it
 	Memory     memory     // of the assignors
 
+	UserData     []byte // what a framework adds to its subscription
 	Subscription subscription
 	Metadata     metadata
 	RejoinReason string // goes into the next JoinGroup (KIP-800)

@@ -32,6 +32,13 @@ type Config struct {
 	FetchMaxWait       time.Duration // fetch.max.wait.ms of libraries whose rhythm depends on it; Java: always 500 ms
 	BlockRebalance     bool          // BlockRebalanceOnPoll of franz-go: none while what was polled is handled; default false
 
+	// Of frameworks.
+
+	Concurrency             int // consumers in one process: concurrency, num.stream.threads; 0: one
+	Spring                  SpringConfig
+	Streams                 StreamsConfig
+	ScheduledRebalanceDelay time.Duration // Connect's scheduled.rebalance.max.delay.ms
+
 	// Of kafkajs.
 
 	Retries          int           // of one retrier, then it crashes; default 5

@@ -27,6 +27,7 @@ type Calm struct {
 	Cycle     time.Duration // the longest of the cycles that the routine consists of
 	Heartbeat clock.Time    // the next one is sent by then
 	Commits   time.Duration // from one to the next, 0 when there are none
+	Until     clock.Time    // when a timer of the process ends the routine; 0: never
 }
 
 // Forwarded is what a process did without steps.

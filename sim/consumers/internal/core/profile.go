@@ -33,6 +33,11 @@ type Profile struct {
 	Remember          []string // three surprises that whoever runs it should remember, a sentence each
 	NotModelled       []string // what it does besides and no run shows
 
+	Framework string   // Spring, Streams or KafkaConnect; "" for a plain library
+	Adds      []Option // the framework's own settings
+	Overrides []Option // consumer settings whose default it changes
+	Lacks     []string // consumer settings that have no effect under the framework
+
 	machine Machine
 }
 
@@ -55,6 +60,9 @@ type Machine struct {
 	ForgetsID           bool // ILLEGAL_GENERATION costs the member id too (before KAFKA-13419, Kafka 3.2)
 	BeatsIfStable       bool // no heartbeats from JoinGroup until SyncGroup is answered (before KAFKA-10122, Kafka 2.7)
 	MatchesLate         bool // a pattern is matched with what metadata are there, not with new ones (before KAFKA-7126, Kafka 2.0.1)
+
+	Protocol string                                    // a framework's own assignment protocol; "": the configured assignors
+	Fatal    func(err wire.Err, exception string) bool // which errors end the application; nil: those that cannot pass
 
 	DialTimeout time.Duration                           // how long a connection may take to be established; 0: as in Java, growing
 	Planner     func(string) (assignors.Assignor, bool) // its assignors, by name; nil: Java's
@@ -114,7 +122,11 @@ const (
 // Has reports whether the client has a setting of that key.
 func (p *Profile) Has(key string) bool {
 	if p.OnJava() {
-		return key != rebalanceTimeout
+		if adds(p, key) {
+			return true
+		}
+		ofFramework := slices.ContainsFunc(profiles, func(other Profile) bool { return adds(&other, key) })
+		return key != rebalanceTimeout && !ofFramework && !slices.Contains(p.Lacks, key)
 	}
 	return slices.ContainsFunc(p.Options, func(o Option) bool { return o.Key == key })
 }
@@ -170,4 +182,8 @@ func (p *Profile) Requests() (requests []RequestVersion, subscription int16) {
 		{wire.FindCoordinator, v.Find}, {wire.JoinGroup, v.Join}, {wire.SyncGroup, v.Sync}, {wire.Heartbeat, v.Heartbeat},
 		{wire.LeaveGroup, v.Leave}, {wire.OffsetCommit, v.Commit}, {wire.OffsetFetch, v.Fetch},
 	}, v.Protocol
+}
+
+func adds(p *Profile, key string) bool {
+	return slices.ContainsFunc(p.Adds, func(o Option) bool { return o.Key == key })
 }

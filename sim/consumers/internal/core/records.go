@@ -21,6 +21,7 @@ type progress struct {
 	Taken   int64 // behind the last record that the application got
 	Handled int64 // behind the last one that it is done with: what a commit may say
 	offered int64 // what the last commit said, or what was committed when the member began
+	Paused  bool  // the application does not fetch from it
 }
 
 const noPosition = -1
@@ -41,7 +42,7 @@ func (p *Client) keep(partitions []wire.TopicPartition) load {
 	for i, tp := range partitions {
 		var held bool
 		if at[i], held = before[tp]; !held {
-			at[i] = progress{noPosition, noPosition, noPosition}
+			at[i] = progress{Taken: noPosition, Handled: noPosition, offered: noPosition}
 		}
 	}
 	return load{At: at}
@@ -76,7 +77,7 @@ func (p *Client) TakeOffsets(r wire.Response) bool {
 			p.Positions.Missing = append(p.Positions.Missing, tp)
 			continue
 		}
-		*at = progress{offset, offset, offset}
+		at.Taken, at.Handled, at.offered = offset, offset, offset
 		began.Partitions, began.Offsets = append(began.Partitions, tp), append(began.Offsets, offset)
 	}
 	if len(began.Partitions) > 0 {
@@ -119,7 +120,7 @@ func (p *Client) Fetchable(most int) int {
 // Left returns how many records of assigned partition i have arrived and were not taken.
 func (p *Client) Left(i int) int64 {
 	at := &p.Positions.Load.At[i]
-	if at.Taken == noPosition || p.Now < p.CutUntil {
+	if at.Taken == noPosition || at.Paused || p.Now < p.CutUntil {
 		return 0
 	}
 	return max(0, p.Env.Records.End(p.Assigned[i], p.Now)-at.Taken)
@@ -131,7 +132,7 @@ func (p *Client) NextRecord() clock.Time {
 	next := clock.Never
 	for i, tp := range p.Assigned {
 		switch {
-		case !p.Loaded() || p.Positions.Load.At[i].Taken == noPosition:
+		case !p.Loaded() || p.Positions.Load.At[i].Taken == noPosition || p.Positions.Load.At[i].Paused:
 		case p.Left(i) > 0:
 			return p.Now
 		default:
@@ -203,12 +204,16 @@ func (p *Client) inTurn(from, n int, part func(i int, n int64) int64) int {
 // Takes returns how long the application is about n records that it got together: processing once, and per-record for
 // each. Without records it is processing alone.
 func (p *Client) Takes(n int) time.Duration {
-	d := p.Env.Work.Draw(p.Plan.Processing)
+	return p.Env.Work.Draw(p.Plan.Processing) + p.RecordsTake(n)
+}
+
+// RecordsTake samples the per-record time of n records.
+func (p *Client) RecordsTake(n int) (d time.Duration) {
 	if n == 0 {
 		return d
 	}
 	if each := p.Plan.PerRecord; each.IsConstant() {
-		return d + time.Duration(n)*p.Env.Work.Draw(each)
+		return time.Duration(n) * p.Env.Work.Draw(each)
 	}
 	for range n {
 		d += p.Env.Work.Draw(p.Plan.PerRecord)

@@ -86,9 +86,9 @@ func TestFetchTakesInTurn(t *testing.T) {
 	if n, few := c.Fetchable(0), c.Fetchable(2); n != 4 || few != 2 || c.NextRecord() != 0 {
 		t.Errorf("%d records are there, of which a fetch returns %d, the next at %v", n, few, c.NextRecord())
 	}
-	step(2, "[{4 2 2} {3 3 3}]")
+	step(2, "[{4 2 2 false} {3 3 3 false}]")
 	c.Handle(1)
-	step(2, "[{5 3 2} {4 3 3}]")
+	step(2, "[{5 3 2 false} {4 3 3 false}]")
 	if !c.Uncommitted() || !slices.Equal(offsetsOf(c.HandledBody(true)), []int64{3}) || c.Uncommitted() {
 		t.Errorf("of %v not just what was handled is to be committed", c.Positions.Load.At)
 	}
@@ -116,7 +116,7 @@ func TestRedelivery(t *testing.T) {
 	c.Take(7)
 	c.HandleAll()
 	c.Hold(ordersPartitions(1, 2))
-	if got := fmt.Sprint(c.Positions.Load.At, c.Positions.Missing); got != "[{2 2 0} {-1 -1 -1}] [orders-2]" {
+	if got := fmt.Sprint(c.Positions.Load.At, c.Positions.Missing); got != "[{2 2 0 false} {-1 -1 -1 false}] [orders-2]" {
 		t.Errorf("after a rebalance: %v", got)
 	}
 	c.Hold(nil)

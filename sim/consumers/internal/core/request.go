@@ -44,10 +44,13 @@ func (p *Client) HeartbeatRequest() wire.Request {
 }
 
 // CommitRequest returns the OffsetCommit of all positions.
-func (p *Client) CommitRequest() wire.Request {
+func (p *Client) CommitRequest() wire.Request { return p.CommitOf(p.CommitBody()) }
+
+// CommitOf returns the OffsetCommit of the given offsets.
+func (p *Client) CommitOf(body *wire.OffsetCommitRequest) wire.Request {
 	return wire.Request{
 		API: wire.OffsetCommit, Version: p.Machine.Versions.Commit, Member: p.MemberID, Instance: p.Instance(),
-		Generation: p.Generation, Body: p.CommitBody(),
+		Generation: p.Generation, Body: body,
 	}
 }
 
@@ -86,6 +89,11 @@ func FirstJoin(who Identity, plan *Plan) wire.Request {
 
 // protocols lists the assignors with the subscription in the form that each writes.
 func (p *Client) protocols() []wire.Protocol {
+	if name := p.Machine.Protocol; name != "" {
+		subscription, version := p.subscriptionOf(name)
+		subscription.UserData = p.UserData
+		return []wire.Protocol{{Name: name, Metadata: assignors.EncodeSubscription(subscription, version)}}
+	}
 	list := make([]wire.Protocol, len(p.Plan.Config.Assignors))
 	for i, name := range p.Plan.Config.Assignors {
 		subscription, version := p.subscriptionOf(name)
@@ -114,21 +122,11 @@ func (p *Client) Assign(answer *wire.JoinGroupResponse) ([]wire.Assignment, erro
 	if !ok {
 		return nil, assignors.Exception("IllegalStateException")
 	}
-	in := assignors.Input{Members: make([]assignors.Member, len(joined)), MaxGeneration: p.Memory.Highest[p.Protocol]}
-	for i, m := range joined {
-		s, err := assignors.DecodeSubscription(m.Metadata)
-		if err != nil {
-			return nil, assignors.Exception("SchemaException")
-		}
-		in.Members[i] = assignors.Member{ID: m.Member, Instance: m.Instance, Subscription: s}
+	members, err := p.JoinedMembers(answer)
+	if err != nil || answer.SkipAssignment {
+		return nil, err
 	}
-	p.watch(in.Members)
-	if AnyIllegal(p.Metadata.Watched) {
-		return nil, InvalidTopic
-	}
-	if answer.SkipAssignment {
-		return nil, nil
-	}
+	in := assignors.Input{Members: members, MaxGeneration: p.Memory.Highest[p.Protocol]}
 	in.Topics = p.Metadata.Topics
 	given, err := assignor.Assign(in)
 	if _, remembers := p.Memory.Highest[p.Protocol]; remembers {
@@ -158,4 +156,21 @@ func (p *Client) CommitBody() *wire.OffsetCommitRequest {
 		p.Positions.commit = body
 	}
 	return p.Positions.commit
+}
+
+// JoinedMembers decodes the subscriptions for the leader, which watches their topics from now on.
+func (p *Client) JoinedMembers(answer *wire.JoinGroupResponse) ([]assignors.Member, error) {
+	members := make([]assignors.Member, len(answer.Members))
+	for i, m := range answer.Members {
+		s, err := assignors.DecodeSubscription(m.Metadata)
+		if err != nil {
+			return nil, assignors.Exception("SchemaException")
+		}
+		members[i] = assignors.Member{ID: m.Member, Instance: m.Instance, Subscription: s}
+	}
+	p.watch(members)
+	if AnyIllegal(p.Metadata.Watched) {
+		return nil, InvalidTopic
+	}
+	return members, nil
 }

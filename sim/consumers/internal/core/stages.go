@@ -22,6 +22,7 @@ type JoinFuture struct {
 	Answer     *wire.JoinGroupResponse
 	Assignment []wire.TopicPartition
 	Generation wire.Generation // of the assignment
+	UserData   []byte          // of the assignment
 	Failure    Failure
 }
 

@@ -9,6 +9,9 @@ import (
 // waits in it.
 func (p *java) callback(kind core.CallbackKind, partitions []wire.TopicPartition) bool {
 	p.poll.listener = core.ListenerCall{Kind: kind, Losing: kind == core.GivingUp && p.membershipIsLost(), Partitions: partitions}
+	if kind != core.Taking && p.loop != nil && !p.Plan.Config.AutoCommit && p.Uncommitted() && p.canCommit() {
+		p.RequestCommit() // frameworks commit in onPartitionsRevoked
+	}
 	if d := p.BeginCall(&p.poll.listener); d > 0 {
 		p.wait(core.WaitListener, p.Now.Add(d))
 		return false
@@ -49,7 +52,7 @@ func (p *java) settle(call core.ListenerCall, threw bool) {
 			p.poll.hook.stage = hookDone
 			return
 		}
-		p.requestRejoin("need to revoke partitions and re-join")
+		p.requestRejoin(rejoinsAfterRevoking)
 	case core.Taking:
 		if !threw {
 			p.join = core.JoinFuture{}
@@ -57,3 +60,5 @@ func (p *java) settle(call core.ListenerCall, threw bool) {
 		}
 	}
 }
+
+const rejoinsAfterRevoking = "need to revoke partitions and re-join"

@@ -54,9 +54,15 @@ func (p *java) continueClose() {
 // over. An unknown coordinator is looked for as long.
 // Kafka: ConsumerCoordinator.commitOffsetsSync.
 func (p *java) commitOnClose() bool {
-	commit, lookups, until := &p.poll.commit, &p.poll.lookups, p.poll.closing.until
-	idle := !p.Plan.Config.AutoCommit || !p.HasPositions() || p.State != core.Stable || p.poll.fatal != wire.None
-	if idle || commit.State == core.CommitDone || p.Now >= until {
+	commits := p.Plan.Config.AutoCommit || p.loop != nil && (p.Uncommitted() || p.poll.commit.State != core.CommitNone)
+	idle := !commits || !p.HasPositions() || p.State != core.Stable || p.poll.fatal != wire.None
+	return idle || p.retryCommit(core.WaitClose, p.poll.closing.until)
+}
+
+// retryCommit advances a synchronous commit. It reports whether that has ended or timed out.
+func (p *java) retryCommit(wait core.WaitKind, until clock.Time) bool {
+	commit, lookups := &p.poll.commit, &p.poll.lookups
+	if commit.State == core.CommitDone || p.Now >= until {
 		return true
 	}
 	if commit.State == core.CommitRetriable {
@@ -74,21 +80,26 @@ func (p *java) commitOnClose() bool {
 	if p.Now < lookups.sleepUntil {
 		until = min(until, lookups.sleepUntil)
 	}
-	p.wait(core.WaitClose, min(until, p.nextHeartbeat()))
+	p.wait(wait, min(until, p.nextHeartbeat()))
 	return false
 }
 
-// leaveOnClose gives up what is assigned and leaves the group; Kafka Streams does neither. It reports false while the
+// leaveOnClose gives up what is assigned and leaves the group; Kafka Streams leaves only with LEAVE_GROUP. It reports false while the
 // callback runs.
 // Kafka: ConsumerCoordinator.onLeavePrepare, AbstractCoordinator.maybeLeaveGroup.
 func (p *java) leaveOnClose() bool {
-	if !p.Plan.Config.LeaveOnClose {
+	if !p.Plan.Config.LeaveOnClose && (p.protocol == nil || !p.Profile.CloseOptions) {
 		return true
 	}
 	if p.poll.hook.stage != hookDone && !p.giveUp(p.Assigned) {
 		return false
 	}
-	p.sendLeave(p.Asked.Closing.Operation, core.LeavesClosing)
+	if p.worker != nil && !p.worker.servicesStopped() {
+		return false
+	}
+	if p.Plan.Config.LeaveOnClose || p.Asked.Closing.Operation == core.LeaveGroup {
+		p.sendLeave(p.Asked.Closing.Operation, core.LeavesClosing)
+	}
 	p.State, p.Generation, p.MemberID = core.Unjoined, wire.NoGeneration, ""
 	return true
 }

@@ -52,7 +52,7 @@ func (p *java) commitAnswered(sent core.PendingRequest, err wire.Err) {
 		}
 	}
 	if p.poll.commit.State == core.CommitSent && p.poll.commit.Ticket == sent.Ticket {
-		p.poll.commit.State = fate
+		p.poll.commit.State, p.sync.err = fate, err
 	} else if fate == core.CommitRetriable {
 		p.poll.autoCommitAt = p.Now.Add(p.Plan.Config.RetryBackoff)
 	}

@@ -47,3 +47,5 @@ func (p *java) throws(err wire.Err, exception string) {
 	p.poll.fatal = wire.None
 	p.wait(core.WaitProcessing, p.Now.Add(p.Plan.PollAgain))
 }
+
+const noOffsetException = "NoOffsetForPartitionException"

@@ -18,7 +18,7 @@ func (p *java) awaitRecords() {
 		return
 	}
 	next := clock.Never
-	if p.fetching() {
+	if p.fetching() && (p.batch.records == 0 || p.fetched() > 0) {
 		next = p.NextRecord().Add(core.PollCost)
 	}
 	if p.Now < p.poll.records {
@@ -37,7 +37,11 @@ func (p *java) fetched() int {
 	if !p.Loaded() || !p.fetching() {
 		return 0
 	}
-	return p.Fetchable(p.Plan.Config.MaxPollRecords)
+	buffered := p.batch.records
+	if buffered > bufferedPerPartition*len(p.Assigned) {
+		return 0
+	}
+	return max(0, p.Fetchable(buffered+p.Plan.Config.MaxPollRecords)-buffered)
 }
 
 // takeRecords hands the application what poll() returns, and tells how many records that is. A commit says from now on

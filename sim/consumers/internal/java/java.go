@@ -23,10 +23,21 @@ type java struct {
 	needsPrepare bool // run the pre-join hook before the next JoinGroup
 	join         core.JoinFuture
 	lookingUp    bool // a FindCoordinator is outstanding
+
+	// Under a framework.
+
+	loop     pollLoop      // nil: the plain application
+	protocol groupProtocol // nil: the configured assignors
+	worker   *worker       // nil but for Connect
+	batch    batch
+	sync     syncCommit
+	exitAt   clock.Time // when the JVM exits, whether the consumer has closed or not
 }
 
-func startJava(c core.Client) core.Process {
-	p := &java{Client: c, rejoinNeeded: true, needsPrepare: true}
+func startJava(c core.Client) core.Process { return newJava(c) }
+
+func newJava(c core.Client) *java {
+	p := &java{Client: c, rejoinNeeded: true, needsPrepare: true, exitAt: clock.Never}
 	p.Owner = p
 	p.wait(core.WaitBoot, p.Now.Add(p.Env.Work.Draw(p.Plan.Boot)))
 	return p
@@ -42,6 +53,12 @@ func (p *java) Step(now clock.Time) []core.Effect {
 	p.catchUp(now)
 	p.Now = now
 	for p.poll.wait.Kind != core.WaitExited {
+		if p.loop != nil {
+			if p.loop.stepped(); p.Now >= p.exitAt {
+				p.exit(trace.Killed)
+				break
+			}
+		}
 		if read := core.ReadsNetwork(p.poll.wait.Kind); read && len(p.Inbox) > 0 {
 			p.pollThreadWakes()
 			continue
@@ -75,11 +92,20 @@ func (p *java) Wake() clock.Time {
 	if p.StrideUntil != 0 {
 		return p.StrideUntil
 	}
-	return p.due
+	return min(p.due, p.exitAt)
 }
 
 // PollWait returns what the poll thread waits for.
-func (p *java) PollWait() core.Wait { return p.poll.wait }
+func (p *java) PollWait() core.Wait {
+	w := p.poll.wait
+	if _, retries := p.Committing(); p.sync.active && !retries {
+		w.Kind, w.Until = core.WaitProcessing, p.Now
+	}
+	if w.Kind == core.WaitProcessing && p.batch.since != 0 {
+		w.Since = p.batch.since
+	}
+	return w
+}
 
 // Aware reports whether the poll thread knows that it has to rejoin, or is on its way.
 func (p *java) Aware() bool { return p.rejoinNeeded || p.join.Stage != core.NoJoin }

@@ -33,6 +33,9 @@ func (p *java) sendJoin() {
 	}
 	p.Subscription.Joined, p.Subscription.Sent = p.Subscription.Topics, true
 	p.RecordJoin()
+	if p.protocol != nil {
+		p.UserData = p.protocol.subscribe()
+	}
 	c := &p.Plan.Config
 	p.Send(core.CoordinatorConn, p.JoinRequest(), max(c.RequestTimeout, c.MaxPollInterval+core.JoinGrace))
 	p.join = core.JoinFuture{Stage: core.JoinSent}

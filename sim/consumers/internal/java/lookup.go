@@ -113,7 +113,7 @@ func (p *java) coordinatorFound(r wire.Response) {
 
 // lookupFailed lets a poll thread that waits for the coordinator sleep before the next try.
 func (p *java) lookupFailed() {
-	if k := p.poll.wait.Kind; k == core.WaitCoordinator || k == core.WaitClose {
+	if k := p.poll.wait.Kind; k == core.WaitCoordinator || k == core.WaitClose || p.sync.active {
 		p.sleepBeforeLookup()
 	}
 }

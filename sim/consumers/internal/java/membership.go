@@ -33,7 +33,7 @@ func (p *java) reset(where string, err wire.Err, reason string) {
 
 func (p *java) requestRejoin(reason string) {
 	p.rejoinNeeded = true
-	p.Client.RequestRejoin(reason)
+	p.RequestRejoin(reason)
 }
 
 // sendLeave tells the coordinator that a member goes. Nobody waits for the answer, and it is never sent again.

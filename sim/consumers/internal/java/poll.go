@@ -68,6 +68,9 @@ func (p *java) waitInPoll(kind core.WaitKind, until clock.Time) {
 	if core.ReturnsRecords(kind) {
 		until = min(until, p.poll.records)
 	}
+	if w := p.worker; w != nil {
+		until = min(until, max(p.Now, min(w.rejoinAt, w.giveUpAt)))
+	}
 	p.wait(kind, min(until, p.poll.ends, p.poll.throwsAt))
 }
 
@@ -111,6 +114,8 @@ func (p *java) pollThreadWakes() {
 		p.PollNetwork()
 		p.heartbeatRound(false)
 		switch {
+		case p.sync.active:
+			p.continueCommit()
 		case p.join.Stage == core.JoinAnswered && !p.Asked.Stop:
 			p.buildSync() // still inside the handler of the response
 		case p.pollReturns() && !p.Asked.Stop:
@@ -124,6 +129,7 @@ func (p *java) pollThreadWakes() {
 // beginPoll is the application's call of poll().
 func (p *java) beginPoll() {
 	p.Done.Polls++
+	p.batch.polledAt, p.batch.since = p.Now, 0
 	if p.Now >= p.poll.fetchAt.Add(core.FetchCycle) {
 		p.poll.fetchAt = p.Now // the answer to the last Fetch was waiting; the next one goes out now
 	}
@@ -151,7 +157,7 @@ func (p *java) continuePoll() {
 	}
 	if p.poll.noOffset {
 		p.poll.noOffset = false
-		p.throws(wire.None, "NoOffsetForPartitionException")
+		p.throws(wire.None, noOffsetException)
 		return
 	}
 	p.polled(p.Now)
@@ -161,7 +167,7 @@ func (p *java) continuePoll() {
 		p.autoCommit()
 		p.waitInPoll(core.WaitRecords, p.nextDue())
 	}
-	if !p.closing() && core.ReadsNetwork(p.poll.wait.Kind) && p.Now >= p.poll.ends {
+	if !p.closing() && !p.sync.active && core.ReadsNetwork(p.poll.wait.Kind) && p.Now >= p.poll.ends {
 		p.betweenPolls()
 	}
 }
@@ -209,6 +215,10 @@ func (p *java) fetchesReturned() {
 // betweenPolls is the application outside poll(): it stalls if it was told to, else handles what poll()
 // returned, then polls again.
 func (p *java) betweenPolls() {
+	if p.loop != nil {
+		p.runLoop()
+		return
+	}
 	if d := p.Asked.Stall; d > 0 {
 		p.Asked.Stall = 0
 		p.fetchesReturned()
@@ -248,7 +258,7 @@ func (p *java) callPoll() {
 		p.wait(core.WaitSubscription, clock.Never)
 		return
 	}
-	if !p.Plan.Config.AutoCommit && p.Uncommitted() && p.canCommit() {
+	if p.loop == nil && !p.Plan.Config.AutoCommit && p.Uncommitted() && p.canCommit() {
 		p.RequestCommit()
 	}
 	p.beginPoll()

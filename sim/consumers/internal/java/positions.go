@@ -17,6 +17,9 @@ func (p *java) positionsAnswered(sent core.PendingRequest, r wire.Response) {
 			p.fetchBegins()
 		}
 		p.poll.noOffset = !p.TakeOffsets(r)
+		if p.commitsFirstPositions() {
+			p.RequestCommit()
+		}
 		return
 	case wire.NotCoordinator, wire.CoordinatorNotAvailable:
 		p.coordinatorErred(r.Err)
@@ -36,4 +39,19 @@ func (p *java) fetchBegins() {
 	if p.Subscription.Pattern != nil && !p.Machine.MatchesLate {
 		p.Metadata.Refreshed = p.Now.Add(core.FetchCycle)
 	}
+}
+
+// commitsFirstPositions reports whether Spring commits positions that auto.offset.reset=latest chose, so that the next
+// owner skips no records. Spring: AssignmentCommitOption.LATEST_ONLY_NO_TX.
+func (p *java) commitsFirstPositions() bool {
+	c := &p.Plan.Config
+	if p.Profile.Framework != core.Spring || !p.Loaded() || c.AutoCommit || c.AutoOffsetReset != "latest" || !p.canCommit() {
+		return false
+	}
+	for _, tp := range p.Assigned {
+		if _, ok := p.Env.Records.Committed(tp); !ok {
+			return p.batch.since == 0
+		}
+	}
+	return false
 }

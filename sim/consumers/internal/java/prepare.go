@@ -43,6 +43,9 @@ func (p *java) prepared() bool {
 // Committing reports since when the pre-join hook has been trying to commit, once a commit has failed; the
 // JoinGroup leaves only after it. It reports false when that is not what the join waits for.
 func (p *java) Committing() (since clock.Time, ok bool) {
+	if p.sync.active {
+		return p.sync.since, p.Now.Sub(p.sync.since) >= p.Plan.Config.HeartbeatInterval
+	}
 	hook := &p.poll.hook
 	ok = hook.again && hook.stage != hookDone
 	return hook.until.Add(-p.Plan.Config.MaxPollInterval), ok
@@ -101,7 +104,7 @@ func (p *java) commitInHook() {
 // unwanted returns what a member gives up before it rejoins: everything when it is eager or has lost its
 // membership; else the partitions of topics that it does not subscribe to any more.
 func (p *java) unwanted() []wire.TopicPartition {
-	if !p.Cooperative || p.membershipIsLost() {
+	if !p.Cooperative || p.membershipIsLost() && p.worker == nil {
 		return p.Assigned
 	}
 	return p.NoLongerSubscribed()

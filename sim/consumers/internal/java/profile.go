@@ -7,8 +7,7 @@ import (
 	"simulate/sim/consumers/internal/core"
 )
 
-// Profiles are the Java consumer in its versions, and frameworks on top of it. Sources: ConsumerConfig and the request
-// schemas of each version; StreamsConfig, DistributedConfig; Spring's ContainerProperties.
+// Profiles are the Java consumer in its versions. Sources: ConsumerConfig and the request schemas of each version.
 var Profiles = []core.Profile{
 	core.NewProfile(core.Profile{
 		Name:         core.Newest,
@@ -83,67 +82,6 @@ var Profiles = []core.Profile{
 		BeatsIfStable: true,
 		MatchesLate:   true,
 	}),
-	core.NewProfile(core.Profile{
-		Name:         "spring",
-		About:        "Spring Kafka on the newest Java consumer: polls for 5 s, goes on after exceptions that may pass",
-		Config:       core.Defaults(),
-		PollTimeout:  5 * time.Second,
-		PollAgain:    time.Second,
-		CloseOptions: true,
-
-		Remember: []string{
-			"The listener runs in the thread that polls: its time counts against max.poll.interval.ms, and a rebalance waits for it.",
-			"It goes on after exceptions that may pass, where a plain consumer's application often ends.",
-			"It polls for 5 s: without records a stopped container notices only then.",
-		},
-		NotModelled: []string{
-			"spring: retries of its error handler, which seek and so last within processing; shutdownTimeout",
-		},
-	}, core.Machine{
-		Start:    startJava,
-		Versions: current,
-	}),
-	core.NewProfile(core.Profile{
-		Name:         "streams",
-		About:        "a thread of Kafka Streams: never leaves its group by itself, polls for 100 ms",
-		Config:       streamsDefaults(),
-		PollTimeout:  100 * time.Millisecond,
-		CloseOptions: true,
-
-		Remember: []string{
-			"It never leaves its group by itself: after a bounce the group waits for the old member until its session ends (45 s).",
-			"Each thread is a member: an instance with ten threads joins ten times.",
-			"It is cooperative: while the group waits, the other threads go on, and only the partitions of the old member are idle.",
-		},
-		NotModelled: []string{
-			"streams: its own assignor (cooperative-sticky stands in), standby and warm-up tasks, probing rebalances",
-		},
-	}, core.Machine{
-		Start:    startJava,
-		Versions: current,
-	}),
-	core.NewProfile(core.Profile{
-		Name:          "connect",
-		About:         "a distributed Connect worker: session 10 s, rebalance timeout 60 s",
-		Config:        connectDefaults(),
-		PollTimeout:   time.Second,
-		PollAgain:     time.Second,
-		CloseOptions:  true,
-		AlwaysDynamic: true,
-
-		Remember: []string{
-			"Its session is 10 s: a worker that pauses longer loses its connectors and tasks.",
-			"A rebalance waits 60 s for a worker (rebalance.timeout.ms), not five minutes.",
-			"A worker has no static membership: each restart is a leave and a join.",
-		},
-		NotModelled: []string{
-			"connect: its own protocol (cooperative-sticky stands in for sessioned), scheduled.rebalance.max.delay.ms, " +
-				"rebalances because of changed connectors",
-		},
-	}, core.Machine{
-		Start:    startJava,
-		Versions: current,
-	}),
 }
 
 var current = core.Versions{Join: 9, Sync: 5, Heartbeat: 4, Leave: 5, Commit: 9, Fetch: 9, Find: 6, Protocol: assignors.SubscriptionVersion}
@@ -152,23 +90,5 @@ func defaults28() core.Config {
 	c := core.Defaults()
 	c.SessionTimeout = 10 * time.Second
 	c.Assignors = []string{"range"}
-	return c
-}
-
-func streamsDefaults() core.Config {
-	c := core.Defaults()
-	c.Assignors = []string{"cooperative-sticky"}
-	c.AutoCommitInterval = 30 * time.Second // commit.interval.ms
-	c.LeaveOnClose = false
-	return c
-}
-
-func connectDefaults() core.Config {
-	c := core.Defaults()
-	c.SessionTimeout = 10 * time.Second
-	c.MaxPollInterval = time.Minute // rebalance.timeout.ms
-	c.RequestTimeout = 40 * time.Second
-	c.Assignors = []string{"cooperative-sticky"}
-	c.AutoCommit = false
 	return c
 }

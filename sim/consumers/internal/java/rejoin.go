@@ -6,7 +6,7 @@ import "simulate/sim/consumers/internal/core"
 // looks for the coordinator first. It reports false when the poll thread waits for something else than
 // records.
 func (p *java) membershipStep() bool {
-	if !p.ensureCoordinator() {
+	if p.worker != nil && !p.worker.tick() || !p.ensureCoordinator() {
 		return false
 	}
 	p.noticeChanges()

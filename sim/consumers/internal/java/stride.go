@@ -14,7 +14,11 @@ func (p *java) stride() clock.Time {
 		return 0
 	}
 	h, c := &p.heartbeat, &p.Conns[core.CoordinatorConn]
-	until := min(h.sendAt, h.sessionUntil, h.pollUntil, p.poll.autoCommitAt, c.UsedAt.Add(p.Plan.Config.IdleTimeout))
+	commits := p.poll.autoCommitAt
+	if p.loop != nil {
+		commits = p.loop.quietUntil()
+	}
+	until := min(h.sendAt, h.sessionUntil, h.pollUntil, commits, c.UsedAt.Add(p.Plan.Config.IdleTimeout))
 	if !p.MayStride(p.poll.wait.Kind, until, p.Plan.Config.MaxPollRecords) {
 		return 0
 	}
@@ -24,7 +28,7 @@ func (p *java) stride() clock.Time {
 // justConsumes reports whether nothing is under way but polls that return records.
 func (p *java) justConsumes() bool {
 	return p.State == core.Stable && !p.rejoinNeeded && p.join.Stage == core.NoJoin && !p.closing() && p.Coordinator >= 0 &&
-		p.Heartbeating() && p.Plan.Config.AutoCommit && p.fetching() && len(p.Positions.Missing) == 0 &&
+		p.Heartbeating() && (p.Plan.Config.AutoCommit || p.loop != nil) && p.fetching() && len(p.Positions.Missing) == 0 &&
 		len(p.Outstanding) == 0 && len(p.Inbox) == 0 && p.Metadata.Newer == nil &&
 		p.poll.fatal == wire.None && !p.poll.noOffset
 }
@@ -43,7 +47,7 @@ func (p *java) catchUp(to clock.Time) {
 	for p.poll.wait.Until < to {
 		p.Now = p.poll.wait.Until
 		p.pollThreadWakes()
-		if now := (lull{p.Now, p.poll.fetchAt, p.Done.Polls}); period > 0 && p.lulled() {
+		if now := (lull{p.Now, p.poll.fetchAt, p.Done.Polls, p.Done.Commits, p.batch.rounds}); period > 0 && p.lulled() {
 			switch passed := now.at.Sub(before.at); {
 			case before.at > 0 && passed < period:
 				continue
@@ -61,8 +65,9 @@ func (p *java) catchUp(to clock.Time) {
 // take the same time, all that follows on one is determined: if there is another one exactly a period later, every
 // period goes like the one between.
 type lull struct {
-	at, fetchAt clock.Time
-	polls       int64 // so far
+	at, fetchAt     clock.Time
+	polls           int64 // so far
+	commits, rounds int64
 }
 
 func (p *java) lulled() bool {
@@ -93,9 +98,11 @@ func (p *java) arrivalPeriod() time.Duration {
 func (p *java) skip(since lull, period time.Duration, n time.Duration) {
 	by := n * period
 	p.Done.Polls += int64(n) * (p.Done.Polls - since.polls)
+	p.Done.Commits += int64(n) * (p.Done.Commits - since.commits)
+	p.batch.rounds += int64(n) * (p.batch.rounds - since.rounds)
 	for _, at := range []*clock.Time{
 		&p.Now, &p.poll.wait.Since, &p.poll.ends, &p.poll.records, &p.poll.fetchAt,
-		&p.heartbeat.polledAt, &p.heartbeat.pollUntil, &p.heartbeat.tickFrom,
+		&p.heartbeat.polledAt, &p.heartbeat.pollUntil, &p.heartbeat.tickFrom, &p.batch.polledAt,
 	} {
 		if *at >= since.at {
 			*at = at.Add(by)
@@ -107,5 +114,8 @@ func (p *java) skip(since lull, period time.Duration, n time.Duration) {
 		at.Taken += int64(n)
 	}
 	p.HandleAll()
+	if p.loop != nil {
+		p.loop.skipped(by)
+	}
 	p.waitInPoll(core.WaitRecords, p.nextDue())
 }

@@ -33,7 +33,7 @@ func (p *java) sendSync() {
 	var given []wire.Assignment
 	if p.Leading {
 		var err error
-		if given, err = p.Assign(p.join.Answer); err != nil {
+		if given, err = p.assignments(); err != nil {
 			p.joinFails(core.Thrown(err))
 			return
 		}
@@ -72,7 +72,7 @@ func (p *java) synced(answer *wire.SyncGroupResponse) {
 		p.joinFails(core.FailureOf(wire.InconsistentGroupProtocol))
 		return
 	}
-	assigned, _, err := assignors.DecodeAssignment(answer.Assignment)
+	assigned, userData, err := assignors.DecodeAssignment(answer.Assignment)
 	if err != nil {
 		p.joinFails(core.Thrown(assignors.Exception("SchemaException")))
 		return
@@ -81,7 +81,7 @@ func (p *java) synced(answer *wire.SyncGroupResponse) {
 	if p.Machine.BeatsIfStable {
 		p.enableHeartbeat()
 	}
-	p.join = core.JoinFuture{Stage: core.JoinSucceeded, Assignment: assigned, Generation: p.Generation}
+	p.join = core.JoinFuture{Stage: core.JoinSucceeded, Assignment: assigned, UserData: userData, Generation: p.Generation}
 }
 
 // completeJoin is the post-join hook: take the assignment, unless it contains what the member does not want.
@@ -115,6 +115,9 @@ func (p *java) takeAssignment() bool {
 	p.Memory.Assigned(p.Protocol, given, p.join.Generation)
 	p.poll.autoCommitAt = p.Now.Add(p.Plan.Config.AutoCommitInterval)
 	p.Hold(given)
+	if p.protocol != nil {
+		added = p.protocol.assigned(p.join.UserData, added)
+	}
 	return p.callback(core.Taking, added)
 }
 
