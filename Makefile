@@ -1,6 +1,6 @@
 # Everything needs only Go, but for race (a C compiler) and record (Java 17 and Maven).
 
-.PHONY: default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth fidelity reproduction docs record
+.PHONY: default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth fidelity reproduction docs record lab
 
 default:
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "gofmt would change:" $$unformatted; exit 1; }
@@ -90,3 +90,7 @@ docs:
 record:
 	mvn -q -B -f sim/coordinator/conformance/record compile exec:exec -Dkafka.version=$(or $(KAFKA),4.4.0) \
 		-Dfamily=$(or $(FAMILY),all) -Dseed=$(SEED) -Dcount=$(or $(COUNT),10) -Dout=$(abspath $(OUT))
+
+# make lab SCENARIO=FILE: runs the scenario against a real broker and compares it with its simulation (docs/lab.md).
+lab:
+	go run ./internal/lab $(if $(OUT),-out $(OUT)) $(SCENARIO)

@@ -71,6 +71,9 @@ type builder struct {
 // Build returns the scenario that repeats c: a fleet of one process for each member that starts. The
 // error is Unsupported or names a value that c must not have.
 func Build(c *Case) (*scenario.Scenario, error) {
+	if c.Scenario != "" {
+		return buildLab(c)
+	}
 	if err := supported(c); err != nil {
 		return nil, err
 	}

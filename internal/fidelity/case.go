@@ -23,6 +23,11 @@ type Case struct {
 	Members    map[string]CaseMember `json:"members"`
 	MemberIDs  map[string]string     `json:"member_ids"` // "c1#2", the second id of client c1, to the real id
 	Actions    []Action              `json:"actions"`
+
+	// Of a case that the lab recorded.
+
+	Scenario string                `json:"scenario"` // the file that it ran
+	Starts   map[string][]LabStart `json:"starts"`   // by consumer
 }
 
 // Brokers describes the cluster.

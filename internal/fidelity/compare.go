@@ -28,6 +28,8 @@ type Comparison struct {
 	Lines     []Line
 	Wrong     []string // the counts that are wrong: "rebalances 3 (recorded 2)"
 	Callbacks []CallbackLine
+
+	Redelivered struct{ Observed, Simulated int }
 }
 
 // Line is one event of a comparison; one side is nil where it happened on the other only.
@@ -62,6 +64,7 @@ func (l CallbackLine) Matched() bool { return l.Observed != nil && l.Simulated !
 func Compare(o *Observed, repetitions []*Observed, simulated Timeline) Comparison {
 	events := settled(simulated.Events, o.Kinds, o.End)
 	c := Comparison{Wrong: wrongCounts(o, repetitions, simulated.Counts)}
+	c.Redelivered.Observed, c.Redelivered.Simulated = o.Redelivered, simulated.Redelivered
 	c.Lines = compareEvents(o.Events, events, o.Allowed.Time, rangesOf(repetitions))
 	c.Callbacks = compareCallbacks(o.Callbacks, o.heard(simulated.Callbacks))
 	return c

@@ -40,6 +40,7 @@ type recordedRun struct {
 		Completed       int                `json:"completed"`
 		FinalGeneration int                `json:"final_generation"`
 		FinalState      string             `json:"final_state"`
+		Redelivered     int                `json:"redelivered"`
 	} `json:"observed"`
 }
 
@@ -77,6 +78,7 @@ func ReadObserved(text []byte) (*Observed, error) {
 	if seen.StableIs == stableSeenByClients {
 		maps.Copy(o.Kinds, setOf(inJavaRuns))
 	}
+	o.Redelivered = seen.Redelivered
 	o.Counts = Counts{seen.Rebalances, seen.Completed, seen.FinalGeneration, seen.FinalState}
 	for _, e := range seen.Events {
 		o.Events = append(o.Events, e.event())
@@ -108,6 +110,7 @@ func (r recordedRun) allowance() Allowance {
 // silentCallbacks are the callbacks that a library does not have, so that no recording shows them.
 var silentCallbacks = map[string][]string{
 	"kafkajs":  {"revoked", "lost"},
+	"connect":  {"assigned", "revoked", "lost"},
 	"kafka-go": {"assigned", "revoked", "lost"},
 }
 

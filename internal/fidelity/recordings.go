@@ -4,7 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"compress/gzip"
-	_ "embed" // the kept cases
+	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,6 +34,22 @@ func Kept() ([]Recording, error) {
 		return nil, fmt.Errorf("cases.jsonl.gz: %w", err)
 	}
 	return readLines(unzipped)
+}
+
+//go:embed testdata/lab/*.json
+var keptFromLab embed.FS
+
+// KeptFromLab returns the kept recordings that internal/lab made.
+func KeptFromLab() ([]Recording, error) {
+	names, err := fs.Glob(keptFromLab, "testdata/lab/*.json")
+	all := make([]Recording, len(names))
+	for i, name := range names {
+		text, _ := keptFromLab.ReadFile(name) // just listed
+		if all[i], err = readRecording(text); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return all, err
 }
 
 func readLines(r io.Reader) ([]Recording, error) {

@@ -73,6 +73,9 @@ func (r Row) WriteLines(w io.Writer) {
 	for _, c := range r.Callbacks {
 		fmt.Fprintf(w, "%-8s %9s %8s %9s %8s %8s  %s\n", c.verdict(), c.Observed.when(), "", c.Simulated.when(), "", c.later(), c.what())
 	}
+	if r.Case.Scenario != "" {
+		_, _ = fmt.Fprintf(w, "redelivered records: %d observed, %d simulated\n", r.Redelivered.Observed, r.Redelivered.Simulated)
+	}
 	fmt.Fprintln(w, r.verdict())
 }
 

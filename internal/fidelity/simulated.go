@@ -8,6 +8,9 @@ import (
 // Simulated turns the trace of a simulated case into the words of the recordings. Only events of the
 // observed group count.
 func Simulated(c *Case, events []trace.Event) Timeline {
+	if c.Scenario != "" {
+		events = asSingleFleets(events)
+	}
 	t := translator{names: newAliases(c, events)}
 	for _, e := range events {
 		group := e.Group
@@ -19,6 +22,18 @@ func Simulated(c *Case, events []trace.Event) Timeline {
 		}
 	}
 	return t.timeline
+}
+
+// asSingleFleets renames the group and the consumers of a lab case the way Build names those of other cases.
+func asSingleFleets(events []trace.Event) []trace.Event {
+	renamed := make([]trace.Event, len(events))
+	for i, e := range events {
+		if e.Group = ObservedGroup; e.Who != "" {
+			e.Who = process(e.Who)
+		}
+		renamed[i] = e
+	}
+	return renamed
 }
 
 type translator struct {
@@ -74,6 +89,8 @@ func (t *translator) event(e trace.Event) {
 		t.add(e, Key{Kind: staticNoRebalance})
 	case trace.LeaderReplaced:
 		t.add(e, Key{Kind: leaderReplaced})
+	case trace.RecordsRedelivered:
+		t.timeline.Redelivered += int(e.Members)
 	case trace.PartitionsAssigned:
 		t.callback(e, "assigned")
 	case trace.PartitionsRevoked:
@@ -91,7 +108,7 @@ func (t *translator) became(e trace.Event) {
 	switch e.To {
 	case wire.PreparingRebalance:
 		counts.Rebalances++
-		t.add(e, Key{Kind: preparing, Generation: generation, Reason: reasonKind(e.Reason)})
+		t.add(e, Key{Kind: preparing, Generation: generation, Reason: ReasonKind(e.Reason)})
 	case wire.CompletingRebalance:
 		counts.Joined++
 		t.add(e, Key{Kind: completing, Generation: generation, Members: int(e.Members)})
@@ -125,8 +142,8 @@ func (t *translator) callback(e trace.Event, kind string) {
 		Callback{e.At.SinceStart(), memberOf(e.Who), kind, partitionList(all)})
 }
 
-// reasonKind returns what the recordings call r; they have a word of their own only for the usual ones.
-func reasonKind(r trace.Reason) string {
+// ReasonKind returns what the recordings call r; they have a word of their own only for the usual ones.
+func ReasonKind(r trace.Reason) string {
 	switch r {
 	case trace.MemberJoined, trace.MemberRejoined, trace.LeaderRejoined, trace.Left, trace.SessionExpired, trace.SyncExpired:
 		return r.String()

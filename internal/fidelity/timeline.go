@@ -11,6 +11,8 @@ type Timeline struct {
 	Events    []Event    // the coordinator's
 	Callbacks []Callback // the applications'
 	Counts    Counts
+
+	Redelivered int // records; only the lab counts them
 }
 
 // Event is something that the coordinator did, in the words of the recordings.

@@ -107,7 +107,12 @@ func enough(report fidelity.Report) (bool, error) {
 
 func read(folders []string) ([]fidelity.Recording, error) {
 	if len(folders) == 0 {
-		return fidelity.Kept()
+		kept, err := fidelity.Kept()
+		if err != nil {
+			return nil, err
+		}
+		lab, err := fidelity.KeptFromLab()
+		return append(kept, lab...), err
 	}
 	var all []fidelity.Recording
 	for _, folder := range folders {

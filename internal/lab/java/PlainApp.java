@@ -1,0 +1,27 @@
+import java.time.Duration;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/** A poll loop on the Java consumer. */
+class PlainApp {
+    static void run() {
+        try (var consumer = new KafkaConsumer<>(Lab.properties(), new StringDeserializer(), new StringDeserializer())) {
+            Lab.close = () -> {
+                consumer.wakeup();
+                Lab.sleep(Integer.MAX_VALUE); // the loop ends the process
+            };
+            consumer.subscribe(Lab.topics());
+            while (true) {
+                var records = consumer.poll(Duration.ofMillis(Lab.number("lab.poll-timeout", 0)));
+                Lab.sleep(Lab.stallMs.getAndSet(0) + Lab.number("lab.processing", 0));
+                records.forEach(r -> Lab.process(false, r.topic(), r.partition(), r.offset()));
+                if (!records.isEmpty() && "false".equals(Lab.config.get("enable.auto.commit"))) {
+                    consumer.commitAsync();
+                }
+            }
+        } catch (WakeupException e) {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"simulate/incident/logs"
+	"simulate/internal/fidelity"
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+	"simulate/sim/wire"
+)
+
+type object = map[string]any
+
+// observation is the observed part of a case.json.
+type observation struct {
+	Events      []object `json:"events"`
+	Callbacks   []object `json:"client_events"`
+	Rebalances  int      `json:"rebalances"`
+	Completed   int      `json:"completed"`
+	Generation  int32    `json:"final_generation"`
+	State       string   `json:"final_state"`
+	Redelivered int      `json:"redelivered"`
+
+	x         *experiment
+	aliases   map[wire.MemberID]string
+	issued    map[string][]float64 // when each consumer was given a member ID
+	starts    map[string][]fidelity.LabStart
+	delivered map[string]bool
+}
+
+var kinds = map[logs.Kind]string{
+	logs.MemberIDIssued: "member-id-issued", logs.MemberAdded: "member-added", logs.StaticReplaced: "static-replaced",
+	logs.MemberFailed: "session-expired", logs.MemberLeft: "left", logs.PendingLeft: "left", logs.PendingExpired: "pending-expired",
+	logs.Preparing: "preparing", logs.Completing: "completing", logs.AssignmentReceived: "assignment-received",
+	logs.NotRejoined: "not-rejoined", logs.EmptyGroup: "empty",
+
+	logs.ConsumerJoined: "consumer-joined", logs.EpochBumped: "epoch", logs.ConsumerLeft: "consumer-left", logs.ConsumerFenced: "consumer-fenced",
+
+	logs.PartitionsAssigned: "assigned", logs.PartitionsRevoked: "revoked", logs.PartitionsLost: "lost",
+}
+
+func (x *experiment) writeCase(ctx context.Context, brokerLog string) error {
+	o := &observation{
+		x: x, aliases: map[wire.MemberID]string{}, issued: map[string][]float64{},
+		starts: map[string][]fidelity.LabStart{}, delivered: map[string]bool{},
+	}
+	if err := x.read(ctx, brokerLog, o.coordinator); err != nil {
+		return err
+	}
+	if len(o.Events) == 0 {
+		return fmt.Errorf("%s: no consumer joined; see the logs in %s", x.id, x.dir)
+	}
+	members, topics, ids := object{}, object{}, object{}
+	for _, p := range x.processes {
+		members[p.name] = object{"client": x.Fleets[p.fleet].Plan.Client}
+		for _, j := range p.lives {
+			if err := o.client(ctx, j.log); err != nil {
+				return err
+			}
+		}
+	}
+	for _, t := range x.Topics {
+		topics[t.Name] = t.Partitions
+	}
+	for id, alias := range o.aliases {
+		ids[alias] = id
+	}
+	text, err := json.Marshal(object{
+		"id": x.id, "title": x.Description, "kafka": "4.4.0", "client": x.Fleets[0].Plan.Client, "protocol": x.protocol,
+		"duration_ms": x.Duration.Milliseconds(), "scenario": x.text, "topics": topics, "members": members,
+		"member_ids": ids, "starts": o.starts, "actions": x.actions, "observed": o,
+	})
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(x.dir, "case.json"), append(text, '\n'), 0o666)
+}
+
+// read visits the events of the scenario's group, with their time in milliseconds.
+func (x *experiment) read(ctx context.Context, log string, visit func(*logs.Event, float64)) error {
+	r, err := logs.Open([]string{log}, nil, logs.Options{})
+	if err != nil {
+		return err
+	}
+	return r.Each(ctx, func(e *logs.Event) error {
+		if at := e.At.Sub(logs.Instant(x.began.UnixNano())); e.Group == x.prefix+x.Fleets[0].Plan.Group && at >= 0 && at < x.Duration {
+			visit(e, float64(at.Milliseconds()))
+		}
+		return nil
+	})
+}
+
+var threadSuffix = regexp.MustCompile(`^(?:-(?:StreamThread-)?(\d+)(?:-consumer)?)?(?:-[0-9a-f-]{36})?$`)
+
+// consumerOf returns the scenario's name for the consumer behind a client ID or member ID.
+func (x *experiment) consumerOf(id string) string {
+	for _, p := range x.processes {
+		rest, ok := strings.CutPrefix(id, p.name)
+		m := threadSuffix.FindStringSubmatch(rest)
+		if !ok || m == nil {
+			continue
+		}
+		n, _ := strconv.Atoi(m[1]) // 0 without a suffix
+		if x.Fleets[p.fleet].Plan.Framework() == consumers.Spring {
+			n++
+		}
+		if n > 1 {
+			return scenario.ThreadName(p.name, n)
+		}
+		return p.name
+	}
+	return id
+}
+
+func (o *observation) alias(id wire.MemberID, at float64) string {
+	if id != "" && o.aliases[id] == "" {
+		who := o.x.consumerOf(string(id))
+		o.issued[who] = append(o.issued[who], at)
+		o.aliases[id] = fmt.Sprintf("%s#%d", who, len(o.issued[who]))
+	}
+	return o.aliases[id]
+}
+
+func (o *observation) coordinator(e *logs.Event, at float64) {
+	if kinds[e.Kind] == "" {
+		return
+	}
+	event := object{"at_ms": at, "kind": kinds[e.Kind]}
+	switch e.Kind {
+	case logs.Preparing:
+		event["old_generation"], event["reason_kind"], event["client_reason"] = e.Generation, fidelity.ReasonKind(e.Reason), e.ClientReason
+		o.Rebalances, o.State = o.Rebalances+1, wire.PreparingRebalance.String()
+	case logs.Completing:
+		event["generation"], event["members"] = e.Generation, e.Members
+		o.Completed, o.Generation, o.State = o.Completed+1, e.Generation, wire.CompletingRebalance.String()
+	case logs.AssignmentReceived:
+		event["generation"], event["members"], event["leader"] = e.Generation, e.Members, o.alias(e.Other, at)
+		o.State = wire.Stable.String()
+	case logs.EmptyGroup:
+		event["generation"], o.Generation, o.State = e.Generation, e.Generation, wire.Empty.String()
+	case logs.EpochBumped:
+		event["generation"], o.Generation = e.Generation, e.Generation
+	case logs.StaticReplaced:
+		event["old"], event["member"] = o.alias(e.Other, at), o.alias(e.Member, at)
+	case logs.NotRejoined:
+		var evicted []string
+		for _, id := range e.List {
+			evicted = append(evicted, o.alias(id, at))
+		}
+		event["evicted"] = evicted
+	default:
+		event["member"] = o.alias(e.Member, at)
+	}
+	o.Events = append(o.Events, event)
+}
+
+// client reads the log of one life of a process.
+func (o *observation) client(ctx context.Context, log string) error {
+	text, err := os.ReadFile(log)
+	if err != nil {
+		return err
+	}
+	var processID int64
+	for line := range strings.SplitSeq(string(text), "\n") {
+		if id, ok := strings.CutPrefix(line, "lab process "); ok {
+			if processID, err = strconv.ParseInt(id, 10, 64); err != nil {
+				return err
+			}
+		}
+		if o.delivered[line] {
+			o.Redelivered++
+		}
+		o.delivered[line] = strings.HasPrefix(line, "lab record ")
+	}
+	joined := map[string]bool{}
+	err = o.x.read(ctx, log, func(e *logs.Event, at float64) {
+		switch who := o.x.consumerOf(e.Client); {
+		case e.Kind == logs.JoinSent && !joined[who]:
+			// A cold JVM sends the request a moment after it logs it. The broker logs nothing if it refuses the request.
+			if i := slices.IndexFunc(o.issued[who], func(t float64) bool { return t >= at && t < at+1000 }); i >= 0 {
+				at = o.issued[who][i]
+			}
+			joined[who], o.starts[who] = true, append(o.starts[who], fidelity.LabStart{FirstJoinMs: at, ProcessID: processID})
+		case kinds[e.Kind] != "" && len(e.Partitions) > 0:
+			o.Callbacks = append(o.Callbacks, object{"at_ms": at, "who": who, "kind": kinds[e.Kind], "partitions": slices.Clone(e.Partitions)})
+		}
+	})
+	if err == nil && len(joined) == 0 && o.x.protocol == "classic" {
+		return fmt.Errorf("a process never tried to join: it failed, or the JVM needs more time to start; see %s", log)
+	}
+	return err
+}
