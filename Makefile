@@ -94,3 +94,11 @@ record:
 # make lab SCENARIO=FILE: runs the scenario against a real broker and compares it with its simulation (docs/lab.md).
 lab:
 	go run ./internal/lab $(if $(OUT),-out $(OUT)) $(SCENARIO)
+
+DIST ?= dist
+PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
+.PHONY: dist
+
+# Release archives. VERSION=v1.2.0 overrides the version from git describe.
+dist:
+	go run ./internal/dist archives "$(DIST)" $(PLATFORMS)

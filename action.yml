@@ -24,15 +24,43 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v6
-      with:
-        go-version-file: ${{ github.action_path }}/go.mod
-        cache-dependency-path: ${{ github.action_path }}/go.sum
-
-    - name: Build simulate
+    # A tag or branch can move, and hashFiles cannot read outside the workspace.
+    - name: Hash the source
+      id: source
       shell: bash
       run: |
+        cd "$GITHUB_ACTION_PATH"
+        sum=(sha256sum)
+        command -v sha256sum > /dev/null || sum=(shasum -a 256)
+        hash=$(find . -name .git -prune -o -type f -exec "${sum[@]}" {} + | LC_ALL=C sort | "${sum[@]}")
+        echo "key=simulate-$RUNNER_OS-$RUNNER_ARCH-${hash%% *}" >> "$GITHUB_OUTPUT"
+
+    - uses: actions/cache/restore@v5
+      id: cache
+      with:
+        path: ${{ runner.temp }}/simulate
+        key: ${{ steps.source.outputs.key }}
+
+    - uses: actions/setup-go@v6
+      if: steps.cache.outputs.cache-hit != 'true'
+      with:
+        go-version-file: ${{ github.action_path }}/go.mod
+        cache: false
+
+    - name: Build simulate
+      if: steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      env:
+        CGO_ENABLED: "0" # the cached binary must run on other runner images
+      run: |
         go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/simulate" ./cmd/simulate
+
+    # Saved before the check, so that a failing scenario does not cost another build.
+    - uses: actions/cache/save@v5
+      if: steps.cache.outputs.cache-hit != 'true'
+      with:
+        path: ${{ runner.temp }}/simulate
+        key: ${{ steps.source.outputs.key }}
 
     # Inputs are passed as environment variables to prevent script injection.
     - name: Check

@@ -94,6 +94,7 @@ var arrows = map[string][]string{
 
 	"internal/align":                 {},
 	"internal/lab":                   {"incident/logs", "internal/fidelity", "sim", "sim/..."},
+	"internal/dist":                  {},
 	"internal/filelock":              {},
 	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},

@@ -311,3 +311,22 @@ func TestActionRuns(t *testing.T) {
 		}
 	}
 }
+
+// The cache key depends on the action's source and the runner's platform, but not on its location.
+func TestActionCacheKey(t *testing.T) {
+	key := func(source, arch string) string {
+		dir, output := t.TempDir(), filepath.Join(t.TempDir(), "output")
+		if err := os.WriteFile(filepath.Join(dir, "a file.go"), []byte(source), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		s := theAction(t).named(t, "Hash the source")
+		if code, said := runStep(t, s, t.TempDir(), "GITHUB_ACTION_PATH="+dir, "GITHUB_OUTPUT="+output, "RUNNER_ARCH="+arch); code != 0 {
+			t.Fatal(said)
+		}
+		return read(t, output)
+	}
+	first, same, edited, arm := key("a", "X64"), key("a", "X64"), key("b", "X64"), key("a", "ARM64")
+	if first != same || first == edited || first == arm {
+		t.Errorf("only the first two keys should match:\n%s%s%s%s", first, same, edited, arm)
+	}
+}

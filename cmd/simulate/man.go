@@ -50,6 +50,9 @@ func writePages(c *cobra.Command, dir string, date time.Time) error {
 // commitTime is that of the commit which the program was built from, so that pages are the same each time; where the
 // build does not know, it is the beginning of 1970.
 func commitTime() time.Time {
+	if at, err := time.Parse(time.RFC3339, releaseTime); err == nil {
+		return at
+	}
 	info, _ := debug.ReadBuildInfo()
 	if info != nil {
 		for _, s := range info.Settings {

@@ -22,6 +22,7 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
   simulate tune orders.toml
   simulate analyze server.log app.log
   simulate check ops/scenarios`,
+		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
@@ -37,6 +38,8 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 	root.PersistentFlags().BoolVar(&t.noColor, "no-color", false, "Disable color (same as NO_COLOR)")
 	root.PersistentFlags().BoolVar(&t.verbose, "verbose", false, "Show full lists and details in text reports")
 	root.PersistentFlags().BoolP("help", "h", false, "Show help")
+	root.Flags().Bool("version", false, "Print the version and commit")
+	root.SetVersionTemplate("{{.Version}}\n")
 	addGroup(root, "Run a scenario:", newInit(t), newRun(t), newExplain(t), newDescribe(t), newDiff(t), newShow(t))
 	addGroup(root, "Tune timeouts:", newTune(t), newSweep(t), newMerge(t))
 	addGroup(root, "Diagnose an incident:", newAnalyze(t), newReproduce(t))

@@ -1,11 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
+
+// The linker sets these in release archives.
+var releaseVersion, releaseCommit, releaseTime string
 
 func newVersion(t *terminal) *cobra.Command {
 	return &cobra.Command{
@@ -25,7 +30,7 @@ func version() string {
 	if !ok {
 		return "simulate (unknown version)"
 	}
-	text := "simulate " + info.Main.Version
+	text := strings.TrimSpace("simulate " + cmp.Or(releaseVersion, info.Main.Version) + " " + releaseCommit)
 	for _, s := range info.Settings {
 		if s.Key == "vcs.revision" {
 			text += " " + s.Value
