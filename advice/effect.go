@@ -33,6 +33,13 @@ func stuckAtStartup(g *metrics.Group) bool {
 	})
 }
 
+func totalDowntime(runs []runner.Impact) (seconds float64) {
+	for _, r := range runs {
+		seconds += r.Downtime.Seconds()
+	}
+	return seconds
+}
+
 // effectOf compares paired runs with and without a change.
 func effectOf(then, now []runner.Impact) runner.Effect {
 	// trend is -1 or +1 if a value changes consistently by at least 10% and by at least floor.
@@ -71,7 +78,7 @@ func effectOf(then, now []runner.Impact) runner.Effect {
 		return runner.TradeOff
 	case downtime > 0:
 		return runner.Harmful
-	case min(downtime, evictions, stuck, rebalances) < 0:
+	case min(downtime, evictions) < 0, min(stuck, rebalances) < 0 && totalDowntime(then) <= totalDowntime(now)*1.01:
 		return runner.Helps
 	}
 	return runner.NoGain

@@ -2,10 +2,12 @@ package advice_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"simulate/internal/runner"
+	"simulate/reports"
 )
 
 func optionNamed(t *testing.T, r *runner.Report, name string) runner.Option {
@@ -59,5 +61,17 @@ func TestStructuralOptions(t *testing.T) {
 		if got := optionNamed(t, &r, c.option).Effect; got != c.want {
 			t.Errorf("%s: %s is %s, want %s", c.scenario, c.option, got, c.want)
 		}
+	}
+}
+
+// A stall that causes no rebalance can cost more than a crash that does.
+func TestLongStallBesideACrash(t *testing.T) {
+	r := advised(t, reader(t, "../tuning/testdata/cases/small.toml", "duration=8m", "event.1.do=stall", "event.1.for=3m", "event.2.at=5m"))
+	var text strings.Builder
+	if err := reports.Text(&text, r, reports.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(text.String(), "DOWNTIME") || optionNamed(t, &r, "limit the stall to 20s").Effect != runner.Helps {
+		t.Errorf("the stall is not the verdict, or has no fix:\n%s", text.String())
 	}
 }

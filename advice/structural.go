@@ -38,6 +38,12 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 	for i := range g.Stuck {
 		p.stuck(&g.Stuck[i])
 	}
+	for i := range s.Events {
+		e := &s.Events[i]
+		if e.Do == scenario.Stall && e.For.Quantile(0.5) > s.StuckAfter && slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return remedy.Affects(e, f) }) {
+			p.shorten(eventKey(i+1, "for"), "limit the stall to %s", e.For)
+		}
+	}
 	return p.found
 }
 

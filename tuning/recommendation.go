@@ -76,6 +76,13 @@ func (s *Search) describeAdvice(best *candidate) {
 	if !s.race.holds(best.stressed()) || increased(best.stressed(), s.present.stressed(), s.column(healthyEvictions)) && s.guard.session {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
+	for _, f := range remedy.Fleets(then, s.group()) {
+		// The runs show this only if a rebalance happens to overlap the fault.
+		if x := remedy.Expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
+			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s too. During a rebalance, it evicts a slow member before the session timeout does.",
+				remedy.Profile(f).OwnName(x.Poll.Key), metrics.Duration(x.Session.Value)))
+		}
+	}
 	for _, f := range remedy.Lint(then) {
 		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
 	}
@@ -113,11 +120,10 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 		if len(then.Fleets) > 1 {
 			snippet.Where += " of " + f.Name
 		}
-		if len(snippet.Lines) > 0 {
-			r.Config = append(r.Config, snippet)
-		} else if f.Static == now.Fleets[i].Static {
+		if len(snippet.Lines) == 0 {
 			continue
 		}
+		r.Config = append(r.Config, snippet)
 		for _, step := range remedy.Rollout(&now.Fleets[i], f) {
 			r.Rollout = appendNew(r.Rollout, step)
 		}

@@ -40,6 +40,12 @@ func TestOutcomes(t *testing.T) {
 		{"no crash", []string{"event.2.do=commit"}, KeepCurrent, "", "cannot decide session.timeout.ms: it has no crash"},
 		{"no gain", []string{`tune.params=["max.poll.interval.ms=1m,2m"]`}, KeepCurrent, "", ""},
 		{"no margin", []string{noEviction, "tune.budget=600", `tune.params=["session.timeout.ms=10s..20s/11"]`}, Recommended, "16s", "No margin"},
+		{"slow static restart", []string{
+			"fleet.w.static=true", "event.2.do=restart", "event.2.down=70s", "tune.minimise=rebalances(w)",
+		}, Recommended, "2m", ""},
+		{"kafkajs needs both timeouts", []string{
+			"fleet.w.client=kafkajs", "event.1.do=stall", "event.1.for=50s", "duration=4m",
+		}, Recommended, "1m30s", "Raise rebalanceTimeout"},
 		{"impossible", []string{`tune.subject-to=["max(detection(w)) < 3s"]`}, Infeasible, "", ""},
 		{"small budget", []string{noEviction, "tune.budget=70", `tune.params=["session.timeout.ms=20s,30s"]`}, Inconclusive, "", "budget of 70"},
 		{"poll timeouts are harm", []string{

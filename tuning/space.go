@@ -83,6 +83,9 @@ func (s *Search) defaultParams() []Param {
 		assignor.Paths = append(assignor.Paths, remedy.Path(f, assignor.Key))
 		sessions = append(sessions, s.timeouts(x.Session, beat, 0)...)
 		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
+		if remedy.Profile(f).Has(remedy.RecordsKey) && base.HasRecords() && remedy.FullBatch(base, f) > base.StuckAfter {
+			s.report.Untested = appendNew(s.report.Untested, `a lower max.poll.records shortens batches; "simulate run" simulates it`)
+		}
 		cooperative = cooperative && remedy.CanCooperate(f)
 		eager = eager || !assignors.Cooperative(f.Plan.Config.Assignors)
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
@@ -90,7 +93,7 @@ func (s *Search) defaultParams() []Param {
 			continue
 		}
 		static.Paths = append(static.Paths, "fleet."+f.Name+".static")
-		if x.Session.Failure && x.Restart > 0 {
+		if (x.Session.Failure || f.Static) && x.Restart > 0 {
 			sessions = append(sessions, remedy.RoundUp(remedy.WithMargin(x.Restart)+beat))
 		}
 	}

@@ -49,6 +49,8 @@ func TestSessionTimer(t *testing.T) {
 		{"a timeout that expires today is raised", `config = { "session.timeout.ms" = "10s" }`, crash + pause("12s"), 18 * time.Second, ""},
 		{"an outage counts as a crash", "", pause("10m") + pause("4s"), 6 * time.Second, ""},
 		{"static restart", "static = true", `{ at = "2m", do = "restart", who = "w-1", down = "20s" }`, 30 * time.Second, "no pause and no crash"},
+		{"a stalled kafkajs handler sends no heartbeats", "client = \"kafkajs\"\nconfig = { handlerHeartbeat = \"3s\" }",
+			crash + `{ at = "2m", do = "stall", who = "w-2", for = "50s" }`, 75 * time.Second, ""},
 		{"kafkajs handlers block heartbeats", "client = \"kafkajs\"\nper-record = \"50s\"", crash + pause("1s"), 75 * time.Second, ""},
 	} {
 		s, f := load(t, c.fleet, c.events)
@@ -81,7 +83,7 @@ func TestStretchCopies(t *testing.T) {
 func TestSnippetAndRollout(t *testing.T) {
 	const class = "partition.assignment.strategy=\\\n  org.apache.kafka.clients.consumer.CooperativeStickyAssignor"
 	for _, c := range []struct{ client, want, rollout string }{
-		{"java", "session.timeout.ms=20000\n" + class, "only the second remains"},
+		{"java", "session.timeout.ms=20000\n" + class, "Skip the first"},
 		{"java-2.8", "session.timeout.ms=20000\n" + class, "Two rolling restarts"},
 		{"java-2.0", "session.timeout.ms=20000", "One rolling restart"},
 		{"spring", "spring.kafka.consumer.properties.session.timeout.ms=20000\nspring.kafka.consumer.properties." + class, "two rolling"},

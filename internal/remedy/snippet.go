@@ -87,6 +87,13 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 				rest = append(rest, c)
 			}
 			continue
+		case c.Key == "fleet."+f.Name+".static":
+			comment := "# "
+			if s.goTimes {
+				comment = "// "
+			}
+			lines = append(lines, comment+"Remove "+s.instance[0])
+			continue
 		case isConfig && key == AssignorKey:
 			value = s.assignorList(f.Plan.Config.Assignors)
 		case isConfig && strings.HasSuffix(key, ".ms"):
@@ -145,7 +152,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 		step = "Full stop: stop every consumer, then start them with the new settings. A running group cannot safely return to an eager assignor."
 	case was != will && shared:
 		step = fmt.Sprintf("Eager to cooperative takes two rolling restarts: list both assignors, then remove %s. "+
-			"Your settings already list both, so only the second remains.", before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
+			"Skip the first if every consumer already lists both.", before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
 	case !shared && len(before) > 0 && len(after) > 0:
 		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s.", after[0], before[0])
 	}

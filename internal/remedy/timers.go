@@ -105,13 +105,15 @@ type Exposure struct {
 
 	// The longest of each kind; 0 if there is none. Pauses include network drops, and batches include stalls.
 	Pause, Batch, Restart time.Duration
+
+	silentBatch bool // some batch blocks heartbeats
 }
 
 // Tolerated returns the longest pause, batch and restart that a member of the fleet survives. A dynamic member survives no
 // restart.
 func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Duration) {
 	pause, batch = min(x.Session.Tolerates, x.Poll.Tolerates), x.Poll.Tolerates
-	if silentInHandler(f) {
+	if x.silentBatch || silentInHandler(f) {
 		batch = pause
 	}
 	if f.Static {
@@ -150,7 +152,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	}
 	for i := range s.Events {
 		if e := &s.Events[i]; Affects(e, f) {
-			x.addEvent(e, f, s.Duration-e.At, percentile, silent)
+			x.addEvent(e, f, s.Duration-e.At, percentile, profile.HandlerSilent) // a stalled handler cannot call heartbeat()
 		}
 	}
 	if f.Static && x.Restart > 0 {
@@ -206,6 +208,7 @@ func (x *Exposure) addBatch(length time.Duration, silent bool) {
 	x.Batch, x.Poll.Transient = max(x.Batch, length), true
 	x.Poll.faults = append(x.Poll.faults, length)
 	if silent {
+		x.silentBatch, x.Session.Transient = true, x.Session.Transient || length >= time.Second
 		x.Session.faults = append(x.Session.faults, length)
 		x.Session.raisable = max(x.Session.raisable, min(length, raisableStall))
 	}

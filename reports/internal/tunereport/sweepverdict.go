@@ -30,12 +30,13 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 				compared = compared && d.Interval != nil
 			}
 		}
+		c := sweepScaleOf(s, m)
 		at := func(i int) string {
-			return amount(metric.Type, cells[i].Metrics[m].Value) + " at " + sweepCellLabel(s, &cells[i])
+			return c.text(cells[i].Metrics[m].Value) + " at " + sweepCellLabel(s, &cells[i])
 		}
 		if differs {
 			changed = append(changed, metric.Text)
-			findings = append(findings, withUnit(metric.Text, metric.Type)+": lowest "+at(low)+"; highest "+at(high)+".")
+			findings = append(findings, sweepHeading(s, m, &c)+": lowest "+at(low)+"; highest "+at(high)+".")
 		}
 	}
 	switch {

@@ -71,7 +71,10 @@ func limitText(t *tuning.Tune, c *tuning.TuneCell, i int) string {
 	l, kind, text := &c.Limits[i], t.Limits[i].Type, "no value"
 	if l.Value != nil {
 		text = amount(kind, *l.Value)
-		if !t.Met {
+		if kind == metrics.DurationType { // rounding could put it on the other side of its bound
+			text = metrics.Duration(time.Duration(*l.Value) * time.Millisecond)
+		}
+		if !t.Met && l.Interval != nil {
 			text = ranged(kind, *l.Value, l.Interval)
 		}
 		if kind == metrics.PartitionSeconds {

@@ -178,6 +178,11 @@ func (g *group) outage() *Finding {
 	if o.For() > g.report.Scenario.StuckAfter || o.Open && o.For() >= longOutage {
 		f.Level = Bad
 	}
+	// An outage without any rebalance appears in no other finding.
+	if !slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.At <= o.Until && r.Until >= o.Since }) {
+		f.Brief = partitions + " not consumed for " + textfmt.Duration(o.For()) + " from " + at(o.Since)
+		f.leads = 2*o.Downtime > g.Downtime && len(g.Evictions) > 0 && g.HealthyEvictions()+len(g.Stuck)+len(g.Failures) == 0 && g.overloaded() == nil
+	}
 	if o.Open {
 		f.Brief = "partitions still not consumed at the end"
 		f.Summary += " and has not recovered"

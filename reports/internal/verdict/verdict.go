@@ -40,7 +40,8 @@ type Finding struct {
 	// Tunable is set if the harm is downtime, so that a simulated option with less downtime replaces Fix.
 	Tunable bool
 
-	rank int // its place in finders
+	leads bool // it explains most of the downtime, so it comes first within its level
+	rank  int  // its place in finders
 }
 
 // WriteHeadline writes the title and the summary.
@@ -104,7 +105,11 @@ func (g *group) verdict() Group {
 	for rank, find := range finders {
 		if f := find(g); f != nil {
 			f.rank = rank
-			found = append(found, f)
+			if f.leads {
+				found = slices.Insert(found, 0, f)
+			} else {
+				found = append(found, f)
+			}
 		}
 	}
 	if len(found) == 0 {
