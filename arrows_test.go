@@ -117,7 +117,7 @@ func init() {
 	folders, _ := os.ReadDir(parent) // TestArrows reports a missing package
 	for _, f := range folders {
 		if pkg := parent + f.Name(); f.IsDir() && arrows[pkg] == nil {
-			arrows[pkg] = append([]string{parent + "core", parent + "python", parent + "tasks"}, belowClients...)
+			arrows[pkg] = append([]string{parent + "core", parent + "membership", parent + "python", parent + "tasks"}, belowClients...)
 		}
 	}
 }

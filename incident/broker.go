@@ -10,7 +10,7 @@ import (
 )
 
 // stateOf is a state of the classic protocol as a record prints it.
-var stateOf = [wire.NumGroupStates]State{
+var stateOf = [wire.Reconciling + 1]State{
 	wire.NoGroup: Unknown, wire.Empty: Empty, wire.PreparingRebalance: PreparingRebalance,
 	wire.CompletingRebalance: CompletingRebalance, wire.Stable: Stable, wire.Dead: Dead,
 }

@@ -183,7 +183,7 @@ func (w *world) startConsumer(a *actor) {
 	w.tickets += 1 << 32
 	a.restarts = w.cluster.brokers[0].restarts
 	a.process = consumers.Start(w.now(), consumers.Identity{Name: a.name, Instance: a.instance}, w.recordedPlan(a), consumers.Env{
-		Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
+		IDs: memberIDs{w}, Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
 		Records: w.records.of(a.plan.Group), Brokers: len(w.cluster.brokers), StateDir: a.stateDir,
 		EveryCommit: slices.ContainsFunc(w.scenario.Events, disturbsAppends),
 	})

@@ -62,7 +62,11 @@ func (w *world) administer(f *fault) {
 		w.request(c, wire.OffsetCommit, adminCommitVersion, w.commitOf(e.Topics))
 	case scenario.RemoveMembers:
 		if len(e.Who) == 0 {
-			w.request(c, wire.DescribeGroups, adminDescribeVersion, &wire.DescribeGroupsRequest{Groups: []string{e.Group}})
+			api := wire.DescribeGroups
+			if s := w.shardOf(e.Group); s != nil && s.IsConsumerGroup(e.Group) {
+				api = wire.ConsumerGroupDescribe
+			}
+			w.request(c, api, adminDescribeVersion, &wire.DescribeGroupsRequest{Groups: []string{e.Group}})
 			return
 		}
 		w.removeMembers(c, w.instances(f))
@@ -138,6 +142,9 @@ func (w *world) removeMembers(c *connection, leaving []wire.LeavingMember) {
 func (w *world) callAnswered(c *connection, r wire.Response) {
 	call := c.call
 	w.cause = int32(call.number)
+	if body, ok := r.Body.(*wire.ConsumerGroupDescribeResponse); ok {
+		r.Body = &wire.DescribeGroupsResponse{Groups: []wire.DescribedGroup{asClassic(&body.Groups[0])}}
+	}
 	if body, ok := r.Body.(*wire.DescribeGroupsResponse); ok && r.Err == wire.None && len(body.Groups) > 0 && body.Groups[0].Err == wire.None {
 		w.removeMembers(c, membersOf(body.Groups[0]))
 		return

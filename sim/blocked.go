@@ -17,6 +17,7 @@ type groupWatch struct {
 	state      wire.GroupState
 	since      clock.Time
 	generation wire.Generation
+	recheck    clock.Handle // of a consumer group: when another member may have held it up for long enough
 	check      clock.Handle
 	stuck      bool
 	dirty      bool         // something happened that may have changed the chain
@@ -32,9 +33,11 @@ func (w *world) watch(e trace.Event) {
 			w.groups = append(w.groups, &groupWatch{group: e.Group})
 		}
 		w.became(w.watchOf(e.Group), e)
+	case trace.MemberAdvanced:
+		w.watchActor(w.given[e.Member].to)
 	case trace.GroupBecame:
 		w.became(w.watchOf(e.Group), e)
-	case trace.MemberAdded, trace.MemberRemoved, trace.PendingRemoved, trace.MemberIDIssued, trace.NobodyRejoined:
+	case trace.MemberAdded, trace.MemberRemoved, trace.PendingRemoved, trace.MemberIDIssued, trace.NobodyRejoined, trace.TargetComputed:
 		if g := w.watchOf(e.Group); g != nil && g.stuck {
 			w.lookAgain(g)
 		}
@@ -44,9 +47,16 @@ func (w *world) watch(e trace.Event) {
 // became begins a stay.
 func (w *world) became(g *groupWatch, e trace.Event) {
 	g.state, g.generation, g.since = e.To, e.Generation, e.At
+	if e.From.Converging() && e.To.Converging() {
+		return // the same rebalance goes on
+	}
+	if e.ConsumerGroup || e.From.Converging() {
+		w.queue.Cancel(g.recheck)
+		g.dirty = false
+	}
 	w.queue.Cancel(g.check)
 	g.stuck, g.chain, g.holders = false, nil, nil
-	if trace.Waits(e) {
+	if trace.Waits(e) || e.To.Converging() {
 		g.check = w.queue.Schedule(e.At.Add(w.scenario.StuckAfter), event{kind: stuckCheck, to: g})
 	}
 }
@@ -71,6 +81,10 @@ func (w *world) watchActor(a *actor) {
 }
 
 func (w *world) checkStuck(g *groupWatch) {
+	if g.state.Converging() {
+		w.recordBlockers(g)
+		return
+	}
 	g.stuck = true
 	w.recordChain(g)
 }

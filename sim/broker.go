@@ -25,10 +25,12 @@ type cluster struct {
 	brokers    []*broker // by number - 1
 	partitions []*partition
 	byNumber   map[int32]*partition // for look-up only
+	topics     *coordinator.ClusterTopics
 	heartbeats int64
 }
 
 func (w *world) addBrokers() {
+	w.cluster.topics = w.initialTopics()
 	w.cluster.byNumber = make(map[int32]*partition)
 	for i := range w.scenario.Brokers {
 		w.cluster.brokers = append(w.cluster.brokers, &broker{w: w, id: int32(i) + 1, owner: w.newOwner(), listening: true})
@@ -97,13 +99,16 @@ func (w *world) take(c *connection, r *wire.Request) {
 	case wire.Metadata:
 		w.answer(c, wire.Response{API: r.API, Body: w.metadata()})
 		return
-	case wire.Heartbeat:
+	case wire.Heartbeat, wire.ConsumerGroupHeartbeat:
 		w.cluster.heartbeats++
 	}
 	s := p.refusing(c.broker)
 	if r.API == wire.OffsetFetch && (r.Body == nil || s.role != coordinates) {
 		w.answer(c, wire.Response{API: r.API, Err: s.role.refusal()})
 		return
+	}
+	if r.API == wire.OffsetFetch && c.actor.plan != nil && !c.actor.plan.Config.ConsumerProtocol {
+		r.Member, r.Generation = "", wire.NoGeneration // classic clients fetch offsets anonymously
 	}
 	if w.refuseMissing(c, r) {
 		w.answer(c, wire.Response{API: r.API})
@@ -157,6 +162,9 @@ func (m memberIDs) NewMemberID(r wire.Request) wire.MemberID {
 	if prefix == "" {
 		prefix = r.ClientID
 	}
+	if r.API == wire.ConsumerGroupHeartbeat {
+		prefix = ""
+	}
 	a := m.w.byName[r.ClientID]
 	if a == nil {
 		panic(fmt.Sprintf("sim: a request from %q, which nobody is called", r.ClientID))
@@ -171,6 +179,9 @@ func (m memberIDs) NewMemberID(r wire.Request) wire.MemberID {
 
 func (a *actor) nextID(prefix string) wire.MemberID {
 	id := wire.MemberID(prefix + "-" + a.ids.UUID())
+	if prefix == "" {
+		id = a.bareID()
+	}
 	if n := a.issued; n < len(a.pinned) {
 		id = wire.MemberID(a.pinned[n])
 	}

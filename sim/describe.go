@@ -17,9 +17,10 @@ import (
 // state Dead; State is NoGroup while its coordinator cannot be reached or still loads.
 type Description struct {
 	wire.DescribedGroup
-	Coordinator int32                   // the broker that FindCoordinator names
-	Assigned    [][]wire.TopicPartition // by member, in the order of Members
-	Offsets     []wire.FetchedOffset    // that are committed, by topic and partition
+	Consumer    *wire.DescribedConsumerGroup // the epochs and targets of a consumer group, members in the same order; else nil
+	Coordinator int32                        // the broker that FindCoordinator names
+	Assigned    [][]wire.TopicPartition      // by member, in the order of Members
+	Offsets     []wire.FetchedOffset         // that are committed, by topic and partition
 
 	Ends map[wire.TopicPartition]int64 // where the logs of all these partitions end; nil where no topic holds records
 }
@@ -73,6 +74,9 @@ func (w *world) describe(group string) Description {
 		return d
 	}
 	d.DescribedGroup = shown.Groups[0]
+	if d.Consumer = w.describeConsumerGroup(group); d.Consumer != nil {
+		d.DescribedGroup = asClassic(d.Consumer)
+	}
 	for _, m := range d.Members {
 		partitions, _, err := assignors.DecodeAssignment(m.Assignment)
 		if err != nil {

@@ -89,6 +89,9 @@ func (w *world) leap(a *actor) {
 // sessionTimer returns the coordinator's timer of a's session, nil when there is none.
 func (w *world) sessionTimer(a *actor) *brokerTimer {
 	key := coordinator.TimerKey{Kind: coordinator.SessionTimer, Group: a.plan.Group, Member: a.process.Member()}
+	if w.shardOf(key.Group).IsConsumerGroup(key.Group) {
+		key.Kind = coordinator.ConsumerSessionTimer
+	}
 	return w.shardOf(a.plan.Group).timers[key]
 }
 
@@ -97,7 +100,8 @@ func (w *world) sessionTimer(a *actor) *brokerTimer {
 func (w *world) calm() (cycle time.Duration, until clock.Time, ok bool) {
 	until = clock.Never
 	for _, g := range w.groups {
-		if g.state == wire.PreparingRebalance || g.state == wire.CompletingRebalance {
+		until = min(until, w.shardOf(g.group).QuietUntil(g.group))
+		if until <= w.now() || g.state == wire.PreparingRebalance || g.state == wire.CompletingRebalance {
 			return 0, 0, false
 		}
 	}
@@ -187,9 +191,9 @@ func (w *world) isRoutine(e event) bool {
 		switch k := e.to.(*brokerTimer).key; k.Kind {
 		case coordinator.WriteTimer, coordinator.RetentionTimer:
 			return k.Left == 0
-		case coordinator.SessionTimer:
+		case coordinator.SessionTimer, coordinator.ConsumerSessionTimer:
 			a := w.given[k.Member].to
-			return k.Left == 0 && a != nil && a.process != nil && a.process.Member() == k.Member
+			return k.Left == 0 && a != nil && a.process != nil && a.process.Member() == k.Member && w.sessionTimer(a) == e.to
 		}
 	}
 	return false

@@ -69,6 +69,10 @@ func newShard(b *broker, p *partition) *shard {
 	config := b.w.scenario.Broker
 	config.OffsetsPartition = p.number
 	s.Shard = coordinator.New(config, memberIDs{b.w}, s)
+	s.SetTopics(b.w.cluster.topics)
+	for group, config := range b.w.scenario.GroupConfigs { // order does not matter
+		s.ConfigureGroup(group, config)
+	}
 	return s
 }
 
@@ -213,6 +217,8 @@ func (w *world) commit(s *shard, term uint32) {
 	err := p.refusal(w.now())
 	if err == wire.None {
 		w.committed(p, &done)
+	} else if w.refuseDependents(s, done, err) {
+		return
 	}
 	if !p.log.kept && w.commits == nil {
 		s.Reuse(done.records)

@@ -33,6 +33,7 @@ func (w *world) changeTopic(f *fault) {
 		topics[e.Topic] = assignors.Topic{Partitions: e.Count}
 	}
 	w.topics = topics
+	w.publishTopic(e.Topic, e.Do == scenario.CreateTopic)
 	w.changeRecords(e)
 	if e.Do == scenario.DeleteTopic {
 		w.deleteOffsets(e.Topic)

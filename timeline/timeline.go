@@ -114,9 +114,10 @@ func (s State) String() string { return stateNames[s] }
 // OfGroup reports whether the state is one of a group.
 func (s State) OfGroup() bool { return s >= PreparingRebalance }
 
-var groupStates = [wire.NumGroupStates]State{
+var groupStates = [...]State{
 	wire.NoGroup: NoGroup, wire.Empty: Empty, wire.PreparingRebalance: PreparingRebalance,
 	wire.CompletingRebalance: CompletingRebalance, wire.Stable: Stable, wire.Dead: NoCoordinator,
+	wire.Assigning: Reconciling, wire.Reconciling: Reconciling,
 }
 
 // Segments returns how many segments all lanes have together.

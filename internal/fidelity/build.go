@@ -99,7 +99,7 @@ func Build(c *Case) (*scenario.Scenario, error) {
 
 // supported checks what is true of a case as a whole.
 func supported(c *Case) error {
-	if c.Protocol != "classic" {
+	if c.Protocol != "classic" && !c.usesConsumerProtocol() {
 		return unsupported("protocol %s", c.Protocol)
 	}
 	for _, a := range c.Actions {
@@ -127,7 +127,8 @@ func (b *builder) build() error {
 		}
 	}
 	slices.SortStableFunc(s.Events, func(x, y scenario.Event) int { return int(x.At - y.At) })
-	return nil
+	s.SyncConsumerPlans()
+	return b.pinTopics()
 }
 
 // topic returns a topic, with the records that arrive in it.
@@ -155,15 +156,19 @@ func (b *builder) behaviour(a Action) (consumers.Plan, error) {
 		return consumers.Plan{}, err
 	}
 	plan := consumers.Plan{
-		Client:  profile.Name,
-		Group:   member.group(),
-		Topics:  b.topics(how.Topics),
-		Pattern: member.Pattern,
+		Client:      profile.Name,
+		Group:       member.group(),
+		Topics:      b.topics(how.Topics),
+		Pattern:     cmp.Or(member.Pattern, member.Regex),
+		BrokerRegex: member.Regex != "",
 
 		PollAgain:   cmp.Or(profile.PollAgain, pollAgain),
 		Config:      config,
 		PollTimeout: profile.PollTimeout,
 		Processing:  random.Constant(millis(how.ProcMs)),
+	}
+	if b.given.usesConsumerProtocol() {
+		plan.PollAgain = profile.PollAgain // these applications end on any exception
 	}
 	switch {
 	case how.PollMs != nil:

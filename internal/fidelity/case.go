@@ -21,6 +21,7 @@ type Case struct {
 	Feed       *Feed                 `json:"feed"`   // nil: the topics hold no records
 	Failovers  []Failover            `json:"failovers"`
 	Members    map[string]CaseMember `json:"members"`
+	TopicIDs   map[string]string     `json:"topic_ids"`
 	MemberIDs  map[string]string     `json:"member_ids"` // "c1#2", the second id of client c1, to the real id
 	Actions    []Action              `json:"actions"`
 
@@ -50,6 +51,7 @@ type Feed struct {
 // CaseMember is a client that takes part: its settings and what its application does.
 type CaseMember struct {
 	Behaviour
+	Regex   string `json:"regex"` // a pattern that the broker matches
 	Pattern string `json:"pattern"`
 	Group   string `json:"group"` // only where a case has two groups
 }

@@ -67,6 +67,9 @@ func Compare(o *Observed, repetitions []*Observed, simulated Timeline) Compariso
 	c.Redelivered.Observed, c.Redelivered.Simulated = o.Redelivered, simulated.Redelivered
 	c.Lines = compareEvents(o.Events, events, o.Allowed.Time, rangesOf(repetitions))
 	c.Callbacks = compareCallbacks(o.Callbacks, o.heard(simulated.Callbacks))
+	if o.Consumer != nil && simulated.Consumer != nil {
+		c.compareConsumer(o, simulated)
+	}
 	return c
 }
 

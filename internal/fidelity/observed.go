@@ -1,6 +1,7 @@
 package fidelity
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -20,6 +21,7 @@ type Observed struct {
 
 // recordedRun is the part of a case.json that tells what happened.
 type recordedRun struct {
+	Protocol   string         `json:"protocol"`
 	Client     string         `json:"client"`
 	DurationMs float64        `json:"duration_ms"`
 	Topics     map[string]int `json:"topics"`
@@ -83,6 +85,11 @@ func ReadObserved(text []byte) (*Observed, error) {
 	for _, e := range seen.Events {
 		o.Events = append(o.Events, e.event())
 	}
+	if run.Protocol == "consumer" {
+		if err := o.readConsumer(text, &run); err != nil {
+			return nil, err
+		}
+	}
 	if o.lacksUnloading() {
 		delete(o.Kinds, unloading)
 	}
@@ -90,6 +97,9 @@ func ReadObserved(text []byte) (*Observed, error) {
 		if isCallback[e.Kind] && len(e.Partitions) > 0 {
 			o.Callbacks = append(o.Callbacks, Callback{millis(e.AtMs), e.Who, e.Kind, partitionList(run.given(e.Partitions))})
 		}
+	}
+	if o.Consumer != nil {
+		slices.SortStableFunc(o.Callbacks, func(a, b Callback) int { return cmp.Compare(a.At, b.At) })
 	}
 	o.trim()
 	return &o, nil

@@ -24,10 +24,15 @@ type least struct {
 
 // parts are all kinds of recordings; every case belongs to one.
 var parts = []part{
-	{"Java consumers", func(c *Case) bool { return c.Client == "java" }, least{0.975, 0.95, 0.96, 0.95, 0.94, 0.03}},
-	{"other clients", func(c *Case) bool { return c.Client != "java" && c.Client != mixed && c.Scenario == "" }, least{0.96, 0.92, 0.96, 0.92, 0.9, 0.02}},
-	{"frameworks", func(c *Case) bool { return c.Client != "java" && c.Scenario != "" }, least{0.95, 0.92, 0.95, 0.92, 0.9, 0}},
-	{"mixed groups", func(c *Case) bool { return c.Client == mixed }, least{0.96, 0.92, 0.96, 0.92, 0.9, 0.02}},
+	{"Java consumers", classic(func(c *Case) bool { return c.Client == "java" }), least{0.975, 0.95, 0.96, 0.95, 0.94, 0.03}},
+	{"other clients", classic(func(c *Case) bool { return c.Client != "java" && c.Client != mixed && c.Scenario == "" }), least{0.96, 0.92, 0.96, 0.92, 0.9, 0.02}},
+	{"frameworks", classic(func(c *Case) bool { return c.Client != "java" && c.Scenario != "" }), least{0.95, 0.92, 0.95, 0.92, 0.9, 0}},
+	{"mixed groups", classic(func(c *Case) bool { return c.Client == mixed }), least{0.96, 0.92, 0.96, 0.92, 0.9, 0.02}},
+	{"consumer protocol", (*Case).usesConsumerProtocol, least{0.96, 0.9, 0.96, 0.9, 0.9, 0.05}},
+}
+
+func classic(holds func(*Case) bool) func(*Case) bool {
+	return func(c *Case) bool { return !c.usesConsumerProtocol() && holds(c) }
 }
 
 // of returns what a report says of some of its cases.

@@ -16,7 +16,7 @@ func TestKeep(t *testing.T) {
 	for i, r := range kept {
 		writeCaseFile(t, filepath.Join(folder, "b", string(rune('1'+i))), r.text)
 	}
-	writeCaseFile(t, filepath.Join(folder, "a"), []byte(`{"id": "other", "protocol": "consumer", "observed": {}}`))
+	writeCaseFile(t, filepath.Join(folder, "a"), []byte(`{"id": "other", "protocol": "share", "observed": {}}`))
 
 	all, err := Below(folder)
 	if err != nil {

@@ -49,7 +49,6 @@ var consumerSettings = map[string]func(*consumers.Config, any) error{
 
 	"fetch.max.wait.ms": ignored,
 	"group.instance.id": ignored, // Behaviour.instance
-	"group.protocol":    ignored, // Case.Protocol
 	"max.poll.records":  ignored,
 }
 

@@ -12,12 +12,15 @@ func Simulated(c *Case, events []trace.Event) Timeline {
 		events = asSingleFleets(events)
 	}
 	t := translator{names: newAliases(c, events)}
+	if c.usesConsumerProtocol() {
+		t.timeline.Consumer = &ConsumerTimeline{States: map[string][]Event{}}
+	}
 	for _, e := range events {
 		group := e.Group
 		if group == "" && e.Who != "" {
 			group = c.Members[memberOf(e.Who)].group()
 		}
-		if group == ObservedGroup {
+		if group == ObservedGroup && (t.timeline.Consumer == nil || !t.consumerEvent(e)) {
 			t.event(e)
 		}
 	}
@@ -147,6 +150,8 @@ func ReasonKind(r trace.Reason) string {
 	switch r {
 	case trace.MemberJoined, trace.MemberRejoined, trace.LeaderRejoined, trace.Left, trace.SessionExpired, trace.SyncExpired:
 		return r.String()
+	case trace.Downgraded:
+		return "downgrade"
 	case trace.NewMemberExpired:
 		return trace.SessionExpired.String()
 	}

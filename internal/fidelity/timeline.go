@@ -8,6 +8,8 @@ import (
 
 // Timeline is what happened in one run, recorded or simulated, in order.
 type Timeline struct {
+	Consumer *ConsumerTimeline // nil in a classic case
+
 	Events    []Event    // the coordinator's
 	Callbacks []Callback // the applications'
 	Counts    Counts
@@ -56,6 +58,8 @@ func (k Key) String() string {
 	switch k.Kind {
 	case preparing, completing, assignmentReceived, stable, empty, unloading:
 		fmt.Fprintf(&b, " gen %d", k.Generation)
+	case groupEpoch, targetAssignment, memberState:
+		fmt.Fprintf(&b, " epoch %d", k.Generation)
 	}
 	if k.Members > 0 {
 		fmt.Fprintf(&b, " of %d", k.Members)

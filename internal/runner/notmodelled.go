@@ -23,7 +23,7 @@ var notModelled = []string{
 	"CPU load: requests cost brokers and consumers no processing time",
 	"TLS, SASL, ACLs and quotas",
 	"clock skew between machines",
-	"the KIP-848 consumer protocol, and transactions",
+	"transactions",
 }
 
 // limits returns the items of missing that can change the result of this scenario.

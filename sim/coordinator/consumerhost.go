@@ -15,6 +15,8 @@ type (
 	ConsumerConfig = consumergroup.Config
 	// ConsumerSnapshot is the whole memory of a consumer group.
 	ConsumerSnapshot = consumergroup.Snapshot
+	// Blocker is a member that keeps a consumer group from becoming Stable.
+	Blocker = consumergroup.Blocker
 	// ClusterTopics is an immutable version of the cluster's topic metadata.
 	ClusterTopics = consumergroup.Topics
 	// TopicChange creates, resizes or deletes a topic in ClusterTopics.
@@ -50,6 +52,9 @@ func (s *Shard) ConsumerSnapshot(group string) (ConsumerSnapshot, bool) {
 	}
 	return ConsumerSnapshot{}, false
 }
+
+// IsConsumerGroup reports whether the group exists and is a consumer group.
+func (s *Shard) IsConsumerGroup(group string) bool { return s.consumerGroup(group) != nil }
 
 // consumerGroup returns nil if the group is missing or classic.
 func (s *Shard) consumerGroup(id string) *consumergroup.Group {

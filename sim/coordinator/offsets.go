@@ -17,10 +17,12 @@ const noTimestamp = -1
 func (s *Shard) commitOffsets(r *wire.Request, body *wire.OffsetCommitRequest) {
 	s.event.name = "commit-offset"
 	g, m, err := s.validateCommit(r)
+	var last **wire.OffsetCommitResponse
 	if err == wire.None && m != nil {
 		g.touch(m)
+		last = &m.accepted
 	}
-	s.storeOffsets(r, m, body, OffsetCommitRecord{}, err)
+	s.storeOffsets(r, last, body, OffsetCommitRecord{}, err)
 }
 
 // commitPending handles a TxnOffsetCommit, which is no heartbeat.
@@ -34,8 +36,8 @@ func (s *Shard) commitPending(r *wire.Request, body *wire.TxnOffsetCommitRequest
 }
 
 // storeOffsets writes a record like this one for every offset of a commit, unless the whole commit is
-// refused. The member is nil when none has to be kept alive.
-func (s *Shard) storeOffsets(r *wire.Request, m *member, body *wire.OffsetCommitRequest, like OffsetCommitRecord, err wire.Err) {
+// refused. last holds the answer to the member's previous commit, and is nil without a member.
+func (s *Shard) storeOffsets(r *wire.Request, last **wire.OffsetCommitResponse, body *wire.OffsetCommitRequest, like OffsetCommitRecord, err wire.Err) {
 	response := wire.Response{Ticket: r.Ticket, API: r.API}
 	if err != wire.None {
 		response.Body = &wire.OffsetCommitResponse{Partitions: partitionErrors(body, err)}
@@ -47,7 +49,7 @@ func (s *Shard) storeOffsets(r *wire.Request, m *member, body *wire.OffsetCommit
 		like.ExpireTimestampMs = s.now.Millis() + body.RetentionTimeMs
 	}
 	s.records = pop(&s.spares.records)
-	answer := m.accepts(body)
+	answer := accepts(last, body)
 	for i, o := range body.Offsets {
 		if !s.fits(o.Metadata) {
 			answer = withError(answer, i, wire.OffsetMetadataTooLarge)
@@ -62,14 +64,14 @@ func (s *Shard) storeOffsets(r *wire.Request, m *member, body *wire.OffsetCommit
 
 // accepts returns the answer to a commit of which every offset is stored: the one before, if the member committed the same
 // partitions.
-func (m *member) accepts(body *wire.OffsetCommitRequest) *wire.OffsetCommitResponse {
-	if m != nil && m.accepted != nil && slices.EqualFunc(body.Offsets, m.accepted.Partitions,
+func accepts(last **wire.OffsetCommitResponse, body *wire.OffsetCommitRequest) *wire.OffsetCommitResponse {
+	if last != nil && *last != nil && slices.EqualFunc(body.Offsets, (*last).Partitions,
 		func(o wire.OffsetToCommit, p wire.PartitionError) bool { return o.TopicPartition == p.TopicPartition }) {
-		return m.accepted
+		return *last
 	}
 	answer := &wire.OffsetCommitResponse{Partitions: partitionErrors(body, wire.None)}
-	if m != nil {
-		m.accepted = answer
+	if last != nil {
+		*last = answer
 	}
 	return answer
 }

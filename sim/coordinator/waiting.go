@@ -80,3 +80,20 @@ func (s *Shard) appending(g *group) bool {
 	}
 	return false
 }
+
+// Blockers lists the members for which a consumer group has waited since the cutoff or earlier, longest first. It has
+// waited for no other member since before next.
+func (s *Shard) Blockers(group string, cutoff clock.Time) (blockers []Blocker, next clock.Time) {
+	if c := s.consumerGroup(group); c != nil {
+		return s.consumers.Blockers(c, cutoff)
+	}
+	return nil, clock.Never
+}
+
+// QuietUntil returns the time before which the heartbeats of a consumer group only renew sessions.
+func (s *Shard) QuietUntil(group string) clock.Time {
+	if c := s.consumerGroup(group); c != nil {
+		return s.consumers.QuietUntil(c)
+	}
+	return clock.Never
+}

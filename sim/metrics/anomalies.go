@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -108,7 +109,7 @@ func (h *history) anomalies(p period, t Thresholds, rebalances []Rebalance) []An
 // tooLong finds unbroken times in the given states that became longer than the limit.
 func (h *history) tooLong(p period, kind AnomalyKind, limit time.Duration, states ...wire.GroupState) []Anomaly {
 	var list []Anomaly
-	var in [wire.NumGroupStates]bool
+	in := make([]bool, len(wire.GroupStates()))
 	for _, s := range states {
 		in[s] = true
 	}
@@ -206,13 +207,13 @@ func (h *history) loops(p period, n int, rest time.Duration) []Anomaly {
 		s, until := &h.stays[i], min(h.until(i), p.to)
 		switch {
 		case !p.has(s.entered.At):
-		case s.state == wire.PreparingRebalance:
+		case trace.BeginsRebalance(s.entered):
 			if loop.Count == 0 {
 				loop.Since = s.entered.At
 			}
 			loop.Count++
 			loop.Until = until
-		case s.state == wire.CompletingRebalance:
+		case s.state == wire.CompletingRebalance || s.state.Converging():
 			loop.Until = until
 		case (s.state == wire.Stable || s.state == wire.Empty) && until.Sub(s.entered.At) >= rest:
 			end()

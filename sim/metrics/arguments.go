@@ -10,15 +10,15 @@ func (a Argument) Values() []string {
 	var all []string
 	switch a {
 	case StateArgument:
-		for s := wire.NoGroup; s < wire.NumGroupStates; s++ {
+		for _, s := range wire.GroupStates() {
 			all = append(all, s.String())
 		}
 	case RebalanceReason:
-		for _, r := range trace.RebalanceReasons() {
+		for _, r := range append(trace.RebalanceReasons(), trace.ConsumerRebalanceReasons()...) {
 			all = append(all, r.String())
 		}
 	case EvictionCause:
-		for _, r := range EvictionCauses() {
+		for _, r := range append(EvictionCauses(), trace.RevocationExpired) {
 			all = append(all, r.String())
 		}
 	case LeaveCause:

@@ -61,7 +61,7 @@ func (f *Fold) Record(e trace.Event) {
 	case e.Kind == trace.RoutineCounted && len(e.Offsets) == 3:
 		f.group(e.Group).routine = &Routine{e.Offsets[0], e.Offsets[1], e.Offsets[2]}
 	case e.Kind.Routine():
-	case e.Kind < trace.ProcessStarted:
+	case e.Kind.OfCoordinator():
 		f.coordinator(e)
 	case e.Kind < trace.FaultBegan:
 		f.consumer(e)
@@ -104,6 +104,9 @@ func (f *Fold) coordinator(e trace.Event) {
 		return
 	}
 	h := f.group(e.Group)
+	if e.ConsumerGroup || e.To.Converging() || len(h.epochs) > 0 {
+		f.consumerEvent(h, &e)
+	}
 	switch e.Kind {
 	case trace.GroupCreated, trace.GroupBecame:
 		h.become(e, f.who(e))
@@ -123,7 +126,7 @@ func (f *Fold) coordinator(e trace.Event) {
 		h.rise(e.Member, e.At)
 	case trace.LeaderElected:
 		h.leaders = append(h.leaders, leaderAt{e.At, Leader{Member: e.Member, Who: f.who(e)}})
-	case trace.Fenced:
+	case trace.Fenced, trace.InstanceUnreleased:
 		h.fenced = append(h.fenced, Fencing{At: e.At, Member: e.Member, Who: f.who(e)})
 	case trace.OffsetsCommitted:
 		h.read.committed(e, f.logs)
@@ -162,6 +165,7 @@ func (f *Fold) consumer(e trace.Event) {
 		f.ended(p, e.At)
 	case trace.PartitionsAssigned:
 		p.assigned(e)
+		p.group.moves.assigned(p, e.At, e.Partitions)
 		f.weigh(p, e.At)
 	case trace.PartitionsRevoked, trace.PartitionsLost:
 		p.released(e.At, e.Partitions)

@@ -12,6 +12,9 @@ import (
 
 // history is everything about one group that any metric needs, in order of time.
 type history struct {
+	consumerHistory
+	moves moves
+
 	name      string
 	stays     []stay // the first is the time before the group exists
 	sizes     []sizeAt
@@ -150,7 +153,7 @@ func (h *history) current() *stay { return &h.stays[len(h.stays)-1] }
 // become begins a stay.
 func (h *history) become(e trace.Event, who string) {
 	h.stays = append(h.stays, stay{state: e.To, entered: e, who: who})
-	if e.To == wire.Stable && e.Kind == trace.GroupBecame {
+	if e.To == wire.Stable && e.Kind == trace.GroupBecame && e.From != wire.Empty {
 		h.completed = append(h.completed, e.At)
 	}
 	if e.To == wire.Dead || e.To == wire.NoGroup {
@@ -180,7 +183,7 @@ func (h *history) remove(c change) {
 	h.resize(e.At)
 	h.changed(c)
 	switch e.Reason {
-	case trace.SessionExpired, trace.NewMemberExpired, trace.NotRejoinedInTime, trace.SyncExpired:
+	case trace.SessionExpired, trace.NewMemberExpired, trace.NotRejoinedInTime, trace.SyncExpired, trace.RevocationExpired:
 		h.evictions = append(h.evictions, Eviction{
 			At: e.At, Member: e.Member, Who: c.who, Cause: e.Reason,
 			Heard: e.Since, Loaded: e.Since == h.loaded && e.Since > 0, Event: c.behind, Alive: h.alive(e.Member), Healthy: c.healthy,

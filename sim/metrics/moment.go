@@ -64,11 +64,14 @@ const (
 	LagGrew    // the lag was too great from then on
 	Redelivered
 	AnomalyFound
+	EpochBumped
+	PartitionMoved
 )
 
 var momentKinds = [...]string{
 	"rebalance", "state-entered", "stay", "member-came", "member-went", "leader-chosen", "eviction", "unused-id", "leave",
 	"fenced", "unnoticed-death", "failure", "partitions-unassigned", "group-stopped", "lag", "redelivery", "anomaly",
+	"epoch-bump", "partition-move",
 }
 
 func (k MomentKind) String() string { return momentKinds[k] }
@@ -184,6 +187,8 @@ var momentRules = map[string]momentRule{
 	"anomalies":       {(*history).momentsOfAnomalies, tooMany},
 
 	"downtime":          {(*history).momentsOfDowntime, longest},
+	"epoch_bumps":       {(*history).momentsOfEpochBumps, tooMany},
+	"partition_moves":   {(*history).momentsOfMoves, tooMany},
 	"healthy_evictions": {(*history).momentsOfHealthyEvictions, tooMany},
 }
 
@@ -253,6 +258,9 @@ func (h *history) momentsOfGenerations(q asked) []Moment {
 	p := q.period
 	p.from = 0 // the generation counts from before
 	all := h.entered(p, func(s *stay) bool { return s.state == wire.CompletingRebalance })
+	q.period = p
+	all = append(all, h.momentsOfEpochBumps(q)...)
+	slices.SortStableFunc(all, func(a, b Moment) int { return cmp.Compare(a.At, b.At) })
 	for i := range all {
 		all[i].Nth = int(all[i].Generation)
 	}

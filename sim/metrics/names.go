@@ -79,7 +79,7 @@ type Value struct {
 
 // Definitions lists all metrics, in the order of design.md, section 6.
 var Definitions = []Definition{
-	{"rebalances", CountType, OfGroup, RebalanceReason, "number of transitions to PreparingRebalance; a join during that state does not add one"},
+	{"rebalances", CountType, OfGroup, RebalanceReason, "number of transitions to PreparingRebalance; a join during that state does not add one. In a consumer group, the number of periods from leaving Stable or Empty until returning"},
 	{"joined", CountType, OfGroup, NoArgument, "number of join phases that ended with at least one member"},
 	{"generation", CountType, OfGroup, NoArgument, "current generation"},
 	{"completed", CountType, OfGroup, NoArgument, "number of transitions to Stable with a new generation"},
@@ -99,11 +99,13 @@ var Definitions = []Definition{
 	{"unassigned", PartitionSeconds, OfGroup, NoArgument, "partition-time in which no process owned the partition, from the end of the first join phase"},
 	{"stopped", DurationType, OfGroup, NoArgument, "group downtime: time in which no running consumer owned any partition, including startup; a consumer that is dead, paused, stalled or in a rebalance callback is not running"},
 	{"settled", DurationType, OfGroup, NoArgument, "time from the last scripted event that affects the group until it stays Stable; random faults do not count as events"},
-	{"stuck", CountType, OfGroup, NoArgument, "number of periods in PreparingRebalance or CompletingRebalance longer than stuck-after"},
+	{"stuck", CountType, OfGroup, NoArgument, "number of periods in PreparingRebalance or CompletingRebalance longer than stuck-after. In a consumer group, the number of periods in which one member delayed reconciliation for that long"},
 	{"lag", CountType, OfGroup, NoArgument, "number of records produced but not committed at the end of the run, or at the given time; without a committed offset, counted from where the consumer started reading"},
 	{"max_lag", CountType, OfGroup, NoArgument, "maximum lag"},
 	{"redelivered", CountType, OfGroup, NoArgument, "number of records delivered again after the group had already received them"},
 	{"anomalies", CountType, OfGroup, KindOfAnomaly, "number of periods of unhealthy behaviour, such as a rebalance storm"},
 	{"downtime", PartitionSeconds, OfGroup, NoArgument, "partition-time in which no running consumer was consuming the partition, from the end of the first join phase: the partition was unassigned, or its member was dead, paused, stalled, in a rebalance callback or affected by a network drop"},
 	{"healthy_evictions", CountType, OfGroup, NoArgument, "healthy members that lost their membership to any timeout, poll timeouts included; a member is healthy if its process is running or resumes before the run ends"},
+	{"epoch_bumps", CountType, OfGroup, NoArgument, "number of increases of a consumer group's epoch; 0 under the classic protocol"},
+	{"partition_moves", CountType, OfGroup, NoArgument, "number of times a partition was assigned to a consumer other than its last one"},
 }

@@ -10,7 +10,8 @@ import (
 	"simulate/sim/wire"
 )
 
-// Rebalance is the time from an entry to PreparingRebalance to Stable, Empty, Dead, or the next entry.
+// Rebalance is the time from an entry to PreparingRebalance to Stable, Empty, Dead, or the next entry. In a
+// consumer group it lasts from leaving Stable or Empty until the return, however many epochs that takes.
 type Rebalance struct {
 	At           clock.Time
 	Until        clock.Time // the end of the period when Open
@@ -75,7 +76,7 @@ type Stop struct {
 func (h *history) rebalances(p period) []Rebalance {
 	all := []Rebalance{}
 	for i := range h.stays {
-		if s := &h.stays[i]; s.state == wire.PreparingRebalance && s.entered.At < p.before {
+		if s := &h.stays[i]; trace.BeginsRebalance(s.entered) && s.entered.At < p.before {
 			all = append(all, h.rebalance(i, p))
 		}
 	}
@@ -96,14 +97,20 @@ func (h *history) rebalance(i int, p period) Rebalance {
 		At: e.At, Until: p.to, Reason: e.Reason, Member: e.Member, Who: h.stays[i].who, Leavers: e.List,
 		ClientReason: e.Text, From: e.From, Old: e.Generation, Generation: e.Generation,
 	}
-	if c := h.stays[i-1].change; r.Member == "" && c.during(e.At) {
+	if c := h.stays[i-1].change; (r.Member == "" || e.ConsumerGroup && r.Member == c.event.Member) && c.during(e.At) {
 		r.Member, r.Who, r.PollTimeout, r.ClientReason = c.event.Member, c.who, c.pollTimeout, c.event.Text
 	}
-	for _, s := range h.stays[i+1:] {
+	if e.ConsumerGroup {
+		r.Old = h.epochBefore(e.At).epoch
+	}
+	for j, s := range h.stays[i+1:] {
 		if s.entered.At >= p.before {
 			break
 		}
 		r.Generation = s.entered.Generation
+		if next := i + j + 2; s.state == wire.Dead && next < len(h.stays) && h.stays[next].state.Converging() {
+			continue // a consumer group goes on under its next coordinator
+		}
 		if ended := endingBy(s.state); ended != Open {
 			r.Ended, r.Until = ended, s.entered.At
 			break

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,7 +11,8 @@ import (
 )
 
 // Stuck is a stay in PreparingRebalance or CompletingRebalance, or of a group with members in Dead for want of a
-// coordinator, that was longer than Options.StuckAfter.
+// coordinator, that was longer than Options.StuckAfter. A consumer group is stuck, in Assigning or Reconciling, from
+// when it began to wait for a member that then took longer than that.
 type Stuck struct {
 	State      wire.GroupState
 	Generation wire.Generation
@@ -76,11 +78,13 @@ func (h *history) stuck(p period, after time.Duration) []Stuck {
 		}
 		list = append(list, h.stuckStay(i, p))
 	}
+	list = append(list, h.stuckBlocks(p, after)...)
+	slices.SortStableFunc(list, func(a, b Stuck) int { return cmp.Compare(a.Since, b.Since) })
 	return list
 }
 
-func (h *history) stuckStay(i int, p period) Stuck {
-	s := &h.stays[i]
+// stuckIn describes a wait as if it were still open.
+func (h *history) stuckIn(s *stay, p period) Stuck {
 	st := Stuck{State: s.state, Generation: s.entered.Generation, Since: s.entered.At, Until: p.to, Open: true, Clients: h.clientsBy(p)}
 	for _, b := range s.blocked {
 		if b.At >= p.before {
@@ -92,6 +96,12 @@ func (h *history) stuckStay(i int, p period) Stuck {
 		}
 		st.Blocked = append(st.Blocked, b)
 	}
+	return st
+}
+
+func (h *history) stuckStay(i int, p period) Stuck {
+	s := &h.stays[i]
+	st := h.stuckIn(s, p)
 	if until := h.until(i); until < p.before {
 		st.Open, st.Until, st.Freed = false, until, freed(s, &h.stays[i+1])
 	}

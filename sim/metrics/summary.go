@@ -40,6 +40,9 @@ type Group struct {
 	Visited        [wire.NumGroupStates]bool    // whether there was a stay at all
 	Share          [wire.NumGroupStates]float64 // of the period; 0 when it has no length
 	Transitions    []Transition
+	Consumer       *ConsumerGroup // nil unless the group has used the consumer protocol
+	PartitionMoves int            // partitions that went from one consumer to another
+
 	Evictions      []Eviction
 	PendingExpired int
 	Leaves         []Leave
@@ -108,7 +111,7 @@ type Eviction struct {
 	At     clock.Time
 	Member wire.MemberID
 	Who    string
-	Cause  trace.Reason // SessionExpired, NewMemberExpired, NotRejoinedInTime or SyncExpired
+	Cause  trace.Reason // SessionExpired, NewMemberExpired, NotRejoinedInTime, SyncExpired or RevocationExpired
 	Heard  clock.Time   // when its session was armed last: the last that the coordinator heard of it
 	Loaded bool         // it was armed then because the group was loaded; the coordinator has heard nothing since
 	Event  Happening    // the last event of the scenario that acted on its process meanwhile; no Verb when none did
@@ -213,6 +216,8 @@ func (h *history) summarize(p period, o Options) Group {
 			g.Joined++
 		}
 	}
+	g.PartitionMoves = h.moves.count(p)
+	h.addConsumer(&g, p)
 	h.addTimes(&g, p)
 	h.addHolding(&g, p)
 	h.addSettled(&g, p, last)
@@ -232,6 +237,10 @@ func (h *history) addTimes(g *Group, p period) {
 			continue // the group exists from the start
 		}
 		d := p.clip(since, until)
+		if s.state.Converging() {
+			g.Consumer.in(s.state).add(d, p)
+			continue
+		}
 		g.Visited[s.state] = true
 		g.TimeIn[s.state] += d
 		g.Longest[s.state] = max(g.Longest[s.state], d)
@@ -269,7 +278,7 @@ func (h *history) unheld(p period) (stopped, unassigned time.Duration) {
 // firstJoined returns the instant at which the first join phase ended with a member.
 func (h *history) firstJoined() clock.Time {
 	for _, s := range h.stays {
-		if s.state == wire.CompletingRebalance {
+		if s.state == wire.CompletingRebalance || s.entered.ConsumerGroup && s.state != wire.Empty {
 			return s.entered.At
 		}
 	}

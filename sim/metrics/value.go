@@ -75,6 +75,10 @@ func (g *Group) value(d Definition, arg string, observed time.Duration) (Value, 
 		return counted(g.EvictionsBy(arg)), nil
 	case "false_evictions":
 		return counted(g.FalseEvictions()), nil
+	case "epoch_bumps":
+		return counted(g.EpochBumps()), nil
+	case "partition_moves":
+		return counted(g.PartitionMoves), nil
 	case "healthy_evictions":
 		return counted(g.HealthyEvictions()), nil
 	case "detection":
@@ -144,17 +148,17 @@ func (g *Group) ofState(d Definition, arg string, observed time.Duration) (Value
 	}
 	switch d.Name {
 	case "time_in":
-		return lasting(g.TimeIn[state]), nil
+		return lasting(g.In(state).Total), nil
 	case "longest":
-		if !g.Visited[state] {
+		if !g.In(state).Visited {
 			return Value{}, fmt.Errorf("%s was never in %v", g.Name, state)
 		}
-		return lasting(g.Longest[state]), nil
+		return lasting(g.In(state).Longest), nil
 	}
 	if observed == 0 {
 		return Value{}, fmt.Errorf("the observed time is 0s, so the share is undefined")
 	}
-	return Value{Type: ShareType, Share: g.Share[state]}, nil
+	return Value{Type: ShareType, Share: g.In(state).Share}, nil
 }
 
 // RebalancesFor counts the rebalances of a reason, or all when the reason is "".

@@ -56,6 +56,7 @@ func (l *loader) plan(t *table, fleet string) consumers.Plan {
 		l.checkGroup(t.at("group"), p.Group)
 	}
 	p.Topics, p.Pattern = l.subscription(t)
+	p.BrokerRegex = t.truth(brokerRegexKey, false)
 	config := t.sub("config", "[fleet.config]", fleetConfigKeys)
 	p.Config = l.config(config, profile.Name, profile.Config)
 	return p
@@ -102,6 +103,7 @@ func become(p *consumers.Plan, profile consumers.Profile) {
 			s.keep(&config, &p.Config, &old.Config)
 		}
 	}
+	config.ConsumerProtocol, config.RemoteAssignor = p.Config.ConsumerProtocol, p.Config.RemoteAssignor
 	p.Client, p.Config = profile.Name, config
 	if p.PollTimeout == old.PollTimeout {
 		p.PollTimeout = profile.PollTimeout
@@ -114,14 +116,12 @@ func become(p *consumers.Plan, profile consumers.Profile) {
 // config reads the settings of a client on top of others.
 func (l *loader) config(t *table, client string, c consumers.Config) consumers.Config {
 	c.Assignors = slices.Clone(c.Assignors)
-	if protocol := t.text("group.protocol", "classic"); !strings.EqualFold(protocol, "classic") {
-		l.wrong(t.at("group.protocol"), "group.protocol %s is not supported yet; use classic", quote(protocol))
-	}
 	settings := settingsOf(client)
 	if client == consumers.KafkaConnect && !t.has(rebalanceTimeoutKey) {
 		t.rename(pollIntervalKey, rebalanceTimeoutKey) // older scenarios had only this name for it
 	}
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
+	l.protocol(t, client, &c)
 	// Kafka: CommonClientConfigs.postProcessReconnectBackoffConfigs. A back-off without a maximum does not grow.
 	if t.has("reconnect.backoff.ms") && !t.has("reconnect.backoff.max.ms") && c.ReconnectMax == consumers.Defaults().ReconnectMax {
 		c.ReconnectMax = c.ReconnectBackoff

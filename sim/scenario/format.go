@@ -16,7 +16,7 @@ import (
 // cannot say is left out: Plan.JoinNotBefore, Event.AtOnce, Event.Back,
 // Event.Closes, Event.Loads and lines.
 func (s *Scenario) TOML() string {
-	w := &writer{}
+	w := &writer{consumerProtocol: s.UsesConsumerProtocol()}
 	w.pair("name", literal(s.Name))
 	w.pair("description", literal(s.Description))
 	w.pair("kafka", literal(s.Broker.Kafka))
@@ -32,6 +32,9 @@ func (s *Scenario) TOML() string {
 		w.pair(offsetsLog, literal(s.OffsetsLog))
 	}
 	writeSettings(w, brokerSettings, &s.Broker)
+	if w.consumerProtocol {
+		writeSettings(w, consumerBrokerSettings, &consumerBroker{s.Broker.Consumer, s.ConsumerBounds})
+	}
 	w.header("[brokers]")
 	w.pair("count", strconv.Itoa(s.Brokers))
 	w.pair("append", distribution(s.Append))
@@ -51,6 +54,7 @@ func (s *Scenario) TOML() string {
 	}
 	for i := range s.Fleets {
 		w.fleet(&s.Fleets[i])
+		w.groupConfig(s, s.Fleets[i].Plan.Group)
 	}
 	for i := range s.Events {
 		w.event(&s.Events[i])
@@ -64,7 +68,10 @@ func (s *Scenario) TOML() string {
 }
 
 // writer collects the lines of a file.
-type writer struct{ strings.Builder }
+type writer struct {
+	strings.Builder
+	consumerProtocol bool // the scenario uses it
+}
 
 func (w *writer) header(name string)     { fmt.Fprintf(w, "\n%s\n", name) }
 func (w *writer) pair(key, value string) { fmt.Fprintf(w, "%s = %s\n", key, value) }
@@ -75,6 +82,9 @@ func (w *writer) fleet(f *Fleet) {
 	w.pair("name", literal(f.Name))
 	w.pair("group", literal(p.Group))
 	w.subscription(p.Topics, p.Pattern)
+	if p.BrokerRegex {
+		w.pair(brokerRegexKey, "true")
+	}
 	w.pair("count", strconv.Itoa(f.Count))
 	w.pair("client", literal(p.Client))
 	w.pair("static", strconv.FormatBool(f.Static))
@@ -96,7 +106,7 @@ func (w *writer) fleet(f *Fleet) {
 	}
 	w.pod(f)
 	w.header("[fleet.config]")
-	writeSettings(w, settingsOf(p.Client), &p.Config)
+	w.config(p)
 }
 
 func pinned(ids map[string][]string) string {
@@ -231,7 +241,7 @@ func (w *writer) eventConfig(e *Event) {
 	if e.Instance != nil {
 		w.pair("group.instance.id", literal(*e.Instance))
 	}
-	writeSettings(w, settingsOf(e.Plan.Client), &e.Plan.Config)
+	w.config(e.Plan)
 }
 
 func (w *writer) expectation(e *Expectation) {

@@ -19,11 +19,11 @@ func (s *Scenario) Paths(key string) (paths []string, problem string) {
 	if find(scenarioKeys, first) != nil {
 		return []string{key}, ""
 	}
-	if hasSetting(brokerSettings, key) {
+	if hasSetting(brokerSettings, key) || hasSetting(consumerBrokerSettings, key) {
 		return []string{"broker." + key}, ""
 	}
 	for i := range s.Fleets {
-		if f := &s.Fleets[i]; hasSetting(settingsOf(f.Plan.Client), key) {
+		if f := &s.Fleets[i]; hasSetting(settingsOf(f.Plan.Client), key) || key == protocolKey || key == remoteAssignorKey || hasSetting(groupSettings, key) {
 			paths = append(paths, "fleet."+f.Name+".config."+key)
 		}
 	}

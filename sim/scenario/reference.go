@@ -55,9 +55,9 @@ var scenarioKeys = []key{
 	{name: "tune", form: tableOf(tuneKeys), means: "goal and parameters for `simulate tune`"},
 }
 
-var brokerKeys = []key{
+var brokerKeys = append([]key{
 	{name: offsetsLog, form: aFilledText, means: "file with the initial records of the offsets topic, relative to the scenario file"},
-}
+}, asKeys(consumerBrokerSettings)...)
 
 var brokersKeys = []key{
 	{name: "count", form: whole(1, mostBrokers), means: "number of brokers", absent: "1"},
@@ -96,6 +96,7 @@ var fleetKeys = []key{
 	{name: "autoscaler", form: anAutoscaler, means: "autoscaler settings", absent: "none"},
 	{name: "topics", form: someTopics, means: "subscribed topics; required unless pattern is set"},
 	{name: "pattern", form: aFilledText, means: "regular expression to subscribe to; it must match the whole topic name"},
+	{name: brokerRegexKey, form: aTruth, means: "whether the broker matches `pattern` for a Java consumer under the consumer protocol (`SubscriptionPattern`); it always does for other clients", absent: "`false`"},
 	{name: "config", form: aFleetConfig, means: "Kafka consumer settings", absent: "depends on the client"},
 	{name: "tasks-of", form: aName, means: "the sink connector whose tasks these consumers are: a topic of a `connect` fleet", absent: "none"},
 	{name: "member-ids", form: idsOfMembers, means: "fixed member IDs for the coordinator to hand out, by member name", absent: "random"},
@@ -147,15 +148,17 @@ var demandKeys = []key{
 
 // Keys of [fleet.config] and [event.config] that are no settings of a consumer's machine.
 var (
-	protocol = key{name: "group.protocol", form: matching(`^[Cc][Ll][Aa][Ss][Ss][Ii][Cc]$`), means: "rebalance protocol", absent: "`\"classic\"`"}
+	protocol = key{name: "group.protocol", form: matching(`^([Cc][Ll][Aa][Ss][Ss][Ii][Cc]|[Cc][Oo][Nn][Ss][Uu][Mm][Ee][Rr])$`), means: "rebalance protocol: `classic`, or `consumer` (KIP-848)", absent: "`\"classic\"`"}
 
 	groupID    = key{name: "group.id", refused: `group.id cannot be set here; write group = "..." in [[fleet]]`}
 	clientID   = key{name: "client.id", refused: "client.id cannot be set; it is always the member name"}
 	instanceID = key{name: "group.instance.id", refused: "group.instance.id would be the same for all members; write static = true in [[fleet]], or set it for one member in a start event"}
 
-	fleetConfigKeys = []key{protocol, groupID, clientID, instanceID}
+	remoteAssignor = key{name: remoteAssignorKey, form: aText, means: "server assignor to request under the consumer protocol: `uniform` or `range`", absent: "the broker's default"}
+
+	fleetConfigKeys = append([]key{protocol, remoteAssignor, groupID, clientID, instanceID}, asKeys(groupSettings)...)
 	eventConfigKeys = []key{
-		protocol, groupID, clientID,
+		protocol, remoteAssignor, groupID, clientID,
 		{name: instanceID.name, form: anInstance, means: `instance ID of the started member; "" makes it dynamic`},
 	}
 )

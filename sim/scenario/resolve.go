@@ -85,6 +85,7 @@ func (l *loader) resolve() *Scenario {
 	for _, event := range events {
 		s.Events = append(s.Events, l.event(event))
 	}
+	l.consumerGroups(s, broker, fleets)
 	for _, expect := range t.tables("expect", expectKeys) {
 		s.Expectations = append(s.Expectations, l.expectation(expect))
 	}

@@ -56,6 +56,11 @@ type Scenario struct {
 	Tune         *Tune  // the same
 
 	Jitter *time.Duration // the maximum random delay of scripted events; nil if the key is not set
+
+	// For the consumer protocol, besides Broker.Consumer.
+	ConsumerBounds ConsumerBounds
+	GroupConfigs   map[string]coordinator.ConsumerConfig // of the groups that override a setting
+	TopicIDs       map[string]wire.UUID                  // pinned for replaying a recording; a file cannot set them
 }
 
 // Topic is a topic and how many partitions it has at the start.

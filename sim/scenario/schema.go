@@ -27,7 +27,8 @@ func Schema() []byte {
 	if err := e.Encode(s); err != nil {
 		panic("scenario: the schema is no JSON: " + err.Error())
 	}
-	return b.Bytes()
+	// Objects and lists with one entry go on one line, which keeps the schema small enough for editors.
+	return regexp.MustCompile(`([{\[])\n *(.*)\n *([}\]])`).ReplaceAll(b.Bytes(), []byte("$1$2$3"))
 }
 
 // schema is a JSON Schema.

@@ -16,7 +16,7 @@ import (
 
 // definitions are what the schema says once and refers to.
 func definitions() schema {
-	consumer := kafkaTable(slices.Concat(eventConfigKeys, clientKeys()), consumerSettings, consumers.Defaults(), otherConsumerKeys)
+	consumer := kafkaTable(slices.Concat(eventConfigKeys, asKeys(groupSettings), clientKeys()), consumerSettings, consumers.Defaults(), otherConsumerKeys)
 	consumer["description"] = "Kafka consumer settings"
 	all := shapeRules()
 	all["consumer"] = consumer
@@ -87,6 +87,7 @@ func kafkaTable[C any](keys []key, settings []setting[C], defaults C, others []s
 	for _, s := range settings {
 		add(s.key, func() schema { return s.described(&defaults) })
 	}
+	others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return find(keys, name) != nil })
 	for _, name := range others {
 		root.add(name, nil)
 	}

@@ -124,6 +124,9 @@ func (v *validator) checkWithin(path, key string, at time.Duration) {
 // nearest first.
 // Kafka: the constructor of org.apache.kafka.clients.consumer.internals.Heartbeat. librdkafka: rd_kafka_conf_finalize.
 func (v *validator) checkConfig(p *consumers.Plan, paths ...string) {
+	if p.Config.ConsumerProtocol {
+		return // the broker owns the session and the heartbeat
+	}
 	const heartbeat, session, poll = "heartbeat.interval.ms", "session.timeout.ms", "max.poll.interval.ms"
 	profile, _ := consumers.FindProfile(p.Client)
 	c, ordered := &p.Config, bound{client: clientCalled(profile), paths: paths}

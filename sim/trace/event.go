@@ -80,6 +80,10 @@ type Link struct {
 	Fires   clock.Time    `json:"-"`                // when that timer fires
 	Parked  int           `json:"parked,omitempty"` // how many other members are parked meanwhile
 	Silent  bool          `json:"silent,omitempty"` // what the application does keeps a library from its heartbeats
+
+	// In a consumer group, separated by commas. Parked then counts the waiters.
+	Partitions string `json:"partitions,omitempty"` // that the member must give up
+	Waiters    string `json:"waiters,omitempty"`    // the processes that are to get them
 }
 
 // MemberDetails is what Kafka prints of a member (ClassicGroupMember.toString).
@@ -150,7 +154,7 @@ const (
 
 	// Consumers.
 
-	ProcessStarted      // Who began; Instance when static; where it is not built on the Java consumer, Text = its library and For = how long a group waits for it
+	ProcessStarted      // Who began; Instance when static; Protocol = "consumer" if it uses that; where it is not built on the Java consumer, Text = its library and For = how long a group waits for it
 	ProcessExited       // Who is gone; Reason = Stopped, Killed or Failed; Text
 	PartitionsAssigned  // Who, Member, Generation, Partitions: the callback ran
 	PartitionsRevoked   // the same
@@ -200,6 +204,7 @@ const (
 	RegexResolved      // the regexes of Text were matched against so many topics (Members)
 	GroupConverted     // the group's type is Protocol from now on; From = its state before; Generation, Members
 	MigrationRefused   // Operation = Upgrade, Downgrade or ClassicJoin; Text = Kafka's reason
+	Unblocked          // no member has held the group up for stuck-after any more; it is still in state To
 
 	numKinds
 )
@@ -284,6 +289,7 @@ var kindNames = [numKinds]string{
 	RegexResolved:         "regex-resolved",
 	GroupConverted:        "group-converted",
 	MigrationRefused:      "migration-refused",
+	Unblocked:             "unblocked",
 }
 
 func (k Kind) String() string { return kindNames[k] }

@@ -307,6 +307,8 @@ func (o *object) link(l *Link) {
 	o.optText("timer", l.Timer)
 	o.optTime("fires_ms", l.Fires)
 	o.optInt("parked", int64(l.Parked))
+	o.optText("partitions", l.Partitions)
+	o.optText("waiters", l.Waiters)
 	if l.Silent {
 		o.key("silent")
 		o.b = append(o.b, "true"...)

@@ -46,10 +46,11 @@ type member struct {
 	id wire.MemberID
 	*Metadata
 	*Assignment
-	position position
+	position   position
+	lastCommit *wire.OffsetCommitResponse
 
-	heardAt, expiresAt clock.Time // of its session
-	behindSince        clock.Time // since when the group waits for it to act; clock.Never if it does not
+	heardAt     clock.Time // when its session was last renewed
+	behindSince clock.Time // since when the group waits for it to act; clock.Never if it does not
 }
 
 type resolvedRegex struct {
@@ -91,7 +92,7 @@ func Draft(id string) *Group {
 }
 
 func newMember(id wire.MemberID) *member {
-	return &member{id: id, Metadata: noMetadata, Assignment: noAssignment, expiresAt: clock.Never, behindSince: clock.Never}
+	return &member{id: id, Metadata: noMetadata, Assignment: noAssignment, behindSince: clock.Never}
 }
 
 // State derives the group's state from its epochs and members.
@@ -301,8 +302,13 @@ func (x *Machine) RollBack(g *Group, batch uint64) []trace.Event {
 		if old.Assignment != m.Assignment {
 			x.emitAssignment(g, m, trace.AppendFailed)
 		}
-		if old.Assignment != m.Assignment || old.Metadata != m.Metadata {
-			m.position = g.memberOrder.insert(string(m.id)) // Kafka reinserts restored entries
+	}
+	// Kafka reinserts the restored members, in the order in which they were first changed.
+	inserts := g.memberOrder.inserts
+	for _, u := range undone {
+		r := &u.previous
+		if m := g.members[wire.MemberID(r.Key)]; m != nil && r.Type != TargetRecord && m.position.insert <= inserts {
+			m.position = g.memberOrder.insert(r.Key)
 		}
 	}
 	events := x.events

@@ -123,7 +123,6 @@ func (x *Machine) flush() {
 
 // commit applies and writes the operation's records. It returns the stored group, which for a draft is a new one.
 func (x *Machine) commit(g *Group) *Group {
-	original := g
 	if g.draft {
 		g = NewGroup(g.ID)
 		x.host.Install(g)
@@ -134,13 +133,6 @@ func (x *Machine) commit(g *Group) *Group {
 			g.applyPending(r, x.host.Batch(), x.host.Now())
 		}
 		x.host.Write(g, x.records, x.cause)
-	}
-	if original.draft { // an upgrade has armed the sessions of the classic members
-		for id, m := range original.members {
-			if stored := g.members[id]; stored != nil {
-				stored.expiresAt = m.expiresAt
-			}
-		}
 	}
 	x.records, x.cause = x.records[:0], Cause{}
 	return g

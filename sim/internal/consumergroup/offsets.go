@@ -60,3 +60,11 @@ func (g *Group) CheckFetch(r *wire.Request) wire.Err {
 	}
 	return wire.None
 }
+
+// LastCommit returns where the host may keep a member's last commit response for reuse, or nil for an unknown member.
+func (g *Group) LastCommit(id wire.MemberID) **wire.OffsetCommitResponse {
+	if m := g.members[id]; m != nil {
+		return &m.lastCommit
+	}
+	return nil
+}

@@ -43,7 +43,7 @@ const retryBackoff = 500 * time.Millisecond
 func (x *Machine) renewSession(g *Group, id wire.MemberID, timeout time.Duration) {
 	now := x.host.Now()
 	if m := g.members[id]; m != nil {
-		m.heardAt, m.expiresAt = now, now.Add(timeout)
+		m.heardAt = now
 	}
 	x.host.SetTimer(Timer{SessionTimer, g.ID, id}, now.Add(timeout))
 }

@@ -15,6 +15,10 @@ import (
 
 // Env is what a process finds in the world around it.
 type Env struct {
+	IDs interface {
+		ClientMemberID(client string) wire.MemberID
+	} // makes up member IDs under the consumer protocol
+
 	Sink    trace.Sink
 	Topics  map[string]assignors.Topic // the cluster's metadata; a change is a new map
 	Brokers int                        // of the cluster; 0: several
@@ -107,6 +111,11 @@ func Start(now clock.Time, who Identity, plan *Plan, env Env) Process {
 	started := trace.Event{Kind: trace.ProcessStarted, Instance: c.Instance()}
 	if !c.Profile.OnJava() {
 		started.Text, started.For = c.Profile.Name, c.Plan.RebalanceTimeout()
+	}
+	if plan.Config.ConsumerProtocol {
+		started.Protocol = wire.ConsumerProtocol
+		c.Record(started)
+		return c.Machine.StartConsumer(c)
 	}
 	c.Record(started)
 	return c.Machine.Start(c)

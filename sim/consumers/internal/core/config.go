@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/sim/random"
+	"simulate/sim/wire"
 )
 
 // Config holds the settings of a consumer, under Kafka's names.
@@ -38,6 +39,11 @@ type Config struct {
 	Spring                  SpringConfig
 	Streams                 StreamsConfig
 	ScheduledRebalanceDelay time.Duration // Connect's scheduled.rebalance.max.delay.ms
+
+	// ConsumerProtocol is group.protocol=consumer (KIP-848). SessionTimeout and HeartbeatInterval then repeat the group's
+	// settings, and Assignors has no effect.
+	ConsumerProtocol bool
+	RemoteAssignor   string // group.remote.assignor; "": the broker chooses
 
 	// Of kafkajs.
 
@@ -77,6 +83,14 @@ func Defaults() Config {
 	}
 }
 
+// Protocol returns the value of group.protocol.
+func (c *Config) Protocol() string {
+	if c.ConsumerProtocol {
+		return wire.ConsumerProtocol
+	}
+	return wire.ClassicProtocol
+}
+
 // RebalanceTimeoutOf is what JoinGroup carries, but for a client that takes the session when nothing is set.
 func RebalanceTimeoutOf(c *Config) time.Duration {
 	return cmp.Or(c.RebalanceTimeout, c.MaxPollInterval)
@@ -94,6 +108,7 @@ type Plan struct {
 	Group       string
 	Topics      []string // subscription by name
 	Pattern     string   // or by pattern: the topics whose whole names match
+	BrokerRegex bool     // Java under the consumer protocol: the broker matches the pattern (SubscriptionPattern)
 	Config      Config
 	PollTimeout time.Duration       // the argument of poll()
 	Processing  random.Distribution // between two polls, also after an empty one

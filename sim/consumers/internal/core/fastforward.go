@@ -51,7 +51,7 @@ func (p *Client) Routine() Routine { return p.Done }
 func (p *Client) OnlyRoutineInFlight() bool {
 	for i := range p.Outstanding {
 		r := &p.Outstanding[i]
-		if r.API != wire.Heartbeat && r.API != wire.OffsetCommit || p.Conns[r.Conn].State != Ready {
+		if r.API != wire.Heartbeat && r.API != wire.ConsumerGroupHeartbeat && r.API != wire.OffsetCommit || p.Conns[r.Conn].State != Ready {
 			return false
 		}
 	}

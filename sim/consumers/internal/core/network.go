@@ -228,7 +228,7 @@ func (p *Client) connectionLost(c Conn) {
 func (p *Client) Send(c Conn, r wire.Request, timeout time.Duration) wire.Ticket {
 	p.Tickets++
 	switch r.API {
-	case wire.Heartbeat:
+	case wire.Heartbeat, wire.ConsumerGroupHeartbeat:
 		p.Done.Heartbeats++
 	case wire.OffsetCommit:
 		p.Done.Commits++

@@ -17,21 +17,22 @@ type Profile struct {
 	PollTimeout time.Duration // the argument of poll()
 	PollAgain   time.Duration // Plan.PollAgain
 
-	CloseOptions      bool     // close() can say whether to leave the group (KIP-1092, Kafka 4.1)
-	AssignorsTwice    bool     // starts with an assignor that is listed twice, which newer ones refuse (Kafka 3.0)
-	OneProtocol       bool     // does not start with cooperative and eager assignors in one list
-	AlwaysDynamic     bool     // has no group.instance.id, which only the consumer protocol takes; Kafka: GroupRebalanceConfig
-	AnyHeartbeat      bool     // starts although heartbeat.interval.ms is not less than session.timeout.ms
-	PollCoversSession bool     // does not start when max.poll.interval.ms is less than session.timeout.ms
-	Options           []Option // its settings, in the order of reports; nil: under Kafka's names, as Java has them
-	Call              string   // through which records and errors reach the application; "": poll()
-	Handler           bool     // it calls a handler of the application, and goes on when that returns
-	Heartbeats        string   // what of it sends heartbeats; "": a heartbeat thread
-	HandlerSilent     bool     // it sends no heartbeats while the application handles what it got
-	CallbackSilent    bool     // it sends no heartbeats while a rebalance callback runs
-	Modelled          []string // what it does unlike the Java consumer, a sentence each
-	Remember          []string // three surprises that whoever runs it should remember, a sentence each
-	NotModelled       []string // what it does besides and no run shows
+	CloseOptions             bool     // close() can say whether to leave the group (KIP-1092, Kafka 4.1)
+	AssignorsTwice           bool     // starts with an assignor that is listed twice, which newer ones refuse (Kafka 3.0)
+	OneProtocol              bool     // does not start with cooperative and eager assignors in one list
+	AlwaysDynamic            bool     // has no group.instance.id, which only the consumer protocol takes; Kafka: GroupRebalanceConfig
+	AnyHeartbeat             bool     // starts although heartbeat.interval.ms is not less than session.timeout.ms
+	ToleratesClassicSettings bool     // under the consumer protocol, it accepts the settings that the broker takes over
+	PollCoversSession        bool     // does not start when max.poll.interval.ms is less than session.timeout.ms
+	Options                  []Option // its settings, in the order of reports; nil: under Kafka's names, as Java has them
+	Call                     string   // through which records and errors reach the application; "": poll()
+	Handler                  bool     // it calls a handler of the application, and goes on when that returns
+	Heartbeats               string   // what of it sends heartbeats; "": a heartbeat thread
+	HandlerSilent            bool     // it sends no heartbeats while the application handles what it got
+	CallbackSilent           bool     // it sends no heartbeats while a rebalance callback runs
+	Modelled                 []string // what it does unlike the Java consumer, a sentence each
+	Remember                 []string // three surprises that whoever runs it should remember, a sentence each
+	NotModelled              []string // what it does besides and no run shows
 
 	Framework string   // Spring, Streams or KafkaConnect; "" for a plain library
 	Adds      []Option // the framework's own settings
@@ -50,6 +51,8 @@ func NewProfile(p Profile, m Machine) Profile {
 // Machine is the part of a profile that only the simulation reads: how a process starts, and what it does unlike the
 // newest Java consumer.
 type Machine struct {
+	StartConsumer func(Client) Process // starts it under the consumer protocol; nil if that is not modelled
+
 	Start         func(Client) Process
 	Versions      Versions
 	ConstantRetry bool // retry.backoff.ms neither grows nor has a jitter (before KIP-580, Kafka 3.7)
@@ -109,6 +112,9 @@ func ProfileOf(name string) *Profile {
 }
 
 var noProfile Profile
+
+// HasConsumerProtocol reports whether the client can run with group.protocol=consumer.
+func (p *Profile) HasConsumerProtocol() bool { return p.machine.StartConsumer != nil }
 
 // OnJava reports whether the client is the Java consumer, or a framework on top of it.
 func (p *Profile) OnJava() bool { return p.Options == nil }

@@ -20,6 +20,7 @@ type Subscription struct {
 type subscription struct {
 	Topics  []string       // of a pattern: the matching ones that the metadata have shown
 	Pattern *regexp.Regexp // nil for topics by name
+	Regex   string         // the pattern as it was written
 	Joined  []string       // what the last JoinGroup said
 	Sent    bool           // whether there was one
 }
@@ -61,7 +62,7 @@ func CompilePattern(pattern string) (*regexp.Regexp, error) {
 // subscribe takes a subscription as the current one.
 func (p *Client) subscribe(to Subscription) {
 	s := &p.Subscription
-	s.Topics, s.Pattern = slices.Clone(to.Topics), nil
+	s.Topics, s.Pattern, s.Regex = slices.Clone(to.Topics), nil, to.Pattern
 	p.Metadata.News = true
 	if to.Pattern != "" {
 		pattern, err := CompilePattern(to.Pattern)

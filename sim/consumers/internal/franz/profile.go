@@ -18,10 +18,11 @@ var Profile = core.NewProfile(core.Profile{
 		MetadataMaxAge: 5 * time.Minute, AutoCommit: true, AutoCommitInterval: 5 * time.Second,
 		AutoOffsetReset: "earliest", Assignors: []string{"cooperative-sticky"}, IdleTimeout: 30 * time.Second, LeaveOnClose: true,
 	},
-	PollTimeout:  time.Second,
-	AnyHeartbeat: true,
-	Call:         "PollFetches()",
-	Heartbeats:   "heartbeat goroutine",
+	PollTimeout:              time.Second,
+	ToleratesClassicSettings: true,
+	AnyHeartbeat:             true,
+	Call:                     "PollFetches()",
+	Heartbeats:               "heartbeat goroutine",
 
 	Options: []core.Option{
 		{Key: "session.timeout.ms", Name: "SessionTimeout", Source: "kgo/config.go: defaultCfg"},
@@ -64,6 +65,7 @@ var Profile = core.NewProfile(core.Profile{
 	},
 }, core.Machine{
 	Start:          startFranz,
+	StartConsumer:  startConsumer,
 	Versions:       core.Versions{Join: 9, Sync: 5, Heartbeat: 4, Leave: 5, Commit: 10, Fetch: 10, Find: 6, Protocol: 3},
 	SubscriptionOf: franzSubscription,
 	Planner:        assignors.FindFranz,

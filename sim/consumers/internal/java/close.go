@@ -24,6 +24,10 @@ func (p *java) beginClose() {
 		timeout = *t
 	}
 	p.poll.closing.until = p.Now.Add(min(timeout, p.Plan.Config.RequestTimeout))
+	if p.async != nil {
+		p.async.close()
+		return
+	}
 	p.poll.commit, p.poll.hook, p.poll.lookups = core.AwaitedCommit{}, preJoinHook{}, lookups{}
 	p.continueClose()
 }

@@ -7,6 +7,7 @@ import (
 	"simulate/sim/assignors"
 	"simulate/sim/clock"
 	"simulate/sim/consumers/internal/core"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -106,6 +107,11 @@ type syncCommit struct {
 func (p *java) commitSync() {
 	p.sync = syncCommit{active: true, since: p.Now, until: p.Now.Add(p.Plan.Config.DefaultAPITimeout), err: wire.RequestTimedOut}
 	p.poll.commit, p.poll.lookups = core.AwaitedCommit{}, lookups{}
+	if p.async != nil {
+		p.async.session.CommitUntil(p.sync.until)
+		p.async.awaitCommit()
+		return
+	}
 	p.continueCommit()
 }
 
@@ -132,4 +138,16 @@ func (p *java) assignments() ([]wire.Assignment, error) {
 		all[i] = wire.Assignment{Member: m.ID, Bytes: assignors.EncodeAssignment(partitions[i], userData[i], assignors.SubscriptionVersion)}
 	}
 	return all, nil
+}
+
+// loopStepped lets the framework look at the time. It reports whether the JVM has exited.
+func (p *java) loopStepped() bool {
+	if p.loop == nil {
+		return false
+	}
+	if p.loop.stepped(); p.Now < p.exitAt {
+		return false
+	}
+	p.exit(trace.Killed)
+	return true
 }

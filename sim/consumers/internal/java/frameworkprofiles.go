@@ -52,7 +52,7 @@ func springProfile() core.Profile {
 			"If a batch outlasts the shutdown timeout (30 s), the JVM exits without LeaveGroup and the group waits for the session timeout.",
 		},
 		NotModelled: []string{"spring: batch listeners, transactions, retry topics, asynchronous acknowledgments and paused containers"},
-	}, core.Machine{Start: startSpring, Versions: current, Fatal: stopsContainer})
+	}, core.Machine{Start: startSpring, StartConsumer: startAsyncSpring, Versions: current, Fatal: stopsContainer})
 }
 
 const internalLeave = "internal.leave.group.on.close"

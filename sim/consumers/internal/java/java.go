@@ -26,6 +26,7 @@ type java struct {
 
 	// Under a framework.
 
+	async    *async        // set under the consumer protocol
 	loop     pollLoop      // nil: the plain application
 	protocol groupProtocol // nil: the configured assignors
 	worker   *worker       // nil but for Connect
@@ -53,11 +54,8 @@ func (p *java) Step(now clock.Time) []core.Effect {
 	p.catchUp(now)
 	p.Now = now
 	for p.poll.wait.Kind != core.WaitExited {
-		if p.loop != nil {
-			if p.loop.stepped(); p.Now >= p.exitAt {
-				p.exit(trace.Killed)
-				break
-			}
+		if p.loopStepped() {
+			break
 		}
 		if read := core.ReadsNetwork(p.poll.wait.Kind); read && len(p.Inbox) > 0 {
 			p.pollThreadWakes()

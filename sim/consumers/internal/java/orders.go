@@ -99,6 +99,9 @@ func (p *java) obey() bool {
 // callback runs.
 // Kafka: KafkaConsumer.unsubscribe, ConsumerCoordinator.onLeavePrepare.
 func (p *java) unsubscribed() bool {
+	if p.async != nil {
+		return p.async.unsubscribe()
+	}
 	p.poll.unsubscribing = true
 	if p.poll.hook.stage != hookDone && !p.giveUp(p.Assigned) {
 		return false

@@ -76,6 +76,9 @@ func (p *java) waitInPoll(kind core.WaitKind, until clock.Time) {
 
 // pollThreadWakes goes on after whatever the poll thread waited for.
 func (p *java) pollThreadWakes() {
+	if p.async != nil && p.async.resume() {
+		return
+	}
 	switch p.poll.wait.Kind {
 	case core.WaitBoot:
 		p.asksForNewTopics()
@@ -161,6 +164,10 @@ func (p *java) continuePoll() {
 		return
 	}
 	p.polled(p.Now)
+	if p.async != nil {
+		p.async.pass()
+		return
+	}
 	p.awaitRecords()
 	if p.membershipStep() {
 		p.FetchPositions()
@@ -185,6 +192,9 @@ func (p *java) resumePoll() {
 
 // nextDue returns when the wait for records has to end although nothing arrived.
 func (p *java) nextDue() clock.Time {
+	if p.async != nil {
+		return p.async.nextPass()
+	}
 	due := min(p.nextHeartbeat(), p.NextPositions(), p.NextMetadata())
 	if p.Plan.Config.AutoCommit {
 		due = min(due, p.poll.autoCommitAt)

@@ -22,8 +22,9 @@ var Profiles = []core.Profile{
 			"Only the leader detects added partitions. They are not consumed for up to metadata.max.age.ms (5 minutes).",
 		},
 	}, core.Machine{
-		Start:    startJava,
-		Versions: current,
+		Start:         startJava,
+		StartConsumer: startAsync,
+		Versions:      current,
 	}),
 	core.NewProfile(core.Profile{
 		Name:        "java-3.9",

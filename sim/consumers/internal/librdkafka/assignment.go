@@ -182,6 +182,10 @@ type rdCommit struct {
 
 // commitNow commits, as soon as there is a coordinator. librdkafka: rd_kafka_cgrp_offsets_commit.
 func (p *librdkafka) commitNow() {
+	if p.commitWith != nil {
+		p.commitWith()
+		return
+	}
 	p.main.commits = append(p.main.commits, rdCommit{request: p.CommitRequest()})
 	p.sendCommit(&p.main.commits[len(p.main.commits)-1])
 }

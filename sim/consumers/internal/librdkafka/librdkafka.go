@@ -18,6 +18,7 @@ import (
 // close().
 type librdkafka struct {
 	core.Client
+	commitWith func() // replaces commitNow under the consumer protocol
 
 	main rdMainThread
 	app  rdAppThread

@@ -56,12 +56,13 @@ var Profile = core.NewProfile(core.Profile{
 		"The default assignors are eager. cooperative-sticky cannot be listed together with range or roundrobin.",
 	},
 	NotModelled: []string{
-		"librdkafka: signal delivery delay in Python, statistics, group.protocol=consumer",
+		"librdkafka: signal delivery delay in Python, statistics",
 		"librdkafka: socket.connection.setup.timeout.ms (connection setup times out after 10s, like ApiVersions)",
 		"librdkafka: prefetching and its size limits (the application checks for records every 200ms)",
 	},
 }, core.Machine{
 	Start:            startLibrdkafka,
+	StartConsumer:    startConsumer,
 	Versions:         core.Versions{Join: 5, Sync: 3, Heartbeat: 3, Leave: 1, Commit: 9, Fetch: 9, Find: 2, Protocol: 3},
 	SubscriptionOf:   librdkafkaSubscription,
 	Planner:          assignors.FindLibrdkafka,
