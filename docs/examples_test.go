@@ -17,7 +17,6 @@ var update = flag.Bool("update", false, "rewrite the output shown in console blo
 // pending lists pages whose examples do not follow the convention yet.
 var pending = []string{
 
-	"reproduce.md",
 
 	"incidents.md", "studies.md",
 }

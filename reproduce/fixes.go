@@ -383,7 +383,7 @@ func byBenefit(a, b Fix) int {
 func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{Effect: Depends, Outcomes: r.Current[hypothesis : hypothesis+1]}, -1
 	for i, f := range r.Fixes {
-		if alone := (Fix{Effect: f.Outcomes[hypothesis].Effect, Outcomes: f.Outcomes[hypothesis : hypothesis+1]}); byBenefit(alone, best) < 0 {
+		if alone := (Fix{Config: f.Config, Effect: f.Outcomes[hypothesis].Effect, Outcomes: f.Outcomes[hypothesis : hypothesis+1]}); byBenefit(alone, best) < 0 {
 			best, found = alone, i
 		}
 	}

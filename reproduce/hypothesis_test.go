@@ -51,6 +51,9 @@ func TestFixesUnderEachHypothesis(t *testing.T) {
 			t.Errorf("%s: want %q in %v", title, want, effects)
 		}
 	}
+	if best := r.Fixes[r.BestFix(0)].Title; best != "session.timeout.ms=1m30s" {
+		t.Errorf("best fix for a pause: %s", best)
+	}
 	for _, s := range r.Settings {
 		if s.Key == sessionTimeout && s.Origin != string(assumed) {
 			t.Errorf("one eviction gives only an upper bound: %+v", s)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -118,7 +119,7 @@ func (s *search) run(c choices) {
 		return
 	}
 	if !s.story.sketch {
-		if s.story.followsUps() { // eager members of some libraries rejoin at once, too
+		if s.story.followsUps() || assignors.Cooperative(s.best.draft.fleets[0].profile().Config.Assignors) { // cooperative was a guess
 			vary(s, c, []string{eager}, func(c *choices, v string) { c.assignors = v })
 		}
 		vary(s, c, []time.Duration{time.Second / 2}, func(c *choices, v time.Duration) { c.fetchWait = v })

@@ -124,7 +124,12 @@ func mean(x float64) string { return strings.TrimSuffix(strconv.FormatFloat(x, '
 
 func letter(i int) string { return string(rune('A' + i)) }
 
-func effect(f *reproduce.Fix) string {
+func effect(f *reproduce.Fix, current []reproduce.Outcome) string {
+	for i, o := range f.Outcomes {
+		if now := current[i]; f.Effect == reproduce.Helps && o.HealthyEvictions < now.HealthyEvictions && o.Downtime > now.Downtime {
+			return "helps, but\nmore downtime"
+		}
+	}
 	switch {
 	case f.Effect == reproduce.Harmful:
 		return "HARMFUL"
@@ -160,7 +165,7 @@ func fixTable(r *reproduce.Reproduction) textfmt.Table {
 	}
 	add("current", r.Current, "")
 	for i := range r.Fixes {
-		add(letter(i)+" "+r.Fixes[i].Title, r.Fixes[i].Outcomes, effect(&r.Fixes[i]))
+		add(letter(i)+" "+r.Fixes[i].Title, r.Fixes[i].Outcomes, effect(&r.Fixes[i], r.Current))
 	}
 	return t
 }
