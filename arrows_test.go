@@ -45,7 +45,7 @@ var arrows = map[string][]string{
 	"check":     {"diff", "explain", "internal/runner", "sim/..."},
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
-	"internal/runner":                 {"diff", "explain", "sim", "sim/...", "timeline"},
+	"internal/runner":                 {"clientconfig", "diff", "explain", "sim", "sim/...", "timeline"},
 	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "reports/internal/...", "reproduce", "sim/...", "tuning"},
 	"reports/internal/analysisreport": renderer("incident", "incident/logs", "internal/diagnosis", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 	"tuning": {"internal/filelock", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
 
-	"clientconfig": {"sim/scenario"},
+	"clientconfig": {"sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/runner", "sim", "sim/..."},
 
 	"reproduce": {"clientconfig", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},

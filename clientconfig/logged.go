@@ -33,15 +33,26 @@ type loggedBlock struct {
 // ReadLog returns the settings in the last "ConsumerConfig values:" block of a group, or nil if the log has none.
 // If group is empty, the first group in the log is taken. The log can have any length.
 func ReadLog(name string, log io.Reader, group, client string) (*Config, error) {
-	var found *loggedBlock
-	var notes []string
+	block, notes, err := lastBlock(log, group)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if block == nil {
+		return nil, nil
+	}
+	m := newMerger(File{Name: name, Format: Logged}, Options{Client: client})
+	m.config.Notes = notes
+	return m.finish(block.entries(&reader{name: name, format: Logged}))
+}
+
+func lastBlock(log io.Reader, group string) (found *loggedBlock, notes []string, err error) {
 	note := func(text string) {
 		if !slices.Contains(notes, text) {
 			notes = append(notes, text)
 		}
 	}
 	chosen := group != ""
-	err := eachBlock(log, func(b *loggedBlock) {
+	err = eachBlock(log, func(b *loggedBlock) {
 		if group == "" {
 			group = b.group
 		}
@@ -55,52 +66,20 @@ func ReadLog(name string, log io.Reader, group, client string) (*Config, error) 
 			note("the log has consumers of several groups; " + scenario.Quote(group) + " is used, --group selects another")
 		}
 	})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	if found == nil {
-		return nil, nil
-	}
-	c, err := found.config(name, client)
-	if err == nil {
-		c.Notes = append(c.Notes, notes...)
-	}
-	return c, err
+	return found, notes, err
 }
 
-// config reads the block as properties, and then restores the line numbers of the log.
-func (b *loggedBlock) config(name, client string) (*Config, error) {
-	c := &Config{Name: name, Format: Logged, Client: client}
-	if client == "" {
-		c.Client = clientOf(Logged)
-	}
-	r := &reader{config: c, secrets: map[string]bool{}}
-	if r.decode([]byte(strings.Join(b.pairs, "\n"))) {
-		r.take(r.consumer())
-	}
-	restore := func(line *int) {
-		if *line > 0 && *line <= len(b.lines) {
-			*line = b.lines[*line-1]
+func (b *loggedBlock) entries(r *reader) []entry {
+	var all []entry
+	modern := slices.ContainsFunc(b.pairs, func(p string) bool { return strings.EqualFold(p, "group.protocol=consumer") })
+	for i, pair := range b.pairs {
+		key, value, _ := strings.Cut(pair, "=")
+		if modern && slices.Contains([]string{"session.timeout.ms", "heartbeat.interval.ms", assignorKey}, key) {
+			continue // the block prints their defaults, though this protocol does not use them
 		}
+		all = append(all, entry{file: r, line: b.lines[i], spelled: key, key: key, value: value, rule: &loggedRule})
 	}
-	for i := range r.mistakes {
-		restore(&r.mistakes[i].Line)
-	}
-	if len(r.mistakes) > 0 {
-		return nil, scenario.NewErrors(name, r.mistakes)
-	}
-	for i := range c.Settings {
-		restore(&c.Settings[i].Line)
-	}
-	for i := range c.Left {
-		restore(&c.Left[i].Line)
-	}
-	for _, s := range []*Setting{c.Group, c.Static} {
-		if s != nil {
-			restore(&s.Line)
-		}
-	}
-	return c, nil
+	return all
 }
 
 func eachBlock(log io.Reader, each func(*loggedBlock)) error {
@@ -152,19 +131,10 @@ func (b *loggedBlock) add(line string, number int) (found bool) {
 			value = "set" // it differs between processes
 		case kind == scenario.AssignorsKey:
 			value = strings.ReplaceAll(strings.Trim(value, "[]"), "class ", "")
-		case kind < scenario.MillisKey && key != "group.protocol":
+		case kind < scenario.MillisKey && key != "group.protocol" && key != "group.remote.assignor":
 			continue
 		}
-		b.pairs, b.lines = append(b.pairs, key+"="+strings.ReplaceAll(value, `\`, `\\`)), append(b.lines, number)
+		b.pairs, b.lines = append(b.pairs, key+"="+value), append(b.lines, number)
 	}
 	return found
-}
-
-// readLogged is ReadLog for a text that must have a block.
-func readLogged(name string, text []byte, client string) (*Config, error) {
-	c, err := ReadLog(name, bytes.NewReader(text), "", client)
-	if c == nil && err == nil {
-		err = scenario.NewErrors(name, []scenario.Mistake{{Text: `no "ConsumerConfig values:" block with settings was found`}})
-	}
-	return c, err
 }

@@ -1,15 +1,17 @@
 package clientconfig
 
 import (
+	"bytes"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// placeholders replaces ${NAME} and ${NAME:default} as Spring does, with what the file itself says or with the
-// default. What only the environment knows stays.
+// placeholders replaces ${NAME}, ${NAME:default} and ${NAME:-default} with what the files say, or with the default.
 type placeholders struct {
-	values map[string]string // by uniform name
-	left   int               // replacements that may still be made
+	values map[string][]*entry // by squashed name, in ascending precedence
+	left   int                 // replacements that may still be made
+	open   []*entry            // being resolved, so that X=${X:-1} does not find itself
 }
 
 // Bounds on the work for one value: placeholders may stand in what others stand for.
@@ -18,74 +20,121 @@ const (
 	longestValue     = 1000
 )
 
-// secret matches names of settings whose values must never get anywhere.
-var secret = regexp.MustCompile(`(?i)pass|secret|token|jaas|credential|private|(^|\.)(ssl|sasl|security)(\.|$)|key-?_?store|apikey|api[-_.]key`)
+// unknownValue marks text that is filled in at build or deployment time.
+const unknownValue = "$~"
+
+var (
+	// secret matches names of settings whose values must never get anywhere.
+	secret = regexp.MustCompile(`(?i)pass|pwd|secret|token|jaas|credential|private|(^|[._])(ssl|sasl|security)([._]|$)|key-?_?store|(api|access)[-_.]?key|user[-_.]?info|connection[-_.]?string`)
+
+	otherPlaceholder = regexp.MustCompile(`\$[{(~]|#\{|\{\{|^\$\w+$|^@[\w.-]+@|^%.+%$|^<.+>$|^ENC\(|^\{cipher\}`)
+	templateAction   = regexp.MustCompile(`(?m)^[ \t]*(\{\{-? *(if|range|with|include|toYaml)\b|\{%)`)
+	templateValue    = regexp.MustCompile(`\{\{[^{}\n]*\}\}|\B@[\w.-]+@`)
+)
+
+// maskTemplates replaces Maven's @name@ and {{ name }}, which are not YAML. Positions stay the same.
+func maskTemplates(text []byte) []byte {
+	return templateValue.ReplaceAllFunc(text, func(found []byte) []byte {
+		return append([]byte(unknownValue), bytes.Repeat([]byte("~"), len(found)-len(unknownValue))...)
+	})
+}
 
 func newPlaceholders(entries []entry) *placeholders {
-	p := &placeholders{values: map[string]string{}}
-	for _, e := range entries {
-		if !secret.MatchString(e.spelled) {
-			p.values[uniform(e.spelled)] = e.value
+	p := &placeholders{values: map[string][]*entry{}}
+	for _, env := range []bool{false, true} {
+		for i := range entries {
+			if e := &entries[i]; e.env == env && e.inactive == "" {
+				name := squash(e.spelled)
+				p.values[name] = append(p.values[name], e)
+			}
 		}
 	}
 	return p
 }
 
-// resolve replaces the placeholders of a value; one that nobody knows here stays as it is.
+// resolve replaces the placeholders of a value, if all of them are known.
 func (p *placeholders) resolve(e *entry) {
-	if !hasPlaceholder(e.value) {
+	if !strings.Contains(e.value, "${") {
 		return
 	}
-	p.left = mostReplacements
-	if value, ok := p.text(e.value); ok {
-		e.value, e.note = value, "from a placeholder"
+	p.left, p.open = mostReplacements, []*entry{e}
+	value, from, ok := p.text(e.value)
+	if !ok {
+		return
+	}
+	e.value, e.note, e.indirect = value, "from a placeholder", true
+	if from != nil { // the line to edit
+		e.file, e.offset, e.line = from.file, from.offset, from.line
 	}
 }
 
 // hasPlaceholder reports whether a value is known only where the client runs.
-func hasPlaceholder(value string) bool {
-	return strings.Contains(value, "${") || strings.Contains(value, "#{")
-}
+func hasPlaceholder(value string) bool { return otherPlaceholder.MatchString(value) }
 
-// text replaces all placeholders in a text.
-func (p *placeholders) text(text string) (string, bool) {
+// text replaces all placeholders in a text. from is the entry that supplies the whole text, if one does.
+func (p *placeholders) text(text string) (value string, from *entry, ok bool) {
 	var b strings.Builder
 	for len(text) <= longestValue {
 		before, rest, found := strings.Cut(text, "${")
 		b.WriteString(before)
 		if !found {
-			return b.String(), !strings.Contains(b.String(), "#{")
+			if b.String() != value {
+				from = nil
+			}
+			return b.String(), from, !hasPlaceholder(b.String())
 		}
 		end := closing(rest)
 		if end < 0 {
-			return "", false
+			break
 		}
-		value, ok := p.one(rest[:end])
-		if !ok {
-			return "", false
+		if value, from, ok = p.one(rest[:end]); !ok {
+			break
 		}
 		b.WriteString(value)
 		text = rest[end+1:]
 	}
-	return "", false
+	return "", nil, false
 }
 
 // one returns what the inside of a placeholder stands for.
-func (p *placeholders) one(inside string) (string, bool) {
-	if p.left--; p.left < 0 {
-		return "", false
+func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
+	name, otherwise, hasDefault := strings.Cut(strings.TrimPrefix(inside, "env:"), ":")
+	provider := slices.Contains([]string{"file", "directory", "vault", "configmaps", "sm"}, name)
+	if p.left--; p.left < 0 || provider || isSecret(name) {
+		return "", nil, false
 	}
-	name, otherwise, hasDefault := strings.Cut(inside, ":")
-	if secret.MatchString(name) {
-		return "", false
+	candidates := p.values[squash(name)]
+	candidates = candidates[max(0, len(candidates)-mostReplacements):]
+	for _, e := range candidates {
+		e.referenced = e.referenced || squash(name) != squash(p.open[0].spelled)
 	}
-	if value, ok := p.values[uniform(name)]; ok {
-		return p.text(value)
+	for _, e := range slices.Backward(candidates) {
+		if slices.Contains(p.open, e) {
+			continue
+		}
+		p.open = append(p.open, e)
+		value, from, ok = p.text(e.value)
+		p.open = p.open[:len(p.open)-1]
+		if from == nil {
+			from = e
+		}
+		if ok || !e.optional() {
+			return value, from, ok
+		}
 	}
-	if !hasDefault {
-		return "", false
+	if !hasDefault || strings.HasPrefix(otherwise, "?") {
+		return "", nil, false
 	}
-	return p.text(otherwise)
+	return p.text(strings.Trim(strings.TrimPrefix(otherwise, "-"), " `"))
+}
+
+// isSecret reports whether a key names a secret. "passenger.group-id" does not.
+func isSecret(name string) bool {
+	if !secret.MatchString(name) {
+		return false
+	}
+	key, _, _ := settingNamed(name)
+	return key == ""
 }
 
 // closing returns where the brace is that closes an open one; -1 when there is none.

@@ -7,16 +7,6 @@ import (
 	"unicode/utf8"
 )
 
-// consumer reads the properties of a Java consumer: the keys are Kafka's.
-func (r *reader) consumer() []entry {
-	all := r.properties(0, len(r.text))
-	r.remember(all)
-	for i := range all {
-		all[i].key = all[i].spelled
-	}
-	return all
-}
-
 // utf8Of returns a text that is UTF-8, or else ISO 8859-1, as UTF-8.
 func utf8Of(text []byte) []byte {
 	if utf8.Valid(text) {

@@ -27,7 +27,7 @@ func TestProperties(t *testing.T) {
 		if err := json.Unmarshal(line, &c); err != nil {
 			t.Fatal(err)
 		}
-		r := &reader{config: &Config{}, text: []byte(c.Text), lines: scenario.LinesOf([]byte(c.Text))}
+		r := &reader{text: []byte(c.Text), lines: scenario.LinesOf([]byte(c.Text))}
 		var got map[string]string
 		if all := r.properties(0, len(r.text)); len(r.mistakes) == 0 {
 			got = map[string]string{}
@@ -67,7 +67,7 @@ func TestLatin1(t *testing.T) {
 
 // TestNoText holds that what is no text is refused.
 func TestNoText(t *testing.T) {
-	_, err := Read("a.properties", []byte("\xff\xfeg\x00r\x00"), Properties, "")
+	_, err := Read("a.properties", []byte("\x7fELF\x02\x00\x00"), Properties, "")
 	if err == nil || err.Error() != "a.properties: the file contains binary data; save it as UTF-8 text\na.properties: 1 problem" {
 		t.Errorf("got %v", err)
 	}
@@ -79,5 +79,12 @@ func TestTooLong(t *testing.T) {
 		if _, err := Read("a", bytes.Repeat([]byte("a=b\n"), 1<<19), format, ""); err == nil {
 			t.Errorf("%s: 2 MB were read", format)
 		}
+	}
+}
+
+func TestUTF16(t *testing.T) {
+	values, _, err := NewLinker(ReadFile)(scenario.Link{Paths: []string{"testdata/utf16.properties"}})
+	if err != nil || len(values) != 3 || values[1].Value != "parcels" || values[2].Value != int64(21000) {
+		t.Errorf("got %v, %v", values, err)
 	}
 }

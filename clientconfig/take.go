@@ -3,12 +3,13 @@ package clientconfig
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
 
@@ -26,266 +27,307 @@ var security = regexp.MustCompile(`^(ssl|sasl|security|https)\.|^(ssl|enable\.ss
 // securityKey reports whether a key says how a client connects and who it is.
 func securityKey(key string) bool { return security.MatchString(key) }
 
-// take makes the configuration of the entries: of each key the last one with the greatest weight.
-func (r *reader) take(entries []entry) {
-	winners := map[string]int{}
-	for i, e := range entries {
-		if e.key == "" || e.left != nil {
-			continue
+// assumedNote marks a key of the application that may or may not reach the consumer.
+const assumedNote = "assumed to reach the consumer"
+
+// overrides reports whether e takes precedence over an earlier entry for the same setting.
+func overrides(e, earlier *entry) bool {
+	rank := func(e *entry) []int {
+		r := []int{1, e.rule.weight, 0, 0}
+		if e.note == assumedNote {
+			r[0] = 0
+		} else if e.rule == &ownRule {
+			r[2] = len(e.scope)
 		}
-		if last, ok := winners[e.key]; !ok || e.weight >= entries[last].weight {
-			winners[e.key] = i
+		if e.env {
+			r[3] = 1
+		}
+		return r
+	}
+	switch own := e.rule == &ownRule; {
+	case e.rule.framework == earlier.rule.framework:
+		return slices.Compare(rank(e), rank(earlier)) >= 0
+	case own && earlier.rule.framework != plainKeys:
+		return false
+	case earlier.rule == &ownRule && e.rule.framework != plainKeys:
+		return true
+	default:
+		return e.layer > earlier.layer || e.layer == earlier.layer && !own
+	}
+}
+
+// take converts the winning entry of each setting. It reports whether the files say anything about a consumer.
+func (m *merger) take(entries []entry) (relevant bool) {
+	winners := map[string]*entry{}
+	framework := ""
+	for i := range entries {
+		e := &entries[i]
+		if e.left == nil {
+			m.translate(e)
+		}
+		if w := winners[e.key]; e.left == nil && (w == nil || overrides(e, w)) {
+			winners[e.key] = e
+		}
+		if e.left == nil && e.rule.client != "" {
+			framework = e.rule.framework
 		}
 	}
-	taken := 0
-	for i, e := range entries {
-		if winner, ok := winners[e.key]; ok && e.left == nil && winner != i {
-			e.left = &Left{Reason: Overridden, Why: fmt.Sprintf("overridden by line %d", r.lines.Line(entries[winner].offset))}
+	for i := range entries {
+		e := &entries[i]
+		if w := winners[e.key]; e.left == nil && w != e {
+			if e.rule == &factRule {
+				continue
+			}
+			e.left = &Left{Reason: Overridden, Why: "by " + w.place()}
+			certain := e.file.format != JavaScript && (e.rule != &ownRule && w.rule != &ownRule || squash(e.spelled) == squash(w.spelled))
+			if !certain && e.value != w.value {
+				e.left = &Left{Reason: NotModelled, Why: "the value at " + w.place() + " is used instead"}
+			}
 		}
 		if e.left == nil {
-			e.left = r.one(e)
+			e.left = m.one(e)
 		}
 		if e.left != nil {
-			r.leave(e)
+			m.leave(*e, *e.left)
+		} else if e.rule == &ownRule && (framework != "" || e.note == assumedNote || e.key == topicsKey && !consumedName.MatchString(squash(e.spelled))) {
+			m.note(e, "%s is assumed to set the consumer's %s", scenario.Brief(e.spelled), e.key)
 		}
-		if e.left == nil || e.left.Reason < OfBroker {
-			taken++
-		}
+		relevant = relevant || e.left == nil || e.left.Reason < OfBroker
 	}
-	if taken == 0 && len(r.mistakes) == 0 {
-		r.wrongFile("the file has no Kafka consumer properties" + r.others())
-		return
+	if (framework == "quarkus" || framework == "alpakka") && m.config.Client == "java" {
+		m.note(nil, "%s keeps polling while records are processed; the simulated Java consumer does not", framework)
 	}
-	r.mistakes = append(r.mistakes, scenario.CheckGiven(r.text, r.config.Client, r.given)...)
+	return relevant
+}
+
+// translate gives an entry the key that it has for the selected client.
+func (m *merger) translate(e *entry) {
+	e.value = strings.TrimSpace(e.value) // as Kafka's ConfigDef reads it
+	client := m.config.Client
+	streams := strings.HasPrefix(client, "streams")
+	switch {
+	case streams && e.key == applicationKey:
+		e.key, e.rule = groupKey, &rule{framework: e.rule.framework, weight: e.rule.weight + len(rules)} // above any group.id
+	case streams && e.key == concurrency:
+		e.key = threadsKey
+	case e.key == applicationKey:
+		e.left = &Left{Reason: NotModelled, Why: "it is a Kafka Streams property, and the client is " + client}
+	case client != "librdkafka":
+	case e.key == "auto.commit.interval.ms" && e.value == "0":
+		e.key, e.value, e.note = "enable.auto.commit", "false", "disabled by auto.commit.interval.ms = 0"
+	case e.key == "metadata.max.age.ms":
+		e.left = &Left{Reason: NotModelled, Why: "in librdkafka this is the metadata cache lifetime, not the refresh interval"}
+	case e.key == "request.timeout.ms":
+		e.left = ofProducer
+	case renamed[e.key] != "" && !strings.HasPrefix(e.value, "-"):
+		e.key, e.note = renamed[e.key], e.key
+	}
 }
 
 // looksLikeKey matches what is a name of a setting for sure. Where a line is broken that was to be continued, parts of a
 // certificate, of a token or of a login module look like keys.
 var looksLikeKey = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]{0,29}([.\[][A-Za-z0-9_\]-]{1,30})*$`)
 
-// wrongFile reports what is wrong with the file as a whole.
-func (r *reader) wrongFile(text string) {
-	r.mistakes = append(r.mistakes, scenario.Mistake{Text: text})
-}
-
-// others says whose keys the file has instead.
-func (r *reader) others() string {
-	for _, l := range r.config.Left {
-		switch l.Reason {
-		case OfBroker:
-			return "; it has broker properties, such as " + scenario.Quote(l.Key)
-		case OfProducer:
-			return "; it has producer properties, such as " + scenario.Quote(l.Key)
-		}
-	}
-	return ""
-}
-
-// leave lists a key.
-func (r *reader) leave(e entry) {
-	left := *e.left
-	left.Key = e.spelled
-	if !looksLikeKey.MatchString(e.spelled) || left.Reason == Unknown && !strings.Contains(e.spelled, ".") {
-		left.Key = "(key hidden)"
-	}
-	left.Line = r.lines.Line(e.offset)
-	r.config.Left = append(r.config.Left, left)
-}
-
-func (r *reader) note(format string, args ...any) {
-	r.config.Notes = append(r.config.Notes, fmt.Sprintf(format, args...))
-}
-
-// ofStreams is why settings of Kafka Streams are not taken over.
-const ofStreams = "a Kafka Streams property; use --client streams, and pass application.id as --group"
-
-func (r *reader) setting(e entry, value any) *Setting {
-	return &Setting{Key: e.key, Value: value, Line: r.lines.Line(e.offset), Note: e.note}
-}
-
-// unmodelled are keys that are taken over and are no settings of a scenario.
-var unmodelled = []string{"group.id", "group.protocol", concurrency, pollTimeout, idle}
-
-// one takes one entry over, or says why not.
-func (r *reader) one(e entry) *Left {
-	value := strings.TrimSpace(e.value) // as Kafka's ConfigDef reads it
-	switch e.key {
-	case "group.instance.id":
-		r.config.Static = r.setting(e, "")
-		return nil
-	case "client.id":
-		return &Left{Reason: NoEffect}
-	case "application.id":
-		return &Left{Reason: NotModelled, Why: ofStreams}
-	}
-	kind := scenario.KindOf(e.key)
+// leave lists a key that is not taken.
+func (m *merger) leave(e entry, left Left) {
+	left.Key, left.File, left.Line = e.spelled, e.file.name, e.lineNumber()
+	left.Setting = cmp.Or(left.Setting, e.key)
 	switch {
-	case kind == scenario.IdleKey, securityKey(e.key):
-		return &Left{Reason: NoEffect}
-	case kind == scenario.BrokerKey:
-		return &Left{Reason: OfBroker}
-	case slices.Contains(producerKeys, e.key):
-		return &Left{Reason: OfProducer}
-	case kind >= scenario.MillisKey && !scenario.HasKey(r.config.Client, e.key):
-		return &Left{Reason: NotModelled, Why: r.config.Client + " has no such setting"}
-	case kind == scenario.UnknownKey && !slices.Contains(unmodelled, e.key):
-		return &Left{Reason: Unknown}
-	case r.secrets[value]:
+	case left.Setting != "" || groupLike.MatchString(squash(e.spelled)):
+		left.Key = strings.Trim(strconv.Quote(e.spelled), `"`)
+	case !looksLikeKey.MatchString(e.spelled) || left.Reason == Unknown && !strings.Contains(e.spelled, "."):
+		left.Key = "(key hidden)"
+	case left.Reason == Unknown && left.Why == "" && len(m.config.Left) < mostMistakes:
+		name := e.dotted()
+		if e.rule.pattern != nil {
+			name = e.rule.pattern.ReplaceAllString(name, "")
+		}
+		if hint := scenario.DidYouMean(name, slices.Sorted(maps.Keys(kinds))); hint != "" {
+			left.Why = "Kafka has no such setting" + hint
+		}
+	}
+	m.config.Left = append(m.config.Left, left)
+}
+
+// fromSecret reports whether a value was copied from a secret, or has swallowed the line of one.
+func (m *merger) fromSecret(e *entry) bool {
+	if _, err := strconv.Atoi(e.value); err == nil && kinds[e.key] == scenario.MillisKey {
+		return false // a timeout may equal the lifetime of a token
+	}
+	return e.indirect && slices.ContainsFunc(m.secrets, func(s string) bool { return slices.Contains(append(splitList(e.value), e.value), s) }) ||
+		strings.ContainsAny(e.value, "=:") && secret.MatchString(e.value)
+}
+
+// mostConcurrency bounds how many consumers a process has.
+const mostConcurrency = 500
+
+// one takes an entry, or says why not.
+func (m *merger) one(e *entry) *Left {
+	c, o := m.config, e.origin()
+	s := &Setting{Key: e.key, Value: "", File: o.File, Line: o.Line, Column: o.Column, Note: e.note}
+	deployment := e.rule == &factRule && !isKafkaKey(e.key) || e.key == topicsKey || e.key == countKey
+	always := slices.Contains([]string{groupKey, "group.protocol", "group.remote.assignor", concurrency, threadsKey, pollTimeout}, e.key)
+	profile, _ := consumers.FindProfile(c.Client)
+	switch {
+	case (e.value == "" || e.value == "null") && (kinds[e.key] == scenario.TextKey || e.rule == &ownRule || e.rule.names != nil):
+		return &Left{Reason: NotModelled, Why: "its value is empty"}
+	case e.key == instanceKey && !profile.AlwaysDynamic:
+		c.Static = s
+		return nil
+	case e.key == "fetch.max.wait.ms" && !hasSetting(c.Client, e.key):
+		return noEffect
+	case !deployment && !always && !hasSetting(c.Client, e.key):
+		return &Left{Reason: NotModelled, Why: "client " + c.Client + " has no such setting"}
+	case hasPlaceholder(e.value):
+		return &Left{Reason: Placeholder, Why: "its value is set at build or run time"}
+	case m.fromSecret(e):
 		return &Left{Reason: NotModelled, Why: "its value comes from a secret"}
-	case hasPlaceholder(value):
-		return &Left{Reason: Placeholder}
 	}
-	switch e.key {
-	case "group.id":
-		r.config.Group = r.setting(e, value)
-	case "group.protocol":
-		r.given = append(r.given, scenario.Given{Key: e.key, Value: value, Offset: e.offset})
-	case concurrency, pollTimeout, idle:
-		r.listener(e, value)
-	default:
-		return r.modelled(e, kind, value)
+	var problem string
+	if s.Value, problem = m.convert(e); problem != "" {
+		if e.rule == &ownRule || deployment || e.key == assignorKey || strings.HasPrefix(e.value, "by_duration") {
+			return &Left{Reason: NotModelled, Why: problem}
+		}
+		m.mistakes = append(m.mistakes, e.mistake("%s is %s; %s", e.key, scenario.Quote(e.value), problem))
+		m.invalid = append(m.invalid, scenario.LinkedValue{Key: "config." + e.key})
+		return nil
+	}
+	switch {
+	case e.key == groupKey:
+		c.Group = s
+	case e.key == membersKey:
+		c.Members = s
+	case e.key == concurrency, e.key == threadsKey:
+		s.Value, c.Concurrency = int64(s.Value.(int)), s
+	case e.key == pollTimeout:
+		s.Value, c.PollTimeout = s.Millis(), s
+	case e.key == idle:
+		s.Value, c.Idle = s.Millis(), s
+	case deployment:
+		c.Deployment = append(c.Deployment, *s)
+	case e.key != "group.protocol" || s.Value != "classic":
+		c.Settings = append(c.Settings, *s)
 	}
 	return nil
 }
 
-// modelled takes over a setting that scenarios model.
-func (r *reader) modelled(e entry, kind scenario.KeyKind, text string) *Left {
-	var value, raw any
-	switch kind {
-	case scenario.MillisKey:
-		if n, ok := r.millis(e, text); ok {
-			value, raw = n, n
-		}
-	case scenario.NumberKey:
-		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
-			value, raw = int(n), n
-		} else {
-			r.wrong(e.offset, "%s is %s; write a whole number", e.key, scenario.Quote(text))
-		}
-	case scenario.TruthKey:
-		if truth, ok := r.truth(text); ok {
-			value, raw = truth, truth
-		} else {
-			r.wrong(e.offset, "%s is %s; write true or false", e.key, scenario.Quote(text))
-		}
-	case scenario.TextKey:
-		value, raw = text, text
-	case scenario.AssignorsKey:
-		names, left := assignors(text)
-		if left != nil {
-			return left
-		}
-		value, raw = names, strings.Join(names, ",")
-	}
-	r.given = append(r.given, scenario.Given{Key: e.key, Value: raw, Offset: e.offset})
-	r.config.Settings = append(r.config.Settings, *r.setting(e, value))
-	return nil
+func hasSetting(client, key string) bool {
+	c, known := scenario.FindClient(client)
+	return !known || slices.ContainsFunc(c.Defaults, func(d scenario.Default) bool { return d.Key == key })
 }
 
-// truth reads true or false, for which YAML and Spring have more words than Kafka.
-func (r *reader) truth(text string) (truth, ok bool) {
-	yes, no := []string{"true"}, []string{"false"}
-	if r.config.Format == Spring {
-		yes, no = []string{"true", "on", "yes", "1"}, []string{"false", "off", "no", "0"}
-	}
-	text = strings.ToLower(text)
-	truth = slices.Contains(yes, text)
-	return truth, truth || slices.Contains(no, text)
+// resets are the libraries' words for where a consumer starts. The booleans are those of kafkajs's fromBeginning.
+var resets = map[string]string{
+	"smallest": "earliest", "earliest": "earliest", "beginning": "earliest", "oldest": "earliest", "true": "earliest",
+	"largest": "latest", "latest": "latest", "end": "latest", "newest": "latest", "false": "latest", "error": "none", "none": "none",
 }
 
-// assignors reads names or classes with commas between. A list with one of its own making is not taken: no other
-// stands for it.
-func assignors(text string) ([]string, *Left) {
-	var names []string
-	for name := range strings.SplitSeq(text, ",") {
-		name, known := scenario.AssignorName(strings.TrimSpace(name))
+// dotnetEnums are the enums of Confluent.Kafka, which appsettings.json may give by number.
+var dotnetEnums = map[string][]string{
+	resetKey: {"latest", "earliest", "error"}, assignorKey: {"range", "roundrobin", "cooperative-sticky"}, "group.protocol": {"classic", "consumer"},
+}
+
+// convert returns the typed value of an entry, or what is wrong with it.
+func (m *merger) convert(e *entry) (value any, problem string) {
+	text := e.value
+	n, err := strconv.Atoi(text)
+	if names := dotnetEnums[e.key]; err == nil && n >= 0 && n < len(names) && pascalCase.MatchString(e.spelled) {
+		text = names[n]
+	}
+	lower := strings.ToLower(text)
+	switch kind := kinds[e.key]; {
+	case e.key == topicsKey:
+		return topics(text)
+	case e.key == resetKey && resets[lower] == "":
+		return nil, "only earliest, latest and none are modelled"
+	case e.key == resetKey:
+		return resets[lower], ""
+	case e.key == "ack-mode", e.key == "group.protocol":
+		return strings.ReplaceAll(lower, "-", "_"), ""
+	case kind == scenario.UnknownKey:
+		return fact(e.key, text)
+	case kind == scenario.MillisKey:
+		return m.millis(e)
+	case (e.key == concurrency || e.key == threadsKey) && (n < 1 || n > mostConcurrency):
+		return nil, fmt.Sprintf("write a number from 1 to %d", mostConcurrency)
+	case kind == scenario.NumberKey && err != nil:
+		return nil, "write a whole number"
+	case kind == scenario.NumberKey:
+		return n, ""
+	case kind == scenario.TruthKey:
+		i := slices.Index([]string{"false", "true", "off", "on", "no", "yes", "0", "1"}, lower)
+		if i < 0 || i > 1 && e.rule.framework == plainKeys && e.file.format == Properties {
+			return nil, "write true or false"
+		}
+		return i%2 == 1, ""
+	case kind == scenario.AssignorsKey:
+		return assignors(text)
+	}
+	return text, ""
+}
+
+func topics(text string) (names []string, problem string) {
+	for _, name := range splitList(text) {
+		if !scenario.LegalName(name) || len(names) == maxCandidates {
+			names = nil
+			break
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if names == nil {
+		problem = fmt.Sprintf("it is not a list of up to %d topic names", maxCandidates)
+	}
+	return names, problem
+}
+
+// assignors reads names or classes. A list with a custom assignor is not taken, because no other stands for it.
+func assignors(text string) (names []string, problem string) {
+	for _, given := range splitList(text) {
+		name, known := scenario.AssignorName(given)
 		if !known {
-			return nil, &Left{Reason: NotModelled, Why: "assignor " + scenario.Quote(name) + "; the default is used instead"}
+			name, known = scenario.AssignorName(strings.Replace(squash(given), "cooperative", "cooperative-", 1))
+		}
+		if !known {
+			return nil, "assignor " + scenario.Quote(given) + " is not modelled"
 		}
 		names = append(names, name)
 	}
-	return names, nil
+	if names == nil {
+		problem = "its value is empty"
+	}
+	return names, problem
 }
 
-// millis reads a number of milliseconds, which Spring takes as a duration for some keys.
-func (r *reader) millis(e entry, text string) (int64, bool) {
-	if e.weight == named && r.config.Format == Spring && slices.Contains(springDurations, e.key) {
-		d, ok := springDuration(text)
-		if !ok {
-			r.wrong(e.offset, "%s is %s; write a duration such as 3000, 3s or PT3S", scenario.Quote(e.spelled), scenario.Quote(text))
-		}
-		return d.Milliseconds(), ok
-	}
+var timeSpan = regexp.MustCompile(`^(\d\d):(\d\d):(\d\d(?:\.\d+)?)$`) // of .NET
+
+// millis reads a time. Kafka takes only milliseconds; a framework's or an application's own key may have a unit.
+func (m *merger) millis(e *entry) (ms int64, problem string) {
+	text := e.value
 	n, err := strconv.ParseInt(text, 10, 64)
-	if err != nil {
-		hint := ""
+	switch {
+	case e.rule.names != nil:
+		if d, ok := springDuration(text); ok {
+			return d.Milliseconds(), ""
+		}
+	case e.rule != &ownRule && err == nil:
+		return n, ""
+	case e.rule != &ownRule:
+		problem = "Kafka takes a whole number of milliseconds, such as 45000"
 		if strings.Contains(text, "#") {
-			hint = "; put the comment on its own line"
+			problem += "; put the comment on its own line"
 		}
-		r.wrong(e.offset, "%s is %s; Kafka takes a whole number of milliseconds, such as 45000%s", e.key, scenario.Quote(text), hint)
-		return 0, false
-	}
-	return n, true
-}
-
-// mostConcurrency bounds how many consumers a process of Spring has.
-const mostConcurrency = 500
-
-// listener takes over what Spring says of its listener containers.
-func (r *reader) listener(e entry, text string) {
-	if e.key == concurrency {
-		n, err := strconv.ParseInt(text, 10, 64)
-		if err != nil || n < 1 || n > mostConcurrency {
-			r.wrong(e.offset, "%s is %s; write a number from 1 to %d", scenario.Quote(e.spelled), scenario.Quote(text), mostConcurrency)
-			return
+		return 0, problem
+	case err == nil && e.unit == "" && n < 1000 && m.config.Client != "kafkajs":
+		return 0, text + " has no unit, and could be seconds or milliseconds"
+	default:
+		if err == nil {
+			text += cmp.Or(e.unit, "ms")
 		}
-		r.config.Concurrency = r.setting(e, n)
-		return
-	}
-	d, ok := springDuration(text)
-	if !ok {
-		r.wrong(e.offset, "%s is %s; write a duration such as 3000, 3s or PT3S", scenario.Quote(e.spelled), scenario.Quote(text))
-		return
-	}
-	if e.key == pollTimeout {
-		r.config.PollTimeout = r.setting(e, d)
-	} else {
-		r.config.Idle = r.setting(e, d)
-	}
-}
-
-var (
-	simpleDuration = regexp.MustCompile(`^(\d+)(NS|US|MS|S|M|H|D)?$`)
-	isoDuration    = regexp.MustCompile(`^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,](\d{1,9}))?S)?)?$`)
-
-	durationUnits = map[string]time.Duration{
-		"NS": time.Nanosecond, "US": time.Microsecond, "MS": time.Millisecond,
-		"S": time.Second, "M": time.Minute, "H": time.Hour, "D": 24 * time.Hour,
-	}
-)
-
-// longest bounds a duration as scenarios do.
-const longest = 10 * 365 * 24 * time.Hour
-
-// springDuration reads a duration as Spring Boot does: a number of milliseconds, a number with a unit, or ISO 8601.
-// What is finer than a millisecond is dropped.
-// Spring: org.springframework.boot.convert.DurationStyle.
-func springDuration(text string) (time.Duration, bool) {
-	text = strings.ToUpper(strings.TrimPrefix(text, "+"))
-	var parts [][2]string // numbers and their units
-	if p := simpleDuration.FindStringSubmatch(text); p != nil {
-		parts = [][2]string{{p[1], cmp.Or(p[2], "MS")}}
-	} else if p := isoDuration.FindStringSubmatch(text); p != nil && strings.Trim(text, "PT") != "" {
-		parts = [][2]string{{p[1], "D"}, {p[2], "H"}, {p[3], "M"}, {p[4], "S"}, {(p[5] + "000000000")[:9], "NS"}}
-	}
-	var sum time.Duration
-	for _, part := range parts {
-		unit := durationUnits[part[1]]
-		n, err := strconv.ParseInt(cmp.Or(part[0], "0"), 10, 64)
-		if err != nil || n > int64(longest/unit) {
-			return 0, false
+		if d, err := scenario.ParseDuration(timeSpan.ReplaceAllString(text, "${1}h${2}m${3}s")); err == nil {
+			return d.Milliseconds(), ""
 		}
-		sum += time.Duration(n) * unit
 	}
-	return sum.Truncate(time.Millisecond), len(parts) > 0 && sum <= longest
+	return 0, "write a duration such as 3000, 3s or PT3S"
 }

@@ -23,7 +23,11 @@ const (
 
 // yaml reads all documents of the text, each flat.
 func (r *reader) yaml() [][]entry {
-	decoder := yaml.NewDecoder(bytes.NewReader(r.text))
+	if at := templateAction.FindIndex(r.text); at != nil {
+		r.wrong(at[0], "this file is a template; render it first, for example with helm template")
+		return nil
+	}
+	decoder := yaml.NewDecoder(bytes.NewReader(maskTemplates(r.text)))
 	var all [][]entry
 	f := &flattener{reader: r, left: mostNodes, starts: lineOffsets(r.text), offsets: map[*yaml.Node]int{}}
 	for {
@@ -138,7 +142,11 @@ func (f *flattener) node(n *yaml.Node, key string, offset, depth int) {
 			f.node(c, key, offset, depth+1)
 		}
 	case yaml.AliasNode:
+		first := len(f.entries)
 		f.node(n.Alias, key, offset, depth+1)
+		if n.Alias.Kind == yaml.ScalarNode && first < len(f.entries) {
+			f.entries[first].indirect = true
+		}
 	case yaml.SequenceNode:
 		for i, c := range n.Content {
 			f.node(c, below(key, "["+strconv.Itoa(i)+"]"), f.offset(c), depth+1)
@@ -147,7 +155,7 @@ func (f *flattener) node(n *yaml.Node, key string, offset, depth int) {
 		f.mapping(n, key, depth)
 	case yaml.ScalarNode:
 		if n.Tag != "!!null" {
-			f.entries = append(f.entries, entry{spelled: key, value: scalar(n), offset: offset})
+			f.entries = append(f.entries, entry{spelled: key, value: scalar(n), offset: offset, block: n.Style&yaml.LiteralStyle != 0})
 		}
 	}
 }

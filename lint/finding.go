@@ -28,6 +28,7 @@ type Finding struct {
 	Instead      string // what to write instead
 	Set          string // KEY=VALUE of a --set to try, "" for none
 	Ignored      string // the reason that a comment in the file gives for it; "" when it counts
+	File         string // the linked file that Line refers to; "" for the scenario
 }
 
 // Check applies all rules but those that are disabled. text is what s was loaded from. Findings come in the order of
@@ -41,7 +42,7 @@ func Check(s *scenario.Scenario, text []byte, disabled ...string) []Finding {
 	}
 	v.suppress(disabled)
 	slices.SortStableFunc(v.found, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})
 	return v.found
 }

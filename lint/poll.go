@@ -130,7 +130,7 @@ func pollIntervalAboveStuckAfter(v *view) {
 	}
 	for _, s := range v.setups(maxPollInterval) {
 		path, interval := s.at(maxPollInterval), s.plan.Config.MaxPollInterval
-		if interval <= v.StuckAfter || !v.places.Has(path) {
+		if _, linked := v.Origins[path]; interval <= v.StuckAfter || !v.places.Has(path) && !linked {
 			continue
 		}
 		c := cure{instead: "lower max.poll.interval.ms to the longest wait that you accept, if batches are shorter than that"}

@@ -47,7 +47,7 @@ func (v *view) suppress(disabled []string) {
 		hit := false
 		for i := range found {
 			f := &v.found[i]
-			if f.Rule.ID == s.rule && (s.file || f.Line == s.line) && s.reason != "" {
+			if f.Rule.ID == s.rule && (s.file || f.File == "" && f.Line == s.line) && s.reason != "" {
 				f.Ignored, hit = s.reason, true
 			}
 		}

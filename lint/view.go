@@ -94,10 +94,28 @@ type cure struct{ instead, set string }
 
 // report adds a finding at the key of a path.
 func (v *view) report(path string, c cure, format string, args ...any) {
-	line, column := v.places.Of(path)
+	text := fmt.Sprintf(format, args...)
+	o := v.origin(path, text)
 	v.found = append(v.found, Finding{
-		Rule: v.rule, Line: line, Column: column, Text: fmt.Sprintf(format, args...), Instead: c.instead, Set: c.set,
+		Rule: v.rule, File: o.File, Line: o.Line, Column: o.Column, Text: text, Instead: c.instead, Set: c.set,
 	})
+}
+
+// origin places a finding. One about a default goes to a linked setting that its text names, because that is the line
+// that made the default a problem.
+func (v *view) origin(path, text string) scenario.Origin {
+	o, linked := v.Origins[path]
+	if fleet, _, ok := strings.Cut(path, ".config."); ok && !v.places.Has(path) {
+		for word := range strings.FieldsSeq(strings.ReplaceAll(text, "session timeout", "session.timeout.ms")) {
+			if !linked {
+				o, linked = v.Origins[fleet+".config."+strings.Trim(word, ".,;:()")]
+			}
+		}
+	}
+	if !linked {
+		o.Line, o.Column = v.places.Of(path)
+	}
+	return o
 }
 
 // setup is the settings that consumers start with: those of a fleet, or what an event changes them to.

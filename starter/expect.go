@@ -66,7 +66,7 @@ func (d *draft) expectations(ctx context.Context) error {
 		}
 		all := []row{{"that", scenario.Literal(d.query(e).String() + " " + limit), e.comment}}
 		if e.afterStart {
-			all = append(all, row{"from", scenario.Span(happens), ""})
+			all = append(all, row{"from", scenario.Span(d.firstEvent), ""})
 		}
 		d.text.WriteString("[[expect]]\n")
 		d.rows("", all...)
@@ -95,10 +95,11 @@ func (e expected) limit(values []metrics.Value) string {
 
 // measure returns the values of each pinned metric over several seeds, and the number of seeds.
 func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int, err error) {
-	loaded, err := runner.Source{Name: "simulate init", Text: []byte(d.text.String())}.Load()
+	base, _, err := scenario.LoadLinked(nil, d.Config.Linker(), "simulate init", []byte(d.text.String()))
 	if err != nil {
 		return nil, 0, err
 	}
+	loaded := runner.Loaded{Scenario: base}
 	values = make([][]metrics.Value, len(pinned))
 	for events := int64(0); runs < fewestRuns || runs < mostRuns && events < eventBudget; runs++ {
 		s := loaded.Replication(runs).Scenario
@@ -111,7 +112,7 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 			return nil, 0, fmt.Errorf("a run with these settings does not finish; it stopped at %s", result.At.SinceStart())
 		}
 		events += result.Events + result.Heartbeats
-		whole, late := fold.Summary(result.At), fold.Window(clock.At(happens), result.At)
+		whole, late := fold.Summary(result.At), fold.Window(clock.At(d.firstEvent), result.At)
 		for i, e := range pinned {
 			summary := &whole
 			if e.afterStart {

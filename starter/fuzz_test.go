@@ -43,6 +43,16 @@ func FuzzLibrdkafka(f *testing.F) {
 	})
 }
 
+// FuzzEveryFormat covers the other parsers and the manifests.
+func FuzzEveryFormat(f *testing.F) {
+	seed(f, "")
+	f.Fuzz(func(t *testing.T, text []byte) {
+		for _, format := range []clientconfig.Format{clientconfig.YAML, clientconfig.HOCON, clientconfig.Env, clientconfig.JavaScript, clientconfig.ToolOutput, clientconfig.Logged} {
+			written(t, "fuzz", text, format)
+		}
+	})
+}
+
 func after(before string, text []byte) []byte { return append([]byte(before), text...) }
 
 // configuration is one in a transcript: its name and its text.
@@ -60,7 +70,7 @@ func seed(f *testing.F, format clientconfig.Format) {
 				f.Fatal(err)
 			}
 			for _, found := range configuration.FindAllSubmatch(transcript, -1) {
-				if clientconfig.Detect(string(found[1]), found[2]) == format {
+				if format == "" || clientconfig.Detect(string(found[1]), found[2]) == format {
 					f.Add(bytes.ReplaceAll(found[2], []byte(mustNotLeak), []byte("changeit")))
 					added++
 				}
@@ -81,7 +91,7 @@ func written(t *testing.T, name string, text []byte, format clientconfig.Format)
 	}
 	config, err := clientconfig.Read(name, text, format, "")
 	if err == nil {
-		d, err := begin(Options{Config: config})
+		d, err := begin(Options{Config: config, Shape: ProductionShape})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +117,10 @@ func inside(m scenario.Mistake, text []byte) bool {
 	if m.Line == 0 {
 		return m.Column == 0
 	}
-	lines := bytes.Split(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\n"))
+	if text, _ = scenario.DecodeText(text); !bytes.Contains(text, []byte("\n")) {
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
+	lines := bytes.Split(text, []byte("\n"))
 	if m.Line < 1 || m.Line > len(lines) {
 		return false
 	}

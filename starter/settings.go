@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,26 +14,53 @@ import (
 
 // settings writes Kafka's keys: those that matter most whether they are given or not, then what else is given.
 func (d *draft) settings() {
-	var all []row
-	var written []string
-	for _, standard := range d.defaults() {
-		written = append(written, standard.Key)
-		all = append(all, d.settingRow(standard))
+	if d.Link != nil { // a default that is written here would hide a later change to the files
+		return
 	}
-	for _, s := range d.Config.Settings {
-		if !slices.Contains(written, s.Key) {
-			all = append(all, row{s.Key, literal(s.Value), d.source(s)})
+	var all []row
+	for _, s := range d.defaults() {
+		all = append(all, d.given("config."+s.Key, row{s.Key, literal(s.Value), d.defaultNote(s.Key, s.Note)}))
+	}
+	for _, r := range d.givenRows("config.") {
+		if !slices.Contains(all, r) {
+			all = append(all, r)
 		}
 	}
 	d.rows("[fleet.config]", all...)
 }
 
-// settingRow is the value of the configuration, or else the default; its note says whose.
-func (d *draft) settingRow(standard clientconfig.Setting) row {
-	if s, ok := d.Config.Find(standard.Key); ok {
-		return row{s.Key, literal(s.Value), d.source(s)}
+// defaultNote returns note, unless the files have a value for the setting that could not be used.
+func (d *draft) defaultNote(key, note string) string {
+	for _, l := range d.Config.Left {
+		if l.Setting == key && l.Reason != clientconfig.Overridden {
+			return "assumed: the value at " + d.source(clientconfig.Setting{File: l.File, Line: l.Line}) + " is not used"
+		}
 	}
-	return row{standard.Key, literal(standard.Value), standard.Note}
+	return note
+}
+
+func (d *draft) has(key string) bool { return d.values[key].Value != nil }
+
+// given returns the configuration's value for a row, or else the row itself. A linked value gives an empty row.
+func (d *draft) given(key string, otherwise row) row {
+	switch s, ok := d.values[key]; {
+	case !ok:
+		return otherwise
+	case d.Link != nil:
+		return row{}
+	default:
+		return row{otherwise.key, literal(s.Value), d.source(s)}
+	}
+}
+
+// givenRows returns the configuration's values of one table.
+func (d *draft) givenRows(prefix string) (all []row) {
+	for _, s := range d.settingList {
+		if key, ok := strings.CutPrefix(s.Key, prefix); ok && d.Link == nil && !strings.HasPrefix(key, "liveness") {
+			all = append(all, d.given(s.Key, row{key: key}))
+		}
+	}
+	return all
 }
 
 // defaults are the settings that are always written, with the client's defaults.
@@ -41,7 +69,7 @@ func (d *draft) defaults() []clientconfig.Setting {
 	var all []clientconfig.Setting
 	add := func(key string, value any, note string) {
 		if own := d.profile.OwnName(key); own != key {
-			note += ", there " + own
+			note += ", named " + own
 		}
 		all = append(all, clientconfig.Setting{Key: key, Value: value, Note: note})
 	}
@@ -50,20 +78,25 @@ func (d *draft) defaults() []clientconfig.Setting {
 		time time.Duration
 	}{
 		{"session.timeout.ms", c.SessionTimeout}, {"heartbeat.interval.ms", c.HeartbeatInterval},
-		{"max.poll.interval.ms", c.MaxPollInterval}, {"rebalance.timeout.ms", c.RebalanceTimeout},
+		{"max.poll.interval.ms", c.MaxPollInterval}, {"rebalance.timeout.ms", cmp.Or(c.RebalanceTimeout, c.MaxPollInterval)},
 	} {
 		if t.time > 0 && d.profile.Has(t.key) {
 			add(t.key, t.time.Milliseconds(), d.standard())
 		}
 	}
-	if !slices.Contains(d.profile.Lacks, "partition.assignment.strategy") {
-		add("partition.assignment.strategy", c.Assignors, d.standard())
+	if d.profile.Has(assignorKey) {
+		add(assignorKey, c.Assignors, d.standard())
 	}
-	if d.profile.Name == "spring" {
-		add("enable.auto.commit", false, "Spring Kafka's default")
+	if d.modern() { // the broker decides these
+		all = slices.DeleteFunc(all, func(s clientconfig.Setting) bool { return s.Key != d.profile.RebalanceTimeoutKey() })
 	}
 	return all
 }
+
+const assignorKey = "partition.assignment.strategy"
+
+// modern reports whether the group uses the consumer protocol of KIP-848.
+func (d *draft) modern() bool { return d.values["config.group.protocol"].Value == "consumer" }
 
 // standard says whose default something is.
 func (d *draft) standard() string {
@@ -103,8 +136,18 @@ func literal(v any) string {
 		return strconv.FormatInt(v, 10)
 	case bool:
 		return strconv.FormatBool(v)
+	case []any:
+		return list(v)
 	case []string:
 		return scenario.Literal(strings.Join(v, ","))
 	}
 	return scenario.Literal(v.(string))
+}
+
+func list[T any](values []T) string {
+	var parts []string
+	for _, v := range values {
+		parts = append(parts, literal(v))
+	}
+	return "[" + strings.Join(parts, ", ") + "]"
 }

@@ -24,8 +24,8 @@ type knob struct{ set, does string }
 var shapes = []shape{
 	{
 		name: "deploy", about: "a rolling deployment",
-		knobs: []knob{{"event.1.gap=5s", "a faster deployment"}, {"event.1.graceful=false", "killed instead of closed"}},
-		story: "A deployment: BATCHWORDS is closed, is away for as long as a process takes to start, and a while later the next follows. Put your own times here.",
+		knobs: []knob{{"event.1.gap=5s", "a faster deployment"}, {"event.1.graceful=false", "no graceful shutdown"}},
+		story: "A deployment restarts BATCHWORDS at a time. The times are assumed.",
 		block: `[[event]]
 at    = "5m"
 do    = "rolling-restart"
@@ -37,8 +37,8 @@ gap   = "45s"
 	},
 	{
 		name: "autoscale", about: "a scale-up and a scale-down",
-		knobs: []knob{{"event.1.to=1", "down instead of up"}, {"fleet.FLEET.start.every=20s", "one after the other"}},
-		story: "The load grows: as many again are started, and ten minutes later they are closed.",
+		knobs: []knob{{"event.1.to=1", "scale down"}, {"fleet.FLEET.start.every=20s", "staggered starts"}},
+		story: "The fleet doubles, and shrinks again ten minutes later.",
 		block: `[[event]]
 at  = "5m"
 do  = "scale"
@@ -53,9 +53,9 @@ to  = COUNT
 `,
 	},
 	{
-		name: "crash-loop", about: "a consumer that crashes again and again",
-		knobs: []knob{{"event.1.down=2m", "a longer back-off"}, {"event.1.up=10s", "it crashes sooner"}},
-		story: "One consumer dies a minute after each start and is started again.",
+		name: "crash-loop", about: "a crash loop",
+		knobs: []knob{{"event.1.down=2m", "a longer back-off"}, {"event.1.up=10s", "earlier crashes"}},
+		story: "One process crashes a minute after each start.",
 		block: `[[event]]
 at    = "5m"
 do    = "crash-loop"
@@ -67,8 +67,8 @@ until = "12m"
 	},
 	{
 		name: "gc-pause", about: "long garbage collections",
-		knobs: []knob{{"event.1.for=60s", "a minute each"}, {"event.1.every=30s", "more often"}},
-		story: "Now and then a whole process stands still, as in a long garbage collection.",
+		knobs: []knob{{"event.1.for=60s", "longer pauses"}, {"event.1.every=30s", "more frequent pauses"}},
+		story: "Once a minute, one process pauses with all its consumers. The lengths are assumed.",
 		block: `[[event]]
 at    = "5m"
 do    = "pause"
@@ -78,9 +78,9 @@ every = "60s"
 `,
 	},
 	{
-		name: "slow-consumer", about: "a batch that takes minutes while another consumer starts",
-		knobs: []knob{{"event.1.for=20s", "a shorter batch"}, {"event.1.for=10m", "a longer one"}},
-		story: "One consumer works on a batch for minutes. Meanwhile another process starts, and the group waits for the batch.",
+		name: "slow-consumer", about: "a slow batch during a scale-up",
+		knobs: []knob{{"event.1.for=20s", "a shorter batch"}, {"event.1.for=10m", "a longer batch"}},
+		story: "One consumer spends three minutes on a batch. Another process joins meanwhile, and the rebalance waits for the batch.",
 		block: `[[event]]
 at  = "5m"
 do  = "stall"
@@ -95,9 +95,9 @@ to  = MORE
 `,
 	},
 	{
-		name: "network-blip", about: "a network that is away for seconds",
-		knobs: []knob{{"event.1.for=60s", "a minute"}, {"event.1.direction=in", "answers are lost, requests are not"}},
-		story: "The network between all consumers and the brokers is away for some seconds.",
+		name: "network-blip", about: "short network outages",
+		knobs: []knob{{"event.1.for=60s", "longer outages"}, {"event.1.direction=in", "only responses are lost"}},
+		story: "All consumers lose their network connection for 15 seconds.",
 		block: `[[event]]
 at    = "5m"
 do    = "drop"
@@ -107,9 +107,9 @@ every = "5m"
 `,
 	},
 	{
-		name: "failover", about: "a coordinator that goes away",
-		knobs: []knob{{"event.1.graceful=false", "it dies"}, {"event.1.down=5m", "it is away for longer"}},
-		story: "The broker that coordinates the group restarts.",
+		name: "failover", about: "a coordinator failover",
+		knobs: []knob{{"event.1.graceful=false", "a broker crash"}, {"event.1.down=5m", "a longer outage"}},
+		story: "The group's coordinator restarts.",
 		block: `[[event]]
 at     = "5m"
 do     = "broker-restart"
@@ -118,15 +118,20 @@ down   = "30s"
 `,
 	},
 	{
-		name: "partition-growth", about: "partitions that are added",
-		knobs: []knob{{"event.1.at=9m", "at another time"}, {"fleet.FLEET.config.metadata.max.age.ms=30s", "noticed sooner"}},
-		story: "Somebody gives the topic twice as many partitions. The leader learns of it by its next refresh of metadata.",
+		name: "partition-growth", about: "added partitions",
+		knobs: []knob{{"event.1.at=9m", "a later change"}, {"metadata.max.age.ms=30s", "more frequent refreshes"}},
+		story: "The topic's partition count doubles. Consumers notice at their next metadata refresh.",
 		block: `[[event]]
 at    = "7m"
 do    = "partitions"
 topic = TOPIC
 count = GROWN
 `,
+	},
+	{
+		name: ProductionShape, about: "load, pauses, crashes and deployments",
+		knobs: []knob{{"event.1.for=40s", "a longer first fault"}, {"fleet.FLEET.boot=30s", "a slower startup"}},
+		story: "The run omits the quiet time between faults, so its totals are not daily figures. Deployments and crashes keep their ratio, up to 6 to 1.",
 	},
 }
 
@@ -155,22 +160,23 @@ func shapeNamed(name string) (shape, bool) {
 
 // filled puts the draft's names and numbers into a text of a shape.
 func (d *draft) filled(text string) string {
-	one := "one consumer after the other"
-	switch {
-	case d.batch > d.concurrency:
-		one = "a batch of consumers at a time"
-	case d.concurrency > 1:
-		one = "one process after the other, with all its consumers,"
+	one := "one process"
+	if d.batch > 1 {
+		one = strconv.Itoa(d.batch) + " processes"
+	}
+	partitions := d.Partitions
+	if n, ok := d.values["partitions."+d.Topics[0]].Value.(int64); ok && d.assumed.partitions {
+		partitions = int(n)
 	}
 	return strings.NewReplacer(
 		"BATCHWORDS", one,
 		"BATCH", strconv.Itoa(d.batch),
 		"FLEET", d.fleet,
-		"COUNT", strconv.Itoa(d.Members),
-		"TWICE", strconv.Itoa(2*d.Members),
-		"MORE", strconv.Itoa(d.Members+1),
+		"COUNT", strconv.Itoa(d.processes),
+		"TWICE", strconv.Itoa(2*d.processes),
+		"MORE", strconv.Itoa(d.processes+1),
 		"COORDINATOR", scenario.Literal("coordinator("+d.named()+")"),
 		"TOPIC", scenario.Literal(d.Topics[0]),
-		"GROWN", strconv.Itoa(2*d.Partitions),
+		"GROWN", strconv.Itoa(2*partitions),
 	).Replace(text)
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,6 +31,9 @@ type Options struct {
 	Partitions int // of each topic
 	Static     bool
 	Shape      string // one of Shapes
+
+	Production
+	Link *scenario.Link // writes config-from instead of the values of Config; paths are relative to File
 }
 
 // Bounds of Options.
@@ -52,9 +56,16 @@ type draft struct {
 	fleet       string
 	concurrency int // consumers a process
 	processes   int
-	batch       int // consumers that restart at once
+	batch       int // processes that restart at once
 	duration    time.Duration
 	text        strings.Builder
+
+	settingList     []clientconfig.Setting
+	values          map[string]clientconfig.Setting // the same, by scenario key
+	events          []planned
+	firstEvent      time.Duration
+	rate, perRecord row
+	guesses         []string
 
 	assumed struct{ topics, partitions, members bool }
 }
@@ -62,14 +73,32 @@ type draft struct {
 // Write returns the text of a scenario. It loads without a warning, and what it expects holds. The error says which
 // option is wrong, or why the settings make no scenario.
 func Write(ctx context.Context, o Options) ([]byte, error) {
+	text, _, err := WriteWithGuesses(ctx, o)
+	return text, err
+}
+
+// WriteWithGuesses is Write, and also lists the assumed values as flags of init.
+func WriteWithGuesses(ctx context.Context, o Options) (text []byte, guesses []string, err error) {
 	d, err := begin(o)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := d.expectations(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return []byte(d.text.String()), nil
+	return []byte(d.text.String()), d.guesses, nil
+}
+
+// Minimal returns a scenario that has only the configuration, for static checks. It loads with c.Linker. Topics of
+// unknown size are large enough for any group.
+func Minimal(c *clientconfig.Config) []byte {
+	d := &draft{Options: Options{Config: c, Link: &scenario.Link{}}}
+	_ = d.settle() // only flags can be wrong
+	d.rows("", row{key: "duration", value: `"1h"`})
+	d.Partitions = MostPartitions
+	d.topics()
+	d.rows("[[fleet]]", row{key: "name", value: literal(d.fleet)}, row{key: "config-from", value: literal(filepath.Base(c.Name))}, d.topicsRow())
+	return []byte(d.text.String())
 }
 
 // begin writes everything but what the scenario expects.
@@ -85,21 +114,32 @@ func begin(o Options) (*draft, error) {
 	d.world()
 	d.consumers()
 	d.settings()
+	d.pods()
 	d.text.WriteByte('\n')
 	d.comment("", d.filled(d.shape.story))
 	d.text.WriteString(d.filled(d.shape.block))
+	for _, e := range d.events {
+		d.text.WriteByte('\n')
+		d.comment("", e.about)
+		d.text.WriteString("[[event]]\n")
+		d.rows("", e.rows...)
+	}
 	return d, nil
 }
 
 // settle decides what the options leave open.
 func (d *draft) settle() error {
+	d.settingList, d.values = d.Config.ScenarioSettings(), map[string]clientconfig.Setting{}
+	for _, s := range d.settingList {
+		d.values[s.Key] = s
+	}
 	var ok bool
 	if d.shape, ok = shapeNamed(cmp.Or(d.Shape, Shapes()[0])); !ok {
-		return fmt.Errorf("--shape %s: there are %s", scenario.Brief(d.Shape), strings.Join(Shapes(), ", "))
+		return fmt.Errorf("--shape %s: unknown shape; use one of %s", scenario.Brief(d.Shape), strings.Join(Shapes(), ", "))
 	}
-	client := cmp.Or(d.Client, d.Config.Client)
+	client := scenario.ClientName(cmp.Or(d.Client, d.Config.Client))
 	if d.profile, ok = consumers.FindProfile(client); !ok {
-		return fmt.Errorf("--client %s: there are %s", scenario.Brief(client), strings.Join(Clients(), ", "))
+		return fmt.Errorf("--client %s: unknown client; use one of %s", scenario.Brief(client), strings.Join(Clients(), ", "))
 	}
 	if d.Group != "" && !scenario.LegalGroup(d.Group) {
 		return fmt.Errorf("--group %s: use no spaces, commas or parentheses", scenario.Brief(d.Group))
@@ -112,18 +152,42 @@ func (d *draft) settle() error {
 		case !scenario.LegalName(t):
 			return fmt.Errorf("--topic %s: use 1 to 249 letters, digits, dots, _ and -", scenario.Brief(t))
 		case slices.Contains(d.Topics[:i], t):
-			return fmt.Errorf("--topic %s: this topic is there twice", t)
+			return fmt.Errorf("--topic %s: the topic is given twice", t)
 		}
 	}
+	if d.Client == "" && d.Config.ClientAssumed {
+		d.assume("--client", d.profile.Name)
+	}
+	d.fleet, d.firstEvent = FleetName(d.group()), happens
+	d.size()
+	d.chooseTopics()
+	if d.loaded() {
+		d.rate, d.perRecord = d.loadRows()
+	}
+	if d.shape.name == ProductionShape {
+		d.planProduction()
+	}
+	return nil
+}
+
+func (d *draft) chooseTopics() {
 	if d.assumed.topics = len(d.Topics) == 0; d.assumed.topics {
+		names, _ := d.values["topics"].Value.([]any)
+		for _, name := range names {
+			d.Topics = append(d.Topics, name.(string))
+		}
+	}
+	if len(d.Topics) == 0 {
 		d.Topics = []string{"orders"}
 	}
 	if d.assumed.partitions = d.Partitions == 0; d.assumed.partitions {
-		d.Partitions = 12
+		if d.Partitions = 12; d.shape.name == ProductionShape {
+			d.Partitions = min(max(d.Partitions, d.Members), MostPartitions)
+		}
+		if slices.ContainsFunc(d.Topics, func(t string) bool { return !d.has("partitions." + t) }) {
+			d.assume("--partitions", strconv.Itoa(d.Partitions))
+		}
 	}
-	d.fleet = FleetName(d.group())
-	d.size()
-	return nil
 }
 
 // Clients names the client libraries that a fleet can have.
@@ -170,25 +234,31 @@ func FleetName(group string) string {
 
 // size decides how many consumers there are, and how long the run takes.
 func (d *draft) size() {
-	d.concurrency, d.processes = 1, assumedProcesses
+	perProcess := 1
 	if c := d.Config.Concurrency; c != nil {
-		d.concurrency = int(c.Value.(int64))
+		perProcess = int(c.Value.(int64))
 	}
-	if d.assumed.members = d.Members == 0; d.assumed.members {
-		d.processes = max(1, min(d.processes, MostMembers/d.concurrency))
-		d.Members = d.concurrency * d.processes
+	if d.concurrency = 1; perProcess > 1 && d.has("config."+d.Config.Concurrency.Key) {
+		d.concurrency = perProcess
 	}
-	d.concurrency = min(d.concurrency, d.Members)
+	count, known := d.values["count"].Value.(int64)
+	switch d.assumed.members = d.Members == 0; {
+	case !d.assumed.members:
+	case known:
+		d.Members = int(count) * d.concurrency
+	default:
+		d.Members = perProcess * max(1, min(assumedProcesses, MostMembers/perProcess))
+		d.assume("--members", strconv.Itoa(d.Members))
+	}
 	d.processes = (d.Members + d.concurrency - 1) / d.concurrency
-	atOnce := (d.processes + mostSteps - 1) / mostSteps
-	d.batch = d.concurrency * atOnce
-	steps := (d.processes + atOnce - 1) / atOnce
+	d.batch = (d.processes + mostSteps - 1) / mostSteps
+	steps := (d.processes + d.batch - 1) / d.batch
 	d.duration = max(20*time.Minute, 10*time.Minute+time.Duration(steps)*time.Minute)
 }
 
 // source names a place in the configuration.
 func (d *draft) source(s clientconfig.Setting) string {
-	place := fmt.Sprintf("%s:%d", scenario.Brief(filepath.Base(d.Config.Name)), s.Line)
+	place := fmt.Sprintf("%s:%d", scenario.Brief(filepath.Base(cmp.Or(s.File, d.Config.Name))), s.Line)
 	if s.Note != "" {
 		place += ", " + s.Note
 	}

@@ -2,12 +2,12 @@ package starter
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
-	"simulate/clientconfig"
 	"simulate/sim/coordinator"
 	"simulate/sim/scenario"
 )
@@ -20,6 +20,7 @@ func (d *draft) rows(header string, all ...row) {
 	if header != "" {
 		fmt.Fprintf(&d.text, "\n%s\n", header)
 	}
+	all = slices.DeleteFunc(all, func(r row) bool { return r.value == "" })
 	wide := 0
 	for _, r := range all {
 		wide = max(wide, len(r.key))
@@ -34,7 +35,7 @@ func (d *draft) rows(header string, all ...row) {
 }
 
 // width is how long lines of comments get.
-const width = 110
+const width = 80
 
 // comment writes a paragraph, the first line of which begins with lead and the others with as many spaces.
 func (d *draft) comment(lead, text string) {
@@ -54,41 +55,34 @@ func (d *draft) comment(lead, text string) {
 
 // header says what the scenario is, what to try with it, and what the configuration has besides.
 func (d *draft) header() {
-	from := ""
-	if d.Config.Name != "" {
-		from = ", as " + scenario.Brief(d.Config.Name) + " configures them"
+	d.comment("", "Group "+scenario.Brief(d.named())+": "+d.shape.about+".")
+	d.comment("", `Written by "simulate init". Review the values marked "assumed".`)
+	fmt.Fprintf(&d.text, "#\n# Options to try with \"simulate run %s\":\n", d.called())
+	for _, k := range d.knobs() {
+		fmt.Fprintf(&d.text, "#   --set %-36s  %s\n", k.set, k.does)
 	}
-	d.comment("", "The consumers of group "+scenario.Brief(d.named())+from+", and "+d.shape.about+
-		`. Written by "simulate init": look first at what is assumed.`)
-	fmt.Fprintf(&d.text, "#\n# Turn it, with \"simulate run %s\" and\n", d.called())
-	knobs, wide := d.knobs(), 0
-	for _, k := range knobs {
-		wide = max(wide, len(k.set))
-	}
-	for _, k := range knobs {
-		fmt.Fprintf(&d.text, "#   --set %-*s  %s\n", wide, k.set, k.does)
-	}
-	d.comment("", fmt.Sprintf(`"simulate explain %[1]s" says where each rebalance came from and what it cost, `+
-		`"simulate lint %[1]s" what is unwise.`, d.called()))
 	d.left()
 	d.rows("",
 		row{key: "name", value: scenario.Literal(d.fleet)},
 		row{key: "description", value: scenario.Literal(d.named() + ": " + d.shape.about)},
 		row{key: "duration", value: scenario.Span(d.duration)},
-		row{"jitter", scenario.Span(max(6*time.Second, 2*d.time("heartbeat.interval.ms", d.profile.Config.HeartbeatInterval))), "varies event times, so that they do not line up with heartbeats"},
+		row{"jitter", scenario.Span(max(6*time.Second, 2*d.time("heartbeat.interval.ms", d.profile.Config.HeartbeatInterval))), "keeps events from lining up with heartbeats"},
 	)
 }
 
 // knobs are those of the shape and those that every fleet has.
 func (d *draft) knobs() []knob {
-	all := []knob{d.sessionKnob()}
+	var all []knob
+	if !d.modern() {
+		all = append(all, d.sessionKnob())
+	}
 	if other, ok := d.assignorKnob(); ok {
 		all = append(all, other)
 	}
 	if !d.profile.AlwaysDynamic {
-		all = append(all, knob{"fleet.FLEET.static=" + strconv.FormatBool(!d.static()), "with or without group.instance.id"})
+		all = append(all, knob{"fleet.FLEET.static=" + strconv.FormatBool(!d.static()), "static membership"})
 	}
-	all = append(all, knob{"fleet.FLEET.count=" + strconv.Itoa(d.Members+d.batch), "more consumers"})
+	all = append(all, knob{"fleet.FLEET.count=" + strconv.Itoa(d.processes+d.batch), "more processes"})
 	all = append(all, d.shape.knobs...)
 	for i := range all {
 		all[i].set = d.filled(all[i].set)
@@ -104,67 +98,33 @@ func (d *draft) sessionKnob() knob {
 		heartbeat := d.time("heartbeat.interval.ms", d.profile.Config.HeartbeatInterval)
 		other = session - (session-heartbeat)/2
 	}
-	return knob{"fleet.FLEET.config.session.timeout.ms=" + strconv.FormatInt(other.Milliseconds(), 10), "how soon a dead consumer is noticed"}
+	return knob{"session.timeout.ms=" + strconv.FormatInt(other.Milliseconds(), 10), "failure detection time"}
 }
 
 // assignorKnob is an assignor of the other kind, where the client has one.
 func (d *draft) assignorKnob() (other knob, ok bool) {
-	const key = "fleet.FLEET.config.partition.assignment.strategy="
-	name, does := "cooperative-sticky", "only partitions that move stand still"
+	const key = "partition.assignment.strategy="
+	name, does := "cooperative-sticky", "cooperative"
 	if d.cooperative() {
-		name, does = "range", "eager: each rebalance stops everybody"
+		name, does = "range", "eager"
 	}
 	_, ok = d.profile.Assignor(name)
-	return knob{key + name, does}, ok
+	return knob{key + name, does}, ok && d.profile.Has(assignorKey) && !d.modern()
 }
 
-// groups say in which words what is not taken over is listed.
-var groups = []struct {
-	reason clientconfig.Reason
-	words  string
-}{
-	{clientconfig.NoEffect, "Without effect on the group, and not copied:"},
-	{clientconfig.Placeholder, "Known only where the client runs; write the value here:"},
-	{clientconfig.NotModelled, "Not taken over:"},
-	{clientconfig.Overridden, "Given twice:"},
-	{clientconfig.OfProducer, "Keys of a producer:"},
-	{clientconfig.OfBroker, "Keys of a broker, where they count in [broker]:"},
-	{clientconfig.Unknown, "Unknown to Kafka's consumer:"},
-}
-
-// mostListed bounds how many keys of a kind are listed.
+// mostListed bounds how many warnings are listed.
 const mostListed = 50
 
-// left lists the keys that the configuration has besides, without their values.
+// left lists the warnings about the configuration. A linked scenario prints them at each load instead.
 func (d *draft) left() {
-	var lines []string
-	for _, g := range groups {
-		var keys []string
-		for _, l := range d.Config.Left {
-			if l.Reason != g.reason {
-				continue
-			}
-			key := fmt.Sprintf("%s (line %d", scenario.Brief(l.Key), l.Line)
-			if l.Why != "" {
-				key += ": " + l.Why
-			}
-			keys = append(keys, key+")")
-		}
-		if n := len(keys) - mostListed; n > 0 {
-			keys = append(keys[:mostListed], fmt.Sprintf("and %d more", n))
-		}
-		if len(keys) > 0 {
-			lines = append(lines, g.words+" "+strings.Join(keys, ", ")+".")
-		}
-	}
-	for _, note := range d.Config.Notes {
-		lines = append(lines, note+".")
-	}
-	if len(lines) == 0 {
+	lines := d.Config.Warnings()
+	if len(lines) == 0 || d.Link != nil {
 		return
 	}
-	d.comment("", "")
-	d.comment("", scenario.Brief(d.Config.Name)+" says more:")
+	if n := len(lines) - mostListed; n > 0 {
+		lines = append(lines[:mostListed], fmt.Sprintf("and %d more", n))
+	}
+	d.text.WriteString("#\n# Warnings:\n")
 	for _, line := range lines {
 		d.comment("- ", line)
 	}
@@ -179,22 +139,39 @@ var (
 // world writes the brokers and the topics.
 func (d *draft) world() {
 	session := d.time("session.timeout.ms", d.profile.Config.SessionTimeout)
+	broker, ms := d.givenRows("broker."), strconv.FormatInt(session.Milliseconds(), 10)
 	switch {
-	case session < leastSession:
-		d.rows("[broker]", row{"group.min.session.timeout.ms", strconv.FormatInt(session.Milliseconds(), 10),
-			"brokers refuse such a short session unless told otherwise (6000)"})
-	case session > mostSession:
-		d.rows("[broker]", row{"group.max.session.timeout.ms", strconv.FormatInt(session.Milliseconds(), 10),
-			"brokers refuse such a long session unless told otherwise (1800000)"})
+	case session < leastSession && !d.has("broker.group.min.session.timeout.ms"):
+		broker = append(broker, row{"group.min.session.timeout.ms", ms, "assumed: the default, 6000, rejects this consumer"})
+	case session > mostSession && !d.has("broker.group.max.session.timeout.ms"):
+		broker = append(broker, row{"group.max.session.timeout.ms", ms, "assumed: the default, 1800000, rejects this consumer"})
+	}
+	if broker != nil {
+		d.rows("[broker]", broker...)
 	}
 	if d.shape.name == "failover" {
 		d.rows("[brokers]", row{"count", "3", "assumed"})
 	}
+	d.topics()
+}
+
+func (d *draft) topics() {
 	for _, topic := range d.Topics {
-		d.rows("[[topic]]",
-			row{"name", scenario.Literal(topic), assumedIf(d.assumed.topics)},
-			row{"partitions", strconv.Itoa(d.Partitions), assumedIf(d.assumed.partitions)})
+		d.rows("[[topic]]", row{"name", scenario.Literal(topic), assumedIf(d.assumed.topics && !d.has("topics"))},
+			d.flagOr(!d.assumed.partitions, "partitions."+topic, row{"partitions", strconv.Itoa(d.Partitions), "assumed"}), d.rate)
 	}
+}
+
+// flagOr returns the row if a flag gave its value, and otherwise prefers the configuration.
+func (d *draft) flagOr(flag bool, key string, r row) row {
+	if flag {
+		return row{r.key, r.value, ""}
+	}
+	return d.given(key, r)
+}
+
+func (d *draft) topicsRow() row {
+	return d.flagOr(!d.assumed.topics, "topics", row{"topics", list(d.Topics), ""})
 }
 
 // static reports whether each consumer has a group.instance.id, which not every client takes.
@@ -208,27 +185,36 @@ func (d *draft) consumers() {
 	if d.Members > 100 {
 		every = (33 * time.Second / time.Duration(d.Members)).Truncate(time.Millisecond)
 	}
-	var topics []string
-	for _, t := range d.Topics {
-		topics = append(topics, scenario.Literal(t))
-	}
 	all := []row{{"name", scenario.Literal(d.fleet), ""}}
-	all = append(all, d.groupRows()...)
-	all = append(all,
-		row{"topics", "[" + strings.Join(topics, ", ") + "]", ""},
-		d.countRow(),
-		row{"client", scenario.Literal(d.profile.Name), ""},
-		d.staticRow(),
-		row{"start", "{ every = " + scenario.Span(every) + " }", "assumed"},
-		row{"boot", `{ p50 = "3s", p99 = "6s" }`, "assumed: from the start of a process to its first poll()"},
-	)
-	if p := d.Config.PollTimeout; p != nil {
-		all = append(all, row{"poll-timeout", scenario.Span(p.Value.(time.Duration)), d.source(*p)})
+	if l := d.Link; l != nil {
+		all = append(all, row{"config-from", list(l.Paths), ""})
+		if l.Profiles != nil {
+			all = append(all, row{"config-profile", list(l.Profiles), ""})
+		}
+		if l.Consumer != "" {
+			all = append(all, row{"config-consumer", literal(l.Consumer), ""})
+		}
 	}
-	if i := d.Config.Idle; i != nil && i.Value.(time.Duration) > 0 {
-		all = append(all, row{"processing", scenario.Span(i.Value.(time.Duration)), d.source(*i) + "; add what a batch takes"})
-	} else {
-		all = append(all, row{"processing", `{ p50 = "50ms", p99 = "1s", cap = "5s" }`, "assumed: what a batch takes"})
+	group := row{"group", scenario.Literal(d.named()), d.defaultNote("group.id", "assumed")}
+	if g := d.Config.Group; g != nil {
+		group.comment = "renamed: expectations cannot refer to the name at " + d.source(*g)
+	}
+	count := d.flagOr(!d.assumed.members, "count", row{"count", strconv.Itoa(d.processes), "assumed"})
+	if d.concurrency > 1 {
+		count.comment = strings.TrimSuffix(fmt.Sprintf("processes of %d consumers; %s", d.concurrency, count.comment), "; ")
+	}
+	all = append(all, d.flagOr(d.Group != "", "group", group), d.topicsRow(), count,
+		row{"client", scenario.Literal(d.profile.Name), assumedIf(d.Client == "" && d.Config.ClientAssumed)})
+	if static := (row{"static", strconv.FormatBool(d.static()), d.defaultNote("group.instance.id", "")}); d.Link == nil || d.Static {
+		all = append(all, d.flagOr(d.Static || d.profile.AlwaysDynamic, "static", static))
+	}
+	all = append(all,
+		row{"start", "{ every = " + scenario.Span(every) + " }", "assumed"},
+		row{"boot", `{ p50 = "3s", p99 = "6s" }`, "assumed: time to the first poll()"},
+		d.given("poll-timeout", row{key: "poll-timeout"}), d.perRecord,
+	)
+	if !d.loaded() {
+		all = append(all, row{"processing", `{ p50 = "50ms", p99 = "1s", cap = "5s" }`, "assumed: time per batch"})
 	}
 	d.rows("[[fleet]]", all...)
 }
@@ -238,36 +224,4 @@ func assumedIf(it bool) string {
 		return "assumed"
 	}
 	return ""
-}
-
-// groupRows says which group it is, where that is not the fleet's name or is from the configuration.
-func (d *draft) groupRows() []row {
-	group := d.group()
-	comment := ""
-	if g := d.Config.Group; g != nil && d.Group == "" {
-		comment = d.source(*g)
-	}
-	switch {
-	case group == "":
-		return []row{{"group", scenario.Literal(d.fleet), "assumed"}}
-	case !scenario.LegalGroup(group):
-		return []row{{"group", scenario.Literal(d.fleet), "it is called otherwise (" + comment + "), which expectations cannot say"}}
-	}
-	return []row{{"group", scenario.Literal(group), comment}}
-}
-
-func (d *draft) countRow() row {
-	comment := assumedIf(d.assumed.members)
-	if c := d.Config.Concurrency; c != nil {
-		comment = fmt.Sprintf("%d processes with up to %d consumers each: concurrency, %s", d.processes, d.concurrency, d.source(*c))
-	}
-	return row{"count", strconv.Itoa(d.Members), comment}
-}
-
-func (d *draft) staticRow() row {
-	comment := ""
-	if s := d.Config.Static; s != nil {
-		comment = "group.instance.id, " + d.source(*s) + "; each process needs an id of its own"
-	}
-	return row{"static", strconv.FormatBool(d.static()), comment}
 }

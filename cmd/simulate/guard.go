@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/clientconfig"
 	"simulate/sim/scenario"
 )
 
@@ -103,7 +104,11 @@ func (g *guard) references(s check.Source, overrides ...scenario.Override) (err 
 		}
 		return nil, os.ErrNotExist
 	}
-	_, _, _ = scenario.LoadWith(visit, s.Name, s.Text, overrides...)
+	linker := clientconfig.NewLinker(func(path string) ([]byte, error) { // a linked file can lead to a profile's file
+		_, _ = visit(path)
+		return clientconfig.ReadFile(path)
+	})
+	_, _, _ = scenario.LoadLinked(visit, linker, s.Name, s.Text, overrides...)
 	return err
 }
 

@@ -1,15 +1,18 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,30 +24,34 @@ import (
 
 // initFlags are what init is told besides the file.
 type initFlags struct {
-	from, format string
-	force        bool
-	options      starter.Options
+	from, profiles   []string
+	format, consumer string
+	force, link      bool
+	perRecord, pause string
+	deploys, crashes string
+	options          starter.Options
 }
 
 func newInit(t *terminal) *cobra.Command {
 	var f initFlags
 	c := &cobra.Command{
 		Use:   "init [FILE]",
-		Short: "Write a commented scenario to start from",
-		Long: `Init writes a scenario of a fleet of consumers, to FILE or to standard output.
-Each value has a comment that says where it came from, or that it is assumed. It
-expects what its own run measures, so that "simulate check" notices a change.
+		Short: "Write a scenario from your configuration",
+		Long: `Write a scenario to FILE or to standard output. Comments give the source of each
+value and mark every guess as "assumed". The expectations come from its own
+runs, so "simulate check" notices a regression.
 
-With --from it reads the configuration of a real client: the properties of a
-Java consumer, the application.yml or application.properties of Spring Boot, or
-the JSON that an application hands to librdkafka. Addresses, passwords and
-whatever else has no effect on a group are not copied.
+--from reads application configuration (Spring, Quarkus, Micronaut, Alpakka,
+.NET, kafkajs, Streams, Connect, plain properties), Kubernetes and Compose
+files, server.properties, a logged ConsumerConfig block, and the output of
+kafka-consumer-groups --describe. Addresses and secrets are never copied.
 
-Shapes of what happens:
+The default shape is production with --from or any flag for load or faults, and
+deploy otherwise:
 
 ` + shapes(),
-		Example: `  simulate init orders.toml --from src/main/resources/application.yml
-  simulate init --from consumer.properties --topic orders --partitions 24
+		Example: `  simulate init orders.toml --from application.yml --from deployment.yaml --link
+  simulate init orders.toml --rate 200/s --per-record 5ms --longest-pause 12s
   simulate init --group billing --members 20 --shape gc-pause`,
 		Args: func(c *cobra.Command, args []string) error {
 			switch {
@@ -69,23 +76,110 @@ Shapes of what happens:
 
 func (f *initFlags) add(c *cobra.Command) {
 	flags, o := c.Flags(), &f.options
-	flags.StringVar(&f.from, "from", "", "`FILE` that configures a client; - is standard input")
-	flags.StringVar(&f.format, "format", "", "`FORMAT` of that file, where nothing else tells it:\n"+strings.Join(configFormats(), ", "))
-	flags.StringVar(&o.Group, "group", "", "`NAME` of the group")
-	flags.IntVar(&o.Members, "members", 0, "`NUMBER` of consumers in the group")
-	flags.StringArrayVar(&o.Topics, "topic", nil, "`NAME` of a topic that they read; may be repeated")
-	flags.IntVar(&o.Partitions, "partitions", 0, "`NUMBER` of partitions of each topic")
-	flags.StringVar(&o.Client, "client", "", "`NAME` of the client library: see \"simulate clients\"")
-	flags.BoolVar(&o.Static, "static", false, "give each consumer a group.instance.id")
-	flags.StringVar(&o.Shape, "shape", starter.Shapes()[0], "`SHAPE` of what happens")
-	flags.BoolVar(&f.force, "force", false, "replace FILE if it is there")
+	flags.StringArrayVar(&f.from, "from", nil, "Read configuration from `FILE`, or - for standard input (repeatable; later files override)")
+	flags.BoolVar(&f.link, "link", false, "Refer to the --from files instead of copying their values")
+	flags.StringSliceVar(&f.profiles, "profile", nil, "Activate profile `NAME` (repeatable)")
+	flags.StringVar(&f.consumer, "consumer", "", "Select the consumer with this `NAME` or group")
+	flags.StringVar(&f.format, "format", "", "Read the files as `FORMAT` instead of detecting it: "+strings.Join(configFormats(), ", "))
+	flags.StringVar(&o.Group, "group", "", "Use `NAME` as the group ID")
+	flags.IntVar(&o.Members, "members", 0, "Run `N` consumers over all processes")
+	flags.StringArrayVar(&o.Topics, "topic", nil, "Subscribe to topic `NAME` (repeatable)")
+	flags.IntVar(&o.Partitions, "partitions", 0, "Give each topic `N` partitions")
+	flags.StringVar(&o.Client, "client", "", "Use client library `NAME`; see \"simulate clients\"")
+	flags.BoolVar(&o.Static, "static", false, "Give each consumer a group.instance.id")
+	flags.StringVar(&o.Rate, "rate", "", "Produce records to each topic at `RATE`, such as 200/s")
+	flags.StringVar(&f.perRecord, "per-record", "", "Spend `DURATION` on each record")
+	flags.StringVar(&f.pause, "longest-pause", "", "Pause a process for `DURATION`, as your longest GC or network stall does")
+	flags.StringVar(&f.deploys, "deploys-per-day", "", "Deploy the fleet `N` times a day")
+	flags.StringVar(&f.crashes, "crashes-per-day", "", "Crash a process `N` times a day, such as 0.2")
+	flags.StringVar(&o.Shape, "shape", "", "Simulate the events of `SHAPE`")
+	flags.BoolVar(&f.force, "force", false, "Replace FILE if it exists")
+}
+
+var rateFlag = regexp.MustCompile(`^([1-9]\d{0,8}) ?(?:/ ?(?:(s)(?:ec|econd)?|(min)(?:ute)?|(h)(?:our)?))?$`)
+
+// production reads the flags for load and faults, and chooses the shape.
+func (f *initFlags) production() error {
+	var wrong []error
+	duration := func(flag, text string) *time.Duration {
+		if text == "" {
+			return nil
+		}
+		d, err := scenario.ParseDuration(text)
+		if err != nil && text != "0" || d > 24*time.Hour {
+			wrong = append(wrong, fmt.Errorf("%s %s: expected a duration of up to a day, such as 5ms or 12s", flag, scenario.Brief(text)))
+		}
+		return &d
+	}
+	perDay := func(flag, text string) *float64 {
+		if text == "" {
+			return nil
+		}
+		n, err := strconv.ParseFloat(text, 64)
+		if valid := n >= 0 && n <= 10_000; err != nil || !valid {
+			wrong = append(wrong, fmt.Errorf("%s %s: expected a number from 0 to 10000, such as 2 or 0.5", flag, scenario.Brief(text)))
+		}
+		return &n
+	}
+	o := &f.options
+	if d := duration("--per-record", f.perRecord); d != nil {
+		o.PerRecord = max(*d, time.Microsecond)
+	}
+	o.LongestPause = duration("--longest-pause", f.pause)
+	o.DeploysPerDay, o.CrashesPerDay = perDay("--deploys-per-day", f.deploys), perDay("--crashes-per-day", f.crashes)
+	if m := rateFlag.FindStringSubmatch(o.Rate); m != nil {
+		o.Rate = m[1] + "/" + cmp.Or(m[3], m[4], "s")
+	} else if o.Rate != "" {
+		wrong = append(wrong, fmt.Errorf("--rate %s: expected whole records per unit of time, such as 200/s, 30/min or 5/h", scenario.Brief(o.Rate)))
+	}
+	if o.Shape == "" && (f.from != nil || o.Production != starter.Production{}) {
+		o.Shape = starter.ProductionShape
+	}
+	if o.Shape != starter.ProductionShape && f.pause+f.deploys+f.crashes != "" {
+		wrong = append(wrong, errors.New("--longest-pause, --deploys-per-day and --crashes-per-day need --shape production"))
+	}
+	return errors.Join(wrong...)
+}
+
+// linkTo makes the paths of --from relative to the scenario.
+func (f *initFlags) linkTo(file string) error {
+	switch {
+	case !f.link:
+		return nil
+	case slices.Contains(f.from, "-"):
+		return errors.New("--link cannot refer to standard input; save it to a file")
+	case f.format != "":
+		return errors.New("--link and --format cannot be combined; give the file its usual extension")
+	}
+	link := &scenario.Link{Profiles: f.profiles, Consumer: f.consumer}
+	if g := f.options.Config; g != nil && g.Group != nil && g.Group.Value == f.options.Group {
+		link.Consumer, f.options.Group = cmp.Or(f.consumer, f.options.Group), ""
+	}
+	for _, path := range f.from {
+		dir, dirErr := filepath.Abs(filepath.Dir(file))
+		path, err := filepath.Abs(path)
+		if err = cmp.Or(dirErr, err); err != nil {
+			return err
+		}
+		if relative, err := filepath.Rel(dir, path); err == nil {
+			path = relative
+		}
+		link.Paths = append(link.Paths, filepath.ToSlash(path))
+	}
+	f.options.Link = link
+	return nil
 }
 
 // run writes the scenario to a file, "-" for standard output.
 func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	ctx, stop := interruptible(c.Context())
 	defer stop()
-	if err := f.check(c, file); err != nil {
+	for _, path := range f.from {
+		if err := t.guard.input(path); err != nil {
+			return err
+		}
+	}
+	if err := cmp.Or(f.check(c, file), f.production()); err != nil {
 		return err
 	}
 	config, err := f.read(t)
@@ -93,10 +187,13 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 		return err
 	}
 	f.options.Config = config
+	if err := f.linkTo(file); err != nil {
+		return err
+	}
 	if file != "-" {
 		f.options.File = file
 	}
-	text, err := starter.Write(ctx, f.options)
+	text, guesses, err := starter.WriteWithGuesses(ctx, f.options)
 	switch {
 	case ctx.Err() != nil:
 		return ended(check.Interrupted)
@@ -105,12 +202,25 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	case err != nil:
 		return err
 	}
-	if config != nil && !t.quiet {
-		for _, notice := range notices(config) {
-			fmt.Fprintln(t.stderr, notice)
-		}
+	if config != nil {
+		t.notify(config.Warnings()...)
 	}
-	return t.write(file, text)
+	if file == "-" {
+		_, err := t.stdout.Write(text)
+		return err
+	}
+	if err := writeFile("init", file, text); err != nil {
+		return err
+	}
+	next := "run"
+	if f.options.Shape == starter.ProductionShape {
+		next = "tune"
+	}
+	t.notify("Wrote " + file + ". Next: simulate " + next + " " + file)
+	if len(guesses) > 0 {
+		t.notify("Results depend on these guesses. Pass your own values, or edit the file:\n  " + strings.Join(guesses, "\n  "))
+	}
+	return nil
 }
 
 // shapes lists what --shape takes, a line each.
@@ -134,27 +244,31 @@ func configFormats() []string {
 func (f *initFlags) read(t *terminal) (*clientconfig.Config, error) {
 	format := clientconfig.Format(f.format)
 	if f.format != "" && !slices.Contains(configFormats(), f.format) {
-		return nil, fmt.Errorf("--format %s: there are %s", scenario.Brief(f.format), strings.Join(configFormats(), ", "))
+		return nil, fmt.Errorf("--format %s: unknown format; use one of %s", scenario.Brief(f.format), strings.Join(configFormats(), ", "))
 	}
-	if f.from == "" {
-		if f.format != "" {
-			return nil, errors.New("--format is that of the file that --from names; give --from too")
+	if f.from == nil {
+		if f.format != "" || f.link || f.consumer != "" || f.profiles != nil {
+			return nil, errors.New("--format, --link, --profile and --consumer need --from")
 		}
 		return nil, nil
 	}
-	name, text, err := t.configuration(f.from)
-	if err != nil {
-		return nil, err
-	}
-	if format == "" {
-		format = clientconfig.Detect(name, text)
-	}
-	if format == clientconfig.Logged {
-		if c, err := clientconfig.ReadLog(name, bytes.NewReader(text), f.options.Group, f.options.Client); c != nil || err != nil {
-			return c, err
+	var files []clientconfig.File
+	for _, path := range f.from {
+		name, text, err := t.configuration(path)
+		if err != nil {
+			return nil, err
 		}
+		files = append(files, clientconfig.File{Name: name, Text: text, Format: format})
 	}
-	return clientconfig.Read(name, text, format, f.options.Client)
+	return clientconfig.ReadFiles(files, clientconfig.Options{
+		Client: f.options.Client, Group: f.options.Group, Profiles: f.profiles, Consumer: f.consumer,
+		Open: func(path string) ([]byte, error) {
+			if err := t.guard.input(path); err != nil {
+				return nil, err
+			}
+			return clientconfig.ReadFile(path)
+		},
+	})
 }
 
 // configuration reads the file that --from names, and no more than a byte beyond what a configuration may have.
@@ -176,9 +290,6 @@ func (t *terminal) configuration(file string) (name string, text []byte, err err
 	return name, text, nil
 }
 
-// configExtensions mark files that the user probably meant to pass to --from.
-var configExtensions = []string{".yml", ".yaml", ".properties", ".json", ".conf", ".config", ".env"}
-
 // check refuses numbers that make no sense, and to replace a file unasked.
 func (f *initFlags) check(c *cobra.Command, file string) error {
 	for _, n := range []struct {
@@ -186,20 +297,20 @@ func (f *initFlags) check(c *cobra.Command, file string) error {
 		value, most int
 	}{{"members", f.options.Members, starter.MostMembers}, {"partitions", f.options.Partitions, starter.MostPartitions}} {
 		if c.Flags().Changed(n.flag) && (n.value < 1 || n.value > n.most) {
-			return fmt.Errorf("--%s %d: write a number from 1 to %d", n.flag, n.value, n.most)
+			return fmt.Errorf("--%s %d: expected a number from 1 to %d", n.flag, n.value, n.most)
 		}
 	}
 	if c.Flags().Changed("group") && f.options.Group == "" {
-		return errors.New("--group: write the name of a group")
+		return errors.New("--group: the name is empty")
 	}
-	if _, err := os.Stat(file); err == nil && slices.Contains(configExtensions, strings.ToLower(filepath.Ext(file))) {
+	if _, err := os.Stat(file); err == nil && isConfiguration(file) {
 		return fmt.Errorf("%s: init does not overwrite a client configuration; to read it, run: simulate init scenario.toml --from %s", file, file)
 	}
 	if file == "-" || f.force {
 		return nil
 	}
 	if _, err := os.Lstat(file); err == nil {
-		return fmt.Errorf("%s: there is such a file already; --force replaces it", file)
+		return fmt.Errorf("%s: the file exists; use --force to replace it", file)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		o := output{flag: "init", path: file}
 		return o.wrong(err)
@@ -207,50 +318,9 @@ func (f *initFlags) check(c *cobra.Command, file string) error {
 	return nil
 }
 
-// mostNotices bounds what is said of a file that is something else.
-const mostNotices = 20
-
-// notices says what of a configuration the scenario lacks though somebody may count on it.
-func notices(c *clientconfig.Config) []string {
-	words := map[clientconfig.Reason]string{
-		clientconfig.Placeholder: "is known only where the client runs; write the value into the scenario",
-		clientconfig.NotModelled: "is not taken over",
-		clientconfig.OfBroker:    "is a key of a broker; where it counts, write it in [broker]",
-		clientconfig.OfProducer:  "is a key of a producer",
-		clientconfig.Unknown:     "is a key that no Kafka consumer knows",
+// notify prints lines to standard error, unless --quiet is set.
+func (t *terminal) notify(lines ...string) {
+	if !t.quiet && len(lines) > 0 {
+		_, _ = fmt.Fprintln(t.stderr, strings.Join(lines, "\n"))
 	}
-	name := scenario.Brief(c.Name)
-	var all []string
-	for _, l := range c.Left {
-		said, ok := words[l.Reason]
-		if !ok {
-			continue
-		}
-		if l.Why != "" {
-			said += ": " + l.Why
-		}
-		all = append(all, fmt.Sprintf("%s:%d: %s %s", name, l.Line, scenario.Brief(l.Key), said))
-	}
-	for _, note := range c.Notes {
-		all = append(all, name+": "+note)
-	}
-	if n := len(all) - mostNotices; n > 0 {
-		all = append(all[:mostNotices], fmt.Sprintf("%s: %d more are in the scenario's comment", name, n))
-	}
-	return all
-}
-
-// write writes a text to a file, or to standard output.
-func (t *terminal) write(file string, text []byte) error {
-	if file == "-" {
-		_, err := t.stdout.Write(text)
-		return err
-	}
-	if err := writeFile("init", file, text); err != nil {
-		return err
-	}
-	if !t.quiet {
-		fmt.Fprintf(t.stderr, "%s is written; try: simulate run %s\n", file, file)
-	}
-	return nil
 }

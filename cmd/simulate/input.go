@@ -63,7 +63,7 @@ func (in *input) readerOf(t *terminal, source check.Source, others ...scenario.O
 	overrides = append(overrides, others...)
 	return func(more ...scenario.Override) (check.Loaded, error) {
 		loaded, err := source.Load(slices.Concat(overrides, more)...)
-		if err == nil && loaded.Scenario.OffsetsLog != "" {
+		if err == nil && (loaded.Scenario.OffsetsLog != "" || loaded.Scenario.Origins != nil && len(more) == 0) {
 			err = t.guard.references(source, slices.Concat(overrides, more)...)
 		}
 		if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -19,6 +20,7 @@ import (
 type lintFlags struct {
 	format   string
 	disabled []string
+	profiles []string
 	strict   bool
 	list     bool
 	explain  string
@@ -30,13 +32,15 @@ func newLint(t *terminal) *cobra.Command {
 		Use:   "lint PATH...",
 		Short: "Find risky or invalid settings without a run",
 		Long: `Find risky or invalid settings without running the scenario. PATH is a file, a
-directory of *.toml files, a glob, or the name of a built-in scenario. The exit
-code is 1 if any finding is an error.
+directory of *.toml files, a glob, or the name of a built-in scenario. It can
+also be a client configuration, such as application.yml. The exit code
+is 1 if any finding is an error.
 
 To suppress a finding, put "# lint:ignore RULE reason" on or above its line.
 With GITHUB_ACTIONS=true, findings are also written to standard error as
 annotations.`,
 		Example: `  simulate lint ops/scenarios
+  simulate lint src/main/resources/application.yml --profile prod
   simulate lint --explain heartbeat-near-session`,
 		Args: func(c *cobra.Command, args []string) error {
 			switch about := f.list || f.explain != ""; {
@@ -53,6 +57,7 @@ annotations.`,
 	}
 	c.Flags().StringVar(&f.format, "format", "text", "Print findings in `FORMAT`: text, json or sarif; with --list, text or markdown")
 	c.Flags().StringArrayVar(&f.disabled, "disable", nil, "Skip `RULE` (repeatable)")
+	c.Flags().StringSliceVar(&f.profiles, "profile", nil, "Read client configurations with profile `NAME` (repeatable)")
 	c.Flags().BoolVar(&f.strict, "strict", false, "Treat warnings as errors")
 	c.Flags().BoolVar(&f.list, "list", false, "List all rules")
 	c.Flags().StringVar(&f.explain, "explain", "", "Explain `RULE`")
@@ -81,7 +86,11 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 	}
 	var files []reports.Linted
 	for _, source := range check.Find(paths, scenarios.Read) {
-		files = append(files, t.lint(source, f.disabled))
+		if source.Err == nil && source.File && isConfiguration(source.Name) && !bytes.Contains(source.Text, []byte("[[fleet]]")) {
+			files = append(files, t.lintConfiguration(source, f))
+		} else {
+			files = append(files, t.lint(source, f.disabled))
+		}
 	}
 	err = write(t.stdout, files)
 	if err == nil && os.Getenv("GITHUB_ACTIONS") == "true" {

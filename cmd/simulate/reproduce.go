@@ -151,7 +151,7 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 		}
 	}
 	for _, config := range o.Configs {
-		warnings = append(warnings, notices(config)...)
+		warnings = append(warnings, config.Warnings()...)
 	}
 	f.warnings = warnings
 	return log, nil
@@ -239,7 +239,10 @@ func (f *reproduceFlags) warned(t *terminal) (lines string) {
 
 // givenConfig reads --from; nil without it.
 func (f *reproduceFlags) givenConfig(t *terminal, g *incident.Group) (*clientconfig.Config, error) {
-	from := initFlags{from: f.from}
+	from := initFlags{}
+	if f.from != "" {
+		from.from = []string{f.from}
+	}
 	from.options.Client, from.options.Group = f.client, g.Name
 	return from.read(t)
 }

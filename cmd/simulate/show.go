@@ -18,7 +18,7 @@ func newShow(t *terminal) *cobra.Command {
 				return err
 			}
 			warn(t, loaded.Name, loaded.Warnings)
-			_, err = io.WriteString(t.stdout, loaded.Scenario.TOML())
+			_, err = io.WriteString(t.stdout, loaded.Scenario.AnnotatedTOML())
 			return err
 		},
 	}

@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"simulate/check"
 	"simulate/reports"
@@ -67,6 +69,9 @@ Exit code 1: the search is inconclusive, or the constraints are infeasible.`,
 func (f *tuneFlags) add(c *cobra.Command) {
 	f.input.flags(c)
 	flags := c.Flags()
+	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(strings.Replace(name, "minimize", "minimise", 1))
+	})
 	flags.StringVar(&f.minimise, "minimise", "", "Minimise the mean of `METRIC` (default downtime)")
 	flags.StringArrayVar(&f.limits, "subject-to", nil, "Require `EXPECTATION`, such as\n'max(detection(orders)) < 30s' (repeatable)")
 	flags.StringArrayVar(&f.params, "param", nil, "Search `KEY=VALUES`, such as\nsession.timeout.ms=6s..60s/10 (repeatable)")
@@ -118,7 +123,8 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	if err != nil {
 		return t.stopped(base.Name, err)
 	}
-	if report.Outcome == tuning.Recommended && source.File && !f.apply && f.out == "" {
+	edits := linkedEdits(base.Scenario, settings)
+	if report.Outcome == tuning.Recommended && edits == "" && source.File && !f.apply && f.out == "" {
 		report.Command = f.applyCommand(source.Name)
 	}
 	if err := tuneFormats[f.format](t.stdout, report, t.textOptions()); err != nil {
@@ -127,7 +133,43 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	if err := f.plot(t, report); err != nil {
 		return err
 	}
+	switch {
+	case !report.Met || report.Cut:
+	case f.out != "" && base.Scenario.Origins != nil: // links are relative, and the copy's values would hide them
+		unchanged, err := source.Load()
+		if err != nil {
+			return err
+		}
+		source.Text = []byte(unchanged.Scenario.TOML())
+		warn(t, f.out, []string{"this copy holds the linked values, and does not follow their files"})
+	case edits != "" && f.apply:
+		return errors.New("--apply: nothing was written, because the settings come from config-from.\n" + edits)
+	case edits != "":
+		t.notify(edits)
+	}
 	return f.finish(t, source, report, settings)
+}
+
+// linkedEdits says where to make the changes that belong in linked files; "" if there are none. Writing them into the
+// scenario would make CI check settings that are not deployed.
+func linkedEdits(s *scenario.Scenario, settings tuning.Settings) string {
+	text := ""
+	for _, c := range settings {
+		o, linked := s.LinkedAt(c.Key)
+		_, name, _ := strings.Cut(c.Key, ".config.")
+		if strings.HasSuffix(c.Key, ".static") {
+			name = "group.instance.id"
+		}
+		if name = cmp.Or(name, c.Key); linked && o.Line > 0 {
+			text += "\n  " + o.String() + ": change " + name
+		} else if linked {
+			text += "\n  " + o.File + ": add " + name
+		}
+	}
+	if text == "" {
+		return ""
+	}
+	return "Edit the linked configuration:" + text
 }
 
 // applyCommand repeats the search with --apply.

@@ -36,6 +36,9 @@ func Blame(ctx context.Context, l Loaded, r *Report) error {
 		if ctx.Err() == nil {
 			e.Responsible = run.responsible(&l.Scenario.Expectations[i])
 		}
+		if why := e.Responsible; why != nil {
+			why.Linked = linkedSettings(l.Scenario, why.Moment.Group, why.Cause.Settings)
+		}
 	}
 	return nil
 }

@@ -126,4 +126,5 @@ func (r *Report) Fails() bool { return r.Failed() > 0 || r.RacesFail && len(r.Ra
 type Responsible struct {
 	Moment metrics.Moment
 	Cause  explain.Cause
+	Linked []LinkedSetting // where the linked files have the settings of Cause
 }

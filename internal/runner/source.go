@@ -12,6 +12,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"simulate/clientconfig"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -27,6 +28,8 @@ type Source struct {
 	ShuffleTies []uint64           // seeds of further orders of equal instants in which it is checked
 	Strict      bool               // an expectation that hangs on such an order counts as a failure
 	Jitter      string             // overrides the scenario's jitter, as --jitter takes it; "" does not
+
+	linker scenario.Linker // shared by all loads, so that they see the same linked files
 }
 
 // Library returns the text of a shipped scenario; ok is false when there is none of that name.
@@ -49,7 +52,7 @@ func Open(name string, library Library) Source {
 		err = fmt.Errorf("%s: no such file or built-in scenario; "+
 			"\"simulate scenarios list\" shows the built-in ones", name)
 	}
-	return Source{Name: name, Text: text, File: true, Err: place(name, err)}
+	return Source{Name: name, Text: text, File: true, Err: place(name, err), linker: newLinker()}
 }
 
 // Find returns the scenarios that paths name, in their order: files, shipped scenarios, every *.toml below a directory in
@@ -111,7 +114,7 @@ func matching(pattern string) []Source {
 
 func readFile(path string) Source {
 	text, err := os.ReadFile(path)
-	return Source{Name: path, Text: text, File: true, Err: place(path, err)}
+	return Source{Name: path, Text: text, File: true, Err: place(path, err), linker: newLinker()}
 }
 
 func below(dir string) []Source {
@@ -155,7 +158,12 @@ func (s Source) Load(overrides ...scenario.Override) (Loaded, error) {
 	var files scenario.Files
 	if s.File {
 		files = os.ReadFile
+		if s.linker == nil {
+			s.linker = newLinker()
+		}
 	}
-	loaded, warnings, err := scenario.LoadWith(files, s.Name, s.Text, overrides...)
+	loaded, warnings, err := scenario.LoadLinked(files, s.linker, s.Name, s.Text, overrides...)
 	return Loaded{Name: s.Name, Scenario: loaded, Warnings: warnings, Thresholds: s.Thresholds}, err
 }
+
+func newLinker() scenario.Linker { return clientconfig.NewLinker(clientconfig.ReadFile) }

@@ -24,9 +24,10 @@ func parseDuration(text string) (time.Duration, error) {
 	if text != "" && strings.Trim(text, "0123456789.") == "" {
 		return 0, noUnit(strconv.Quote(text), text)
 	}
-	d, err := durationOf(text)
+	canonical := canonicalDuration(text)
+	d, err := durationOf(canonical)
 	switch {
-	case err != nil || d >= 0 && !durationForm.MatchString(text):
+	case err != nil || d >= 0 && !durationForm.MatchString(canonical):
 		return 0, fmt.Errorf(`%s is not a duration; write one such as "30s" or "1h30m"`, quote(text))
 	case d < 0:
 		return 0, fmt.Errorf("%s is negative", quote(text))

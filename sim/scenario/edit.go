@@ -13,8 +13,7 @@ type Change struct{ Key, Value string }
 // WithChanges returns the text of a scenario with other values. Where the text has a key, its value alone changes; else
 // the key comes behind those of its table. The error begins with the place that cannot be changed.
 func WithChanges(name string, text []byte, changes []Change) ([]byte, error) {
-	mark := text[:len(text)-len(trimMark(text))]
-	text = text[len(mark):]
+	text, encode := DecodeText(text)
 	for _, c := range changes {
 		file, bad := decode(text)
 		if bad != nil {
@@ -33,7 +32,7 @@ func WithChanges(name string, text []byte, changes []Change) ([]byte, error) {
 		}
 		text = e.text
 	}
-	return slices.Concat(mark, text), nil
+	return encode(text), nil
 }
 
 // tomlOf writes what --set takes as TOML.

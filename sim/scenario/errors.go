@@ -46,10 +46,11 @@ func (e *Errors) Error() string {
 }
 
 func (m Mistake) place(name string) string {
+	name = cmp.Or(m.File, name)
 	switch {
 	case m.Flag != "":
 		return m.Flag
-	case m.File != "":
+	case m.File != "" && m.Line > 0 && m.Column == 0:
 		return fmt.Sprintf("%s:%d", m.File, m.Line)
 	case m.Line == 0:
 		return name

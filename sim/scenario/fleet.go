@@ -71,7 +71,7 @@ func (l *loader) checkGroup(path, group string) {
 
 // client reads a profile, in a version where it has several.
 func (l *loader) client(t *table) consumers.Profile {
-	name := t.text("client", consumers.Newest)
+	name := ClientName(t.text("client", consumers.Newest))
 	profile, ok := consumers.FindProfile(name)
 	if ok && name != "" {
 		return profile

@@ -30,24 +30,13 @@ const (
 // elsewhere or not at all, are unknown.
 func KindOf(key string) KeyKind {
 	for _, s := range consumerSettings {
-		if s.key != key {
-			continue
+		if s.key == key {
+			return s.kind()
 		}
-		switch {
-		case s.millis != nil:
-			return MillisKey
-		case s.number != nil:
-			return NumberKey
-		case s.truth != nil:
-			return TruthKey
-		case s.text != nil:
-			return TextKey
-		}
-		return AssignorsKey
 	}
 	isBroker := func(s setting[coordinator.Config]) bool { return s.key == key }
 	switch {
-	case slices.Contains(otherConsumerKeys, key):
+	case slices.Contains(otherConsumerKeys, key) && !slices.Contains(pastedKeys, key):
 		return IdleKey
 	case slices.Contains(otherBrokerKeys, key), slices.ContainsFunc(brokerSettings, isBroker):
 		return BrokerKey

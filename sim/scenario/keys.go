@@ -71,7 +71,7 @@ var (
 	//go:embed keys/broker.txt
 	brokerText string
 
-	otherConsumerKeys = strings.Fields(consumerText)
+	otherConsumerKeys = slices.Sorted(slices.Values(append(strings.Fields(consumerText), pastedKeys...)))
 	otherBrokerKeys   = strings.Fields(brokerText)
 )
 
@@ -91,8 +91,8 @@ func readSettings[C any](t *table, settings []setting[C], others []string, c *C)
 	for _, key := range sortedKeys(t.values) {
 		switch {
 		case t.knows(key) || hasSetting(settings, key):
-		case slices.Contains(others, key):
-			t.l.ignored = append(t.l.ignored, key)
+		case slices.Contains(others, key), t.path != "broker" && pastedPrefix.MatchString(key):
+			t.l.ignored = append(t.l.ignored, brief(key))
 		default:
 			t.unknown(key, known)
 		}
@@ -156,7 +156,7 @@ func keep[T comparable](to *T, from, standard T) {
 // readMillis reads a number of milliseconds or a duration.
 func (s setting[C]) readMillis(t *table, v any) (time.Duration, bool) {
 	path := t.at(s.key)
-	n, isNumber := v.(int64)
+	n, isNumber := unquote(v).(int64)
 	if _, isFloat := v.(float64); isFloat {
 		t.l.wrong(path, "%s is %s; write a whole number of milliseconds, or a duration such as \"45s\"", s.key, show(v))
 		return 0, false
@@ -192,6 +192,8 @@ func shown(v any) string {
 	return show(v)
 }
 
+const assignorPackage = "org.apache.kafka.clients.consumer."
+
 // assignorClasses maps the names of the assignors to the class names that Java takes.
 var assignorClasses = [][2]string{
 	{"range", "org.apache.kafka.clients.consumer.RangeAssignor"},
@@ -224,7 +226,7 @@ func readAssignors(t *table, key string) ([]string, bool) {
 
 func assignorName(text string) (string, bool) {
 	for _, a := range assignorClasses {
-		if text == a[0] || text == a[1] {
+		if text == a[0] || text == a[1] || assignorPackage+text == a[1] {
 			return a[0], true
 		}
 	}

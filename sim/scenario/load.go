@@ -21,6 +21,11 @@ type Files func(path string) ([]byte, error)
 // LoadWith is Load for a scenario that may name another file, which files reads; the path begins with the
 // directory of name.
 func LoadWith(files Files, name string, text []byte, overrides ...Override) (*Scenario, []Warning, error) {
+	return LoadLinked(files, nil, name, text, overrides...)
+}
+
+// LoadLinked is LoadWith for a scenario whose fleets may have config-from, which linker reads.
+func LoadLinked(files Files, linker Linker, name string, text []byte, overrides ...Override) (*Scenario, []Warning, error) {
 	file, bad := decode(text)
 	if bad != nil {
 		return nil, nil, &Errors{Name: name, Mistakes: []Mistake{*bad}}
@@ -29,19 +34,26 @@ func LoadWith(files Files, name string, text []byte, overrides ...Override) (*Sc
 	l.reportLost()
 	l.flattenKafka()
 	for _, o := range overrides {
-		l.override(o)
+		for _, each := range l.expand(o, overrides) {
+			l.override(each)
+		}
+	}
+	if l.linker = linker; !l.linkFleets() { // further mistakes would follow from the missing values
+		return nil, nil, NewErrors(name, l.mistakes)
 	}
 	s := l.resolve()
 	l.validate(s)
 	if len(l.mistakes) > 0 {
 		return nil, nil, NewErrors(name, l.mistakes)
 	}
-	return s, l.warnings(), nil
+	l.recordOrigins(s)
+	return s, append(l.warnings(), l.linkWarnings...), nil
 }
 
 // loader carries what the stages share: the text, and what is wrong with it.
 type loader struct {
 	raw
+	links
 	name     string
 	flags    map[string]string // path -> the flag that gave its value
 	mistakes []Mistake
@@ -74,6 +86,9 @@ func (l *loader) report(path string, offset int, format string, args ...any) {
 
 // mistake is one of which only the place is known yet.
 func (l *loader) mistake(path string, offset int) (m Mistake) {
+	if o, ok := l.originOf(path); ok {
+		return Mistake{File: o.File, Line: o.Line, Column: o.Column}
+	}
 	if m.Flag = l.flagOf(path); m.Flag == "" {
 		m.Line, m.Column = l.places.at(offset)
 	}
@@ -98,6 +113,9 @@ func (l *loader) flagOf(path string) string {
 
 // source says where the value of a path came from, for messages about another one.
 func (l *loader) source(path string) string {
+	if o, ok := l.originOf(path); ok {
+		return o.String()
+	}
 	if flag := l.flags[path]; flag != "" {
 		name, _, _ := strings.Cut(flag, " ")
 		return "from " + name

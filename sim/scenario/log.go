@@ -39,7 +39,7 @@ func (l *loader) readLog(t *table, s *Scenario) {
 		l.wrong(at, "offsets-log %s: %v", brief(path), err)
 		return
 	}
-	entries, problems := offsetslog.Read(text, s.Broker.OffsetsPartitions)
+	entries, problems := offsetslog.Read(trimMark(text), s.Broker.OffsetsPartitions)
 	for _, p := range problems {
 		l.mistakes = append(l.mistakes, Mistake{File: path, Line: p.Line, Text: p.Text})
 	}

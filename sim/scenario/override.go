@@ -77,6 +77,7 @@ func (l *loader) override(o Override) {
 		if !nested || isFlat(path) {
 			if o.unset {
 				delete(table, rest)
+				l.unset = append(l.unset, here)
 				return
 			}
 			value := o.value

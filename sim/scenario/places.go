@@ -1,7 +1,5 @@
 package scenario
 
-import "bytes"
-
 // Places says where things stand in the text of a scenario. A path is the way to a key as the file nests it,
 // with numbers from 0 for elements of arrays: "fleet[1].config.session.timeout.ms".
 type Places struct{ positions *positions }
@@ -28,8 +26,11 @@ func (p *Places) Has(path string) bool { return len(p.positions.spots[path]) > 0
 // Comments returns all comments, from top to bottom.
 func (p *Places) Comments() []Comment { return p.positions.comments() }
 
-// trimMark drops the mark with which some editors begin a file.
-func trimMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
+// trimMark returns the text as UTF-8, without a byte order mark.
+func trimMark(text []byte) []byte {
+	text, _ = DecodeText(text)
+	return text
+}
 
 // DidYouMean returns `; did you mean "x"?` for the known name that is nearest to a wrong one, "" when none is near.
 func DidYouMean(wrong string, known []string) string { return didYouMean(wrong, known) }

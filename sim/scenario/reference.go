@@ -38,7 +38,7 @@ func keyNames(keys []key) []string {
 var scenarioKeys = []key{
 	{name: "name", form: aLine, means: "scenario name", absent: "the file name"},
 	{name: "description", form: aLine, means: "one-line summary"},
-	{name: "kafka", form: oneOfWords("4", "3"), means: "major Kafka version of the coordinator", more: `major Kafka version of the coordinator: "4" or "3"`, absent: `"4"`},
+	{name: "kafka", form: aKafkaVersion, means: "major Kafka version of the coordinator", more: `major Kafka version of the coordinator: "4" or "3"`, absent: `"4"`},
 	{name: "seed", form: whole(0, math.MaxInt64), means: "random seed; the same seed gives the same run", absent: "1"},
 	{name: "replications", form: whole(1, MostReplications), means: "number of runs, from 1 to 10,000", absent: "1"},
 	{name: "duration", form: aDuration, means: "simulated time", must: true},
@@ -99,6 +99,9 @@ var fleetKeys = []key{
 	{name: brokerRegexKey, form: aTruth, means: "whether the broker matches `pattern` for a Java consumer under the consumer protocol (`SubscriptionPattern`); it always does for other clients", absent: "`false`"},
 	{name: "config", form: aFleetConfig, means: "Kafka consumer settings", absent: "depends on the client"},
 	{name: "tasks-of", form: aName, means: "the sink connector whose tasks these consumers are: a topic of a `connect` fleet", absent: "none"},
+	{name: "config-from", form: someTexts, means: "configuration files and manifests to read at every load, relative to the scenario file"},
+	{name: "config-profile", form: someTexts, means: "active profiles for config-from", absent: "those that the files activate"},
+	{name: "config-consumer", form: aText, means: "name or group of the consumer to read, if config-from has several"},
 	{name: "member-ids", form: idsOfMembers, means: "fixed member IDs for the coordinator to hand out, by member name", absent: "random"},
 }
 
@@ -151,14 +154,13 @@ var (
 	protocol = key{name: "group.protocol", form: matching(`^([Cc][Ll][Aa][Ss][Ss][Ii][Cc]|[Cc][Oo][Nn][Ss][Uu][Mm][Ee][Rr])$`), means: "rebalance protocol: `classic`, or `consumer` (KIP-848)", absent: "`\"classic\"`"}
 
 	groupID    = key{name: "group.id", refused: `group.id cannot be set here; write group = "..." in [[fleet]]`}
-	clientID   = key{name: "client.id", refused: "client.id cannot be set; it is always the member name"}
 	instanceID = key{name: "group.instance.id", refused: "group.instance.id would be the same for all members; write static = true in [[fleet]], or set it for one member in a start event"}
 
 	remoteAssignor = key{name: remoteAssignorKey, form: aText, means: "server assignor to request under the consumer protocol: `uniform` or `range`", absent: "the broker's default"}
 
-	fleetConfigKeys = append([]key{protocol, remoteAssignor, groupID, clientID, instanceID}, asKeys(groupSettings)...)
+	fleetConfigKeys = append([]key{protocol, remoteAssignor, groupID, instanceID}, asKeys(groupSettings)...)
 	eventConfigKeys = []key{
-		protocol, remoteAssignor, groupID, clientID,
+		protocol, remoteAssignor, groupID,
 		{name: instanceID.name, form: anInstance, means: `instance ID of the started member; "" makes it dynamic`},
 	}
 )

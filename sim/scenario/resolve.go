@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"math"
 	"strings"
 	"time"
@@ -97,12 +98,14 @@ func (l *loader) resolve() *Scenario {
 
 // kafka reads whose coordinator's behaviour is wanted.
 func (l *loader) kafka(t *table) string {
-	version := t.text("kafka", "4")
-	if version != "4" && version != "3" {
-		l.wrong("kafka", `kafka is %s; write "4" or "3"`, quote(version))
-		return "4"
+	v, given := t.get("kafka")
+	if version := kafkaVersion.FindStringSubmatch(fmt.Sprint(v)); version != nil {
+		return version[1]
 	}
-	return version
+	if given {
+		l.wrong("kafka", `kafka is %s; write "4" or "3"`, show(v))
+	}
+	return "4"
 }
 
 func (l *loader) topic(t *table) Topic {

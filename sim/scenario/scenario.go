@@ -61,6 +61,10 @@ type Scenario struct {
 	ConsumerBounds ConsumerBounds
 	GroupConfigs   map[string]coordinator.ConsumerConfig // of the groups that override a setting
 	TopicIDs       map[string]wire.UUID                  // pinned for replaying a recording; a file cannot set them
+
+	// Both are keyed by the paths of Places, and nil unless a fleet has config-from.
+	Origins   map[string]Origin // of linked values; "fleet[N].config-from" has the fleet's first file
+	Overrides map[string]string // the scenario line or flag of each consumer setting that has one
 }
 
 // Topic is a topic and how many partitions it has at the start.

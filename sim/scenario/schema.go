@@ -19,6 +19,7 @@ func Schema() []byte {
 	s := tableOf(scenarioKeys)()
 	s["$schema"] = "http://json-schema.org/draft-07/schema#"
 	s["title"] = "simulate scenario"
+	requireUnlessLinked(s)
 	s["definitions"] = definitions()
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -81,11 +82,11 @@ func tablesOf(table form) form {
 }
 
 func aText() schema       { return schema{"type": "string"} }
-func aTruth() schema      { return schema{"type": "boolean"} }
+func aTruth() schema      { return schema{"type": []string{"boolean", "string"}, "pattern": truthForm} }
 func aFilledText() schema { return schema{"type": "string", "minLength": 1} }
 func aLine() schema       { return matching(`^[^\x00-\x1f\x7f-\x9f]*$`)() }
 func aGroup() schema      { return matching(`^[^\s(),\x00-\x1f\x7f-\x9f]+$`)() }
-func aDuration() schema   { return matching(durationForm.String())() }
+func aDuration() schema   { return schema{"type": "string", "allOf": []schema{refer("duration")}} }
 func someTexts() schema   { return textsOf(aText()) }
 func someTopics() schema  { return textsOf(matching(`\S`)()) }
 
@@ -115,7 +116,9 @@ func matching(pattern string) form {
 }
 
 func whole(least, most int64) form {
-	return func() schema { return schema{"type": "integer", "minimum": least, "maximum": most} }
+	return func() schema {
+		return schema{"type": []string{"integer", "string"}, "pattern": digitsForm, "minimum": least, "maximum": most}
+	}
 }
 
 func oneOfWords(words ...string) form {
@@ -154,7 +157,7 @@ func aClient() schema {
 	for _, p := range consumers.Profiles() {
 		names, about = append(names, p.Name), append(about, p.About)
 	}
-	return explained(names, about)
+	return orClientAlias(explained(names, about))
 }
 
 func aVerb() schema {
@@ -174,7 +177,7 @@ func aBroker() schema {
 func someAssignors() schema {
 	words := assignors.Names()
 	for _, a := range assignorClasses {
-		words = append(words, regexp.QuoteMeta(a[1]))
+		words = append(words, regexp.QuoteMeta(a[1]), strings.TrimPrefix(a[1], assignorPackage))
 	}
 	one := `\s*(` + strings.Join(words, "|") + `)\s*`
 	return textsOf(matching("^" + one + "(," + one + ")*$")())
@@ -187,7 +190,7 @@ var distributionShapes = [][]string{{"mean"}, {"p50", "p99"}, {"min", "max"}, {"
 func aDistribution() schema {
 	s := tableOf(shapeKeys)()
 	s["type"] = []string{"string", "object"}
-	s["pattern"] = durationForm.String()
+	s["pattern"] = typedDuration.String()
 	rules := schema{}
 	for _, shape := range distributionShapes {
 		for _, key := range shape {
@@ -258,14 +261,20 @@ func aPortion() schema {
 }
 
 // anAutoscaler follows a demand, or the lag.
-func anAutoscaler() schema { return either("lag", []string{"demand"}, tableOf(autoscalerKeys)()) }
+func anAutoscaler() schema {
+	s := tableOf(autoscalerKeys)()
+	delete(s, "required") // see requireUnlessLinked
+	return s
+}
 
 func someMembers() schema {
 	return schema{"type": "number", "minimum": 0, "maximum": mostMembers}
 }
 
 func fleetTable() schema {
-	return either("pattern", []string{"topics"}, tableOf(fleetKeys)())
+	s := tableOf(fleetKeys)()
+	s["dependencies"] = schema{"config-profile": []string{"config-from"}, "config-consumer": []string{"config-from"}}
+	return s
 }
 
 // either gives a table the rule that it has a key, or in its place some others.
@@ -329,6 +338,7 @@ func verbRules(v *verbSpec) schema {
 	case Commit:
 		return either("who", []string{"group", "topics"}, s)
 	case Rollout:
+		s["required"] = []string{"who"} // see requireUnlessLinked
 		s["allOf"] = []schema{when("kind", string(StatefulSet), without("max-surge", "max-unavailable"))}
 	case CreateTopic:
 		properties["topic"] = aName()
@@ -345,8 +355,8 @@ func verbRules(v *verbSpec) schema {
 // comparisonValues are the patterns of what metrics of a type are compared with.
 var comparisonValues = map[metrics.Type]string{
 	metrics.CountType:        `\+?[0-9]+|-0+`,
-	metrics.DurationType:     strings.Trim(durationForm.String(), "^$"),
-	metrics.PartitionSeconds: strings.Trim(durationForm.String(), "^$"),
+	metrics.DurationType:     strings.Trim(typedDuration.String(), "^$"),
+	metrics.PartitionSeconds: strings.Trim(typedDuration.String(), "^$"),
 	metrics.ShareType:        `(\+?0*(100(\.0*)?|[0-9]{0,2}(\.[0-9]*)?)|-0*(\.0*)?)\s*%`,
 	metrics.StateType:        strings.Join(metrics.StateArgument.Values(), "|"),
 	metrics.NameType:         `\S.*`,

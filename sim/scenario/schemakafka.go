@@ -18,8 +18,11 @@ import (
 func definitions() schema {
 	consumer := kafkaTable(slices.Concat(eventConfigKeys, asKeys(groupSettings), clientKeys()), consumerSettings, consumers.Defaults(), otherConsumerKeys)
 	consumer["description"] = "Kafka consumer settings"
+	consumer["patternProperties"].(schema)[pastedPrefix.String()] = schema{"description": notModelled}
 	all := shapeRules()
 	all["consumer"] = consumer
+	all["milliseconds"] = schema{"pattern": digitsForm + "|" + typedDuration.String()}
+	all["duration"] = schema{"pattern": typedDuration.String()}
 	all["limit"] = aLimit()
 	all["pauses"] = aKindOfPauses()
 	all["without-effect"] = schema{"description": notModelled, "maxProperties": 0} // anything but a table with keys
@@ -190,7 +193,7 @@ func (s setting[C]) described(defaults *C) schema {
 func (s setting[C]) form() schema {
 	switch {
 	case s.millis != nil:
-		return schema{"type": []string{"integer", "string"}, "minimum": s.least, "maximum": s.most, "pattern": durationForm.String()}
+		return schema{"type": []string{"integer", "string"}, "minimum": s.least, "maximum": s.most, "allOf": []schema{refer("milliseconds")}}
 	case s.number != nil:
 		return whole(s.least, s.most)()
 	case s.truth != nil:

@@ -30,7 +30,7 @@ func newCast(fleets []Fleet, events []*table) *cast {
 		}
 	}
 	for _, e := range events {
-		to, isNumber := e.values["to"].(int64)
+		to, isNumber := unquote(e.values["to"]).(int64)
 		if e.values["do"] != string(Scale) || !isNumber {
 			continue
 		}

@@ -33,8 +33,7 @@ type Rewritten struct {
 // WithSnapshots returns the text of a scenario with other values in some of its expectations, by their index, and the
 // lines that changed. Not a byte changes beside the values. The error begins with the place that cannot be rewritten.
 func WithSnapshots(name string, text []byte, values map[int]string) ([]byte, []Rewritten, error) {
-	mark := text[:len(text)-len(trimMark(text))]
-	text = text[len(mark):]
+	text, encode := DecodeText(text)
 	places, old := locate(text), text
 	var problems []error
 	for _, i := range slices.Backward(slices.Sorted(maps.Keys(values))) { // the places before stay where they are
@@ -49,7 +48,7 @@ func WithSnapshots(name string, text []byte, values map[int]string) ([]byte, []R
 		text = slices.Concat(text[:begin], []byte(values[i]), text[end:])
 	}
 	slices.Reverse(problems)
-	return slices.Concat(mark, text), rewritten(old, text), errors.Join(problems...)
+	return encode(text), rewritten(old, text), errors.Join(problems...)
 }
 
 // rewritten lists the lines in which two texts of as many lines differ.

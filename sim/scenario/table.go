@@ -65,7 +65,7 @@ func (t *table) rename(from, to string) {
 // done reports the keys that the table may not hold.
 func (t *table) done() {
 	for _, key := range sortedKeys(t.values) {
-		if !t.knows(key) {
+		if !t.knows(key) && !t.misplaced(key) {
 			t.unknown(key, keyNames(t.keys))
 		}
 	}
@@ -113,7 +113,9 @@ func typed[T any](t *table, key, instead string) (value T, ok bool) {
 	if !given {
 		return value, false
 	}
-	value, ok = v.(T)
+	if value, ok = v.(T); !ok {
+		value, ok = unquote(v).(T)
+	}
 	if !ok {
 		t.l.wrong(t.at(key), "%s is %s; write %s", key, show(v), instead)
 	}

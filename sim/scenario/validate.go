@@ -50,7 +50,8 @@ func (v *validator) checkPositive(key string, d time.Duration) {
 // given reports whether the file or a flag says something about the path.
 func (v *validator) given(path string) bool {
 	_, flag := v.flags[path]
-	return flag || len(v.places.spots[path]) > 0
+	_, linked := v.origins[path]
+	return flag || linked || len(v.places.spots[path]) > 0
 }
 
 func (v *validator) checkTopics() {

@@ -3,6 +3,7 @@ package checkreport
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"simulate/check"
@@ -33,7 +34,7 @@ func CheckAnnotations(w io.Writer, c check.Checked) error {
 func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	var list []cifmt.Annotation
 	add := func(a cifmt.Annotation) {
-		if f.IsPath {
+		if f.IsPath && a.File == "" {
 			a.File = textfmt.Clean(f.Name)
 		}
 		list = append(list, a)
@@ -41,6 +42,11 @@ func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	for i := range f.Report.Expectations {
 		if e := &f.Report.Expectations[i]; !e.Pass {
 			add(cifmt.Annotation{Command: "error", Line: e.Line, Title: textfmt.Clean(e.That) + ": " + phrase.GotWords(e), Message: fileDetail(f, e)})
+			if r := e.Responsible; r != nil && len(r.Linked) > 0 { // the most direct cause
+				a, o := list[len(list)-1], r.Linked[0].Origin
+				a.File, a.Line = textfmt.Clean(o.File), o.Line
+				add(a)
+			}
 		}
 	}
 	race := "warning"
@@ -62,12 +68,18 @@ func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	return list
 }
 
+// otherFile matches a mistake in a linked file.
+var otherFile = regexp.MustCompile(`^(.+?):(\d+:\d+:) `)
+
 // fileMistakes returns one annotation for each mistake that has a place in the file, or one for all.
 func fileMistakes(f *check.CheckedFile) []cifmt.Annotation {
 	var list []cifmt.Annotation
 	for _, problem := range fileProblems(f) {
 		a := cifmt.Annotation{Command: "error", Title: fileWords(f)}
 		rest, ok := strings.CutPrefix(problem, f.Name+":")
+		if found := otherFile.FindStringSubmatch(problem); !ok && found != nil {
+			a.File, rest, ok = textfmt.Clean(found[1]), found[2], true
+		}
 		if n, _ := fmt.Sscanf(rest, "%d:%d:", &a.Line, &a.Column); ok && n == 2 {
 			a.Message = textfmt.Clean(problem)
 			list = append(list, a)

@@ -87,6 +87,8 @@ type settingOfJSON struct {
 	Name   string  `json:"name"`
 	Member *string `json:"member"`
 	Value  *string `json:"value"`
+	File   string  `json:"file,omitempty"`
+	Line   int     `json:"line,omitempty"`
 }
 
 type raceJSON struct {
@@ -138,7 +140,13 @@ func newResponsibleJSON(r *runner.Responsible) *responsibleJSON {
 		Kind: m.Kind.String(), Group: m.Group, AtMs: jsonfmt.At(m.At), UntilMs: jsonfmt.At(m.Until), Outside: m.Outside, Member: jsonfmt.Given(runreport.MemberOf(m.Who, m.Member)),
 		Sentence: joined(responsibleMoment(r)), Steps: stepsJSON(r.Cause.Steps),
 		Settings: jsonfmt.Each(r.Cause.Settings, func(s *explain.Setting) settingOfJSON {
-			return settingOfJSON{s.Name, jsonfmt.Given(s.Who), jsonfmt.Given(s.Value)}
+			j := settingOfJSON{Name: s.Name, Member: jsonfmt.Given(s.Who), Value: jsonfmt.Given(s.Value)}
+			for _, linked := range r.Linked {
+				if linked.Name == s.Name && j.File == "" {
+					j.File, j.Line = linked.Origin.File, linked.Origin.Line
+				}
+			}
+			return j
 		}),
 	}
 	if m.Nth > 0 {

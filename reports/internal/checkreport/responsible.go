@@ -68,6 +68,9 @@ func responsibleLines(r *runner.Responsible, above known) []told {
 	if words := settingsWords(r.Cause.Settings); words != "" {
 		list = append(list, told{"settings", words})
 	}
+	for _, s := range r.Linked {
+		list = append(list, told{"", s.Origin.String() + ": sets " + s.Name})
+	}
 	return list
 }
 

@@ -1,6 +1,7 @@
 package lintreport
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -70,7 +71,7 @@ func Lint(w io.Writer, files []Linted, o textfmt.TextOptions) error {
 	for _, f := range files {
 		for _, found := range f.Findings {
 			if found.Ignored == "" {
-				writeFinding(&p, f.File, &found)
+				writeFinding(&p, cmp.Or(found.File, f.File), &found)
 			}
 		}
 	}

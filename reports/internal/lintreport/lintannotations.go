@@ -1,6 +1,7 @@
 package lintreport
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
@@ -16,11 +17,11 @@ func LintAnnotations(w io.Writer, files []Linted) error {
 	for i := range files {
 		f := &files[i]
 		for _, m := range f.mistakes() {
-			b.WriteString(f.annotation("error", "cannot be read", m.Text, m.Line, m.Column).String() + "\n")
+			b.WriteString(f.annotation("error", "cannot be read", m.Text, m.File, m.Line, m.Column).String() + "\n")
 		}
 		for j := range f.Findings {
 			if found := &f.Findings[j]; found.Ignored == "" {
-				a := f.annotation(lintCommands[found.Rule.Severity], found.Rule.ID, findingWords(found), found.Line, found.Column)
+				a := f.annotation(lintCommands[found.Rule.Severity], found.Rule.ID, findingWords(found), found.File, found.Line, found.Column)
 				b.WriteString(a.String() + "\n")
 			}
 		}
@@ -32,10 +33,10 @@ func LintAnnotations(w io.Writer, files []Linted) error {
 // lintCommands are GitHub's words for severities.
 var lintCommands = map[lint.Severity]string{lint.Error: "error", lint.Warning: "warning", lint.Note: "notice"}
 
-func (f *Linted) annotation(command, title, message string, line, column int) cifmt.Annotation {
+func (f *Linted) annotation(command, title, message, file string, line, column int) cifmt.Annotation {
 	a := cifmt.Annotation{Command: command, Line: line, Column: column, Title: textfmt.Clean(title), Message: message}
 	if f.IsPath {
-		a.File = textfmt.Clean(f.File)
+		a.File = textfmt.Clean(cmp.Or(file, f.File))
 	}
 	return a
 }

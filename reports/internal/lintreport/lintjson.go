@@ -29,6 +29,7 @@ type lintFileJSON struct {
 type findingJSON struct {
 	Rule     string  `json:"rule"`
 	Severity string  `json:"severity"`
+	File     string  `json:"file,omitempty"`
 	Line     int     `json:"line"`
 	Column   int     `json:"column"`
 	Text     string  `json:"text"`
@@ -54,6 +55,6 @@ func newLintFileJSON(f *Linted) lintFileJSON {
 
 func newFindingJSON(f *lint.Finding) findingJSON {
 	return findingJSON{
-		f.Rule.ID, f.Rule.Severity.String(), f.Line, f.Column, f.Text, f.Instead, jsonfmt.Given(f.Set), jsonfmt.Given(f.Ignored),
+		f.Rule.ID, f.Rule.Severity.String(), f.File, f.Line, f.Column, f.Text, f.Instead, jsonfmt.Given(f.Set), jsonfmt.Given(f.Ignored),
 	}
 }

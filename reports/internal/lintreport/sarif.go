@@ -1,6 +1,7 @@
 package lintreport
 
 import (
+	"cmp"
 	"io"
 	"net/url"
 	"path"
@@ -76,7 +77,7 @@ type (
 	}
 	sarifRegion struct {
 		Line   int `json:"startLine"`
-		Column int `json:"startColumn"`
+		Column int `json:"startColumn,omitempty"`
 	}
 	sarifSuppression struct {
 		Kind          string `json:"kind"`
@@ -100,11 +101,11 @@ func LintSARIF(w io.Writer, files []Linted) error {
 		for _, m := range f.mistakes() {
 			invocation.Successful = false
 			invocation.Notifications = append(invocation.Notifications,
-				sarifNotification{"error", sarifText{m.Text}, []sarifLocation{locationOf(f.File, m.Line, m.Column)}})
+				sarifNotification{"error", sarifText{m.Text}, []sarifLocation{locationOf(cmp.Or(m.File, f.File), m.Line, m.Column)}})
 		}
 		for _, found := range f.Findings {
 			at := slices.IndexFunc(rules, func(r lint.Rule) bool { return r.ID == found.Rule.ID })
-			run.Results = append(run.Results, newSarifResult(f.File, at, &found))
+			run.Results = append(run.Results, newSarifResult(cmp.Or(found.File, f.File), at, &found))
 		}
 	}
 	run.Invocations = []sarifInvocation{invocation}

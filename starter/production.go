@@ -1,0 +1,192 @@
+package starter
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"simulate/sim/scenario"
+)
+
+// ProductionShape combines load, deployments, crashes and pauses, so that tune sees both sides of each timeout.
+const ProductionShape = "production"
+
+// Production describes a fleet's load and faults. What is zero or nil is assumed.
+type Production struct {
+	Rate         string // of each topic, such as "200/s"
+	PerRecord    time.Duration
+	LongestPause *time.Duration
+
+	DeploysPerDay, CrashesPerDay *float64 // of the whole fleet
+}
+
+const (
+	assumedRate      = "1/s"
+	assumedPerRecord = 10 * time.Millisecond
+	assumedPause     = 10 * time.Second
+	assumedBatch     = 20 * time.Second
+	maxRepeats       = 6 // of deployments or crashes in one run
+)
+
+// assume records a guess, and returns its comment.
+func (d *draft) assume(flag, value string) string {
+	d.guesses = append(d.guesses, flag+" "+strings.Trim(value, `"`))
+	return "assumed; see " + flag
+}
+
+func (d *draft) loaded() bool {
+	return !d.worker() && (d.shape.name == ProductionShape || d.Rate != "" || d.PerRecord > 0)
+}
+
+// worker reports whether the members are Connect workers, which share tasks and read no records.
+func (d *draft) worker() bool { return d.profile.Name == "connect" }
+
+// loadRows returns the rate and the time per record. A guess keeps the fleet at no more than 30% of its capacity.
+func (d *draft) loadRows() (rate, perRecord row) {
+	rate, perRecord = row{"rate", scenario.Literal(d.Rate), "--rate"}, row{"per-record", scenario.Span(d.PerRecord), "--per-record"}
+	capacity := 0.3 * float64(min(d.Members, d.Partitions)) / float64(len(d.Topics))
+	text := cmp.Or(d.Rate, assumedRate)
+	if d.Rate == "" {
+		if d.PerRecord.Seconds() > capacity {
+			text = fmt.Sprintf("%.0f/h", max(1, capacity/d.PerRecord.Hours()))
+		}
+		rate.value, rate.comment = scenario.Literal(text), d.assume("--rate", text)
+	}
+	if d.PerRecord == 0 {
+		count, unit, _ := strings.Cut(text, "/")
+		n, _ := strconv.ParseFloat(count, 64)
+		per, _ := scenario.ParseDuration("1" + unit)
+		each := assumedPerRecord
+		for each > time.Microsecond && n*float64(each) > capacity*float64(per) {
+			each /= 10
+		}
+		perRecord.value = scenario.Span(each)
+		perRecord.comment = d.assume("--per-record", perRecord.value)
+	}
+	return rate, perRecord
+}
+
+// repeats turns daily frequencies into the smallest counts with about the same ratio. Each kind that occurs at all
+// occurs at least once.
+func repeats(deploys, crashes float64) (int, int) {
+	unit := cmp.Or(min(deploys, crashes), deploys, crashes, 1)
+	count := func(perDay float64) int { return int(min(math.Round(perDay/unit), maxRepeats)) }
+	return count(deploys), count(crashes)
+}
+
+func (d *draft) perDay(flag string, given *float64) (float64, string) {
+	if given == nil {
+		return 1, "1 a day, " + d.assume(flag, "1")
+	}
+	return *given, fmt.Sprintf("%s %g", flag, *given)
+}
+
+// planned is an event of the production shape.
+type planned struct {
+	about string
+	rows  []row
+}
+
+// planProduction schedules the faults one after another, and sets the duration.
+func (d *draft) planProduction() {
+	session := d.time("session.timeout.ms", d.profile.Config.SessionTimeout)
+	poll := d.time(d.profile.RebalanceTimeoutKey(), cmp.Or(d.profile.Config.MaxPollInterval, d.profile.Config.RebalanceTimeout))
+	recovery := min(max(session, 45*time.Second), 30*time.Minute) + 45*time.Second
+	d.firstEvent = time.Minute
+	at, one := d.firstEvent, scenario.Literal("any("+d.fleet+")")
+	add := func(about, verb, who string, times int, length time.Duration, more ...row) {
+		if times == 0 {
+			return
+		}
+		length = (length + 29*time.Second).Truncate(30 * time.Second)
+		rows := append([]row{{"at", scenario.Span(at), ""}, {"do", scenario.Literal(verb), ""}, {"who", who, ""}}, more...)
+		if times > 1 {
+			rows = append(rows, row{"every", scenario.Span(length), ""}, row{"times", strconv.Itoa(times), ""})
+		}
+		d.events, at = append(d.events, planned{about, rows}), at+time.Duration(times)*length
+	}
+
+	pause, why := assumedPause, "--longest-pause"
+	if d.LongestPause != nil {
+		pause = *d.LongestPause
+	} else {
+		why = d.assume(why, scenario.Span(pause))
+	}
+	add("The longest process pause, such as a full GC. The session timeout has to outlast it.",
+		"pause", one, int(min(pause, 1)), pause+45*time.Second, row{"for", scenario.Span(pause), why})
+
+	batch := min(assumedBatch, poll/2)
+	if d.profile.HandlerSilent {
+		batch = min(batch, session/2)
+	}
+	add("A slow batch, such as one that waits for a database.", "stall", one, 1, batch+40*time.Second,
+		row{"for", scenario.Span(batch), "assumed"})
+
+	deploysADay, deploysWhy := d.perDay("--deploys-per-day", d.DeploysPerDay)
+	crashesADay, crashesWhy := d.perDay("--crashes-per-day", d.CrashesPerDay)
+	deploys, crashes := repeats(deploysADay, crashesADay)
+	add("A crash ("+crashesWhy+"). The session timeout has to detect it.", "restart", one, crashes, recovery,
+		row{"graceful", "false", ""}, row{"down", `"10s"`, "assumed"})
+	rollout, length := d.rollout()
+	if d.worker() {
+		recovery += 5 * time.Minute // scheduled.rebalance.max.delay.ms
+	}
+	add("A deployment ("+deploysWhy+").", "rollout", scenario.Literal(d.fleet), deploys, length+recovery, rollout...)
+
+	// Without a measured processing time, a hang would make tune lower the timeout on a guess.
+	if hang := max(poll, 4*time.Minute) + 30*time.Second; d.PerRecord > 0 && hang < time.Hour {
+		add("A hung consumer. "+d.profile.RebalanceTimeoutKey()+" has to detect it. Remove this event to keep that timeout.",
+			"stall", one, 1, hang+time.Minute, row{"for", scenario.Span(hang), "assumed"})
+	}
+	d.duration = at
+}
+
+// rollout returns the keys of a rollout event, and a generous estimate of its length.
+func (d *draft) rollout() ([]row, time.Duration) {
+	rows, kind := d.givenRows("rollout."), d.values["rollout.kind"].Value
+	if kind == nil {
+		if kind = "deployment"; d.static() {
+			kind = "statefulset"
+		}
+		rows = append(rows, row{"kind", literal(kind), "assumed"})
+	}
+	portion := func(key string, up bool) int {
+		text, percent := strings.CutSuffix(fmt.Sprint(cmp.Or(d.values[key].Value, any("25%"))), "%")
+		n, _ := strconv.Atoi(text)
+		return scenario.Portion{N: n, Percent: percent}.Of(d.processes, up)
+	}
+	atOnce := max(1, portion("rollout.max-surge", true)+portion("rollout.max-unavailable", false))
+	if kind == "statefulset" {
+		atOnce = 1
+	}
+	step := 15*time.Second + d.span("pod.readiness", 10*time.Second) + d.span("rollout.min-ready", 0)
+	return rows, min(24*time.Hour, step*time.Duration((d.processes+atOnce-1)/atOnce))
+}
+
+func (d *draft) span(key string, absent time.Duration) time.Duration {
+	if text, ok := d.values[key].Value.(string); ok {
+		absent, _ = scenario.ParseDuration(text)
+	}
+	return absent
+}
+
+// pods writes the pod and the autoscaler.
+func (d *draft) pods() {
+	if !d.has("pod") && d.shape.name != ProductionShape {
+		return
+	}
+	d.rows("[fleet.pod]", append(d.givenRows("pod."), row{"scheduling", `"pod"`, "assumed: the image is on the node"})...)
+	if d.has("pod.liveness") && d.Link == nil {
+		d.rows("[fleet.pod.liveness]", d.givenRows("pod.liveness.")...)
+	}
+	if d.has("autoscaler.max") && d.Link == nil {
+		rows := d.givenRows("autoscaler.")
+		if !d.has("autoscaler.lag") {
+			rows = append(rows, row{"demand", fmt.Sprintf(`[{ at = "0s", members = %d }]`, d.processes), "assumed: steady load"})
+		}
+		d.rows("[fleet.autoscaler]", rows...)
+	}
+}
