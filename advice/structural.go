@@ -23,6 +23,7 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 	fleets := remedy.Fleets(s, g.Name)
 	p.cooperative(fleets)
 	for _, f := range fleets {
+		p.framework(f)
 		p.restarts(f)
 		p.fewerRecords(f)
 		x := remedy.Expose(s, f, remedy.Usual)

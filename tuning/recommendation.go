@@ -55,7 +55,11 @@ func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
 	for _, f := range remedy.Fleets(then, s.group()) {
 		r.Load = max(r.Load, remedy.Load(then, f))
+		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic {
+			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
+		}
 	}
+	r.ClientModel = then.ClientEvidence()
 	s.describeUndecided(best)
 	if others := slices.DeleteFunc(now.Groups(), func(g string) bool { return g == s.group() }); s.automatic && len(others) > 0 {
 		r.Untested = append(r.Untested, fmt.Sprintf("only group %s was tuned; for another, add --minimise 'downtime(%s)'", s.group(), others[0]))

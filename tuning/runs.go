@@ -24,6 +24,7 @@ type Head struct {
 	CellsDigest    string `json:"params_digest"`           // of the plan and of each cell's scenario
 	InputsDigest   string `json:"inputs_digest,omitempty"` // of what decides results; older files lack it
 	Model          int    `json:"model,omitempty"`         // version of the simulation model
+	ClientModel    string `json:"client_model,omitempty"`  // whether recordings verify the clients
 	Shard
 	Plan Plan `json:"plan"`
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"math"
 	"slices"
+
+	"simulate/sim/scenario"
 )
 
 // Sweep is a plan and the runs that there are of it.
@@ -28,6 +30,11 @@ func (s *Study) New(o Options) (*Sweep, error) {
 		return nil, err
 	}
 	sweep := &Sweep{Head: Head{Schema: RunsSchema, Program: o.Program, Shard: o.Shard, Plan: plan}, study: s, cells: cells}
+	var all scenario.Scenario // a parameter can change the client
+	for _, c := range cells {
+		all.Fleets, all.Events = append(all.Fleets, c.Loaded.Scenario.Fleets...), append(all.Events, c.Loaded.Scenario.Events...)
+	}
+	sweep.ClientModel = all.ClientEvidence()
 	sweep.ScenarioDigest, sweep.CellsDigest = s.digests(&plan, cells)
 	sweep.InputsDigest, sweep.Model = inputsDigest(cells), modelVersion
 	sweep.noRuns()
@@ -172,7 +179,7 @@ func (s *Sweep) Report() SweepResult {
 	p := &s.Plan
 	r := SweepResult{
 		Scenario: p.Scenario, Question: p.Question, Seed: p.Seed, Kafka: p.Kafka, Duration: p.Duration, Design: p.Design,
-		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base, Jitter: p.Jitter,
+		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base, Jitter: p.Jitter, ClientModel: s.ClientModel,
 	}
 	for _, m := range p.Metrics {
 		r.Metrics = append(r.Metrics, SweepMetric{Text: m.Text, Type: m.Type})

@@ -27,6 +27,8 @@ type SweepResult struct {
 	Cells        []SweepCell
 
 	Planned, Done int // runs that were to be, and that were; fewer when the sweep was interrupted
+
+	ClientModel string // whether recordings verify the clients
 }
 
 // SweepMetric is what is measured.

@@ -58,6 +58,8 @@ type Tune struct {
 	Undecided []string // timeouts with only one side of their trade-off in the scenario
 	Untested  []string
 
+	ClientModel string // whether recordings verify the clients
+
 	Command []string // the shell words that apply the result; the caller sets them
 }
 

@@ -38,3 +38,17 @@ func frameworkLines(p *consumers.Profile, s *syntax, key, value string) []string
 	}
 	return nil
 }
+
+// FrameworkParam returns the framework setting that matters most for downtime, with values to compare. The key is ""
+// if there is none.
+func FrameworkParam(f *scenario.Fleet) (key, values string) {
+	switch c := &f.Plan.Config; {
+	case c.ScheduledRebalanceDelay > 0:
+		return "scheduled.rebalance.max.delay.ms", "0s,1m,5m"
+	case c.Streams.RestoreTime > 0:
+		return "num.standby.replicas", "0,1"
+	case f.Plan.Framework() == consumers.Streams:
+		return LeaveKey(f), "false,true"
+	}
+	return "", ""
+}

@@ -52,7 +52,8 @@ type Scenario struct {
 	Differences       []string      // in what the coordinator is not the recorded one, "VD-5 leave-one-by-one"; none for "4"
 	Duration          time.Duration // as planned
 	StuckAfter        time.Duration
-	OffsetsPartitions int // offsets.topic.num.partitions; 0 means 50
+	OffsetsPartitions int    // offsets.topic.num.partitions; 0 means 50
+	ClientModel       string // whether recordings verify the clients
 }
 
 // Outcome says how the run ended.

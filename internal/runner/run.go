@@ -98,6 +98,7 @@ func header(s *scenario.Scenario) Scenario {
 		Seed:              uint64(s.Seed),
 		Kafka:             s.Broker.Kafka,
 		Differences:       differences(s.Broker.Kafka),
+		ClientModel:       s.ClientEvidence(),
 		Duration:          s.Duration,
 		StuckAfter:        s.StuckAfter,
 		OffsetsPartitions: s.Broker.OffsetsPartitions,

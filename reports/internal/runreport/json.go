@@ -30,6 +30,7 @@ type runJSON struct {
 	Kafka             string                 `json:"kafka"`
 	Recorded          bool                   `json:"recorded"`
 	Differences       []string               `json:"differences"`
+	ClientModel       string                 `json:"client_model,omitempty"`
 	Outcome           string                 `json:"outcome"`
 	DurationMs        jsonfmt.Millis         `json:"duration_ms"`
 	PlannedDurationMs jsonfmt.Millis         `json:"planned_duration_ms"`
@@ -190,6 +191,7 @@ func newRunJSON(r *runner.Report) runJSON {
 		ShuffleTies: jsonfmt.Numbered(r.ShuffleTies), Replications: newReplicationsJSON(&r.Replicated),
 		Kafka: s.Kafka, Recorded: s.Kafka == "4",
 		Differences: jsonfmt.Each(s.Differences, jsonfmt.Itself),
+		ClientModel: s.ClientModel,
 		Outcome:     r.Outcome.String(), DurationMs: jsonfmt.At(r.Summary.To), PlannedDurationMs: jsonfmt.Millis(s.Duration),
 		StuckAfterMs: jsonfmt.Millis(s.StuckAfter), TraceDigest: r.Digest,
 		Thresholds:   jsonfmt.ThresholdsJSON(r.Thresholds),

@@ -24,6 +24,7 @@ type runsJSON struct {
 	Kafka             string                 `json:"kafka"`
 	Recorded          bool                   `json:"recorded"`
 	Differences       []string               `json:"differences"`
+	ClientModel       string                 `json:"client_model,omitempty"`
 	Planned           int                    `json:"planned"`
 	PlannedDurationMs jsonfmt.Millis         `json:"planned_duration_ms"`
 	StuckAfterMs      jsonfmt.Millis         `json:"stuck_after_ms"`
@@ -64,7 +65,8 @@ func newRunsJSON(r *runner.Runs) runsJSON {
 	return runsJSON{
 		Schema: RunsSchema, Scenario: s.Name, Description: s.Description, Seed: s.Seed, ShuffleTies: jsonfmt.Numbered(r.ShuffleTies),
 		Kafka: s.Kafka, Recorded: s.Kafka == "4", Differences: jsonfmt.Each(s.Differences, jsonfmt.Itself),
-		Planned: r.Planned, PlannedDurationMs: jsonfmt.Millis(s.Duration), StuckAfterMs: jsonfmt.Millis(s.StuckAfter),
+		ClientModel: s.ClientModel,
+		Planned:     r.Planned, PlannedDurationMs: jsonfmt.Millis(s.Duration), StuckAfterMs: jsonfmt.Millis(s.StuckAfter),
 		Thresholds: jsonfmt.ThresholdsJSON(r.Thresholds),
 		Runs: jsonfmt.Each(r.Runs, func(run *runner.Replication) endedRunJSON {
 			return endedRunJSON{run.Seed, run.Outcome.String(), jsonfmt.At(run.At), run.Digest}

@@ -194,6 +194,9 @@ func sweepNotes(s *tuning.SweepResult) []string {
 			}
 		}
 	}
+	if s.ClientModel != "" {
+		all = append(all, s.ClientModel)
+	}
 	return cleaned(all)
 }
 

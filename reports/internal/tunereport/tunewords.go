@@ -59,7 +59,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	for _, s := range t.Config {
 		v.Config = append(v.Config, tuning.Snippet{Where: textfmt.Clean(s.Where), Lines: cleaned(s.Lines)})
 	}
-	v.Method = labels(labelled{"Goal", []string{t.Question, goal(t)}}, labelled{"Method", method(t)})
+	v.Method = labels(labelled{"Goal", []string{t.Question, goal(t)}}, labelled{"Method", append(method(t), t.ClientModel)})
 	if t.Best == nil {
 		return v
 	}
