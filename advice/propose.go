@@ -187,6 +187,7 @@ func (p *proposer) death(l *trace.Link, f *scenario.Fleet) {
 		return
 	}
 	switch {
+	case e.Do == scenario.Kill && f.Pod != nil: // a stop would remove the pod, and a killed one restarts
 	case e.Do == scenario.Kill:
 		p.add(runner.EndsWait, eventKey(n, "do"), "graceful shutdown", []string{string(scenario.Stop)})
 	case e.Do == scenario.CrashLoop:

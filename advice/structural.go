@@ -66,6 +66,9 @@ func (p *proposer) cooperative(fleets []*scenario.Fleet) {
 
 // restarts proposes static membership and a graceful shutdown for a fleet whose members restart.
 func (p *proposer) restarts(f *scenario.Fleet) {
+	if f.Static && (p.scenario.IsDeployment(f) || f.Autoscaler != nil) { // deleted pods leave stale members
+		p.add(runner.EndsWait, "fleet."+f.Name+".static", "dynamic membership", []string{"false"})
+	}
 	for i := range p.scenario.Events {
 		e := &p.scenario.Events[i]
 		restart := e.Do == scenario.Restart || e.Do == scenario.RollingRestart

@@ -330,3 +330,11 @@ func TestActionCacheKey(t *testing.T) {
 		t.Errorf("only the first two keys should match:\n%s%s%s%s", first, same, edited, arm)
 	}
 }
+
+func TestActionExampleMayUploadSARIF(t *testing.T) {
+	var workflow struct{ Permissions map[string]string }
+	parse(t, blocks(t, "ci.md", "yaml")[0], &workflow)
+	if p := workflow.Permissions; p["actions"] != "read" || p["security-events"] != "write" {
+		t.Errorf("permissions: %v", p)
+	}
+}

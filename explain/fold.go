@@ -146,6 +146,9 @@ func (c *causes) consumer(e trace.Event, p *process) {
 	case trace.ProcessStarted:
 		s.Client, s.Text, s.For = e.Text, "", 0
 		s.Kind, s.because, s.instance, s.again = Started, c.event(e), e.Instance, p.ended != nil
+		if s.because == nil && s.again && p.ended.Reason == trace.Failed {
+			s.because = p.ended // the kubelet restarted it
+		}
 		p.begin(s)
 		p.group, p.timeout = e.Group, e.For
 	case trace.ProcessExited:

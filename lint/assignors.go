@@ -146,7 +146,7 @@ func oneStepAssignorChange(v *view) {
 			case scenario.Configure:
 				next[f.Name] = comes
 				continue
-			case scenario.Restart, scenario.RollingRestart, scenario.Start:
+			case scenario.Restart, scenario.RollingRestart, scenario.Start, scenario.Rollout:
 			default:
 				continue
 			}
@@ -180,7 +180,11 @@ func (v *view) stay(e *scenario.Event, f *scenario.Fleet, running map[string][]s
 			continue
 		}
 		atOnce := whole(e, f) && (e.Do != scenario.RollingRestart || e.Batch >= f.Count)
-		if other == f && (atOnce || f.Count == 1) {
+		alone := atOnce || f.Count == 1
+		if e.Do == scenario.Rollout {
+			alone = replacesAllAtOnce(e, f)
+		}
+		if other == f && alone {
 			continue
 		}
 		if all == nil {

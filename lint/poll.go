@@ -3,6 +3,7 @@ package lint
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"simulate/sim/assignors"
@@ -17,7 +18,8 @@ const joinGrace = 5 * time.Second
 
 func pollIntervalBelowProcessing(v *view) {
 	for _, s := range v.setups(maxPollInterval) {
-		v.tooSlow(s, s.at(maxPollInterval), "processing", s.plan.Processing)
+		what, d := v.oneRecord(s)
+		v.tooSlow(s, s.at(maxPollInterval), what, d)
 		v.backOffTooLong(s)
 	}
 	for i := range v.Events {
@@ -68,7 +70,11 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution) {
 		then = "The static member stops heartbeating and is evicted one session timeout later"
 	}
 	enough := seconds(need+s.plan.Config.HeartbeatInterval+rare(s.plan.OnRevoke)) + time.Second // to rejoin in time, too
-	v.report(path, cure{"lower max.poll.records, or raise " + maxPollInterval, s.set(maxPollInterval, enough)},
+	less := "lower max.poll.records"
+	if strings.HasSuffix(what, "per-record") {
+		less = "shorten the work per record"
+	}
+	v.report(path, cure{less + ", or raise " + maxPollInterval, s.set(maxPollInterval, enough)},
 		"%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
 }
 
@@ -78,22 +84,23 @@ func fullBatchAbovePollInterval(v *view) {
 		return
 	}
 	for _, s := range v.setups(maxPollRecords, maxPollInterval) {
-		c, each, batch := s.plan.Config, s.plan.PerRecord.A, rare(s.plan.Processing)
-		if !s.plan.PerRecord.IsConstant() || each == 0 || batch >= c.MaxPollInterval {
-			continue // what is drawn for each of many records evens out
-		}
-		if s.plan.Framework() == consumers.Streams {
-			continue // a stream thread polls again in the middle of a batch
+		c, each, batch := s.plan.Config, mean(s.plan.PerRecord), rare(s.plan.Processing)
+		if s.batchSize() == 1 || each == 0 || batch >= c.MaxPollInterval {
+			continue
 		}
 		fits := int64((c.MaxPollInterval - batch - 1) / each)
 		if int64(c.MaxPollRecords) <= fits {
 			continue
 		}
 		of := cure{instead: "make a full batch fit within max.poll.interval.ms"}
+		what := "per-record"
+		if !s.plan.PerRecord.IsConstant() {
+			what, fits = "the average record", fits/2 // leave room for slower batches
+		}
 		if fits > 0 {
 			of.set = s.to + maxPollRecords + "=" + strconv.FormatInt(fits, 10)
 		}
-		v.report(s.at(maxPollRecords), of, "%s, so a full batch (%s = %d) exceeds %s (%s). With a backlog, the consumer leaves the group mid-batch and the records are redelivered", lasts("per-record", s.plan.PerRecord), maxPollRecords, c.MaxPollRecords,
+		v.report(s.at(maxPollRecords), of, "%s, so a full batch (%s = %d) exceeds %s (%s). With a backlog, the consumer leaves the group mid-batch and the records are redelivered", lasts(what, random.Constant(each)), maxPollRecords, c.MaxPollRecords,
 			maxPollInterval, in(c.MaxPollInterval))
 	}
 }
@@ -105,7 +112,8 @@ func pollIntervalUnlimited(v *view) {
 		if interval < unlimited {
 			continue
 		}
-		finite := max(5*time.Minute, seconds(2*rare(s.plan.Processing)))
+		_, batch := v.fullBatch(s)
+		finite := max(5*time.Minute, seconds(2*rare(batch)))
 		v.report(s.at(maxPollInterval), cure{"set max.poll.interval.ms to twice the slowest batch", s.set(maxPollInterval, finite)},
 			"%s is %s, and it is also the rebalance timeout. One hung consumer that still heartbeats blocks a rebalance of group %s for that long", maxPollInterval, in(interval), s.plan.Group)
 	}
@@ -113,7 +121,8 @@ func pollIntervalUnlimited(v *view) {
 
 // slowest is the longest time for which an application may not poll: in a batch, a callback, or for an event.
 func (v *view) slowest(s setup) time.Duration {
-	most := max(rare(s.plan.Processing), rare(s.plan.OnRevoke), rare(s.plan.OnAssign))
+	_, batch := v.fullBatch(s)
+	most := max(rare(batch), rare(s.plan.OnRevoke), rare(s.plan.OnAssign))
 	for i := range v.Events {
 		e := &v.Events[i]
 		if (e.Do == scenario.Stall || e.Do == scenario.SlowRevoke) &&
@@ -146,11 +155,12 @@ func pollIntervalBelowRejoin(v *view) {
 	for _, s := range v.setups(maxPollInterval, heartbeat) {
 		p := s.plan
 		interval := p.Config.MaxPollInterval
-		need := p.Config.HeartbeatInterval + rare(p.Processing)
+		_, batch := v.oneRecord(s)
+		need := p.Config.HeartbeatInterval + rare(batch)
 		if !assignors.Cooperative(p.Config.Assignors) {
 			need += rare(p.OnRevoke)
 		}
-		if !s.watchesPolls() || rare(p.Processing) >= interval || rare(p.OnRevoke) >= interval || need < v.rebalanceTimeout(p.Group) {
+		if !s.watchesPolls() || rare(batch) >= interval || rare(p.OnRevoke) >= interval || need < v.rebalanceTimeout(p.Group) {
 			continue
 		}
 		v.report(s.at(maxPollInterval), cure{"raise max.poll.interval.ms above the sum of heartbeat interval, batch time and callback time", s.set(maxPollInterval, seconds(need)+time.Second)},
@@ -205,7 +215,11 @@ func processingLongerThanSession(v *view) {
 func handlerLongerThanSession(v *view) {
 	for _, s := range v.setups(sessionTimeout, handlerHeartbeat) {
 		if s.profile().HandlerSilent {
-			v.silentHandler(s, s.at(sessionTimeout), "processing", s.plan.Processing)
+			what, d := v.oneRecord(s)
+			if s.plan.Config.EachBatch {
+				what, d = v.fullBatch(s)
+			}
+			v.silentHandler(s, s.at(sessionTimeout), what, d)
 		}
 	}
 	for i := range v.Events {
@@ -224,7 +238,7 @@ func handlerLongerThanSession(v *view) {
 // silentHandler reports a handler that runs for a session or longer, and keeps its client from sending heartbeats.
 func (v *view) silentHandler(s setup, path, what string, d random.Distribution) {
 	c, need := s.plan.Config, rare(d)
-	beats := c.HandlerHeartbeat > 0 && what == "processing" // a stall does not call heartbeat()
+	beats := c.HandlerHeartbeat > 0 && what != "this stall" // a stall does not call heartbeat()
 	if need < c.SessionTimeout || beats {
 		return
 	}

@@ -20,6 +20,12 @@ func (v *view) eachRestart(rule func(i int, e *scenario.Event, f *scenario.Fleet
 			for _, at := range v.fleetsOf(e.Who) {
 				rule(i, e, &v.Fleets[at])
 			}
+		case scenario.Rollout:
+			for _, at := range v.fleetsOf(e.Who) {
+				f, restart := &v.Fleets[at], *e
+				restart.Graceful, restart.Down = true, f.Pod.Scheduling
+				rule(i, &restart, f)
+			}
 		}
 	}
 }
@@ -38,7 +44,7 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 
 func staticSessionBelowRestart(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
-		if f.Static && !leaves(e, f) {
+		if f.Static && !leaves(e, f) && !renamesPods(e) {
 			v.awayTooLong(eventKey(i, "down"), f, rare(e.Down)+rare(f.Plan.Boot))
 		}
 	})
@@ -74,7 +80,7 @@ func (v *view) awayTooLong(path string, f *scenario.Fleet, away time.Duration) {
 	}
 	need := seconds(away+c.HeartbeatInterval) + time.Second
 	v.report(path, v.longerSession(&f.Plan, "raise the session timeout above the restart time", "fleet."+f.Name+".config."+sessionTimeout, need),
-		"a static member of %s is down for %s (down plus boot, p99.9), and its last heartbeat can be %s older. Its "+
+		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
 		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
@@ -90,6 +96,7 @@ func staticMemberLeaves(v *view) {
 }
 
 func staticMemberGone(v *view) {
+	v.staticAutoscaled()
 	size := map[string]int{}
 	for i := range v.Fleets {
 		size[v.Fleets[i].Name] = v.Fleets[i].Count
@@ -132,6 +139,7 @@ func (v *view) removed(after time.Duration, group string) bool {
 }
 
 func staticIDChanges(v *view) {
+	v.staticDeployments()
 	for i := range v.Events {
 		e := &v.Events[i]
 		if e.Instance == nil || len(e.Who) != 1 || *e.Instance == e.Who[0].Name {
@@ -213,7 +221,7 @@ func alwaysDynamic(f *scenario.Fleet) bool {
 // staticSet is a --set of static ids; "" where they would not help: a member is away for longer than its session, or
 // the client has none.
 func (v *view) staticSet(f *scenario.Fleet) string {
-	helps := !alwaysDynamic(f)
+	helps := !alwaysDynamic(f) && !v.IsDeployment(f)
 	v.eachRestart(func(_ int, e *scenario.Event, restarted *scenario.Fleet) {
 		away := rare(e.Down) + rare(f.Plan.Boot) + f.Plan.Config.HeartbeatInterval
 		helps = helps && (restarted != f || away < f.Plan.Config.SessionTimeout)
@@ -227,7 +235,8 @@ func (v *view) staticSet(f *scenario.Fleet) string {
 func restartWithoutStaticIDs(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
 		batches := (f.Count + max(e.Batch, 1) - 1) / max(e.Batch, 1)
-		if e.Do != scenario.RollingRestart || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
+		rolling := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
+		if !rolling || v.IsDeployment(f) || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
 			return
 		}
 		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f)}
@@ -247,7 +256,11 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
-		v.report(eventKey(i, "do"), cure{"leave the group on shutdown, or use static membership", v.staticSet(f)},
+		fix := cure{"leave the group on shutdown, or use static membership", v.staticSet(f)}
+		if v.IsDeployment(f) {
+			fix.instead += " in a StatefulSet"
+		}
+		v.report(eventKey(i, "do"), fix,
 			"members of %s exit without LeaveGroup and return after about %s with new member IDs. With a %s session "+
 				"timeout, the stale members block the rebalance for up to %s", f.Name, in(back), in(c.SessionTimeout), in(wait))
 	})

@@ -22,6 +22,7 @@ var saysLibrary = []struct {
 	{"franz-go", ids("kgo"), "the client ID is franz-go's default"},
 	{"kafkajs", ids("kafkajs"), "the client ID is kafkajs's default"},
 	{"aiokafka", idPrefix("aiokafka-"), "the client ID is aiokafka's default"},
+	{"kafka-python-2.0", idPrefix("kafka-python-2.0."), "the client id is kafka-python 2.0's default"},
 	{"kafka-python", idPrefix("kafka-python-"), "the client ID is kafka-python's default"},
 	{"java", idPrefix("consumer-"), "the client ID has Java's default format"},
 }

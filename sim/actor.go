@@ -22,9 +22,11 @@ type fleet struct {
 	consumers  []*actor              // the members and their threads
 	changelogs *consumers.Changelogs // of its group, under Streams
 
-	rollingOut bool               // a rollout is replacing its pods
-	scaler     *kubernetes.Scaler // nil when the scenario has none
-	demand     signal             // what the scaler follows
+	rollingOut bool                   // a rollout is replacing its pods
+	scaler     *kubernetes.Scaler     // nil when the scenario has none
+	demand     signal                 // what the scaler follows
+	backlog    func() (backlog, bool) // nil unless the scaler follows the lag
+	deployment bool                   // new pods get new names
 }
 
 // actor is one member of a fleet over all the lives of its process.
@@ -74,7 +76,7 @@ type comeback struct {
 }
 
 func (w *world) addFleet(sf *scenario.Fleet) {
-	f := &fleet{Fleet: sf, plan: &sf.Plan, sources: w.sourcesOf(sf)}
+	f := &fleet{Fleet: sf, plan: &sf.Plan, sources: w.sourcesOf(sf), deployment: w.scenario.IsDeployment(sf)}
 	w.fleets = append(w.fleets, f)
 	if sf.TasksOf != "" {
 		return // the workers start its consumers
@@ -120,7 +122,7 @@ func (w *world) newActor(f *fleet, name string) *actor {
 func (a *actor) adopt(plan *consumers.Plan) {
 	a.plan, a.instance = plan, a.fleet.Instance
 	if a.fleet.Static {
-		a.instance = a.name
+		a.instance = a.container.PodName(a.name)
 	}
 }
 
@@ -285,6 +287,7 @@ func (w *world) ended(a *actor) {
 	a.done.Add(a.process.Routine())
 	a.process = nil
 	w.watchActor(a)
+	w.restartAfterExit(a)
 	if a.comeback != nil {
 		w.startAt(a, w.now().Add(a.comeback.down), a.comeback.cause)
 	}

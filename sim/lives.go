@@ -27,6 +27,7 @@ func (w *world) comeback(f *fault, step *fault) *comeback {
 
 // close lets the application of a process, if there is one, close its consumer and end.
 func (w *world) close(a *actor, how consumers.CloseOptions) {
+	a.container.Deleted = a.comeback == nil
 	if w.settle(a); a.process != nil {
 		w.stopConsumers(a, how)
 		w.limitClosing(a)
@@ -111,6 +112,10 @@ func (w *world) scale(f *fault) {
 		fl := w.fleetNamed(s.Name)
 		w.grow(fl, f.event.To)
 		w.Record(trace.Event{At: w.now(), Kind: trace.FaultBegan, Who: fl.Name, Group: fl.Plan.Group, Text: string(f.event.Do), Until: w.now()})
+		if fl.deployment {
+			w.scaleDeployment(fl, f.event.To, int32(f.number))
+			continue
+		}
 		started := 0
 		for n, a := range fl.members {
 			runs := a.process != nil || a.comeback != nil

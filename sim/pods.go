@@ -53,7 +53,7 @@ func (w *world) probeAt(a *actor, at clock.Time, failures int) {
 
 // probe runs the liveness probe of a process that has failed it so many times in a row.
 func (w *world) probe(a *actor, failed int) {
-	if a.comeback != nil {
+	if a.comeback != nil || a.container.Deleted {
 		return // it is on its way out
 	}
 	next, failures, restart := kubernetes.Probe(a, w.now(), failed)
@@ -75,6 +75,17 @@ func (w *world) restartContainer(a *actor) {
 	w.close(a, consumers.CloseOptions{})
 }
 
+// restartAfterExit plans the restart of a container whose process has ended, unless one is planned already.
+func (w *world) restartAfterExit(a *actor) {
+	if a.comeback != nil || !a.container.Restarts() {
+		return
+	}
+	a.comeback = &comeback{down: a.container.CrashBackoff(w.now()), cause: w.cause}
+	if a.container.EnteredCrashLoop() {
+		w.warn("%s is in CrashLoopBackOff: its process exited again within 10m", a.name)
+	}
+}
+
 // source returns what acts on the members of a fleet by itself.
 func (f *fleet) source(kind scenario.SourceKind) source {
 	for _, s := range f.sources {
@@ -89,7 +100,7 @@ func (f *fleet) source(kind scenario.SourceKind) source {
 func (f *fleet) living() []*actor {
 	var all []*actor
 	for _, a := range f.members {
-		if a.Alive() {
+		if a.comeback != nil || a.Running() && !a.container.Deleted {
 			all = append(all, a)
 		}
 	}
@@ -105,9 +116,32 @@ func (w *world) createPod(f *fleet, back comeback) *actor {
 	w.grow(f, n+1)
 	a := f.members[n]
 	w.order(a)
+	a.newPod()
 	a.comeback, a.stateDir = &back, nil
-	w.startAt(a, w.now().Add(a.container.Scheduling()), back.cause)
+	w.startAt(a, w.now().Add(back.down+a.container.Scheduling()), back.cause)
 	return a
+}
+
+// newPod prepares a member for a pod that is created from the fleet's current template.
+func (a *actor) newPod() {
+	a.container.NewPod(a.fleet.deployment && a.life > 0)
+	a.adopt(a.fleet.plan)
+}
+
+// scaleDeployment changes the number of pods. After a rollout their member numbers are not consecutive.
+func (w *world) scaleDeployment(f *fleet, to int, cause int32) {
+	living := f.living()
+	for n := range to - len(living) {
+		w.createPod(f, comeback{down: time.Duration(n) * f.StartEvery, cause: cause})
+	}
+	for _, a := range living[min(to, len(living)):] {
+		w.deletePod(a)
+	}
+	for _, a := range f.members {
+		if !a.Alive() {
+			w.order(a) // cancels an initial start that is still to come
+		}
+	}
 }
 
 // deletePod lets a process close within its grace period; one that is about to start does not.

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
@@ -13,6 +14,9 @@ import (
 
 // asksForID is the version of JoinGroup from which on a client without a member id only gets one (KIP-394).
 const asksForID = 4
+
+// vanishDelay is how long a vanish-after-join client keeps its socket open after the JoinGroup.
+const vanishDelay = 200 * time.Millisecond
 
 // rawClient is a client that is no consumer: it sends JoinGroups by hand, and nothing else.
 type rawClient struct {
@@ -62,6 +66,9 @@ func (w *world) sendRaw(c *connection) {
 	r, mode := c.raw.next, c.raw.fault.event.Mode
 	w.sendRequest(c, &r)
 	joins := r.Member != "" || r.Version < asksForID
+	if mode == scenario.VanishAfterJoin && joins {
+		w.queue.Schedule(w.now().Add(vanishDelay), event{kind: faulted, to: c.raw.fault})
+	}
 	if mode == scenario.VanishAfterID || mode == scenario.SendAndVanish && joins {
 		w.rawLeaves(c, wire.None)
 	}
@@ -77,6 +84,9 @@ func (w *world) rawAnswered(c *connection, r wire.Response) {
 		raw.next.Member = r.Member
 		w.sendRaw(c)
 	case wire.None:
+		if raw.fault.event.Mode == scenario.VanishAfterJoin {
+			return
+		}
 		hold := w.eventStream(raw.fault.number, "hold").Draw(raw.fault.event.Hold)
 		a.frozenAt, a.frozen = w.now(), w.now().Add(hold)
 		w.queue.Schedule(a.frozen, event{kind: faulted, to: raw.fault})
@@ -88,6 +98,9 @@ func (w *world) rawAnswered(c *connection, r wire.Response) {
 
 // rawLeaves closes the client's connection, without a LeaveGroup.
 func (w *world) rawLeaves(c *connection, err wire.Err) {
+	if c.clientGone {
+		return // it was refused before its time to vanish
+	}
 	a := c.actor
 	c.clientGone, c.up = true, false
 	a.frozen, a.exited = 0, w.now()

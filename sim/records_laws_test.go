@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"maps"
 
 	"pgregory.net/rapid"
@@ -18,6 +19,12 @@ type reckoned struct {
 	logs *records.Logs
 	from map[string]map[wire.TopicPartition]int64 // from where the lag counts, by group
 	gone map[string]bool                          // topics that were deleted: commits may have been on their way
+	held map[groupPartition]clock.Time            // since when coalesced commits keep the lag constant
+}
+
+type groupPartition struct {
+	group string
+	tp    wire.TopicPartition
 }
 
 // recordsAddUp: the lag of a group at the end is what has arrived less what is committed; nothing is committed that has not
@@ -27,7 +34,7 @@ func recordsAddUp(t *rapid.T, s *scenario.Scenario, events []trace.Event, summar
 	if !s.HasRecords() {
 		return
 	}
-	r := reckoned{newRecordLogs(s).logs, map[string]map[wire.TopicPartition]int64{}, map[string]bool{}}
+	r := reckoned{newRecordLogs(s).logs, map[string]map[wire.TopicPartition]int64{}, map[string]bool{}, map[groupPartition]clock.Time{}}
 	for _, e := range events {
 		r.record(t, e)
 	}
@@ -37,7 +44,7 @@ func recordsAddUp(t *rapid.T, s *scenario.Scenario, events []trace.Event, summar
 		}
 		lag := int64(0)
 		for tp, from := range r.from[g.Name] {
-			lag += r.logs.End(tp, clock.At(s.Duration)) - from
+			lag += r.logs.End(tp, cmp.Or(r.held[groupPartition{g.Name, tp}], clock.At(s.Duration))) - from
 		}
 		if g.Records.Lag != lag || g.Records.MaxLag < lag {
 			t.Fatalf("the lag of %s is %d, at most %d; added up %d", g.Name, g.Records.Lag, g.Records.MaxLag, lag)
@@ -61,6 +68,11 @@ func (r *reckoned) record(t *rapid.T, e trace.Event) {
 				t.Fatalf("%v of %v at %v is %d, behind the end %d", e.Kind, tp, e.At, e.Offsets[i], end)
 			}
 			_, known := from[tp]
+			key := groupPartition{e.Group, tp}
+			known = known && r.held[key] == 0
+			if delete(r.held, key); e.Text == trace.Coalesced {
+				r.held[key] = e.At
+			}
 			switch {
 			case e.Offsets[i] < 0:
 				delete(from, tp)

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"simulate/sim/clock"
 	"simulate/sim/internal/kubernetes"
 	"simulate/sim/scenario"
@@ -48,11 +50,16 @@ func (l workload) Replace(p kubernetes.Pod, r *kubernetes.Replacement) {
 	a, back := p.(*actor), l.comeback(r)
 	back.down = a.container.Scheduling()
 	l.world.order(a)
+	a.container.NewPod(false)
 	a.comeback = &back
 	l.world.close(a, l.fault.event.Close)
 }
 
 func (l workload) Delete(p kubernetes.Pod) { l.world.deletePod(p.(*actor)) }
+
+func (l workload) StepAfter(d time.Duration, r *kubernetes.Replacement) {
+	l.world.queue.Schedule(l.world.now().Add(d), event{kind: faulted, to: l.comeback(r).step})
+}
 
 func (l workload) Warn(format string, args ...any) { l.world.warn(format, args...) }
 
@@ -84,38 +91,59 @@ func (w *world) startScaler(f *fleet) {
 	f.scaler = &kubernetes.Scaler{Autoscaler: f.Autoscaler}
 	f.demand = func() (int, bool) { return f.scaler.Scripted(w.now(), f.Count), true }
 	if f.Autoscaler.Lag > 0 {
-		f.demand = w.lagOf(f, w.scenario.MetricsOptions().Fleets[len(w.fleets)-1].Topics)
+		f.backlog = w.lagOf(f, w.scenario.MetricsOptions().Fleets[len(w.fleets)-1].Topics)
+		f.demand = func() (int, bool) {
+			b, known := f.backlog()
+			return f.scaler.ByLag(b.lag, b.partitions), known && w.scenario.HasRecords()
+		}
+	}
+	if f.Autoscaler.Min == 0 {
+		first := w.stream("autoscaler/"+f.Name, "polling").Between(0, f.Autoscaler.Polling)
+		w.queue.Schedule(f.started().Add(first), event{kind: kedaDue, to: f})
 	}
 	first := w.stream("autoscaler/"+f.Name, "sync").Between(0, f.Autoscaler.Sync)
 	w.queue.Schedule(w.now().Add(first), event{kind: scalerDue, to: f})
 }
 
-// lagOf is the demand by how far a fleet's group is behind: what was committed against what the topics hold.
+// started returns when the last of a fleet's initial members starts.
+func (f *fleet) started() clock.Time {
+	return clock.At(f.StartAt + time.Duration(f.Count-1)*f.StartEvery)
+}
+
+// backlog is what KEDA's Kafka scaler measures.
+type backlog struct {
+	lag        int64
+	partitions int
+	noOffset   bool // a partition has no committed offset under "latest", which keeps one pod running
+}
+
+// lagOf measures how far a fleet's group is behind: what was committed against what the topics hold.
 // It is unknown while the group has no coordinator.
 // KEDA: the Apache Kafka scaler, with an offsetResetPolicy like auto.offset.reset.
-func (w *world) lagOf(f *fleet, topics []string) signal {
+func (w *world) lagOf(f *fleet, topics []string) func() (backlog, bool) {
 	read := w.records.of(f.plan.Group)
-	return func() (int, bool) {
+	return func() (b backlog, known bool) {
 		if read == nil || w.shardOf(f.plan.Group) == nil {
-			return 0, false
+			return b, read == nil
 		}
 		w.flushCommits()
-		lag, partitions := int64(0), 0
 		for _, name := range topics {
-			partitions += w.topics[name].Partitions
+			b.partitions += w.topics[name].Partitions
 			for p := range w.topics[name].Partitions {
 				tp := wire.TopicPartition{Topic: name, Partition: int32(p)}
 				end := read.End(tp, w.now())
 				committed, ok := read.Committed(tp)
 				switch {
 				case ok:
-					lag += max(0, end-committed)
+					b.lag += max(0, end-committed)
 				case f.plan.Config.AutoOffsetReset == "earliest":
-					lag += end
+					b.lag += end
+				default:
+					b.noOffset = true
 				}
 			}
 		}
-		return f.scaler.ByLag(lag, partitions), true
+		return b, true
 	}
 }
 
@@ -123,7 +151,7 @@ func (w *world) lagOf(f *fleet, topics []string) signal {
 func (w *world) autoscale(f *fleet) {
 	w.queue.Schedule(w.now().Add(f.scaler.Sync), event{kind: scalerDue, to: f})
 	current := len(f.living())
-	if current == 0 || f.rollingOut {
+	if current == 0 || f.rollingOut || w.now() < f.started() {
 		return // Kubernetes leaves a workload of size 0 alone
 	}
 	demand, known := f.demand()
@@ -131,6 +159,19 @@ func (w *world) autoscale(f *fleet) {
 		return
 	}
 	if to := f.scaler.Size(w.now(), demand, current); to != current {
+		w.resize(f, current, to)
+	}
+}
+
+// activate scales a fleet to zero or from zero.
+func (w *world) activate(f *fleet) {
+	w.queue.Schedule(w.now().Add(f.scaler.Polling), event{kind: kedaDue, to: f})
+	b, known := f.backlog()
+	if !known {
+		return
+	}
+	current := len(f.living())
+	if to := f.scaler.Activate(w.now(), b.lag > 0 || b.noOffset, current); to != current && !f.rollingOut {
 		w.resize(f, current, to)
 	}
 }

@@ -91,6 +91,7 @@ const (
 	handedOver  // a step of a handover
 	stuckCheck  // a stay that a groupWatch looks at has lasted stuck-after
 	scalerDue   // the autoscaler of a fleet looks at the demand
+	kedaDue     // KEDA's operator polls the lag of a fleet
 )
 
 func newWorld(s *scenario.Scenario, sink trace.Sink) *world { return newWorldWith(s, sink, Options{}) }
@@ -175,7 +176,11 @@ func (w *world) dispatch(e event) {
 	case *groupWatch:
 		w.checkStuck(to)
 	case *fleet:
-		w.autoscale(to)
+		if e.kind == kedaDue {
+			w.activate(to)
+		} else {
+			w.autoscale(to)
+		}
 	}
 }
 

@@ -10,11 +10,20 @@ import (
 	"slices"
 
 	"simulate/sim/offsetslog"
+	"simulate/sim/scenario"
 )
 
-// modelVersion keeps runs of builds that simulate differently apart. Increase it
-// whenever an existing scenario and seed give another value for any metric.
-const modelVersion = 0
+// modelVersion keeps runs of builds that simulate differently apart. When a correction changes the results of existing
+// scenarios, return a higher number for those. Stored runs of all other scenarios stay valid.
+func modelVersion(cells []*Cell) int {
+	for _, c := range cells {
+		s := c.Loaded.Scenario
+		if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Pod != nil || f.Plan.Framework() != "" }) {
+			return 1
+		}
+	}
+	return 0
+}
 
 // inputsDigest hashes the parts of each cell's scenario that decide its results.
 func inputsDigest(cells []*Cell) string {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"simulate/sim/scenario"
 )
 
 // releasedSweep plans the sweep that wrote testdata/released, with pairs of
@@ -95,6 +97,10 @@ func TestModelVersion(t *testing.T) {
 	}
 	if !s.repeats() {
 		t.Error("results differ from the release: undo the change, or increase modelVersion and record testdata/released again")
+	}
+	s.cells[0].Loaded.Scenario.Fleets[0].Pod = &scenario.Pod{}
+	if modelVersion(s.cells) == s.Model {
+		t.Error("released runs with pods must not be reused")
 	}
 }
 

@@ -36,7 +36,7 @@ func (s *Study) New(o Options) (*Sweep, error) {
 	}
 	sweep.ClientModel = all.ClientEvidence()
 	sweep.ScenarioDigest, sweep.CellsDigest = s.digests(&plan, cells)
-	sweep.InputsDigest, sweep.Model = inputsDigest(cells), modelVersion
+	sweep.InputsDigest, sweep.Model = inputsDigest(cells), modelVersion(cells)
 	sweep.noRuns()
 	return sweep, nil
 }

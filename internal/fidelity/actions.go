@@ -150,6 +150,7 @@ func (b *builder) freezeInAssign(a Action) error {
 // joinModes are the modes of hand-written JoinGroups that a scenario can repeat.
 var joinModes = map[string]scenario.JoinMode{
 	"vanish_after_id": scenario.VanishAfterID, "send_and_vanish": scenario.SendAndVanish, "hold_after_join": scenario.HoldAfterJoin,
+	"vanish_after_join": scenario.VanishAfterJoin,
 }
 
 func (b *builder) rawJoin(a Action) error {

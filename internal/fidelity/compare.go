@@ -66,7 +66,7 @@ func Compare(o *Observed, repetitions []*Observed, simulated Timeline) Compariso
 	c := Comparison{Wrong: wrongCounts(o, repetitions, simulated.Counts)}
 	c.Redelivered.Observed, c.Redelivered.Simulated = o.Redelivered, simulated.Redelivered
 	c.Lines = compareEvents(o.Events, events, o.Allowed.Time, rangesOf(repetitions))
-	c.Callbacks = compareCallbacks(o.Callbacks, o.heard(simulated.Callbacks))
+	c.Callbacks = compareCallbacks(o.counted(o.Callbacks), o.counted(o.heard(simulated.Callbacks)))
 	if o.Consumer != nil && simulated.Consumer != nil {
 		c.compareConsumer(o, simulated)
 	}

@@ -17,6 +17,8 @@ type Observed struct {
 	Kinds   map[string]bool // the kinds of events that were recorded
 	Silent  map[string]bool // the callbacks that were not recorded, as "B assigned": of libraries that have none
 	Allowed Allowance
+
+	RandomPartitions bool // the real assignor chooses partitions at random
 }
 
 // recordedRun is the part of a case.json that tells what happened.
@@ -29,7 +31,8 @@ type recordedRun struct {
 		P95 float64 `json:"p95"` // of how long the broker took to answer heartbeats, in milliseconds
 	} `json:"noise_ms"`
 	Members map[string]struct {
-		Client string `json:"client"`
+		Client string         `json:"client"`
+		Config map[string]any `json:"config"`
 	} `json:"members"`
 	Actions []struct {
 		Topic string `json:"topic"` // of create-topic
@@ -92,6 +95,9 @@ func ReadObserved(text []byte) (*Observed, error) {
 	}
 	if o.lacksUnloading() {
 		delete(o.Kinds, unloading)
+	}
+	if o.RandomPartitions = run.cooperativeSarama(); o.RandomPartitions {
+		seen.ClientEvents = withClaims(seen.ClientEvents)
 	}
 	for _, e := range seen.ClientEvents {
 		if isCallback[e.Kind] && len(e.Partitions) > 0 {

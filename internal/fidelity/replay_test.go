@@ -116,7 +116,7 @@ func recorded(t *testing.T, recordings []Recording) Run {
 				sink.Record(traced(e, ids))
 			}
 		}
-		for _, e := range run.Observed.ClientEvents {
+		for _, e := range withClaims(run.Observed.ClientEvents) {
 			if kind := callbackKind[e.Kind]; kind != trace.NoKind {
 				sink.Record(trace.Event{At: clock.At(millis(e.AtMs)), Kind: kind, Who: process(e.Who), Partitions: partitions(run.given(e.Partitions))})
 			}

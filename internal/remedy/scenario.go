@@ -87,13 +87,10 @@ func CanCooperate(f *scenario.Fleet) bool {
 
 // StaticObstacle explains why a fleet cannot use static membership. It returns "" if the fleet can.
 func StaticObstacle(s *scenario.Scenario, f *scenario.Fleet) string {
-	deployment := slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return e.Do == scenario.Rollout && e.Kind != scenario.StatefulSet && Affects(&e, f)
-	})
 	switch profile := Profile(f); {
 	case profile.AlwaysDynamic:
 		return profile.Name + " does not support static membership"
-	case deployment:
+	case s.IsDeployment(f):
 		return "static membership needs stable pod names, and a Deployment has none"
 	}
 	return ""

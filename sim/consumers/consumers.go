@@ -141,3 +141,6 @@ func CompilePattern(pattern string) (*regexp.Regexp, error) { return core.Compil
 
 // IsLegalTopic reports whether brokers accept the topic name.
 func IsLegalTopic(name string) bool { return core.IsLegalTopic(name) }
+
+// Limit is what a client requires of a duration setting before it starts.
+type Limit = core.Limit

@@ -20,7 +20,7 @@ func init() {
 	core.Register(franz.Profile)
 	core.Register(sarama.Profile)
 	core.Register(kafkajs.Profile)
-	core.Register(kafkapython.Profile)
+	core.Register(kafkapython.Profile, java.KafkaPython2(kafkapython.Profile.Options))
 	core.Register(kafkago.Profile)
 	core.Register(aiokafka.Profile)
 }

@@ -122,8 +122,10 @@ func (l *loader) config(t *table, client string, c consumers.Config) consumers.C
 	}
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
 	l.protocol(t, client, &c)
+	library, _ := consumers.FindProfile(client)
+	l.checkAssignorNames(t, &library)
 	// Kafka: CommonClientConfigs.postProcessReconnectBackoffConfigs. A back-off without a maximum does not grow.
-	if t.has("reconnect.backoff.ms") && !t.has("reconnect.backoff.max.ms") && c.ReconnectMax == consumers.Defaults().ReconnectMax {
+	if library.OnJava() && t.has("reconnect.backoff.ms") && !t.has("reconnect.backoff.max.ms") && c.ReconnectMax == consumers.Defaults().ReconnectMax {
 		c.ReconnectMax = c.ReconnectBackoff
 	}
 	return c

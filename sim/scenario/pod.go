@@ -3,6 +3,7 @@ package scenario
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,6 +17,14 @@ type Pod struct {
 	Grace      time.Duration       // from SIGTERM to SIGKILL
 	Readiness  time.Duration       // the period of the readiness probe
 	Liveness   *Liveness           // nil: there is none
+	Kind       RolloutKind         // "": that of the fleet's rollouts
+}
+
+// IsDeployment reports whether a fleet is a Deployment, whose pods never reuse a name.
+func (s *Scenario) IsDeployment(f *Fleet) bool {
+	return f.Pod != nil && (f.Pod.Kind == Deployment || slices.ContainsFunc(s.Events, func(e Event) bool {
+		return e.Do == Rollout && e.Kind != StatefulSet && slices.Contains(e.Who, Selector{ByFleet, f.Name})
+	}))
 }
 
 // Liveness is a probe that restarts a process which does not answer.
@@ -35,7 +44,13 @@ type Autoscaler struct {
 	Sync          time.Duration // how often it looks
 	Tolerance     int           // percent that demand may differ from what there is
 	Stabilization time.Duration // there was no more demand for so long before it takes members away
+	Polling       time.Duration // KEDA's pollingInterval; only with Min 0
+	Cooldown      time.Duration // KEDA's cooldownPeriod; only with Min 0
 }
+
+// HasBehavior reports whether the HorizontalPodAutoscaler has a behavior section. It needs one to change the
+// stabilization window.
+func (a *Autoscaler) HasBehavior() bool { return a.Stabilization != defaultStable }
 
 // Demand is how many members the load is work for, from an instant on.
 type Demand struct {
@@ -52,6 +67,8 @@ const (
 	defaultSync      = 15 * time.Second
 	defaultTolerance = 10
 	defaultStable    = 5 * time.Minute
+	defaultPolling   = 30 * time.Second
+	defaultCooldown  = 5 * time.Minute
 	mostProbes       = 1000
 )
 
@@ -66,6 +83,9 @@ func (l *loader) pod(fleet *table) *Pod {
 		Scheduling: t.distribution("scheduling", standard.Time),
 		Grace:      t.duration("grace", defaultGrace),
 		Readiness:  t.period("readiness", defaultPeriod),
+	}
+	if t.has("kind") {
+		p.Kind = l.rolloutKind(t)
 	}
 	if t.has("liveness") {
 		p.Liveness = liveness(t.sub("liveness", "liveness", livenessKeys))
@@ -109,13 +129,20 @@ func (l *loader) autoscaler(fleet *table) *Autoscaler {
 		l.wrongKey(t.path, "[fleet.autoscaler] needs demand or lag")
 	}
 	a := &Autoscaler{
-		Min:           int(t.number("min", 1, 1, mostMembers)),
+		Min:           int(t.number("min", 1, 0, mostMembers)),
 		Max:           int(t.number("max", 1, 1, mostMembers)),
 		Demand:        l.demand(t),
 		Lag:           int(t.number("lag", 0, 1, math.MaxInt32)),
 		Sync:          t.period("sync", defaultSync),
 		Tolerance:     t.percent("tolerance", defaultTolerance),
 		Stabilization: t.duration("stabilization", defaultStable),
+	}
+	polling, cooldown := t.period("polling", defaultPolling), t.duration("cooldown", defaultCooldown)
+	if a.Min == 0 {
+		a.Polling, a.Cooldown = polling, cooldown
+	}
+	if a.Min == 0 && t.has("demand") {
+		l.wrong(t.at("min"), "min is 0, but only KEDA scales to zero; use lag instead of demand, or set min to 1")
 	}
 	if a.Max < a.Min && t.has("max") && !l.bad[t.at("max")] && !l.bad[t.at("min")] {
 		l.wrong(t.at("max"), "max is %d; it must not be below min (%d)", a.Max, a.Min)
@@ -182,6 +209,9 @@ func (t *table) percent(key string, absent int) int {
 func (w *writer) pod(f *Fleet) {
 	if p := f.Pod; p != nil {
 		w.header("[fleet.pod]")
+		if p.Kind != "" {
+			w.pair("kind", literal(string(p.Kind)))
+		}
 		w.pair("scheduling", distribution(p.Scheduling))
 		w.pair("grace", span(p.Grace))
 		w.pair("readiness", span(p.Readiness))
@@ -197,6 +227,10 @@ func (w *writer) pod(f *Fleet) {
 		w.pair("sync", span(a.Sync))
 		w.pair("tolerance", literal(strconv.Itoa(a.Tolerance)+"%"))
 		w.pair("stabilization", span(a.Stabilization))
+		if a.Min == 0 {
+			w.pair("polling", span(a.Polling))
+			w.pair("cooldown", span(a.Cooldown))
+		}
 		if a.Lag > 0 {
 			w.pair("lag", strconv.Itoa(a.Lag))
 			return

@@ -13,7 +13,7 @@ func oldestJoin(kafka string) int16 {
 	return 2
 }
 
-var joinModes = []string{string(VanishAfterID), string(SendAndVanish), string(HoldAfterJoin)}
+var joinModes = []string{string(VanishAfterID), string(SendAndVanish), string(VanishAfterJoin), string(HoldAfterJoin)}
 
 func (l *loader) joinMode(t *table) JoinMode {
 	mode := t.text("mode", "")

@@ -119,6 +119,7 @@ var pausesKeys = []key{
 
 // podKeys are those of [fleet.pod].
 var podKeys = []key{
+	{name: "kind", form: oneOfWords(rolloutKinds...), means: "`deployment` gives each new pod a new group.instance.id; `statefulset` reuses them", absent: "that of the fleet's `rollout`, else `statefulset`"},
 	{name: "scheduling", form: distributionOf("scheduling"), means: "time from pod creation (by `rollout`, `scale` or an autoscaler) to process start", absent: "`\"pod\"`"},
 	{name: "grace", form: aDuration, means: "time to shut down before SIGKILL: terminationGracePeriodSeconds minus any preStop hook", absent: "30 s"},
 	{name: "readiness", form: aDuration, means: "readiness probe period; a new pod is ready at the first probe after it starts polling", absent: "10 s"},
@@ -135,13 +136,15 @@ var livenessKeys = []key{
 
 // autoscalerKeys are those of [fleet.autoscaler].
 var autoscalerKeys = []key{
-	{name: "min", form: whole(1, mostMembers), means: "minimum number of members", absent: "1"},
+	{name: "min", form: whole(0, mostMembers), means: "minimum number of members; 0 needs lag", absent: "1"},
 	{name: "max", form: whole(1, mostMembers), means: "maximum number of members", must: true},
 	{name: "demand", form: listOf(tableOf(demandKeys)), means: "load over time, such as `[{ at = \"10m\", members = 6.5 }]`; required unless lag is set"},
 	{name: "lag", form: whole(1, math.MaxInt32), means: "target lag per member (KEDA's lagThreshold); scales up to the partition count"},
 	{name: "sync", form: aDuration, means: "interval between scaling decisions", absent: "15 s"},
 	{name: "tolerance", form: matching(percentage.String()), means: "difference between demand and size that causes no scaling", absent: "`\"10%\"`"},
 	{name: "stabilization", form: aDuration, means: "time the demand must stay low before scaling down", absent: "5 min"},
+	{name: "polling", form: aDuration, means: "with min = 0, interval between checks for any lag (KEDA's pollingInterval)", absent: "30 s"},
+	{name: "cooldown", form: aDuration, means: "with min = 0, time without lag before scaling to zero (KEDA's cooldownPeriod)", absent: "5 min"},
 }
 
 var demandKeys = []key{
@@ -198,7 +201,7 @@ var eventKeys = []key{
 	{name: "max-unavailable", form: aPortion, means: "maximum unavailable pods, as a number or a percentage", absent: "`\"25%\"`"},
 	{name: "min-ready", form: aDuration, means: "time a pod must be ready before it is available (minReadySeconds)", absent: "0"},
 	{name: "version", form: whole(0, newestJoin), means: "JoinGroup request version"},
-	{name: "mode", form: oneOfWords(joinModes...), means: "behaviour of the client", more: "`vanish-after-id`, `send-and-vanish` or `hold-after-join`"},
+	{name: "mode", form: oneOfWords(joinModes...), means: "behaviour of the client", more: "`vanish-after-id`, `send-and-vanish`, `vanish-after-join` (200 ms after sending JoinGroup) or `hold-after-join`"},
 	{name: "hold", form: aDistribution, means: "time the client stays after joining", more: "time a `hold-after-join` client stays after joining", absent: "0"},
 	{name: "client", form: aClient, means: "client library of the new process"},
 	{name: "config", form: anEventConfig, means: "consumer settings of the new process"},

@@ -71,6 +71,9 @@ func (v *validator) checkRollout(path string, e *Event) {
 		v.wrong(who, "rollout replaces a whole fleet; set who to a fleet name")
 	}
 	for _, f := range v.cast.fleetsOfAll(e.Who) {
+		if kind := path + ".kind"; f.Pod != nil && f.Pod.Kind != "" && f.Pod.Kind != e.Kind && !v.bad[kind] {
+			v.wrong(kind, "kind is %s, but fleet %s has pod.kind %s; use the same in both", quote(string(e.Kind)), quote(f.Name), quote(string(f.Pod.Kind)))
+		}
 		if f.Pod == nil && !v.bad[who] {
 			v.wrong(who, "rollout needs a [fleet.pod] table in fleet %s; an empty one uses the Kubernetes defaults", quote(f.Name))
 		}

@@ -173,6 +173,8 @@ const (
 	VanishAfterID JoinMode = "vanish-after-id" // vanishes once it has sent the first JoinGroup
 	SendAndVanish JoinMode = "send-and-vanish" // vanishes once it has sent the one that makes it a member
 	HoldAfterJoin JoinMode = "hold-after-join" // waits for the answer to that, and then does nothing for a while
+
+	VanishAfterJoin JoinMode = "vanish-after-join" // like SendAndVanish, but closes its socket 200 ms later
 )
 
 // Event is something that is done at an instant. Which fields count depends on Do.

@@ -89,6 +89,8 @@ func (v *validator) checkFleet(path string, f *Fleet) {
 	v.checkSubscription(path, f.Plan.Topics, f.Plan.Pattern)
 	v.checkWithin(path+".start.at", "start.at", f.StartAt)
 	v.checkConfig(&f.Plan, path+".config")
+	v.checkLimits(&f.Plan, path+".config")
+	v.noteInert(&f.Plan)
 	v.checkAssignors(&f.Plan, path+".config."+strategy, path+".client")
 	profile, _ := consumers.FindProfile(f.Plan.Client)
 	if poll := path + ".poll-timeout"; profile.PollTimeout > 0 && f.Plan.PollTimeout == 0 && neverAdvances(f.Plan.Processing) && !v.bad[poll] && !v.bad[path+".processing"] {
@@ -284,6 +286,8 @@ func (v *validator) checkEventConfig(path string, e *Event) {
 	if v.given(path+".client") || own("heartbeat.interval.ms") || own("session.timeout.ms") || own("max.poll.interval.ms") {
 		v.checkConfig(e.Plan, paths...)
 	}
+	v.checkLimits(e.Plan, paths...)
+	v.noteInert(e.Plan)
 }
 
 // atInstant are the metrics that are looked at once; a window has no meaning for them.

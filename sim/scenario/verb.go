@@ -37,7 +37,7 @@ var verbSpecs = []verbSpec{
 	{FailRecords, words("who for"), repeats, "makes a Spring listener throw for every record; the error handler backs off and retries"},
 	{FreezeInAssign, words("who for"), repeats, "pauses the process during its next assignment as leader"},
 	{HoldLeaderSync, words("for"), words("who group every times until"), "delays the leader's next SyncGroup in the network; needs who or group"},
-	{RawJoin, words("group version mode"), words("hold every times until"), "sends JoinGroup from a bare protocol client: `vanish-after-id`, `send-and-vanish` or `hold-after-join`"},
+	{RawJoin, words("group version mode"), words("hold every times until"), "sends JoinGroup from a bare protocol client that behaves as `mode` says"},
 	{Subscribe, words("who"), words("topics pattern every times until"), "subscribes to topics or a pattern before the next `poll()`; `unsubscribe` first to switch between the two"},
 	{Unsubscribe, words("who"), repeats, "leaves the group until the next `subscribe`"},
 	{EnforceRebalance, words("who"), repeats, "calls `enforceRebalance()`"},

@@ -71,22 +71,23 @@ func descriptionMemberTable(d *runner.Description) [][]string {
 		return nil
 	}
 	static := slices.ContainsFunc(d.Members, func(m wire.DescribedMember) bool { return m.Instance != "" })
-	row := func(group, id, instance, host, client, count, assignment string) []string {
-		cells := []string{group, id, instance, host, client, count, assignment}
+	row := func(group, id, instance, host, client, count string, verbose ...string) []string {
+		cells := append([]string{group, id, instance, host, client, count}, verbose...)
 		if !static {
 			cells = slices.Delete(cells, 2, 3)
 		}
 		return cells
 	}
-	rows := [][]string{row("GROUP", "CONSUMER-ID", "GROUP-INSTANCE-ID", "HOST", "CLIENT-ID", "#PARTITIONS", "ASSIGNMENT")}
+	rows := [][]string{row("GROUP", "CONSUMER-ID", "GROUP-INSTANCE-ID", "HOST", "CLIENT-ID", "#PARTITIONS",
+		"CURRENT-EPOCH", "CURRENT-ASSIGNMENT", "TARGET-EPOCH", "TARGET-ASSIGNMENT")}
 	for i, m := range d.Members {
 		held := d.Assigned[i]
-		rows = append(rows, row(d.Group, string(m.Member), string(m.Instance), m.ClientHost, m.ClientID, strconv.Itoa(len(held)), assignment(held)))
+		rows = append(rows, row(d.Group, string(m.Member), string(m.Instance), m.ClientHost, m.ClientID, strconv.Itoa(len(held)), "", assignment(held), "", ""))
 	}
 	return rows
 }
 
-// assignment writes "clicks(0,1), views(3)".
+// assignment writes "clicks:0,1;views:3".
 func assignment(held []wire.TopicPartition) string {
 	var topics []string
 	numbers := map[string][]string{}
@@ -97,9 +98,9 @@ func assignment(held []wire.TopicPartition) string {
 		numbers[tp.Topic] = append(numbers[tp.Topic], strconv.Itoa(int(tp.Partition)))
 	}
 	for i, topic := range topics {
-		topics[i] += "(" + strings.Join(numbers[topic], ",") + ")"
+		topics[i] += ":" + strings.Join(numbers[topic], ",")
 	}
-	return strings.Join(topics, ", ")
+	return strings.Join(topics, ";")
 }
 
 // descriptionOffsetTable has what is assigned, member by member, and then what is only committed.

@@ -9,12 +9,16 @@ import (
 	"simulate/reports/internal/phrase"
 )
 
-// BrokerLog writes what a Kafka 4 broker, number 1, would have logged of the coordinator, in the layout
+// BrokerLog writes what a broker of the scenario's Kafka version would have logged of the coordinator, in the layout
 // of Kafka's own configuration, "[%d] %p %m (%c)%n". Times are cut to milliseconds, as a broker's are.
 // Control characters inside names are escaped, so that a line stays a line and a terminal unharmed. A run
 // that ended early says so in a last line, which no broker writes: it begins with "#".
 func BrokerLog(w io.Writer, r runner.Report) error {
-	if err := brokerlog.Write(w, r.Events, r.Scenario.OffsetsPartitions); err != nil || r.Outcome == runner.Finished {
+	write := brokerlog.Write
+	if r.Scenario.Kafka == "3" {
+		write = brokerlog.WriteKafka3
+	}
+	if err := write(w, r.Events, r.Scenario.OffsetsPartitions); err != nil || r.Outcome == runner.Finished {
 		return err
 	}
 	_, err := fmt.Fprintf(w, "# the run was cut short (%v) at %s\n", r.Outcome, phrase.Instant(r.At))

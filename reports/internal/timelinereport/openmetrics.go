@@ -136,9 +136,9 @@ func (o *exposition) coordinator(all []metrics.Curves) {
 	name = ofCoordinator + "classic_group_count"
 	o.family(name, "gauge", "The number of classic groups in each state.")
 	for _, s := range classicStates {
-		o.levels(name, labelled("state", strings.ToLower(s.String())), metrics.GroupsIn(all, s))
+		o.levels(name, labelled("state", s.String()), metrics.GroupsIn(all, s))
 	}
-	o.levels(name, labelled("state", "dead"), metrics.GroupsIn(nil))
+	o.levels(name, labelled("state", wire.Dead.String()), metrics.GroupsIn(nil))
 
 	completed := metrics.AllCompleted(all)
 	name = ofCoordinator + "group_completed_rebalance_count"

@@ -113,6 +113,8 @@ func (g *group) fixExit(exit metrics.Happening) string {
 		return "Raise terminationGracePeriodSeconds, or make the consumer close sooner after SIGTERM."
 	case scenario.Verb(exit.Verb) == scenario.CrashLoop:
 		return "Stop the crash loop: each crash leaves a stale member behind. " + fixDetection
+	case g.all(func(f *scenario.Fleet) bool { return f.Static && g.report.Input.IsDeployment(f) }):
+		return "Use a StatefulSet or dynamic membership. A Deployment gives each new pod a new group.instance.id."
 	case g.all(func(f *scenario.Fleet) bool { return f.Static }):
 		return "Restart static members well within session.timeout.ms. Remove one that will not return with the admin API (removeMembersFromConsumerGroup)."
 	case scenario.Verb(exit.Verb) != scenario.Kill && g.all(func(f *scenario.Fleet) bool {

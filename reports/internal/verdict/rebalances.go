@@ -159,6 +159,9 @@ func triggerName(r *metrics.Rebalance) string {
 func (g *group) outage() *Finding {
 	var o metrics.Outage
 	for _, next := range g.Outages {
+		if g.idle(&next) {
+			continue
+		}
 		long := next.For() >= longOutage
 		if long && (next.Open || next.Downtime > o.Downtime) || next.Open && next.For() >= time.Second && o.Partitions == 0 {
 			o = next
@@ -217,8 +220,9 @@ func (g *group) outageCause(o *metrics.Outage) (cause []string, fix string) {
 
 // shortOutages reports many short outages that add up to more than a twentieth of the run.
 func (g *group) shortOutages() *Finding {
-	share := g.Downtime.Seconds() / (float64(g.Partitions) * g.report.At.SinceStart().Seconds())
-	if g.Partitions == 0 || g.Downtime < time.Duration(g.Partitions)*longOutage || share <= 0.05 {
+	downtime := g.Downtime - g.idleDowntime()
+	share := downtime.Seconds() / (float64(g.Partitions) * g.report.At.SinceStart().Seconds())
+	if g.Partitions == 0 || downtime < time.Duration(g.Partitions)*longOutage || share <= 0.05 {
 		return nil
 	}
 	return &Finding{
@@ -241,7 +245,7 @@ func eventWords(e metrics.Happening) string {
 
 // unsettled reports a group that is not Stable when the run ends.
 func (g *group) unsettled() *Finding {
-	if g.State == wire.Stable || !g.Assigned {
+	if g.State == wire.Stable || !g.Assigned || g.State == wire.Empty && g.scalesToZero() {
 		return nil
 	}
 	state := "is in " + g.State.String()

@@ -76,7 +76,7 @@ type group struct {
 var finders = []func(*group) *Finding{
 	(*group).neverFormed, (*group).failed, (*group).overloaded, (*group).pollLoop, (*group).stuck, (*group).healthyEvicted,
 	(*group).lost, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
-	(*group).unsettled, (*group).anomaly,
+	(*group).unsettled, (*group).anomaly, (*group).scaledToZero,
 }
 
 // Groups returns the verdicts on all groups of a run, the worst first.

@@ -11,7 +11,8 @@ import (
 // Kubernetes: HorizontalController in pkg/controller/podautoscaler.
 type Scaler struct {
 	*scenario.Autoscaler
-	advised []advice // within the stabilization window, in order of time
+	advised []advice   // within the stabilization window, in order of time
+	active  clock.Time // when KEDA last saw lag
 }
 
 // advice is how many members there should be by one look at the demand.
@@ -45,17 +46,45 @@ func (s *Scaler) ByLag(lag int64, partitions int) int {
 
 // Size returns how many members there are to be when there are so many now.
 func (s *Scaler) Size(now clock.Time, demand, current int) int {
+	if s.advised == nil { // Kubernetes: recordInitialRecommendation
+		s.advised = []advice{{now, current}}
+	}
 	to := current
 	if off := 100 * (demand - 100*current); off > s.Tolerance*100*current || off < -s.Tolerance*100*current {
 		to = (demand + 99) / 100
 	}
 	s.advised = slices.DeleteFunc(s.advised, func(a advice) bool { return now.Sub(a.at) >= s.Stabilization })
 	s.advised = append(s.advised, advice{now, to})
-	if to < current { // the most that was asked for lately
-		for _, a := range s.advised {
-			to = max(to, a.members)
-		}
-		to = min(to, current)
+	highest := to
+	for _, a := range s.advised {
+		highest = max(highest, a.members)
 	}
-	return min(max(min(to, max(mostGrowth*current, current+mostAdded)), s.Min), s.Max)
+	switch {
+	case !s.HasBehavior(): // Kubernetes: stabilizeRecommendation, calculateScaleUpLimit
+		to = min(highest, max(mostGrowth*current, scaleUpLimitMinimum))
+	case to < current:
+		to = min(highest, current)
+	default:
+		to = min(to, max(mostGrowth*current, current+mostAdded))
+	}
+	return min(max(to, s.Min, 1), s.Max)
+}
+
+// scaleUpLimitMinimum is the size that an autoscaler without a behavior section may always reach in one step.
+const scaleUpLimitMinimum = 4
+
+// Activate returns the size that KEDA's operator sets. It moves only to and from zero, and ignores the stabilization
+// window. The fleet counts as active when it is first polled.
+// KEDA: scaleExecutor.RequestScale.
+func (s *Scaler) Activate(now clock.Time, lagging bool, current int) int {
+	if lagging || s.active == 0 {
+		s.active = now
+	}
+	switch {
+	case lagging:
+		return max(current, 1)
+	case now.Sub(s.active) > s.Cooldown:
+		return 0
+	}
+	return current
 }

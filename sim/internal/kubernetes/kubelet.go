@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"strconv"
 	"time"
 
 	"simulate/sim/clock"
@@ -13,9 +14,35 @@ type Container struct {
 	Spec   *scenario.Pod  // nil: the member does not run in a pod
 	Random *random.Stream // scheduling delays and probe phases
 
-	started clock.Time // when the last process started
-	crashes int        // recent restarts by the liveness probe
+	Deleted bool // the pod is shutting down or gone, so the kubelet does not restart it
+
+	predecessors int        // Deployment pods that had this member number before
+	restarts     int        // by the kubelet, over the whole run
+	started      clock.Time // when the last process started
+	crashes      int        // recent restarts by the kubelet
 }
+
+// NewPod resets the state for a newly created pod. A Deployment gives it a new name.
+func (c *Container) NewPod(renamed bool) {
+	c.Deleted, c.crashes = false, 0
+	if renamed {
+		c.predecessors++
+	}
+}
+
+// PodName returns the name of a member's current pod, which a static member uses as its group.instance.id.
+func (c *Container) PodName(member string) string {
+	if c.predecessors == 0 {
+		return member
+	}
+	return member + "-pod" + strconv.Itoa(c.predecessors+1)
+}
+
+// Restarts reports whether the kubelet restarts the process when it exits. Kubernetes: ShouldContainerBeRestarted.
+func (c *Container) Restarts() bool { return c.Spec != nil && !c.Deleted }
+
+// EnteredCrashLoop reports whether the last restart was the first of its series that had to wait.
+func (c *Container) EnteredCrashLoop() bool { return c.crashes == 2 }
 
 // Scheduling samples the time from the creation of the pod to the start of its process.
 func (c *Container) Scheduling() time.Duration {
@@ -28,7 +55,7 @@ func (c *Container) Scheduling() time.Duration {
 // Start notes that a process starts. It returns the time of the first liveness probe, or clock.Never. Probes of
 // different pods are out of phase.
 func (c *Container) Start(now clock.Time) clock.Time {
-	c.started = now
+	c.started, c.Deleted = now, false
 	if c.Spec == nil || c.Spec.Liveness == nil {
 		return clock.Never
 	}
@@ -66,6 +93,7 @@ func (c *Container) CrashBackoff(now clock.Time) time.Duration {
 		c.crashes = 0
 	}
 	c.crashes++
+	c.restarts++
 	if c.crashes == 1 {
 		return 0
 	}

@@ -32,6 +32,8 @@ type Workload interface {
 	Replace(p Pod, r *Replacement)
 	// Delete shuts a pod down.
 	Delete(p Pod)
+	// StepAfter calls the replacement's Step after a delay.
+	StepAfter(d time.Duration, r *Replacement)
 	// Warn records a warning of the run.
 	Warn(format string, args ...any)
 	// Done ends the rollout.

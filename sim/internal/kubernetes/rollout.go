@@ -15,12 +15,16 @@ type rollout struct {
 	want     int            // how many pods there are to be
 	old      []Pod          // that are still to be replaced, in number order
 	made     []*Replacement // that were created
+	blocked  bool           // by an old StatefulSet pod that does not run
+	warned   bool
+	done     bool
 }
 
 // Replacement is a pod that a rollout has created.
 type Replacement struct {
 	of        *rollout
-	pod       Pod
+	pod       Pod        // nil: it only rechecks a blocked rollout
+	restarts  int        // of its container, at the last step
 	probing   bool       // its process has started, or its start was called off
 	ready     clock.Time // when it became ready, 0 before
 	available bool
@@ -34,6 +38,9 @@ func RollOut(e *scenario.Event, w Workload, pods []Pod) {
 
 // rollOn does what the pods that are available allow.
 func (r *rollout) rollOn() {
+	if r.done || r.blocked {
+		return
+	}
 	if r.event.Kind == scenario.StatefulSet {
 		r.replaceNext()
 	} else {
@@ -41,6 +48,7 @@ func (r *rollout) rollOn() {
 		}
 	}
 	if len(r.old) == 0 && r.available() == len(r.made) {
+		r.done = true
 		r.workload.Done()
 	}
 }
@@ -97,6 +105,12 @@ func (r *rollout) bounds() (surge, unavailable int) {
 // Kubernetes: updateStatefulSet in pkg/controller/statefulset.
 func (r *rollout) replaceNext() {
 	for len(r.old) > 0 && r.available() == len(r.made) {
+		if i := slices.IndexFunc(r.old, func(p Pod) bool { return p.Alive() && !p.Running() }); i >= 0 {
+			r.blocked = true
+			r.waitsFor(r.old[i], "it is not running")
+			r.workload.StepAfter(r.old[i].Container().Spec.Readiness, &Replacement{of: r})
+			return
+		}
 		a := r.takeLast()
 		if !a.Running() {
 			r.workload.Warn("rollout skipped %s: it was not running", a.Name())
@@ -118,7 +132,7 @@ func (r *rollout) takeLast() Pod {
 func (r *rollout) available() int {
 	n := 0
 	for _, p := range r.made {
-		if p.available {
+		if p.available && !p.crashed() {
 			n++
 		}
 	}
@@ -128,9 +142,23 @@ func (r *rollout) available() int {
 // Step looks at a new pod when its process starts, and from then on whenever its readiness probe does. It returns the
 // time of the next step, or clock.Never.
 func (p *Replacement) Step(now clock.Time) clock.Time {
+	if p.pod == nil {
+		p.of.blocked = false
+		p.of.rollOn()
+		return clock.Never
+	}
+	if p.of.done {
+		return clock.Never
+	}
 	c := p.pod.Container()
+	if p.probing && p.crashed() {
+		p.available, p.ready = false, 0
+		p.of.waitsFor(p.pod, "the new pod's process exited")
+	}
+	p.restarts = c.restarts
 	switch minReady := p.of.event.MinReady; {
 	case p.available:
+		return now.Add(c.Spec.Readiness)
 	case !p.probing:
 		p.probing = true
 		return now.Add(c.Random.Between(0, c.Spec.Readiness))
@@ -145,8 +173,20 @@ func (p *Replacement) Step(now clock.Time) clock.Time {
 	default:
 		p.available = true
 		p.of.rollOn()
+		return now.Add(c.Spec.Readiness)
 	}
 	return clock.Never
+}
+
+// crashed reports whether the pod's process has exited since the last step.
+func (p *Replacement) crashed() bool { return p.restarts != p.pod.Container().restarts }
+
+// waitsFor warns of the first pod that delays the rollout.
+func (r *rollout) waitsFor(p Pod, reason string) {
+	if !r.warned {
+		r.warned = true
+		r.workload.Warn("rollout waits for %s: %s", p.Name(), reason)
+	}
 }
 
 // readinessTimeout is how long a readiness probe waits for an answer. Kubernetes: timeoutSeconds.

@@ -5,6 +5,7 @@ import "bytes"
 // dumps are members as brokers print them.
 var dumps = []*pattern{
 	compile("MemberMetadata(memberId={member}, groupInstanceId={instance}, clientId={client id}, clientHost={client host}, sessionTimeoutMs={session}, rebalanceTimeoutMs={rebalance}, supportedProtocols={protocols}"), // 2.4 to 3.9
+	compile("MemberMetadata(memberId={member}, groupInstanceId={instance}, …)"), // as run --format broker-log shortens it
 	compile("MemberMetadata(memberId={member}, clientId={client id}, clientHost={client host}, sessionTimeoutMs={session}, rebalanceTimeoutMs={rebalance}, supportedProtocols={protocols}"),
 	compile("ClassicGroupMember(memberId='{member}', groupInstanceId='{instance}', clientId='{client id}', clientHost='{client host}', rebalanceTimeoutMs={rebalance}, sessionTimeoutMs={session}, protocolType='{any}', supportedProtocols={protocols}"),
 }

@@ -35,6 +35,7 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "partition.assignment.strategy", Name: "partition_assignment_strategy", Source: aioConsumer},
 		{Key: "connections.max.idle.ms", Name: "connections_max_idle_ms", Source: aioConsumer},
 	},
+	Inert: []string{"on-lost"},
 	Modelled: []string{
 		"`processing` and `per-record` are CPU-bound. They block the event loop, including heartbeats and rebalances.",
 		"A `stall` is an await in the application. Heartbeats and rebalances continue.",

@@ -39,7 +39,20 @@ type Profile struct {
 	Overrides []Option // consumer settings whose default it changes
 	Lacks     []string // consumer settings that have no effect under the framework
 
+	Limits            []Limit  // beyond those of the Java consumer
+	NeedsResetPolicy  bool     // has no auto.offset.reset=none
+	NoAssignorClasses bool     // rejects Java class names as assignors
+	Inert             []string // fleet keys that do not affect its model
+
 	machine Machine
+}
+
+// Limit is what a client requires of a duration setting before it starts.
+type Limit struct {
+	Key      string
+	Min, Max time.Duration // no range if Max is 0
+	Below    string        // key of a setting that must be greater
+	AtMost   string        // key of a setting that must not be less
 }
 
 // NewProfile returns the profile with the machine that runs it.
@@ -63,6 +76,7 @@ type Machine struct {
 	ForgetsID           bool // ILLEGAL_GENERATION costs the member id too (before KAFKA-13419, Kafka 3.2)
 	BeatsIfStable       bool // no heartbeats from JoinGroup until SyncGroup is answered (before KAFKA-10122, Kafka 2.7)
 	MatchesLate         bool // a pattern is matched with what metadata are there, not with new ones (before KAFKA-7126, Kafka 2.0.1)
+	BlockingJoin        bool // poll() ignores its timeout until the join ends, and JoinGroup has only request.timeout.ms
 
 	Protocol string                                    // a framework's own assignment protocol; "": the configured assignors
 	Fatal    func(err wire.Err, exception string) bool // which errors end the application; nil: those that cannot pass

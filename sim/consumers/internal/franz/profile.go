@@ -1,6 +1,7 @@
 package franz
 
 import (
+	"math"
 	"time"
 
 	"simulate/sim/assignors"
@@ -39,6 +40,16 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "partition.assignment.strategy", Name: "Balancers", Source: "kgo/config.go: defaultCfg"},
 		{Key: "client.rack", Name: "Rack", Source: "kgo/config.go: defaultCfg"},
 		{Key: "BlockRebalanceOnPoll", Name: "BlockRebalanceOnPoll", Source: "kgo/config.go: defaultCfg"},
+	},
+	Inert: []string{"poll-again"},
+	Limits: []core.Limit{ // kgo/config.go: validate
+		{Key: "heartbeat.interval.ms", AtMost: "session.timeout.ms"},
+		{Key: "session.timeout.ms", Min: 100 * time.Millisecond, Max: math.MaxInt32 * time.Millisecond},
+		{Key: "rebalance.timeout.ms", Min: 100 * time.Millisecond, Max: math.MaxInt32 * time.Millisecond},
+		{Key: "auto.commit.interval.ms", Min: 100 * time.Millisecond, Max: math.MaxInt32 * time.Millisecond},
+		{Key: "request.timeout.ms", Min: 100 * time.Millisecond, Max: 15 * time.Minute},
+		{Key: "connections.max.idle.ms", Min: 100 * time.Millisecond, Max: 15 * time.Minute},
+		{Key: "metadata.max.age.ms", Min: 5 * time.Second, Max: time.Hour}, // with the default MetadataMinAge
 	},
 	Modelled: []string{
 		"A background goroutine joins, syncs and heartbeats. There is no poll timeout.",

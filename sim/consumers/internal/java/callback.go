@@ -9,6 +9,11 @@ import (
 // waits in it.
 func (p *java) callback(kind core.CallbackKind, partitions []wire.TopicPartition) bool {
 	p.poll.listener = core.ListenerCall{Kind: kind, Losing: kind == core.GivingUp && p.membershipIsLost(), Partitions: partitions}
+	if !p.Profile.OnJava() { // kafka-python 2.0 has no callback for lost partitions, and none in close()
+		if p.poll.listener.Losing = false; p.closing() {
+			return p.callbackReturned()
+		}
+	}
 	if kind != core.Taking && p.loop != nil && !p.Plan.Config.AutoCommit && p.Uncommitted() && p.canCommit() {
 		p.RequestCommit() // frameworks commit in onPartitionsRevoked
 	}

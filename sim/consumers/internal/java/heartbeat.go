@@ -42,7 +42,7 @@ func (p *java) leaveSelector() { p.heartbeat.tickFrom = p.Now }
 // cannot run.
 func (p *java) nextTick() clock.Time {
 	h := &p.heartbeat
-	if !h.enabled || core.HoldsLock(p.poll.wait.Kind) {
+	if !h.enabled || core.HoldsLock(p.poll.wait.Kind) || p.listenerHoldsLock() {
 		return clock.Never
 	}
 	due := min(h.sendAt, h.sessionUntil, h.pollUntil)

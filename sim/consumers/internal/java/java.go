@@ -118,7 +118,9 @@ func (p *java) PollDeadline() clock.Time {
 }
 
 // Heartbeating reports whether the heartbeat thread is at work.
-func (p *java) Heartbeating() bool { return p.heartbeat.enabled && !p.HasNotJoined() }
+func (p *java) Heartbeating() bool {
+	return p.heartbeat.enabled && !p.HasNotJoined() && !p.listenerHoldsLock()
+}
 
 func (p *java) exit(reason trace.Reason) {
 	p.wait(core.WaitExited, clock.Never)

@@ -37,7 +37,11 @@ func (p *java) sendJoin() {
 		p.UserData = p.protocol.subscribe()
 	}
 	c := &p.Plan.Config
-	p.Send(core.CoordinatorConn, p.JoinRequest(), max(c.RequestTimeout, c.MaxPollInterval+core.JoinGrace))
+	timeout := max(c.RequestTimeout, c.MaxPollInterval+core.JoinGrace)
+	if p.Machine.BlockingJoin {
+		timeout = c.RequestTimeout
+	}
+	p.Send(core.CoordinatorConn, p.JoinRequest(), timeout)
 	p.join = core.JoinFuture{Stage: core.JoinSent}
 }
 

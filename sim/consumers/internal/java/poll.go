@@ -225,6 +225,9 @@ func (p *java) fetchesReturned() {
 // betweenPolls is the application outside poll(): it stalls if it was told to, else handles what poll()
 // returned, then polls again.
 func (p *java) betweenPolls() {
+	if p.staysInJoin() {
+		return
+	}
 	if p.loop != nil {
 		p.runLoop()
 		return

@@ -62,8 +62,8 @@ var Profiles = []core.Profile{
 	}),
 	core.NewProfile(core.Profile{
 		Name: "java-2.0",
-		About: "Java consumer 1.0 to 2.0.0: like 2.8, with a one-step join, no heartbeats during a rebalance, and pattern " +
-			"matching only every metadata.max.age.ms",
+		About: "Java consumer 2.0.0: like 2.8, with eager assignors only, a one-step join, no heartbeats during a rebalance, and pattern " +
+			"matching only every metadata.max.age.ms. For 1.x, set request.timeout.ms=305000",
 		Config:         defaults28(),
 		PollTimeout:    time.Second,
 		AssignorsTwice: true,
@@ -77,11 +77,12 @@ var Profiles = []core.Profile{
 		NotModelled: []string{"java-2.0: synchronous commit retries before a rejoin"},
 	}, core.Machine{
 		Start:         startJava,
-		Versions:      core.Versions{Join: 3, Sync: 2, Heartbeat: 2, Leave: 2, Commit: 5, Fetch: 4, Find: 2},
+		Versions:      core.Versions{Join: 3, Sync: 2, Heartbeat: 2, Leave: 2, Commit: 4, Fetch: 4, Find: 2},
 		ConstantRetry: true,
 		ForgetsID:     true,
 		BeatsIfStable: true,
 		MatchesLate:   true,
+		Planner:       eagerOnly(assignors.Find),
 	}),
 }
 
@@ -92,4 +93,12 @@ func defaults28() core.Config {
 	c.SessionTimeout = 10 * time.Second
 	c.Assignors = []string{"range"}
 	return c
+}
+
+// eagerOnly hides the cooperative assignor from a client that predates KIP-429.
+func eagerOnly(find func(string) (assignors.Assignor, bool)) func(string) (assignors.Assignor, bool) {
+	return func(name string) (assignors.Assignor, bool) {
+		a, ok := find(name)
+		return a, ok && !a.Cooperative
+	}
 }

@@ -32,6 +32,7 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "auto.offset.reset", Name: "StartOffset", Source: "consumergroup.go ConsumerGroupConfig.Validate"},
 		{Key: "CommitInterval", Name: "CommitInterval", Source: "reader.go ReaderConfig.CommitInterval"},
 	},
+	Inert: []string{"poll-timeout", "poll-again", "on-assign", "on-revoke", "on-lost"},
 	Modelled: []string{
 		"The member ID arrives only at the end of the join, so a lost JoinGroup response leaves a stale member.",
 		"Each generation starts with a coordinator lookup and a new connection.",

@@ -37,6 +37,7 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "eachBatch", Name: "eachBatch", Source: "src/consumer/runner.js: eachMessage where it is not given"},
 		{Key: "handlerHeartbeat", Name: "handlerHeartbeat", Source: "how often the handler calls heartbeat(); 0: never"},
 	},
+	Inert: []string{"poll-timeout", "poll-again", "on-assign", "on-revoke", "on-lost"},
 	Modelled: []string{
 		"Heartbeats are sent only after a message, a batch or an empty fetch.",
 		"Before a rejoin, the batches of other partitions are still started. With eachBatch they are also finished.",

@@ -34,6 +34,7 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "max.poll.records", Name: "max_poll_records", Source: pythonConsumer},
 		{Key: "connections.max.idle.ms", Name: "connections_max_idle_ms", Source: pythonConsumer},
 	},
+	Limits: []core.Limit{{Key: "request.timeout.ms", Below: "connections.max.idle.ms"}},
 	Modelled: []string{
 		"max.poll.interval.ms is checked only when a heartbeat is due.",
 		"A join that completes outside poll() is discarded, and the next poll() joins again. For the leader, this starts another rebalance.",

@@ -36,6 +36,19 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "retry.backoff.max.ms", Name: "retry.backoff.max.ms", Source: "src/rdkafka_conf.c, retry.backoff.max.ms"},
 		{Key: "client.rack", Name: "client.rack", Source: "src/rdkafka_conf.c, client.rack"},
 	},
+	NoAssignorClasses: true,
+	Limits: []core.Limit{ // CONFIGURATION.md, rd_kafka_conf_finalize
+		{Key: "session.timeout.ms", Min: time.Millisecond, Max: time.Hour},
+		{Key: "heartbeat.interval.ms", Min: time.Millisecond, Max: time.Hour},
+		{Key: "max.poll.interval.ms", Min: time.Millisecond, Max: 24 * time.Hour},
+		{Key: "auto.commit.interval.ms", Max: 24 * time.Hour},
+		{Key: "request.timeout.ms", Min: 10 * time.Millisecond, Max: 5 * time.Minute},
+		{Key: "metadata.max.age.ms", Max: time.Hour},
+		{Key: "reconnect.backoff.ms", Max: time.Hour, AtMost: "reconnect.backoff.max.ms"},
+		{Key: "reconnect.backoff.max.ms", Max: time.Hour},
+		{Key: "retry.backoff.ms", Min: time.Millisecond, Max: 5 * time.Minute},
+		{Key: "retry.backoff.max.ms", Min: time.Millisecond, Max: 5 * time.Minute},
+	},
 	Modelled: []string{
 		"An eager member revokes and rejoins only when the application polls. A busy one blocks the rebalance for up to max.poll.interval.ms.",
 		"No heartbeats are sent during JoinGroup or SyncGroup. A rebalance does not reset the heartbeat timer.",
@@ -73,7 +86,7 @@ var Profile = core.NewProfile(core.Profile{
 func librdkafkaDefaults() core.Config {
 	c := core.Defaults()
 	c.RequestTimeout = time.Minute
-	c.ReconnectMax = 10 * time.Second
+	c.ReconnectBackoff, c.ReconnectMax = 100*time.Millisecond, 10*time.Second
 	c.Assignors = []string{"range", "roundrobin"}
 	c.IdleTimeout = 0
 	return c

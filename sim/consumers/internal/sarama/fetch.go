@@ -13,6 +13,7 @@ type saramaBrokerConsumer struct {
 	claims bool       // there are any
 	starts clock.Time // when the first Fetch is sent, unless there are no claims any more
 	at     clock.Time // when the Fetch in flight was sent, or the first one will be
+	got    clock.Time // when the last one returned
 	yields clock.Time // when it returns; clock.Never while nobody waits for that
 	queued bool       // it waits in line for the connection
 	ahead  int        // how many requests are before it then
@@ -51,13 +52,18 @@ func (p *sarama) fetched() clock.Time {
 // arrival returns when the broker has a record for the Fetch in flight; clock.Never when none comes. What handlers that
 // are busy have not taken is with the client already.
 func (p *sarama) arrival() clock.Time {
-	if !p.handlersBusy() {
+	since := p.Now
+	switch {
+	case p.handlersBusy():
+	case p.session.rejoining || p.session.reconciling:
+		since = p.fetch.got // Fetches alternate with the requests of the rebalance, and each waits for a new record
+	default:
 		return p.NextRecord()
 	}
 	next := clock.Never
 	for _, tp := range p.Assigned {
 		if p.Loaded() {
-			next = min(next, p.Env.Records.Next(tp, p.Now))
+			next = min(next, p.Env.Records.Next(tp, since))
 		}
 	}
 	return next
@@ -113,6 +119,7 @@ func (p *sarama) fetchGoesOn() {
 // fetchReturned puts the fetching goroutine into the line, behind those who waited for it.
 func (p *sarama) fetchReturned() {
 	f := &p.fetch
+	f.got = p.Now
 	f.queued, f.ahead, f.yields, f.lost = true, len(p.lines[core.CoordinatorConn].waiting), clock.Never, false
 }
 

@@ -83,7 +83,7 @@ func (p *sarama) takeBatch() {
 			p.awaitBatch()
 			return
 		}
-		p.fetch.at = p.Now
+		p.fetch.at, p.fetch.got = p.Now, p.Now
 		n = p.Fetchable(p.chunk() * len(p.Assigned))
 		p.Take(n)
 	}

@@ -30,6 +30,8 @@ var Profile = core.NewProfile(core.Profile{
 		{Key: "auto.offset.reset", Name: "Consumer.Offsets.Initial", Source: "config.go: NewConfig"},
 		{Key: "partition.assignment.strategy", Name: "Consumer.Group.Rebalance.GroupStrategies", Source: "config.go: NewConfig"},
 	},
+	NeedsResetPolicy: true,
+	Inert:            []string{"poll-timeout", "on-lost"},
 	Modelled: []string{
 		"There is no poll timeout. A hung handler keeps its member in the group and blocks rebalances.",
 		"Each broker connection serves one request at a time. Heartbeats and commits wait up to 500ms for a fetch.",
@@ -37,6 +39,7 @@ var Profile = core.NewProfile(core.Profile{
 		"JoinGroup times out after Net.ReadTimeout (30s) and fails Consume(). The next call rejoins with the same ID.",
 		"Coordinator errors in JoinGroup or SyncGroup are retried four times, 2s apart. A lost connection ends Consume() immediately.",
 		"The member rejoins in a new Consume() call, after the current fetch and all handlers have returned.",
+		"With cooperative-sticky, Setup and Cleanup (on-assign, on-revoke) run once per session. A rebalance only starts and ends claims.",
 		"The leader checks for new partitions at session start and every Metadata.RefreshFrequency (10 minutes).",
 		"Unsubscribing or cancelling Consume() sends no LeaveGroup. The member stays until its session expires.",
 	},

@@ -1,0 +1,55 @@
+package verdict
+
+import (
+	"time"
+
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+	"simulate/sim/wire"
+)
+
+// scalesToZero reports whether autoscalers may remove all members of the group.
+func (g *group) scalesToZero() bool {
+	return len(g.fleets) > 0 && g.all(func(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Min == 0 })
+}
+
+// idle reports whether such a group was Empty for most of an outage.
+func (g *group) idle(o *metrics.Outage) bool {
+	if !g.scalesToZero() {
+		return false
+	}
+	var empty time.Duration
+	for i, t := range g.Transitions {
+		until := o.Until
+		if i+1 < len(g.Transitions) {
+			until = min(until, g.Transitions[i+1].At)
+		}
+		if t.To == wire.Empty {
+			empty += max(0, until.Sub(max(t.At, o.Since)))
+		}
+	}
+	return empty > o.For()/2
+}
+
+func (g *group) idleDowntime() (sum time.Duration) {
+	for i := range g.Outages {
+		if o := &g.Outages[i]; g.idle(o) {
+			sum += o.Downtime
+		}
+	}
+	return sum
+}
+
+// scaledToZero explains the downtime of a group that had no members by design.
+func (g *group) scaledToZero() *Finding {
+	if g.idleDowntime() == 0 {
+		return nil
+	}
+	empty := textfmt.Duration(g.TimeIn[wire.Empty])
+	return &Finding{
+		Title: "SCALED TO ZERO", Summary: g.name + " had no members for " + empty,
+		Brief: "scaled to zero for " + empty + ", which counts as downtime",
+		Cause: []string{"The autoscaler removes all pods while there is no lag. That time counts as downtime."},
+	}
+}
