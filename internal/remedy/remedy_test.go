@@ -112,3 +112,11 @@ func TestSnippetAndRollout(t *testing.T) {
 		}
 	}
 }
+
+func TestOverlappingPauses(t *testing.T) {
+	s, f := load(t, `pauses = { every = { mean = "6h" }, for = "12s" }`, "")
+	usual, extreme := Expose(s, f, Usual).Pause, Expose(s, f, Extreme).Pause
+	if usual != 12*time.Second || extreme < 21*time.Second || extreme > 24*time.Second {
+		t.Errorf("the longest pause is usually %v and at worst %v, want 12s and nearly two in a row", usual, extreme)
+	}
+}

@@ -27,7 +27,7 @@ const Margin = 1.5
 // Percentiles that stand for the longest value of a distribution.
 const (
 	Usual   = 0.99    // when an occasional eviction is acceptable
-	Extreme = 0.99999 // when none is
+	Extreme = 0.99998 // when none is
 )
 
 // RoundTimeouts are the values that recommendations use, in ascending order.
@@ -148,7 +148,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	silent := silentInHandler(f)
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
-		x.addPause(p.For.Quantile(percentile))
+		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile))
 	}
 	for i := range s.Events {
 		if e := &s.Events[i]; Affects(e, f) {
