@@ -44,7 +44,7 @@ const (
 
 // rows are the rows of the error tables. A transcript shows one by an answer command, or by losing the connection on
 // which the request is outstanding. "Others" are the answers without a row of their own; "changed" means that the
-// membership is not the one that the request was sent under any more.
+// memberView is not the one that the request was sent under any more.
 var rows = map[string]outcome{
 	"JoinGroup NONE":                         takes,
 	"JoinGroup MEMBER_ID_REQUIRED":           takes,
@@ -322,23 +322,23 @@ func rowOf(s *clienttest.Script, api wire.API, err wire.Err) string {
 	return row
 }
 
-// membership is what outcomes are told from.
-type membership struct {
+// memberView is what outcomes are told from.
+type memberView struct {
 	member     wire.MemberID
 	generation wire.Generation
 }
 
-func membershipOf(s *clienttest.Script) membership {
-	return membership{core.ClientOf(s.Process).MemberID, core.ClientOf(s.Process).Generation}
+func membershipOf(s *clienttest.Script) memberView {
+	return memberView{core.ClientOf(s.Process).MemberID, core.ClientOf(s.Process).Generation}
 }
 
 // outcomeSince says what became of the membership; anyhow when the process has not read the answer yet, or had none.
-func outcomeSince(s *clienttest.Script, before membership) outcome {
+func outcomeSince(s *clienttest.Script, before memberView) outcome {
 	p, now := s.Process.(*java), membershipOf(s)
 	switch {
 	case p.poll.closing.failed:
 		return throws
-	case p.closing() || len(p.Inbox) > 0 || before == membership{generation: wire.NoGeneration}:
+	case p.closing() || len(p.Inbox) > 0 || before == memberView{generation: wire.NoGeneration}:
 		return anyhow
 	case now == before:
 		return keeps
