@@ -24,6 +24,7 @@ var (
 // Detect says which format a file seems to have, by the end of its name and by its content.
 func Detect(name string, text []byte) Format {
 	text, _ = scenario.DecodeText(text)
+	text = withoutMarkup(text)
 	extension := strings.ToLower(filepath.Ext(name))
 	switch {
 	case extension != ".properties" && bytes.Contains(text, loggedHeader):

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"simulate/sim/scenario"
 )
 
 var workloadKinds = []string{"Deployment", "StatefulSet", "DeploymentConfig", "Rollout", "ReplicaSet", "DaemonSet", "Job", "Pod"}
@@ -161,6 +163,7 @@ func (m *merger) readObjects() (entries []entry) {
 		default:
 			w := workload{entries: joinLists(m.foldVariables(o.under("spec.")))}
 			if !slices.Contains(workloadKinds, o.kind) && w.consumes() {
+				m.note(&o.object[0], "pods and rollouts are not read for kind %s", scenario.Quote(o.kind))
 				custom := m.workloadNamed(cmp.Or(o.name, o.kind), o.object[0])
 				custom.entries, custom.facts = append(custom.entries, w.entries...), append(custom.facts, facts(o.object, workloadFields[:1])...)
 			}

@@ -103,10 +103,16 @@ func (r *reader) decode(text []byte) bool {
 	if !bytes.Contains(text, []byte("\n")) {
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
-	// Text that was copied from a web page is often indented with no-break spaces.
-	r.text = bytes.ReplaceAll(utf8Of(text), []byte("\u00a0"), []byte(" "))
+	r.text = withoutMarkup(utf8Of(text))
 	r.lines = scenario.LinesOf(r.text)
 	return true
+}
+
+var markup = regexp.MustCompile("(?m)^```\\w*|\x1b\\[[0-9;]*m")
+
+// withoutMarkup removes what copying from a page or a terminal adds: code fences, colours and no-break spaces.
+func withoutMarkup(text []byte) []byte {
+	return bytes.ReplaceAll(markup.ReplaceAll(text, nil), []byte("\u00a0"), []byte(" "))
 }
 
 const maxKeys = 30_000

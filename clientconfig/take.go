@@ -305,6 +305,9 @@ var timeSpan = regexp.MustCompile(`^(\d\d):(\d\d):(\d\d(?:\.\d+)?)$`) // of .NET
 // millis reads a time. Kafka takes only milliseconds; a framework's or an application's own key may have a unit.
 func (m *merger) millis(e *entry) (ms int64, problem string) {
 	text := e.value
+	if e.rule == &ownRule {
+		text = strings.TrimSuffix(text, ".0")
+	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
 	case e.rule.names != nil:
@@ -317,6 +320,8 @@ func (m *merger) millis(e *entry) (ms int64, problem string) {
 		problem = "Kafka takes a whole number of milliseconds, such as 45000"
 		if strings.Contains(text, "#") {
 			problem += "; put the comment on its own line"
+		} else if strings.ContainsAny(text, `"'`) {
+			problem += "; remove the quotes"
 		}
 		return 0, problem
 	case err == nil && e.unit == "" && n < 1000 && m.config.Client != "kafkajs":

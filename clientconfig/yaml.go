@@ -68,6 +68,9 @@ func (r *reader) notYAML(err error) {
 		starts := lineOffsets(r.text)
 		line, _ := strconv.Atoi(found[1])
 		offset, text = starts[max(0, min(line, len(starts))-1)], found[2]
+		if bytes.HasPrefix(bytes.TrimLeft(r.text[offset:], " "), []byte("\t")) {
+			text = "indent with spaces, not tabs"
+		}
 	} else if found := unknownAnchor.FindStringSubmatch(text); found != nil {
 		offset = max(0, bytes.Index(r.text, []byte("*"+found[1])))
 		text = "undefined alias; quote a value that begins with *"
