@@ -147,6 +147,7 @@ var micronautRules = []rule{
 	{prefix: "kafka.consumers.default.", when: micronautApp, weight: 1, reach: defaultOnly},
 	{prefix: "kafka.consumers.NAME.", when: micronautApp, weight: 2},
 	{prefix: "kafka.streams.NAME.", when: micronautApp, weight: 2, client: "streams"},
+	{prefix: "kafka.streams.NAME.", when: micronautApp, weight: 2, client: "streams", names: applicationID},
 	{prefix: "kafka.", when: micronautApp},
 }
 
@@ -224,7 +225,7 @@ func (r *rule) apply(e *entry, name string) bool {
 		e.left = noEffect
 	case ok:
 		e.key = key
-	case r.rest == nil:
+	case r.rest == nil, r.rest == unbound && ownListener.MatchString(rest):
 		return false
 	default:
 		e.left = explain(rest, *r.rest)
@@ -254,12 +255,13 @@ func explain(key string, left Left) *Left {
 
 var (
 	binderEnvironment = regexp.MustCompile(`^spring\.cloud\.stream\.binders\.([^.]+)\.environment\.`)
+	ownListener       = regexp.MustCompile(`(?i).[-.](group-?id|topics?|topic-?name)$`) // for an annotation to refer to
 	inputSuffix       = regexp.MustCompile(`[-.]in[-.]\d+$`)
 )
 
 // classify maps every entry that concerns Kafka.
 func classify(entries []entry) (found marks) {
-	sections := map[string]bool{}
+	sections, named := map[string]bool{}, map[[2]string]bool{}
 	for i := range entries {
 		e := &entries[i]
 		name := squash(e.spelled)
@@ -270,6 +272,11 @@ func classify(entries []entry) (found marks) {
 		}
 		if onlyKafka.MatchString(name) {
 			sections[parentOf(e.dotted())] = true
+		}
+		if strings.Contains(name, "group") || strings.Contains(name, "topic") { // together they describe a consumer
+			key, prefix, _ := settingNamed(e.dotted())
+			named[[2]string{prefix, key}] = true
+			sections[prefix] = sections[prefix] || named[[2]string{prefix, groupKey}] && named[[2]string{prefix, topicsKey}]
 		}
 		if name == "groupid" {
 			e.file.marks |= kafkaFile

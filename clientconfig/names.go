@@ -73,7 +73,8 @@ var aliases = func() map[string]string {
 		resetKey:             "offsetreset frombeginning initialoffset offsetsinitial startoffset",
 		"enable.auto.commit": "autocommit autocommitenable autocommitenabled",
 		"fetch.max.wait.ms":  "maxwaittime",
-		concurrency:          "concurrency",
+		concurrency:          "concurrency concurrencylevel concurrentconsumers consumerthreads consumercount consumerscount numconsumers",
+		pollTimeout:          "polltimeout pollingtimeout",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			all[name] = key
@@ -126,6 +127,7 @@ func settingNamed(name string) (key, prefix, unit string) {
 // These match squashed names.
 var (
 	groupLike    = regexp.MustCompile(`sessiontimeout|heartbeat|maxpoll|rebalanc|assignor|assignmentstrategy|groupinstance|groupid|consumergroup|autocommit|offsetreset`)
+	threadLike   = regexp.MustCompile(`concurren|thread|parallel|workers`)
 	aboutKafka   = regexp.MustCompile(`kafka|consumer|redpanda`)
 	onlyKafka    = regexp.MustCompile(`maxpoll|offsetreset|groupinstanceid|assignmentstrategy|sessiontimeoutms|heartbeatintervalms|enableautocommit|streamthreads|(bootstrapservers?|brokers|brokerlist)$`)
 	otherSystem  = regexp.MustCompile(`zookeeper|^zk|servlet|^serversession|^springsession|eureka|nacos|dubbo|rabbit|rocketmq|pulsar|redis|datasource|hikari|^logging|^management`)
@@ -170,12 +172,17 @@ func parentOf(name string) string { return name[:strings.LastIndexByte(name, '.'
 func matchByName(e *entry, name string, sections map[string]bool) {
 	key, prefix, unit := settingNamed(name)
 	whole, before := squash(name), squash(prefix)
-	kafka := aboutKafka.MatchString(whole) || sections[parentOf(name)] || sections[prefix] || key != "" && prefix == "" && e.file.marks&kafkaFile != 0
+	kafka := aboutKafka.MatchString(whole) || sections[parentOf(name)] || sections[prefix] || key == topicsKey && consumedName.MatchString(before)
+	if !kafka && key != "" && prefix == "" && e.file.marks&kafkaFile != 0 {
+		if kafka = true; e.file.format != JavaScript {
+			e.note = assumedNote
+		}
+	}
 	other := otherSystem.FindStringIndex(whole)
 	switch {
 	case other != nil && !strings.Contains(whole[other[1]:], "kafka"):
 	case key == "" || !kafka:
-		if groupLike.MatchString(whole) && (kafka || key != "") {
+		if groupLike.MatchString(whole) && (kafka || key != "") || kafka && threadLike.MatchString(whole) && !otherKafka.MatchString(whole) {
 			e.rule, e.left = &ownRule, &Left{Reason: Unknown, Setting: key, Why: "it looks like a group setting, but its meaning is unknown"}
 		}
 	case otherKafka.MatchString(before) && !groupLike.MatchString(whole), strings.HasSuffix(before, "restoreconsumer"):

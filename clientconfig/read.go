@@ -149,7 +149,7 @@ func (m *merger) see(entries []entry) {
 	}
 }
 
-var settingInText = regexp.MustCompile(`(?i)session[._-]?timeout[._-]?ms|heartbeat[._-]?interval[._-]?ms|max[._-]?poll[._-]?(interval|records)|` +
+var settingInText = regexp.MustCompile(`(?i)(group[._](min|max)[._])?session[._-]?timeout[._-]?ms|heartbeat[._-]?interval[._-]?ms|max[._-]?poll[._-]?(interval|records)|` +
 	`partition[._-]?assignment[._-]?strategy|group[._-]?instance[._-]?id|group[._-]id|sessionTimeout|rebalanceTimeout`)
 
 var lineComment = regexp.MustCompile(`(^|\s)(#|//).*|^\s*([!;*]|/\*).*`)
@@ -166,7 +166,9 @@ func (m *merger) reportUnparsed() {
 				continue
 			}
 			if e.spelled = string(settingInText.Find(lineComment.ReplaceAll(line, nil))); e.spelled != "" {
-				e.key, _, _ = settingNamed(e.spelled)
+				if key, prefix, _ := settingNamed(e.spelled); prefix == "" {
+					e.key = key
+				}
 				m.leave(e, Left{Reason: NotModelled, Why: "it is inside a value or code that is not parsed"})
 			}
 		}
