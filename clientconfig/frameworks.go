@@ -18,6 +18,7 @@ const (
 	quarkusApp
 	micronautApp
 	connectWorker
+	standaloneWorker
 	connector
 	streamsBinder
 	kafkaFile // a file whose top-level keys are about Kafka
@@ -25,12 +26,13 @@ const (
 
 // markers match squashed keys.
 var markers = map[marks]*regexp.Regexp{
-	springApp:     regexp.MustCompile(`^spring(kafka|cloud|application|profiles|datasource|config|main|jpa)`),
-	quarkusApp:    regexp.MustCompile(`^(quarkus|mpmessaging)`),
-	micronautApp:  regexp.MustCompile(`^micronaut`),
-	connectWorker: regexp.MustCompile(`(config|status)storagetopic$`),
-	connector:     regexp.MustCompile(`connectorclass$`),
-	streamsBinder: regexp.MustCompile(`^springcloudstreamkafkastreams`),
+	springApp:        regexp.MustCompile(`^spring(kafka|cloud|application|profiles|datasource|config|main|jpa)`),
+	quarkusApp:       regexp.MustCompile(`^(quarkus|mpmessaging)`),
+	micronautApp:     regexp.MustCompile(`^micronaut`),
+	connectWorker:    regexp.MustCompile(`(config|status)storagetopic$`),
+	standaloneWorker: regexp.MustCompile(`offsetstoragefilefilename$`),
+	connector:        regexp.MustCompile(`connectorclass$`),
+	streamsBinder:    regexp.MustCompile(`^springcloudstreamkafkastreams`),
 }
 
 // reach says which named consumers inherit a key that has no scope.
@@ -116,6 +118,8 @@ var springRules = []rule{
 	{prefix: stream + "kafka.bindings.NAME.consumer.", weight: 8, names: kafkaBinding},
 	{prefix: stream + "default.", weight: 5, names: binding},
 	{prefix: stream + "bindings.NAME.", weight: 8, names: binding},
+	{prefix: stream + `[\w.-]*consumer.(?:max-attempts|back-off)`, names: noNames,
+		rest: &Left{Reason: NotModelled, Why: "retries lengthen a batch; include them in the scenario's slowest one"}},
 	{prefix: stream + `[\w.-]*producer`, names: noNames, rest: ofProducer},
 	{prefix: stream, names: noNames, rest: noEffect},
 }
@@ -161,6 +165,9 @@ var connectRules = []rule{
 	{prefix: "(?:config.)?", when: connector, weight: 1, scope: sinkScope, names: map[string]string{"topics": topicsKey, "tasks.max": countKey}},
 	{prefix: "(?:connect.|config.)?consumer.", when: connectWorker, scope: sinkScope},
 	{prefix: "(?:connect.|config.)?", when: connectWorker, client: "connect"},
+	{prefix: "(?:connect.)?consumer.", when: standaloneWorker, scope: sinkScope},
+	{prefix: "(?:connect.)?(?:group|session|heartbeat|rebalance).", when: standaloneWorker, names: noNames,
+		rest: &Left{Reason: NotModelled, Why: "a standalone Connect worker joins no group"}},
 }
 
 // plainRules read the properties of a consumer or of Streams.

@@ -212,6 +212,9 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 	if !m.take(entries) && m.err() == nil {
 		m.mistakes = append(m.mistakes, scenario.Mistake{Text: "the file has no Kafka consumer properties" + m.others()})
 	}
+	if c.Group == nil && len(c.ScenarioSettings()) == 0 {
+		m.note(nil, "%s: no group settings are used, so the client's defaults apply", scenario.Brief(c.Name))
+	}
 	m.mistakes = append(m.mistakes, scenario.CheckLinked(c.Client, append(c.Values(), m.invalid...))...)
 	if err := m.err(); err != nil {
 		return nil, err
