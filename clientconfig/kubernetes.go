@@ -59,18 +59,20 @@ func fact(key, text string) (value any, problem string) {
 	switch key {
 	case "pod", "pod.liveness":
 		return map[string]any{}, ""
-	case "rollout.kind":
+	case "rollout.kind", "pod.kind":
 		return text, ""
 	case "rollout.max-surge", "rollout.max-unavailable":
 		if least = 0; percentage.MatchString(text) {
 			return text, ""
 		}
-	case "rollout.min-ready", "pod.grace", "pod.liveness.initial-delay", "autoscaler.stabilization":
+	case "rollout.min-ready", "pod.grace", "pod.liveness.initial-delay", "autoscaler.stabilization", "autoscaler.cooldown":
 		least, unit = 0, "s"
-	case "pod.readiness", "pod.liveness.period", "pod.liveness.timeout":
+	case "pod.readiness", "pod.liveness.period", "pod.liveness.timeout", "autoscaler.polling":
 		unit = "s"
 	case "pod.liveness.failures":
 		most = 1000
+	case "autoscaler.min":
+		least = 0
 	case "autoscaler.lag":
 		most = 1 << 30
 	}
@@ -220,7 +222,8 @@ func (o manifest) rolloutFacts() []entry {
 	if o.kind == "StatefulSet" {
 		kind = "statefulset"
 	}
-	all := append(facts(o.object, workloadFields), newFact(o.get("kind"), "pod", "", ""), newFact(o.get("kind"), "rollout.kind", kind, ""))
+	all := append(facts(o.object, workloadFields), newFact(o.get("kind"), "pod", "", ""), newFact(o.get("kind"), "rollout.kind", kind, ""),
+		newFact(o.get("kind"), "pod.kind", kind, ""))
 	if e := o.get("spec.strategy.type"); e.value == "Recreate" {
 		const note = "approximates Recreate"
 		all = append(all, newFact(e, "rollout.max-surge", "0", note), newFact(e, "rollout.max-unavailable", "100%", note))
@@ -263,11 +266,22 @@ func podFacts(pod, container object) []entry {
 func (m *merger) addAutoscaler(o manifest) []entry {
 	at := o.get("kind")
 	all := []entry{newFact(at, "pod", "", ""), newFact(at, "autoscaler.max", "100", "KEDA's default")}
-	all = append(all, facts(o.object, autoscalerFields)...)
+	followsLag := false
 	for _, trigger := range o.list("spec.triggers") {
 		if kind := trigger.get("type"); strings.HasSuffix(kind.value, "kafka") {
 			all = append(append(all, newFact(kind, "autoscaler.lag", "10", "KEDA's default")), facts(trigger, triggerFields)...)
+			followsLag = true
 		}
+	}
+	if followsLag {
+		all = append(all, newFact(at, "autoscaler.min", "0", "KEDA's default"))
+		all = append(all, facts(o.object, [][2]string{{"spec.pollingInterval", "autoscaler.polling"}, {"spec.cooldownPeriod", "autoscaler.cooldown"}})...)
+	}
+	for _, e := range facts(o.object, autoscalerFields) {
+		if n, err := strconv.Atoi(strings.TrimSpace(e.value)); e.key == "autoscaler.min" && err == nil && n == 0 && !followsLag {
+			e.left = &Left{Reason: NotModelled, Why: "only a Kafka trigger is modelled to scale to zero"}
+		}
+		all = append(all, e)
 	}
 	if len(m.services) == 0 {
 		return all

@@ -17,6 +17,7 @@ var (
 	topicSummary  = regexp.MustCompile(`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)`)
 	describedPair = regexp.MustCompile(`^\s*([\w.]+)=(\S+) sensitive=false`)
 	classicID     = regexp.MustCompile(`^(.+)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+	modernID      = regexp.MustCompile(`^[\w+/-]{22}(==)?$`) // a UUID in base64, as KIP-848 clients generate it
 	assigned      = regexp.MustCompile(`([\w.-]+)[:(](\d+(?:,\d+)*)`)
 )
 
@@ -153,7 +154,7 @@ func (g *describedGroup) add(row map[string]string, at entry) {
 			g.partitions[found[1]] = max(g.partitions[found[1]], n+1)
 		}
 	}
-	if row["ASSIGNMENT-STRATEGY"] == "uniform" || row["TARGET-EPOCH"] != "" || row["GROUP-EPOCH"] != "" {
+	if row["ASSIGNMENT-STRATEGY"] == "uniform" || row["TARGET-EPOCH"] != "" || row["GROUP-EPOCH"] != "" || modernID.MatchString(row["CONSUMER-ID"]) {
 		row["protocol"], row["ASSIGNMENT-STRATEGY"] = "consumer", ""
 	}
 	for _, f := range [][2]string{{"#MEMBERS", membersKey}, {"GROUP-INSTANCE-ID", instanceKey}, {"ASSIGNMENT-STRATEGY", assignorKey}, {"protocol", "group.protocol"}} {

@@ -9,6 +9,7 @@ import (
 
 	"simulate/diff"
 	"simulate/sim"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
@@ -24,7 +25,10 @@ func Side(ctx context.Context, l Loaded) (diff.Side, error) {
 
 // IsTrace reports whether the text is meant to be a recorded trace. No scenario begins with a brace, and no
 // trace with anything else.
-func (s Source) IsTrace() bool { return bytes.HasPrefix(s.Text, []byte("{")) }
+func (s Source) IsTrace() bool {
+	start, _ := scenario.DecodeText(s.Text[:min(len(s.Text), 8)])
+	return bytes.HasPrefix(start, []byte("{"))
+}
 
 // ReadTrace reads a recorded run for a comparison. The error begins with where the mistake is.
 func (s Source) ReadTrace() (diff.Side, error) {
@@ -32,6 +36,7 @@ func (s Source) ReadTrace() (diff.Side, error) {
 		return diff.Side{}, s.Err
 	}
 	var events trace.Memory
+	s.Text, _ = scenario.DecodeText(s.Text)
 	h, err := trace.Read(named{bytes.NewReader(s.Text), s.Name}, &events)
 	var wrong *trace.ReadError
 	switch n := len(events.Events); {
