@@ -98,8 +98,15 @@ lab:
 
 DIST ?= dist
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
-.PHONY: dist
+PORT ?= 8080
+.PHONY: dist playground serve
 
 # Release archives. VERSION=v1.2.0 overrides the version from git describe.
 dist:
 	go run ./internal/dist archives "$(DIST)" $(PLATFORMS)
+
+playground:
+	go run ./internal/dist playground "$(DIST)/playground"
+
+serve: playground
+	go run ./cmd/playground -dir "$(DIST)/playground" -port $(PORT)

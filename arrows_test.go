@@ -90,6 +90,11 @@ var arrows = map[string][]string{
 		"sim/...", "starter", "tuning",
 	},
 
+	"cmd/playground": {
+		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
+	},
+	"reports/pages": {"internal/runner", "reports/internal/analysisreport", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
+
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
 	"internal/align":                 {},

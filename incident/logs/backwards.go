@@ -3,7 +3,6 @@ package logs
 import (
 	"bytes"
 	"io"
-	"os"
 )
 
 // chunkBytes is how much of a file that has the newest first is read at once.
@@ -14,7 +13,7 @@ const chunkBytes = 1 << 20
 type backwards struct {
 	reader *Reader
 	stream *stream
-	file   *os.File
+	file   seekable
 	chunks []chunk // yet to be read
 	events []Event // yet to be given out
 	failed error
@@ -26,7 +25,7 @@ type chunk struct {
 	line     int64 // the number of its first line, less one
 }
 
-func (r *Reader) backwards(s *stream, file *os.File) (*backwards, error) {
+func (r *Reader) backwards(s *stream, file seekable) (*backwards, error) {
 	b := &backwards{reader: r, stream: s, file: file}
 	end, err := file.Seek(0, io.SeekEnd)
 	if err != nil {

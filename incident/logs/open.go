@@ -24,7 +24,7 @@ const stdinName = "standard input"
 // Open looks into sources: files, compressed or not, patterns such as logs/**/server.log*, directories, of which all files
 // are taken but those that are no logs, and "-". The error names everything that cannot be read. The Reader is to be used once.
 func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
-	files, wrong := expand(paths)
+	files, wrong := fileSystem{o.FS}.expand(paths)
 	var left []error
 	names := messages.NewNames()
 	r := &Reader{options: o, names: names, finder: messages.NewFinder(names), window: newWindow()}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"os"
 	"slices"
 )
 
@@ -37,7 +36,7 @@ func (r *Reader) quoteSource(places []Place, stdin io.Reader, quotes map[Place]s
 	path := r.Sources[places[0].Source].Name
 	source := stdin
 	if path != stdinName {
-		file, err := os.Open(path)
+		file, err := fileSystem{r.options.FS}.open(path)
 		if err != nil {
 			return
 		}
@@ -55,14 +54,14 @@ func (r *Reader) quoteSource(places []Place, stdin io.Reader, quotes map[Place]s
 		r.quoteExport(s, plain, places, quotes)
 		return
 	}
-	file, _ := source.(*os.File)
+	file, _ := source.(logFile)
 	r.quoteLines(&rereading{Reader: bufio.NewReaderSize(plain, 256<<10), file: file, marks: r.Sources[places[0].Source].marks, line: 1}, places, quotes)
 }
 
 // rereading is a source that is read again.
 type rereading struct {
 	*bufio.Reader
-	file  *os.File
+	file  seekable
 	marks []int64
 	line  int64 // that comes next
 }
@@ -77,6 +76,9 @@ func (q *rereading) skip(line int64) {
 
 // seek goes to a byte of the text, which begins behind the mark of UTF-8 where a file has that.
 func (q *rereading) seek(offset int64) bool {
+	if q.file == nil {
+		return false
+	}
 	begin := make([]byte, len(byteOrderMark))
 	if _, err := q.file.ReadAt(begin, 0); err != nil {
 		return false

@@ -22,6 +22,10 @@ type Options struct {
 	Follow   bool           // wait for what is yet to be logged
 
 	DateOrder DateOrder // of dates such as 3/4/2026; zero: detected
+
+	// FS, if set, replaces the disk. Paths must then name files, which must implement io.Seeker and io.ReaderAt.
+	// It is not meant for Follow.
+	FS fs.FS
 }
 
 // Reader reads logs.

@@ -16,6 +16,7 @@ type stream struct {
 	source     *Source
 	index      int32
 	path       string
+	system     fileSystem
 	stdin      io.Reader // nil when it is a file
 	looked     bool      // at its begin
 	compressed bool
@@ -49,11 +50,12 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	s := &stream{source: &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime}, path: path, first: NoTime, key: NoTime, from: NoTime, to: NoTime, written: NoTime}
 	s.calendar = timestamp.NewCalendar(r.options.Location, timestamp.DayOf(r.options.Date))
 	s.calendar.Order = r.options.DateOrder
+	s.system = fileSystem{r.options.FS}
 	if path == Stdin {
 		s.source.Name, s.stdin = stdinName, stdin
 		return s, nil
 	}
-	info, err := os.Stat(path)
+	info, err := s.system.stat(path)
 	if err != nil {
 		return nil, plainError(path, err)
 	}
@@ -62,7 +64,7 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	if !info.Mode().IsRegular() {
 		return s, nil
 	}
-	file, err := os.Open(path)
+	file, err := s.system.open(path)
 	if err != nil {
 		return nil, plainError(path, err)
 	}
@@ -133,7 +135,7 @@ func (s *stream) lookAt(head []byte, r *Reader) {
 }
 
 // tailOf reads the end of a file.
-func tailOf(file *os.File, size int64) []byte {
+func tailOf(file io.ReaderAt, size int64) []byte {
 	from := max(0, size-headBytes)
 	tail := make([]byte, size-from)
 	n, _ := file.ReadAt(tail, from)
@@ -193,11 +195,11 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 }
 
 // raw opens what a source's bytes come from, and the file where it is a plain one.
-func (s *stream) raw(ctx context.Context, follow bool) (io.Reader, *os.File, error) {
+func (s *stream) raw(ctx context.Context, follow bool) (io.Reader, seekable, error) {
 	if s.stdin != nil {
 		return newAsync(ctx, s.stdin, follow), nil, nil
 	}
-	file, err := os.Open(s.path)
+	file, err := s.system.open(s.path)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -210,7 +212,7 @@ func (s *stream) raw(ctx context.Context, follow bool) (io.Reader, *os.File, err
 		s.files = append(s.files, file)
 		return newAsync(ctx, file, follow), nil, nil
 	}
-	if follow && !s.compressed {
+	if file, onDisk := file.(*os.File); onDisk && follow && !s.compressed {
 		t := &tail{path: s.path, file: file}
 		s.files = append(s.files, t)
 		return t, nil, nil
@@ -220,7 +222,12 @@ func (s *stream) raw(ctx context.Context, follow bool) (io.Reader, *os.File, err
 }
 
 // spool copies a source that cannot be read backwards into a temporary file.
-func (s *stream) spool(plain io.Reader) (*os.File, error) {
+func (s *stream) spool(plain io.Reader) (seekable, error) {
+	if s.system.fs != nil { // there may be no disk
+		text, err := io.ReadAll(plain)
+		s.source.warn(err)
+		return bytes.NewReader(text), nil
+	}
 	file, err := os.CreateTemp("", "simulate-log-")
 	if err != nil {
 		return nil, err

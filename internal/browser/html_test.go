@@ -29,7 +29,7 @@ import (
 )
 
 // patience is how long one test waits for a browser on a slow machine.
-const patience = time.Minute
+const patience = 3 * time.Minute
 
 // TestPage holds that a page shows all lanes and segments, and that a click and keys show how a rebalance came about.
 func TestPage(t *testing.T) {
@@ -218,7 +218,7 @@ func page(t *testing.T, r reports.Report) string {
 
 // tab is a page in a browser.
 type tab struct {
-	*testing.T
+	testing.TB
 	context.Context
 
 	mutex    sync.Mutex
@@ -226,7 +226,7 @@ type tab struct {
 }
 
 // open opens an address in a browser of its own.
-func open(t *testing.T, address string, before ...chromedp.Action) *tab {
+func open(t testing.TB, address string, before ...chromedp.Action) *tab {
 	t.Helper()
 	if !installed() {
 		t.Skip("there is no Chromium here to look at pages with; nothing else is left out")
@@ -241,7 +241,7 @@ func open(t *testing.T, address string, before ...chromedp.Action) *tab {
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
-	p := &tab{T: t, Context: ctx}
+	p := &tab{TB: t, Context: ctx}
 	chromedp.ListenTarget(ctx, p.listen)
 	p.do(append(append([]chromedp.Action{log.Enable()}, before...), chromedp.Navigate(address))...)
 	return p

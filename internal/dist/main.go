@@ -21,10 +21,13 @@ func main() {
 }
 
 func run(args []string) error {
-	if len(args) >= 3 && args[0] == "archives" {
+	switch {
+	case len(args) >= 3 && args[0] == "archives":
 		return buildArchives(args[1], strings.Join(args[2:], " "))
+	case len(args) == 2 && args[0] == "playground":
+		return buildPlayground(args[1])
 	}
-	return errors.New("usage: dist archives DIR OS/ARCH...; run it with make dist")
+	return errors.New("usage: dist archives DIR OS/ARCH... | playground DIR")
 }
 
 // release identifies the source that is built.
@@ -69,9 +72,10 @@ func (p platform) goTool(args ...string) (string, error) {
 }
 
 // build compiles a command without any trace of the machine that builds it.
-func (p platform) build(r release, pkg, output string) error {
+func (p platform) build(r release, pkg, output string, extra ...string) error {
 	flags := fmt.Sprintf("-s -w -buildid= -X main.releaseVersion=%s -X main.releaseCommit=%s -X main.releaseTime=%s",
 		r.version, r.commit, r.time.Format(time.RFC3339))
-	_, err := p.goTool("build", "-trimpath", "-buildvcs=false", "-ldflags", flags, "-o", output, pkg)
+	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags", flags, "-o", output}, extra...)
+	_, err := p.goTool(append(args, pkg)...)
 	return err
 }

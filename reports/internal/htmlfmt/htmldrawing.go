@@ -120,6 +120,8 @@ func newHTMLLane(class, name string, lane []timeline.Segment, when func(clock.Ti
 		switch {
 		case s.State == timeline.Consuming:
 			segment.Label = strconv.Itoa(s.Count)
+		case s.State == timeline.Parked && s.Count > 0: // tells a cooperative rebalance from an eager one
+			segment.Label = "keeps " + strconv.Itoa(s.Count)
 		case s.State != timeline.Down && s.State != timeline.NoGroup && s.State != timeline.Gone:
 			segment.Label = s.State.Label()
 		}

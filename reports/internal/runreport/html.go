@@ -23,6 +23,11 @@ func HTML(w io.Writer, r runner.Report) error {
 	return htmlfmt.WritePage(w, htmlTemplate, newHTMLPage(&r))
 }
 
+// CompactHTML writes a finished run for a narrow frame. The timeline follows the verdict, so that two runs line up.
+func CompactHTML(w io.Writer, r runner.Report) error {
+	return htmlfmt.WritePage(w, htmlTemplate.Lookup("compact"), newHTMLPage(&r))
+}
+
 type htmlPage struct {
 	Name, About  string
 	Meta         []textfmt.Fact

@@ -1,0 +1,64 @@
+// The sliders and menus. The engine decides their keys, values and choices.
+import { find, on } from "./dom.js";
+
+/** @type {Map<string, Control>} */
+const shown = new Map();
+export const fleet = find("#fleet", HTMLSelectElement);
+
+/** @param {Edited} edited */
+export function showControls(edited) {
+	fill(fleet, edited.fleets.map((label, i) => ({ label, value: String(i) })), String(edited.fleet));
+	find("#fleet-row", HTMLElement).hidden = edited.fleets.length < 2;
+	find("#fault-at", HTMLInputElement).placeholder = edited.faultAt;
+	for (const [id, control] of Object.entries(edited.controls)) {
+		const input = document.getElementById(id), old = shown.get(id);
+		// The steps must not shift under a slider that is in use.
+		if (input === document.activeElement && old?.key === control.key && old.choices.some((c) => c.value === control.value)) {
+			control.choices = old.choices;
+		}
+		shown.set(id, control);
+		if (input instanceof HTMLSelectElement) fill(input, control.choices, control.value);
+		if (input instanceof HTMLInputElement) {
+			input.max = String(control.choices.length - 1);
+			input.valueAsNumber = control.choices.findIndex((c) => c.value === control.value);
+			if (control.name) find(`label[for=${id}]`, HTMLElement).textContent = control.name;
+			readSlider(input);
+		}
+	}
+}
+
+/**
+ * @param {HTMLSelectElement} select
+ * @param {Choice[]} choices
+ * @param {string} value
+ */
+function fill(select, choices, value) {
+	select.replaceChildren(...choices.map((c) => new Option(c.label, c.value)));
+	select.value = value;
+	select.disabled = choices.length < 2;
+}
+
+/**
+ * Updates a slider's caption and returns its value.
+ * @param {HTMLInputElement} slider
+ */
+function readSlider(slider) {
+	const { label = "", value } = shown.get(slider.id)?.choices[slider.valueAsNumber] ?? {};
+	find(`label[for=${slider.id}] + b`, HTMLElement).textContent = label;
+	slider.setAttribute("aria-valuetext", label);
+	return value;
+}
+
+/** @param {(edit: Edit) => void} listener */
+export function onEdit(listener) {
+	on("#controls", "input", ({ target }) => {
+		if (!(target instanceof HTMLInputElement || target instanceof HTMLSelectElement)) return;
+		const key = shown.get(target.id)?.key;
+		if (key) listener({ key, value: target instanceof HTMLInputElement ? readSlider(target) : target.value });
+	});
+	for (const fault of ["pause", "crash", "deployment"]) {
+		on(`#add-${fault}`, "click", () => listener({
+			fault, at: find("#fault-at", HTMLInputElement).value.trim(), for: find("#fault-for", HTMLInputElement).value.trim(),
+		}));
+	}
+}
