@@ -44,7 +44,7 @@ func (d *draft) partitions() int {
 
 // group returns what the group is called in the scenario: by its own name, if expectations can say that.
 func (d *draft) group() string {
-	if scenario.LegalGroup(d.story.group) {
+	if scenario.LegalGroup(d.story.group) && !strings.ContainsAny(d.story.group, "<>=!") { // these would read as operators
 		return d.story.group
 	}
 	return starter.FleetName(cmp.Or(d.story.group, "consumers"))
