@@ -17,7 +17,7 @@ func impactOf(g *metrics.Group, startup bool) runner.Impact {
 	}
 	i := runner.Impact{
 		Downtime: g.Downtime, Stopped: g.Stopped, Rebalances: len(g.Rebalances), HealthyEvictions: g.HealthyEvictions(),
-		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance]),
+		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance], g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck:       len(g.Stuck), Failures: len(g.Failures),
 	}
 	if startup || !g.Assigned {
@@ -29,7 +29,7 @@ func impactOf(g *metrics.Group, startup bool) runner.Impact {
 // stuckAtStartup reports whether the group's first join phase was stuck.
 func stuckAtStartup(g *metrics.Group) bool {
 	return len(g.Stuck) > 0 && !slices.ContainsFunc(g.Transitions, func(t metrics.Transition) bool {
-		return t.To == wire.CompletingRebalance && t.At <= g.Stuck[0].Since
+		return (t.To == wire.CompletingRebalance || t.To.Converging()) && t.At <= g.Stuck[0].Since
 	})
 }
 

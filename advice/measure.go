@@ -48,7 +48,7 @@ func (s *subject) stays(all []metrics.Transition, end clock.Time) (this, other t
 		if i+1 < len(all) {
 			until = all[i+1].At
 		}
-		if t.To == wire.PreparingRebalance || t.To == wire.CompletingRebalance {
+		if t.To == wire.PreparingRebalance || t.To == wire.CompletingRebalance || t.To.Converging() {
 			lengths[i] = until.Sub(t.At)
 		}
 	}

@@ -149,9 +149,11 @@ func (p *proposer) timer(l *trace.Link, f *scenario.Fleet) {
 		p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
 	}
 	switch l.Timer {
-	case trace.TimerSession:
+	case trace.TimerSession, trace.TimerGroupSession:
 	case trace.TimerRebalance:
-		f = p.longest(f)
+		if !p.stay.State.Converging() { // there, each member has its own
+			f = p.longest(f)
+		}
 		fallthrough
 	case trace.TimerPoll:
 		t = remedy.Expose(p.scenario, f, remedy.Usual).Poll
@@ -206,6 +208,9 @@ func (p *proposer) requests(l *trace.Link, f *scenario.Fleet) {
 	c := &f.Plan.Config
 	switch l.Because {
 	case trace.CauseUnaware:
+		if c.ConsumerProtocol {
+			return
+		}
 		p.add(runner.EndsWait, remedy.Path(f, "heartbeat.interval.ms"), "heartbeat.interval.ms=%s",
 			lower(remedy.WithMargin(kafkaDefault), c.HeartbeatInterval))
 	case trace.CauseUnreachable, trace.CauseConnecting, trace.CauseQueued, trace.CauseCommitting:

@@ -50,6 +50,9 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 
 // cooperative switches every fleet at once, because a group's members need a common assignor.
 func (p *proposer) cooperative(fleets []*scenario.Fleet) {
+	if c := p.group.Consumer; c != nil && c.Current {
+		return
+	}
 	var keys []string
 	for _, f := range fleets {
 		if !remedy.CanCooperate(f) {
@@ -103,9 +106,29 @@ func (p *proposer) fewerRecords(f *scenario.Fleet) {
 
 // timeout proposes a new value of a timer, and notes whether the scenario can show its cost.
 func (p *proposer) timeout(kind runner.AdviceKind, f *scenario.Fleet, t remedy.Timer, values []string) {
+	if t.Key == remedy.GroupSessionKey {
+		f = remedy.Fleets(p.scenario, p.group.Name)[0] // one candidate for the whole group
+	}
 	n := len(p.found)
 	p.add(kind, remedy.Path(f, t.Key), t.Key+"=%s", values)
+	if len(p.found) > n && t.Key == remedy.GroupSessionKey {
+		p.groupSession(&p.found[n])
+	}
 	if len(p.found) > n && (kind == runner.EndsWait && !t.Transient || kind == runner.SparesMember && !t.Failure) {
 		p.found[n].Caveat = t.Undecided()
+	}
+}
+
+// groupSession extends a consumer group's session timeout to its other fleets, and to the broker's limit if it is beyond that.
+func (p *proposer) groupSession(c *Candidate) {
+	for _, f := range remedy.Fleets(p.scenario, p.group.Name)[1:] {
+		c.Also = append(c.Also, remedy.Path(f, remedy.GroupSessionKey))
+	}
+	c.Words = "group session timeout %s"
+	switch d, _ := scenario.ParseDuration(c.Values[0]); { // written formatted it
+	case d < p.scenario.ConsumerBounds.MinSessionTimeout:
+		c.Also = append(c.Also, "broker.group.consumer.min."+remedy.SessionKey)
+	case d > p.scenario.ConsumerBounds.MaxSessionTimeout:
+		c.Also = append(c.Also, "broker.group.consumer.max."+remedy.SessionKey)
 	}
 }

@@ -24,7 +24,7 @@ func lower(limit, now time.Duration) []string {
 func shorterTimeout(f *scenario.Fleet, t remedy.Timer) []string {
 	c := &f.Plan.Config
 	floor := max(20*time.Second, 3*c.HeartbeatInterval)
-	if t.Key != remedy.SessionKey {
+	if !t.IsSession() {
 		floor = max(time.Minute, c.SessionTimeout)
 	} else if standard := 45 * time.Second; !t.Transient && t.Value > standard {
 		floor = max(floor, standard)

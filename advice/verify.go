@@ -166,6 +166,13 @@ func (v *verifier) load(a *attempt) (runner.Loaded, error) {
 		}
 		o.Notes = append(o.Notes, remedy.Warning(loaded.Scenario, f))
 	}
+	if remedy.IsGroupPath(a.Key) {
+		o.Rollout = []string{remedy.GroupRollout}
+		if limit, ok := strings.CutPrefix(o.Changes[len(o.Changes)-1], "broker."); ok {
+			o.Notes = append(o.Notes, "The brokers must first be restarted with "+limit+".")
+		}
+		return loaded, nil
+	}
 	for i := range v.scenario.Fleets {
 		if f := &v.scenario.Fleets[i]; o.Setting && strings.HasPrefix(a.Key, "fleet."+f.Name+".") {
 			o.Rollout = remedy.Rollout(f, &loaded.Scenario.Fleets[i])

@@ -76,6 +76,9 @@ func first(list, next []trace.Event) *trace.Event {
 // uuid is what the coordinator, or a client, adds to make a member id.
 var uuid = regexp.MustCompile(`-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
+// bareID is a member ID of the consumer protocol, which is random throughout.
+var bareID = regexp.MustCompile(`"(member|other)":"[\w-]{22}"`)
+
 // observed writes what somebody who watches sees of an event.
 func observed(e *trace.Event) []byte {
 	seen := *e
@@ -85,7 +88,7 @@ func observed(e *trace.Event) []byte {
 		l := &seen.Chain[i]
 		l.Until, l.Fires, l.Timer = 0, 0, trace.TimerNone
 	}
-	return uuid.ReplaceAll(trace.AppendJSON(nil, seen), nil)
+	return uuid.ReplaceAll(bareID.ReplaceAll(trace.AppendJSON(nil, seen), []byte(`"$1":""`)), nil)
 }
 
 func allObserved(events []trace.Event) []string {

@@ -53,6 +53,9 @@ func (c *causes) keptFromPolling(e trace.Event, p *process) *Step {
 
 // behindException returns what made poll() throw.
 func (c *causes) behindException(e trace.Event, p *process) *Step {
+	if e.Err == wire.UnreleasedInstanceID {
+		return p.life
+	}
 	if subscribes := p.lastAct(scenario.Subscribe); e.Text == "IllegalStateException" && subscribes != nil {
 		return subscribes
 	}
@@ -230,6 +233,11 @@ func (c *causes) behindRemoval(e trace.Event, who string) *Step {
 		return p.ended
 	case e.Reason == trace.Left:
 		return later(p.left, c.on(e.Group, scenario.RemoveMembers))
+	case e.Reason == trace.RevocationExpired: // it may have sent heartbeats throughout
+		e.Since = e.At.Add(-e.For)
+		return cmp.Or(c.silenced(e, p), c.group(e.Group).rebalancing())
+	case e.Reason == trace.AppendFailed:
+		return c.behindFailedAppend(e, c.group(e.Group))
 	case e.Reason == trace.StaticReplaced:
 		return p.rejoin
 	case e.Reason == trace.OverCapacity:
@@ -345,6 +353,9 @@ func (c *causes) raw(group, who string) *Step {
 
 // behindRebalance returns what made a group rebalance.
 func (c *causes) behindRebalance(e trace.Event, g *groupCauses, who string) *Step {
+	if e.ConsumerGroup || e.Reason == trace.Downgraded {
+		return c.behindReconciliation(e, g, who)
+	}
 	switch e.Reason {
 	case trace.MemberJoined, trace.MemberRejoined, trace.LeaderRejoined, trace.StaticReplaced:
 		return c.joins(e.Group, who)

@@ -5,6 +5,7 @@ import (
 
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -33,6 +34,9 @@ func (g *Group) Behind(m *metrics.Moment) Cause {
 		c.Steps = sinceRebalance(chainTo(s))
 	}
 	c.Settings = c.settings(m)
+	if m.Kind == metrics.DeathUnnoticed && len(c.Settings) > 0 && slices.Contains(g.native, m.Member) {
+		c.Settings[0] = Setting{Name: trace.TimerGroupSession}
+	}
 	return c
 }
 
@@ -79,7 +83,7 @@ func (g *Group) toMember(m *metrics.Moment) *Step {
 		steps = g.failed
 	case m.Kind == metrics.NobodyHeld || m.Kind == metrics.NobodyRan || m.Kind == metrics.RebalanceBegan:
 		return nil // the rebalance says it
-	case m.Kind == metrics.Stay && m.State != wire.PreparingRebalance && m.State != wire.CompletingRebalance:
+	case m.Kind == metrics.Stay && m.State != wire.PreparingRebalance && m.State != wire.CompletingRebalance && !m.State.Converging():
 		return nil
 	}
 	for _, s := range slices.Backward(steps) {

@@ -59,6 +59,8 @@ type Step struct {
 	Rebalance int           // the number of the rebalance in its group, from 1
 	Records   int           // of Processing: how many those were, 0 where nobody says
 
+	ConsumerProtocol bool // Who uses it
+
 	because  *Step
 	began    int             // the number of the rebalance that a removal began
 	group    string          // of an event that acts on one group as a whole
@@ -86,6 +88,8 @@ type Chain struct {
 	Loop      int     // how many rebalances in a row came from each other the same way, this one included; else 0
 	Protocol  string  // the assignor that was voted for, "" when it did not come to that
 	LastJoin  *Step   // how the last JoinGroup came that a process sent before the join phase ended; nil when there was none
+
+	Bumps []metrics.EpochBump // of a consumer group: the later changes that became part of this rebalance
 
 	freed *Step // the removal that ended the join phase, nil when there was none
 
@@ -135,9 +139,10 @@ type Group struct {
 	Name   string
 	Chains []Chain
 
-	removed  []*Step // members and ids, in order of time
-	failed   []*Step // what poll() threw, in order of time
-	unserved []*Step // how it lost its coordinator, in order of time
+	native   []wire.MemberID // the members that use the consumer protocol
+	removed  []*Step         // members and ids, in order of time
+	failed   []*Step         // what poll() threw, in order of time
+	unserved []*Step         // how it lost its coordinator, in order of time
 }
 
 // chainTo returns the steps that lead to s, the first cause first.

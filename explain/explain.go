@@ -28,6 +28,7 @@ func Explain(events []trace.Event, fold *metrics.Fold) []Group {
 		groups = append(groups, Group{
 			Name: g.Name, Chains: chainsOf(of.rebalances, g.Rebalances), removed: of.removed, failed: of.failed, unserved: of.unserved,
 		})
+		groups[len(groups)-1].addConsumer(g.Consumer)
 		price(groups[len(groups)-1], fold)
 	}
 	return groups

@@ -33,6 +33,8 @@ type groupCauses struct {
 	refused    *Step   // an append
 	owing      *Step   // for whom it waited last in a stuck stay
 	preparing  bool
+	subscribed *Step // the last change of a subscription
+	joined     *Step // why the last member of a consumer group joined
 }
 
 func newCauses(names *metrics.Fold) *causes {
@@ -81,7 +83,7 @@ func (c *causes) Record(e trace.Event) {
 	switch {
 	case e.Kind == trace.FaultBegan:
 		c.happened(e)
-	case e.Kind < trace.ProcessStarted:
+	case e.Kind.OfCoordinator():
 		c.coordinator(e)
 	case e.Kind < trace.FaultBegan && e.Who != "":
 		c.consumer(e, c.process(e.Who))
@@ -141,7 +143,7 @@ func (c *causes) consumer(e trace.Event, p *process) {
 			c.lives[e.Member] = p.life
 		}
 	}
-	s := &Step{At: e.At, Who: e.Who, Client: p.client, Member: e.Member, Text: e.Text, Err: e.Err, For: e.For, Reason: e.Reason}
+	s := &Step{At: e.At, Who: e.Who, Client: p.client, Member: e.Member, Text: e.Text, Err: e.Err, For: e.For, Reason: e.Reason, ConsumerProtocol: p.native}
 	switch e.Kind {
 	case trace.ProcessStarted:
 		s.Client, s.Text, s.For = e.Text, "", 0
@@ -149,6 +151,7 @@ func (c *causes) consumer(e trace.Event, p *process) {
 		if s.because == nil && s.again && p.ended.Reason == trace.Failed {
 			s.because = p.ended // the kubelet restarted it
 		}
+		s.ConsumerProtocol = e.Protocol == wire.ConsumerProtocol
 		p.begin(s)
 		p.group, p.timeout = e.Group, e.For
 	case trace.ProcessExited:
@@ -188,7 +191,7 @@ func (c *causes) consumer(e trace.Event, p *process) {
 		if before := p.subscribed; before != nil && before.Text == "" {
 			p.rejoin = s // without a subscription it had no reason to join
 		}
-		p.subscribed = s
+		p.subscribed, c.group(e.Group).subscribed = s, s
 	case trace.CoordinatorLost:
 		s.Kind, s.because = Lost, c.behindLoss(e, p)
 		p.lost = s
@@ -207,7 +210,9 @@ func (c *causes) consumer(e trace.Event, p *process) {
 	case trace.RejoinRequested:
 		c.wantsToRejoin(s, e, p)
 	case trace.JoinSent:
-		if g := c.group(e.Group); g.preparing {
+		if p.native { // these clients give no reason for a join
+			p.rejoin = later(p.rejoin, p.left, p.forgot)
+		} else if g := c.group(e.Group); g.preparing {
 			s.Kind, s.because = Joining, cmp.Or(p.kept(g.rebalancing().At, e.At), p.rejoin)
 			g.rebalancing().joining = s
 		}
@@ -222,10 +227,14 @@ func (c *causes) coordinator(e trace.Event) {
 	g := c.group(e.Group)
 	s := &Step{At: e.At, Who: c.names.Who(e), Member: e.Member, Text: e.Text, Err: e.Err, Reason: e.Reason}
 	if p := c.processes[s.Who]; p != nil {
-		s.Client = p.client
+		s.Client, s.ConsumerProtocol = p.client, p.native
+		if life := c.lives[e.Member]; life != nil {
+			s.ConsumerProtocol = life.ConsumerProtocol
+		}
 	}
 	switch e.Kind {
 	case trace.MemberAdded:
+		g.joined = c.joins(e.Group, s.Who)
 		if p := c.processes[e.Who]; p != nil && p.life != nil && c.lives[e.Member] == nil { // it may end before it knows that id
 			c.lives[e.Member] = p.life
 		}
@@ -257,6 +266,8 @@ func (c *causes) removed(s *Step, e trace.Event) {
 	switch began := g.rebalancing(); {
 	case e.Reason == trace.SessionExpired && e.Since > 0:
 		s.For = e.At.Sub(e.Since)
+	case e.ConsumerGroup && e.For > 0: // each member has its own rebalance timeout
+		s.For, s.limit = e.For, Setting{waitsFor(s.Client), s.Who, metrics.Brief(e.For)}
 	case (e.Reason == trace.NotRejoinedInTime || e.Reason == trace.SyncExpired) && began != nil:
 		s.For = e.At.Sub(began.At)
 		s.limit = c.waited(e.Group, s)
@@ -276,7 +287,7 @@ func (c *causes) became(e trace.Event, g *groupCauses, s *Step) {
 	case e.To == wire.Dead && e.Reason == trace.Unloaded:
 		s.Kind, s.because = Unserved, c.brokerEvent(e.Group)
 		g.unserved = append(g.unserved, s)
-	case e.To == wire.PreparingRebalance:
+	case trace.BeginsRebalance(e):
 		s.Kind, s.Rebalance = Rebalanced, len(g.rebalances)+1
 		s.because = c.behindRebalance(e, g, s.Who)
 		if s.because != nil && s.because == g.gone {

@@ -14,6 +14,7 @@ import (
 type process struct {
 	life       *Step // its start
 	client     string
+	native     bool // it uses the consumer protocol
 	group      string
 	timeout    time.Duration // how long that waits for it; 0 when unknown, as of the Java consumer
 	ended      *Step         // the end of the life before
@@ -36,7 +37,7 @@ type process struct {
 
 // begin takes the start of another life.
 func (p *process) begin(s *Step) {
-	*p = process{life: s, client: s.Client, rejoin: s, ended: p.ended, acts: p.acts, lapsed: p.lapsed}
+	*p = process{life: s, client: s.Client, native: s.ConsumerProtocol, rejoin: s, ended: p.ended, acts: p.acts, lapsed: p.lapsed}
 }
 
 // out returns how the process dropped out of its group last.

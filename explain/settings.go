@@ -36,6 +36,8 @@ var refusals = map[wire.Err]string{
 	wire.GroupMaxSizeReached:       groupMaxSize,
 	wire.InconsistentGroupProtocol: assignors,
 	wire.InvalidSessionTimeout:     sessionTimeout,
+	wire.UnreleasedInstanceID:      instanceID,
+	wire.UnsupportedAssignor:       "group.remote.assignor",
 	wire.FencedInstanceID:          instanceID,
 }
 
@@ -70,7 +72,7 @@ func (c *Cause) settings(m *metrics.Moment) []Setting {
 		}
 	}
 	add(settingsOf(c.Steps)...)
-	if m.Failure != nil {
+	if m.Failure != nil && !slices.ContainsFunc(c.Steps, func(s *Step) bool { return s.ConsumerProtocol }) {
 		add(refusedBy(m.Failure.Err, m.Who))
 	}
 	if m.Stuck != nil {
@@ -89,6 +91,12 @@ func (c *Cause) settings(m *metrics.Moment) []Setting {
 	halted := (m.Kind == metrics.NobodyHeld || m.Kind == metrics.NobodyRan) && !m.Low
 	if halted {
 		add(settingsOf(sinceRebalance(chainTo(c.Chain.freed)))...)
+	}
+	if c.Chain.Rebalance.ConsumerGroup {
+		if m.Stuck == nil && (halted || m.State.Converging()) {
+			add(Setting{Name: groupHeartbeat})
+		}
+		return all
 	}
 	if p := c.Chain.Protocol; halted && len(c.Chain.Rebalance.Stopped) > 0 && p != cooperative || c.Chain.Rebalance.FollowUp() {
 		add(Setting{Name: assignors, Value: p})
@@ -119,7 +127,7 @@ func settingsOf(steps []*Step) []Setting {
 		case Removed, GivenUp:
 			of = behindRemoved(s)
 		case Silent:
-			if i > 0 && s.because == steps[i-1] && i+1 < len(steps) && rare(steps[i-1], steps[i+1]) {
+			if i > 0 && s.because == steps[i-1] && i+1 < len(steps) && rare(steps[i-1], steps[i+1]) && !steps[i+1].ConsumerProtocol {
 				of.Name = heartbeatInterval
 			}
 		case Leaving:
@@ -132,6 +140,9 @@ func settingsOf(steps []*Step) []Setting {
 			}
 		case Failed, Threw:
 			of = refusedBy(s.Err, s.Who)
+			if name := consumerRefusals[s.Err]; name != "" && s.ConsumerProtocol {
+				of = Setting{Name: name}
+			}
 		}
 		if of.Name != "" {
 			all = append(all, of)
@@ -175,7 +186,7 @@ func behindRemoved(s *Step) Setting {
 	switch s.Reason {
 	case trace.SessionExpired:
 		return timer(sessionTimeout, s)
-	case trace.NotRejoinedInTime, trace.SyncExpired:
+	case trace.NotRejoinedInTime, trace.SyncExpired, trace.RevocationExpired:
 		return s.limit
 	case trace.OverCapacity:
 		return Setting{Name: groupMaxSize}
@@ -185,6 +196,9 @@ func behindRemoved(s *Step) Setting {
 
 func timer(name string, s *Step) Setting {
 	of := Setting{Name: name, Who: s.Who}
+	if s.ConsumerProtocol && name == sessionTimeout {
+		of = Setting{Name: trace.TimerGroupSession}
+	}
 	if s.For > 0 {
 		of.Value = metrics.Brief(s.For)
 	}
@@ -242,7 +256,7 @@ func (c *Chain) joining() Setting {
 		return Setting{}
 	case s.again && s.instance == "" && s.mayBeStatic():
 		return Setting{Name: instanceID, Who: s.Who, Value: "none"}
-	case s.because == nil || c.Rebalance.From == wire.Empty:
+	case !c.Rebalance.ConsumerGroup && (s.because == nil || c.Rebalance.From == wire.Empty):
 		return Setting{Name: initialDelay}
 	}
 	return Setting{}
@@ -257,7 +271,7 @@ func holding(s *metrics.Stuck) []Setting {
 			switch l.Timer {
 			case trace.TimerRebalance:
 				of.Name = waitsFor(l.Client)
-			case trace.TimerDelay:
+			case trace.TimerDelay, trace.TimerGroupSession:
 				of.Who = ""
 			}
 			all = append(all, of)

@@ -24,6 +24,9 @@ func common(a, b []string) []string {
 // one that most members name first. "" when there is none.
 // Kafka: ClassicGroup.selectProtocol.
 func (v *view) chosen(g group) string {
+	if v.converted(g) {
+		return v.serverAssignor(g)
+	}
 	candidates := v.Fleets[g.fleets[0]].Plan.Config.Assignors
 	for _, i := range g.fleets {
 		candidates = common(candidates, v.Fleets[i].Plan.Config.Assignors)
@@ -80,7 +83,7 @@ func noCommonAssignor(v *view) {
 		for n, i := range g.fleets {
 			f := &v.Fleets[i]
 			mine, others := f.Plan.Config.Assignors, v.agreed(g.fleets[:n], f)
-			if len(others) == 0 || len(common(mine, others)) > 0 {
+			if f.Plan.Config.ConsumerProtocol || len(others) == 0 || len(common(mine, others)) > 0 {
 				continue
 			}
 			v.report(fleetKey(i, "config."+strategy), oneOfTheirs(f, others),
@@ -115,7 +118,7 @@ func (v *view) agreed(fleets []int, f *scenario.Fleet) []string {
 	var all []string
 	for _, i := range fleets {
 		other := &v.Fleets[i]
-		if meet := max(f.StartAt, other.StartAt); v.goneBy(meet, f) || v.goneBy(meet, other) {
+		if meet := max(f.StartAt, other.StartAt); v.goneBy(meet, f) || v.goneBy(meet, other) || other.Plan.Config.ConsumerProtocol {
 			continue
 		}
 		if all == nil {
@@ -132,7 +135,7 @@ func oneStepAssignorChange(v *view) {
 	running, next := map[string][]string{}, map[string][]string{}
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
-		running[f.Name], next[f.Name] = f.Plan.Config.Assignors, f.Plan.Config.Assignors
+		running[f.Name], next[f.Name] = clientAssignors(&f.Plan), clientAssignors(&f.Plan)
 	}
 	for _, i := range v.inOrder() {
 		e := &v.Events[i]
@@ -140,7 +143,7 @@ func oneStepAssignorChange(v *view) {
 			f := &v.Fleets[at]
 			comes := next[f.Name]
 			if e.Plan != nil {
-				comes = e.Plan.Config.Assignors
+				comes = clientAssignors(e.Plan)
 			}
 			switch e.Do {
 			case scenario.Configure:
@@ -150,7 +153,7 @@ func oneStepAssignorChange(v *view) {
 			default:
 				continue
 			}
-			if others := v.stay(e, f, running); others != nil && len(common(others, comes)) == 0 {
+			if others := v.stay(e, f, running); others != nil && comes != nil && len(common(others, comes)) == 0 {
 				v.report(v.changeOf(i), cure{instead: "do two rolling restarts: first list both assignors, then remove the old one"},
 					"%s restarts with %s while other members of group %s list %s. Restarted members get "+
 						"INCONSISTENT_GROUP_PROTOCOL until the last old member is gone", f.Name, strings.Join(comes, ", "), f.Plan.Group, strings.Join(others, ", "))
@@ -201,7 +204,7 @@ func (v *view) stay(e *scenario.Event, f *scenario.Fleet, running map[string][]s
 func mixedRebalanceProtocols(v *view) {
 	for _, g := range v.groups {
 		keeps := slices.IndexFunc(g.fleets, func(i int) bool { return assignors.Cooperative(v.Fleets[i].Plan.Config.Assignors) })
-		if keeps < 0 {
+		if keeps < 0 || v.converted(g) {
 			continue
 		}
 		for _, i := range g.fleets {
@@ -269,7 +272,9 @@ func rangeLeavesIdle(v *view) {
 		}
 		c := cure{instead: "use another assignor"}
 		f := &v.Fleets[g.fleets[0]]
-		if len(g.fleets) == 1 {
+		if len(g.fleets) == 1 && v.converted(g) {
+			c.set = "fleet." + f.Name + ".config." + remoteAssignor + "=uniform"
+		} else if len(g.fleets) == 1 {
 			c.set = "fleet." + f.Name + ".config." + strategy + "=" + cooperativeSticky
 		}
 		v.report(fleetKey(g.fleets[0], "topics"), c,

@@ -61,6 +61,7 @@ func assignmentLongerThanTimeouts(v *view) {
 			f := &v.Fleets[at]
 			c := f.Plan.Config
 			switch {
+			case c.ConsumerProtocol: // the broker assigns
 			case need >= c.SessionTimeout:
 				v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout above the assignment time", "fleet."+f.Name+".config."+sessionTimeout, seconds(need)+time.Second),
 					"%s, and the leader sends no heartbeats meanwhile. It is evicted after %s (%s), before it can send the assignment",

@@ -121,9 +121,13 @@ func moreMembersThanPartitions(v *view) {
 
 func groupMaxSize(v *view) {
 	for _, g := range v.growths() {
-		if g.members > v.Broker.MaxSize {
-			v.report(g.path, cure{"raise the limit, or run fewer members", "broker.group.max.size=" + strconv.Itoa(g.members)},
-				"group %s reaches %s, but group.max.size is %d. The last members to join get GROUP_MAX_SIZE_REACHED, and their poll() throws", g.name, metrics.Plural(g.members, "member"), v.Broker.MaxSize)
+		key, limit := "group.max.size", v.Broker.MaxSize
+		if v.converted(g.group) {
+			key, limit = "group.consumer.max.size", v.Broker.Consumer.MaxSize
+		}
+		if g.members > limit {
+			v.report(g.path, cure{"raise the limit, or run fewer members", "broker." + key + "=" + strconv.Itoa(g.members)},
+				"group %s reaches %s, but %s is %d. The last members to join get GROUP_MAX_SIZE_REACHED, and their poll() throws", g.name, metrics.Plural(g.members, "member"), key, limit)
 		}
 	}
 }
@@ -175,7 +179,7 @@ func initialDelayZero(v *view) {
 		for _, i := range g.fleets {
 			members += v.Fleets[i].Count
 		}
-		if members >= many {
+		if members >= many && !v.converted(g) {
 			v.report("broker.group.initial.rebalance.delay.ms", cure{"use Kafka's default of 3s", "broker.group.initial.rebalance.delay.ms=3s"},
 				"without an initial delay, the first of %s forms group %s alone. Later members trigger more rebalances", metrics.Plural(members, "member"), g.name)
 		}
@@ -185,7 +189,7 @@ func initialDelayZero(v *view) {
 func startsOutlastInitialDelay(v *view) {
 	for i := range v.Fleets {
 		f, delay := &v.Fleets[i], v.Broker.InitialRebalanceDelay
-		if f.Count < many || f.StartEvery <= delay || delay == 0 || f.StartEvery > v.Duration {
+		if f.Plan.Config.ConsumerProtocol || f.Count < many || f.StartEvery <= delay || delay == 0 || f.StartEvery > v.Duration {
 			continue
 		}
 		v.report(fleetKey(i, "start.every"), cure{"start members closer together, or raise the delay",
@@ -203,6 +207,6 @@ func sameInstantStart(v *view) {
 			continue
 		}
 		v.report(fleetKey(i, "count"), cure{"stagger the starts, or use a distribution for boot", "fleet." + f.Name + ".start.every=100ms"},
-			"%s of %s start simultaneously, so their heartbeats are synchronized. A shift of 1 ms can change a rebalance's duration by a whole %s", metrics.Plural(f.Count, "member"), f.Name, heartbeat)
+			"%s of %s start simultaneously, so their heartbeats are synchronized. A shift of 1 ms can change a rebalance's duration by a whole %s", metrics.Plural(f.Count, "member"), f.Name, keyOf(&f.Plan, heartbeat))
 	}
 }

@@ -69,6 +69,9 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution) {
 	if s.fleet.Static {
 		then = "The static member stops heartbeating and is evicted one session timeout later"
 	}
+	if s.plan.Config.ConsumerProtocol && !s.profile().OnJava() {
+		then = "The consumer stops heartbeating and is evicted one session timeout later"
+	}
 	enough := seconds(need+s.plan.Config.HeartbeatInterval+rare(s.plan.OnRevoke)) + time.Second // to rejoin in time, too
 	less := "lower max.poll.records"
 	if strings.HasSuffix(what, "per-record") {
@@ -152,7 +155,7 @@ func pollIntervalAboveStuckAfter(v *view) {
 }
 
 func pollIntervalBelowRejoin(v *view) {
-	for _, s := range v.setups(maxPollInterval, heartbeat) {
+	for _, s := range classic(v.setups(maxPollInterval, heartbeat)) {
 		p := s.plan
 		interval := p.Config.MaxPollInterval
 		_, batch := v.oneRecord(s)
@@ -201,7 +204,7 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 }
 
 func processingLongerThanSession(v *view) {
-	for _, s := range v.setups(sessionTimeout, maxPollInterval, heartbeat) {
+	for _, s := range classic(v.setups(sessionTimeout, maxPollInterval, heartbeat)) {
 		c, batch := s.plan.Config, rare(s.plan.Processing)
 		need := batch + c.HeartbeatInterval
 		if !s.profile().OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
@@ -249,7 +252,7 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution) 
 }
 
 func joinDeadline(v *view) {
-	for _, s := range v.mixed(maxPollInterval) {
+	for _, s := range classic(v.mixed(maxPollInterval)) {
 		timeout := v.rebalanceTimeout(s.plan.Group)
 		deadline := max(s.plan.Config.RequestTimeout, s.plan.Config.MaxPollInterval+joinGrace)
 		if deadline >= timeout || !s.profile().OnJava() {

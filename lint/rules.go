@@ -47,7 +47,7 @@ func Find(id string) (*Rule, bool) {
 }
 
 // rules is the table of all rules, family by family.
-var rules = slices.Concat(sessionRules, pollRules, staticRules, assignorRules, groupRules, clusterRules, runRules, commentRules)
+var rules = slices.Concat(sessionRules, pollRules, staticRules, assignorRules, groupRules, consumerRules, clusterRules, runRules, commentRules)
 
 var commentRules = []Rule{
 	{

@@ -84,7 +84,8 @@ func runEndsBeforeRefresh(v *view) {
 		for _, g := range v.groups {
 			f := &v.Fleets[g.fleets[0]]
 			need := e.At + f.Plan.Config.MetadataMaxAge
-			if !slices.Contains(v.read(g), e.Topic) || need <= v.Duration {
+			watched := v.converted(g) && (e.Do == scenario.Partitions || f.Plan.Pattern == "" || f.Plan.BrokerRegex) // by the broker
+			if watched || !slices.Contains(v.read(g), e.Topic) || need <= v.Duration {
 				continue
 			}
 			v.report(eventKey(i, "at"), cure{"extend the run past the metadata refresh", setTo("duration", seconds(need)+time.Minute)},

@@ -21,7 +21,7 @@ const (
 
 func sessionOutsideBounds(v *view) {
 	least, most := v.Broker.MinSessionTimeout, v.Broker.MaxSessionTimeout
-	for _, s := range v.setups(sessionTimeout) {
+	for _, s := range classic(v.setups(sessionTimeout)) {
 		session := s.plan.Config.SessionTimeout
 		if least <= session && session <= most {
 			continue
@@ -46,7 +46,7 @@ func heartbeatNearSession(v *view) {
 		}
 		v.report(s.at(heartbeat), cure{"lower the heartbeat interval to a third of the session timeout or less", s.set(heartbeat, third.Truncate(time.Millisecond))},
 			"%s (%s) is more than a third of %s (%s). The member is evicted after missing only %s",
-			heartbeat, in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout),
+			keyOf(s.plan, heartbeat), in(c.HeartbeatInterval), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout),
 			metrics.Plural(max(int(c.SessionTimeout/max(c.HeartbeatInterval, 1)), 1), "heartbeat"))
 	}
 }
@@ -61,7 +61,7 @@ func sessionBelowRequestTimeout(v *view) {
 		}
 		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout to "+in(need)+", or lower "+requestTimeout, s.to+sessionTimeout, need),
 			"detecting a dead coordinator connection takes %s + %s (%s), and reconnecting up to %s more. By then %s (%s) has expired",
-			heartbeat, requestTimeout, in(noticed), in(c.ReconnectMax), sessionTimeout, in(c.SessionTimeout))
+			keyOf(s.plan, heartbeat), requestTimeout, in(noticed), in(c.ReconnectMax), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout))
 	}
 }
 
@@ -83,7 +83,7 @@ func sessionShorterThanOutage(v *view) {
 			v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), "fleet."+f.Name+".config."+sessionTimeout, enough),
 				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. The member may be evicted and "+
 					"rejoin, which causes two rebalances",
-				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout), f.Name)
+				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name)
 		}
 	}
 }
@@ -95,13 +95,13 @@ func heartbeatAboveStuckAfter(v *view) {
 			continue
 		}
 		v.report(s.at(heartbeat), cure{"set the heartbeat interval well below stuck-after", s.set(heartbeat, min(3*time.Second, v.StuckAfter/2).Truncate(time.Millisecond))},
-			"members take up to %s (%s) to learn of a rebalance, but a rebalance counts as stuck after %s (stuck-after)", heartbeat, in(h), in(v.StuckAfter))
+			"members take up to %s (%s) to learn of a rebalance, but a rebalance counts as stuck after %s (stuck-after)", keyOf(s.plan, heartbeat), in(h), in(v.StuckAfter))
 	}
 }
 
 func unequalSessions(v *view) {
 	first := map[string]setup{} // of each group
-	for _, s := range v.mixed(sessionTimeout) {
+	for _, s := range classic(v.mixed(sessionTimeout)) {
 		other, known := first[s.plan.Group]
 		if !known {
 			first[s.plan.Group] = s

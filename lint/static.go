@@ -187,7 +187,10 @@ func instanceIDTaken(v *view) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
-			if v.Fleets[at].Plan.Group == v.Fleets[owner].Plan.Group {
+			if p := &v.Fleets[at].Plan; p.Group == v.Fleets[owner].Plan.Group && p.Config.ConsumerProtocol {
+				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "give each process a unique instance ID"},
+					"%s starts with the group.instance.id of the running member %s, and is refused with UNRELEASED_INSTANCE_ID", e.Who[0].Name, *e.Instance)
+			} else if p.Group == v.Fleets[owner].Plan.Group {
 				v.report(eventKey(i, "config.group.instance.id"), cure{instead: "give each process a unique instance ID"},
 					"%s starts with the group.instance.id of the running member %s. That member fails with FENCED_INSTANCE_ID. "+
 						"Until it notices, both consume the same partitions", e.Who[0].Name, *e.Instance)
@@ -236,7 +239,7 @@ func restartWithoutStaticIDs(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
 		batches := (f.Count + max(e.Batch, 1) - 1) / max(e.Batch, 1)
 		rolling := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
-		if !rolling || v.IsDeployment(f) || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
+		if f.Plan.Config.ConsumerProtocol || !rolling || v.IsDeployment(f) || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
 			return
 		}
 		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f)}
@@ -254,6 +257,12 @@ func restartLeavesGhost(v *view) {
 		back := e.Down.Quantile(0.5) + f.Plan.Boot.Quantile(0.5)
 		wait := min(c.SessionTimeout-back, v.rebalanceTimeout(f.Plan.Group))
 		if wait <= c.HeartbeatInterval {
+			return
+		}
+		if c.ConsumerProtocol {
+			v.report(eventKey(i, "do"), cure{instead: "leave the group on shutdown"},
+				"members of %s exit without leaving. Each stale member keeps its partitions, and can get more, until the %s session timeout expires",
+				f.Name, in(c.SessionTimeout))
 			return
 		}
 		fix := cure{"leave the group on shutdown, or use static membership", v.staticSet(f)}

@@ -130,7 +130,7 @@ type setup struct {
 // setupOf returns the settings of a fleet.
 func (v *view) setupOf(i int) setup {
 	f := &v.Fleets[i]
-	at := func(key string) string { return fleetKey(i, "config."+key) }
+	at := func(key string) string { return fleetKey(i, "config."+keyOf(&f.Plan, key)) }
 	return setup{f, &f.Plan, at, "fleet." + f.Name + ".config.", false}
 }
 
@@ -178,6 +178,9 @@ func (s setup) set(key string, d time.Duration) string {
 	if key == maxPollInterval && profile.PollCoversSession && d < s.plan.Config.SessionTimeout {
 		return ""
 	}
+	if keyOf(s.plan, key) != key {
+		return "" // the broker limits it
+	}
 	return setTo(s.to+key, d)
 }
 
@@ -193,6 +196,12 @@ func setTo(key string, d time.Duration) string {
 // longerSession says to choose a longer session for a plan, and how to try it where the broker and the client take one as
 // long.
 func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Duration) cure {
+	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
+		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
+	} else if p.Config.ConsumerProtocol {
+		first := &v.Fleets[slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Plan.Group == p.Group })]
+		return cure{instead, fleetSet(first, keyOf(p, sessionTimeout), d)}
+	}
 	profile, _ := consumers.FindProfile(p.Client)
 	if most := p.Config.MaxPollInterval; profile.PollCoversSession && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher " + maxPollInterval + " (" + in(most) + ")"}

@@ -12,6 +12,7 @@ import (
 
 	"simulate/internal/testenv"
 	"simulate/sim/clock"
+	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -32,8 +33,15 @@ func TestConsumerProtocolLaws(t *testing.T) {
 			s := loadText(t, text)
 			o := &ownership{t: t, seen: seen, granted: map[wire.MemberID][]wire.TopicPartition{}, held: map[string][]wire.TopicPartition{}}
 			o.partitions, o.native = s.Topics[0].Partitions, map[wire.MemberID]bool{}
-			if _, err := Run(context.Background(), s, o); err != nil {
+			all, fold := &trace.Memory{}, metrics.NewFold(s.MetricsOptions())
+			if _, err := Run(context.Background(), s, trace.Tee{o, all, fold}); err != nil {
 				t.Fatal(err)
+			}
+			everyRebalanceHasACause(t, all.Events, fold)
+			for _, r := range fold.Summary(clock.At(s.Duration)).Groups[0].Rebalances {
+				if !slices.Contains(append(trace.RebalanceReasons(), trace.ConsumerRebalanceReasons()...), r.Reason) {
+					t.Errorf("reports do not know the reason %q of the rebalance at %v", r.Reason, r.At)
+				}
 			}
 			// With downgrades disabled, Kafka computes no target for the classic members that remain until one of them rejoins.
 			if s.Broker.Consumer.MigrationPolicy == "upgrade" && o.consumer && len(o.native) == 0 {

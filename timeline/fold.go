@@ -32,6 +32,7 @@ type group struct {
 	assigned   wire.Generation
 	processes  []*process
 	joining    []joining
+	consumer   bool // a consumer group has no join and sync phases
 }
 
 // joining is a process that sent a JoinGroup and has not seen the end of the join phase.
@@ -46,6 +47,7 @@ type process struct {
 	group   *group
 	since   clock.Time
 	running bool
+	native  bool // it uses the consumer protocol, whose join is answered at once
 	pauses  []halt
 	cuts    []halt
 	lost    bool // it knows no coordinator
@@ -66,6 +68,11 @@ func (f *Fold) Record(e trace.Event) {
 		g := f.group(e.Group)
 		g.until(e.At)
 		g.become(e)
+	case trace.EpochBumped, trace.GroupConverted:
+		if g := f.group(e.Group); e.Err == wire.None {
+			g.until(e.At)
+			g.generation, g.consumer, g.joining = e.Generation, e.Protocol != wire.ClassicProtocol, nil
+		}
 	case trace.FaultBegan, trace.FaultEnded:
 		if p := f.processes[e.Who]; p != nil {
 			p.until(e.At)
@@ -115,13 +122,13 @@ func (g *group) add(p *process) {
 func (p *process) record(e trace.Event) {
 	switch e.Kind {
 	case trace.ProcessStarted:
-		p.running = true
+		p.running, p.native = true, e.Protocol == wire.ConsumerProtocol
 	case trace.ProcessExited:
 		p.mark(e.At, e.Reason.String())
 		*p = process{lane: p.lane, group: p.group, since: p.since, cuts: p.cuts, held: map[wire.TopicPartition]bool{}}
 	case trace.PartitionsAssigned:
 		p.parked = false
-		if e.Generation == p.group.assigned {
+		if e.Generation == p.group.assigned && !p.group.consumer && !p.native {
 			p.lane.Syncs = append(p.lane.Syncs, Arrow{p.group.stable, e.At})
 		}
 		for _, tp := range e.Partitions {
@@ -132,8 +139,9 @@ func (p *process) record(e trace.Event) {
 			delete(p.held, tp)
 		}
 	case trace.JoinSent:
-		p.parked = true
-		p.group.joining = append(p.group.joining, joining{p, e.At})
+		if p.parked = !p.native; p.parked && !p.group.consumer {
+			p.group.joining = append(p.group.joining, joining{p, e.At})
+		}
 	case trace.RejoinRequested, trace.MembershipReset, trace.LeaveSent:
 		p.parked = false // what it had asked for was answered, or is not wanted any more
 	case trace.PollTimeout:
@@ -219,7 +227,7 @@ func (p *process) state() State {
 
 // become takes in the change of a group: the end of a join phase answers all who have joined.
 func (g *group) become(e trace.Event) {
-	g.state, g.generation = e.To, e.Generation
+	g.state, g.generation, g.consumer = e.To, e.Generation, e.ConsumerGroup
 	switch {
 	case e.Kind != trace.GroupBecame:
 	case e.To == wire.CompletingRebalance:

@@ -64,6 +64,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	if others := slices.DeleteFunc(now.Groups(), func(g string) bool { return g == s.group() }); s.automatic && len(others) > 0 {
 		r.Untested = append(r.Untested, fmt.Sprintf("only group %s was tuned; for another, add --minimise 'downtime(%s)'", s.group(), others[0]))
 	}
+	if mixesProtocols(now, s.group()) {
+		r.Untested = append(r.Untested, "this group uses both protocols; settings and margins are for the one that each fleet starts with")
+	}
 	if !r.Met {
 		return
 	}
@@ -114,6 +117,8 @@ func (s *Search) describeUndecided(best *candidate) {
 	}
 }
 
+const heartbeatLoad = "the broker load of more frequent heartbeats is not simulated"
+
 func (s *Search) describeConfig(now, then *scenario.Scenario) {
 	r := &s.report
 	rest := []scenario.Change(r.Changes)
@@ -132,7 +137,16 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 			r.Rollout = appendNew(r.Rollout, step)
 		}
 		if f.Plan.Config.HeartbeatInterval < now.Fleets[i].Plan.Config.HeartbeatInterval {
-			r.Untested = appendNew(r.Untested, "the broker load of more frequent heartbeats is not simulated")
+			r.Untested = appendNew(r.Untested, heartbeatLoad)
+		}
+	}
+	for _, group := range then.Groups() {
+		var lines []string
+		if lines, rest = remedy.GroupCommand(then, group, rest); lines != nil {
+			r.Config, r.Rollout = append(r.Config, Snippet{"the group's configuration", lines}), appendNew(r.Rollout, remedy.GroupRollout)
+		}
+		if then.ConsumerConfig(group).HeartbeatInterval < now.ConsumerConfig(group).HeartbeatInterval {
+			r.Untested = appendNew(r.Untested, heartbeatLoad)
 		}
 	}
 	if len(rest) > 0 {

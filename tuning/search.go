@@ -24,6 +24,8 @@ type Search struct {
 	Parallel     int
 	Progress     func(runs, budget int) // is called whenever a run has ended; nil: nobody asks
 
+	CompareProtocols bool // spend some of the remaining budget on Tune.Protocols
+
 	race    *race
 	report  Tune
 	known   map[string]*candidate // by the text of the resolved scenario
@@ -63,6 +65,10 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 		return s.report, nil, nil
 	}
 	s.describe(s.best)
+	if s.CompareProtocols && !s.report.Cut {
+		s.report.Protocols = s.compareProtocols(ctx)
+		s.report.Cut, s.report.Runs = ctx.Err() != nil, s.ended
+	}
 	return s.report, s.report.Changes, nil
 }
 

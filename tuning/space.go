@@ -73,21 +73,27 @@ func (s *Search) defaultParams() []Param {
 	session, heartbeat := Param{Key: remedy.SessionKey}, Param{Key: remedy.HeartbeatKey}
 	poll := Param{Key: remedy.Profile(fleets[0]).RebalanceTimeoutKey()}
 	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
+	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
 	var sessions, polls []time.Duration
 	cooperative, eager := true, false
 	for _, f := range fleets {
 		x, beat := remedy.Expose(base, f, remedy.Usual), f.Plan.Config.HeartbeatInterval
-		session.Paths = append(session.Paths, remedy.Path(f, session.Key))
-		heartbeat.Paths = append(heartbeat.Paths, remedy.Path(f, heartbeat.Key))
+		if f.Plan.Config.ConsumerProtocol {
+			groupSession.Paths = append(groupSession.Paths, remedy.Path(f, groupSession.Key))
+			groupHeartbeat.Paths = append(groupHeartbeat.Paths, remedy.Path(f, groupHeartbeat.Key))
+		} else {
+			session.Paths = append(session.Paths, remedy.Path(f, session.Key))
+			heartbeat.Paths = append(heartbeat.Paths, remedy.Path(f, heartbeat.Key))
+			assignor.Paths = append(assignor.Paths, remedy.Path(f, assignor.Key))
+			cooperative = cooperative && remedy.CanCooperate(f)
+			eager = eager || !assignors.Cooperative(f.Plan.Config.Assignors)
+		}
 		poll.Paths = append(poll.Paths, remedy.Path(f, x.Poll.Key))
-		assignor.Paths = append(assignor.Paths, remedy.Path(f, assignor.Key))
 		sessions = append(sessions, s.timeouts(x.Session, beat, 0)...)
 		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
 		if remedy.Profile(f).Has(remedy.RecordsKey) && base.HasRecords() && remedy.FullBatch(base, f) > base.StuckAfter {
 			s.report.Untested = appendNew(s.report.Untested, `a lower max.poll.records shortens batches; "simulate run" simulates it`)
 		}
-		cooperative = cooperative && remedy.CanCooperate(f)
-		eager = eager || !assignors.Cooperative(f.Plan.Config.Assignors)
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
 			s.report.Untested = appendNew(s.report.Untested, obstacle)
 			continue
@@ -97,10 +103,15 @@ func (s *Search) defaultParams() []Param {
 			sessions = append(sessions, remedy.RoundUp(remedy.WithMargin(x.Restart)+beat))
 		}
 	}
-	params := []Param{
-		withCurrent(base, session, durations(sessions)...), withCurrent(base, heartbeat, "1s", "3s"),
-		withCurrent(base, poll, durations(polls)...),
+	var params []Param
+	if session.Paths != nil {
+		params = append(params, withCurrent(base, session, durations(sessions)...), withCurrent(base, heartbeat, "1s", "3s"))
 	}
+	if b := base.ConsumerBounds; groupSession.Paths != nil {
+		params = append(params, s.bounded(groupSession, b.MinSessionTimeout, b.MaxSessionTimeout, sessions...),
+			s.bounded(groupHeartbeat, b.MinHeartbeatInterval, b.MaxHeartbeatInterval, time.Second, 3*time.Second))
+	}
+	params = append(params, withCurrent(base, poll, durations(polls)...))
 	switch {
 	case eager && cooperative:
 		params = append(params, withCurrent(base, assignor, remedy.Cooperative))
@@ -111,6 +122,18 @@ func (s *Search) defaultParams() []Param {
 		params = append(params, withCurrent(base, static, "false", "true"))
 	}
 	return params
+}
+
+// bounded gives a group configuration the nearest values that the broker accepts, and reports the limit.
+func (s *Search) bounded(p Param, least, most time.Duration, values ...time.Duration) Param {
+	var allowed []time.Duration
+	for _, d := range values {
+		allowed = append(allowed, min(max(d, least), most))
+	}
+	if !slices.Equal(allowed, values) {
+		s.report.Untested = append(s.report.Untested, fmt.Sprintf("the broker accepts %s only from %s to %s", p.Key, metrics.Brief(least), metrics.Brief(most)))
+	}
+	return withCurrent(s.Study.Base.Scenario, p, durations(allowed)...)
 }
 
 // timeouts lists the round values to try for a timer. A timer that the scenario cannot decide is only raised, and only if

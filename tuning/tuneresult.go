@@ -60,6 +60,8 @@ type Tune struct {
 
 	ClientModel string // whether recordings verify the clients
 
+	Protocols *ProtocolComparison // nil unless the search was asked for it
+
 	Command []string // the shell words that apply the result; the caller sets them
 }
 

@@ -49,6 +49,7 @@ func newTune(t *terminal) *cobra.Command {
 values of the session timeout, heartbeat interval and rebalance timeout, the
 cooperative assignor and static membership. It validates the result on fresh
 seeds and with faults 1.5 times as long, then prints configuration to paste.
+It also compares the eager, cooperative and consumer (KIP-848) protocols.
 
 Use --minimise, --subject-to and --param, or [tune] in the scenario, to set your
 own goal. Flags override the file. Jitter is on by default.
@@ -156,6 +157,7 @@ func linkedEdits(s *scenario.Scenario, settings tuning.Settings) string {
 	text := ""
 	for _, c := range settings {
 		o, linked := s.LinkedAt(c.Key)
+		linked = linked && (o.Line > 0 || !strings.Contains(c.Key, ".config.consumer.")) // a group's configuration is not in a client's file
 		_, name, _ := strings.Cut(c.Key, ".config.")
 		if strings.HasSuffix(c.Key, ".static") {
 			name = "group.instance.id"
@@ -209,7 +211,7 @@ func (f *tuneFlags) plot(t *terminal, r reports.Tune) error {
 
 // options reads the flags that do not need the scenario, and reports all that are wrong.
 func (f *tuneFlags) options(source check.Source) (s *tuning.Search, points int, err error) {
-	s, points = &tuning.Search{Parallel: runtime.GOMAXPROCS(0)}, tunedPoints
+	s, points = &tuning.Search{Parallel: runtime.GOMAXPROCS(0), CompareProtocols: true}, tunedPoints
 	wrong := []error{
 		wholeNumber("--replications", f.replications, 2, scenario.MostReplications, &s.Replications),
 		wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &s.Budget),

@@ -82,7 +82,7 @@ func CanCooperate(f *scenario.Fleet) bool {
 	profile := Profile(f)
 	_, has := profile.Assignor(Cooperative)
 	_, subscription := profile.Requests()
-	return has && CanChooseAssignor(f) && (subscription > 0 || !profile.OnJava()) // version 1 carries the owned partitions
+	return has && !f.Plan.Config.ConsumerProtocol && CanChooseAssignor(f) && (subscription > 0 || !profile.OnJava()) // version 1 carries the owned partitions
 }
 
 // StaticObstacle explains why a fleet cannot use static membership. It returns "" if the fleet can.

@@ -79,6 +79,9 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 		key, isConfig := strings.CutPrefix(c.Key, Path(f, ""))
 		name, value := cmp.Or(s.names[key], profile.OwnName(key)), c.Value
 		switch {
+		case isConfig && strings.HasPrefix(key, groupPrefix):
+			rest = append(rest, c)
+			continue
 		case c.Key == "fleet."+f.Name+".static" && f.Static:
 			name, value = s.instance[0], s.instance[1]
 		case isConfig && slices.ContainsFunc(profile.Adds, func(o consumers.Option) bool { return o.Key == key }):
@@ -145,6 +148,9 @@ func Rollout(from, to *scenario.Fleet) []string {
 	profile := Profile(to)
 	step := "One rolling restart."
 	switch {
+	case to.Plan.Config.ConsumerProtocol && !from.Plan.Config.ConsumerProtocol:
+		step += " Remove " + classicKeys + " from the client."
+	case from.Plan.Config.ConsumerProtocol:
 	case was != will && profile.OneProtocol:
 		step = "Full stop: stop every consumer, then start them with the new settings. " + profile.Name +
 			" cannot mix eager and cooperative assignors."
@@ -157,7 +163,10 @@ func Rollout(from, to *scenario.Fleet) []string {
 		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s.", after[0], before[0])
 	}
 	steps := []string{step}
-	if will && !was && profile.Name == "librdkafka" {
+	if to.Static && RefusedAfterCrash(to) {
+		steps = append(steps, StaticCrashWarning)
+	}
+	if (will || to.Plan.Config.ConsumerProtocol) && !was && !from.Plan.Config.ConsumerProtocol && profile.Name == "librdkafka" {
 		steps = append(steps, "Rebalance callbacks must use incremental_assign and incremental_unassign.")
 	}
 	switch {

@@ -84,7 +84,7 @@ func (t Timer) RequiredFor(changed Timer, factor float64) time.Duration {
 // Undecided explains why the scenario cannot decide the timer. It returns "" if both sides are present.
 func (t Timer) Undecided() string {
 	transient, failure := "pause", "crash"
-	if t.Key != SessionKey {
+	if !t.IsSession() {
 		transient, failure = "processing time", "hung consumer"
 	}
 	prefix := "The scenario cannot decide " + t.Key + ": it has no "
@@ -137,7 +137,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	profile, c := Profile(f), &f.Plan.Config
 	batch, rebalance := FullBatch(s, f), f.Plan.RebalanceTimeout()
 	x := Exposure{
-		Session: Timer{Key: SessionKey, Value: c.SessionTimeout, raisable: raisablePause},
+		Session: Timer{Key: KeyFor(f, SessionKey), Value: c.SessionTimeout, raisable: raisablePause},
 		Poll:    Timer{Key: profile.RebalanceTimeoutKey(), Value: rebalance, raisable: max(raisableStall, batch)},
 	}
 	x.Session.Tolerates = max(0, c.SessionTimeout-c.HeartbeatInterval)

@@ -23,7 +23,7 @@ func Describe(ctx context.Context, l Loaded, at time.Duration) (groups []Descrip
 	for _, d := range described {
 		groups = append(groups, Description{
 			DescribedGroup: d.DescribedGroup, Coordinator: d.Coordinator, Assigned: d.Assigned, Offsets: d.Offsets,
-			Snapshot: snapshots[d.Group], Ends: d.Ends,
+			Snapshot: snapshots[d.Group], Ends: d.Ends, Consumer: d.Consumer,
 		})
 	}
 	return groups, result.Outcome == sim.Finished, err
@@ -37,6 +37,7 @@ type Description struct {
 	Assigned    [][]wire.TopicPartition // by member, in the order of Members
 	Offsets     []wire.FetchedOffset    // that are committed, by topic and partition
 	Snapshot    metrics.Snapshot
+	Consumer    *wire.DescribedConsumerGroup // nil for a classic group
 
 	Ends map[wire.TopicPartition]int64 // where the logs of all these partitions end; 0 where it says nothing
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"simulate/sim"
+	"simulate/sim/clock"
 	"simulate/sim/metrics"
 )
 
@@ -15,6 +17,11 @@ var ErrSpins = errors.New("the run reached the event limit")
 // Summarize runs replication r of a scenario, from 0, and returns only its metrics. Work is the size of the run in events,
 // which budgets use instead of time. The errors are those of Measure.
 func Summarize(ctx context.Context, l Loaded, r int) (summary metrics.Summary, work int64, err error) {
+	return SummarizeFrom(ctx, l, r, 0)
+}
+
+// SummarizeFrom is Summarize without the beginning of the run.
+func SummarizeFrom(ctx context.Context, l Loaded, r int, from time.Duration) (summary metrics.Summary, work int64, err error) {
 	l = l.Replication(r)
 	fold := l.fold()
 	result, err := sim.RunWith(ctx, l.Scenario, fold, l.options())
@@ -25,6 +32,9 @@ func Summarize(ctx context.Context, l Loaded, r int) (summary metrics.Summary, w
 		err = ctx.Err()
 	case result.Outcome == sim.EventLimit:
 		err = fmt.Errorf("seed %d: %w at %s", l.Scenario.Seed, ErrSpins, metrics.Duration(result.At.SinceStart()))
+	}
+	if from > 0 && err == nil {
+		return fold.Window(clock.At(from), result.At), result.Events + result.Heartbeats, nil
 	}
 	return fold.Summary(result.At), result.Events + result.Heartbeats, err
 }

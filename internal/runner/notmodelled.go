@@ -50,6 +50,9 @@ func missing(s *scenario.Scenario) []string {
 	if s.HasRecords() {
 		list[0] = withRecords
 	}
+	if s.UsesConsumerProtocol() {
+		list = append(list, "consumer protocol: the coordinator behaves as in Kafka 4.4.0; custom server assignors and assignor run time are left out")
+	}
 	add := func(client string) {
 		profile, _ := consumers.FindProfile(client)
 		for _, text := range profile.NotModelled {

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,6 +17,8 @@ type ConsumerGroup struct {
 	Targets                int // runs of the assignor
 	Conversions            []Conversion
 	Assigning, Reconciling StateTime
+
+	Members []wire.MemberID // all that have joined with the consumer protocol
 }
 
 // EpochBump is one increase of the group epoch.
@@ -80,6 +83,7 @@ type consumerHistory struct {
 	targets     []clock.Time
 	conversions []Conversion
 	blocks      []block
+	native      []wire.MemberID
 }
 
 // epochAt is the group's epoch or generation, and its type, from a time on.
@@ -110,6 +114,10 @@ func (f *Fold) consumerEvent(h *history, e *trace.Event) {
 		if e.Err == wire.None {
 			h.bumps = append(h.bumps, EpochBump{e.At, e.Generation, e.Reason, e.Member, f.who(*e)})
 			h.epochs = append(h.epochs, epochAt{e.At, e.Generation, true})
+		}
+	case trace.MemberAdded:
+		if e.Protocol == wire.ConsumerProtocol {
+			h.native = append(h.native, e.Member)
 		}
 	case trace.TargetComputed:
 		h.targets = append(h.targets, e.At)
@@ -192,7 +200,7 @@ func (h *history) addConsumer(g *Group, p period) {
 	last := h.epochBefore(p.before)
 	g.Generation = last.epoch
 	g.Consumer = &ConsumerGroup{
-		Current: last.consumer, EpochBumps: h.bumpsIn(p), Targets: count(h.targets, p),
+		Current: last.consumer, EpochBumps: h.bumpsIn(p), Targets: count(h.targets, p), Members: h.native,
 		Conversions: within(h.conversions, p, func(c Conversion) clock.Time { return c.At }),
 	}
 }
@@ -205,4 +213,44 @@ func (h *history) momentsOfEpochBumps(q asked) []Moment {
 	return numbered(h.bumpsIn(q.period), func(b *EpochBump) Moment {
 		return Moment{Kind: EpochBumped, At: b.At, Who: b.Who, Member: b.Member, Generation: b.Epoch}
 	})
+}
+
+// addEpochs continues the generation curve with the group's epochs.
+func (h *history) addEpochs(c *Curves, p period) {
+	if len(h.epochs) == 0 {
+		return
+	}
+	c.Generation = slices.DeleteFunc(c.Generation, func(l Level) bool { return l.At >= h.epochs[0].at })
+	for _, e := range within(h.epochs, p, func(e epochAt) clock.Time { return e.at }) {
+		c.Generation = level(c.Generation, e.at, int64(e.epoch))
+		if e.consumer != (len(c.TypeChanges)%2 == 1) {
+			c.TypeChanges = append(c.TypeChanges, e.at)
+		}
+	}
+	for _, b := range h.bumpsIn(p) {
+		c.EpochBumps = append(c.EpochBumps, b.At)
+	}
+}
+
+// ByType splits the states and rebalances as a broker counts them. For a consumer group, it counts epoch bumps.
+func (c *Curves) ByType() (classic, consumer Curves) {
+	converted := func(at clock.Time) bool {
+		n, _ := slices.BinarySearch(c.TypeChanges, at+1)
+		return n%2 == 1
+	}
+	states := slices.Clone(c.State)
+	for _, at := range c.TypeChanges {
+		if i, _ := slices.BinarySearchFunc(states, at+1, func(s StateAt, t clock.Time) int { return cmp.Compare(s.At, t) }); i > 0 {
+			states = slices.Insert(states, i, StateAt{at, states[i-1].State})
+		}
+	}
+	for _, s := range states {
+		is, other := &classic, &consumer
+		if converted(s.At) {
+			is, other = other, is
+		}
+		is.State, other.State = append(is.State, s), append(other.State, StateAt{s.At, wire.NoGroup})
+	}
+	classic.Completed, consumer.Completed = slices.DeleteFunc(slices.Clone(c.Completed), converted), c.EpochBumps
+	return classic, consumer
 }

@@ -23,6 +23,9 @@ type Curves struct {
 	Evicted    map[trace.Reason][]Level // members that were removed without a request, by why
 
 	LagExtremes []Level // the peaks and troughs of the lag, for plots
+
+	TypeChanges []clock.Time // when it became a consumer group and a classic one, in turn
+	EpochBumps  []clock.Time
 }
 
 // Level is a number that holds from an instant on.
@@ -67,6 +70,7 @@ func (h *history) curves(p period) Curves {
 			c.Members = level(c.Members, s.at, int64(s.n))
 		}
 	}
+	h.addEpochs(&c, p)
 	c.Completed = within(h.completed, p, func(t clock.Time) clock.Time { return t })
 	for _, r := range h.rebalances(p) {
 		c.Began[r.Reason] = another(c.Began[r.Reason], r.At)

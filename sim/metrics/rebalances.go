@@ -26,6 +26,8 @@ type Rebalance struct {
 	Generation   wire.Generation // at the end
 	Ended        Ending
 	Stopped      []Stop
+
+	ConsumerGroup bool // Old and Generation are group epochs
 }
 
 // For returns how long the rebalance took, up to the end of the period.
@@ -101,7 +103,7 @@ func (h *history) rebalance(i int, p period) Rebalance {
 		r.Member, r.Who, r.PollTimeout, r.ClientReason = c.event.Member, c.who, c.pollTimeout, c.event.Text
 	}
 	if e.ConsumerGroup {
-		r.Old = h.epochBefore(e.At).epoch
+		r.Old, r.ConsumerGroup = h.epochBefore(e.At).epoch, true
 	}
 	for j, s := range h.stays[i+1:] {
 		if s.entered.At >= p.before {

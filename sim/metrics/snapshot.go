@@ -17,6 +17,8 @@ type Snapshot struct {
 	Members    int
 	Rebalances int
 	Last       *Rebalance // the last of them; nil when there was none
+
+	ConsumerGroup bool // Generation is the group epoch
 }
 
 // Snapshot looks at all groups at an instant, with all events at that instant. What it says is what Summary(at) says.
@@ -34,6 +36,9 @@ func (h *history) snapshot(p period) Snapshot {
 	s := Snapshot{
 		Name: h.name, State: now.state, Since: now.entered.At, For: p.to.Sub(now.entered.At),
 		Generation: now.entered.Generation, Members: h.size(p),
+	}
+	if e := h.epochBefore(p.before); e.consumer {
+		s.Generation, s.ConsumerGroup = e.epoch, true
 	}
 	if rebalances := h.rebalances(p); len(rebalances) > 0 {
 		s.Rebalances, s.Last = len(rebalances), &rebalances[len(rebalances)-1]

@@ -164,6 +164,8 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config) {
 	for _, key := range sortedKeys(replacements) {
 		switch {
 		case !t.has(key):
+		case l.flags[t.at(protocolKey)] != "" && l.flags[t.at(key)] == "": // a flag tries the protocol on a classic scenario
+			l.ignore(t, key)
 		case !profile.ToleratesClassicSettings:
 			l.wrongKey(t.at(key), "%s refuses %s with group.protocol=consumer; set %s", clientCalled(profile), key, replacements[key])
 		case key != strategy:

@@ -1,11 +1,22 @@
 package scenario
 
-import "strings"
+import (
+	"strings"
+
+	"simulate/sim/coordinator"
+)
 
 // Settings returns what a resolved scenario has at each KEY of --set, defaults included, as --set takes it: strings of one
 // line, and lists of one, without their quotes. "" stands for nothing.
 func (s *Scenario) Settings(keys []string) []string {
-	text := []byte(s.TOML())
+	full := *s
+	full.GroupConfigs = map[string]coordinator.ConsumerConfig{}
+	for _, p := range s.plans() {
+		if p.Config.ConsumerProtocol { // a group inherits the broker's values
+			full.GroupConfigs[p.Group] = s.ConsumerConfig(p.Group)
+		}
+	}
+	text := []byte(full.TOML())
 	values := make([]string, len(keys))
 	file, bad := decode(text)
 	if bad != nil {

@@ -104,7 +104,7 @@ func responsibleMomentWords(r *runner.Responsible) string {
 	case metrics.RebalanceBegan:
 		return responsibleRebalance(r)
 	case metrics.StateEntered:
-		return textfmt.Short(m.Group) + " became " + m.State.String() + " in generation " + phrase.Generation(m.Generation) + " at " + phrase.Instant(m.At)
+		return textfmt.Short(m.Group) + " became " + m.State.String() + " in " + phrase.Version(r.Cause.Chain != nil && r.Cause.Chain.Rebalance.ConsumerGroup, m.Generation) + " at " + phrase.Instant(m.At)
 	case metrics.Stay:
 		return textfmt.Short(m.Group) + stayedWords(m) + span + lastJoinWords(m)
 	case metrics.MemberCame:

@@ -46,14 +46,26 @@ var Happened = map[trace.Kind]string{
 	trace.OffsetsCommitted:      "{group} committed offsets",
 	trace.Blocked:               "group {group} is stuck in {to}",
 
+	trace.JoinReceived:       "the join of {who} arrived",
+	trace.LeaveReceived:      "the leave of {who} arrived",
+	trace.InstanceUnreleased: "{who} was refused: another member still has its group.instance.id",
+	trace.EpochBumped:        "the epoch of {group} was bumped",
+	trace.TargetComputed:     "the coordinator computed a target assignment for {group}",
+	trace.TargetChanged:      "{who} got a new target assignment",
+	trace.MemberAdvanced:     "the assignment of {who} changed",
+	trace.RegexResolved:      "the coordinator resolved the regular expressions of {group}",
+	trace.GroupConverted:     "group {group} changed its protocol",
+	trace.MigrationRefused:   "the coordinator refused to convert {group}",
+	trace.Unblocked:          "group {group} is no longer stuck",
+
 	trace.ProcessStarted:      "{who} started",
 	trace.ProcessExited:       "{who} exited",
 	trace.PartitionsAssigned:  "{who} was assigned partitions",
 	trace.PartitionsRevoked:   "{who} revoked partitions",
 	trace.PartitionsLost:      "{who} lost partitions",
 	trace.RejoinRequested:     "{who} requested a rejoin",
-	trace.JoinSent:            "{who} sent a JoinGroup",
-	trace.LeaveSent:           "{who} sent a LeaveGroup",
+	trace.JoinSent:            "{who} sent a join request",
+	trace.LeaveSent:           "{who} sent a leave request",
 	trace.PollTimeout:         "{who} exceeded its max.poll.interval.ms",
 	trace.CoordinatorLost:     "{who} lost its coordinator",
 	trace.CoordinatorFound:    "{who} found its coordinator",
@@ -105,9 +117,10 @@ func eventDetails(e *trace.Event, withText bool) []string {
 	}
 	add(e.Reason.String(), e.Reason != trace.NoReason)
 	add(e.Err.String(), e.Err != wire.None)
-	add(textfmt.Shorten(e.Text, textfmt.LongestReason), withText && e.Text != "")
+	add(textfmt.Shorten(e.Text, textfmt.LongestReason), withText && e.Text != "" && e.Kind != trace.EpochBumped)
 	add("for "+metrics.Brief(e.For), e.For > 0 && e.Kind != trace.ProcessStarted)
-	add("generation "+Generation(e.Generation), e.Generation > 0)
+	add(Version(e.ConsumerGroup, e.Generation), e.Generation > 0)
+	add("consumer protocol", e.Protocol == wire.ConsumerProtocol)
 	add(textfmt.Listed(partitionWords(e.Partitions)), len(e.Partitions) > 0)
 	var names []string
 	for _, id := range e.List {

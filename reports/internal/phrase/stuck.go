@@ -76,7 +76,7 @@ func stayWords(group string, s *metrics.Stuck) string {
 		where += ", without a coordinator,"
 	}
 	return textfmt.Short(group) + was + where + " for " + metrics.Brief(s.For()) +
-		" (generation " + Generation(s.Generation) + ", " + when + ")"
+		" (" + Version(s.State.Converging(), s.Generation) + ", " + when + ")"
 }
 
 // teller puts one chain of waiting into words.
@@ -95,7 +95,7 @@ func (t *teller) tell(chain []trace.Link) []string {
 	const most = 3
 	for i := range chain[:min(most, len(chain))] {
 		l := &chain[i]
-		for _, line := range []string{t.doing(l), t.session(l)} {
+		for _, line := range []string{t.handover(l), t.doing(l), t.session(l)} {
 			if line != "" {
 				lines = append(lines, line)
 			}
@@ -128,6 +128,9 @@ func (t *teller) waiting(chain []trace.Link) string {
 		if chain[i].On == first.On {
 			names = append(names, t.holder(&chain[i]))
 		}
+	}
+	if t.stay.State.Converging() {
+		return wait + " for a " + first.On + " from " + textfmt.Listed(names)
 	}
 	return wait + " for " + first.On + " from " + textfmt.Listed(names) + t.parked(chain)
 }
@@ -235,6 +238,8 @@ func (t *teller) session(l *trace.Link) string {
 	switch {
 	case silent(l):
 		return "it " + t.tense("sent", "sends") + " no heartbeats" + t.sessionEnd(l)
+	case t.stay.State.Converging(): // librdkafka stops its heartbeats later, at the poll timeout
+		return ""
 	case busy(l) && t.someSessionExpired():
 		return LibraryOf(l.Client).heartbeats() + " was alive at first (answered " + t.heartbeat() + ")"
 	case busy(l) && !t.expired(l):
@@ -275,7 +280,7 @@ func (t *teller) sessionEnd(l *trace.Link) string {
 	switch {
 	case t.expired(l):
 		return ", so its session expired"
-	case l.Timer != trace.TimerSession || l.Fires == clock.Never:
+	case !sessionTimer(l) || l.Fires == clock.Never:
 		return ""
 	case t.open:
 		return ", so its session expires at " + Instant(l.Fires)
@@ -333,7 +338,7 @@ func inVain(s *metrics.Stuck) string {
 	if l == nil || l.Timer == trace.TimerNone || l.Fires == clock.Never || l.Fires <= s.Until || byTimer(&s.Freed) {
 		return ""
 	}
-	if l.Timer == trace.TimerSession && silent(l) {
+	if sessionTimer(l) && silent(l) {
 		return ""
 	}
 	return "; " + timerWords(l.Timer, s) + " would have ended the wait at " + Instant(l.Fires)
@@ -342,7 +347,7 @@ func inVain(s *metrics.Stuck) string {
 // timerOf names whose timer it is, where members have one each.
 func timerOf(l *trace.Link) string {
 	switch {
-	case l.Timer != trace.TimerSession && l.Timer != trace.TimerPoll:
+	case !sessionTimer(l) && l.Timer != trace.TimerPoll:
 		return ""
 	case l.Because == trace.CausePendingID:
 		return " for the unused member ID"
@@ -352,13 +357,16 @@ func timerOf(l *trace.Link) string {
 
 func byTimer(f *metrics.Freed) bool {
 	switch f.Reason {
-	case trace.SessionExpired, trace.NewMemberExpired, trace.NotRejoinedInTime, trace.SyncExpired:
+	case trace.SessionExpired, trace.NewMemberExpired, trace.NotRejoinedInTime, trace.SyncExpired, trace.RevocationExpired:
 		return true
 	}
 	return f.PollTimeout
 }
 
 func timerWords(timer string, s *metrics.Stuck) string {
+	if timer == trace.TimerRebalance && s.State.Converging() {
+		return ownRebalanceTimeout(s)
+	}
 	if timer == trace.TimerRebalance {
 		return rebalanceTimeoutWords(s.Clients)
 	}
@@ -378,6 +386,10 @@ func FreedWords(s *metrics.Stuck) string {
 			return "the last missing JoinGroup arrived"
 		}
 		return "the JoinGroup of " + name + " arrived"
+	case trace.Reconciled:
+		return name + " caught up"
+	case trace.RevocationExpired:
+		return ownRebalanceTimeout(s) + " expired"
 	case trace.NoMembersLeft:
 		return "no member was left"
 	case trace.AssignmentStored:
@@ -389,7 +401,7 @@ func FreedWords(s *metrics.Stuck) string {
 	case trace.Left:
 		return leftWords(f, name)
 	case trace.SessionExpired:
-		return "session.timeout.ms" + limitWords(f.Limit) + " expired for " + expiredWords(f, name)
+		return expiredSession(s) + limitWords(f.Limit) + " expired for " + expiredWords(f, name)
 	case trace.NewMemberExpired:
 		return "the 5m join timeout of " + name + ", a new member, expired"
 	case trace.NotRejoinedInTime:

@@ -17,6 +17,9 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 	if s.Open {
 		ending = "The group is still waiting; " + deadlineWords(s) + "."
 	}
+	if s.State.Converging() {
+		ending = strings.Replace(ending, "The group", "The rebalance", 1)
+	}
 	turn := longestTurn(s)
 	if turn == nil {
 		return blocker, "", ending
@@ -33,11 +36,14 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 	if activity = t.doing(&rounded); activity == "" {
 		activity = "the group " + t.waiting(turn.Chain)
 	}
-	if busy(&blocker) {
+	if busy(&blocker) && !s.State.Converging() {
 		activity += " but kept heartbeating"
 	}
 	if !strings.HasPrefix(activity, NameOf(blocker.Who, blocker.Member)) { // names keep their case
 		activity = strings.ToUpper(activity[:1]) + activity[1:]
+	}
+	if handover := t.handover(&blocker); handover != "" {
+		activity += ". It" + strings.TrimPrefix(handover, t.name(&blocker))
 	}
 	return blocker, activity + ".", ending
 }

@@ -58,7 +58,7 @@ func RebalanceWords(r *metrics.Rebalance) string {
 	case trace.OverCapacity:
 		return "the group has more members than group.max.size"
 	}
-	return "another reason"
+	return reconciliationWords(r, name)
 }
 
 // FollowUpWords counts the rebalances that only finish cooperative ones.
@@ -179,7 +179,7 @@ func CauseNoun(cause trace.Reason) string {
 		return "session expiry"
 	case trace.NewMemberExpired:
 		return "the join timeout for new members"
-	case trace.NotRejoinedInTime:
+	case trace.NotRejoinedInTime, trace.RevocationExpired:
 		return "the rebalance timeout"
 	case trace.SyncExpired:
 		return "the sync timeout"
@@ -196,6 +196,8 @@ func CauseWords(cause trace.Reason) string {
 		return "first join timed out"
 	case trace.NotRejoinedInTime:
 		return "did not rejoin in time"
+	case trace.RevocationExpired:
+		return "did not revoke its partitions in time"
 	case trace.SyncExpired:
 		return "never sent a SyncGroup"
 	}
@@ -291,9 +293,9 @@ func SnapshotWords(s *metrics.Snapshot) []string {
 	case s.State == wire.NoGroup:
 		return []string{textfmt.Short(s.Name) + " has not existed" + span, rebalances}
 	case s.State == wire.Dead:
-		return []string{textfmt.Short(s.Name) + " has had no coordinator" + span, "generation " + Generation(s.Generation), rebalances}
+		return []string{textfmt.Short(s.Name) + " has had no coordinator" + span, Version(s.ConsumerGroup, s.Generation), rebalances}
 	}
-	size := "generation " + Generation(s.Generation) + ", " + metrics.Plural(s.Members, "member")
+	size := Version(s.ConsumerGroup, s.Generation) + ", " + metrics.Plural(s.Members, "member")
 	return []string{textfmt.Short(s.Name) + " has been in " + s.State.String() + span, size, rebalances}
 }
 

@@ -35,8 +35,12 @@ func Describe(w io.Writer, groups []runner.Description) error {
 		if d.State == wire.Dead || d.State == wire.NoGroup {
 			continue
 		}
-		writeTable(&out.Buffer, descriptionStateTable(d))
-		writeTable(&out.Buffer, descriptionMemberTable(d))
+		state, members := descriptionStateTable(d), descriptionMemberTable(d)
+		if d.Consumer != nil {
+			addEpochs(d.Consumer, state, members)
+		}
+		writeTable(&out.Buffer, state)
+		writeTable(&out.Buffer, members)
 		writeTable(&out.Buffer, descriptionOffsetTable(d))
 	}
 	_, err := w.Write(out.Bytes())
@@ -49,7 +53,7 @@ func descriptionNotice(d *runner.Description) string {
 	switch d.State {
 	case wire.Empty:
 		return name + " has no active members."
-	case wire.PreparingRebalance, wire.CompletingRebalance:
+	case wire.PreparingRebalance, wire.CompletingRebalance, wire.Assigning, wire.Reconciling:
 		return "Warning: " + name + " is rebalancing."
 	case wire.Dead:
 		return name + " does not exist."

@@ -145,6 +145,13 @@ func (x explained) lines(c *explain.Chain) []htmlfmt.ChainLine {
 	lines := chainSteps(c)
 	add := func(when, what string) { lines = append(lines, htmlfmt.ChainLine{When: when, What: what}) }
 	add(phrase.Instant(r.At), "the group "+endWords(r))
+	for i, b := range c.Bumps {
+		if i == textfmt.Few && (x.Page == nil || !x.All) {
+			add("...", metrics.Plural(len(c.Bumps)-i, "more epoch bump"))
+			break
+		}
+		add(phrase.Instant(b.At), phrase.Version(true, b.Epoch)+": "+phrase.RebalanceWords(&metrics.Rebalance{Reason: b.Reason, Who: b.Who, Member: b.Member}))
+	}
 	add("impact", priceWords(c))
 	if len(c.Children) > 0 {
 		add("led to", rebalancesWords(c.Children))
@@ -163,6 +170,9 @@ func endWords(r *metrics.Rebalance) string {
 	took := ", " + metrics.Brief(r.For())
 	switch r.Ended {
 	case metrics.Completed:
+		if r.ConsumerGroup {
+			return "reconciled to epoch " + to + took
+		}
 		return "rebalanced from generation " + from + " to " + to + took
 	case metrics.Emptied:
 		return "became empty"
@@ -405,6 +415,9 @@ func StepWords(s *explain.Step) string {
 		}
 		return name + " learned that it is no longer a member (" + s.Err.String() + " for its " + textfmt.Clean(s.Text) + ")"
 	case explain.Leaving:
+		if s.ConsumerProtocol {
+			return name + " sent a leave heartbeat" + phrase.Because(s.Text)
+		}
 		return name + " sent LeaveGroup" + phrase.Because(s.Text)
 	case explain.Rejoining:
 		return name + " requested a rejoin" + phrase.Because(s.Text)
@@ -475,6 +488,8 @@ func removedWords(s *explain.Step, name string) string {
 		return "the session of " + name + " expired, so it was removed"
 	case trace.NotRejoinedInTime:
 		return name + " had not rejoined in time and was removed"
+	case trace.RevocationExpired:
+		return name + " had not revoked its partitions in time and was removed"
 	case trace.SyncExpired:
 		return name + " had not sent its SyncGroup in time and was removed"
 	case trace.StaticReplaced:

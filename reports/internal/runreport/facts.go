@@ -7,10 +7,12 @@ import (
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 func factsOf(g *metrics.Group) textfmt.Facts {
 	f := failuresOf(g)
+	addProtocol(&f, g)
 	f.Add("Evicted", evictedWords(g))
 	if len(g.Leaves) > 0 {
 		f.Add("Left", leavesWords(g))
@@ -25,7 +27,11 @@ func factsOf(g *metrics.Group) textfmt.Facts {
 		f.Add("Fenced", fencedWords(g.Fenced))
 	}
 	if g.Assigned {
-		f.Add("Downtime", textfmt.PartitionMinutes(g.Downtime)+" partition-minutes not consumed, startup excluded")
+		startup := "startup excluded"
+		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
+			startup = "from the first assignment on"
+		}
+		f.Add("Downtime", textfmt.PartitionMinutes(g.Downtime)+" partition-minutes not consumed, "+startup)
 		f.Add("Unassigned", textfmt.PartitionMinutes(g.Unassigned)+" partition-minutes without an owner")
 	}
 	addRecords(&f, g.Records)
@@ -139,7 +145,7 @@ func evictedWords(g *metrics.Group) string {
 
 func evictedByCause(g *metrics.Group) string {
 	var parts []string
-	for _, cause := range metrics.EvictionCauses() {
+	for _, cause := range append(metrics.EvictionCauses(), trace.RevocationExpired) {
 		switch n := g.EvictionsBy(cause.String()); n {
 		case 0:
 		case len(g.Evictions):

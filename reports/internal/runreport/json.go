@@ -8,7 +8,6 @@ import (
 	"simulate/reports/internal/jsonfmt"
 	"simulate/reports/internal/phrase"
 	"simulate/sim/metrics"
-	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -76,6 +75,7 @@ type groupJSON struct {
 	Routine            *routineJSON                   `json:"routine,omitempty"`
 	SettledMs          *jsonfmt.Millis                `json:"settled_ms"`
 	LastEvent          *happeningJSON                 `json:"last_event"`
+	Consumer           *consumerJSON                  `json:"consumer_protocol,omitempty"`
 }
 
 type recordsJSON struct {
@@ -156,6 +156,11 @@ type waitingJSON struct {
 	Member  string `json:"member"`
 	On      string `json:"on"`
 	Because string `json:"because"`
+
+	Partitions []string        `json:"partitions,omitempty"`
+	Waiters    []string        `json:"waiters,omitempty"`
+	Timer      string          `json:"timer,omitempty"`
+	ExpiresMs  *jsonfmt.Millis `json:"timer_expires_ms,omitempty"`
 }
 
 type anomalyJSON struct {
@@ -214,18 +219,18 @@ func newGroupJSON(g *metrics.Group, a *runner.Advice) groupJSON {
 		Fenced: len(g.Fenced), Failures: jsonfmt.Each(g.Failures, newFailureJSON), Thrown: jsonfmt.Each(g.Thrown, newFailureJSON),
 		Joins:     jsonfmt.Each(g.Joins, func(j *metrics.Joins) jsonfmt.Entry[int] { return jsonfmt.Entry[int]{Key: j.Who, Value: j.Count} }),
 		Anomalies: jsonfmt.Each(g.Anomalies, newAnomalyJSON), StoppedMs: jsonfmt.Millis(g.Stopped),
-		LastEvent: newHappeningJSON(g.LastEvent),
+		LastEvent: newHappeningJSON(g.LastEvent), Consumer: newConsumerJSON(g),
 	}
 	j.Stuck = []advisedJSON{}
 	for i := range g.Stuck {
 		j.Stuck = append(j.Stuck, newAdvisedJSON(newStuckJSON(g.Name, &g.Stuck[i]), a, a.Stay(g.Name, i)))
 	}
-	for _, reason := range trace.RebalanceReasons() {
+	for _, reason := range reasonsOf(g) {
 		j.RebalancesByReason = append(j.RebalancesByReason, jsonfmt.Entry[int]{Key: reason.String(), Value: g.RebalancesFor(reason.String())})
 	}
-	for s := wire.NoGroup; s < wire.NumGroupStates; s++ {
-		j.TimeInStateMs = append(j.TimeInStateMs, jsonfmt.Entry[jsonfmt.Millis]{Key: s.String(), Value: jsonfmt.Millis(g.TimeIn[s])})
-		j.LongestMs = append(j.LongestMs, jsonfmt.Entry[jsonfmt.Millis]{Key: s.String(), Value: jsonfmt.Millis(g.Longest[s])})
+	for _, s := range statesOf(g) {
+		j.TimeInStateMs = append(j.TimeInStateMs, jsonfmt.Entry[jsonfmt.Millis]{Key: s.String(), Value: jsonfmt.Millis(g.In(s).Total)})
+		j.LongestMs = append(j.LongestMs, jsonfmt.Entry[jsonfmt.Millis]{Key: s.String(), Value: jsonfmt.Millis(g.In(s).Longest)})
 	}
 	if g.Assigned {
 		j.UnassignedMs = new(jsonfmt.Millis(g.Unassigned))
@@ -294,7 +299,7 @@ func newStuckJSON(group string, s *metrics.Stuck) stuckJSON {
 	}
 	for i := range s.Blocked {
 		for _, l := range s.Blocked[i].Chain {
-			j.WaitingFor = append(j.WaitingFor, waitingJSON{MemberOf(l.Who, l.Member), l.On, l.Because})
+			j.WaitingFor = append(j.WaitingFor, newWaitingJSON(s, &l))
 		}
 	}
 	if !s.Open {

@@ -147,13 +147,14 @@ func (t *groupText) verdict() string {
 		return name + " no longer exists"
 	case g.State == wire.Dead:
 		return name + " has no coordinator; its generation was " + phrase.Generation(g.Generation)
-	case g.State == wire.PreparingRebalance || g.State == wire.CompletingRebalance:
+	case g.State == wire.PreparingRebalance || g.State == wire.CompletingRebalance || g.State.Converging():
 		name += " is still in " + g.State.String()
 	default:
 		name += " ends " + g.State.String()
 	}
-	text := name + " in generation " + phrase.Generation(g.Generation) + ", " + metrics.Plural(g.Members, "member")
-	if g.Leader.Member == "" {
+	converted := g.Consumer != nil && g.Consumer.Current
+	text := name + " in " + phrase.Version(converted, g.Generation) + ", " + metrics.Plural(g.Members, "member")
+	if g.Leader.Member == "" || converted {
 		return text
 	}
 	return text + ", led by " + textfmt.Short(g.Leader.String())
@@ -191,8 +192,9 @@ func (t *groupText) times() {
 // timesOf has a row for each state in which the group was.
 func timesOf(g *metrics.Group) []textfmt.TimeRow {
 	var rows []textfmt.TimeRow
-	for s := wire.NoGroup; s < wire.NumGroupStates; s++ {
-		if !g.Visited[s] {
+	for _, s := range statesOf(g) {
+		in := g.In(s)
+		if !in.Visited {
 			continue
 		}
 		name := s.String()
@@ -202,8 +204,8 @@ func timesOf(g *metrics.Group) []textfmt.TimeRow {
 		case wire.Dead: // what Kafka shows of a group that nobody coordinates
 			name = "no coordinator"
 		}
-		share := strconv.FormatFloat(100*g.Share[s], 'f', 1, 64) + "%"
-		rows = append(rows, textfmt.TimeRow{State: name, Total: textfmt.Duration(g.TimeIn[s]), Share: share, Longest: textfmt.Duration(g.Longest[s])})
+		share := strconv.FormatFloat(100*in.Share, 'f', 1, 64) + "%"
+		rows = append(rows, textfmt.TimeRow{State: name, Total: textfmt.Duration(in.Total), Share: share, Longest: textfmt.Duration(in.Longest)})
 	}
 	return rows
 }

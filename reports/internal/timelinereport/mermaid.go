@@ -71,6 +71,7 @@ func ganttPadding(groups []timeline.Group) string {
 var ganttTags = map[timeline.State]string{
 	timeline.PreparingRebalance:  "crit, ",
 	timeline.CompletingRebalance: "active, crit, ",
+	timeline.Reconciling:         "crit, ",
 	timeline.Stable:              "done, ",
 	timeline.NoCoordinator:       "active, ",
 }

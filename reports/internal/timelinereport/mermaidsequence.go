@@ -114,11 +114,14 @@ func sequenceOf(r *runner.Report, g *metrics.Group, index int) []message {
 	if index+1 < len(g.Rebalances) {
 		next = g.Rebalances[index+1].At
 	}
-	s := sequence{group: g, names: r.Names, of: map[string]bool{}}
+	s := sequence{group: g, names: r.Names, of: map[string]bool{}, native: map[string]bool{}}
 	for _, lane := range htmlfmt.LaneOf(&r.Timeline, g.Name).Members {
 		s.of[lane.Who] = true
 	}
 	for _, e := range r.Events {
+		if e.Kind == trace.ProcessStarted {
+			s.native[e.Who] = e.Protocol == wire.ConsumerProtocol
+		}
 		late := e.At > rebalance.Until && (e.Kind != trace.PartitionsAssigned || e.Generation != rebalance.Generation)
 		if e.At >= from && e.At < next && !late {
 			s.add(e)
@@ -132,6 +135,7 @@ type sequence struct {
 	group    *metrics.Group
 	names    map[wire.MemberID]string // of the processes behind members
 	of       map[string]bool          // the group's processes
+	native   map[string]bool          // those that use the consumer protocol
 	messages []message
 }
 
@@ -141,13 +145,40 @@ func (s *sequence) add(e trace.Event) {
 	if who == "" {
 		who = s.names[e.Member]
 	}
-	if e.Kind < trace.ProcessStarted && e.Group != s.group.Name || e.Kind >= trace.ProcessStarted && !s.of[who] {
+	if e.Kind.OfCoordinator() && e.Group != s.group.Name || !e.Kind.OfCoordinator() && !s.of[who] {
 		return
 	}
 	m := message{at: e.At, who: who}
-	if s.ofCoordinator(&m, e) || ofMember(&m, e) {
+	if s.ofConsumerProtocol(&m, e) || s.ofCoordinator(&m, e) || ofMember(&m, e) {
 		s.messages = append(s.messages, m)
 	}
+}
+
+// ofConsumerProtocol fills in the messages that differ under the consumer protocol.
+func (s *sequence) ofConsumerProtocol(m *message, e trace.Event) bool {
+	switch native := s.native[m.who]; {
+	case e.Err != wire.None:
+		return false
+	case e.Kind == trace.EpochBumped:
+		m.who, m.name, m.more = "", "epoch bump", fmt.Sprintf("to %d, %v", e.Generation, e.Reason)
+	case e.Kind == trace.TargetComputed:
+		m.who, m.name, m.more = "", "target assignment", e.Protocol
+	case e.Kind == trace.GroupConverted:
+		m.who, m.name, m.more = "", "group converted", e.Protocol
+	case native && e.Kind == trace.MemberAdvanced && e.Generation >= 0:
+		assigned, revoking := e.Assignment()
+		m.way, m.name = fromCoordinator, "heartbeat response"
+		m.more = fmt.Sprintf("epoch %d, %d assigned, %d to revoke", e.Generation, len(assigned), len(revoking))
+	case native && e.Kind == trace.JoinSent:
+		m.way, m.name, m.more = toCoordinator, "ConsumerGroupHeartbeat", "join"
+	case native && e.Kind == trace.LeaveSent:
+		m.way, m.name, m.more = toCoordinator, "ConsumerGroupHeartbeat", "leave"
+	case native && e.Kind == trace.PartitionsAssigned:
+		m.name, m.more = "onPartitionsAssigned", metrics.Plural(len(e.Partitions), "partition")
+	default:
+		return false
+	}
+	return true
 }
 
 // ofCoordinator fills in what the coordinator does.

@@ -128,10 +128,25 @@ func (o *exposition) readings(name, labels string, list []metrics.Reading) {
 var classicStates = []wire.GroupState{wire.Empty, wire.PreparingRebalance, wire.CompletingRebalance, wire.Stable}
 
 // coordinator writes what brokers show of all groups together.
-func (o *exposition) coordinator(all []metrics.Curves) {
+func (o *exposition) coordinator(groups []metrics.Curves) {
+	var all, converted []metrics.Curves
+	for i := range groups {
+		classic, consumer := groups[i].ByType()
+		if all = append(all, classic); len(groups[i].TypeChanges) > 0 {
+			converted = append(converted, consumer)
+		}
+	}
 	name := ofCoordinator + "group_count"
-	o.family(name, "gauge", "The total number of groups using the classic rebalance protocol.")
+	if converted == nil {
+		o.family(name, "gauge", "The total number of groups using the classic rebalance protocol.")
+	} else {
+		o.family(name, "gauge", "The total number of groups using each rebalance protocol.")
+	}
 	o.levels(name, labelled("protocol", "classic"), metrics.GroupsIn(all, classicStates...))
+	if converted != nil {
+		o.levels(name, labelled("protocol", "consumer"), metrics.GroupsIn(converted, consumerStates...))
+		o.consumerGroups(converted)
+	}
 
 	name = ofCoordinator + "classic_group_count"
 	o.family(name, "gauge", "The number of classic groups in each state.")
@@ -150,6 +165,20 @@ func (o *exposition) coordinator(all []metrics.Curves) {
 	for _, rate := range metrics.Rates(completed, metrics.Scraped, o.end) {
 		o.sample(name, "", strconv.FormatFloat(rate.Value, 'f', -1, 64), rate.At)
 	}
+}
+
+var consumerStates = []wire.GroupState{wire.Empty, wire.Assigning, wire.Reconciling, wire.Stable}
+
+// consumerGroups writes what brokers show of groups that use the consumer protocol.
+func (o *exposition) consumerGroups(all []metrics.Curves) {
+	name := ofCoordinator + "consumer_group_count"
+	o.family(name, "gauge", "The number of consumer groups in each state.")
+	for _, s := range consumerStates {
+		o.levels(name, labelled("state", strings.ToLower(s.String())), metrics.GroupsIn(all, s))
+	}
+	name = ofCoordinator + "consumer_group_rebalance_count"
+	o.family(name, "unknown", "The total number of epoch bumps of consumer groups.")
+	o.levels(name, "", metrics.Counted(metrics.AllCompleted(all)))
 }
 
 // clientMetrics are the metrics of Java consumers. Suffixes are those that OpenMetrics wants of counters.

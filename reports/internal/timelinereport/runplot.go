@@ -64,6 +64,7 @@ func seconds(t clock.Time) float64 { return t.SinceStart().Seconds() }
 // bandColours are those of states.
 var bandColours = map[timeline.State]color.RGBA{
 	timeline.PreparingRebalance:  {213, 94, 0, 255},
+	timeline.Reconciling:         {204, 121, 167, 255},
 	timeline.CompletingRebalance: {230, 159, 0, 255},
 	timeline.Stable:              {0, 158, 115, 255},
 	timeline.Empty:               {190, 190, 190, 255},
@@ -91,7 +92,7 @@ func statePlot(r *runner.Report) plotfmt.Plot {
 	p.Y.Min, p.Y.Max = -0.6, float64(len(groups))-0.4
 	p.X.Min, p.X.Max = 0, seconds(r.At)
 	var states plotfmt.Key
-	for s := timeline.PreparingRebalance; s < timeline.NoGroup; s++ {
+	for s := timeline.PreparingRebalance; s < timeline.NumStates; s++ {
 		if seen[s] {
 			states = append(states, plotfmt.KeyEntry{Shade: bandColours[s], Text: s.String()})
 		}

@@ -29,7 +29,7 @@ var stateWords = [timeline.NumStates]string{
 	timeline.Down: "-", timeline.Paused: "froz", timeline.Unreachable: "cut", timeline.Parked: "join", timeline.Stalled: "hang",
 	timeline.InCallback: "call", timeline.Processing: "busy", timeline.Idle: "idle",
 	timeline.PreparingRebalance: "Preparing", timeline.CompletingRebalance: "Completing", timeline.NoCoordinator: "no broker",
-	timeline.Empty: "Empty", timeline.Stable: "Stable", timeline.NoGroup: "-",
+	timeline.Empty: "Empty", timeline.Stable: "Stable", timeline.NoGroup: "-", timeline.Reconciling: "Reconciling",
 }
 
 // TimelineText writes for each group a line a change, with a column for each member. Of a group with more members than

@@ -57,6 +57,7 @@ type tuneJSON struct {
 	Warnings       []string         `json:"warnings"`
 	Undecided      []string         `json:"undecided"`
 	Untested       []string         `json:"untested"`
+	Protocols      *protocolsJSON   `json:"protocols,omitempty"`
 }
 
 type marginJSON struct {
@@ -155,6 +156,7 @@ func newTuneJSON(t *tuning.Tune) tuneJSON {
 		Changes:  jsonfmt.Each(t.Changes, func(c *scenario.Change) string { return c.Key + "=" + c.Value }),
 		Config:   notNull(t.Config), Rollout: notNull(t.Rollout), Margin: newMarginJSON(t), Load: rounded(t.Load),
 		Warnings: notNull(t.Warnings), Undecided: notNull(t.Undecided), Untested: notNull(t.Untested),
+		Protocols: newProtocolsJSON(t.Protocols),
 	}
 }
 

@@ -29,6 +29,12 @@ func TuneText(w io.Writer, t tuning.Tune, o textfmt.TextOptions) error {
 	if len(v.Command) > 0 {
 		p.Command("Apply    ", v.Command...)
 	}
+	if c := v.Protocols; c != nil {
+		p.Blank()
+		p.Line(c.Title)
+		p.Table(c.Table)
+		writeLabelled(p, c.Notes)
+	}
 	if o.All && v.Curve != nil {
 		v.Details = append(v.Details, *v.Curve)
 	}

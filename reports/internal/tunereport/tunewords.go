@@ -16,17 +16,18 @@ import (
 
 // tuneView is the content of a tune report. The text and HTML renderers only lay it out.
 type tuneView struct {
-	Name     string
-	Verdict  verdict
-	Overload string
-	Config   []tuning.Snippet
-	Results  *textfmt.Table // nil if nothing ran
-	Advice   []labelled
-	Command  []string
-	Details  []titledTable
-	Curve    *titledTable
-	Picture  template.HTML
-	Method   []labelled
+	Name      string
+	Verdict   verdict
+	Overload  string
+	Config    []tuning.Snippet
+	Results   *textfmt.Table // nil if nothing ran
+	Advice    []labelled
+	Command   []string
+	Protocols *protocolsView
+	Details   []titledTable
+	Curve     *titledTable
+	Picture   template.HTML
+	Method    []labelled
 }
 
 // verdict is the first line of a report. Its level is "good", "warn" or "bad".
@@ -67,6 +68,11 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	undecided := slices.DeleteFunc(slices.Clone(t.Undecided), func(text string) bool { return slices.Contains(t.Warnings, text) })
 	for _, text := range t.Untested {
 		undecided = append(undecided, strings.ToUpper(text[:1])+text[1:]+".")
+	}
+	if c := t.Protocols; c != nil && c.Skipped != "" {
+		v.Method = append(v.Method, labels(labelled{"KIP-848", []string{"Protocols were not compared: " + c.Skipped + "."}})...)
+	} else if c != nil {
+		v.Protocols = newProtocolsView(t)
 	}
 	v.Advice = labels(
 		labelled{"Next", []string{nextStep(t)}}, labelled{"Warning", t.Warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},

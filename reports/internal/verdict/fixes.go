@@ -143,11 +143,16 @@ func (g *group) fixChurn() string {
 	if slices.ContainsFunc(g.fleets, autoscaled) {
 		fixes = append(fixes, "Scale less often, with a longer stabilization window.")
 	}
-	if happened(scenario.Restart, scenario.RollingRestart, scenario.Rollout) &&
+	if g.converted() {
+		fixes = append(fixes, "Under the consumer protocol, a rebalance pauses only the partitions that move.")
+	} else if happened(scenario.Restart, scenario.RollingRestart, scenario.Rollout) &&
 		g.all(func(f *scenario.Fleet) bool { return !f.Static && remedy.StaticObstacle(g.report.Input, f) == "" }) {
 		fixes = append(fixes, "Static membership (group.instance.id) avoids rebalances on restart, but a member's partitions wait until it returns.")
 	}
-	if !slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.FollowUp() }) && g.all(func(f *scenario.Fleet) bool {
+	if slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.Reason == trace.AssignorChanged }) {
+		fixes = append(fixes, "Give all members the same group.remote.assignor.")
+	}
+	if !g.converted() && !slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.FollowUp() }) && g.all(func(f *scenario.Fleet) bool {
 		return remedy.CanCooperate(f) && !slices.Equal(f.Plan.Config.Assignors, []string{"cooperative-sticky"})
 	}) {
 		fixes = append(fixes, "With cooperative-sticky, members keep consuming during a rebalance.")
@@ -163,6 +168,8 @@ func (g *group) fixEvent(verb string, o *metrics.Outage) string {
 	switch v := scenario.Verb(verb); {
 	case slices.Contains(exits, v):
 		return "Restart the consumer sooner. Its partitions wait until it returns or another member takes them over."
+	case g.converted() && (v == scenario.Partitions || v == scenario.CreateTopic && !g.all(clientRegex)):
+		return fixUnknown // the broker, not the client, watches these topics
 	case v == scenario.Partitions || v == scenario.CreateTopic:
 		if g.all(func(f *scenario.Fleet) bool { return o.For() > f.Plan.Config.MetadataMaxAge+longOutage }) {
 			return "Force a rebalance: metadata refreshes did not assign the new partitions. Check that the client watches partition counts. " +

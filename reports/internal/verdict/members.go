@@ -52,7 +52,7 @@ func (g *group) errors(list []metrics.Failure, level Level, title, noun, result 
 	}
 	first, count := &list[0], metrics.Plural(len(list), noun)
 	return &Finding{
-		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count, Fix: fixError(first),
+		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count, Fix: cmp.Or(g.fixConsumerError(first), fixError(first)),
 		Cause: []string{textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
 	}
 }
@@ -124,7 +124,11 @@ func typical(list []metrics.Eviction) *metrics.Eviction {
 // removal explains why a member timed out.
 func (g *group) removal(e *metrics.Eviction) *Finding {
 	activity, fix := g.activity(e)
-	return &Finding{Level: Bad, Cause: []string{phrase.NameOf(e.Who, e.Member) + " " + activity + ".", expiry(e)}, Fix: fix, Tunable: true}
+	session := trace.TimerSession
+	if g.native(e.Member) {
+		session, fix = trace.TimerGroupSession, g.withGroupSettings(fix)
+	}
+	return &Finding{Level: Bad, Cause: []string{phrase.NameOf(e.Who, e.Member) + " " + activity + ".", expiry(e, session)}, Fix: fix, Tunable: true}
 }
 
 var busyWords = map[trace.Kind]string{
@@ -156,6 +160,8 @@ func (g *group) activity(e *metrics.Eviction) (words, fix string) {
 	case e.Cause == trace.NotRejoinedInTime && g.all(func(f *scenario.Fleet) bool { return f.Plan.RebalanceTimeout() <= f.Plan.Config.HeartbeatInterval }):
 		return "could not rejoin in time: the rebalance timeout is no longer than the heartbeat interval",
 			"Raise the rebalance timeout (" + remedy.Profile(g.fleets[0]).RebalanceTimeoutKey() + ") well above heartbeat.interval.ms."
+	case e.Cause == trace.RevocationExpired:
+		return phrase.CauseWords(e.Cause), fixRevocation
 	case e.Loaded:
 		return "sent no heartbeat to the coordinator that loaded the group at " + at(e.Heard), fixUnknown
 	case verb != "":
@@ -173,7 +179,7 @@ func exitWords(e metrics.Happening) string {
 }
 
 // expiry names the timeout that removed the member.
-func expiry(e *metrics.Eviction) string {
+func expiry(e *metrics.Eviction, session string) string {
 	poll := "max.poll.interval.ms"
 	if e.PollLimit > 0 {
 		poll += " (" + metrics.Brief(e.PollLimit) + ")"
@@ -187,5 +193,5 @@ func expiry(e *metrics.Eviction) string {
 	case e.PollLimit > 0:
 		return "Its heartbeats stopped when " + poll + " expired. " + evicted + "."
 	}
-	return evicted + " when session.timeout.ms (" + metrics.Brief(e.At.Sub(e.Heard)) + ") expired."
+	return evicted + " when " + session + " (" + metrics.Brief(e.At.Sub(e.Heard)) + ") expired."
 }

@@ -51,6 +51,9 @@ func (g *group) stuck() *Finding {
 		activity += " Reason: " + textfmt.Short(exit.By) + "."
 	}
 	f.Cause, f.Fix = []string{activity, trigger, ending}, g.fixBlocker(&blocker)
+	if s.State.Converging() {
+		g.reconciling(f, &s, &blocker)
+	}
 	if blocker.Since >= s.Since || blocker.On == trace.OwesAppend {
 		f.Cause = []string{trigger, activity, ending}
 	}
@@ -102,7 +105,9 @@ func (g *group) frequent() *Finding {
 		}
 	}
 	list := slices.DeleteFunc(slices.Clone(g.Rebalances), func(r metrics.Rebalance) bool { return r.At < worst.Since || r.At > worst.Until })
-	if worst.Count == 0 || len(list) == 0 {
+	// A static member's restart puts a consumer group into Reconciling, but moves no partition.
+	moved := slices.ContainsFunc(list, func(r metrics.Rebalance) bool { return r.Reason != trace.StaticLeft && triggerName(&r) != "startup" })
+	if worst.Count == 0 || len(list) == 0 || g.converted() && !moved {
 		return nil
 	}
 	brief := fmt.Sprintf("%d rebalances in %s", len(list), textfmt.Duration(worst.For()))
@@ -135,7 +140,7 @@ func (g *group) triggers(list []metrics.Rebalance) []string {
 
 func triggerName(r *metrics.Rebalance) string {
 	switch {
-	case r.Old == 0:
+	case r.Old == 0, r.ConsumerGroup && r.Old <= 2 && r.Reason == trace.MemberJoined && r.At.SinceStart() < longOutage:
 		return "startup"
 	case r.FollowUp():
 		return "cooperative follow-up"
@@ -145,6 +150,8 @@ func triggerName(r *metrics.Rebalance) string {
 	switch r.Reason {
 	case trace.MemberJoined:
 		return "join"
+	case trace.StaticLeft:
+		return "static restart"
 	case trace.Left:
 		return "leave"
 	case trace.MemberRejoined, trace.LeaderRejoined:
@@ -199,7 +206,10 @@ func (g *group) outageCause(o *metrics.Outage) (cause []string, fix string) {
 	cause, fix = []string{"The outage started at " + at(o.Since) + "."}, fixUnknown
 	for i := range g.Rebalances {
 		if r := &g.Rebalances[i]; r.At < o.Until && r.Until > o.Since && r.For() > o.For()/2 {
-			return append(cause, startedBy(r)+" It took "+textfmt.Duration(r.For())+"."), g.fixChurn()
+			if fix = g.fixChurn(); r.ConsumerGroup {
+				fix = g.fixHandover(r)
+			}
+			return append(cause, startedBy(r)+" It took "+textfmt.Duration(r.For())+"."), fix
 		}
 	}
 	for _, e := range slices.Backward(g.Events) {
@@ -278,7 +288,9 @@ func (g *group) anomaly() *Finding {
 	switch {
 	case a.Kind == metrics.Imbalance:
 		f.Brief, f.Fix = "uneven assignment", "Use an assignor that balances across topics, such as roundrobin."
-		if !g.all(remedy.CanChooseAssignor) && len(g.fleets) > 0 {
+		if g.converted() {
+			f.Fix = "Use group.remote.assignor=uniform, which balances across topics."
+		} else if !g.all(remedy.CanChooseAssignor) && len(g.fleets) > 0 {
 			f.Fix = "The framework is waiting to move tasks. Increase the scenario's duration to see it finish."
 		}
 	case a.Pending:

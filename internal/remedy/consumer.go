@@ -1,0 +1,76 @@
+package remedy
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+// The group configuration that replaces two client settings under the consumer protocol (KIP-848).
+const (
+	groupPrefix       = "consumer."
+	GroupSessionKey   = groupPrefix + SessionKey
+	GroupHeartbeatKey = groupPrefix + HeartbeatKey
+)
+
+const classicKeys = SessionKey + ", " + HeartbeatKey + " and " + AssignorKey
+
+// GroupRollout says how a group configuration is changed.
+const GroupRollout = "Change the group's configuration with kafka-configs.sh; consumers need no restart for that."
+
+// StaticCrashWarning is the cost of static membership for a fleet that is RefusedAfterCrash.
+const StaticCrashWarning = "After a crash, a static member fails with UNRELEASED_INSTANCE_ID until its old session expires."
+
+// RefusedAfterCrash reports whether UNRELEASED_INSTANCE_ID ends a consumer of the fleet. franz-go retries.
+func RefusedAfterCrash(f *scenario.Fleet) bool {
+	return f.Plan.Config.ConsumerProtocol && f.Plan.Client != "franz-go"
+}
+
+// KeyFor returns the name that SessionKey or HeartbeatKey has under the fleet's protocol.
+func KeyFor(f *scenario.Fleet, key string) string {
+	if f.Plan.Config.ConsumerProtocol {
+		return groupPrefix + key
+	}
+	return key
+}
+
+// IsSession reports whether the timer is a session timeout, under either protocol.
+func (t Timer) IsSession() bool { return t.Key == SessionKey || t.Key == GroupSessionKey }
+
+// IsGroupPath reports whether a --set key is a group configuration.
+func IsGroupPath(path string) bool { return strings.Contains(path, ".config."+groupPrefix) }
+
+// Plans lists the plans of a group's fleets, and those that events give them.
+func Plans(s *scenario.Scenario, group string) (all []*consumers.Plan) {
+	for _, f := range Fleets(s, group) {
+		all = append(all, &f.Plan)
+	}
+	for i := range s.Events {
+		if p := s.Events[i].Plan; p != nil && p.Group == group {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// GroupCommand writes the changes to a group's configuration as a shell command, and returns the other changes.
+func GroupCommand(s *scenario.Scenario, group string, changes []scenario.Change) (lines []string, rest []scenario.Change) {
+	var pairs []string
+	for _, c := range changes {
+		if !slices.ContainsFunc(Fleets(s, group), func(f *scenario.Fleet) bool { return strings.HasPrefix(c.Key, Path(f, groupPrefix)) }) {
+			rest = append(rest, c)
+			continue
+		}
+		pairs = append(pairs, c.Key[strings.LastIndex(c.Key, groupPrefix):]+"="+new(syntax).duration(c.Value))
+	}
+	if pairs == nil {
+		return nil, rest
+	}
+	return []string{
+		`kafka-configs.sh --bootstrap-server "$BROKER" --alter --entity-type groups \`,
+		`  --entity-name '` + strings.ReplaceAll(group, `'`, `'\''`) + `' --add-config \`,
+		"  " + strings.Join(slices.Compact(pairs), ","),
+	}, rest
+}

@@ -1,0 +1,168 @@
+package lint
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+const (
+	remoteAssignor = "group.remote.assignor"
+	groupProtocol  = "group.protocol"
+	kip848         = "KIP-848: The Next Generation of the Consumer Rebalance Protocol"
+)
+
+var consumerRules = []Rule{
+	{
+		ID: "migration-refused", Severity: Error,
+		Summary: "the broker's migration policy forbids mixing the group's protocols",
+		Why:     "The coordinator refuses a member of the other protocol while the group has members.",
+		Instead: "Set group.consumer.migration.policy=bidirectional, or stop all consumers first.",
+		Sources: []string{brokerKey + "group.consumer.migration.policy"},
+		check:   migrationRefused,
+	},
+	{
+		ID: "unsupported-remote-assignor", Severity: Error,
+		Summary: "the broker does not offer this group.remote.assignor",
+		Why:     "The consumer fails with UNSUPPORTED_ASSIGNOR.",
+		Instead: "Choose an assignor from group.consumer.assignors.",
+		Sources: []string{brokerKey + "group.consumer.assignors"},
+		check:   unsupportedRemoteAssignor,
+	},
+	{
+		ID: "unreleased-instance-id", Severity: Warning,
+		Summary: "a killed static member returns before its session expires",
+		Why:     "Under the consumer protocol, the old member keeps the instance ID. Java and librdkafka treat the refusal as fatal.",
+		Instead: "Shut down gracefully, or keep restarting the consumer until the old session has expired.",
+		Sources: []string{kip848},
+		check:   unreleasedInstanceID,
+	},
+	{
+		ID: "revocation-outlasts-poll-interval", Severity: Warning,
+		Summary: "three batches take longer than the rebalance timeout",
+		Why:     "Under the consumer protocol, a Java consumer can need three polls to revoke a partition. The coordinator waits for max.poll.interval.ms.",
+		Instead: "Keep batches below a third of max.poll.interval.ms.",
+		Sources: []string{kip848, "AbstractMembershipManager.maybeReconcile"},
+		check:   slowRevocation,
+	},
+}
+
+// keyOf returns the name of a setting under the plan's protocol.
+func keyOf(p *consumers.Plan, key string) string {
+	if p.Config.ConsumerProtocol && (key == sessionTimeout || key == heartbeat) {
+		return "consumer." + key
+	}
+	return key
+}
+
+// classic drops the setups that use the consumer protocol.
+func classic(all []setup) []setup {
+	return slices.DeleteFunc(all, func(s setup) bool { return s.plan.Config.ConsumerProtocol })
+}
+
+func clientAssignors(p *consumers.Plan) []string {
+	if p.Config.ConsumerProtocol {
+		return nil
+	}
+	return p.Config.Assignors
+}
+
+// converted reports whether some fleet of the group starts with the consumer protocol.
+func (v *view) converted(g group) bool {
+	return slices.ContainsFunc(g.fleets, func(i int) bool { return v.Fleets[i].Plan.Config.ConsumerProtocol })
+}
+
+// serverAssignor returns the assignor with the most votes, or the broker's first.
+func (v *view) serverAssignor(g group) string {
+	best, _, _ := strings.Cut(v.Broker.Consumer.Assignors, ",")
+	votes := map[string]int{}
+	for _, i := range g.fleets {
+		name := v.Fleets[i].Plan.Config.RemoteAssignor
+		if votes[name] += v.Fleets[i].Count; name != "" && votes[name] > votes[best] {
+			best = name
+		}
+	}
+	return best
+}
+
+func migrationRefused(v *view) {
+	policy := v.Broker.Consumer.MigrationPolicy
+	check := func(path string, joins, runs *consumers.Plan) {
+		up := joins.Config.ConsumerProtocol
+		if joins.Group == runs.Group && up != runs.Config.ConsumerProtocol && (policy == "disabled" || policy == "downgrade" && up) {
+			v.report(path, cure{"allow the migration, or stop all consumers first", "broker.group.consumer.migration.policy=bidirectional"},
+				"group.consumer.migration.policy is %s, so a member with group.protocol=%s cannot join the running %s group %s",
+				policy, joins.Config.Protocol(), runs.Config.Protocol(), joins.Group)
+		}
+	}
+	for _, g := range v.groups {
+		first := &v.Fleets[slices.MinFunc(g.fleets, func(a, b int) int { return cmp.Compare(v.Fleets[a].StartAt, v.Fleets[b].StartAt) })]
+		for _, i := range g.fleets {
+			if f := &v.Fleets[i]; !v.goneBy(f.StartAt, first) {
+				check(fleetKey(i, "config."+groupProtocol), &f.Plan, &first.Plan)
+			}
+		}
+	}
+	for i := range v.Events {
+		e := &v.Events[i]
+		for _, at := range v.fleetsOf(e.Who) {
+			f := &v.Fleets[at]
+			overlap := f.Count > 1 && (!whole(e, f) || e.Do == scenario.RollingRestart && e.Batch < f.Count) || e.Do == scenario.Rollout && !replacesAllAtOnce(e, f)
+			if e.Plan != nil && overlap && !v.goneBy(e.At, f) {
+				check(eventKey(i, "config."+groupProtocol), e.Plan, &f.Plan)
+			}
+		}
+	}
+}
+
+func unsupportedRemoteAssignor(v *view) {
+	offered := strings.Split(v.Broker.Consumer.Assignors, ",")
+	for _, s := range v.setups(remoteAssignor) {
+		if name := s.plan.Config.RemoteAssignor; name != "" && !slices.Contains(offered, name) {
+			v.report(s.at(remoteAssignor), cure{"choose an assignor that the broker offers", s.to + remoteAssignor + "=" + offered[0]},
+				"%s asks for the %s assignor, but group.consumer.assignors is %s. It fails with UNSUPPORTED_ASSIGNOR", s.fleet.Name, name, v.Broker.Consumer.Assignors)
+		}
+	}
+}
+
+func unreleasedInstanceID(v *view) {
+	check := func(i int, f *scenario.Fleet, down time.Duration) {
+		c, back := &f.Plan.Config, down+f.Plan.Boot.Quantile(0.5)
+		if f.Static && c.ConsumerProtocol && f.Plan.Client != "franz-go" && back < c.SessionTimeout {
+			v.report(eventKey(i, "do"), cure{"shut down gracefully, or use dynamic membership", "fleet." + f.Name + ".static=false"},
+				"a killed static member of %s returns after %s and fails with UNRELEASED_INSTANCE_ID. The old member keeps the ID until its %s session timeout expires",
+				f.Name, in(back), in(c.SessionTimeout))
+		}
+	}
+	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
+		if !e.Graceful {
+			check(i, f, e.Down.Quantile(0.5))
+		}
+	})
+	for i := range v.Events {
+		if e := &v.Events[i]; e.Do == scenario.Kill && v.comesBack(e) >= 0 {
+			for _, at := range v.fleetsOf(e.Who) {
+				check(i, &v.Fleets[at], v.Events[v.comesBack(e)].At-e.At)
+			}
+		}
+	}
+}
+
+func slowRevocation(v *view) {
+	for _, s := range v.setups(maxPollInterval, groupProtocol) {
+		if !s.plan.Config.ConsumerProtocol || !s.profile().OnJava() {
+			continue
+		}
+		what, batch := v.fullBatch(s)
+		interval, need := s.plan.Config.MaxPollInterval, rare(batch)+2*batch.Quantile(0.5)
+		if rare(batch) < interval && need >= interval {
+			v.report(s.at(maxPollInterval), cure{"shorten the batches, or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need+rare(batch)))},
+				"%s, and revoking a partition can take three polls (%s). The coordinator evicts the member after %s (%s)",
+				lasts(what, batch), in(need), maxPollInterval, in(interval))
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package reports_test
+
+import (
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"simulate/internal/runner"
+	"simulate/reports"
+	"simulate/reports/internal/reporttest"
+	"simulate/scenarios"
+	"simulate/tuning"
+)
+
+func TestConsumerGroupsKeepTheSchema(t *testing.T) {
+	t.Chdir("internal/reporttest") // it reads the schemas from there
+	schema := reporttest.Compile(t, "run")
+	for _, name := range scenarios.In("kip-848") {
+		r := run(t, runner.Open(name, scenarios.Read))
+		reporttest.KeepsSchema(t, schema, name, func(w io.Writer) error { return reports.JSON(w, r) })
+		if screen := firstScreen(t, r); strings.Contains(screen, "another reason") || strings.Contains(screen, " session.timeout.ms") {
+			t.Errorf("%s: classic wording in\n%s", name, screen)
+		}
+	}
+}
+
+func tuned(t *testing.T, fleet string, budget int, compare bool) tuning.Tune {
+	t.Helper()
+	source := runner.Source{Name: "a", Text: []byte(`duration = "4m"
+topic = [{ name = "t", partitions = 6 }]
+event = [{ at = "1m", do = "kill", who = "a-1" }]
+[[fleet]]
+name = "a"
+topics = ["t"]
+count = 3
+config.session.timeout.ms = 20000
+` + fleet)}
+	base, err := source.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := tuning.Search{Study: tuning.Study{Base: base, Load: source.Load}, Replications: 5, Parallel: 2, Budget: budget, CompareProtocols: compare}
+	result, _, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+func TestProtocolComparison(t *testing.T) {
+	t.Chdir("internal/reporttest") // it reads the schemas from there
+	schema := reporttest.Compile(t, "tune")
+	for fleet, want := range map[string]string{
+		"":                   "consumer 45s, 5s .* has more downtime than .* To keep a 20s session timeout, lower group.consumer.min",
+		"static = true":      "UNRELEASED_INSTANCE_ID",
+		`client = "kafkajs"`: "only one protocol is modelled for kafkajs",
+		"[broker]\ngroup.consumer.min.session.timeout.ms = 10000": "consumer 20s, 5s",
+		"[broker]\ngroup.consumer.migration.policy = 'disabled'":  "all consumers must stop first",
+	} {
+		result := tuned(t, fleet, 0, true)
+		reporttest.KeepsSchema(t, schema, fleet, func(w io.Writer) error { return reports.TuneJSON(w, result) })
+		var text, page strings.Builder
+		if err := errors.Join(reports.TuneText(&text, result, reports.TextOptions{}), reports.TuneHTML(&page, result)); err != nil {
+			t.Fatal(err)
+		}
+		if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(text.String()), " ")) || !strings.Contains(page.String(), "KIP-848") {
+			t.Errorf("%s: want %q in\n%s", fleet, want, &text)
+		}
+	}
+}
+
+func TestProtocolComparisonChangesNothingElse(t *testing.T) {
+	for _, budget := range []int{40, 130, 400} {
+		with, without := tuned(t, "", budget, true), tuned(t, "", budget, false)
+		if with.Runs > budget {
+			t.Errorf("%d runs with a budget of %d", with.Runs, budget)
+		}
+		with.Protocols, with.Runs = nil, without.Runs
+		if diff := cmp.Diff(without, with); diff != "" {
+			t.Error(diff)
+		}
+	}
+}

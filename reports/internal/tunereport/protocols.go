@@ -1,0 +1,146 @@
+package tunereport
+
+import (
+	"fmt"
+	"math"
+
+	"simulate/reports/internal/jsonfmt"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/tuning"
+)
+
+// protocolsView answers whether the group should migrate to the consumer protocol.
+type protocolsView struct {
+	Title string
+	Table textfmt.Table
+	Notes []labelled
+}
+
+func newProtocolsView(t *tuning.Tune) *protocolsView {
+	c, settings, runs := t.Protocols, "current", 0
+	if outcome(t) == tuning.Recommended {
+		settings = "recommended"
+	}
+	v := &protocolsView{Table: textfmt.Table{
+		Head: []string{"Protocol", "Session,\nheartbeat", "Downtime,\npartition-min", "Failure\ndetection", "Healthy\nevictions"}, Align: "l", Indent: 2,
+	}}
+	var missing []string
+	for _, r := range c.Rows {
+		if r.Unavailable != "" {
+			missing = append(missing, "The "+r.Protocol+" protocol: "+r.Unavailable+".")
+			continue
+		}
+		runs = r.Downtime.Runs
+		detection := "-"
+		if r.Detection.Mean > 0 {
+			detection = amount(metrics.DurationType, r.Detection.Mean)
+		}
+		v.Table.Rows = append(v.Table.Rows, []string{
+			r.Protocol, metrics.Brief(r.Session) + ", " + metrics.Brief(r.Heartbeat), ranged(metrics.PartitionSeconds, r.Downtime.Mean, r.Downtime.Interval),
+			detection, amount(metrics.CountType, r.HealthyEvictions.Mean),
+		})
+	}
+	v.Title = fmt.Sprintf("Protocols with the %s settings (%d paired runs, startup excluded)", settings, runs)
+	v.Notes = labels(labelled{"KIP-848", []string{protocolAnswer(c)}}, labelled{"Migrate", append([]string{migrationCost(c.Migration)}, c.Notes...)}, labelled{"Skipped", missing})
+	return v
+}
+
+// protocolAnswer compares the consumer protocol with the better classic one.
+func protocolAnswer(c *tuning.ProtocolComparison) string {
+	classic, consumer := &c.Rows[c.Baseline], &c.Rows[len(c.Rows)-1]
+	d := consumer.Downtime.Difference
+	if d == nil {
+		return ""
+	}
+	const material, noticeable = 0.05, 1000 // a share; partition-milliseconds
+	text := "No clear difference in downtime between the consumer protocol and " + classic.Protocol + "."
+	switch {
+	case max(classic.Downtime.Mean, consumer.Downtime.Mean) < noticeable:
+		text = "The scenario cannot decide: it causes no downtime after startup."
+	case d.Interval == nil || math.Abs(d.Value) < max(noticeable, material*classic.Downtime.Mean):
+	case d.Interval.High < 0:
+		text = fmt.Sprintf("The consumer protocol has %.0f%% less downtime than %s.", -100*d.Value/classic.Downtime.Mean, classic.Protocol)
+	case d.Interval.Low > 0:
+		text = "The consumer protocol has more downtime than " + classic.Protocol + " (+" + amount(metrics.PartitionSeconds, d.Value) + " partition-min)."
+		if c.Baseline == 0 && c.FreeCallbacks {
+			text += " The scenario has no on-revoke or on-assign time, which favours eager."
+		}
+	}
+	if more := consumer.HealthyEvictions.Mean - classic.HealthyEvictions.Mean; more >= 0.25 {
+		text += " It evicts more healthy members."
+	} else if more <= -0.25 {
+		text += " It evicts fewer healthy members."
+	}
+	if consumer.Failures.Mean > classic.Failures.Mean {
+		text += " It causes fatal consumer errors (" + amount(metrics.CountType, consumer.Failures.Mean) + " per run)."
+	}
+	return text
+}
+
+func migrationCost(m *tuning.MigrationCost) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.Problem != "":
+		return "A rolling migration is not confirmed: " + m.Problem + "."
+	}
+	text := "One rolling restart from the current settings to group.protocol=consumer costs " + amount(metrics.PartitionSeconds, m.Migrating.Mean) +
+		" partition-min; an ordinary one costs " + amount(metrics.PartitionSeconds, m.Ordinary.Mean)
+	if m.Assumed != "" {
+		text += " (assumed: " + m.Assumed + ")"
+	}
+	return text + "."
+}
+
+type protocolsJSON struct {
+	Skipped   string         `json:"skipped,omitempty"`
+	Sentence  string         `json:"sentence,omitempty"`
+	Baseline  string         `json:"baseline,omitempty"`
+	Rows      []protocolJSON `json:"rows"`
+	Migration *migrationJSON `json:"migration,omitempty"`
+	Notes     []string       `json:"notes"`
+}
+
+type protocolJSON struct {
+	Protocol         string         `json:"protocol"`
+	Unavailable      string         `json:"unavailable,omitempty"`
+	SessionMs        jsonfmt.Millis `json:"session_timeout_ms,omitempty"`
+	HeartbeatMs      jsonfmt.Millis `json:"heartbeat_interval_ms,omitempty"`
+	Downtime         *estimateJSON  `json:"downtime,omitempty"`
+	Detection        *estimateJSON  `json:"detection,omitempty"`
+	HealthyEvictions *estimateJSON  `json:"healthy_evictions,omitempty"`
+	Failures         *estimateJSON  `json:"failures,omitempty"`
+}
+
+type migrationJSON struct {
+	Problem   string        `json:"problem,omitempty"`
+	Assumed   string        `json:"assumed_restart,omitempty"`
+	Migrating *estimateJSON `json:"downtime,omitempty"`
+	Ordinary  *estimateJSON `json:"ordinary_restart_downtime,omitempty"`
+}
+
+func newProtocolsJSON(c *tuning.ProtocolComparison) *protocolsJSON {
+	if c == nil {
+		return nil
+	}
+	of := func(metric string, e tuning.MeanEstimate) *estimateJSON {
+		if e.Runs == 0 {
+			return nil
+		}
+		return new(newEstimateJSON(metric, &e))
+	}
+	j := &protocolsJSON{Skipped: c.Skipped, Notes: notNull(c.Notes), Rows: jsonfmt.Each(c.Rows, func(r *tuning.ProtocolResult) protocolJSON {
+		return protocolJSON{
+			r.Protocol, r.Unavailable, jsonfmt.Millis(r.Session), jsonfmt.Millis(r.Heartbeat), of("downtime", r.Downtime), of("detection", r.Detection),
+			of("healthy_evictions", r.HealthyEvictions), of("failures", r.Failures),
+		}
+	})}
+	if c.Skipped == "" {
+		j.Sentence, j.Baseline = protocolAnswer(c), c.Rows[c.Baseline].Protocol
+	}
+	if m := c.Migration; m != nil {
+		j.Migration = &migrationJSON{m.Problem, m.Assumed, of("downtime", m.Migrating), of("downtime", m.Ordinary)}
+	}
+	return j
+}

@@ -1,0 +1,92 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"simulate/internal/remedy"
+	"simulate/reports/internal/textfmt"
+	"simulate/sim/consumers"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+	"simulate/sim/trace"
+	"simulate/sim/wire"
+)
+
+const fixRevocation = "Shorten batches and rebalance callbacks, and check that offset commits succeed: a member commits before it revokes."
+
+// converted reports whether the group ends as a consumer group (KIP-848).
+func (g *group) converted() bool { return g.Consumer != nil && g.Consumer.Current }
+
+// native reports whether a member joined with the consumer protocol.
+func (g *group) native(id wire.MemberID) bool {
+	return g.Consumer != nil && slices.Contains(g.Consumer.Members, id)
+}
+
+func clientRegex(f *scenario.Fleet) bool {
+	return f.Plan.Pattern != "" && !f.Plan.BrokerRegex && remedy.Profile(f).OnJava()
+}
+
+// withGroupSettings rewrites a fix for a member whose session timeout and heartbeat interval belong to its group.
+func (g *group) withGroupSettings(fix string) string {
+	text := strings.NewReplacer(" "+remedy.SessionKey, " "+remedy.GroupSessionKey, " "+remedy.HeartbeatKey, " "+remedy.GroupHeartbeatKey).Replace(fix)
+	if s := g.report.Input; s != nil && strings.Contains(text, remedy.GroupSessionKey) {
+		text += fmt.Sprintf(" The broker allows a group's session timeout to be %s to %s.",
+			metrics.Brief(s.ConsumerBounds.MinSessionTimeout), metrics.Brief(s.ConsumerBounds.MaxSessionTimeout))
+	}
+	return text
+}
+
+// reconciling adapts the finding about a stuck rebalance to a consumer group, which one member blocks only in part.
+func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
+	if l.Who != "" && len(g.Stuck) == 1 {
+		f.Summary += ", blocked by " + textfmt.Short(l.Who)
+	}
+	switch {
+	case l.Timer == trace.TimerNone && l.Because != trace.CauseUnaware:
+		f.Fix = "Remove the member with the admin API (removeMembersFromConsumerGroup), or move the coordinator."
+	case s.State == wire.Assigning && l.On == trace.OwesJoin && l.Because == trace.CauseUnaware:
+		f.Fix = "Restart one member: classic heartbeats do not compute a target assignment. Keep group.consumer.migration.policy=bidirectional during a rollback."
+	case l.On == trace.OwesJoin:
+	case l.Because == trace.CauseProcessing && l.Client == "":
+		f.Fix += " A Java consumer needs up to three polls to revoke a partition."
+	case l.Because == trace.CauseCommitting:
+		f.Fix = fixRevocation
+	default:
+		f.Fix = g.withGroupSettings(f.Fix)
+	}
+}
+
+// fixHandover says what to do about an outage during a reconciliation.
+func (g *group) fixHandover(r *metrics.Rebalance) string {
+	if r.Reason == trace.StaticLeft {
+		return "Restart the consumer sooner. A static member's partitions wait until it returns."
+	}
+	return "A moved partition waits for its new owner's next heartbeat and poll. Change fewer members at once, and keep batches short."
+}
+
+// fixConsumerError covers the errors that differ under the consumer protocol. It returns "" for all others.
+func (g *group) fixConsumerError(f *metrics.Failure) string {
+	s := g.report.Input
+	if s == nil || !slices.ContainsFunc(remedy.Plans(s, g.Name), func(p *consumers.Plan) bool { return p.Config.ConsumerProtocol }) {
+		return ""
+	}
+	policy := s.Broker.Consumer.MigrationPolicy
+	switch {
+	case f.Err == wire.UnreleasedInstanceID:
+		return "Another member still has this group.instance.id. After a crash, keep restarting the consumer until the old session expires. " +
+			"Otherwise give each process its own ID."
+	case f.Err == wire.UnsupportedAssignor:
+		return "Choose a group.remote.assignor that the broker lists in group.consumer.assignors."
+	case f.Err == wire.GroupMaxSizeReached && g.Consumer != nil:
+		return "Run fewer consumers, or raise group.consumer.max.size on the brokers. Stale members count towards the limit."
+	case f.Err == wire.GroupIDNotFound && policy == "downgrade", policy == "disabled" && (f.Err == wire.GroupIDNotFound || f.Err == wire.InconsistentGroupProtocol):
+		return "Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol."
+	case f.Err == wire.GroupIDNotFound && g.Consumer != nil && len(g.Consumer.Conversions) > 0:
+		return "The group returned to the classic protocol when it lost its last migrated member. Restart this consumer and finish the migration."
+	case f.Err == wire.UnknownServerError && slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return !r.ConsumerGroup && r.At <= f.At && f.At <= r.Until }):
+		return "Start consumers with group.protocol=consumer only after the classic group is Stable."
+	}
+	return ""
+}

@@ -1,0 +1,266 @@
+package tuning
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"simulate/internal/remedy"
+	"simulate/internal/runner"
+	"simulate/sim/assignors"
+	"simulate/sim/consumers"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+	"simulate/sim/wire"
+)
+
+// ProtocolComparison shows the tuned group under each rebalance protocol, with the same faults and seeds. It has no
+// influence on the outcome of the search.
+type ProtocolComparison struct {
+	Skipped   string           // why there is no comparison
+	Rows      []ProtocolResult // eager, cooperative, consumer
+	Baseline  int              // the classic row with the least downtime; the consumer row's differences are from it
+	Migration *MigrationCost   // nil unless the group can migrate and has not
+	Notes     []string         // what changes in the configuration
+
+	FreeCallbacks bool // no fleet spends time in its rebalance callbacks
+}
+
+// ProtocolResult holds the means of one protocol, startup excluded.
+type ProtocolResult struct {
+	Protocol    string
+	Unavailable string        // why it was not simulated
+	Session     time.Duration // the longest of the group
+	Heartbeat   time.Duration // of its first fleet
+
+	Downtime, Detection, HealthyEvictions, Failures MeanEstimate
+
+	downtime []float64 // by run
+}
+
+const (
+	eagerProtocol       = "eager"
+	cooperativeProtocol = "cooperative"
+
+	fewestCompared = 5 // runs of each protocol, and of each side of the migration
+)
+
+func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
+	base, group := s.present.cell.Loaded.Scenario, s.group()
+	if s.report.Met {
+		base = s.best.cell.Loaded.Scenario
+	}
+	protocols := []string{eagerProtocol, cooperativeProtocol, wire.ConsumerProtocol}
+	runs := min(fewestFresh, max(fewestCompared, s.Replications), (s.Budget-s.ended-2*fewestCompared)/len(protocols))
+	c := &ProtocolComparison{Skipped: incomparable(base, group)}
+	if c.Skipped == "" && runs < fewestCompared {
+		c.Skipped = "the search used up the budget"
+	}
+	if c.Skipped != "" {
+		return c
+	}
+	base = s.withBrokerLimits(base)
+	c.FreeCallbacks = !slices.ContainsFunc(remedy.Fleets(base, group), func(f *scenario.Fleet) bool {
+		return f.Plan.OnRevoke.Quantile(0.5)+f.Plan.OnAssign.Quantile(0.5) > 0
+	})
+	for i, protocol := range protocols {
+		row := ProtocolResult{Protocol: protocol}
+		converted, err := convert(base, group, protocol)
+		if err == nil {
+			_, err = s.measureProtocol(ctx, &row, converted, runs)
+		}
+		switch {
+		case err != nil:
+			row.Unavailable = firstOf(err)
+		case protocol == wire.ConsumerProtocol:
+			if classic := c.Rows[c.Baseline].downtime; classic != nil {
+				row.Downtime.Difference = differAs(metrics.PartitionSeconds, scenario.Aggregation{}, row.downtime, classic)
+			}
+			if !remedy.Fleets(base, group)[0].Plan.Config.ConsumerProtocol {
+				c.Notes = migrationNotes(base, converted, group)
+				c.Migration = s.migrationCost(ctx)
+			}
+		case i > 0 && (c.Rows[0].downtime == nil || row.Downtime.Mean < c.Rows[0].Downtime.Mean):
+			c.Baseline = i
+		}
+		c.Rows = append(c.Rows, row)
+	}
+	if ctx.Err() != nil {
+		return nil
+	}
+	return c
+}
+
+func mixesProtocols(s *scenario.Scenario, group string) bool {
+	plans := remedy.Plans(s, group)
+	return slices.ContainsFunc(plans, func(p *consumers.Plan) bool { return p.Config.ConsumerProtocol != plans[0].Config.ConsumerProtocol })
+}
+
+// incomparable says why the group cannot be run under other protocols, or "".
+func incomparable(s *scenario.Scenario, group string) string {
+	fleets := remedy.Fleets(s, group)
+	switch {
+	case len(fleets) == 0 || len(s.Log) > 0:
+		return "the group comes from an offsets log"
+	case mixesProtocols(s, group):
+		return "the scenario already mixes the classic and consumer protocols"
+	}
+	for _, f := range fleets {
+		if !remedy.CanChooseAssignor(f) || !remedy.CanCooperate(f) && !remedy.Profile(f).HasConsumerProtocol() {
+			return "only one protocol is modelled for " + f.Plan.Client
+		}
+	}
+	return ""
+}
+
+// withBrokerLimits adds the scenario's group.consumer.* settings, which are not loaded while all its fleets are classic.
+func (s *Search) withBrokerLimits(base *scenario.Scenario) *scenario.Scenario {
+	f := remedy.Fleets(base, s.group())[0]
+	changes := []scenario.Override{scenario.OverrideText("tune", remedy.Path(f, "group.protocol"), wire.ConsumerProtocol)}
+	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.AssignorKey} {
+		changes = append(changes, scenario.OverrideDefault(remedy.Path(f, key)))
+		for i := range base.Events {
+			if base.Events[i].Plan != nil {
+				changes = append(changes, scenario.OverrideDefault(fmt.Sprintf("event.%d.config.%s", i+1, key)))
+			}
+		}
+	}
+	l, err := s.Study.Load(changes...)
+	if err != nil || base.UsesConsumerProtocol() {
+		return base
+	}
+	with := *base
+	with.Broker.Consumer, with.ConsumerBounds, with.GroupConfigs = l.Scenario.Broker.Consumer, l.Scenario.ConsumerBounds, l.Scenario.GroupConfigs
+	return &with
+}
+
+// classicFaults act on steps that the consumer protocol does not have.
+var classicFaults = []scenario.Verb{scenario.SlowAssign, scenario.FreezeInAssign, scenario.HoldLeaderSync, scenario.AbandonMemberID, scenario.RawJoin}
+
+// consumerObstacle says why the group cannot meet the same faults under the consumer protocol.
+func consumerObstacle(s *scenario.Scenario, group string) error {
+	if s.Broker.Kafka == "3" {
+		return errors.New("it needs Kafka 4")
+	}
+	for _, e := range s.Events {
+		ours := e.Group == group || slices.ContainsFunc(remedy.Fleets(s, group), func(f *scenario.Fleet) bool { return remedy.Affects(&e, f) })
+		leader := slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return who.Kind == scenario.ByLeader })
+		if ours && (leader || slices.Contains(classicFaults, e.Do)) {
+			return fmt.Errorf("the %s event needs a group leader or a join phase", e.Do)
+		}
+	}
+	return nil
+}
+
+// convert returns a copy of the scenario in which the group uses a protocol throughout.
+func convert(base *scenario.Scenario, group, protocol string) (*scenario.Scenario, error) {
+	s := *base
+	s.Fleets, s.Events, s.Expectations, s.Tune, s.Sweep = slices.Clone(s.Fleets), slices.Clone(s.Events), nil, nil, nil
+	for i, e := range s.Events {
+		if e.Plan != nil {
+			s.Events[i].Plan = new(*e.Plan)
+		}
+	}
+	for _, p := range remedy.Plans(&s, group) {
+		if !convertPlan(p, protocol) {
+			return nil, fmt.Errorf("not available for %s", p.Client)
+		}
+	}
+	if protocol == wire.ConsumerProtocol {
+		if err := consumerObstacle(&s, group); err != nil {
+			return nil, err
+		}
+		// The group keeps its session timeout as far as the broker allows, unless the scenario configures it.
+		c := s.ConsumerConfig(group)
+		c.SessionTimeout = min(max(longestSession(base, group), s.ConsumerBounds.MinSessionTimeout), s.ConsumerBounds.MaxSessionTimeout)
+		s.GroupConfigs = withDefault(s.GroupConfigs, group, c)
+		s.SyncConsumerPlans()
+	}
+	_, _, err := scenario.Load(s.Name, []byte(s.TOML())) // the loader knows what clients refuse
+	return &s, err
+}
+
+func withDefault[V any](m map[string]V, key string, value V) map[string]V {
+	with := map[string]V{key: value}
+	maps.Copy(with, m)
+	return with
+}
+
+// convertPlan reports whether the client has the protocol.
+func convertPlan(p *consumers.Plan, protocol string) bool {
+	c, profile := &p.Config, remedy.Profile(&scenario.Fleet{Plan: *p})
+	if protocol == wire.ConsumerProtocol {
+		c.ConsumerProtocol, c.Assignors = true, profile.Config.Assignors
+		return profile.HasConsumerProtocol()
+	}
+	if c.ConsumerProtocol {
+		c.ConsumerProtocol, c.RemoteAssignor, c.HeartbeatInterval = false, "", min(c.HeartbeatInterval, profile.Config.HeartbeatInterval)
+	}
+	if protocol == cooperativeProtocol {
+		c.Assignors = []string{remedy.Cooperative}
+		return remedy.CanCooperate(&scenario.Fleet{Plan: *p})
+	}
+	if assignors.Cooperative(c.Assignors) {
+		c.Assignors = []string{"range"}
+	}
+	return true
+}
+
+func longestSession(s *scenario.Scenario, group string) (longest time.Duration) {
+	for _, f := range remedy.Fleets(s, group) {
+		longest = max(longest, f.Plan.Config.SessionTimeout)
+	}
+	return longest
+}
+
+// started returns a time by which the group's fleets have started and settled.
+func started(s *scenario.Scenario, group string) (at time.Duration) {
+	const heartbeats, polls = 30 * time.Second, 6
+	for _, f := range remedy.Fleets(s, group) {
+		up := f.StartAt + time.Duration(f.Count)*f.StartEvery + f.Plan.Boot.Quantile(remedy.Usual) + s.JitterOrDefault()
+		at = max(at, up+heartbeats+polls*f.Plan.Processing.Quantile(0.5))
+	}
+	return at
+}
+
+// measureProtocol fills in a row. It leaves startup out, because a consumer group counts its first handovers as downtime
+// and a classic group does not count its first join phase.
+func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *scenario.Scenario, n int) ([]*metrics.Group, error) {
+	loaded, from := s.Study.Base, min(started(of, s.group()), of.Duration/2)
+	loaded.Scenario = of
+	for _, e := range of.Events {
+		if e.Every == nil || e.Every.IsConstant() { // a random series has no particular first fault
+			from = min(from, e.At)
+		}
+	}
+	runs := make([]*metrics.Group, n)
+	var running errgroup.Group
+	running.SetLimit(max(1, s.Parallel))
+	for i := range runs {
+		running.Go(func() error {
+			summary, _, err := runner.SummarizeFrom(ctx, loaded, freshOffset+i, from)
+			runs[i] = summary.Group(s.group())
+			return err
+		})
+	}
+	err := running.Wait()
+	if s.ended += n; err != nil {
+		return nil, err
+	}
+	var detection, evictions, failures []float64
+	for _, g := range runs {
+		row.downtime = append(row.downtime, float64((g.Downtime + g.StartupDowntime).Milliseconds()))
+		detection = append(detection, float64(g.Detection.Milliseconds()))
+		evictions, failures = append(evictions, float64(g.HealthyEvictions())), append(failures, float64(len(g.Failures)))
+	}
+	mean := func(kind metrics.Type, x []float64) MeanEstimate { return estimateAs(kind, scenario.Aggregation{}, x) }
+	row.Session, row.Downtime, row.Detection = longestSession(of, s.group()), mean(metrics.PartitionSeconds, row.downtime), mean(metrics.DurationType, detection)
+	row.Heartbeat = remedy.Fleets(of, s.group())[0].Plan.Config.HeartbeatInterval
+	row.HealthyEvictions, row.Failures = mean(metrics.CountType, evictions), mean(metrics.CountType, failures)
+	return runs, nil
+}
