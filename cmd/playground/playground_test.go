@@ -186,3 +186,16 @@ func TestLogsInMemory(t *testing.T) {
 		t.Errorf("got %v, want 1", evictions)
 	}
 }
+
+func TestMessages(t *testing.T) {
+	for message, want := range map[string]string{
+		`{"op": "example", "name": "rolling-restart"}`: `{"result":"# A deployment`,
+		`{"op": "run", "text": "\n= 1"}`:               `{"problems":[{"line":2,`,
+		`{"op": "analyze"}`:                            `"text":"there are no logs;`,
+		`{"op": "tune"}`:                               `"text":"unknown operation`,
+	} {
+		if got := handle(message, nil, func(float64) {}); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", message, got, want)
+		}
+	}
+}
