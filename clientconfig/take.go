@@ -182,6 +182,8 @@ func (m *merger) one(e *entry) *Left {
 		return &Left{Reason: Placeholder, Why: "its value is set at build or run time"}
 	case m.fromSecret(e):
 		return &Left{Reason: NotModelled, Why: "its value comes from a secret"}
+	case e.key == "client.rack":
+		return &Left{Reason: NotModelled, Why: "racks are not modelled"}
 	}
 	var problem string
 	if s.Value, problem = m.convert(e); problem != "" {
