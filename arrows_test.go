@@ -83,7 +83,7 @@ var arrows = map[string][]string{
 	"clientconfig": {"sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/runner", "sim", "sim/..."},
 
-	"reproduce": {"clientconfig", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"clientconfig", "internal/diagnosis", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
 		"advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",

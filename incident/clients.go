@@ -65,12 +65,16 @@ type client struct {
 	asked       logs.Place    // where it was last told of a rebalance
 	askedFrom   logs.Instant  // when it was told so for the first time since it last sent JoinGroup
 	askedTo     logs.Instant  // and for the last time
+	dialed      logs.Instant  // its last failure to connect that was kept as a clue
 }
 
 // client takes what a client says.
 func (f *Fold) client(s *source, e *logs.Event) {
 	if e.Kind == logs.ClientStarted && e.Group == "" && s.group == nil { // producers log the same line
 		return
+	}
+	if connectionError(e) && e.Group == "" && s.group == nil && !s.nameless && !strings.Contains(e.Client, "#consumer-") {
+		return // nothing shows that a consumer wrote it
 	}
 	reported := reportedByApplication(e)
 	if reported {
@@ -92,6 +96,13 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	}
 	c := g.view.client(e)
 	if c == nil {
+		return
+	}
+	if connectionError(e) { // it says nothing about the group's state
+		if e.Text == logs.BrokersDown || c.dialed == 0 || elapsed(c.dialed, e.At) >= longWait { // retries would displace other clues
+			c.dialed = e.At
+			g.clues.fromClient(e, &f.clueRoom)
+		}
 		return
 	}
 	at := g.view.course.at(e)

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,9 @@ import (
 
 // LateJoin is the longest join phase that default heartbeat intervals explain.
 const LateJoin = 3500 * time.Millisecond
+
+// BrokerLag is how long a busy broker may take to end a join phase after it removed the last missing member.
+const BrokerLag = 2 * time.Second
 
 const (
 	prompt       = 2 * time.Second        // a running, connected client reacts within this time
@@ -32,6 +36,7 @@ type classifier struct {
 	reasons   map[wire.MemberID]string
 	removed   map[wire.MemberID]bool
 	fenced    map[wire.MemberID]bool
+	reasoned  bool // members give reasons, as only Java and franz-go do
 
 	completed, preparing, loaded int // the latest clue of each kind; -1
 	faults                       []Fault
@@ -81,6 +86,7 @@ func suspectSlow(all []Fault) {
 	for i := range all {
 		if f := &all[i]; slow[f.Client] && f.Symptom == SymptomExpired && len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow) {
 			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
+			f.Handler = false
 		}
 	}
 }
@@ -88,6 +94,7 @@ func suspectSlow(all []Fault) {
 func (c *classifier) index() {
 	completed := map[int32]logs.Instant{}
 	for i, e := range c.clues {
+		c.reasoned = c.reasoned || e.text != ""
 		switch {
 		case e.kind == logs.Completing && e.generation >= 0:
 			completed[e.generation] = e.at
@@ -342,8 +349,8 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
 		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
-		if f.Client == "rdkafka" { // librdkafka drops its member ID when its own session timer fires
-			f.Kinds = append(f.Kinds, FaultNetwork)
+		if f.Client == "rdkafka" || f.Library == logs.Librdkafka || c.unknownLibrary(f) {
+			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
 		}
 	case reason == leftByItself:
 		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
@@ -357,13 +364,26 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
 		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)
-	case f.Client == "kafkajs", strings.HasPrefix(f.Client, "aiokafka-"):
+	case handlerSendsHeartbeats(f.Client):
 		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
 	case c.together(i):
 		f.conclude("Other members expired at the same time. "+back, FaultNetwork, FaultPause, FaultRestart)
 	default:
 		f.conclude(back, FaultPause, FaultNetwork, FaultRestart)
 	}
+	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || handlerSendsHeartbeats(f.Client)) && !c.static(f.Member)
+}
+
+func handlerSendsHeartbeats(client string) bool {
+	return client == "kafkajs" || client == "ruby-kafka" || strings.HasPrefix(client, "aiokafka-")
+}
+
+// defaultClientID matches the client IDs that libraries and frameworks generate.
+var defaultClientID = regexp.MustCompile(`^(rdkafka|sarama|kgo|kafkajs|ruby-kafka)$|^(consumer|connect|connector-consumer|aiokafka|kafka-python)-|-StreamThread-|segmentio/kafka-go`)
+
+// unknownLibrary reports whether no client log, default client ID or join reason narrows down a member's library.
+func (c *classifier) unknownLibrary(f *Fault) bool {
+	return f.Library == logs.NoLibrary && !c.reasoned && !defaultClientID.MatchString(f.Client)
 }
 
 // together reports whether another session expired within a heartbeat interval.
@@ -392,7 +412,7 @@ func (c *classifier) joinPhase(end int) {
 		last = end
 	}
 	for _, e := range c.clues[c.preparing+1 : last] {
-		if _, ok := e.removal(); ok && elapsed(e.at, f.Until).Abs() < simultaneous {
+		if _, ok := e.removal(); ok && elapsed(e.at, f.Until) < BrokerLag && elapsed(f.Until, e.at) < simultaneous {
 			return
 		}
 	}

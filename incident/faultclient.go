@@ -60,6 +60,10 @@ func (f *Fault) survived(said []clue) {
 		if f.Symptom != SymptomExpired || f.Library == logs.Java && firstClue(said, ofKind(logs.JoinSent)) != nil {
 			kinds = []FaultKind{FaultSlow, FaultPause, FaultNetwork}
 		}
+		if firstClue(said, ofKind(logs.ClientError)) != nil {
+			f.conclude("The process survived. It had failed to connect to a broker.", kinds...)
+			return
+		}
 		f.conclude("The process survived, and these lines show no connection error.", kinds...)
 		return
 	}
@@ -94,7 +98,8 @@ func (l *clientLog) faults() []Fault {
 		}
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
 		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
-		if f.episode(l.clues[from : i+1]); f.Kinds != nil {
+		f.episode(l.clues[from : i+1])
+		if f.outage(l.clues[from : i+1]); f.Kinds != nil {
 			if f.Kinds[0] == FaultNetwork {
 				f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
 			}

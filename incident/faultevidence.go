@@ -57,8 +57,12 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 
 func (c *clues) fromClient(e *logs.Event, r *room) {
 	switch e.Kind {
-	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected, logs.ClientError:
+	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
 		return
+	case logs.ClientError:
+		if !connectionError(e) {
+			return
+		}
 	}
 	c.client.add(clue{
 		kind: e.Kind, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,

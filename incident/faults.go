@@ -48,6 +48,9 @@ func (k FaultKind) Title() string { return faultWords[k].title }
 // Check returns the log line or metric that would confirm the kind.
 func (k FaultKind) Check() string { return faultWords[k].check }
 
+// SlowHandlerCheck is what tells a pause or a slow handler from the other candidates; see Fault.Handler.
+const SlowHandlerCheck = "GC log; handler duration in kafkajs or aiokafka"
+
 // Symptom is how a fault shows in the logs.
 type Symptom uint8
 
@@ -78,6 +81,8 @@ type Fault struct {
 	Library   logs.Library  // known only from a client log
 	Peer      bool          // the fault is in another member than the client that logged it
 	Callback  bool          // the time was spent in the callback that revokes partitions
+	Outage    bool          // the client could not connect: brokers were down or unreachable
+	Handler   bool          // the library is unknown, so FaultPause also stands for a slow handler that stops heartbeats
 
 	Since logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
 	At    logs.Instant  // when the symptom appeared; logs.NoTime without timestamps
@@ -113,7 +118,9 @@ func (f *Fault) subject() string { return cmp.Or(f.Client, "A consumer") }
 func GroupFaults(faults []Fault) [][]Fault {
 	var groups [][]Fault
 	for _, f := range faults {
-		i := slices.IndexFunc(groups, func(g []Fault) bool { return g[0].Symptom == f.Symptom && slices.Equal(g[0].Kinds, f.Kinds) })
+		i := slices.IndexFunc(groups, func(g []Fault) bool {
+			return g[0].Symptom == f.Symptom && g[0].Outage == f.Outage && slices.Equal(g[0].Kinds, f.Kinds)
+		})
 		if i < 0 {
 			i, groups = len(groups), append(groups, nil)
 		}

@@ -45,7 +45,8 @@ func TestFaultsByEvidence(t *testing.T) {
 	}{
 		{"never returns", []lines{evicted}, "[[crash pause network]]"},
 		{"returns", []lines{evicted, back(80, "")}, "[[pause network restart]]"},
-		{"successor waits", []lines{evicted, back(30, "")}, "[[restart]]"},
+		{"successor waits", []lines{evicted, back(30, "")}, "[[restart network]]"},
+		{"Java successor waits", []lines{evicted, back(30, "need to re-join with the given member-id")}, "[[restart]]"},
 		{"join reason of a new process", []lines{evicted, back(80, "beginning to manage the group lifecycle")}, "[[restart]]"},
 		{"timer fires late", []lines{evicted, back(80, ""), noticed(80)}, "[[pause]]"},
 		{"client in another zone", []lines{evicted, back(80, ""), otherZone}, "[[pause]]"},

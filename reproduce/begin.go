@@ -123,6 +123,7 @@ func (d *draft) giveFleets() {
 		}
 		d.give(p, client, static)
 	}
+	d.avoidLoggedNames()
 }
 
 func (d *draft) give(p *process, c setting, static bool) {

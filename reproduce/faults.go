@@ -97,6 +97,8 @@ func (d *draft) onset(a *act, l, next *life) {
 		}
 		if l.gaveUp() && next != nil {
 			a.at, a.aims = s.at(next.from)-l.fault.For-f.heartbeat()/2, -1
+		} else if d.overlap(l) > 0 && next != nil {
+			a.at, a.aims = s.at(next.from)-f.duration(sessionTimeout), -1
 		}
 	case l.end == notRejoined:
 		a.at, a.aims = s.at(prepared)-longPoll, -1
@@ -183,4 +185,13 @@ func (d *draft) placeWait(i int) {
 // gaveUp reports whether a client's own session timer made it rejoin before the coordinator evicted it.
 func (l *life) gaveUp() bool {
 	return l.fault != nil && l.fault.For > 0 && since(l.fault.Until, l.fault.At) > 0
+}
+
+// overlap returns how long a member outlived its successor's join, if the draft explains that by network loss, or 0.
+// librdkafka drops its member ID after a session timeout, and a delayed heartbeat then renews the old session.
+func (d *draft) overlap(l *life) time.Duration {
+	if l.end != expired || d.fate(l) != incident.FaultNetwork || l.fault.Kinds[0] != incident.FaultRestart {
+		return 0
+	}
+	return max(0, since(l.fault.Until, l.fault.At))
 }

@@ -42,6 +42,9 @@ func (d *draft) preface(r *Reproduction) []string {
 		fmt.Sprintf("%s: group %s, from %s to %s.", verdict, scenario.Brief(cmp.Or(r.Group, d.group())), r.From, r.To),
 		fmt.Sprintf("The log begins at %s in the run. Rebalances: %d logged, %d simulated.", d.warmUp, r.Rebalances.Logged, r.Rebalances.Simulated),
 	}
+	if b := r.Blocker; b != nil && !b.Simulated {
+		all = append(all, "Not simulated: "+plain(b.Cause))
+	}
 	for i, h := range r.Hypotheses {
 		if i == 0 {
 			all = append(all, "Fault: "+h.Fault.Title()+".")

@@ -107,7 +107,17 @@ func setSession(f *scenario.Fleet, d time.Duration) []scenario.Change {
 	if poll := f.Plan.Config.MaxPollInterval; poll > 0 && poll < d {
 		all = append(all, setTimer(f, maxPollInterval, d))
 	}
+	if outgrowsRebalance(f, d) {
+		all = append(all, setTimer(f, rebalanceTimeout, d))
+	}
 	return all
+}
+
+// outgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would
+// then still remove a silent member at the old limit.
+func outgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
+	c := &f.Plan.Config
+	return remedy.Profile(f).RebalanceTimeoutKey() == rebalanceTimeout && c.RebalanceTimeout > 0 && session > max(c.RebalanceTimeout, c.SessionTimeout)
 }
 
 // timerProposals sizes timeouts for the longest fault, with a margin.
@@ -124,7 +134,11 @@ func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal 
 		return key + "=" + brief(d)
 	}
 	session := func(d time.Duration, caveat string) {
-		all = append(all, proposal{title: named(sessionTimeout, d), caveat: caveat, evictsSooner: d < config.SessionTimeout, fleet: func(_ *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
+		title := named(sessionTimeout, d)
+		if outgrowsRebalance(first, d) {
+			title = "session, rebalance timeout " + brief(d)
+		}
+		all = append(all, proposal{title: title, caveat: caveat, evictsSooner: d < config.SessionTimeout, fleet: func(_ *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
 			return setSession(f, d)
 		}})
 	}
@@ -270,7 +284,7 @@ func direction[N float64 | time.Duration](before, after, noise N) int {
 }
 
 // effect judges an outcome. A healthy member that keeps its membership also keeps its partitions while it is paused,
-// so avoiding evictions counts as help unless downtime more than doubles.
+// so avoiding an eviction is often a trade-off.
 func (p *proposal) effect(before, after Outcome, partitions int) Effect {
 	noise := max(before.Downtime/10, time.Duration(partitions)*time.Second)
 	downtime, evictions := direction(before.Downtime, after.Downtime, noise), direction(before.HealthyEvictions, after.HealthyEvictions, 0.5)
@@ -281,7 +295,7 @@ func (p *proposal) effect(before, after Outcome, partitions int) Effect {
 		return Harmful // the shorter pauses that the log cannot show would evict members too
 	case p.savesRebalances && evictions == 0 && downtime > 0 && after.Rebalances < before.Rebalances/2:
 		return TradeOff
-	case evictions < 0 && downtime > 0 && after.Downtime > 2*before.Downtime:
+	case evictions < 0 && downtime > 0:
 		return TradeOff
 	case evictions > 0, evictions == 0 && downtime > 0:
 		return Harmful
@@ -343,6 +357,9 @@ func (f *Fix) describe(caveat string, s subject, after *scenario.Scenario, chang
 		f.Notes = []string{caveat}
 	} else if len(f.Config) > 0 {
 		f.Notes = remedy.Rollout(&before.Fleets[0], &after.Fleets[0])
+	}
+	if slices.ContainsFunc(s.draft.acts, func(a act) bool { return a.do == scenario.BrokerRestart }) {
+		f.Notes = append(f.Notes, "No consumer setting restores consumption while brokers are down.")
 	}
 	for _, finding := range remedy.Introduced(remedy.Lint(before), remedy.Lint(after)) {
 		f.Notes = append(f.Notes, "Lint warning: "+finding.Text)

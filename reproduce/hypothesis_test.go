@@ -43,7 +43,7 @@ func TestFixesUnderEachHypothesis(t *testing.T) {
 		}
 	}
 	for title, want := range map[string]string{
-		"session.timeout.ms=1m30s":   "pause:helps network:helps restart:harmful ",
+		"session.timeout.ms=1m30s":   "pause:trade-off network:trade-off restart:harmful ",
 		"session.timeout.ms=20s":     "pause:harmful network:harmful restart:helps ",
 		"close the consumer on exit": "pause:no-effect network:no-effect restart:helps ",
 	} {

@@ -10,6 +10,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
@@ -66,6 +67,9 @@ func (k keeper) Each(ctx context.Context, each func(*logs.Event) error) error {
 
 // keep copies an event that a story is told from.
 func (l *Log) keep(e *logs.Event) {
+	if e.Kind == logs.ClientError && e.Client == "" && (e.Text == logs.ConnectFailed || e.Text == logs.BrokersDown) {
+		return // a producer may have written it
+	}
 	if e.Kind >= logs.ClientError && e.Kind != logs.GroupObserved {
 		l.keepClient(e)
 	}
@@ -124,6 +128,9 @@ func among(groups []incident.Group) string {
 // usable says what a group lacks for a scenario.
 func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
 	name := scenario.Brief(g.Name)
+	if f := diagnosis.Blocker(g); f != nil && (g.Count == 0 || g.From == logs.NoTime) && !needsSketch(g) {
+		return nil, fmt.Errorf("not reproduced: group %s %s; this fault is not simulated\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
+	}
 	switch {
 	case g.Consumer:
 		return nil, fmt.Errorf("not reproduced: group %s uses the consumer protocol (KIP-848), which is not simulated", name)

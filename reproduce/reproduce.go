@@ -16,11 +16,13 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 )
 
 // DefaultBudget is how many runs a search may make.
@@ -86,7 +88,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	r := chosen.report(g, o)
 	drafts := r.weigh(all, searches, chosen)
-	if r.Verdict != NotReproduced && !o.skipFixes {
+	r.noteBlocker(g)
+	if r.Verdict != NotReproduced && (r.Blocker == nil || !r.Blocker.Simulated) && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
@@ -114,6 +117,9 @@ func (r *Reproduction) weigh(all []hypothesis, searches []*search, chosen *searc
 	for i, s := range searches {
 		r.Runs += s.runs
 		h := Hypothesis{Fault: all[i].kind, Faults: all[i].kinds(s.story.faults), Fits: s.best.survives(chosen.best)}
+		if h.Fits {
+			h.Assumes = s.best.draft.settingsUnlike(chosen.best.draft)
+		}
 		switch {
 		case h.Fault == "":
 		case s == chosen:
@@ -125,6 +131,36 @@ func (r *Reproduction) weigh(all []hypothesis, searches []*search, chosen *searc
 		}
 	}
 	return drafts
+}
+
+// settingsUnlike returns the consumer settings of a draft that another draft does not have.
+func (d *draft) settingsUnlike(other *draft) []string {
+	list := func(d *draft) (all []string) {
+		for _, f := range d.fleets {
+			for _, s := range slices.Concat([]setting{f.client}, f.settings) {
+				all = union(all, s.key+"="+strings.Trim(s.value, `["]`))
+			}
+		}
+		return all
+	}
+	theirs := list(other)
+	return slices.DeleteFunc(list(d), func(s string) bool { return slices.Contains(theirs, s) })
+}
+
+// noteBlocker lowers the verdict if the logs show a problem that the scenario lacks.
+func (r *Reproduction) noteBlocker(g *incident.Group) {
+	f := diagnosis.Blocker(g)
+	if f == nil {
+		return
+	}
+	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: f.Verdict == diagnosis.Unreachable}
+	switch {
+	case r.Blocker.Simulated:
+	case !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft }):
+		r.Verdict = NotReproduced
+	case r.Verdict != NotReproduced:
+		r.Verdict = PartlyReproduced
+	}
 }
 
 // extend lets the scenario run past the log, so that longer timeouts expire within it. If that adds rebalances which
@@ -162,7 +198,7 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	}
 	for _, same := range incident.GroupFaults(s.story.faults) {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence})
+		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler})
 	}
 	for _, c := range g.Causes {
 		if len(s.story.faults) == 0 {

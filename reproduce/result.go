@@ -29,6 +29,14 @@ type Reproduction struct {
 	Hypotheses []Hypothesis       // at most three; the scenario has the first
 	Current    []Outcome          // without a fix, for each hypothesis that fits
 	Fixes      []Fix              // the best first
+	Blocker    *Blocker           // nil if there is none
+}
+
+// Blocker is a problem in the logs that no consumer timeout fixes, such as a failed authorization.
+type Blocker struct {
+	Summary    string // follows the group's name
+	Cause, Fix string // full sentences
+	Simulated  bool   // the scenario has it
 }
 
 // Verdict says whether the scenario reproduces the incident.
@@ -47,13 +55,15 @@ type Cause struct {
 	Faults   []incident.FaultKind // the likeliest first; none if the cause is no fault of a member or coordinator
 	Count    int
 	Evidence string // for the longest occurrence
+	Handler  bool   // a pause also stands for a slow handler
 }
 
 // Hypothesis is one explanation of the logs.
 type Hypothesis struct {
-	Fault  incident.FaultKind   // the value of Options.Assume that selects it
-	Faults []incident.FaultKind // all that it includes
-	Fits   bool                 // its run is about as close to the log as the best one
+	Fault   incident.FaultKind   // the value of Options.Assume that selects it
+	Faults  []incident.FaultKind // all that it includes
+	Fits    bool                 // its run is about as close to the log as the best one
+	Assumes []string             // its settings that differ from the first hypothesis, as key=value
 }
 
 // Fix is a change that was tested.

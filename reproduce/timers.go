@@ -84,6 +84,11 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 		}
 	}
 	within := b
+	for _, l := range lives {
+		if overlap := d.overlap(l); overlap > usualSessions[0]-Within {
+			within.atMost(overlap + Within)
+		}
+	}
 	within.atLeast(min(needed, cmp.Or(b.most, needed)))
 	if f.profile().PollCoversSession {
 		within.atMost(f.patience())

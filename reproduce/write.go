@@ -214,7 +214,7 @@ func (d *draft) writeAct(b *strings.Builder, a act) {
 	} else if a.group != nil {
 		line("who = %s", quotedList(a.group))
 	} else if a.who != "" {
-		line("who = %s", quoted(a.who))
+		line("who = %s%s", quoted(a.who), d.loggedAs(a.who))
 	}
 	if a.lasts != 0 {
 		key := "for"

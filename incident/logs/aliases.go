@@ -148,6 +148,8 @@ const (
 	MissingSourceTopic     = messages.MissingSourceTopic
 	SubscriptionsDiffer    = messages.SubscriptionsDiffer
 	ConsumerCrashed        = messages.ConsumerCrashed
+	ConnectFailed          = messages.ConnectFailed
+	BrokersDown            = messages.BrokersDown
 )
 
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.

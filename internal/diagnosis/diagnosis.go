@@ -22,6 +22,7 @@ type Verdict string
 
 // The verdicts.
 const (
+	Unreachable     Verdict = "brokers-unreachable"
 	Stuck           Verdict = "stuck-rebalance"
 	Fenced          Verdict = "fenced"
 	CannotJoin      Verdict = "cannot-join"
@@ -41,7 +42,7 @@ const (
 // Verdicts lists all verdicts, the most urgent first.
 func Verdicts() []Verdict {
 	return []Verdict{
-		Stuck, Fenced, CannotJoin, BrokerError, ClientError, PollTimeout, Eviction, Frequent, Slow, CoordinatorLost, CommitRejected, Anomaly,
+		Unreachable, Stuck, Fenced, CannotJoin, BrokerError, ClientError, PollTimeout, Eviction, Frequent, Slow, CoordinatorLost, CommitRejected, Anomaly,
 		Inconclusive, NoProblem,
 	}
 }
@@ -68,6 +69,7 @@ type Explanation struct {
 	Candidates []Candidate // set if the logs cannot decide; the likeliest first
 	Fixes      []Fix
 	Simulated  bool // reproduce can test the fixes
+	root       bool // a client error that is a cause in itself
 }
 
 // Candidate is a possible cause and the log line or metric that would confirm it.
@@ -95,6 +97,7 @@ func Diagnose(g *incident.Group, o incident.Options) []Finding {
 		Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults),
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
+	d.unreachable(d.faults[:min(1, len(d.faults))])
 	stuck := d.worstStuck()
 	if stuck != nil && len(stuck.Missing) > 0 {
 		d.stuck(stuck)
@@ -109,6 +112,7 @@ func Diagnose(g *incident.Group, o incident.Options) []Finding {
 	}
 	d.lostMembers()
 	d.clientErrors(false)
+	d.unreachable(d.faults)
 	d.slow()
 	d.coordinator()
 	d.frequent()
@@ -274,18 +278,21 @@ func (d *diagnoser) lostMembers() {
 	f := d.fault(incident.SymptomExpired, incident.SymptomNotRejoined, incident.SymptomRemoved)
 	c := d.cause(incident.SessionTimeouts, incident.PollTimeouts, incident.SlowRejoin, incident.NeverSynced, incident.CoordinatorMoved)
 	lastEviction, lastPoll := logs.NoTime, logs.NoTime
+	var evictedIDs, lateIDs []string
 	for i := range d.Evictions {
+		evictedIDs = append(evictedIDs, incident.ClientOf(d.Evictions[i].Member))
 		lastEviction = d.Evictions[i].At
 	}
 	for i := range d.Leaves {
 		if d.Leaves[i].PollTimeout {
+			lateIDs = append(lateIDs, incident.ClientOf(d.Leaves[i].Member))
 			lastPoll = d.Leaves[i].At
 		}
 	}
 	evicted := func() {
 		switch {
 		case evictions > 0:
-			d.addAt(lastEviction, Eviction, "lost "+metrics.Plural(evictions, "member"), d.explain(f, c, false))
+			d.addAt(lastEviction, Eviction, lost(evictions, evictedIDs, ""), d.explain(f, c, false))
 		case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
 			d.add(Eviction, "has a consumer whose session timed out", d.explain(f, d.cause(incident.SessionTimeouts), false))
 		}
@@ -301,11 +308,20 @@ func (d *diagnoser) lostMembers() {
 		if f := d.fault(incident.SymptomPollTimeout); f != nil && len(f.Kinds) > 1 {
 			e = d.fromFault(f, false)
 		}
-		d.addAt(lastPoll, PollTimeout, "lost "+metrics.Plural(max(1, polls), "member")+" that stopped polling", e)
+		d.addAt(lastPoll, PollTimeout, lost(max(1, polls), lateIDs, " that stopped polling,"), e)
 	case evictions == 0:
 		d.add(PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}
 	evicted()
+}
+
+// lost counts n removals as members only if each has its own client ID. Otherwise one consumer may have been removed repeatedly.
+func lost(n int, clientIDs []string, which string) string {
+	slices.Sort(clientIDs)
+	if n == 1 || len(slices.Compact(clientIDs)) == n && clientIDs[0] != "" {
+		return "lost " + metrics.Plural(n, "member") + strings.TrimSuffix(which, ",")
+	}
+	return "lost a member" + which + " " + metrics.Times(n)
 }
 
 // slow finds a join phase that is shorter than the stuck threshold, but longer than heartbeats explain.
@@ -341,7 +357,7 @@ func (d *diagnoser) slow() {
 
 func (d *diagnoser) coordinator() {
 	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || c.Possible {
+	if c == nil || c.Possible || d.found(Unreachable) {
 		return
 	}
 	e := d.fromCause(c, false)

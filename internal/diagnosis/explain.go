@@ -60,6 +60,9 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 
 func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) Explanation {
 	e := Explanation{Name: f.Kinds[0].String(), Cause: f.Evidence, Lines: f.Lines, Simulated: !d.Consumer}
+	if f.Outage {
+		return outage(f)
+	}
 	if len(f.Kinds) == 1 {
 		e.Cause = capitalized(f.Kinds[0].Title()) + ". " + f.Evidence
 		e.Fixes = d.client.faultFixes(f.Kinds[0], blocking)
@@ -75,7 +78,14 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) Explanation {
 		}
 		first := d.client.faultFixes(kind, blocking)[0]
 		first.If = kind.Title()
-		e.Candidates, e.Fixes = append(e.Candidates, Candidate{kind.Title(), check}), append(e.Fixes, first)
+		switch {
+		case kind == incident.FaultPause && f.Handler:
+			first.If, check = "pause or slow handler", incident.SlowHandlerCheck
+			first.Change += ", or shorten the handler"
+		case kind == incident.FaultRestart:
+			first.Change += "; check for crashes and OOM kills"
+		}
+		e.Candidates, e.Fixes = append(e.Candidates, Candidate{first.If, check}), append(e.Fixes, first)
 	}
 	return e
 }

@@ -12,7 +12,11 @@ func fix(change, effect string) Fix { return Fix{Change: change, Effect: effect}
 // faultFixes returns at least one fix, the best first. blocking says that a rebalance waited for the member.
 func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 	outlast := func(what string) Fix {
-		return fix("Raise "+c.session+" well above the "+what, "Avoids the eviction; a crash is detected later")
+		timeouts := c.session
+		if strings.Contains(c.poll, c.session) { // it names both timeouts that a silent member runs into
+			timeouts = c.poll
+		}
+		return fix("Raise "+timeouts+" well above the "+what, "Avoids the eviction; a crash is detected later")
 	}
 	lower := fix("Lower "+c.session, "Shortens the outage; pauses evict more often")
 	switch kind {
@@ -35,11 +39,12 @@ func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 		}
 		return []Fix{shorten, fix("Raise "+c.poll+" well above the longest batch", "No help if the consumer hangs; rebalances can wait longer")}
 	case incident.FaultRestart:
+		crashed := fix("Check for a crash or OOM kill", "A killed process cannot close")
 		if c.static {
-			return []Fix{fix("Keep "+c.instance+" across restarts, and restart within "+c.session, "A restart causes no rebalance")}
+			return []Fix{fix("Keep "+c.instance+" across restarts, and restart within "+c.session, "A restart causes no rebalance"), crashed}
 		}
 		closing := fix(c.closeCall+" on SIGTERM, within the grace period", "Sends LeaveGroup, so the group does not wait")
-		return append(append([]Fix{closing}, c.stayStatic()...), lower)
+		return append(append([]Fix{closing, crashed}, c.stayStatic()...), lower)
 	case incident.FaultDeployment:
 		if c.static {
 			return []Fix{outlast("restart time")}
@@ -144,7 +149,7 @@ type knownError struct {
 func ExplainError(g *incident.Group, e *incident.ClientError) Explanation {
 	c := clientOf(g)
 	known := c.describeError(e.Name)
-	return Explanation{Name: "client-error", Cause: known.cause, Lines: e.Lines, Fixes: []Fix{known.fix}}
+	return Explanation{Name: "client-error", Cause: known.cause, Lines: e.Lines, Fixes: []Fix{known.fix}, root: known.root}
 }
 
 func (c *client) describeError(name string) knownError {

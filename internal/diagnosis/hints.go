@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident"
@@ -33,9 +32,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
 	case m.Instance != "":
 		return "A static member also expires if it stops polling."
-	case slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.ClientReason != "" }):
-		return "" // the libraries below send no reason
-	case libraryOf(d.Group) == logs.NoLibrary && !strings.HasPrefix(f.Client, "consumer-"):
+	case f.Handler:
 		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
 	}
 	return ""

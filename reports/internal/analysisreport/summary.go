@@ -136,9 +136,8 @@ func (t *analysisText) advice(s *summary) {
 		t.Labelled("Cause", s.Cause)
 	}
 	if len(s.Evidence) > 0 && s.Verdict != diagnosis.NoProblem {
-		const twoLines = 125
 		line := s.Evidence[0]
-		t.Labelled("Evidence", truncated(strings.TrimSpace(t.a.place(line)+"  "+spoken(t.a.Quotes[line])), twoLines))
+		t.Labelled("Evidence", excerpt(t.a.place(line), spoken(t.a.Quotes[line])))
 	}
 	for _, table := range []textfmt.Table{s.Candidates, s.Fixes} {
 		if len(table.Rows) > 0 {
@@ -151,6 +150,20 @@ func (t *analysisText) advice(s *summary) {
 		t.Labelled("Also", s.Also...)
 		t.Labelled("Next", s.Next)
 	}
+}
+
+// excerpt shortens a quoted line. Brokers put the reason last, so the text before it is dropped first.
+func excerpt(place, quote string) string {
+	const twoLines, threeLines = 125, 190
+	whole := strings.TrimSpace(place + "  " + quote)
+	if at := strings.Index(quote, "reason: "); at > 0 && truncated(whole, twoLines) != whole {
+		at = strings.LastIndexByte(quote[:at], '(')
+		if at > 0 {
+			quote = "… " + quote[at:]
+		}
+		return truncated(strings.TrimSpace(place+"  "+quote), threeLines)
+	}
+	return truncated(whole, twoLines)
 }
 
 // numbered marks where each fix begins, because its cells wrap.

@@ -30,9 +30,14 @@ func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
 	p.All = verbose
 	p.Para("", "  ", headline(&r))
 	p.Blank()
-	causes(p, &r)
-	fixes(p, &r)
-	p.Blank()
+	if r.Blocker != nil {
+		blocker(p, r.Blocker)
+	}
+	if r.Blocker == nil || len(r.Current) > 0 {
+		causes(p, &r)
+		fixes(p, &r)
+		p.Blank()
+	}
 	basis(p, &r)
 	if verbose {
 		details(p, &r)
@@ -41,7 +46,8 @@ func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
 	return err
 }
 
-func titles(kinds []incident.FaultKind) string {
+func titles(c *reproduce.Cause) string {
+	kinds := c.Faults
 	var all []string
 	for _, k := range kinds {
 		title := k.Title()
@@ -49,6 +55,9 @@ func titles(kinds []incident.FaultKind) string {
 			title, _, _ = strings.Cut(title, " or ")
 		}
 		all = append(all, title)
+		if k == incident.FaultPause && c.Handler {
+			all = append(all, "slow handler")
+		}
 	}
 	if n := len(all) - 1; n > 0 {
 		return strings.Join(all[:n], ", ") + " or " + all[n]
@@ -73,10 +82,13 @@ func headline(r *reproduce.Reproduction) string {
 	group := cmp.Or(textfmt.Short(r.Group), "an unnamed group")
 	what := metrics.Plural(r.Rebalances.Logged, "rebalance") + " in " + group
 	if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 0 {
-		what = titles(r.Causes[0].Faults) + " in " + group
+		what = titles(&r.Causes[0]) + " in " + group
 		if slices.Contains(r.Causes[0].Faults, r.Assumed) {
 			what = r.Assumed.Title() + " (assumed) in " + group
 		}
+	}
+	if r.Blocker != nil {
+		what = group + " " + r.Blocker.Summary
 	}
 	if r.Ended == reproduce.SearchInterrupted {
 		what += " (interrupted)"
@@ -85,6 +97,24 @@ func headline(r *reproduce.Reproduction) string {
 		reproduce.Reproduced: "REPRODUCED: ", reproduce.Approximated: "APPROXIMATED: ",
 		reproduce.PartlyReproduced: "NOT FULLY REPRODUCED: ", reproduce.NotReproduced: "NOT REPRODUCED: ",
 	}[verdict(r)] + what
+}
+
+func blocker(p *textfmt.Page, b *reproduce.Blocker) {
+	cause := textfmt.Shorten(b.Cause, 400)
+	if !b.Simulated {
+		cause += " This fault is not simulated."
+	}
+	p.Labelled("Cause", cause)
+	if b.Simulated {
+		p.Labelled("Fix", b.Fix+" No consumer timeout restores consumption.")
+	} else {
+		p.Labelled("Fix", b.Fix)
+	}
+	p.Blank()
+}
+
+func mayBeHandler(r *reproduce.Reproduction) bool {
+	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
 }
 
 func causes(p *textfmt.Page, r *reproduce.Reproduction) {
@@ -111,6 +141,9 @@ func causes(p *textfmt.Page, r *reproduce.Reproduction) {
 	t := textfmt.Table{Head: []string{"--assume", "The logs cannot decide. Look for:"}, Align: "ll"}
 	for _, h := range r.Hypotheses {
 		check := h.Fault.Check()
+		if h.Fault == incident.FaultPause && mayBeHandler(r) {
+			check = incident.SlowHandlerCheck
+		}
 		if !h.Fits {
 			check += " (did not reproduce the log)"
 		}
@@ -118,6 +151,9 @@ func causes(p *textfmt.Page, r *reproduce.Reproduction) {
 	}
 	p.Blank()
 	p.Table(t)
+	if mayBeHandler(r) {
+		p.Line("A slow handler acts like a pause in those libraries. Name yours with --client.")
+	}
 }
 
 func mean(x float64) string { return strings.TrimSuffix(strconv.FormatFloat(x, 'f', 1, 64), ".0") }
@@ -186,27 +222,57 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 	p.Table(fixTable(r))
 	if len(r.Current) > 1 {
 		p.Line("Each cell: downtime in partition-minutes / evictions of healthy members.")
+	} else if len(r.Hypotheses) > 1 {
+		p.Line("The table assumes " + r.Hypotheses[0].Fault.Title() + ".")
 	}
 	p.Blank()
 	best := &r.Fixes[0]
 	switch best.Effect {
 	case reproduce.Helps, reproduce.TradeOff:
 		if len(r.Current) == 1 || best.Effect == reproduce.Helps {
+			if repair := repairs[r.Current[0].Fault]; best.Effect == reproduce.TradeOff && repair != "" {
+				p.Labelled("Fix", "To avoid both the eviction and the downtime, "+repair+".")
+			}
 			advice(p, r, 0)
 			break
 		}
 		fallthrough
 	case reproduce.Depends:
-		text := "No fix helps in every case, so find the fault first."
+		lines := []string{"No fix helps in every case. Find the fault, then rerun with --assume."}
 		for n, o := range r.Current {
-			if i := r.BestFix(n); i >= 0 {
-				text += fmt.Sprintf(" If %s: %s.", o.Fault, letter(i))
+			if text := bestUnder(r, n); text != "" {
+				lines = append(lines, fmt.Sprintf("If %s: %s.", o.Fault, text))
 			}
 		}
-		p.Labelled("Fix", text+" Then rerun with --assume.")
+		p.Labelled("Fix", lines...)
 	default:
-		p.Labelled("Fix", "No tested change helps with this incident.")
+		text := "No tested change helps with this incident."
+		if repair := repairs[r.Current[0].Fault]; len(r.Current) == 1 && repair != "" {
+			text += " Instead, " + repair + "."
+		}
+		p.Labelled("Fix", text)
 	}
+}
+
+// repairs remove the faults that a timeout can only tolerate.
+var repairs = map[incident.FaultKind]string{
+	incident.FaultPause:   "remove the pause (GC, CPU limit, swap)",
+	incident.FaultNetwork: "repair the network path",
+	incident.FaultSlow:    "process smaller batches",
+}
+
+// bestUnder says what to do under one hypothesis, or returns "".
+func bestUnder(r *reproduce.Reproduction, hypothesis int) string {
+	i, repair := r.BestFix(hypothesis), repairs[r.Current[hypothesis].Fault]
+	switch {
+	case i < 0:
+		return repair
+	case r.Fixes[i].Outcomes[hypothesis].Effect == reproduce.Helps:
+		return letter(i)
+	case repair == "":
+		return letter(i) + " (trade-off)"
+	}
+	return repair + ", or " + letter(i) + " (trade-off)"
 }
 
 func advice(p *textfmt.Page, r *reproduce.Reproduction, i int) {
@@ -245,7 +311,7 @@ func basis(p *textfmt.Page, r *reproduce.Reproduction) {
 		}
 	}
 	if assumed != nil {
-		p.Labelled("Assumed", strings.Join(assumed, ", ")+", no load. Give your settings with --from, --set or --client.")
+		p.Labelled("Assumed", strings.Join(assumed, ", ")+", no load."+otherAssumptions(r)+" Give your settings with --from, --set or --client.")
 	}
 	match := []string{fmt.Sprintf("Rebalances: %d logged, %d simulated.", r.Rebalances.Logged, r.Rebalances.Simulated)}
 	switch {
@@ -275,6 +341,22 @@ func basis(p *textfmt.Page, r *reproduce.Reproduction) {
 		text += ". Use --verbose for details."
 	}
 	p.Labelled("Scenario", text)
+}
+
+// otherAssumptions lists the settings that the other columns of the fix table rest on.
+func otherAssumptions(r *reproduce.Reproduction) string {
+	text, faults := "", []string{}
+	for i, h := range r.Hypotheses {
+		if len(h.Assumes) == 0 {
+			continue
+		}
+		faults = append(faults, string(h.Fault))
+		if i+1 == len(r.Hypotheses) || !slices.Equal(h.Assumes, r.Hypotheses[i+1].Assumes) {
+			text += " If " + strings.Join(faults, " or ") + ": " + textfmt.Clean(strings.Join(h.Assumes, ", ")) + "."
+			faults = nil
+		}
+	}
+	return text
 }
 
 func difference(d *reproduce.Remaining) string {

@@ -28,8 +28,9 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		Verdict: verdict(&r), Assumed: jsonfmt.Given(string(r.Assumed)),
 		Causes: jsonfmt.Each(r.Causes, func(c *reproduce.Cause) causeJSON { return causeJSON(*c) }),
 		Hypotheses: jsonfmt.Each(r.Hypotheses, func(h *reproduce.Hypothesis) hypothesisJSON {
-			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check()}
+			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check(), h.Assumes}
 		}),
+		Blocker: (*blockerJSON)(r.Blocker),
 		Current: jsonfmt.Each(r.Current, newOutcome),
 		Fixes: jsonfmt.Each(r.Fixes, func(f *reproduce.Fix) fixJSON {
 			return fixJSON{f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself)}
@@ -70,6 +71,14 @@ type reproductionJSON struct {
 	Hypotheses []hypothesisJSON  `json:"hypotheses"`
 	Current    []outcomeJSON     `json:"current"`
 	Fixes      []fixJSON         `json:"fixes"`
+	Blocker    *blockerJSON      `json:"blocker,omitempty"`
+}
+
+type blockerJSON struct {
+	Summary   string `json:"summary"`
+	Cause     string `json:"cause"`
+	Fix       string `json:"fix"`
+	Simulated bool   `json:"simulated"`
 }
 
 type repeatedJSON struct {
@@ -96,13 +105,15 @@ type causeJSON struct {
 	Faults   []incident.FaultKind `json:"faults"`
 	Count    int                  `json:"count"`
 	Evidence string               `json:"evidence"`
+	Handler  bool                 `json:"slow_handler,omitempty"`
 }
 
 type hypothesisJSON struct {
-	Fault  incident.FaultKind   `json:"fault"`
-	Faults []incident.FaultKind `json:"faults"`
-	Fits   bool                 `json:"fits"`
-	Check  string               `json:"check"`
+	Fault   incident.FaultKind   `json:"fault"`
+	Faults  []incident.FaultKind `json:"faults"`
+	Fits    bool                 `json:"fits"`
+	Check   string               `json:"check"`
+	Assumes []string             `json:"assumes,omitempty"`
 }
 
 type fixJSON struct {

@@ -18,6 +18,8 @@ const (
 	MissingSourceTopic     = "missing-source-topic"
 	SubscriptionsDiffer    = "subscriptions-differ"
 	ConsumerCrashed        = "consumer-crashed"
+	ConnectFailed          = "connect-failed" // to one broker
+	BrokersDown            = "all-brokers-down"
 )
 
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop. Clients print that text for any
@@ -28,6 +30,7 @@ const SlowPollHint = "max.poll.interval.ms"
 func reportedErrors() []template {
 	const exceptions = "kafka.common.errors."
 	return slices.Concat(
+		connectionErrors(),
 		// rd_kafka_err2str, which the bindings for Python, Go, .NET, Ruby, Node, Rust and PHP all print.
 		errorTexts(Librdkafka,
 			"Broker: Unknown member", "Broker: Specified group generation id is not valid", "Broker: Group rebalance in progress",
@@ -57,6 +60,26 @@ func reportedErrors() []template {
 		errorTexts(RubyKafka,
 			"Kafka::UnknownMemberId", "Kafka::IllegalGeneration", "Kafka::InconsistentGroupProtocol", "Kafka::InvalidSessionTimeout",
 			"Kafka::GroupAuthorizationFailed"),
+	)
+}
+
+// connectionErrors are failed attempts to connect to a broker.
+func connectionErrors() []template {
+	one, all := saying(ConnectFailed), saying(BrokersDown)
+	inGroup := func(_ *message, e *Event) bool { return e.Group != "" }
+	consumer := func(m *message, _ *Event) bool { return !containsAny(m.before, "#producer-", "%7|") }
+	return slices.Concat(
+		by(Java, java(ClientError, " could not be established. ", inGroup, one),
+			java(ClientError, " due to socket connection setup timeout", inGroup, one)),
+		by(Librdkafka, rdkafka(ClientError, " brokers are down", consumer, all),
+			rdkafka(ClientError, "All broker connections are down", consumer, all),
+			rdkafka(ClientError, "Connect to ipv{any} failed: ", consumer, one),
+			rdkafka(ClientError, "Connection setup timed out in state ", consumer, one)),
+		by(Sarama, says(ClientError, "has run out of available brokers", all)),
+		by(KafkaJS, js(ClientError, "Connection error: connect E", one)),
+		by(KafkaPython, python(ClientError, "NoBrokersAvailable", all), python(ClientError, "Connection failed: KafkaConnectionError", one)),
+		by(Aiokafka, says(ClientError, "Unable connect to node with id ", one)),
+		by(FranzGo, says(ClientError, "unable to open connection to broker", one)),
 	)
 }
 

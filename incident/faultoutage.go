@@ -1,0 +1,46 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+)
+
+func connectionError(e *logs.Event) bool {
+	return e.Kind == logs.ClientError && (e.Text == logs.ConnectFailed || e.Text == logs.BrokersDown)
+}
+
+// outage revises the fault in a stretch of a client log if the client could not connect to brokers at the time.
+// One unreachable broker is routine, so it counts only beside another symptom, or if the client never joined.
+func (f *Fault) outage(said []clue) {
+	failures := slices.DeleteFunc(slices.Clone(said), func(c clue) bool {
+		return c.kind != logs.ClientError || f.Kinds != nil && elapsed(f.At, c.at).Abs() > time.Minute
+	})
+	if len(failures) == 0 {
+		return
+	}
+	line, text := failures[0], " could not connect to a broker."
+	all := firstClue(failures, func(c clue) bool { return c.text == logs.BrokersDown })
+	if all != nil {
+		line, text = *all, " reported that all brokers are down."
+	}
+	rejoined := said[len(said)-1].joined()
+	switch {
+	case f.Kinds == nil && !rejoined && (all != nil || f.Since == logs.NoTime):
+		f.Symptom, f.At, f.Lines, f.Evidence = SymptomCoordinator, line.at, nil, f.subject()+text
+	case f.Kinds == nil:
+		return
+	case f.Symptom == SymptomExpired, f.Symptom == SymptomRemoved && (all != nil || !slices.Contains(f.Kinds, FaultSlow)):
+		f.Evidence = f.subject() + text + " It lost its membership."
+	case f.Symptom == SymptomCoordinator && (all != nil || !rejoined && said[len(said)-1].kind != logs.CoordinatorFound):
+		f.Evidence = f.subject() + text + " It lost its coordinator."
+	case f.Symptom == SymptomRemoved:
+		f.Evidence = f.subject() + " was removed from the group. At about that time it" + text
+		f.Kinds = []FaultKind{FaultCoordinator, FaultNetwork, FaultSlow}
+		return
+	default:
+		return
+	}
+	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
+}
