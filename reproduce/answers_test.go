@@ -3,6 +3,7 @@ package reproduce
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -81,7 +82,9 @@ func TestCustomClientIDsLeaveCandidates(t *testing.T) {
 	report := func(fleet, event string) Reproduction {
 		return must(From(t.Context(), clientIncident(t, fleet, event), Options{skipFixes: true})).Report
 	}
-	r := report(`client = "librdkafka"`, `do = "drop", for = "44.9s", held = true`)
+	// The successor gives no reason, and joins one session timeout before the eviction.
+	text := regexp.MustCompile(`need to re-join[^)]*`).ReplaceAllString(string(must(os.ReadFile("testdata/oom.log"))), "not provided")
+	r := must(From(t.Context(), readText(t, strings.ReplaceAll(text, "10:03:10", "10:02:59")), Options{skipFixes: true})).Report
 	if r.Causes[0].Faults[0] != incident.FaultRestart || !slices.ContainsFunc(r.Hypotheses, func(h Hypothesis) bool { return h.Fault == incident.FaultNetwork && h.Fits }) {
 		t.Errorf("librdkafka drops its member ID: %+v", r.Hypotheses)
 	}
@@ -100,7 +103,9 @@ func TestFrameworksGiveValidScenarios(t *testing.T) {
 			for _, given := range []string{"", client} {
 				r := must(From(t.Context(), log, Options{Client: given, Budget: 30, skipFixes: given == ""}))
 				name := fmt.Sprintf("%s, %s, --client %q", client, event, given)
-				t.Log(name, r.Report.Verdict, r.Report.Rebalances)
+				if given != "" && r.Report.Verdict != Reproduced {
+					t.Errorf("%s: %s", name, r.Report.Verdict)
+				}
 				holds(t, name, r.Text)
 			}
 		}

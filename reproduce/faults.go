@@ -189,9 +189,14 @@ func (l *life) gaveUp() bool {
 
 // overlap returns how long a member outlived its successor's join, if the draft explains that by network loss, or 0.
 // librdkafka drops its member ID after a session timeout, and a delayed heartbeat then renews the old session.
+// The overlap is therefore very short, or one session timeout.
 func (d *draft) overlap(l *life) time.Duration {
 	if l.end != expired || d.fate(l) != incident.FaultNetwork || l.fault.Kinds[0] != incident.FaultRestart {
 		return 0
 	}
-	return max(0, since(l.fault.Until, l.fault.At))
+	overlap := since(l.fault.Until, l.fault.At)
+	if overlap > Within && !slices.ContainsFunc(usualSessions, func(session time.Duration) bool { return (session - overlap).Abs() < Within }) {
+		return 0
+	}
+	return max(0, overlap)
 }

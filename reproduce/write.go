@@ -132,10 +132,10 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line("\n[[fleet]]\nname   = %s\ngroup  = %s\ntopics = [\"topic-1\"]\ncount  = %d", quoted(f.name), quoted(d.group()), len(f.members))
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
 	profile, _ := consumers.FindProfile(f.client.value)
-	if profile.PollTimeout > pollTimeoutAssumed {
+	if profile.PollTimeout > pollTimeoutAssumed && !slices.Contains(profile.Inert, "poll-timeout") {
 		line("poll-timeout = %s  # assumed: logs do not show it", span(pollTimeoutAssumed))
 	}
-	if d.throws() {
+	if d.throws() && !slices.Contains(profile.Inert, "poll-again") {
 		line("poll-again = \"1s\"  # assumed: the application polls again after an exception")
 	}
 	if drain := d.story.drain(); drain > 0 && (profile.OnJava() || profile.Name == "franz-go") {
