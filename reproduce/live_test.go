@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -219,7 +220,7 @@ func (f figures) faults(t *testing.T, truth *scenario.Scenario, r *Reproduction)
 
 func (f figures) recording(t *testing.T, folder string) {
 	truth, err := fidelity.Build(must(fidelity.Below(folder))[0].Case)
-	if err != nil || len(truth.Fleets) == 0 {
+	if err != nil || len(truth.Fleets) == 0 || truth.UsesConsumerProtocol() {
 		return // the consumer protocol
 	}
 	brokers := readFiles(filepath.Join(folder, "broker*.log"))
@@ -270,10 +271,21 @@ func TestLive(t *testing.T) {
 		t.Skip("LIVE_DIR is not set")
 	}
 	f := figures{}
+	var mu sync.Mutex
+	t.Cleanup(func() { f.report(t, map[string]int{whatIfFigure: 90, faultFigure: 95, rebalancesFigure: 95}) })
 	for _, root := range filepath.SplitList(os.Getenv("LIVE_DIR")) {
 		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 			if err == nil && d.Name() == "case.json" {
-				t.Run(filepath.Dir(path), func(t *testing.T) { f.recording(t, filepath.Dir(path)) })
+				t.Run(filepath.Dir(path), func(t *testing.T) {
+					t.Parallel()
+					own := figures{}
+					own.recording(t, filepath.Dir(path))
+					mu.Lock()
+					defer mu.Unlock()
+					for name, n := range own {
+						f[name] = [2]int{f[name][0] + n[0], f[name][1] + n[1]}
+					}
+				})
 			}
 			return err
 		})
@@ -281,7 +293,6 @@ func TestLive(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f.report(t, map[string]int{whatIfFigure: 90, faultFigure: 95, rebalancesFigure: 95})
 }
 
 // TestRoundTrips reproduces the broker logs of the built-in scenarios that have at most 40 rebalances.
