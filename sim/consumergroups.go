@@ -136,6 +136,9 @@ func (w *world) blockerLink(g *groupWatch, b *coordinator.Blocker) trace.Link {
 	if known >= 0 && (l.Because == trace.CauseUnaware || l.Because == trace.CauseRejoining) {
 		return g.chain[known] // it is catching up, and what delayed it is still the cause
 	}
+	if l.Timer == trace.TimerPoll && !isBusy(l.Because) { // it keeps polling
+		l.Timer, l.Fires = trace.TimerRebalance, b.Deadline
+	}
 	if l.Fires == clock.Never {
 		l.Timer = trace.TimerNone
 	}

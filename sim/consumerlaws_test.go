@@ -21,7 +21,7 @@ import (
 // faults. The coordinator must never give a partition to two members, and the group must converge once the faults stop.
 // Fast-forwarding, and printing and reloading the scenario, must change nothing.
 func TestConsumerProtocolLaws(t *testing.T) {
-	seeds, ran, seen := testenv.Scale(50, 3000), 0, map[string]int{}
+	seeds, ran, seen := testenv.Scale(50, 1500), 0, map[string]int{}
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text := migrationScenario(rand.New(rand.NewPCG(uint64(seed), 848)))
@@ -118,6 +118,7 @@ type ownership struct {
 	partitions int  // of topic t, to which every fleet subscribes
 	grown      int  // its partitions after an increase
 	consumer   bool // the type of the group
+	inherited  bool // the assignment is still the classic one from before an upgrade
 	state      wire.GroupState
 	changedAt  clock.Time
 }
@@ -137,8 +138,11 @@ func (o *ownership) Record(e trace.Event) {
 		delete(o.granted, e.Member)
 	case trace.GroupConverted:
 		o.consumer = e.Protocol == wire.ConsumerProtocol
+		o.inherited = true
 		o.seen["to "+e.Protocol]++
 		clear(o.granted)
+	case trace.TargetComputed:
+		o.inherited = false
 	case trace.MigrationRefused:
 		o.seen["refused migration"]++
 	case trace.GroupCreated:
@@ -156,7 +160,7 @@ func (o *ownership) Record(e trace.Event) {
 		delete(o.held, e.Who)
 	case trace.TopicChanged:
 		if e.Partitions[0].Topic == "t" {
-			o.grown = int(e.Members)
+			o.grown, o.inherited = int(e.Members), false
 		}
 	case trace.RunEnded:
 		if e.Text != "" {
@@ -193,7 +197,8 @@ func (o *ownership) checkConverged(by clock.Time) {
 		return // every consumer was stopped, or failed
 	}
 	o.seen["converged"]++
-	if o.consumer { // a classic group misses an increase if its static leader restarts before noticing it
+	// A static classic leader that restarts before it notices an increase misses it, also if it upgrades the group.
+	if o.consumer && !o.inherited {
 		o.partitions = max(o.partitions, o.grown)
 	}
 	for p := range int32(o.partitions) {

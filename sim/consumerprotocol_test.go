@@ -14,6 +14,7 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // TestConsumerProtocol checks the metrics and the diagnosis of small consumer groups. A command's input is appended to a
@@ -69,6 +70,22 @@ func printConsumerGroup(g *metrics.Group) string {
 		add("lag at most %d, %d redelivered", g.Records.MaxLag, g.Records.Redelivered)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// A run that starts from another run's offsets log takes over its consumer group, although the log's timestamps lie in
+// its future. The logged members have no process and expire.
+func TestConsumerGroupFromLog(t *testing.T) {
+	const fleet = "topic = [{ name = 't', partitions = 6 }]\n[[fleet]]\nname = 'a'\npattern = 't'\nbroker-regex = true\ncount = 2\nconfig.group.protocol = 'consumer'\n"
+	log := offsetsLogOf(t, loadText(t, "duration = '6m'\n"+fleet+"start.at = '5m'"))
+	files := func(string) ([]byte, error) { return []byte(log), nil }
+	s, _, err := scenario.LoadWith(files, "a.toml", []byte("duration = '1m'\nbroker.offsets-log = 'log'\n"+fleet))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, summary, _ := withoutRoutine(t, s, Options{})
+	if g := summary.Group("a"); g.State != wire.Stable || g.Members != 2 || len(g.Evictions) != 2 || g.EpochBumps() != 4 {
+		t.Errorf("want 2 joins, 2 evictions and a Stable group, got:\n%s", printConsumerGroup(g))
+	}
 }
 
 // BenchmarkProtocols runs 1,000 Java consumers under both protocols, with metrics and digest. It reports the consumer

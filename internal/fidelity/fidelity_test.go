@@ -16,7 +16,7 @@ import (
 // The kept cases agree with the recordings as far as they must, and every difference is explained.
 func TestFidelity(t *testing.T) {
 	testenv.Long(t)
-	report := Replay(context.Background(), slices.Concat(keptRecordings(t), labRecordings(t)), sim.Run)
+	report := Replay(context.Background(), slices.Concat(keptRecordings(t), labRecordings(t), consumerRecordings(t)), sim.Run)
 	if testing.Verbose() {
 		report.WriteRows(os.Stdout)
 	}

@@ -81,7 +81,7 @@ type ConsumerGroupHeartbeatRequest struct {
 type ConsumerGroupHeartbeatResponse struct {
 	Message             string // of the error
 	HeartbeatIntervalMs int32
-	Assignment          []TopicPartition // nil: unchanged
+	Assignment          []TopicPartition // sorted; nil: unchanged
 }
 
 // ConsumerGroupDescribeResponse is the body of a ConsumerGroupDescribe response.

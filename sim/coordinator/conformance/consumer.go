@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -132,6 +133,22 @@ func consumerHeartbeat(op *Op, r *wire.Request) {
 		body.Owned = append([]wire.TopicPartition{}, *in.Owned...)
 	}
 	r.API, r.Body, r.Instance, r.ClientID = wire.ConsumerGroupHeartbeat, body, wire.InstanceID(text(in.InstanceID)), cmp.Or(op.Client, "c1")
+}
+
+var joiningID = regexp.MustCompile(`(?:\] (?:Static m|M)ember|Created a new member) ([\w-]{22}) `)
+
+// unnamedID returns the member ID that Kafka made up for a heartbeat whose response was refused or delayed. A recording
+// names an ID only once a response carries it, so this one is taken from the log.
+func unnamedID(op *Op) string {
+	if op.Op != "consumer-heartbeat" || op.Member != "" {
+		return ""
+	}
+	for _, o := range op.Out {
+		if o.Log != nil && joiningID.MatchString(o.Log.Text) {
+			return joiningID.FindStringSubmatch(o.Log.Text)[1]
+		}
+	}
+	return ""
 }
 
 func setNonZero[T comparable](o object, key string, v T) {

@@ -74,6 +74,10 @@ func (p *player) step(op *Op) error {
 		p.nextID = append(p.nextID, op.IDs[name])
 	}
 
+	if id := unnamedID(op); id != "" {
+		p.nextID = []string{id}
+	}
+
 	want := segments(op.Before)
 	now := &segment{}
 	want = p.fire(at, now, want)

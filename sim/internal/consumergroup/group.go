@@ -28,7 +28,8 @@ type Group struct {
 	votes            votes
 	classicMembers   int
 	classicProtocols map[string]int
-	reconciled       int // members that are stable at the target epoch
+	reconciled       int       // members that are stable at the target epoch
+	caughtUp         []*member // those that have reached the group epoch
 
 	memberOrder, regexOrder timelineOrder
 
@@ -136,9 +137,7 @@ func (g *Group) Apply(r *Record, now clock.Time) (previous Value) {
 	switch id := wire.MemberID(r.Key); r.Type {
 	case EpochRecord:
 		previous, g.epoch = g.epoch, valueOr(r, firstEpoch)
-		for _, m := range g.members {
-			g.trackLag(m, now)
-		}
+		g.trackLags(previous.(*Epoch), now)
 	case TargetEpochRecord:
 		previous, g.targetEpoch, g.reconciled = g.targetEpoch, valueOr(r, firstTargetEpoch), 0
 		for _, m := range g.members {
@@ -215,6 +214,19 @@ func (g *Group) trackLag(m *member, now clock.Time) {
 		m.behindSince = min(m.behindSince, now)
 	} else {
 		m.behindSince = clock.Never
+		g.caughtUp = append(g.caughtUp, m)
+	}
+}
+
+// trackLags follows a change of the group epoch. A bump concerns only the members that had caught up.
+func (g *Group) trackLags(before *Epoch, now clock.Time) {
+	affected := g.caughtUp
+	if g.epoch.Epoch < before.Epoch {
+		affected = g.orderedMembers()
+	}
+	g.caughtUp = g.caughtUp[:0]
+	for _, m := range affected {
+		g.trackLag(m, now)
 	}
 }
 

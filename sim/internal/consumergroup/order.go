@@ -3,6 +3,7 @@ package consumergroup
 import (
 	"cmp"
 	"maps"
+	"math/bits"
 	"slices"
 
 	"simulate/sim/wire"
@@ -12,10 +13,7 @@ import (
 
 // bucket is the position of a hash code in a java.util.HashMap that grew to n keys.
 func bucket(hash int32, n int) uint32 {
-	size := uint32(16)
-	for n > int(size/4*3) {
-		size *= 2
-	}
+	size := uint32(16) << bits.Len(uint(max(n-1, 0)/12)) // the load factor is 0.75
 	return (uint32(hash) ^ uint32(hash)>>16) & (size - 1)
 }
 
@@ -27,6 +25,9 @@ func sortByBucket[K any](keys []K, n int, hash func(K) int32) []K {
 
 // hashMapOrder returns the partitions in the order of a HashMap of HashSets.
 func hashMapOrder(list []Partition) []Partition {
+	if !slices.ContainsFunc(list, func(p Partition) bool { return p.Topic != list[0].Topic }) {
+		return hashSetOrder(slices.Clone(list))
+	}
 	var topics []wire.UUID
 	byTopic := map[wire.UUID][]Partition{}
 	for _, p := range list {
@@ -37,10 +38,14 @@ func hashMapOrder(list []Partition) []Partition {
 	}
 	out := make([]Partition, 0, len(list))
 	for _, id := range sortByBucket(topics, len(topics), wire.UUID.Hash) {
-		// A set copied from a list has room for one more element.
-		out = append(out, sortByBucket(byTopic[id], len(byTopic[id])+1, func(p Partition) int32 { return p.Index })...)
+		out = append(out, hashSetOrder(byTopic[id])...)
 	}
 	return out
+}
+
+// hashSetOrder sorts the partitions of one topic. A set copied from a list has room for one more element.
+func hashSetOrder(list []Partition) []Partition {
+	return sortByBucket(list, len(list)+1, func(p Partition) int32 { return p.Index })
 }
 
 // timelineOrder tracks the shape of a TimelineHashMap: its slots ascend, and the newest key of a slot comes first.

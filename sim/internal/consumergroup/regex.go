@@ -60,7 +60,7 @@ func (x *Machine) nextResolutionMs(g *Group, unresolved bool) int64 {
 		}
 	}
 	switch {
-	case last.Resolution == nil:
+	case last.Resolution == nil || last.TimestampMs > x.host.Now().Millis(): // the latter is from the log of another run
 		return 0
 	case unresolved || last.Version < max(x.newTopics, x.host.Topics().created):
 		return last.TimestampMs + minRegexIntervalMs + 1

@@ -59,7 +59,8 @@ func (u *update) storedTarget() *Target {
 // advance computes a new target assignment if one is due, and moves the member one step towards its target.
 func (x *Machine) advance(u *update) *Refusal {
 	last := u.g.targetEpoch
-	due := last.TimestampMs == 0 || u.cfg.AssignmentInterval == 0 ||
+	// A timestamp in the future comes from the offsets log of another run, whose clock is unrelated.
+	due := last.TimestampMs == 0 || last.TimestampMs > x.host.Now().Millis() || u.cfg.AssignmentInterval == 0 ||
 		x.host.Now().Millis() >= last.TimestampMs+u.cfg.AssignmentInterval.Milliseconds()
 	if last.Epoch < u.epoch && due {
 		target, err := x.computeTargets(u)
@@ -103,6 +104,9 @@ func (x *Machine) computeTargets(u *update) (*Target, error) {
 			target = &Target{hashMapOrder(targets[i])}
 			x.write(g, TargetRecord, string(m.id), target)
 			x.emit(g, trace.Event{Kind: trace.TargetChanged, Member: m.id, Generation: u.epoch, Partitions: appendNamed(nil, topics, targets[i])})
+		}
+		if !g.draft {
+			x.flush() // nothing can fail any more, so a large group need not buffer its events
 		}
 		if m.id == u.next.id {
 			own = target

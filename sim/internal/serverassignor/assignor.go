@@ -124,7 +124,7 @@ func homogeneous(in Input) ([][]Partition, error) {
 	unsubscribed := func(p Partition) bool { return taken[p.Topic] == nil }
 	n := len(in.Members)
 	targets, quotas, extras := make([][]Partition, n), make([]int, n), total%n
-	var free, surplus []Partition
+	moving := total
 	for i, m := range in.Members {
 		kept := m.Previous
 		if slices.ContainsFunc(kept, unsubscribed) {
@@ -140,9 +140,9 @@ func homogeneous(in Input) ([][]Partition, error) {
 			quotas[i]++
 			extras--
 		}
-		cut := min(len(kept), quotas[i])
-		targets[i], surplus = kept[:cut:cut], append(surplus, kept[cut:]...)
+		targets[i], moving = kept, moving-min(len(kept), quotas[i])
 	}
+	free := make([]Partition, 0, moving)
 	for _, id := range in.Members[0].Topics {
 		for index, assigned := range taken[id] {
 			if !assigned {
@@ -150,7 +150,10 @@ func homogeneous(in Input) ([][]Partition, error) {
 			}
 		}
 	}
-	free = append(free, surplus...)
+	for i, kept := range targets {
+		cut := min(len(kept), quotas[i])
+		targets[i], free = kept[:cut:cut], append(free, kept[cut:]...)
+	}
 	for i := range targets {
 		missing := min(quotas[i]-len(targets[i]), len(free))
 		targets[i], free = append(targets[i], free[:missing]...), free[missing:]

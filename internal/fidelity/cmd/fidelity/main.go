@@ -17,6 +17,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"simulate/internal/fidelity"
 	"simulate/sim"
@@ -111,8 +112,12 @@ func read(folders []string) ([]fidelity.Recording, error) {
 		if err != nil {
 			return nil, err
 		}
+		consumer, err := fidelity.KeptConsumer()
+		if err != nil {
+			return nil, err
+		}
 		lab, err := fidelity.KeptFromLab()
-		return append(kept, lab...), err
+		return slices.Concat(kept, lab, consumer), err
 	}
 	var all []fidelity.Recording
 	for _, folder := range folders {

@@ -83,6 +83,9 @@ func (a *async) Step(now clock.Time) []core.Effect {
 			a.pollThreadWakes()
 		default:
 			a.due = min(a.poll.wait.Until, a.session.Next(), a.PollDeadline())
+			if a.loop != nil && a.Loaded() && a.loop.quietUntil() > a.Now {
+				a.due = min(a.due, a.loop.quietUntil()) // coalesced commits are flushed then
+			}
 			a.StrideUntil = a.stride()
 			return a.Out
 		}

@@ -1,18 +1,37 @@
 package membership
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"simulate/sim/clock"
 	"simulate/sim/consumers/internal/core"
+	"simulate/sim/wire"
 )
 
 // A reconciliation is Begin, a callback for Revoked, a callback for Added, and Acknowledge. An assignment that arrives
 // meanwhile waits for the next one.
 
+// outside returns a test for the partitions that are not in an assignment. Assignments are sorted.
+func outside(assignment []wire.TopicPartition) func(wire.TopicPartition) bool {
+	return func(tp wire.TopicPartition) bool {
+		_, found := slices.BinarySearchFunc(assignment, tp, func(a, b wire.TopicPartition) int {
+			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+		})
+		return !found
+	}
+}
+
+func without(list, assignment []wire.TopicPartition) []wire.TopicPartition {
+	if len(assignment) == 0 {
+		return list
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(tp wire.TopicPartition) bool { return !outside(assignment)(tp) })
+}
+
 // Revokes reports whether the latest assignment takes partitions away.
-func (s *Session) Revokes() bool { return len(core.Without(s.c.Assigned, s.received)) > 0 }
+func (s *Session) Revokes() bool { return slices.ContainsFunc(s.c.Assigned, outside(s.received)) }
 
 // Reverted reports whether the latest assignment is again the one that was acknowledged last.
 func (s *Session) Reverted() bool {
@@ -23,18 +42,18 @@ func (s *Session) Reverted() bool {
 func (s *Session) Begin() {
 	s.goal, s.Changed = s.received, false
 	for i := range s.c.Positions.Load.At {
-		s.c.Positions.Load.At[i].Paused = !slices.Contains(s.goal, s.c.Assigned[i])
+		s.c.Positions.Load.At[i].Paused = outside(s.goal)(s.c.Assigned[i])
 	}
 }
 
 // Revoked returns the callback for the partitions that the reconciliation takes away.
 func (s *Session) Revoked() core.ListenerCall {
-	return core.ListenerCall{Kind: core.Revoking, Partitions: core.Without(s.c.Assigned, s.goal)}
+	return core.ListenerCall{Kind: core.Revoking, Partitions: without(s.c.Assigned, s.goal)}
 }
 
 // Added returns the callback for the partitions that the reconciliation adds.
 func (s *Session) Added() core.ListenerCall {
-	return core.ListenerCall{Kind: core.Taking, Partitions: core.Without(s.goal, s.c.Assigned)}
+	return core.ListenerCall{Kind: core.Taking, Partitions: without(s.goal, s.c.Assigned)}
 }
 
 // Released returns the callback for giving up everything. The partitions are lost unless the member is active.
