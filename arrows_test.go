@@ -32,6 +32,7 @@ var arrows = map[string][]string{
 	"sim":             {"sim/..."},
 
 	"sim/consumers/internal/core": belowClients,
+	"sim/internal/quiet":          {"sim/clock", "sim/consumers", "sim/random", "sim/scenario"},
 	"sim/internal/kubernetes":     {"sim/clock", "sim/random", "sim/scenario"},
 	"sim/internal/serverassignor": {"sim/wire"},
 	"sim/internal/consumergroup":  {"sim/assignors", "sim/clock", "sim/internal/serverassignor", "sim/trace", "sim/wire"},

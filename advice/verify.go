@@ -87,7 +87,8 @@ func work(run *metrics.Summary) int64 {
 		g := &run.Groups[i]
 		total += int64(100 * len(g.Rebalances) * len(g.Joins))
 		if r := g.Routine; r != nil {
-			total += 4*(r.Heartbeats+r.Commits) + r.Polls
+			simulated := 1 - float64(run.Skipped)/float64(max(1, run.To.Sub(run.From)))
+			total += int64(simulated * float64(4*(r.Heartbeats+r.Commits)+r.Polls))
 		}
 	}
 	return total

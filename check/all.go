@@ -70,6 +70,7 @@ func (t *Tally) Add(r Result) {
 		t.Failed++
 	}
 	f := CheckedFile{Name: r.Source.Name, IsPath: r.Source.File, Verdict: fileVerdicts[r.Verdict], Report: r.Report, Jitter: r.Source.Jitter}
+	f.SkipQuiet = r.Source.SkipQuiet
 	if r.Err != nil {
 		f.Problem = r.Err.Error()
 	}

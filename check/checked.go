@@ -15,12 +15,13 @@ type Checked struct {
 
 // CheckedFile is what checking one scenario came to.
 type CheckedFile struct {
-	Name    string // a path, or the name of a shipped scenario
-	IsPath  bool   // editors and CI systems find it
-	Verdict FileVerdict
-	Problem string // why there is no Report, each line with its place; "" when there is one
-	Report  runner.Report
-	Jitter  string // as in Source
+	Name      string // a path, or the name of a shipped scenario
+	IsPath    bool   // editors and CI systems find it
+	Verdict   FileVerdict
+	Problem   string // why there is no Report, each line with its place; "" when there is one
+	Report    runner.Report
+	Jitter    string // as in Source
+	SkipQuiet string // as in Source
 }
 
 // FileVerdict says how checking one scenario ended.

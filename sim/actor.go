@@ -64,6 +64,7 @@ type actor struct {
 	issued int
 
 	threading
+	steadiness
 }
 
 // comeback is the second half of a restart.
@@ -205,6 +206,9 @@ func (w *world) wake(a *actor) {
 		case consumers.Connect:
 			w.connect(a, e.Conn, w.brokerFor(a, e))
 		case consumers.Send:
+			if w.skip != nil {
+				w.noteRequest(a, e.Request.API)
+			}
 			if c := a.conns[e.Conn]; c != nil { // else it was reset, and the news are on their way
 				w.sendRequest(c, &e.Request)
 			}
@@ -221,7 +225,7 @@ func (w *world) wake(a *actor) {
 			}
 			until := w.now().Add(e.For)
 			if a.wokenAt > 0 {
-				until, a.wokenAt = max(a.wokenAt, w.now()), 0
+				until, a.wokenAt = max(w.at(a.wokenAt.SinceStart()), w.now()), 0
 			}
 			w.Record(trace.Event{
 				At: w.now(), Kind: trace.FaultBegan, Who: processOf(a).name, Group: processOf(a).plan.Group,
@@ -234,6 +238,9 @@ func (w *world) wake(a *actor) {
 	w.watchActor(a)
 	if w.now() < w.forward.to {
 		w.leap(a)
+	}
+	if w.skip != nil {
+		w.hasten(a)
 	}
 }
 
@@ -364,7 +371,7 @@ func (w *world) unfreeze(a *actor) {
 	if a.frozen == 0 {
 		return
 	}
-	a.frozen = 0
+	a.frozen, a.thawed = 0, w.now()
 	for _, t := range a.threads {
 		t.frozen = 0
 	}

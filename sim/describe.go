@@ -93,6 +93,9 @@ func (w *world) describe(group string) Description {
 			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 		})
 	}
+	for i, o := range d.Offsets {
+		d.Offsets[i].Offset = w.scenarioOffset(o.TopicPartition, o.Offset)
+	}
 	d.Ends = w.logEnds(&d)
 	return d
 }
@@ -104,11 +107,11 @@ func (w *world) logEnds(d *Description) map[wire.TopicPartition]int64 {
 	ends := map[wire.TopicPartition]int64{}
 	for _, partitions := range d.Assigned {
 		for _, tp := range partitions {
-			ends[tp] = w.records.logs.End(tp, w.now())
+			ends[tp] = w.scenarioOffset(tp, w.records.logs.End(tp, w.now()))
 		}
 	}
 	for _, o := range d.Offsets {
-		ends[o.TopicPartition] = w.records.logs.End(o.TopicPartition, w.now())
+		ends[o.TopicPartition] = w.scenarioOffset(o.TopicPartition, w.records.logs.End(o.TopicPartition, w.now()))
 	}
 	return ends
 }

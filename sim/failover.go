@@ -125,7 +125,7 @@ func (w *world) restartBroker(f *fault) {
 	closes, elected := w.now(), w.now()
 	switch {
 	case f.event.Closes > 0:
-		closes = clock.At(f.event.Closes)
+		closes = w.at(f.event.Closes)
 	case f.event.Graceful && alone:
 		closes = closes.Add(w.draw(f, "closed", closedAlone))
 	case f.event.Graceful:
@@ -136,7 +136,7 @@ func (w *world) restartBroker(f *fault) {
 	}
 	opens := closes.Add(w.draw(f, "down", f.event.Down)) // down counts from the closing of the port
 	if f.event.Back > 0 {
-		opens = clock.At(f.event.Back)
+		opens = w.at(f.event.Back)
 	}
 	opens = max(opens, elected) // a broker that is missed has to register anew
 	w.recordFault(trace.Event{Kind: trace.FaultBegan, Text: string(f.event.Do), Who: b.name(), Until: opens})
@@ -163,7 +163,7 @@ func (w *world) restartBroker(f *fault) {
 func (w *world) planFencing(h handover, opens clock.Time) {
 	loads := opens.Add(-w.draw(h.fault, "loaded", loadedBefore))
 	if known := h.fault.event.Loads; len(known) > 1 {
-		loads = clock.At(known[0])
+		loads = w.at(known[0])
 	}
 	if loads <= w.now() {
 		return
@@ -314,7 +314,7 @@ func (w *world) openPort(h *handover) {
 		switch {
 		case p.leader != b.id || p.serving != nil:
 		case len(h.fault.event.Loads) > 0:
-			w.loadAt(max(w.now(), clock.At(h.fault.event.Loads[len(h.fault.event.Loads)-1])), h.fault, b, p)
+			w.loadAt(max(w.now(), w.at(h.fault.event.Loads[len(h.fault.event.Loads)-1])), h.fault, b, p)
 		default:
 			w.loadSoon(h.fault, b, p, noticed)
 		}

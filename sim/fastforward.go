@@ -7,6 +7,7 @@ import (
 	"simulate/sim/clock"
 	"simulate/sim/consumers"
 	"simulate/sim/coordinator"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -32,12 +33,14 @@ const (
 // newFastForward returns when a run is first looked at: never where times of messages are drawn, where records arrive,
 // where processes queue for cores, or where somebody wants the records of the offsets topic.
 func newFastForward(w *world, o Options) fastForward {
-	s := w.scenario
-	if o.NoFastForward || !w.IgnoresRoutine() || o.Commits != nil || s.MovesCoordinators() || s.Cores > 0 || w.records.logs != nil ||
-		!s.Latency.IsConstant() || !s.Append.IsConstant() {
+	if o.NoFastForward || !w.IgnoresRoutine() || o.Commits != nil || !mayForward(w.scenario) {
 		return fastForward{lookAt: clock.Never}
 	}
 	return fastForward{lookAt: clock.Time(leastPatience), patience: leastPatience}
+}
+
+func mayForward(s *scenario.Scenario) bool {
+	return !s.MovesCoordinators() && s.Cores == 0 && !s.HasRecords() && s.Latency.IsConstant() && s.Append.IsConstant()
 }
 
 // fastForward looks whether there is anything to leave out from now on, before the first event of an instant.

@@ -72,7 +72,7 @@ func (w *world) repeat(f *fault) {
 		return
 	}
 	at := w.now().Add(w.eventStream(f.number, "every").Draw(*e.Every))
-	if e.Until > 0 && e.Do != scenario.CrashLoop && at > clock.At(e.Until) {
+	if e.Until > 0 && e.Do != scenario.CrashLoop && at > w.at(e.Until) {
 		return
 	}
 	w.queue.Schedule(at, event{kind: faulted, to: &fault{event: e, number: f.number, times: f.times + 1}})
@@ -200,7 +200,7 @@ func (w *world) actOnLife(f *fault, a *actor) {
 		w.restart(f, a, w.endOf(f, a))
 		return
 	case scenario.CrashLoop:
-		until = untilOf(e.Until, w.end)
+		until = w.untilOf(e.Until)
 	}
 	w.order(a)
 	w.began(f, a, until)

@@ -92,18 +92,18 @@ func (w *world) crashAgain(f *fault) {
 		return
 	}
 	at := w.now().Add(w.eventStream(f.number, "up").Draw(f.event.Up))
-	if at > untilOf(f.event.Until, w.end) {
+	if at > w.untilOf(f.event.Until) {
 		return
 	}
 	f.up = true
 	w.queue.Schedule(at, event{kind: faulted, to: f})
 }
 
-func untilOf(d time.Duration, end clock.Time) clock.Time {
+func (w *world) untilOf(d time.Duration) clock.Time {
 	if d == 0 {
-		return end
+		return w.end
 	}
-	return clock.At(d)
+	return w.at(d)
 }
 
 // scale starts more members, or stops those with the highest numbers.

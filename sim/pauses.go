@@ -14,6 +14,7 @@ type pauses struct {
 	*scenario.Pauses
 	source       source
 	every, lasts *random.Stream
+	next         clock.Time
 }
 
 // source is one of the scenario's sources as the trace names it.
@@ -60,6 +61,7 @@ func (w *world) planPauses(a *actor) {
 }
 
 func (w *world) planPause(a *actor, kind int, in time.Duration) {
+	a.pauses[kind].next = w.now().Add(in)
 	w.queue.Schedule(w.now().Add(in), event{kind: pauseDue, to: a, life: a.life, index: int32(kind)})
 }
 

@@ -64,7 +64,7 @@ func RunWith(ctx context.Context, s *scenario.Scenario, sink trace.Sink, o Optio
 	w := newWorldWith(s, sink, o)
 	defer func() {
 		if bug := recover(); bug != nil {
-			err = fmt.Errorf("at %v [seed %d]: %v", w.now(), s.Seed, bug)
+			err = fmt.Errorf("at %v [seed %d]: %v", w.now().Add(w.skipped()), s.Seed, bug)
 			if o.ShuffleTies != 0 {
 				err = fmt.Errorf("%w (ties shuffled by %d)", err, o.ShuffleTies)
 			}
@@ -96,6 +96,10 @@ func (w *world) run(ctx context.Context) Result {
 		if look {
 			w.fastForward(at)
 		}
+		if w.skip != nil && at >= w.skip.lookAt && w.queue.NextAt() > at {
+			look = true
+			w.skipQuiet()
+		}
 		if (look || r.Events%1024 == 0) && ctx.Err() != nil {
 			r.Outcome = Interrupted
 			break
@@ -116,5 +120,6 @@ func (w *world) run(ctx context.Context) Result {
 		ended.Text = r.Outcome.String()
 	}
 	w.Record(ended)
+	r.At = r.At.Add(w.skipped())
 	return r
 }

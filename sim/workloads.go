@@ -89,7 +89,7 @@ func (w *world) startScaler(f *fleet) {
 		return
 	}
 	f.scaler = &kubernetes.Scaler{Autoscaler: f.Autoscaler}
-	f.demand = func() (int, bool) { return f.scaler.Scripted(w.now(), f.Count), true }
+	f.demand = func() (int, bool) { return f.scaler.Scripted(w.now().Add(w.skipped()), f.Count), true }
 	if f.Autoscaler.Lag > 0 {
 		f.backlog = w.lagOf(f, w.scenario.MetricsOptions().Fleets[len(w.fleets)-1].Topics)
 		f.demand = func() (int, bool) {
@@ -151,7 +151,7 @@ func (w *world) lagOf(f *fleet, topics []string) func() (backlog, bool) {
 func (w *world) autoscale(f *fleet) {
 	w.queue.Schedule(w.now().Add(f.scaler.Sync), event{kind: scalerDue, to: f})
 	current := len(f.living())
-	if current == 0 || f.rollingOut || w.now() < f.started() {
+	if current == 0 || f.rollingOut || w.now().Add(w.skipped()) < f.started() {
 		return // Kubernetes leaves a workload of size 0 alone
 	}
 	demand, known := f.demand()

@@ -22,6 +22,7 @@ type world struct {
 	records  recordLogs
 
 	forward       fastForward
+	skip          *skipping // nil in an exact run
 	cores         cores
 	cluster       cluster
 	conns         []*connection     // by serial number; a connection's number is also the ticket of its request
@@ -114,6 +115,7 @@ func newWorldWith(s *scenario.Scenario, sink trace.Sink, o Options) *world {
 	}
 	w.records = newRecordLogs(s)
 	w.forward = newFastForward(w, o)
+	w.skip = newSkipping(w, o)
 	w.admin = &actor{name: "admin", owner: w.newOwner(), latency: w.stream("network/admin", "latency"), links: w.links()}
 	w.addBrokers()
 	for i := range s.Fleets {
@@ -144,7 +146,12 @@ func (w *world) Record(e trace.Event) {
 	if e.Cause == 0 {
 		e.Cause = w.cause
 	}
-	w.sink.Record(e)
+	if w.skip == nil {
+		w.sink.Record(e)
+	} else {
+		w.noteEvent(&e)
+		w.sink.Record(w.translated(e))
+	}
 	w.watch(e)
 	switch e.Kind {
 	case trace.FaultBegan, trace.FaultEnded:

@@ -30,7 +30,8 @@ type Plan struct {
 	UntilCI      float64         `json:"until_ci"`     // as Options has it
 	Base         int             `json:"base"`         // the cell that differences are to
 
-	Jitter bool `json:"jitter,omitempty"` // omitted when false, since stored digests cover the plan
+	Jitter    bool `json:"jitter,omitempty"` // omitted when false, since stored digests cover the plan
+	SkipQuiet bool `json:"skip_quiet,omitempty"`
 }
 
 // PlannedMetric is what a Plan has of a scenario.Metric.
@@ -72,6 +73,7 @@ func (s *Study) plan(o Options) (Plan, error) {
 	p := Plan{
 		Scenario: base.Name, Kafka: base.Broker.Kafka, Duration: base.Duration, Seed: uint64(base.Seed),
 		Design: o.Design, Replications: o.Replications, UntilCI: o.UntilCI, Jitter: base.Jitter != nil && *base.Jitter > 0,
+		SkipQuiet: base.SkipsQuiet(),
 	}
 	if base.Sweep != nil {
 		p.Question = base.Sweep.Question

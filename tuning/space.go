@@ -15,19 +15,25 @@ import (
 	"simulate/sim/scenario"
 )
 
-// applyDefaults fills in what the caller left open: jitter, the objective and the parameters. It returns the size of one
-// run in events.
+// applyDefaults fills in what the caller left open: jitter, skip-quiet, the objective and the parameters. It returns the
+// size of one run in events.
 func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 	base, load := s.Study.Base.Scenario, s.Study.Load
 	s.report.Jitter = base.JitterOrDefault()
+	s.report.SkipQuiet = base.SkipQuiet == nil || *base.SkipQuiet
 	s.Study.Load = func(changes ...scenario.Override) (runner.Loaded, error) {
 		l, err := load(changes...)
 		if err == nil && l.Scenario.Jitter == nil {
 			l.Scenario.Jitter = new(base.JitterOrDefault())
 		}
+		if err == nil && l.Scenario.SkipQuiet == nil {
+			l.Scenario.SkipQuiet = new(true)
+		}
 		return l, err
 	}
-	pilot, events, err := runner.Summarize(ctx, s.Study.Base, 0)
+	current := s.Study.Base.Replication(0) // a copy
+	current.Scenario.SkipQuiet = new(s.report.SkipQuiet)
+	pilot, events, err := runner.Summarize(ctx, current, 0)
 	if err != nil && !errors.Is(err, ctx.Err()) { // an interrupted search still reports its goal
 		return 0, &BrokenError{"the current settings", err}
 	}

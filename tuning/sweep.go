@@ -180,6 +180,7 @@ func (s *Sweep) Report() SweepResult {
 	r := SweepResult{
 		Scenario: p.Scenario, Question: p.Question, Seed: p.Seed, Kafka: p.Kafka, Duration: p.Duration, Design: p.Design,
 		Params: p.Params, Replications: p.Replications, UntilCI: p.UntilCI, Base: p.Base, Jitter: p.Jitter, ClientModel: s.ClientModel,
+		SkipQuiet: p.SkipQuiet,
 	}
 	for _, m := range p.Metrics {
 		r.Metrics = append(r.Metrics, SweepMetric{Text: m.Text, Type: m.Type})

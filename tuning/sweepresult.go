@@ -11,13 +11,14 @@ import (
 // SweepResult is the report of a sweep: one scenario at many points, each in several replications. Numbers are counts as they
 // are, times in milliseconds, shares from 0 to 1.
 type SweepResult struct {
-	Scenario string
-	Question string // "" for none
-	Seed     uint64 // of the first replication, in every cell
-	Kafka    string
-	Duration time.Duration
-	Jitter   bool   // scripted events were delayed at random
-	Design   string // "grid" or "lhs"
+	Scenario  string
+	Question  string // "" for none
+	Seed      uint64 // of the first replication, in every cell
+	Kafka     string
+	Duration  time.Duration
+	Jitter    bool // scripted events were delayed at random
+	SkipQuiet bool
+	Design    string // "grid" or "lhs"
 
 	Params       []string // their keys
 	Metrics      []SweepMetric

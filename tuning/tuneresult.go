@@ -44,6 +44,7 @@ type Tune struct {
 
 	Outcome        Outcome
 	Reason         string // why the search is inconclusive
+	SkipQuiet      bool
 	Jitter         time.Duration
 	ValidationSeed uint64     // the first fresh seed
 	ValidationRuns int        // of Best; its figures come from these runs

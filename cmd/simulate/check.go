@@ -27,6 +27,7 @@ type checkFlags struct {
 
 	shuffleTies string
 	strict      bool
+	skipQuiet   optionalBool
 	jitter      string
 }
 
@@ -76,6 +77,7 @@ func (f *checkFlags) flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.shuffleTies, "shuffle-ties", "1,2,3", "Reorder simultaneous events using each of `SEEDS`, or none")
 	c.Flags().BoolVar(&f.strict, "strict", false, "Fail expectations that depend on the order of simultaneous events")
 	c.Flags().StringVar(&f.jitter, "jitter", "", jitterHelp)
+	skipQuietFlag(c, &f.skipQuiet)
 	anomalyFlag(c, &f.anomalies)
 }
 
@@ -152,6 +154,9 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 	if f.jitter != "" && f.update {
 		return nil, fmt.Errorf("--jitter %s: --update would write values that the file alone does not produce; set jitter in the file instead", f.jitter)
 	}
+	if f.skipQuiet != "" && f.update {
+		return nil, fmt.Errorf("--skip-quiet=%s: --update would write values that the file alone does not produce; set skip-quiet in the file instead", f.skipQuiet)
+	}
 	only, err := regexp.Compile(f.only)
 	if err != nil {
 		return nil, fmt.Errorf("--run %s: invalid regular expression: %w", f.only, err)
@@ -171,7 +176,7 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 	for i := range some {
 		s := &some[i]
 		s.Thresholds, s.ShuffleTies, s.Strict = thresholds, ties, f.strict
-		s.Jitter = f.jitter
+		s.Jitter, s.SkipQuiet = f.jitter, string(f.skipQuiet)
 	}
 	return some, nil
 }

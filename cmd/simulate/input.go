@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/internal/runner"
 	"simulate/scenarios"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -16,17 +18,38 @@ import (
 
 // input is what flags change of one scenario.
 type input struct {
-	seed   string
-	jitter string
-	sets   []string
-	suffix string // of the names of the flags
+	seed      string
+	jitter    string
+	skipQuiet optionalBool
+	sets      []string
+	suffix    string // of the names of the flags
 }
 
 const jitterHelp = "Delay each scripted event by a random amount up to `DURATION`, such as 6s"
 
+// optionalBool is a flag that is "true", "false" or, if it is not given, empty.
+type optionalBool string
+
+func (b *optionalBool) String() string { return string(*b) }
+func (b *optionalBool) Type() string   { return "bool" }
+
+func (b *optionalBool) Set(text string) error {
+	v, err := strconv.ParseBool(text)
+	if err != nil {
+		return errors.New("expected true or false")
+	}
+	*b = optionalBool(strconv.FormatBool(v))
+	return nil
+}
+
+func skipQuietFlag(c *cobra.Command, b *optionalBool) {
+	c.Flags().VarPF(b, "skip-quiet", "", "Skip steady periods: much faster and statistically equivalent (=false for exact runs)").NoOptDefVal = "true"
+}
+
 func (in *input) flags(c *cobra.Command) {
 	c.Flags().StringVar(&in.seed, "seed", "", "Override the scenario's random seed with `N`")
 	c.Flags().StringVar(&in.jitter, "jitter", "", jitterHelp)
+	skipQuietFlag(c, &in.skipQuiet)
 	c.Flags().StringArrayVar(&in.sets, "set", nil, "Override a scenario setting with `KEY=VALUE`, such as fleet.orders.count=8 (repeatable)")
 }
 
@@ -85,11 +108,14 @@ func open(t *terminal, name string) check.Source {
 	return source
 }
 
-// overrides reads --set and --jitter.
+// overrides reads --set, --jitter and --skip-quiet.
 func (in *input) overrides() ([]scenario.Override, error) {
 	overrides, err := overridesOf("--set"+in.suffix, in.sets)
 	if in.jitter == "0" {
 		in.jitter = "0s"
+	}
+	if in.skipQuiet != "" {
+		overrides = append(overrides, runner.SkipQuiet(string(in.skipQuiet)))
 	}
 	if in.jitter != "" {
 		overrides = append(overrides, scenario.OverrideText("--jitter", "jitter", in.jitter))

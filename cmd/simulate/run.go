@@ -146,14 +146,34 @@ func (f *runFlags) read(t *terminal, name string) (runner.Loaded, reader, error)
 	if err != nil {
 		return runner.Loaded{}, nil, err
 	}
+	if flag := f.needsEveryStep(); flag != "" && loaded.Scenario.SkipsQuiet() {
+		loaded.Scenario.SkipQuiet = new(false)
+		warn(t, loaded.Name, []string{"skip-quiet is off, because " + flag + " needs every heartbeat and commit"})
+	}
 	loaded.Thresholds, loaded.ShuffleTies = thresholds, ties
 	loaded.NoFastForward = f.noFastForward
 	again := func(more ...scenario.Override) (runner.Loaded, error) {
 		l, err := plain(more...)
 		l.ShuffleTies = ties
+		if err == nil {
+			l.Scenario.SkipQuiet = loaded.Scenario.SkipQuiet
+		}
 		return l, err
 	}
 	return loaded, again, nil
+}
+
+// needsEveryStep names the option that rules out skip-quiet, if there is one.
+func (f *runFlags) needsEveryStep() string {
+	switch {
+	case f.noFastForward:
+		return "--no-fast-forward"
+	case f.offsetsLog != "":
+		return "--offsets-log"
+	case f.forms.shows()&runner.Clients != 0:
+		return "OpenMetrics output"
+	}
+	return ""
 }
 
 // run runs the scenario and gathers of its course what the forms need. With --seed it runs alone.

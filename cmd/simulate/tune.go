@@ -52,7 +52,7 @@ seeds and with faults 1.5 times as long, then prints configuration to paste.
 It also compares the eager, cooperative and consumer (KIP-848) protocols.
 
 Use --minimise, --subject-to and --param, or [tune] in the scenario, to set your
-own goal. Flags override the file. Jitter is on by default.
+own goal. Flags override the file. Jitter and --skip-quiet are on by default.
 
 Exit code 0: a change is recommended, or the current settings should stay.
 Exit code 1: the search is inconclusive, or the constraints are infeasible.`,
@@ -187,6 +187,9 @@ func (f *tuneFlags) applyCommand(name string) []string {
 	add("--set", f.sets...)
 	add("--seed", f.seed)
 	add("--jitter", f.jitter)
+	if f.skipQuiet != "" {
+		words = append(words, "--skip-quiet="+string(f.skipQuiet))
+	}
 	add("--minimise", f.minimise)
 	add("--subject-to", f.limits...)
 	add("--param", f.params...)

@@ -54,6 +54,7 @@ type Scenario struct {
 	StuckAfter        time.Duration
 	OffsetsPartitions int    // offsets.topic.num.partitions; 0 means 50
 	ClientModel       string // whether recordings verify the clients
+	SkipQuiet         bool
 }
 
 // Outcome says how the run ended.

@@ -100,6 +100,7 @@ func header(s *scenario.Scenario) Scenario {
 		Differences:       differences(s.Broker.Kafka),
 		ClientModel:       s.ClientEvidence(),
 		Duration:          s.Duration,
+		SkipQuiet:         s.SkipsQuiet(),
 		StuckAfter:        s.StuckAfter,
 		OffsetsPartitions: s.Broker.OffsetsPartitions,
 	}

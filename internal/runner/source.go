@@ -28,6 +28,7 @@ type Source struct {
 	ShuffleTies []uint64           // seeds of further orders of equal instants in which it is checked
 	Strict      bool               // an expectation that hangs on such an order counts as a failure
 	Jitter      string             // overrides the scenario's jitter, as --jitter takes it; "" does not
+	SkipQuiet   string             // "true" or "false" overrides the scenario's skip-quiet
 
 	linker scenario.Linker // shared by all loads, so that they see the same linked files
 }
@@ -152,6 +153,9 @@ func (s Source) Load(overrides ...scenario.Override) (Loaded, error) {
 	if s.Err != nil {
 		return Loaded{}, s.Err
 	}
+	if s.SkipQuiet != "" {
+		overrides = append([]scenario.Override{SkipQuiet(s.SkipQuiet)}, overrides...)
+	}
 	if s.Jitter != "" {
 		overrides = append([]scenario.Override{scenario.OverrideText("--jitter", "jitter", s.Jitter)}, overrides...)
 	}
@@ -164,6 +168,12 @@ func (s Source) Load(overrides ...scenario.Override) (Loaded, error) {
 	}
 	loaded, warnings, err := scenario.LoadLinked(files, s.linker, s.Name, s.Text, overrides...)
 	return Loaded{Name: s.Name, Scenario: loaded, Warnings: warnings, Thresholds: s.Thresholds}, err
+}
+
+// SkipQuiet returns the override of --skip-quiet, whose value is "true" or "false".
+func SkipQuiet(value string) scenario.Override {
+	o, _ := scenario.ParseOverrideOf("--skip-quiet", "skip-quiet="+value) // Load reports any other value
+	return o
 }
 
 func newLinker() scenario.Linker { return clientconfig.NewLinker(clientconfig.ReadFile) }

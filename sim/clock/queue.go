@@ -113,20 +113,39 @@ func (q *Queue[E]) Pending(h Handle) bool {
 // All yields every scheduled event with its instant, in the order in which Next takes them. The queue must not change
 // meanwhile.
 func (q *Queue[E]) All() iter.Seq2[Time, E] {
+	slots := q.ordered()
+	return func(yield func(Time, E) bool) {
+		for _, s := range slots {
+			if !yield(q.slab[s].at, q.slab[s].event) {
+				return
+			}
+		}
+	}
+}
+
+// Retime moves each event to the time that f returns for it. Events that move together keep their order.
+func (q *Queue[E]) Retime(f func(Time, E) Time) {
+	for _, s := range q.ordered() {
+		if at := f(q.slab[s].at, q.slab[s].event); at != q.slab[s].at {
+			q.Reschedule(Handle{s, q.slab[s].uses}, at)
+		}
+	}
+}
+
+// ordered returns the slots of all events, in the order in which Next takes them.
+func (q *Queue[E]) ordered() []int32 {
 	q.settle()
 	runs := slices.Clone(q.heap)
 	slices.SortFunc(runs, func(a, b run) int {
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.seq, b.seq))
 	})
-	return func(yield func(Time, E) bool) {
-		for _, r := range runs {
-			for s := r.slot; s != 0; s = q.slab[s].next {
-				if !yield(r.at, q.slab[s].event) {
-					return
-				}
-			}
+	slots := make([]int32, 0, q.Len())
+	for _, r := range runs {
+		for s := r.slot; s != 0; s = q.slab[s].next {
+			slots = append(slots, s)
 		}
 	}
+	return slots
 }
 
 // At returns the instant of a scheduled event, Never when the handle is spent.

@@ -52,6 +52,14 @@ type (
 	Calm = core.Calm
 	// Forwarded is what a process did while it was fast-forwarded.
 	Forwarded = core.Forwarded
+	// Skipper is a process whose steady state can be skipped.
+	Skipper = core.Skipper
+	// Cadence is the routine of a consumer in steady state.
+	Cadence = core.Cadence
+	// Pace is the constant part of a Cadence.
+	Pace = core.Pace
+	// Timer is a periodic timer of a consumer.
+	Timer = core.Timer
 	// SpringConfig holds the settings of a Spring listener container.
 	SpringConfig = core.SpringConfig
 	// ListenerContainer is what a Process offers in addition when it runs a Spring listener.
@@ -75,6 +83,12 @@ const (
 
 // Newest is the name of the default profile.
 const Newest = core.Newest
+
+// The indexes of Pace.Timers.
+const (
+	HeartbeatTimer = core.HeartbeatTimer
+	CommitTimer    = core.CommitTimer
+)
 
 // The connections of a process.
 const (

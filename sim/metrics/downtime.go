@@ -51,7 +51,27 @@ func (h *history) downtime(p period) (startup, after time.Duration) {
 		startup += partitions * p.clip(since, min(until, first))
 		after += partitions * p.clip(max(since, first), until)
 	}
-	return startup, after
+	_, paused := h.skipped(p)
+	return startup, after + paused
+}
+
+// skip is a steady period that was not simulated.
+type skip struct {
+	since, until clock.Time
+	paused       time.Duration // partition-time
+}
+
+func (h *history) skip(e trace.Event) { h.skips = append(h.skips, skip{e.At, e.Until, e.For}) }
+
+// skipped returns how much of a period was skipped, and the partition-time of the short pauses in that part.
+func (h *history) skipped(p period) (total, paused time.Duration) {
+	for _, s := range h.skips {
+		if d := p.clip(s.since, s.until); d > 0 {
+			total += d
+			paused += time.Duration(float64(s.paused) * (float64(d) / float64(s.until.Sub(s.since))))
+		}
+	}
+	return total, paused
 }
 
 // healthy reports whether a removed member belongs to a process that is running or will resume before the run ends.

@@ -61,6 +61,8 @@ func (f *Fold) Record(e trace.Event) {
 	case e.Kind == trace.RoutineCounted && len(e.Offsets) == 3:
 		f.group(e.Group).routine = &Routine{e.Offsets[0], e.Offsets[1], e.Offsets[2]}
 	case e.Kind.Routine():
+	case e.Kind == trace.QuietSkipped:
+		f.group(e.Group).skip(e)
 	case e.Kind.OfCoordinator():
 		f.coordinator(e)
 	case e.Kind < trace.FaultBegan:

@@ -35,6 +35,7 @@ type history struct {
 	down      []holdAt // like holds, for consumed
 	seats     []seat   // by when they began to count
 	skews     []skewAt
+	skips     []skip
 
 	members  map[wire.MemberID]bool
 	issued   map[wire.MemberID]clock.Time // when a pending id was handed out

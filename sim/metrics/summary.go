@@ -16,6 +16,7 @@ type Summary struct {
 	From, To clock.Time
 	Groups   []Group // sorted by name
 	Warnings []Warning
+	Skipped  time.Duration // steady time that skip-quiet did not simulate
 }
 
 // Warning is something odd that the run met, such as an event that found nothing to act on.
@@ -184,6 +185,8 @@ func (f *Fold) summarize(p period) Summary {
 	s.Warnings = within(f.warnings, p, func(w Warning) clock.Time { return w.At })
 	for i, h := range f.groups {
 		s.Groups[i] = h.summarize(p, f.options)
+		skipped, _ := h.skipped(p)
+		s.Skipped = max(s.Skipped, skipped)
 	}
 	return s
 }

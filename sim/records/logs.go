@@ -39,7 +39,10 @@ func (r Rate) arrival(n int64) clock.Time {
 
 // Logs are the logs of topics, with their past. They are the truth of the cluster, which consumers see at once; of
 // partitions they learn by their metadata.
-type Logs struct{ topics map[string]*topic }
+type Logs struct {
+	topics map[string]*topic
+	ahead  time.Duration // the sum of all skips
+}
 
 // topic is one topic. Its records go to its partitions in turn.
 type topic struct {
@@ -47,6 +50,7 @@ type topic struct {
 	backlog   int64      // records that were there at the start, over the partitions of that time
 	stretches []stretch  // in which the number of partitions was the same
 	deleted   clock.Time // clock.Never while it is there
+	skipped   []int64    // records that arrived during skips, by partition
 }
 
 // stretch is a part of the time in which a topic has the same partitions.
@@ -67,7 +71,7 @@ func (l *Logs) Create(name string, partitions int, rate Rate, backlog int64) {
 // Grow gives a topic more partitions from an instant on.
 func (l *Logs) Grow(name string, partitions int, at clock.Time) {
 	if t := l.topics[name]; t != nil {
-		t.stretches = append(t.stretches, stretch{t.rate.by(at), int64(partitions)})
+		t.stretches = append(t.stretches, stretch{t.rate.by(at.Add(l.ahead)), int64(partitions)})
 	}
 }
 
@@ -94,7 +98,8 @@ func (l *Logs) End(tp wire.TopicPartition, at clock.Time) int64 {
 		return 0
 	}
 	end := share(t.backlog, t.stretches[0].partitions, int64(tp.Partition))
-	to := t.rate.by(at)
+	end -= t.skippedIn(tp.Partition)
+	to := t.rate.by(at.Add(l.ahead))
 	for i := len(t.stretches) - 1; i >= 0; i-- {
 		if s := &t.stretches[i]; to > s.from {
 			end += share(to-s.from, s.partitions, int64(tp.Partition))
@@ -111,7 +116,7 @@ func (l *Logs) All(name string, at clock.Time) (n int64, partitions int) {
 	if t == nil {
 		return 0, 0
 	}
-	return t.backlog + t.rate.by(at), int(t.stretches[len(t.stretches)-1].partitions)
+	return t.backlog + t.rate.by(at.Add(l.ahead)), int(t.stretches[len(t.stretches)-1].partitions)
 }
 
 // share returns how many of n records partition number p gets, if they go to the partitions in turn.
@@ -137,9 +142,9 @@ func (l *Logs) Next(tp wire.TopicPartition, after clock.Time) clock.Time {
 	if p >= s.partitions {
 		return clock.Never
 	}
-	arrived := t.rate.by(after) - s.from
+	arrived := t.rate.by(after.Add(l.ahead)) - s.from
 	turn := arrived % s.partitions // whose turn it is next
-	return t.rate.arrival(s.from + arrived + (p-turn+s.partitions)%s.partitions + 1)
+	return t.rate.arrival(s.from + arrived + (p-turn+s.partitions)%s.partitions + 1).Add(-l.ahead)
 }
 
 // Period returns the time in which each partition of a topic gets exactly one record, again and again, to the
@@ -152,4 +157,41 @@ func (l *Logs) Period(name string) (period time.Duration, ok bool) {
 	hi, lo := bits.Mul64(uint64(t.stretches[len(t.stretches)-1].partitions), uint64(t.rate.Per))
 	ns, rest := bits.Div64(hi, lo, uint64(t.rate.Records))
 	return time.Duration(ns), rest == 0
+}
+
+// PartitionRate returns how many records arrive per second in each partition of a topic.
+func (l *Logs) PartitionRate(name string) float64 {
+	t := l.topics[name]
+	if t == nil || t.rate.Records == 0 || t.deleted < clock.Never {
+		return 0
+	}
+	return float64(t.rate.Records) / t.rate.Per.Seconds() / float64(t.stretches[len(t.stretches)-1].partitions)
+}
+
+// Skip lets d pass while the caller's clock stays at now. End does not count the records that arrive meanwhile.
+func (l *Logs) Skip(now clock.Time, d time.Duration) {
+	for name, t := range l.topics { // order does not matter
+		skipped := make([]int64, t.stretches[len(t.stretches)-1].partitions)
+		for p := range skipped {
+			tp := wire.TopicPartition{Topic: name, Partition: int32(p)}
+			skipped[p] = t.skippedIn(tp.Partition) + l.End(tp, now.Add(d)) - l.End(tp, now)
+		}
+		t.skipped = skipped
+	}
+	l.ahead += d
+}
+
+// Skipped returns how many records of a partition arrived during skips.
+func (l *Logs) Skipped(tp wire.TopicPartition) int64 {
+	if t := l.topics[tp.Topic]; t != nil {
+		return t.skippedIn(tp.Partition)
+	}
+	return 0
+}
+
+func (t *topic) skippedIn(partition int32) int64 {
+	if uint(partition) < uint(len(t.skipped)) {
+		return t.skipped[partition]
+	}
+	return 0
 }

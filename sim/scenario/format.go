@@ -24,6 +24,9 @@ func (s *Scenario) TOML() string {
 	w.pair("replications", strconv.Itoa(s.Replications))
 	w.pair("duration", span(s.Duration))
 	w.pair("stuck-after", span(s.StuckAfter))
+	if s.SkipQuiet != nil {
+		w.pair("skip-quiet", strconv.FormatBool(*s.SkipQuiet))
+	}
 	if s.Jitter != nil {
 		w.pair("jitter", span(*s.Jitter))
 	}

@@ -48,6 +48,9 @@ func (l *loader) resolve() *Scenario {
 	s.Duration = t.duration("duration", 0)
 	l.duration = s.Duration
 	s.StuckAfter = t.duration("stuck-after", defaultStuckAfter)
+	if t.has("skip-quiet") {
+		s.SkipQuiet = new(t.truth("skip-quiet", false))
+	}
 	if t.has("jitter") {
 		s.Jitter = new(t.duration("jitter", 0))
 	}

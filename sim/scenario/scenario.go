@@ -55,7 +55,8 @@ type Scenario struct {
 	Sweep        *Sweep // nil: the file says nothing of one
 	Tune         *Tune  // the same
 
-	Jitter *time.Duration // the maximum random delay of scripted events; nil if the key is not set
+	Jitter    *time.Duration // the maximum random delay of scripted events; nil if the key is not set
+	SkipQuiet *bool          // nil if the key is not set
 
 	// For the consumer protocol, besides Broker.Consumer.
 	ConsumerBounds ConsumerBounds
@@ -296,6 +297,9 @@ const (
 	GreaterOrEqual Op = ">="
 	Greater        Op = ">"
 )
+
+// SkipsQuiet reports whether runs skip steady periods.
+func (s *Scenario) SkipsQuiet() bool { return s.SkipQuiet != nil && *s.SkipQuiet }
 
 // MovesCoordinators reports whether a group can get another coordinator in the course of the run.
 func (s *Scenario) MovesCoordinators() bool {

@@ -16,7 +16,9 @@ const (
 )
 
 // OfCoordinator reports whether events of this kind describe the coordinator's side.
-func (k Kind) OfCoordinator() bool { return k < ProcessStarted || k > RoutineCounted }
+func (k Kind) OfCoordinator() bool {
+	return k < ProcessStarted || k > RoutineCounted && k != QuietSkipped
+}
 
 // Assignment splits the Partitions of a MemberAdvanced event.
 func (e Event) Assignment() (assigned, revoking []wire.TopicPartition) {

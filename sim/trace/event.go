@@ -206,6 +206,8 @@ const (
 	MigrationRefused   // Operation = Upgrade, Downgrade or ClassicJoin; Text = Kafka's reason
 	Unblocked          // no member has held the group up for stuck-after any more; it is still in state To
 
+	QuietSkipped // Group stays steady until Until, which is not simulated; For = partition-time of the short pauses meanwhile
+
 	numKinds
 )
 
@@ -290,6 +292,7 @@ var kindNames = [numKinds]string{
 	GroupConverted:        "group-converted",
 	MigrationRefused:      "migration-refused",
 	Unblocked:             "unblocked",
+	QuietSkipped:          "quiet-skipped",
 }
 
 func (k Kind) String() string { return kindNames[k] }

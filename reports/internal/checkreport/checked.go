@@ -111,6 +111,9 @@ func fileRunWith(f *check.CheckedFile, seed uint64) string {
 
 func fileCommand(f *check.CheckedFile, name string, seed uint64) string {
 	text := fmt.Sprintf("simulate %s %s --seed %d", name, textfmt.ShellWord(textfmt.Clean(f.Name)), seed)
+	if f.SkipQuiet != "" {
+		text += " --skip-quiet=" + textfmt.ShellWord(textfmt.Clean(f.SkipQuiet))
+	}
 	if f.Jitter != "" {
 		text += " --jitter " + textfmt.ShellWord(textfmt.Clean(f.Jitter))
 	}

@@ -85,6 +85,7 @@ var Happened = map[trace.Kind]string{
 	trace.FaultEnded:   "the scenario's {text} of {target} ended",
 	trace.TopicChanged: "a topic changed; it has {members} partitions",
 	trace.RunWarning:   "a warning",
+	trace.QuietSkipped: "a steady period was skipped",
 	trace.RunEnded:     "the run ended",
 }
 
@@ -168,3 +169,6 @@ func partitionWords(list []wire.TopicPartition) []string {
 	}
 	return names
 }
+
+// SkipQuiet is the note on runs that skip steady periods.
+const SkipQuiet = "Steady periods are skipped (skip-quiet). Use --skip-quiet=false for exact runs."

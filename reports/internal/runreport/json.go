@@ -25,6 +25,8 @@ type runJSON struct {
 	Description       string                 `json:"description"`
 	Seed              uint64                 `json:"seed"`
 	ShuffleTies       *uint64                `json:"shuffle_ties"`
+	SkipQuiet         bool                   `json:"skip_quiet,omitempty"`
+	SkippedMs         jsonfmt.Millis         `json:"skipped_ms,omitempty"`
 	Replications      *replicationsJSON      `json:"replications"`
 	Kafka             string                 `json:"kafka"`
 	Recorded          bool                   `json:"recorded"`
@@ -193,6 +195,7 @@ func newRunJSON(r *runner.Report) runJSON {
 	s := &r.Scenario
 	return runJSON{
 		Schema: RunSchema, Scenario: s.Name, Description: s.Description, Seed: s.Seed,
+		SkipQuiet: r.Scenario.SkipQuiet, SkippedMs: jsonfmt.Millis(r.Summary.Skipped),
 		ShuffleTies: jsonfmt.Numbered(r.ShuffleTies), Replications: newReplicationsJSON(&r.Replicated),
 		Kafka: s.Kafka, Recorded: s.Kafka == "4",
 		Differences: jsonfmt.Each(s.Differences, jsonfmt.Itself),

@@ -21,6 +21,7 @@ type runsJSON struct {
 	Description       string                 `json:"description"`
 	Seed              uint64                 `json:"seed"`
 	ShuffleTies       *uint64                `json:"shuffle_ties"`
+	SkipQuiet         bool                   `json:"skip_quiet,omitempty"`
 	Kafka             string                 `json:"kafka"`
 	Recorded          bool                   `json:"recorded"`
 	Differences       []string               `json:"differences"`
@@ -65,8 +66,8 @@ func newRunsJSON(r *runner.Runs) runsJSON {
 	return runsJSON{
 		Schema: RunsSchema, Scenario: s.Name, Description: s.Description, Seed: s.Seed, ShuffleTies: jsonfmt.Numbered(r.ShuffleTies),
 		Kafka: s.Kafka, Recorded: s.Kafka == "4", Differences: jsonfmt.Each(s.Differences, jsonfmt.Itself),
-		ClientModel: s.ClientModel,
-		Planned:     r.Planned, PlannedDurationMs: jsonfmt.Millis(s.Duration), StuckAfterMs: jsonfmt.Millis(s.StuckAfter),
+		ClientModel: s.ClientModel, SkipQuiet: s.SkipQuiet,
+		Planned: r.Planned, PlannedDurationMs: jsonfmt.Millis(s.Duration), StuckAfterMs: jsonfmt.Millis(s.StuckAfter),
 		Thresholds: jsonfmt.ThresholdsJSON(r.Thresholds),
 		Runs: jsonfmt.Each(r.Runs, func(run *runner.Replication) endedRunJSON {
 			return endedRunJSON{run.Seed, run.Outcome.String(), jsonfmt.At(run.At), run.Digest}

@@ -59,6 +59,9 @@ func writeAbout(p *textfmt.Page, s *runner.Scenario) {
 	if s.ClientModel != "" {
 		p.Para("", "", s.ClientModel)
 	}
+	if s.SkipQuiet {
+		p.Para("", "", phrase.SkipQuiet)
+	}
 	if n := len(s.Differences); n > 0 {
 		p.Para("", "", fmt.Sprintf("The Kafka %s coordinator is not validated against recordings. It is modelled as Kafka 4 with %d "+
 			"differences (listed by --format json).", textfmt.Clean(s.Kafka), n))

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -182,6 +183,9 @@ func sweepNotes(s *tuning.SweepResult) []string {
 		all = append(all, "± and (… to …) are 95% confidence intervals.")
 	} else {
 		all = append(all, "One run per configuration cannot separate an effect from randomness. Add --replications 30 --jitter 6s.")
+	}
+	if s.SkipQuiet {
+		all = append(all, phrase.SkipQuiet)
 	}
 	if len(s.Cells) > 1 {
 		all = append(all, "Differences are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+". ~ is not statistically significant.")

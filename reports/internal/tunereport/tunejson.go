@@ -46,6 +46,7 @@ type tuneJSON struct {
 	Outcome        tuning.Outcome   `json:"outcome"`
 	Reason         *string          `json:"reason"`
 	JitterMs       jsonfmt.Millis   `json:"jitter_ms"`
+	SkipQuiet      bool             `json:"skip_quiet,omitempty"`
 	ValidationSeed uint64           `json:"validation_seed"`
 	ValidationRuns int              `json:"validation_runs"`
 	Rejected       []*tuneCellJSON  `json:"rejected"`
@@ -150,7 +151,7 @@ func newTuneJSON(t *tuning.Tune) tuneJSON {
 		Curve: jsonfmt.Each(t.Curve, func(p *tuning.TunePoint) tunePointJSON {
 			return tunePointJSON{*newTuneCellJSON(t, &p.Cell), p.Best, p.Front, rounded(p.Detection), rounded(p.FalseEvictions)}
 		}),
-		Outcome: outcome(t), Reason: jsonfmt.Given(t.Reason), JitterMs: jsonfmt.Millis(t.Jitter),
+		Outcome: outcome(t), Reason: jsonfmt.Given(t.Reason), JitterMs: jsonfmt.Millis(t.Jitter), SkipQuiet: t.SkipQuiet,
 		ValidationSeed: t.ValidationSeed, ValidationRuns: t.ValidationRuns,
 		Rejected: jsonfmt.Each(t.Rejected, func(c *tuning.TuneCell) *tuneCellJSON { return newTuneCellJSON(t, c) }),
 		Changes:  jsonfmt.Each(t.Changes, func(c *scenario.Change) string { return c.Key + "=" + c.Value }),

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -226,6 +227,9 @@ func method(t *tuning.Tune) []string {
 	}
 	text += fmt.Sprintf(" %s with %s jitter, Kafka %s. Ranges are 95%% confidence intervals; ~ is not statistically significant.",
 		metrics.Plural(t.Runs, "run"), textfmt.Duration(t.Jitter), t.Kafka)
+	if t.SkipQuiet {
+		text += " " + phrase.SkipQuiet
+	}
 	if t.Refused == 0 {
 		return []string{text}
 	}

@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"slices"
+	"time"
 
 	"simulate/sim/clock"
 	"simulate/sim/scenario"
@@ -87,4 +88,13 @@ func (s *Scaler) Activate(now clock.Time, lagging bool, current int) int {
 		return 0
 	}
 	return current
+}
+
+// Rests reports whether the scaler keeps this size until the scripted demand changes or the lag rises. The scenario's
+// clock is ahead of now by skipped.
+func (s *Scaler) Rests(now clock.Time, skipped time.Duration, current int) bool {
+	recent := func(d scenario.Demand) bool { return (now.SinceStart() + skipped - d.At).Abs() <= s.Sync }
+	differs := func(a advice) bool { return min(max(a.members, s.Min), s.Max) != current }
+	return len(s.advised) > 0 && !slices.ContainsFunc(s.advised, differs) && !slices.ContainsFunc(s.Demand, recent) &&
+		(s.Lag == 0 || current == s.Min)
 }

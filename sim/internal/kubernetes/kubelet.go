@@ -99,3 +99,11 @@ func (c *Container) CrashBackoff(now clock.Time) time.Duration {
 	}
 	return min(firstCrashBackoff<<min(c.crashes-2, 5), longestCrashBackoff)
 }
+
+// Age adds skipped time to the age of the process.
+func (c *Container) Age(d time.Duration) { c.started = c.started.Add(-d) }
+
+// Probed reports whether the initial delay of the liveness probe is over.
+func (c *Container) Probed(now clock.Time) bool {
+	return now.Sub(c.started) > c.Spec.Liveness.InitialDelay
+}

@@ -89,6 +89,8 @@ type Client struct {
 	Tickets     wire.Ticket      // the last one given to a request
 
 	Asked orders
+
+	sampling Sampling
 }
 
 // owner is the machine around a client.

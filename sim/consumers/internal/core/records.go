@@ -204,7 +204,7 @@ func (p *Client) inTurn(from, n int, part func(i int, n int64) int64) int {
 // Takes returns how long the application is about n records that it got together: processing once, and per-record for
 // each. Without records it is processing alone.
 func (p *Client) Takes(n int) time.Duration {
-	return p.Env.Work.Draw(p.Plan.Processing) + p.RecordsTake(n)
+	return p.sampling.take(0, p.Env.Work.Draw(p.Plan.Processing)) + p.RecordsTake(n)
 }
 
 // RecordsTake samples the per-record time of n records.
@@ -216,7 +216,7 @@ func (p *Client) RecordsTake(n int) (d time.Duration) {
 		return time.Duration(n) * p.Env.Work.Draw(each)
 	}
 	for range n {
-		d += p.Env.Work.Draw(p.Plan.PerRecord)
+		d += p.sampling.take(1, p.Env.Work.Draw(p.Plan.PerRecord))
 	}
 	return d
 }
