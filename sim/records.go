@@ -5,6 +5,7 @@ import (
 	"simulate/sim/records"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // recordLogs is what the topics hold, as each group reads it; nothing when no topic ever holds a record.
@@ -83,6 +84,9 @@ func (w *world) offsetsCommitted(batch []coordinator.Record) {
 			offset = -1
 		}
 		if w.records.of(o.Group).Commit(o.TopicPartition, offset) {
+			if e.Partitions == nil {
+				e.Partitions, e.Offsets = make([]wire.TopicPartition, 0, len(batch)), make([]int64, 0, len(batch))
+			}
 			e.Partitions, e.Offsets = append(e.Partitions, o.TopicPartition), append(e.Offsets, offset)
 		}
 	}

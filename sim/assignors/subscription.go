@@ -24,13 +24,13 @@ const SubscriptionVersion int16 = 3
 func EncodeSubscription(s Subscription, version int16) []byte {
 	m := kmsg.NewConsumerMemberMetadata()
 	m.Version = version
-	m.Topics = slices.SortedFunc(slices.Values(s.Topics), compareJava[string])
+	m.Topics = inOrder(s.Topics, compareJava[string])
 	m.UserData = s.UserData
 	m.Generation = int32(s.Generation)
 	if s.Rack != "" {
 		m.Rack = &s.Rack
 	}
-	for _, tp := range slices.SortedFunc(slices.Values(s.Owned), compareByTopic) {
+	for _, tp := range inOrder(s.Owned, compareByTopic) {
 		last := len(m.OwnedPartitions) - 1
 		if last < 0 || m.OwnedPartitions[last].Topic != tp.Topic {
 			m.OwnedPartitions = append(m.OwnedPartitions, kmsg.ConsumerMemberMetadataOwnedPartition{Topic: tp.Topic})
@@ -39,7 +39,16 @@ func EncodeSubscription(s Subscription, version int16) []byte {
 		owned := &m.OwnedPartitions[last]
 		owned.Partitions = append(owned.Partitions, tp.Partition)
 	}
-	return m.AppendTo(nil)
+	return m.AppendTo(make([]byte, 0, 48))
+}
+
+// inOrder returns list if it is sorted, and a sorted copy if not.
+func inOrder[T any](list []T, compare func(a, b T) int) []T {
+	if !slices.IsSortedFunc(list, compare) {
+		list = slices.Clone(list)
+		slices.SortFunc(list, compare)
+	}
+	return list
 }
 
 // DecodeSubscription reads what EncodeSubscription wrote, in any version; of a newer one than it knows it

@@ -1,7 +1,8 @@
 package metrics
 
 import (
-	"maps"
+	"cmp"
+	"container/heap"
 	"slices"
 	"sort"
 	"strings"
@@ -31,54 +32,75 @@ type load struct {
 
 // balance compares what the members of a group hold whose processes run.
 type balance struct {
-	loads   map[string]load             // by process
-	holders map[string]map[int][]string // by topics and partitions held: the processes, sorted
+	tiers []*tier // sorted by topics, then by partitions held
 }
 
-func newBalance() balance {
-	return balance{loads: map[string]load{}, holders: map[string]map[int][]string{}}
+// tier is the processes with one load, as a heap by name.
+type tier struct {
+	load
+	processes []*process
+}
+
+func (t *tier) Len() int           { return len(t.processes) }
+func (t *tier) Less(i, j int) bool { return t.processes[i].name < t.processes[j].name }
+
+func (t *tier) Swap(i, j int) {
+	all := t.processes
+	all[i], all[j] = all[j], all[i]
+	all[i].rank, all[j].rank = i, j
+}
+
+func (t *tier) Push(x any) {
+	p := x.(*process)
+	p.tier, p.rank, t.processes = t, t.Len(), append(t.processes, p)
+}
+
+func (t *tier) Pop() any {
+	p := t.processes[t.Len()-1]
+	p.tier, t.processes = nil, t.processes[:t.Len()-1]
+	return p
+}
+
+func (b *balance) reset() {
+	for len(b.tiers) > 0 {
+		b.take(b.tiers[0].processes[0])
+	}
 }
 
 // put notes what a process holds from now on.
-func (b *balance) put(who string, l load) {
-	b.take(who)
-	b.loads[who] = l
-	if b.holders[l.topics] == nil {
-		b.holders[l.topics] = map[int][]string{}
+func (b *balance) put(p *process, l load) {
+	if p.tier != nil && p.tier.load == l {
+		return
 	}
-	alike := b.holders[l.topics][l.held]
-	i, _ := slices.BinarySearch(alike, who)
-	b.holders[l.topics][l.held] = slices.Insert(alike, i, who)
+	b.take(p)
+	i, found := slices.BinarySearchFunc(b.tiers, l, func(t *tier, l load) int {
+		return cmp.Or(strings.Compare(t.topics, l.topics), t.held-l.held)
+	})
+	if !found {
+		b.tiers = slices.Insert(b.tiers, i, &tier{load: l})
+	}
+	heap.Push(b.tiers[i], p)
 }
 
 // take notes that a process is no member, or does not run.
-func (b *balance) take(who string) {
-	l, ok := b.loads[who]
-	if !ok {
-		return
+func (b *balance) take(p *process) {
+	if t := p.tier; t != nil {
+		if heap.Remove(t, p.rank); t.Len() == 0 {
+			b.tiers = slices.DeleteFunc(b.tiers, func(other *tier) bool { return other == t })
+		}
 	}
-	alike := b.holders[l.topics][l.held]
-	i, _ := slices.BinarySearch(alike, who)
-	if alike = slices.Delete(alike, i, i+1); len(alike) == 0 {
-		delete(b.holders[l.topics], l.held)
-	} else {
-		b.holders[l.topics][l.held] = alike
-	}
-	delete(b.loads, who)
 }
 
 // skew compares the members that subscribe to the same topics. Of several topics the first count that are held
 // unevenly.
 func (b *balance) skew(ratio float64) Skew {
-	for _, topics := range slices.Sorted(maps.Keys(b.holders)) {
-		by := b.holders[topics]
-		if len(by) < 2 {
-			continue
+	for i := 0; i < len(b.tiers); i++ {
+		least := b.tiers[i]
+		for i+1 < len(b.tiers) && b.tiers[i+1].topics == least.topics {
+			i++
 		}
-		held := slices.Sorted(maps.Keys(by))
-		fewest, most := held[0], held[len(held)-1]
-		if most-fewest >= 2 && float64(most) > ratio*float64(fewest) {
-			return Skew{Most: by[most][0], Least: by[fewest][0], Held: most, Fewest: fewest}
+		if most := b.tiers[i]; most.held-least.held >= 2 && float64(most.held) > ratio*float64(least.held) {
+			return Skew{Most: most.processes[0].name, Least: least.processes[0].name, Held: most.held, Fewest: least.held}
 		}
 	}
 	return Skew{}
@@ -88,9 +110,9 @@ func (b *balance) skew(ratio float64) Skew {
 func (f *Fold) weigh(p *process, at clock.Time) {
 	h := p.group
 	if _, member := h.seatOf[p.member]; member && p.running {
-		h.balance.put(p.name, load{p.topics, len(p.held)})
+		h.balance.put(p, load{p.topics, len(p.held)})
 	} else {
-		h.balance.take(p.name)
+		h.balance.take(p)
 	}
 	now := skewAt{at, h.balance.skew(f.options.Thresholds.ImbalanceRatio)}
 	last := &h.skews[len(h.skews)-1]

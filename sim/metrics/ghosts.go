@@ -44,7 +44,7 @@ func (h *history) riseAll(at clock.Time) {
 		h.seats[i].until = at
 	}
 	clear(h.seatOf)
-	h.balance = newBalance()
+	h.balance.reset()
 }
 
 // vacate notes that nobody is behind a member any more.

@@ -115,7 +115,7 @@ type gap struct {
 
 func newHistory(name string, topics map[string]int) *history {
 	h := &history{
-		name: name, holding: newHolding(topics), consumed: newHolding(topics), balance: newBalance(), skews: []skewAt{{}},
+		name: name, holding: newHolding(topics), consumed: newHolding(topics), skews: []skewAt{{}},
 		members: map[wire.MemberID]bool{}, issued: map[wire.MemberID]clock.Time{}, seatOf: map[wire.MemberID]int{},
 		died: map[wire.MemberID]clock.Time{},
 	}

@@ -36,6 +36,9 @@ type process struct {
 	limit      time.Duration // that max.poll.interval.ms
 
 	busy Busy // the latest period in which it did not poll
+
+	tier *tier // in its group's balance; nil if it is in none
+	rank int   // its index there
 }
 
 // act is an event of the scenario that acts on a process.

@@ -1,6 +1,7 @@
 package random
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -86,7 +87,7 @@ func (s *Stream) Draw(d Distribution) time.Duration {
 		z := normQuantile(s.Unit())
 		v = d.A
 		if d.A > 0 {
-			v = micros(float64(d.A) * exp(ln(float64(d.B)/float64(d.A))/z99*z))
+			v = logNormal(float64(d.A), float64(d.B), z)
 		}
 	case UniformKind:
 		v = d.A + time.Duration(float64(d.B-d.A)/1e3*s.Unit())*time.Microsecond // cut, so that it stays below B
@@ -107,4 +108,15 @@ func micros(ns float64) time.Duration {
 		ns = longest
 	}
 	return time.Duration(ns/1e3+0.5) * time.Microsecond
+}
+
+// logNormal returns the variate for a standard normal z. Package math is faster than ln and exp, but its last bits depend on
+// the architecture, so its result is used only where they cannot change the rounding.
+func logNormal(p50, p99, z float64) time.Duration {
+	const margin = 1e-11
+	ns := p50 * math.Exp(math.Log(p99/p50)/z99*z)
+	if v := micros(ns * (1 - margin)); v == micros(ns*(1+margin)) {
+		return v
+	}
+	return micros(p50 * exp(ln(p99/p50)/z99*z))
 }

@@ -41,11 +41,13 @@ func (r Rate) arrival(n int64) clock.Time {
 // partitions they learn by their metadata.
 type Logs struct {
 	topics map[string]*topic
+	first  *topic        // most scenarios have one, which then needs no map
 	ahead  time.Duration // the sum of all skips
 }
 
 // topic is one topic. Its records go to its partitions in turn.
 type topic struct {
+	name      string
 	rate      Rate
 	backlog   int64      // records that were there at the start, over the partitions of that time
 	stretches []stretch  // in which the number of partitions was the same
@@ -65,26 +67,36 @@ func NewLogs() *Logs { return &Logs{topics: map[string]*topic{}} }
 // Create adds a topic in which backlog records are at the start of the run, in equal parts, and others arrive at
 // a rate.
 func (l *Logs) Create(name string, partitions int, rate Rate, backlog int64) {
-	l.topics[name] = &topic{rate: rate, backlog: backlog, deleted: clock.Never, stretches: []stretch{{partitions: int64(partitions)}}}
+	l.topics[name] = &topic{name: name, rate: rate, backlog: backlog, deleted: clock.Never, stretches: []stretch{{partitions: int64(partitions)}}}
+	if l.first == nil || l.first.name == name {
+		l.first = l.topics[name]
+	}
+}
+
+func (l *Logs) find(name string) *topic {
+	if l.first != nil && l.first.name == name {
+		return l.first
+	}
+	return l.topics[name]
 }
 
 // Grow gives a topic more partitions from an instant on.
 func (l *Logs) Grow(name string, partitions int, at clock.Time) {
-	if t := l.topics[name]; t != nil {
+	if t := l.find(name); t != nil {
 		t.stretches = append(t.stretches, stretch{t.rate.by(at.Add(l.ahead)), int64(partitions)})
 	}
 }
 
 // Delete ends a topic at an instant. No records arrive in one that is created again under its name.
 func (l *Logs) Delete(name string, at clock.Time) {
-	if t := l.topics[name]; t != nil {
+	if t := l.find(name); t != nil {
 		t.deleted = min(t.deleted, at)
 	}
 }
 
 // has returns the topic of that name, nil when it is not there at an instant.
 func (l *Logs) has(name string, at clock.Time) *topic {
-	if t := l.topics[name]; t != nil && at < t.deleted {
+	if t := l.find(name); t != nil && at < t.deleted {
 		return t
 	}
 	return nil
@@ -150,7 +162,7 @@ func (l *Logs) Next(tp wire.TopicPartition, after clock.Time) clock.Time {
 // Period returns the time in which each partition of a topic gets exactly one record, again and again, to the
 // nanosecond; ok is false where nothing arrives, or no such time is whole.
 func (l *Logs) Period(name string) (period time.Duration, ok bool) {
-	t := l.topics[name]
+	t := l.find(name)
 	if t == nil || t.rate.Records == 0 || t.deleted < clock.Never {
 		return 0, false
 	}
@@ -161,7 +173,7 @@ func (l *Logs) Period(name string) (period time.Duration, ok bool) {
 
 // PartitionRate returns how many records arrive per second in each partition of a topic.
 func (l *Logs) PartitionRate(name string) float64 {
-	t := l.topics[name]
+	t := l.find(name)
 	if t == nil || t.rate.Records == 0 || t.deleted < clock.Never {
 		return 0
 	}

@@ -32,6 +32,10 @@ func hashUTF16(s string) int32 {
 // Go's order only beyond U+FFFF, whose surrogates sort before U+E000.
 func CompareStrings[S ~string](a, b S) int {
 	for len(a) > 0 && len(b) > 0 {
+		if a[0] == b[0] && a[0] < utf8.RuneSelf {
+			a, b = a[1:], b[1:]
+			continue
+		}
 		ra, na := utf8.DecodeRuneInString(string(a))
 		rb, nb := utf8.DecodeRuneInString(string(b))
 		if ra != rb {

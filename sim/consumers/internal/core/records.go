@@ -240,6 +240,9 @@ func (p *Client) HandledBody(moved bool) *wire.OffsetCommitRequest {
 			continue
 		}
 		at.offered = at.Handled
+		if body.Offsets == nil {
+			body.Offsets = make([]wire.OffsetToCommit, 0, len(p.Assigned)-i)
+		}
 		body.Offsets = append(body.Offsets, wire.OffsetToCommit{TopicPartition: tp, Offset: at.Handled, LeaderEpoch: -1})
 	}
 	return body

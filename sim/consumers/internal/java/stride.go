@@ -43,16 +43,20 @@ func (p *java) catchUp(to clock.Time) {
 	inbox := p.Inbox
 	p.Inbox = nil
 	var before lull
+	search := cycleSearch{next: p.Done.Polls + firstSnapshot}
 	period := p.arrivalPeriod()
 	for p.poll.wait.Until < to {
 		p.Now = p.poll.wait.Until
 		p.pollThreadWakes()
+		if period > 0 && p.loop == nil && p.skipCycles(&search, period, to) {
+			period = 0
+		}
 		if now := (lull{p.Now, p.poll.fetchAt, p.Done.Polls, p.Done.Commits, p.batch.rounds}); period > 0 && p.lulled() {
 			switch passed := now.at.Sub(before.at); {
 			case before.at > 0 && passed < period:
 				continue
 			case before.at > 0 && passed == period && now.fetchAt.Sub(before.fetchAt) == period:
-				p.skip(before, period, to.Sub(p.Now)/period)
+				p.skip(before, period, 1, to.Sub(p.Now)/period)
 				period = 0
 			}
 			before = now
@@ -94,8 +98,8 @@ func (p *java) arrivalPeriod() time.Duration {
 	return common
 }
 
-// skip lets n periods pass that go like the one since an instant.
-func (p *java) skip(since lull, period time.Duration, n time.Duration) {
+// skip lets n periods pass that go like the one since an instant. In each, so many records arrive per partition.
+func (p *java) skip(since lull, period time.Duration, records int64, n time.Duration) {
 	by := n * period
 	p.Done.Polls += int64(n) * (p.Done.Polls - since.polls)
 	p.Done.Commits += int64(n) * (p.Done.Commits - since.commits)
@@ -110,12 +114,51 @@ func (p *java) skip(since lull, period time.Duration, n time.Duration) {
 	}
 	for i, tp := range p.Assigned {
 		at := &p.Positions.Load.At[i]
-		p.Env.Records.Hand(tp, at.Taken, at.Taken+int64(n))
-		at.Taken += int64(n)
+		p.Env.Records.Hand(tp, at.Taken, at.Taken+int64(n)*records)
+		at.Taken += int64(n) * records
 	}
 	p.HandleAll()
 	if p.loop != nil {
 		p.loop.skipped(by)
 	}
 	p.waitInPoll(core.WaitRecords, p.nextDue())
+}
+
+// cycleSearch looks for a cycle of polls in a consumer that is too busy for a lull in every period. It compares each poll
+// with a snapshot, which it renews at growing intervals (Brent's algorithm).
+type cycleSearch struct {
+	lull
+	taken          []int64
+	turn           int
+	records        clock.Time
+	next, interval int64 // in polls
+}
+
+const firstSnapshot = 8
+
+// skipCycles skips the repetitions of a cycle that has just ended, and reports whether there was one.
+func (p *java) skipCycles(s *cycleSearch, period time.Duration, to clock.Time) bool {
+	if p.poll.wait.Kind != core.WaitRecords || p.batch.polledAt != p.Now {
+		return false
+	}
+	load, passed := &p.Positions.Load, p.Now.Sub(s.at)
+	repeats := s.taken != nil && passed > 2*period && passed%period == 0 && load.Turn == s.turn &&
+		p.poll.fetchAt.Sub(s.fetchAt) == passed && p.poll.records.Sub(s.records) == passed
+	for i := 0; repeats && i < len(s.taken); i++ {
+		repeats = load.At[i].Taken-s.taken[i] == int64(passed/period)
+	}
+	if repeats && to.Sub(p.Now) > 2*passed {
+		p.skip(s.lull, passed, int64(passed/period), to.Sub(p.Now)/passed-1) // the last cycle renews what skip leaves
+		return true
+	}
+	if p.Done.Polls >= s.next {
+		s.lull = lull{p.Now, p.poll.fetchAt, p.Done.Polls, p.Done.Commits, p.batch.rounds}
+		s.taken, s.turn, s.records = s.taken[:0], load.Turn, p.poll.records
+		for _, at := range load.At {
+			s.taken = append(s.taken, at.Taken)
+		}
+		s.interval = max(firstSnapshot, 2*s.interval)
+		s.next = p.Done.Polls + s.interval
+	}
+	return false
 }
