@@ -10,15 +10,36 @@ const loopFrom = 3
 
 // Explain returns the chains of all groups that rebalanced, sorted by name. fold has recorded the same events.
 func Explain(events []trace.Event, fold *metrics.Fold) []Group {
-	c := newCauses(fold)
+	f := NewFold(fold)
 	for _, e := range events {
-		c.Record(e)
+		f.causes.Record(e)
 	}
-	var groups []Group
 	if len(events) == 0 {
 		return nil
 	}
-	summary := fold.Summary(events[len(events)-1].At)
+	return f.Groups(fold.Summary(events[len(events)-1].At))
+}
+
+// Fold finds the chains while a run goes on, without keeping its events. It is a trace.Sink.
+type Fold struct{ causes *causes }
+
+// NewFold returns an empty Fold. The given fold has to record each event first.
+func NewFold(fold *metrics.Fold) *Fold { return &Fold{newCauses(fold)} }
+
+// Record adds an event.
+func (f *Fold) Record(e trace.Event) {
+	if !e.Kind.Routine() {
+		f.causes.Record(e)
+	}
+}
+
+// IgnoresRoutine reports that the chains do not depend on routine events.
+func (f *Fold) IgnoresRoutine() bool { return true }
+
+// Groups is Explain for the recorded events, given their summary.
+func (f *Fold) Groups(summary metrics.Summary) []Group {
+	c, fold := f.causes, f.causes.names
+	var groups []Group
 	for i := range summary.Groups {
 		g := &summary.Groups[i]
 		of := c.group(g.Name)

@@ -10,6 +10,7 @@ import (
 
 	"simulate/check"
 	"simulate/diff"
+	"simulate/internal/runner"
 	"simulate/reports"
 	"simulate/sim/clock"
 )
@@ -70,7 +71,7 @@ func explainScenario(t *terminal, name string, f *explainFlags) error {
 	ctx, stop := interruptible(context.Background())
 	defer stop()
 	warn(t, loaded.Name, loaded.Warnings)
-	e, err := f.explain(ctx, loaded)
+	e, err := f.explain(ctx, loaded, other != nil)
 	if err == nil && other != nil && ctx.Err() == nil {
 		e.WhyNot, err = f.compare(ctx, diff.NewSide(loaded.Name, check.TraceHeader(loaded.Scenario), e.Events), *other)
 	}
@@ -138,8 +139,12 @@ func (f *explainFlags) chosen(l check.Loaded) (reports.Chosen, error) {
 }
 
 // explain runs the scenario, and with --ablate once more for each event. What is cut short is left out.
-func (f *explainFlags) explain(ctx context.Context, l check.Loaded) (reports.Explanation, error) {
-	e, err := check.Explain(ctx, l)
+func (f *explainFlags) explain(ctx context.Context, l check.Loaded, keepEvents bool) (reports.Explanation, error) {
+	run := runner.ExplainCauses
+	if keepEvents {
+		run = runner.Explain
+	}
+	e, err := run(ctx, l)
 	if err != nil || !f.ablate || ctx.Err() != nil {
 		return e, err
 	}

@@ -28,7 +28,7 @@ type runForm struct {
 var runForms = []runForm{
 	{"text", "report.txt", true, 0, true, reports.Text},
 	{"json", "report.json", true, 0, true, plain(reports.JSON)},
-	{"html", "page.html", true, runner.Lanes | runner.Stories, true, plain(reports.HTML)},
+	{"html", "page.html", true, runner.Lanes | runner.Causes, true, plain(reports.HTML)},
 	{"broker-log", "broker.log", false, runner.Stories, false, plain(reports.BrokerLog)},
 	{"timeline", "timeline.txt", true, runner.Lanes, false, plain(reports.TimelineText)},
 	{"mermaid", "states.mmd", true, runner.Lanes, false, plain(reports.MermaidStates)},

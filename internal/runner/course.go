@@ -15,6 +15,7 @@ const (
 	Lanes   Shows = 1 << iota // the Timeline and the Curves
 	Stories                   // the Events, the Chains and the Names: every event is kept
 	Clients                   // those of Java consumers: the run takes every step
+	Causes                    // the Chains alone
 )
 
 // Course gathers the course of a run for reports that show it. It is a trace.Sink.
@@ -23,6 +24,7 @@ type Course struct {
 	lanes   *timeline.Fold
 	events  *trace.Memory    // nil without Stories
 	clients *metrics.Clients // nil without Clients
+	causes  *explain.Fold    // nil without Stories or Causes
 	sinks   trace.Tee
 }
 
@@ -30,6 +32,10 @@ type Course struct {
 func NewCourse(l Loaded, s Shows) *Course {
 	c := &Course{fold: l.fold(), lanes: timeline.NewFold()}
 	c.sinks = trace.Tee{c.fold, c.lanes}
+	if s&(Stories|Causes) != 0 {
+		c.causes = explain.NewFold(c.fold)
+		c.sinks = append(c.sinks, c.causes)
+	}
 	if s&Stories != 0 {
 		c.events = &trace.Memory{}
 		c.sinks = append(c.sinks, c.events)
@@ -59,7 +65,10 @@ func (c *Course) Tell(r *Report) {
 	r.Timeline, r.Curves = c.lanes.Timeline(r.At), c.fold.Curves(r.At)
 	if c.events != nil {
 		r.Events = c.events.Events
-		r.Chains, r.Names = explain.Explain(r.Events, c.fold), c.fold.NamesIn(r.Events)
+		r.Names = c.fold.NamesIn(r.Events)
+	}
+	if c.causes != nil {
+		r.Chains = c.causes.Groups(r.Summary)
 	}
 	if c.clients != nil {
 		r.Clients = c.clients.Curves(r.At)

@@ -12,18 +12,27 @@ import (
 // Explain is Run that also follows each rebalance back to its first cause. It judges no expectations; the report has
 // the events of the run.
 func Explain(ctx context.Context, l Loaded) (Explanation, error) {
+	var events trace.Memory
+	e, _, err := follow(ctx, l, &events)
+	e.Events = events.Events
+	return e, err
+}
+
+// ExplainCauses is Explain without the events, which take most of its memory.
+func ExplainCauses(ctx context.Context, l Loaded) (Explanation, error) {
 	e, _, err := follow(ctx, l)
 	return e, err
 }
 
-// follow is Explain, and returns the fold that the report comes from.
-func follow(ctx context.Context, l Loaded) (Explanation, *metrics.Fold, error) {
-	var events trace.Memory
-	report, fold, err := RunUnjudged(ctx, l, &events)
+// follow is ExplainCauses, and returns the fold that the report comes from.
+func follow(ctx context.Context, l Loaded, sinks ...trace.Sink) (Explanation, *metrics.Fold, error) {
+	fold := l.fold()
+	causes := explain.NewFold(fold)
+	report, _, err := runInto(ctx, l, fold, append(sinks, causes))
 	if err != nil {
 		return Explanation{}, nil, err
 	}
-	report.Events, report.Chains = events.Events, explain.Explain(events.Events, fold)
+	report.Chains = causes.Groups(report.Summary)
 	return Explanation{Report: report}, fold, nil
 }
 

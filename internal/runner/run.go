@@ -53,8 +53,11 @@ func Run(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, error) {
 
 // RunUnjudged runs a scenario and returns the report, but for expectations, and the fold that it comes from.
 func RunUnjudged(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, *metrics.Fold, error) {
+	return runInto(ctx, l, l.fold(), sinks)
+}
+
+func runInto(ctx context.Context, l Loaded, fold *metrics.Fold, sinks []trace.Sink) (Report, *metrics.Fold, error) {
 	s := l.Scenario
-	fold := l.fold()
 	digest := trace.NewDigest()
 	result, err := sim.RunWith(ctx, s, append(trace.Tee{fold, digest}, sinks...), l.options())
 	if err != nil {
