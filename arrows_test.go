@@ -29,7 +29,7 @@ var arrows = map[string][]string{
 	"sim/metrics":     {"sim/clock", "sim/records", "sim/trace", "sim/wire"},
 	"sim/offsetslog":  {"sim/assignors", "sim/coordinator", "sim/internal/consumergroup", "sim/wire"},
 	"sim/scenario":    {"sim/assignors", "sim/consumers", "sim/coordinator", "sim/metrics", "sim/offsetslog", "sim/random", "sim/records", "sim/wire"},
-	"sim":             {"sim/..."},
+	"sim":             {"internal/progress", "sim/..."},
 
 	"sim/consumers/internal/core": belowClients,
 	"sim/internal/quiet":          {"sim/clock", "sim/consumers", "sim/random", "sim/scenario"},
@@ -43,10 +43,10 @@ var arrows = map[string][]string{
 	"diff":      {"sim/clock", "sim/metrics", "sim/trace"},
 	"explain":   {"sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire"},
 	"lint":      {"sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
-	"check":     {"diff", "explain", "internal/runner", "sim/..."},
+	"check":     {"internal/progress", "diff", "explain", "internal/runner", "sim/..."},
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
-	"internal/runner":                 {"clientconfig", "diff", "explain", "sim", "sim/...", "timeline"},
+	"internal/runner":                 {"clientconfig", "internal/progress", "diff", "explain", "sim", "sim/...", "timeline"},
 	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "reports/internal/...", "reproduce", "sim/...", "tuning"},
 	"reports/internal/analysisreport": renderer("incident", "incident/logs", "internal/diagnosis", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
@@ -70,24 +70,25 @@ var arrows = map[string][]string{
 	"incident/logs/internal/export":    {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp"},
 	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
 
-	"incident/logs": {"incident/logs/internal/...", "sim/trace", "sim/wire"},
+	"incident/logs": {"internal/progress", "incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis": {"incident", "incident/logs", "internal/rounded", "sim/metrics"},
+	"internal/progress":  {},
 	"internal/rounded":   {},
 
 	"internal/remedy": {"lint", "sim/..."},
 
 	"tuning": {"internal/filelock", "internal/remedy", "lint", "internal/runner", "sim/..."},
-	"advice": {"internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
+	"advice": {"internal/progress", "internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
 
 	"clientconfig": {"sim/consumers", "sim/scenario"},
-	"starter":      {"clientconfig", "internal/runner", "sim", "sim/..."},
+	"starter":      {"clientconfig", "internal/progress", "internal/runner", "sim", "sim/..."},
 
-	"reproduce": {"clientconfig", "internal/diagnosis", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"clientconfig", "internal/diagnosis", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
-		"advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
+		"internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},
 

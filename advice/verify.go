@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/progress"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/lint"
@@ -106,7 +107,10 @@ func (v *verifier) advise(g *metrics.Group) (err error) {
 	advice.Jittered, _ = v.repeats()
 	tooLarge := work(v.now) > workBudget/4 && len(g.Stuck) == 0
 	var attempts []attempt
-	for _, c := range candidates(v.scenario, g) {
+	all := candidates(v.scenario, g)
+	jittered, stressed := v.repeats()
+	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(all), MostRunsStay))*(1+jittered+stressed))
+	for _, c := range all {
 		if tooLarge || len(attempts) == MostRunsStay || v.tried == MostRuns {
 			advice.Untried++
 			continue

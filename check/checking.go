@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/sim/scenario"
 )
@@ -43,6 +44,7 @@ func (c *checking) run(ctx context.Context, i int) {
 	defer c.wait.Done()
 	switch n := len(c.trials); {
 	case i == 0:
+		progress.From(ctx).Extend(c.runs() - 1)
 		c.runFirst(ctx)
 	case ctx.Err() != nil:
 	case i < n:

@@ -23,6 +23,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	meter "simulate/internal/progress"
 )
 
 // DefaultBudget is how many runs a search may make.
@@ -69,6 +70,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	var searches []*search
 	budget := cmp.Or(o.Budget, DefaultBudget)
+	meter.From(ctx).BeginAtMost("reproducing", budget)
 	for i, h := range all {
 		left := len(all) - i
 		s := &search{ctx: ctx, story: log.story(g, faults, h), budget: (budget + left - 1) / left, tried: map[string]bool{}}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"simulate/internal/progress"
 	"simulate/sim/clock"
 	"simulate/sim/offsetslog"
 	"simulate/sim/scenario"
@@ -77,6 +78,7 @@ func (w *world) run(ctx context.Context) Result {
 	var r Result
 	var instant clock.Time
 	atInstant := 0
+	meter, reported := progress.From(ctx), 0.0
 	w.loadLog()
 	for {
 		at, e, ok := w.queue.Next(w.end)
@@ -100,11 +102,17 @@ func (w *world) run(ctx context.Context) Result {
 			look = true
 			w.skipQuiet()
 		}
+		if meter != nil && r.Events%1024 == 0 {
+			share := float64(at.Add(w.skipped())) / float64(max(1, w.end.Add(w.skipped())))
+			meter.Add(share - reported)
+			reported = share
+		}
 		if (look || r.Events%1024 == 0) && ctx.Err() != nil {
 			r.Outcome = Interrupted
 			break
 		}
 	}
+	meter.Add(1 - reported)
 	r.At = w.end
 	if r.Outcome != Finished {
 		r.At = w.now()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/sim"
 	"simulate/sim/clock"
@@ -101,6 +102,7 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 	}
 	loaded := runner.Loaded{Scenario: base}
 	values = make([][]metrics.Value, len(pinned))
+	progress.From(ctx).BeginAtMost("measuring expectations", mostRuns)
 	for events := int64(0); runs < fewestRuns || runs < mostRuns && events < eventBudget; runs++ {
 		s := loaded.Replication(runs).Scenario
 		fold := metrics.NewFold(s.MetricsOptions())

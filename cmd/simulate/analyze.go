@@ -85,7 +85,7 @@ func analyze(t *terminal, paths []string, f *analyzeFlags) error {
 		return err
 	}
 	defer out.discard()
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(0)
 	defer stop()
 	reader, stdin, err := f.open(ctx, t, paths)
 	if ctx.Err() != nil {
@@ -125,22 +125,15 @@ func (f *analyzeFlags) options() (incident.Options, error) {
 	return o, wrong
 }
 
-// progressEvery is after how many records the user hears how far it is.
-const progressEvery = 1 << 16
-
 // read takes in all records. With --follow, what each changes is printed as it comes.
 func (f *analyzeFlags) read(ctx context.Context, t *terminal, r *logs.Reader, fold *incident.Fold) error {
-	defer t.noProgress()
-	location, n := f.location(), 0
+	location := f.location()
 	changes := t.stdout
 	if f.format != "text" && f.out == "" {
 		changes = t.stderr // what is for programs or a browser stays whole
 	}
 	return r.Each(ctx, func(e *logs.Event) error {
 		fold.Add(e)
-		if n++; n%progressEvery == 0 {
-			t.progress("read %d records from %d lines", n, lines(r))
-		}
 		if !f.follow {
 			return nil
 		}
@@ -155,13 +148,6 @@ func (f *analyzeFlags) location() *time.Location {
 	}
 	location, _ := time.LoadLocation(f.zone)
 	return location
-}
-
-func lines(r *logs.Reader) (sum int64) {
-	for _, s := range r.Sources {
-		sum += s.Lines
-	}
-	return sum
 }
 
 // report puts together what was read, with the lines that it names.

@@ -184,18 +184,15 @@ func (f *checkFlags) sources(t *terminal, paths []string) ([]check.Source, error
 // checkAll runs the sources. Mistakes and warnings go to standard error as they come, in the order of the sources, and
 // how far it is to a terminal.
 func (t *terminal) checkAll(sources []check.Source) []check.Result {
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(len(sources))
 	defer stop()
-	defer t.noProgress()
 	var results []check.Result
 	check.All(ctx, sources, func(r check.Result) {
 		results = append(results, r)
-		t.noProgress()
 		warn(t, r.Source.Name, r.Report.Warnings)
 		if r.Err != nil {
 			fmt.Fprintln(t.stderr, r.Err)
 		}
-		t.progress("checked %d of %d", len(results), len(sources))
 	})
 	return results
 }

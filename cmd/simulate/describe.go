@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -42,7 +41,7 @@ func describe(t *terminal, in *input, name, at string) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(1)
 	defer stop()
 	warn(t, loaded.Name, loaded.Warnings)
 	groups, reached, err := check.Describe(ctx, loaded, instant)

@@ -73,7 +73,7 @@ func runDiff(t *terminal, args []string, f *diffFlags) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(2)
 	defer stop()
 	warnOnce(t, runs[0].loaded, runs[1].loaded)
 	for _, r := range runs {

@@ -68,7 +68,14 @@ func explainScenario(t *terminal, name string, f *explainFlags) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(context.Background())
+	runs := 1
+	if other != nil {
+		runs++
+	}
+	if f.ablate {
+		runs += len(loaded.Scenario.Events) + len(loaded.Scenario.Sources())
+	}
+	ctx, stop := t.working(runs)
 	defer stop()
 	warn(t, loaded.Name, loaded.Warnings)
 	e, err := f.explain(ctx, loaded, other != nil)

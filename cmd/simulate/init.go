@@ -172,7 +172,7 @@ func (f *initFlags) linkTo(file string) error {
 
 // run writes the scenario to a file, "-" for standard output.
 func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
-	ctx, stop := interruptible(c.Context())
+	ctx, stop := t.working(0)
 	defer stop()
 	for _, path := range f.from {
 		if err := t.guard.input(path); err != nil {

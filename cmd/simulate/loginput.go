@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/incident/logs"
+	"simulate/internal/progress"
 	"simulate/sim/scenario"
 )
 
@@ -48,6 +49,7 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 	if err != nil {
 		return nil, nil, err
 	}
+	progress.From(ctx).Begin("opening logs", 0)
 	stdin := &heard{source: t.stdin}
 	if before > 0 {
 		if o.Since, err = in.beforeEnd(ctx, paths, o, before); err != nil {
@@ -58,11 +60,20 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 	if err != nil {
 		return nil, nil, err
 	}
+	var size int64
 	for _, source := range r.Sources {
+		if info, err := os.Stat(source.Name); err == nil {
+			size += info.Size()
+		}
 		if err := t.guard.input(source.Name); err != nil {
 			return nil, nil, err
 		}
 	}
+	label := "reading logs"
+	if in.follow {
+		label = "" // there is no end to estimate
+	}
+	progress.From(ctx).Begin(label, size)
 	return r, stdin, nil
 }
 

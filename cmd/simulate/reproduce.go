@@ -91,7 +91,7 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 		return err
 	}
 	defer out.discard()
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(0)
 	defer stop()
 	log, err := f.read(ctx, t, paths, &o)
 	if err != nil {

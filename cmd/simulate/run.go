@@ -69,7 +69,7 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(1)
 	defer stop()
 	if f.replications != "" {
 		return f.replicate(ctx, t, loaded)
@@ -194,16 +194,12 @@ func (f *runFlags) run(ctx context.Context, l runner.Loaded, r *recording) (repo
 	return report, err
 }
 
-// advise adds advice to the report, unless there is to be none, and tells how far it is while that takes.
+// advise adds advice to the report, unless there is to be none.
 func (f *runFlags) advise(ctx context.Context, t *terminal, r *reports.Report, l runner.Loaded, read reader) error {
 	if f.noVerify || !f.forms.advises() {
 		return nil
 	}
-	defer t.noProgress()
-	o := advice.Options{Load: read, Progress: func(runs int) {
-		t.progress("comparing options: run %d of at most %d", runs, advice.MostRuns)
-	}}
-	if err := advice.Verify(ctx, r, l.Scenario, o); err != nil {
+	if err := advice.Verify(ctx, r, l.Scenario, advice.Options{Load: read}); err != nil {
 		return t.broke(l.Name, err)
 	}
 	return nil

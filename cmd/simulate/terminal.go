@@ -70,16 +70,6 @@ func warn[W ~string](t *terminal, source string, warnings []W) {
 	}
 }
 
-// progress says in a line that is rewritten in place how far a command is, if anybody sees that.
-func (t *terminal) progress(format string, args ...any) {
-	if t.live && !t.quiet {
-		fmt.Fprintf(t.stderr, "\r"+format, args...)
-	}
-}
-
-// noProgress takes that line away.
-func (t *terminal) noProgress() { t.progress("%60s\r", "") }
-
 // interruptible returns a context that ends with the first interrupt, or when a scheduler such as Slurm or Kubernetes
 // asks the program to end; a second one ends the program.
 func interruptible(parent context.Context) (context.Context, context.CancelFunc) {

@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident/logs/internal/export"
 	"simulate/incident/logs/internal/timestamp"
+	"simulate/internal/progress"
 )
 
 // stream is a source that is being read, or waits for it.
@@ -273,5 +274,7 @@ func (i interruptible) Read(b []byte) (int, error) {
 	if err := i.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return i.source.Read(b)
+	n, err := i.source.Read(b)
+	progress.From(i.ctx).Add(float64(n))
+	return n, err
 }

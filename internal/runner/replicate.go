@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/progress"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -58,6 +59,7 @@ type overviewed struct {
 // The error is an invariant of the simulator that broke, in the first run in which one did.
 func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 	runs := make([]*replicated, l.Scenario.Replications)
+	progress.From(ctx).Begin("simulating", int64(len(runs))+1) // the worst run is repeated
 	parallel(ctx, len(runs), func(i int) { runs[i] = l.Replication(i).overview(ctx) })
 	r := Runs{
 		Scenario: header(l.Scenario), ShuffleTies: l.ShuffleTies, Thresholds: l.Thresholds, Planned: len(runs),

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/progress"
 	"simulate/sim"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -101,6 +102,7 @@ func RunAll(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, error) 
 	if l.Scenario.Replications == 1 {
 		return Run(ctx, l, sinks...)
 	}
+	progress.From(ctx).Extend(l.Scenario.Replications - 1)
 	r, fold, err := RunUnjudged(ctx, l, sinks...)
 	if err != nil {
 		return r, err
