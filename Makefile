@@ -1,6 +1,6 @@
 # Everything needs only Go, but for race (a C compiler) and record (Java 17 and Maven).
 
-.PHONY: default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth fidelity reproduction docs record lab
+.PHONY: default test test-all race golden fuzz tune-check bench pgo bench-peers bench-growth bench-workloads skip-check fidelity reproduction docs record lab
 
 default:
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "gofmt would change:" $$unformatted; exit 1; }
@@ -63,6 +63,17 @@ bench-peers:
 	@$(CACHE)/bin/python -c 'import simpy' 2>/dev/null || \
 		{ python3 -m venv $(CACHE) && $(CACHE)/bin/pip install --quiet simpy==4.1.2; } || echo "SimPy could not be installed"
 	@cd bench && go test -run TestPeers -timeout 90m -full -python $(CACHE)/bin/python $(if $(MARKDOWN),-markdown)
+
+# This build against a release on production-like scenarios. Five minutes. BASELINE=BINARY saves building the release.
+RELEASE ?= $(shell sed -n 's/^release=//p' .ci/lib.sh)
+bench-workloads:
+	@dir=$$(mktemp -d) && trap 'rm -rf $$dir' EXIT && go build -o $$dir/current ./cmd/simulate && \
+	$(if $(BASELINE),cp $(BASELINE) $$dir/baseline,git archive $(RELEASE) | tar -xC $$dir && go build -C $$dir -o baseline ./cmd/simulate) && \
+	cd bench && go test -run TestWorkloads -timeout 90m -baseline $$dir/baseline -current $$dir/current $(if $(MARKDOWN),-markdown)
+
+# --skip-quiet against exact runs, 200 seeds for each scenario. Four minutes.
+skip-check:
+	go test ./sim -v -timeout 60m -run 'SkipQuiet(Agrees|Comparison)' -skip-seeds 200
 
 # What fast-forward saves, and how the cost of a run grows.
 bench-growth:

@@ -1,0 +1,84 @@
+package bench
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+var (
+	baseline = flag.String("baseline", "", "the released simulate `BINARY`, for TestWorkloads")
+	current  = flag.String("current", "", "the `BINARY` to compare with it")
+)
+
+// workload is a file of the workloads directory, with changes.
+type workload struct {
+	file, variant string
+	sets          []string
+}
+
+// run returns a function that runs the workload and reports its CPU time.
+func (w workload) run(t *testing.T, command string, flags ...string) func() time.Duration {
+	file, err := os.ReadFile("workloads/" + w.file + ".toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, args := string(file), append([]string{"run", "-", "--no-verify"}, flags...)
+	if w.variant == "g1" {
+		text = strings.Replace(text, "pauses = [", `pauses = ["g1", `, 1)
+	}
+	for _, set := range w.sets {
+		args = append(args, "--set", set)
+	}
+	return func() time.Duration {
+		run := exec.Command(command, args...)
+		run.Stdin = strings.NewReader(text)
+		if out, err := run.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return run.ProcessState.UserTime() + run.ProcessState.SystemTime()
+	}
+}
+
+// TestWorkloads compares two builds on production-like scenarios. make bench-workloads builds both.
+func TestWorkloads(t *testing.T) {
+	if *baseline == "" || *current == "" {
+		t.Skip("needs -baseline and -current")
+	}
+	compare := func(title string, rounds int, all []workload, flags ...string) {
+		part := table{title: title, head: []string{"workload", "release", "this build", "speedup"}}
+		for _, w := range all {
+			name := strings.TrimSpace(w.file + " " + w.variant)
+			t.Run(title+" "+name, func(t *testing.T) {
+				before, after := w.run(t, *baseline)(), turns(rounds, w.run(t, *current, flags...))[0]
+				part.rows = append(part.rows, []string{name, span(before), span(after), times(before, after)})
+			})
+		}
+		part.show()
+	}
+	var long []workload
+	for _, file := range []string{"spring-day", "idle-week", "librdkafka-day", "franz-day"} {
+		long = append(long, workload{file: file}, workload{file: file, variant: "g1"})
+	}
+	for _, w := range [][2]string{
+		{"librdkafka-day", "sarama"}, {"librdkafka-day", "kafka-python"}, {"librdkafka-day", "franz-go"},
+		{"franz-day", "aiokafka"}, {"franz-day", "kafka-go"}, {"franz-day", "kafkajs"},
+	} {
+		long = append(long, workload{w[0], w[1], []string{"fleet.orders.client=" + w[1]}})
+	}
+	compare("skip-quiet", 3, long, "--skip-quiet")
+	members := func(n string, sets ...string) []string {
+		return append(sets, "fleet.parcels.count="+n, "topic.scans.partitions="+n)
+	}
+	compare("exact", 1, []workload{
+		{"rate", "1,000/s", []string{"topic.scans.rate=1000/s"}},
+		{"rate", "10,000/s", nil},
+		{"large-hour", "", nil},
+		{"roll-300", "1,000 members, 20m", members("1000", "duration=20m")},
+		{"roll-300", "1,000 members, 140s", members("1000", "duration=140s")},
+		{"roll-300", "10,000 members, 140s", members("10000", "duration=140s")},
+	})
+}
