@@ -64,8 +64,9 @@ func newSkipping(w *world, o Options) *skipping {
 		q.topics[f.Group] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(q.topics[f.Group], f.Topics))))
 	}
 	for _, e := range s.Expectations {
-		from, to := e.Period(s.Duration)
-		q.checkpoints = append(q.checkpoints, from, to)
+		if from, to := e.Period(s.Duration); e.Query.Name == "lag" || e.Query.Name == "max_lag" {
+			q.checkpoints = append(q.checkpoints, from, to)
+		}
 	}
 	for i := range s.Fleets {
 		if a := s.Fleets[i].Autoscaler; a != nil {

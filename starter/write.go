@@ -67,6 +67,7 @@ func (d *draft) header() {
 		row{key: "description", value: scenario.Literal(d.named() + ": " + d.shape.about)},
 		row{key: "duration", value: scenario.Span(d.duration)},
 		row{"jitter", scenario.Span(max(6*time.Second, 2*d.time("heartbeat.interval.ms", d.profile.Config.HeartbeatInterval))), "keeps events from lining up with heartbeats"},
+		row{"skip-quiet", "true", "skips steady periods; false gives exact runs"},
 	)
 }
 
