@@ -310,10 +310,10 @@ func (w *world) skipBy(d time.Duration, v *survey) {
 	w.recordOffsets(v, "")
 	for _, a := range v.consumers {
 		a.container.Age(d)
-		a.done.Add(a.class.Routine(d))
 		for i := range a.phases {
 			a.phases[i].End(q.random, now, d)
 		}
+		a.done.Add(a.class.Routine(d, &a.phases))
 		w.hasten(a)
 	}
 }

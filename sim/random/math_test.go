@@ -84,3 +84,14 @@ func TestGoldenBits(t *testing.T) {
 		}
 	}
 }
+
+func TestLogNormalShortcutChangesNoVariate(t *testing.T) {
+	s := Seed(1).Stream("test", "shortcut")
+	for range 200_000 {
+		p50 := exp(30 * s.Unit())
+		p99, z := p50*exp(8*s.Unit()), normQuantile(s.Unit())
+		if got, want := logNormal(p50, p99, z), micros(p50*exp(ln(p99/p50)/z99*z)); got != want {
+			t.Fatalf("logNormal(%v, %v, %v) = %v, want %v", p50, p99, z, got, want)
+		}
+	}
+}

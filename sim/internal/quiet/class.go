@@ -144,14 +144,14 @@ func (class *Class) SampleRate(tail int) float64 {
 	return float64(class.counts.Samples[tail]) / class.observed.Seconds()
 }
 
-// Routine extrapolates what a consumer does in d.
-func (class *Class) Routine(d time.Duration) consumers.Routine {
+// Routine extrapolates what a consumer does in a skip of length d. What its timers are owed is simulated later.
+func (class *Class) Routine(d time.Duration, timers *Phases) consumers.Routine {
 	scale := func(n int64) int64 { return int64(math.Round(float64(n) * float64(d) / float64(class.observed))) }
 	r := consumers.Routine{Commits: scale(class.counts.Commits), Polls: scale(class.counts.Polls)}
 	period := class.Drifts[consumers.HeartbeatTimer].Period()
-	r.Heartbeats = int64((d + period/2) / period)
+	r.Heartbeats = int64(max(0, d-timers[consumers.HeartbeatTimer].Owed+period/2) / period)
 	if period = class.Drifts[consumers.CommitTimer].Period(); period > 0 && r.Commits > int64(d/period)*3/4 { // no cycle is left out
-		r.Commits = int64((d + period/2) / period)
+		r.Commits = int64(max(0, d-timers[consumers.CommitTimer].Owed+period/2) / period)
 	}
 	return r
 }
