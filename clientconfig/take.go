@@ -174,7 +174,8 @@ func (m *merger) one(e *entry) *Left {
 	case e.key == instanceKey && !profile.AlwaysDynamic:
 		c.Static = s
 		return nil
-	case e.key == "fetch.max.wait.ms" && !hasSetting(c.Client, e.key):
+	case e.key == "fetch.max.wait.ms" && !hasSetting(c.Client, e.key),
+		e.key == "default.api.timeout.ms" && profile.Framework == "", slices.Contains(profile.Inert, e.key):
 		return noEffect
 	case !deployment && !always && !hasSetting(c.Client, e.key):
 		return &Left{Reason: NotModelled, Why: "client " + c.Client + " has no such setting"}
