@@ -331,6 +331,7 @@ func TestPlaygroundOnADarkPhone(t *testing.T) {
 	p := openPlayground(t, "", chromedp.EmulateViewport(360, 1600, chromedp.EmulateMobile), dark)
 	fits := func(name string) {
 		t.Helper()
+		p.until(`Array.from(frames).every((w) => w.document.documentElement.offsetHeight <= w.innerHeight || !w.innerWidth)`)
 		p.screenshot(name)
 		p.is(`[window, ...Array.from(frames)].filter((w) => w.innerWidth && w.document.documentElement.scrollWidth > Math.min(w.innerWidth, 360)).length`, "0")
 	}
@@ -361,8 +362,10 @@ func BenchmarkPlayground(b *testing.B) {
 			const start = performance.now();
 			$("#session").value = %d;
 			$("#session").dispatchEvent(new Event("input", {bubbles: true}));
-			const frame = () => $("#whatif").dataset.state === "busy" ? requestAnimationFrame(frame) : setTimeout(() => done(performance.now() - start));
-			frame();
+			new MutationObserver((_, observer) => {
+				observer.disconnect();
+				requestAnimationFrame(() => setTimeout(() => done(performance.now() - start))); // after the paint
+			}).observe($("#whatif"), {attributeFilter: ["data-state"]});
 		})`, len(times)%10), 64)))
 		if p.js(shownDigest) == before {
 			b.Fatal("the slider did not change the run")

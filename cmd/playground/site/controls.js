@@ -7,7 +7,7 @@ export const fleet = find("#fleet", HTMLSelectElement);
 
 /** @param {Edited} edited */
 export function showControls(edited) {
-	fill(fleet, edited.fleets.map((label, i) => ({ label, value: String(i) })), String(edited.fleet));
+	fill(fleet, edited.fleets.map((label, i) => ({ value: String(i), label })), String(edited.fleet));
 	find("#fleet-row", HTMLElement).hidden = edited.fleets.length < 2;
 	find("#fault-at", HTMLInputElement).placeholder = edited.faultAt;
 	for (const [id, control] of Object.entries(edited.controls)) {
@@ -33,7 +33,8 @@ export function showControls(edited) {
  * @param {string} value
  */
 function fill(select, choices, value) {
-	select.replaceChildren(...choices.map((c) => new Option(c.label, c.value)));
+	const options = Array.from(select.options, (o) => ({ value: o.value, label: o.text }));
+	if (JSON.stringify(options) !== JSON.stringify(choices)) select.replaceChildren(...choices.map((c) => new Option(c.label, c.value)));
 	select.value = value;
 	select.disabled = choices.length < 2;
 }

@@ -34,7 +34,7 @@ async function analyze() {
 		const input = logs();
 		if (input.files.length === 0) return engine.say("Paste log lines or choose files.");
 		const { html, groups } = await engine.call("analyze", input);
-		engine.say(await showReport("#analysis", "Analysis of the logs", html));
+		engine.say(showReport("#analysis", "Analysis of the logs", html));
 		group.replaceChildren(...groups.map((name) => new Option(name, name)));
 		next.hidden = groups.length === 0;
 	} catch (error) {

@@ -40,26 +40,28 @@ export function showView(view) {
 }
 
 /**
- * Shows a report in a frame that fits its height. The old frame stays until the new one is ready.
+ * Shows a report in a frame that fits its height.
  * @param {string} selector
  * @param {string} title
  * @param {string} html
- * @returns {Promise<string>} the report's first verdict
+ * @returns {string} the report's first verdict
  */
-export async function showReport(selector, title, html) {
-	const frame = Object.assign(document.createElement("iframe"), { title, srcdoc: html, className: "loading" });
-	await new Promise((resolve) => {
-		frame.addEventListener("load", resolve, { once: true });
-		find(selector, HTMLElement).append(frame);
-	});
+export function showReport(selector, title, html) {
+	const container = find(selector, HTMLElement);
+	const frame = container.querySelector("iframe") ?? container.appendChild(Object.assign(document.createElement("iframe"), { title }));
 	const page = frame.contentDocument;
 	if (!page?.defaultView) return "";
-	const fit = () => { frame.style.height = `${page.documentElement.offsetHeight + 1}px`; };
-	fit();
-	new page.defaultView.ResizeObserver(fit).observe(page.documentElement);
-	for (const old of document.querySelectorAll(`${selector} iframe:not(.loading)`)) old.remove();
-	frame.className = "";
-	// In a srcdoc frame, a link to #id would load the playground itself.
+	// Rewriting the document avoids a navigation and its flicker. It also removes the old report's listeners.
+	page.open();
+	page.write(html);
+	page.close();
+	const root = page.documentElement;
+	const observer = new page.defaultView.ResizeObserver(() => {
+		if (root.isConnected) frame.style.height = `${root.offsetHeight + 1}px`;
+		else observer.disconnect();
+	});
+	observer.observe(root);
+	// The frame has the playground's address, so a link to #id could load the playground in it.
 	page.addEventListener("click", (event) => {
 		const link = /** @type {Element} */ (event.target).closest("a");
 		if (!link || event.defaultPrevented) return;

@@ -73,7 +73,7 @@ async function refresh() {
 	if (!dirty) showControls(edited);
 
 	const result = await resultOf(text);
-	const verdict = await showReport("#current", "Current run", result.run.html);
+	const verdict = showReport("#current", "Current run", result.run.html);
 	const same = current?.run.digest === result.run.digest && current.text !== text && sent.length > 0;
 	current = result;
 	pinned ||= text;
@@ -85,7 +85,7 @@ async function refresh() {
 			pinned = text;
 			return result;
 		});
-		await showReport("#baseline", "Baseline run", baseline.run.html);
+		showReport("#baseline", "Baseline run", baseline.run.html);
 	}
 	showSummary(result.run, baseline.run);
 	engine.say(failure || `${edited.note} ${same ? "No effect on this run." : ""} ${verdict}`, Boolean(failure));
