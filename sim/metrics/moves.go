@@ -48,7 +48,7 @@ func (m *moves) count(p period) (n int) {
 func (h *history) momentsOfMoves(q asked) []Moment {
 	var each []move
 	for _, m := range h.moves.list {
-		for i := 0; i < m.partitions && q.period.has(m.at); i++ {
+		for i := 0; i < m.partitions && q.has(m.at); i++ {
 			each = append(each, m)
 		}
 	}
