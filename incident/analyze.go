@@ -112,6 +112,7 @@ func (g *group) history(f *Fold) Group {
 	}
 	g.rebalances(c, &out)
 	g.epoch(&out)
+	out.Reconciliation = g.reconciliation()
 	if out.Consumer {
 		out.Members = len(g.live)
 	}

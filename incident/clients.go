@@ -188,6 +188,7 @@ func newClient(name string) *client {
 func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	v := g.view
 	g.noteError(c, e)
+	g.epochs.found.Clients = g.epochs.found.Clients || ofConsumerProtocol(e)
 	if e.Details != nil && len(e.Details.Protocols) > 0 {
 		c.Assignor = e.Details.Protocols[0]
 	}

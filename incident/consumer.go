@@ -16,11 +16,21 @@ type epochs struct {
 	told     bool // a record said what epoch a member is at: brokers from 4.0 on do so at DEBUG only
 	stable   int  // live members that have reached the epoch
 	quiet    int  // live members that are two epochs behind: nobody waits for them, their leaving may not be in the log
+
+	found Reconciliation
+	owner wire.MemberID // of the instance ID that was refused last
 }
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
 func (g *group) consumer(e *logs.Event, at logs.Instant) {
+	if e.Kind == logs.Migrated && e.Text == logs.UpgradeRefused {
+		g.epochs.found.Refused = []logs.Place{e.Place}
+		return
+	}
 	if e.Kind == logs.Migrated {
+		if e.Text != "consumer" {
+			g.superseded(at)
+		}
 		g.epochs.consumer = e.Text == "consumer"
 		g.causes.migrated(e)
 		return
@@ -29,9 +39,16 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		g.epochs.consumer = true
 		g.course.end(metrics.Abandoned, at, true)
 	}
+	g.followRevocation(e, at)
 	switch e.Kind {
 	case logs.ConsumerJoined:
-		if g.member(e.Member) == nil {
+		if old := g.member(e.Other); old != nil && e.Member != "" && e.Member != e.Other {
+			epoch, quiet := old.epoch, old.quiet
+			g.replaced(e, at)
+			m := g.member(e.Member)
+			m.epoch, m.quiet = epoch, quiet
+		} else if g.member(e.Member) == nil {
+			g.noteSameID(e)
 			g.joins(e, at, trace.NewDynamic)
 		}
 	case logs.EpochBumped, logs.TargetComputed:
@@ -39,9 +56,15 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 	case logs.MemberReconciled:
 		g.reconciled(e, at)
 	case logs.ConsumerLeft:
+		if e.Text == "temporarily" { // a static member keeps its place
+			return
+		}
 		g.leave(e.Member, e, at)
 		g.settle(at)
 	case logs.ConsumerFenced:
+		if e.Member == g.epochs.owner && e.Reason == trace.SessionExpired {
+			g.epochs.found.OwnerExpired = true
+		}
 		g.evicts(e.Member, max(e.Reason, trace.SessionExpired), e, at)
 		g.settle(at)
 	}
@@ -76,7 +99,7 @@ func (g *group) quiet() {
 	k := &g.epochs
 	k.quiet = 0
 	for _, m := range g.live {
-		if m.quiet = m.epoch != 0 && m.epoch < k.epoch-1; m.quiet {
+		if m.quiet = m.epoch != 0 && m.epoch < k.epoch-1 && m.revoking == nil; m.quiet {
 			k.quiet++
 		}
 	}
@@ -104,6 +127,9 @@ func (g *group) reconciled(e *logs.Event, at logs.Instant) {
 	if m == nil {
 		g.joins(e, logs.NoTime, trace.Loaded)
 		m = g.member(e.Member)
+	}
+	if m.revoking == nil && unrevoked(e) && at != logs.NoTime {
+		m.revoking = &Revocation{Member: e.Member, Since: at, Lines: []logs.Place{e.Place}}
 	}
 	if e.Text != "STABLE" || e.Generation != k.epoch || m.epoch == e.Generation {
 		return

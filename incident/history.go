@@ -78,6 +78,8 @@ type Group struct {
 	Epochs      []Epoch
 	EpochCount  int
 
+	Reconciliation Reconciliation
+
 	Evictions      []Eviction
 	Evicted        map[trace.Reason]int
 	Leaves         []Leave

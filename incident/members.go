@@ -22,6 +22,8 @@ type member struct {
 	round int          // how many join phases had ended when it was added
 	epoch int32        // of the consumer protocol: that it has reached
 	quiet bool         // it is two epochs behind
+
+	revoking *Revocation // nil unless it has partitions to revoke
 }
 
 // fleet is who is in a group, and who was.
@@ -224,6 +226,7 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 		g.pending++
 	case logs.Fenced:
 		g.causes.fenced(e)
+		g.epochs.owner = e.Other
 	}
 }
 

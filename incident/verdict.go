@@ -154,6 +154,9 @@ func (g *group) plainSentence(kind CauseKind, t *tally, out *Group) string {
 	c, n := &g.causes, metrics.Times(max(1, t.rebalances))
 	switch kind {
 	case Departures:
+		if out.Consumer { // its member IDs have no client ID to match a replacement by
+			return metrics.Plural(max(t.signs, t.rebalances), "member") + " left"
+		}
 		return fmt.Sprintf("%s left, and the logs show no replacement with the same client ID within a minute", metrics.Plural(max(t.signs, t.rebalances), "member"))
 	case NewMembers:
 		return c.newSentence(t, out)

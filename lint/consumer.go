@@ -161,7 +161,7 @@ func slowRevocation(v *view) {
 		interval, need := s.plan.Config.MaxPollInterval, rare(batch)+2*batch.Quantile(0.5)
 		if rare(batch) < interval && need >= interval {
 			v.report(s.at(maxPollInterval), cure{"shorten the batches, or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need+rare(batch)))},
-				"%s, and revoking a partition can take three polls (%s). The coordinator evicts the member after %s (%s)",
+				"%s, and revoking a partition can take three polls (%s). The coordinator may evict the member after %s (%s)",
 				lasts(what, batch), in(need), maxPollInterval, in(interval))
 		}
 	}

@@ -132,8 +132,9 @@ func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
 		return nil, fmt.Errorf("not reproduced: group %s %s; this fault is not simulated\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
-	case g.Consumer:
-		return nil, fmt.Errorf("not reproduced: group %s uses the consumer protocol (KIP-848), which is not simulated", name)
+	case g.UsedConsumerProtocol():
+		return nil, fmt.Errorf("not reproduced: group %s uses the consumer protocol (KIP-848), and reproduce supports only classic groups\n"+
+			`Use "simulate analyze" on these logs, or start from "simulate scenarios list kip-848"`, name)
 	case g.From == logs.NoTime && !needsSketch(g):
 		return nil, fmt.Errorf("not reproduced: the lines of group %s have no timestamps and show no fault", name)
 	case l.cut[g.Name]:

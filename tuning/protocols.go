@@ -35,6 +35,7 @@ type ProtocolComparison struct {
 type ProtocolResult struct {
 	Protocol    string
 	Unavailable string        // why it was not simulated
+	Dynamic     bool          // without the recommended static membership, which made consumers fail
 	Session     time.Duration // the longest of the group
 	Heartbeat   time.Duration // of its first fleet
 
@@ -74,6 +75,10 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 		if err == nil {
 			_, err = s.measureProtocol(ctx, &row, converted, runs)
 		}
+		if err == nil && protocol == wire.ConsumerProtocol && row.Failures.Mean > 0 && s.ended+runs+2*fewestCompared <= s.Budget && s.undoStatic(converted) {
+			row = ProtocolResult{Protocol: protocol, Dynamic: true}
+			_, err = s.measureProtocol(ctx, &row, converted, runs)
+		}
 		switch {
 		case err != nil:
 			row.Unavailable = firstOf(err)
@@ -94,6 +99,16 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 		return nil
 	}
 	return c
+}
+
+// undoStatic takes back static membership that was recommended for the classic protocol. It reports whether there was any.
+func (s *Search) undoStatic(of *scenario.Scenario) (changed bool) {
+	for i := range of.Fleets {
+		if f := &of.Fleets[i]; f.Static && !s.Study.Base.Scenario.Fleets[i].Static {
+			f.Static, changed = false, true
+		}
+	}
+	return changed
 }
 
 func mixesProtocols(s *scenario.Scenario, group string) bool {

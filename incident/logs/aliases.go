@@ -142,6 +142,7 @@ const (
 	GroupFull              = messages.GroupFull
 	AssignUnderCooperative = messages.AssignUnderCooperative
 	IncrementalUnderEager  = messages.IncrementalUnderEager
+	UpgradeRefused         = messages.UpgradeRefused
 	AssignorFailed         = messages.AssignorFailed
 	CallbackFailed         = messages.CallbackFailed
 	JoinTimedOut           = messages.JoinTimedOut

@@ -21,7 +21,8 @@ type client struct {
 	shorten     string // how to spend less time between polls
 	slowSign    string // what shows slow processing, in a library without a poll timeout
 
-	static bool // the group already uses static membership
+	maxSize string // the broker's limit on members, if it is not the classic one
+	static  bool   // the group already uses static membership
 }
 
 var java = client{
@@ -141,11 +142,13 @@ func clientOf(g *incident.Group) client {
 		}
 	}
 	c.static = c.static || slices.ContainsFunc(g.Fleet, func(m incident.Member) bool { return m.Instance != "" })
-	if g.Consumer || slices.ContainsFunc(g.Rebalances, secondRound) {
+	converted := g.Consumer || g.ClientView && g.Reconciliation.Clients
+	if converted || slices.ContainsFunc(g.Rebalances, secondRound) {
 		c.cooperative = ""
 	}
-	if g.Consumer {
-		c.session = "the group's consumer.session.timeout.ms"
+	if converted {
+		c.maxSize = "group.consumer.max.size"
+		c.session = "the group's consumer.session.timeout.ms (default limits: 45s to 60s)"
 	}
 	return c
 }

@@ -98,6 +98,7 @@ func Diagnose(g *incident.Group, o incident.Options) []Finding {
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
 	d.unreachable(d.faults[:min(1, len(d.faults))])
+	d.consumerProtocol()
 	stuck := d.worstStuck()
 	if stuck != nil && len(stuck.Missing) > 0 {
 		d.stuck(stuck)
@@ -113,10 +114,13 @@ func Diagnose(g *incident.Group, o incident.Options) []Finding {
 	d.lostMembers()
 	d.clientErrors(false)
 	d.unreachable(d.faults)
+	d.returned()
+	d.slowRevocation()
 	d.slow()
 	d.coordinator()
 	d.frequent()
 	d.sampled()
+	d.reviseForConsumerProtocol()
 	if len(d.findings) == 0 {
 		d.remaining()
 	}

@@ -40,7 +40,7 @@ func (d *diagnoser) remaining() {
 	}
 	if doubt := d.doubt(); doubt != "" {
 		switch {
-		case e.Cause != "":
+		case e.Cause != "", d.UsedConsumerProtocol():
 		case d.State == incident.CompletingRebalance:
 			e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
 			e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
@@ -48,6 +48,10 @@ func (d *diagnoser) remaining() {
 			e = unknownTrigger()
 		}
 		d.add(Inconclusive, doubt, e)
+		return
+	}
+	if doubt := d.consumerDoubt(); doubt != "" {
+		d.add(Inconclusive, doubt, Explanation{})
 		return
 	}
 	f := d.fault(incident.SymptomLeft, incident.SymptomReplaced)

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"strings"
 
 	"simulate/incident"
@@ -120,7 +121,7 @@ func (c *client) causeAdvice(cause *incident.Cause) Explanation {
 			fix("Or stop all consumers, then start them with the new assignor", "Needed if a client cannot list both"),
 			fix("Use a separate group for each application", "Connect, Streams and consumers cannot share one"))
 	case incident.OverCapacity:
-		return fixes(fix("Run fewer consumers, or raise group.max.size on the brokers", "Stale members also count until they expire"))
+		return fixes(fix("Run fewer consumers, or raise "+cmp.Or(c.maxSize, "group.max.size")+" on the brokers", "Stale members also count until they expire"))
 	case incident.NeverSynced:
 		return Explanation{
 			Candidates: []Candidate{
@@ -167,6 +168,9 @@ func (c *client) describeError(name string) knownError {
 	case logs.GroupUnauthorized:
 		return knownError{true, rejected, "The consumer is not authorized to use this group (GROUP_AUTHORIZATION_FAILED).",
 			fix("Grant its principal Read on the group, or correct the group ID", "The consumer can join and commit")}
+	case logs.UpgradeRefused:
+		return knownError{true, rejected, "The coordinator refused to convert the classic group to the consumer protocol (GROUP_ID_NOT_FOUND).",
+			fix("Set group.consumer.migration.policy=bidirectional, or stop all consumers first", "A custom assignor can also require the full stop")}
 	case logs.MissingSourceTopic:
 		return knownError{true, "cannot assign its tasks", "A source topic of the Streams application does not exist.",
 			fix("Create all source topics before the application starts", "The assignment succeeds")}

@@ -72,6 +72,9 @@ func protocolAnswer(c *tuning.ProtocolComparison) string {
 	} else if more <= -0.25 {
 		text += " It evicts fewer healthy members."
 	}
+	if consumer.Dynamic {
+		text += " The consumer row keeps dynamic membership, because static members failed under it."
+	}
 	if consumer.Failures.Mean > classic.Failures.Mean {
 		text += " It causes fatal consumer errors (" + amount(metrics.CountType, consumer.Failures.Mean) + " per run)."
 	}
@@ -105,6 +108,7 @@ type protocolsJSON struct {
 type protocolJSON struct {
 	Protocol         string         `json:"protocol"`
 	Unavailable      string         `json:"unavailable,omitempty"`
+	Dynamic          bool           `json:"keeps_dynamic_membership,omitempty"`
 	SessionMs        jsonfmt.Millis `json:"session_timeout_ms,omitempty"`
 	HeartbeatMs      jsonfmt.Millis `json:"heartbeat_interval_ms,omitempty"`
 	Downtime         *estimateJSON  `json:"downtime,omitempty"`
@@ -132,7 +136,7 @@ func newProtocolsJSON(c *tuning.ProtocolComparison) *protocolsJSON {
 	}
 	j := &protocolsJSON{Skipped: c.Skipped, Notes: notNull(c.Notes), Rows: jsonfmt.Each(c.Rows, func(r *tuning.ProtocolResult) protocolJSON {
 		return protocolJSON{
-			r.Protocol, r.Unavailable, jsonfmt.Millis(r.Session), jsonfmt.Millis(r.Heartbeat), of("downtime", r.Downtime), of("detection", r.Detection),
+			r.Protocol, r.Unavailable, r.Dynamic, jsonfmt.Millis(r.Session), jsonfmt.Millis(r.Heartbeat), of("downtime", r.Downtime), of("detection", r.Detection),
 			of("healthy_evictions", r.HealthyEvictions), of("failures", r.Failures),
 		}
 	})}

@@ -144,7 +144,7 @@ func (g *group) fixChurn() string {
 		fixes = append(fixes, "Scale less often, with a longer stabilization window.")
 	}
 	if g.converted() {
-		fixes = append(fixes, "Under the consumer protocol, a rebalance pauses only the partitions that move.")
+		fixes = append(fixes, "This may need no fix: under the consumer protocol, a rebalance pauses only the partitions that move.")
 	} else if happened(scenario.Restart, scenario.RollingRestart, scenario.Rollout) &&
 		g.all(func(f *scenario.Fleet) bool { return !f.Static && remedy.StaticObstacle(g.report.Input, f) == "" }) {
 		fixes = append(fixes, "Static membership (group.instance.id) avoids rebalances on restart, but a member's partitions wait until it returns.")

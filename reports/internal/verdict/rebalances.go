@@ -140,7 +140,7 @@ func (g *group) triggers(list []metrics.Rebalance) []string {
 
 func triggerName(r *metrics.Rebalance) string {
 	switch {
-	case r.Old == 0, r.ConsumerGroup && r.Old <= 2 && r.Reason == trace.MemberJoined && r.At.SinceStart() < longOutage:
+	case r.Old == 0 && !r.ConsumerGroup, r.ConsumerGroup && r.Old <= 2 && r.Reason == trace.MemberJoined && r.At.SinceStart() < longOutage:
 		return "startup"
 	case r.FollowUp():
 		return "cooperative follow-up"

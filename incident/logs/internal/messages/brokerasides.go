@@ -22,6 +22,5 @@ func brokerAsides() []template {
 		says(NoKind, "[GroupId {group}] Member {member} updated its subscribed topics to"),
 		says(NoKind, "[GroupId {group}] Creating a simple consumer group via manual offset commit"),
 		says(NoKind, "Cannot downgrade consumer group "),
-		says(NoKind, "Cannot upgrade classic group "),
 	)
 }

@@ -23,11 +23,17 @@ func brokerConsumers() []template {
 		says(ConsumerLeft, "[GroupId {group}] Member {member} left the consumer group"),
 		says(ConsumerLeft, "[GroupId {group}] Static Member {member} with instance id {instance} temporarily left the consumer group", text("temporarily")),
 		says(ConsumerLeft, "[GroupId {group}] Static Member {member} with instance id {instance} left the consumer group"),
+		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} temporarily left the consumer group", text("temporarily")),
+		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} left the consumer group"),
+		says(ConsumerLeft, "[GroupId {group}] Dynamic member {member} has left group through explicit `LeaveGroup` request; client reason: {text}", leaveReason),
 		says(ConsumerFenced, "[GroupId {group}] Member {member} fenced from the group because {text}", fencedBecause),
 		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} is fenced by existing member {other}"),
 		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is is owned by member {other}"),
 		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is owned by member {other}"), // late 4.x
 
+		says(Migrated, "[GroupId {group}] Converted the classic group to a consumer group", text("consumer")),
+		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
+		says(Migrated, "Cannot upgrade classic group {group} to consumer group", text(UpgradeRefused)),
 		says(Migrated, "[GroupId {group}] Converted the empty classic group to a consumer group", text("consumer")),
 	)
 }
@@ -38,6 +44,11 @@ func text(s string) func(*message, *Event) bool {
 		e.Text = s
 		return true
 	}
+}
+
+func leaveReason(_ *message, e *Event) bool {
+	e.ClientReason, e.Text = e.Text, ""
+	return true
 }
 
 // upper spells a member's state as later versions do.

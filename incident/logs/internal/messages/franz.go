@@ -20,6 +20,8 @@ func kgoMessages() []kgoMessage {
 	return []kgoMessage{
 		grouped(HeartbeatSent, "heartbeating"),
 		grouped(ClientStarted, "beginning to manage the group lifecycle"),
+		grouped(JoinStateChanged, "beginning to manage the next-gen group lifecycle"),
+		grouped(HeartbeatFailed, "consumer group initial heartbeat hit retryable error, backing off and retrying", kgoError, unlessFenced),
 		grouped(JoinSent, "joining group"),
 		grouped(JoinFailed, "join returned MemberIDRequired, rejoining with response's MemberID", saying(memberIDRequired)),
 		grouped(JoinFailed, "join returned UnknownMemberID, rejoining without a member id", saying(unknownMemberID)),

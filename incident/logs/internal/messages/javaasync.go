@@ -42,6 +42,14 @@ func epochRefused(m *message, e *Event) bool {
 	if member, ok := cut(m.after, "member ", " "); ok {
 		e.Member = m.names.member(member)
 	}
+	if bytes.Contains(m.after, []byte("Cannot upgrade classic group")) {
+		e.Kind, e.Text = ClientError, UpgradeRefused
+		return true
+	}
+	if name := ProtocolError(string(m.after)); name == fencedInstanceID || name == GroupFull {
+		e.Member, e.Text = "", name
+		return heartbeatAnswer(m, e)
+	}
 	why, _, _ := bytes.Cut(withoutTail(m.after), []byte(". in "))
 	_, why, ok := bytes.Cut(why, []byte("because "))
 	switch {

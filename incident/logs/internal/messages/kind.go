@@ -56,7 +56,7 @@ const (
 	MemberReconciled                  // Member, Generation (its epoch), Text ("STABLE", "UNREVOKED_PARTITIONS", "UNRELEASED_PARTITIONS"), Partitions
 	ConsumerLeft                      // Member, Instance
 	ConsumerFenced                    // Member, Reason (SessionExpired, NotRejoinedInTime or SyncExpired), Text (why)
-	Migrated                          // Text: "classic" or "consumer", what the group is now
+	Migrated                          // Text: "classic" or "consumer", what the group is now; or UpgradeRefused
 )
 
 // What a client says. Client, Member, Generation and Instance are set where they are printed. A text that is an error of

@@ -12,6 +12,7 @@ const (
 	GroupFull              = "GROUP_MAX_SIZE_REACHED"
 	AssignUnderCooperative = "assign-under-cooperative"
 	IncrementalUnderEager  = "incremental-assign-under-eager"
+	UpgradeRefused         = "upgrade-refused"
 	AssignorFailed         = "assignor-failed"
 	CallbackFailed         = "rebalance-callback-failed"
 	JoinTimedOut           = "join-request-timeout"

@@ -1,0 +1,104 @@
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/rounded"
+	"simulate/sim/trace"
+)
+
+// consumerProtocol finds the urgent problems that only groups of the consumer protocol (KIP-848) have.
+func (d *diagnoser) consumerProtocol() {
+	r := &d.Reconciliation
+	if r.Slowest.For() > d.stuckAfter {
+		d.revocation(Stuck)
+	}
+	if r.Refused != nil {
+		d.add(CannotJoin, "rejected a consumer", ExplainError(d.Group, &incident.ClientError{Name: logs.UpgradeRefused, Lines: r.Refused}))
+	}
+	c := d.cause(incident.DuplicateInstance)
+	if c == nil || !d.UsedConsumerProtocol() {
+		return
+	}
+	retry := fix("Keep restarting the consumer until the old session expires", "Only then is the instance ID free")
+	e := Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: "Another member still had its group.instance.id."}
+	if r.OwnerExpired {
+		e.Cause += " That member's session then expired, so its process had probably been killed."
+		e.Fixes = []Fix{retry, fix(d.client.closeCall+" on SIGTERM, and check for a crash or OOM kill", "A graceful close frees the ID at once")}
+	} else {
+		unique := d.client.faultFixes(incident.FaultDuplicate, false)[0]
+		retry.If, unique.If = "restart after a crash", incident.FaultDuplicate.Title()
+		e.Candidates = []Candidate{{retry.If, "the old member's session expires"}, {unique.If, "both processes keep running"}}
+		e.Fixes = []Fix{retry, unique}
+	}
+	d.add(Fenced, "refused a static member whose instance ID was in use", e)
+}
+
+// slowRevocation finds a revocation that is below the stuck threshold, but longer than a few short polls.
+func (d *diagnoser) slowRevocation() {
+	if d.Reconciliation.Slowest.For() >= 7*time.Second && !d.found(Stuck) {
+		d.revocation(Slow)
+	}
+}
+
+func (d *diagnoser) revocation(v Verdict) {
+	r := &d.Reconciliation.Slowest
+	f := incident.Fault{
+		Kinds: []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
+		Evidence: "Member " + string(r.Member) + " kept partitions that it was told to revoke, so their new owners had to wait.",
+	}
+	switch r.EndedBy {
+	case trace.NoReason:
+		f.Evidence += " The log does not show the end of the wait."
+	case trace.Left:
+		f.Evidence += " It then left the group."
+	case trace.SessionExpired:
+		f.Evidence += " Its session then expired."
+		f.Kinds = []incident.FaultKind{incident.FaultCrash, incident.FaultPause, incident.FaultSlow}
+	case trace.NotRejoinedInTime:
+		f.Evidence += " Its rebalance timeout then expired."
+	}
+	if c := d.cause(incident.CoordinatorMoved); c != nil && !c.Possible {
+		f.Kinds[2] = incident.FaultCoordinator
+	}
+	d.addAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
+}
+
+// returned finds a poll timeout in a broker log, where a leave has no reason under this protocol.
+func (d *diagnoser) returned() {
+	if lines := d.Reconciliation.Returned; lines != nil {
+		e := d.fromCause(&incident.Cause{Kind: incident.PollTimeouts, Lines: lines}, false)
+		e.Cause = "A member left and rejoined with the same ID, so it was not restarted. It exceeded max.poll.interval.ms, or the application unsubscribed."
+		d.add(PollTimeout, "lost a member that stopped polling or unsubscribed", e)
+	}
+}
+
+// consumerDoubt says why the logs cannot clear a consumer group, or returns "".
+func (d *diagnoser) consumerDoubt() string {
+	switch longest := d.Longest[incident.Reconciling]; {
+	case !d.UsedConsumerProtocol():
+	case longest > d.stuckAfter:
+		return "was in Reconciling for " + rounded.Duration(longest) + ", and the log shows no slow revocation"
+	case len(d.Clients) == 0 && slices.ContainsFunc(d.Leaves, func(l incident.Leave) bool { return l.ClientReason == "" }):
+		return "has a member that left; the broker logs a shutdown and a poll timeout alike"
+	}
+	return ""
+}
+
+// reviseForConsumerProtocol corrects the findings that assume a classic group.
+func (d *diagnoser) reviseForConsumerProtocol() {
+	if d.ClientView && d.Reconciliation.Clients { // members reconcile one by one, so their lines do not add up to rebalances
+		d.findings = slices.DeleteFunc(d.findings, func(f Finding) bool { return f.Verdict == Frequent || f.Verdict == Slow })
+		if len(d.findings) == 0 {
+			d.add(Inconclusive, "uses the consumer protocol; its rebalances can be judged only from the coordinator's DEBUG log", Explanation{})
+		}
+	}
+	for i := range d.findings {
+		if f := &d.findings[i]; d.Consumer && f.Name == incident.SessionTimeouts.String() {
+			f.Cause += " A static or librdkafka member also expires if it stops polling."
+		}
+	}
+}
