@@ -255,6 +255,11 @@ func (c *causes) coordinator(e trace.Event) {
 		g.refused = s
 	case trace.Blocked:
 		g.owing = c.owing(e)
+	case trace.GroupCreated:
+		if trace.BeginsRebalance(e) { // a failed conversion restored a classic group in its join phase
+			e.Reason, s.Reason = trace.AppendFailed, trace.AppendFailed
+			c.became(e, g, s)
+		}
 	case trace.GroupBecame:
 		c.became(e, g, s)
 	}

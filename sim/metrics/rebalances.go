@@ -102,6 +102,9 @@ func (h *history) rebalance(i int, p period) Rebalance {
 	if c := h.stays[i-1].change; (r.Member == "" || e.ConsumerGroup && r.Member == c.event.Member) && c.during(e.At) {
 		r.Member, r.Who, r.PollTimeout, r.ClientReason = c.event.Member, c.who, c.pollTimeout, c.event.Text
 	}
+	if e.Kind == trace.GroupCreated { // a failed conversion restored the classic group
+		r.Reason = trace.AppendFailed
+	}
 	if e.ConsumerGroup {
 		r.Old, r.ConsumerGroup = h.epochBefore(e.At).epoch, true
 	}
