@@ -21,7 +21,7 @@ import (
 // faults. The coordinator must never give a partition to two members, and the group must converge once the faults stop.
 // Fast-forwarding, and printing and reloading the scenario, must change nothing.
 func TestConsumerProtocolLaws(t *testing.T) {
-	seeds, ran, seen := testenv.Scale(50, 1500), 0, map[string]int{}
+	seeds, ran, seen := testenv.Scale(60, 1500), 0, map[string]int{}
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text := migrationScenario(rand.New(rand.NewPCG(uint64(seed), 848)))
