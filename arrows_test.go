@@ -93,7 +93,7 @@ var arrows = map[string][]string{
 	},
 
 	"cmd/playground": {
-		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
+		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/progress", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
 	},
 	"reports/pages": {"internal/runner", "reports/internal/analysisreport", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/reports/pages"
 	"simulate/sim/metrics"
@@ -71,7 +72,7 @@ type figure struct {
 	Value float64 `json:"value"`
 }
 
-func run(text string, progress func(float64)) (*runResult, error) {
+func run(text string, report func(float64)) (*runResult, error) {
 	l, err := load(text)
 	if err != nil {
 		return nil, err
@@ -82,7 +83,7 @@ func run(text string, progress func(float64)) (*runResult, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	course := runner.NewCourse(l, runner.Lanes|runner.Stories)
-	r, err := runner.Run(ctx, l, course, &watcher{duration: l.Scenario.Duration, progress: progress, stop: cancel})
+	r, err := runner.Run(reporting{progress.With(ctx, new(progress.Meter)), report}, l, course, &eventLimit{stop: cancel})
 	switch {
 	case err != nil:
 		return nil, err
@@ -133,23 +134,30 @@ func figures(groups []metrics.Group) []figure {
 	return all
 }
 
-// watcher is a trace sink that reports progress, and stops a run whose events would fill the memory.
-type watcher struct {
-	duration   time.Duration
-	progress   func(float64)
-	stop       func()
-	seen, kept int
+// reporting is a context that reports progress whenever the run checks for cancellation. A ticker would never fire,
+// because WebAssembly does not preempt goroutines.
+type reporting struct {
+	context.Context
+	report func(share float64)
 }
 
-func (w *watcher) IgnoresRoutine() bool { return true }
+func (r reporting) Err() error {
+	r.report(progress.From(r.Context).Read().Done)
+	return r.Context.Err()
+}
 
-func (w *watcher) Record(e trace.Event) {
-	if w.seen++; w.seen%256 == 0 {
-		w.progress(float64(e.At.SinceStart()) / float64(w.duration))
-	}
+// eventLimit is a trace sink that stops a run whose events would fill the memory.
+type eventLimit struct {
+	stop func()
+	kept int
+}
+
+func (l *eventLimit) IgnoresRoutine() bool { return true }
+
+func (l *eventLimit) Record(e trace.Event) {
 	if !e.Kind.Routine() {
-		if w.kept++; w.kept == maxEvents {
-			w.stop()
+		if l.kept++; l.kept == maxEvents {
+			l.stop()
 		}
 	}
 }
