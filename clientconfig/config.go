@@ -55,6 +55,9 @@ type Config struct {
 	Members       *Setting // consumers in the running group, an int64
 	ClientAssumed bool     // no file shows which client library is used
 	Consumers     []string // selectors of all consumers in the files, if there are several
+	Workload      string   // the selected Kubernetes workload or Compose service, or ""
+
+	SharedInstanceID bool // several replicas have the same group.instance.id
 
 	Left  []Left   // what is not taken over, in the order of the file
 	Notes []string // what else there is to know, one line each

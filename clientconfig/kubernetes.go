@@ -184,13 +184,16 @@ func (m *merger) addContainers(o manifest) {
 		containers = []object{nil}
 	}
 	shared, volumes := o.rolloutFacts(), pod.list("volumes")
-	for i, c := range containers[:min(len(containers), maxCandidates+1)] {
-		name := cmp.Or(o.name, o.kind)
-		if i > 0 {
-			name += "." + c.get("name").value
+	owner := cmp.Or(o.name, o.kind)
+	for _, w := range m.containersOf(owner) { // a patch also affects the containers that it omits
+		w.facts = slices.Concat(w.facts, shared, podFacts(pod, nil))
+	}
+	for _, c := range containers {
+		if len(m.services) > maxCandidates {
+			return
 		}
-		w := m.workloadNamed(name, o.object[0])
-		w.kubernetes, w.sidecar, w.owner = true, i > 0, o.name
+		w := m.containerNamed(owner, c.get("name").value, o.object[0])
+		w.image = cmp.Or(c.get("image").value, w.image)
 		load := func(ref entry, prefix string) {
 			if ref.file == nil {
 				return
@@ -288,7 +291,7 @@ func (m *merger) addAutoscaler(o manifest) []entry {
 	}
 	found := false
 	for _, w := range m.services {
-		if w.kubernetes && w.owner == o.get("spec.scaleTargetRef.name").value {
+		if target := o.get("spec.scaleTargetRef.name").value; w.kubernetes && (w.owner == target || target == "" && slices.Contains(workloadKinds, w.owner)) {
 			w.facts, found = append(w.facts, all...), true
 		}
 	}

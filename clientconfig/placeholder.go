@@ -12,6 +12,8 @@ type placeholders struct {
 	values map[string][]*entry // by squashed name, in ascending precedence
 	left   int                 // replacements that may still be made
 	open   []*entry            // being resolved, so that X=${X:-1} does not find itself
+
+	defaulted bool // the current value uses a default
 }
 
 // Bounds on the work for one value: placeholders may stand in what others stand for.
@@ -57,12 +59,12 @@ func (p *placeholders) resolve(e *entry) {
 	if !strings.Contains(e.value, "${") {
 		return
 	}
-	p.left, p.open = mostReplacements, []*entry{e}
+	p.left, p.open, p.defaulted = mostReplacements, []*entry{e}, false
 	value, from, ok := p.text(e.value)
 	if !ok {
 		return
 	}
-	e.value, e.note, e.indirect = value, "from a placeholder", true
+	e.value, e.note, e.indirect, e.defaulted = value, "from a placeholder", true, p.defaulted
 	if from != nil { // the line to edit
 		e.file, e.offset, e.line = from.file, from.offset, from.line
 	}
@@ -125,6 +127,7 @@ func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 	if !hasDefault || strings.HasPrefix(otherwise, "?") {
 		return "", nil, false
 	}
+	p.defaulted = true
 	return p.text(strings.Trim(strings.TrimPrefix(otherwise, "-"), " `"))
 }
 

@@ -32,6 +32,7 @@ type entry struct {
 	env        bool   // an environment variable or a command-line argument
 	block      bool   // a YAML literal block, which starts on the next line
 	indirect   bool   // the value came through an alias or a placeholder
+	defaulted  bool   // the value uses a placeholder's default
 	referenced bool   // a placeholder of a setting uses it
 	profile    string // the profile expression under which it applies
 	inactive   string // why it does not apply

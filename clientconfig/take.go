@@ -94,6 +94,7 @@ func (m *merger) take(entries []entry) (relevant bool) {
 		}
 		relevant = relevant || e.left == nil || e.left.Reason < OfBroker
 	}
+	m.checkInstanceID(winners[instanceKey])
 	if (framework == "quarkus" || framework == "alpakka") && m.config.Client == "java" {
 		m.note(nil, "%s keeps polling while records are processed; the simulated Java consumer does not", framework)
 	}

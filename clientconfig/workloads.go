@@ -19,6 +19,9 @@ type workload struct {
 	owner      string  // the name of the Kubernetes object
 	kubernetes bool
 	sidecar    bool
+	container  string
+	image      string
+	tied       bool // another container is as likely to run the application
 }
 
 // object is a flattened mapping.
@@ -189,13 +192,14 @@ func (m *merger) selectWorkload(application []entry) (entries []entry, kubernete
 	}
 	var consuming, others []*workload
 	selector, _, _ := strings.Cut(m.Consumer, "/")
+	m.nameContainers(application, selector)
 	for _, w := range m.services {
 		switch {
 		case isBroker(w.entries):
 			entries = append(entries, brokerEntries(w.entries)...)
 		case w.consumes(), w.name == selector:
 			consuming = append(consuming, w)
-		case !w.sidecar && (w.kubernetes || w.configures(application)):
+		case !w.sidecar && (w.kubernetes || len(w.facts) > 0 || w.configures(application)):
 			others = append(others, w)
 		}
 	}
@@ -214,6 +218,9 @@ func (m *merger) selectWorkload(application []entry) (entries []entry, kubernete
 		return nil, false, err
 	}
 	w := consuming[i]
+	if m.config.Workload = w.name; w.name != selector || w.name == w.owner {
+		m.noteContainer(w)
+	}
 	if len(all) == 1 && len(others) > 0 && others[0] != w {
 		m.note(&w.at, "workload %s is used; select another with %s", scenario.Quote(w.name), m.option("consumer"))
 	}
@@ -238,11 +245,11 @@ func (w *workload) consumes() (found bool) {
 	return found
 }
 
-// configures reports whether a Compose service seems to run the application.
+// configures reports whether the workload sets variables that the application reads.
 func (w *workload) configures(application []entry) bool {
-	return len(w.facts) > 0 || slices.ContainsFunc(w.entries[:min(len(w.entries), maxCandidates)], func(v entry) bool {
+	return slices.ContainsFunc(w.entries[:min(len(w.entries), maxCandidates)], func(v entry) bool {
 		placeholder := "${" + v.spelled
-		return strings.HasPrefix(v.spelled, "SPRING_") || slices.ContainsFunc(application, func(e entry) bool {
+		return frameworkVariable.MatchString(v.spelled) || slices.ContainsFunc(application, func(e entry) bool {
 			return strings.Contains(e.value, placeholder) && aboutKafka.MatchString(squash(e.spelled))
 		})
 	})

@@ -55,6 +55,13 @@ func (d *draft) expectations(ctx context.Context) error {
 		return err
 	}
 	d.text.WriteByte('\n')
+	if d.unformed > 0 {
+		d.warning = fmt.Sprintf("WARNING: group %s never formed in %d of %d runs.\n"+
+			"No baseline is recorded. Check the liveness probe, boot time and timeouts.", scenario.Brief(d.named()), d.unformed, runs)
+		d.comment("", d.warning)
+		d.rows("[[expect]]", row{"that", scenario.Literal(d.query(expected{metric: "state"}).String() + " == Stable"), "fails until the group forms"})
+		return nil
+	}
 	d.comment("", fmt.Sprintf(`These limits are the worst results of %d seeds, plus headroom. "simulate check" fails if a change `+
 		"exceeds them. Replace them with your own requirements.", runs))
 	for i, e := range pinned {
@@ -79,11 +86,12 @@ func (d *draft) query(e expected) metrics.Query {
 	return metrics.Query{Name: e.metric, Subject: d.named(), Arg: e.arg}
 }
 
-// limit returns the comparison for the measured values, or "" if a final state depends on the seed.
+// limit returns the comparison for the measured values, or "" if a final state depends on the seed or is an
+// empty group.
 func (e expected) limit(values []metrics.Value) string {
 	low, high := slices.MinFunc(values, metrics.Compare), slices.MaxFunc(values, metrics.Compare)
 	switch {
-	case e.final && low != high:
+	case e.final && (low != high || slices.Contains([]string{"0", "Empty", "Dead"}, high.String())):
 		return ""
 	case e.final || high.Count == 0 && high.Duration == 0:
 		return "== " + high.String()
@@ -115,6 +123,9 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		}
 		events += result.Events + result.Heartbeats
 		whole, late := fold.Summary(result.At), fold.Window(clock.At(d.firstEvent), result.At)
+		if v, err := whole.Value(d.query(expected{metric: "longest", arg: "Stable"})); err != nil || v.Duration == 0 {
+			d.unformed++
+		}
 		for i, e := range pinned {
 			summary := &whole
 			if e.afterStart {

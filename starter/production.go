@@ -139,7 +139,7 @@ func (d *draft) planProduction() {
 	// Without a measured processing time, a hang would make tune lower the timeout on a guess.
 	if hang := max(poll, 4*time.Minute) + 30*time.Second; d.PerRecord > 0 && hang < time.Hour {
 		add("A hung consumer. "+d.profile.RebalanceTimeoutKey()+" has to detect it. Remove this event to keep that timeout.",
-			"stall", one, 1, hang+time.Minute, row{"for", scenario.Span(hang), "assumed"})
+			"stall", one, 1, hang+time.Minute, row{"for", scenario.Span((at + hang).Truncate(time.Minute) + 2*time.Minute), "outlasts the run, so the member is not healthy"})
 	}
 	d.duration = at
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // TestAnyConfiguration holds that whatever is read of a random consumer.properties makes a scenario that loads, whose
-// settings to try load too, and whose expectations hold.
+// settings to try load too, and whose expectations hold if the group forms.
 func TestAnyConfiguration(t *testing.T) {
 	testenv.Long(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -29,12 +29,14 @@ func TestAnyConfiguration(t *testing.T) {
 			Static:     rapid.Bool().Draw(t, "static"),
 			Shape:      rapid.SampledFrom(Shapes()).Draw(t, "shape"),
 		}
-		written, err := Write(context.Background(), o)
+		written, err := Generate(context.Background(), o)
 		if err != nil {
 			t.Fatalf("%v of %q", err, text)
 		}
-		hold(t, written)
-		passes(t, written)
+		hold(t, written.Text)
+		if written.Warning == "" {
+			passes(t, written.Text)
+		}
 	})
 }
 

@@ -66,27 +66,36 @@ type draft struct {
 	firstEvent      time.Duration
 	rate, perRecord row
 	guesses         []string
+	unformed        int // runs in which the group was never Stable
+	warning         string
 
 	assumed struct{ topics, partitions, members bool }
 }
 
-// Write returns the text of a scenario. It loads without a warning, and what it expects holds. The error says which
-// option is wrong, or why the settings make no scenario.
+// Write returns the text of a scenario. It loads without a warning, and what it expects holds if the group forms.
+// The error says which option is wrong, or why the settings make no scenario.
 func Write(ctx context.Context, o Options) ([]byte, error) {
-	text, _, err := WriteWithGuesses(ctx, o)
-	return text, err
+	result, err := Generate(ctx, o)
+	return result.Text, err
 }
 
-// WriteWithGuesses is Write, and also lists the assumed values as flags of init.
-func WriteWithGuesses(ctx context.Context, o Options) (text []byte, guesses []string, err error) {
+// Result is a generated scenario.
+type Result struct {
+	Text    []byte
+	Guesses []string // the assumed values, as flags of init
+	Warning string   // set if the group did not form; the scenario then has no baseline
+}
+
+// Generate is Write, and also returns what the user should review.
+func Generate(ctx context.Context, o Options) (Result, error) {
 	d, err := begin(o)
 	if err != nil {
-		return nil, nil, err
+		return Result{}, err
 	}
 	if err := d.expectations(ctx); err != nil {
-		return nil, nil, err
+		return Result{}, err
 	}
-	return []byte(d.text.String()), d.guesses, nil
+	return Result{[]byte(d.text.String()), d.guesses, d.warning}, nil
 }
 
 // Minimal returns a scenario that has only the configuration, for static checks. It loads with c.Linker. Topics of
@@ -94,6 +103,7 @@ func WriteWithGuesses(ctx context.Context, o Options) (text []byte, guesses []st
 func Minimal(c *clientconfig.Config) []byte {
 	d := &draft{Options: Options{Config: c, Link: &scenario.Link{}}}
 	_ = d.settle() // only flags can be wrong
+	d.fleet = FleetName(cmp.Or(d.group(), c.Workload))
 	d.rows("", row{key: "duration", value: `"1h"`})
 	d.Partitions = MostPartitions
 	d.topics()

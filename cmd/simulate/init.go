@@ -193,7 +193,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	if file != "-" {
 		f.options.File = file
 	}
-	text, guesses, err := starter.WriteWithGuesses(ctx, f.options)
+	result, err := starter.Generate(ctx, f.options)
 	switch {
 	case ctx.Err() != nil:
 		return ended(check.Interrupted)
@@ -205,20 +205,23 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	if config != nil {
 		t.notify(config.Warnings()...)
 	}
+	if result.Warning != "" {
+		t.notify(result.Warning)
+	}
 	if file == "-" {
-		_, err := t.stdout.Write(text)
+		_, err := t.stdout.Write(result.Text)
 		return err
 	}
-	if err := writeFile("init", file, text); err != nil {
+	if err := writeFile("init", file, result.Text); err != nil {
 		return err
 	}
 	next := "run"
-	if f.options.Shape == starter.ProductionShape {
+	if f.options.Shape == starter.ProductionShape && result.Warning == "" {
 		next = "tune"
 	}
 	t.notify("Wrote " + file + ". Next: simulate " + next + " " + file)
-	if len(guesses) > 0 {
-		t.notify("Results depend on these guesses. Pass your own values, or edit the file:\n  " + strings.Join(guesses, "\n  "))
+	if len(result.Guesses) > 0 {
+		t.notify("Results depend on these guesses. Pass your own values, or edit the file:\n  " + strings.Join(result.Guesses, "\n  "))
 	}
 	return nil
 }

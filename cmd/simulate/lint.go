@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/clientconfig"
 	"simulate/lint"
 	"simulate/reports"
 	"simulate/scenarios"
@@ -85,11 +85,18 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 		return err
 	}
 	var files []reports.Linted
-	for _, source := range check.Find(paths, scenarios.Read) {
-		if source.Err == nil && source.File && isConfiguration(source.Name) && !bytes.Contains(source.Text, []byte("[[fleet]]")) {
-			files = append(files, t.lintConfiguration(source, f))
-		} else {
+	sources := check.Find(paths, scenarios.Read)
+	pair := t.pairConfigurations(sources, f)
+	for _, source := range sources {
+		switch {
+		case !isConfigurationSource(source):
 			files = append(files, t.lint(source, f.disabled))
+		case pair == nil:
+			files = append(files, t.lintConfiguration(f, clientconfig.File{Name: source.Name, Text: source.Text}))
+		case source.Name == pair[0].Name:
+			files = append(files, t.lintConfiguration(f, pair...))
+		default: // the manifest's findings are listed with the application's
+			files = append(files, reports.Linted{File: source.Name, IsPath: true})
 		}
 	}
 	err = write(t.stdout, files)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -22,13 +23,50 @@ func isConfiguration(path string) bool {
 	return slices.Contains(configExtensions, strings.ToLower(filepath.Ext(path))) || strings.HasPrefix(filepath.Base(path), ".env")
 }
 
-// lintConfiguration checks every consumer of a configuration file.
-func (t *terminal) lintConfiguration(source check.Source, f *lintFlags) reports.Linted {
-	result := reports.Linted{File: source.Name, IsPath: true}
+func isConfigurationSource(s check.Source) bool {
+	return s.Err == nil && s.File && isConfiguration(s.Name) && !bytes.Contains(s.Text, []byte("[[fleet]]"))
+}
+
+// pairConfigurations returns an application's file and its manifest, or nil if each file is checked alone. With several
+// files, it tells the user which applies.
+func (t *terminal) pairConfigurations(sources []check.Source, f *lintFlags) []clientconfig.File {
+	sources = slices.DeleteFunc(slices.Clone(sources), func(s check.Source) bool { return !isConfigurationSource(s) })
+	if len(sources) < 2 {
+		return nil
+	}
+	var applications, manifests []clientconfig.File
+	groups := map[any]bool{}
+	for _, source := range sources[:2] {
+		file := clientconfig.File{Name: source.Name, Text: source.Text}
+		c, err := clientconfig.ReadFiles([]clientconfig.File{file}, clientconfig.Options{Profiles: f.profiles, Open: clientconfig.ReadFile})
+		if err != nil {
+			break
+		}
+		if c.Group != nil {
+			groups[c.Group.Value] = true
+		}
+		if c.Workload == "" {
+			applications = append(applications, file)
+		} else {
+			manifests = append(manifests, file)
+		}
+	}
+	if len(sources) == 2 && len(applications) == 1 && len(manifests) == 1 && len(groups) < 2 {
+		t.notify("Checking " + applications[0].Name + " as deployed by " + manifests[0].Name + ".")
+		return append(applications, manifests...)
+	}
+	t.notify("Each file is checked alone, so deployed values may differ. To combine them:",
+		"  simulate init app.toml --link --from FILE --from FILE", "  simulate lint app.toml")
+	return nil
+}
+
+// lintConfiguration checks every consumer of the merged files.
+func (t *terminal) lintConfiguration(f *lintFlags, files ...clientconfig.File) reports.Linted {
+	result := reports.Linted{File: files[0].Name, IsPath: true}
 	var warnings []string
 	for selectors := []string{""}; len(selectors) > 0 && result.Err == nil; selectors = selectors[1:] {
 		o := clientconfig.Options{Profiles: f.profiles, Consumer: selectors[0], Open: clientconfig.ReadFile}
-		c, err := clientconfig.ReadFiles([]clientconfig.File{{Name: source.Name, Text: source.Text}}, o)
+		c, err := clientconfig.ReadFiles(files, o)
 		if several, ok := errors.AsType[*clientconfig.Ambiguous](err); ok && !strings.Contains(o.Consumer, "/") {
 			for _, name := range several.Consumers {
 				selectors = append(selectors, strings.TrimPrefix(o.Consumer+"/"+name, "/"))
@@ -42,6 +80,10 @@ func (t *terminal) lintConfiguration(source check.Source, f *lintFlags) reports.
 			selectors = append(selectors, c.Consumers...)
 		}
 		for _, w := range c.Warnings() {
+			if strings.Contains(w, clientconfig.SharedInstanceIDText) { // reported as a finding
+				continue
+			}
+			w, _, _ = strings.Cut(w, "; select another with --consumer ") // lint has no such flag
 			if !slices.Contains(warnings, w) && !strings.HasSuffix(w, "--consumer") && len(warnings) < maxLintWarnings {
 				warnings = append(warnings, w)
 			}
@@ -64,7 +106,18 @@ func addFindings(result *reports.Linted, c *clientconfig.Config, disabled []stri
 	if err != nil {
 		return err
 	}
-	for _, found := range lint.Check(s, text, append([]string{"same-instant-start"}, disabled...)...) {
+	var findings []lint.Finding
+	skipped := append([]string{"same-instant-start"}, disabled...)
+	if c.SharedInstanceID {
+		skipped = append(skipped, "static-id-changes") // a literal ID never changes
+		if rule, ok := lint.Find("instance-id-taken"); ok && !slices.Contains(disabled, rule.ID) {
+			findings = append(findings, lint.Finding{
+				Rule: rule, File: c.Static.File, Line: c.Static.Line, Column: c.Static.Column,
+				Text: clientconfig.SharedInstanceIDText, Instead: "use a StatefulSet's pod name as the ID",
+			})
+		}
+	}
+	for _, found := range append(findings, lint.Check(s, text, skipped...)...) {
 		if found.Set = ""; found.File != "" && !slices.Contains(result.Findings, found) {
 			result.Findings = append(result.Findings, found)
 		}
