@@ -251,7 +251,7 @@ func (g *group) epoch(out *Group) {
 		out.Epochs = append(out.Epochs, *k.now)
 		out.EpochCount++
 	}
-	if !k.consumer || k.told {
+	if k.told {
 		return
 	}
 	for i := range out.Spans {

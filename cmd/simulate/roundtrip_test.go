@@ -118,6 +118,14 @@ func different(g *metrics.Group, got *incident.Group, events []trace.Event, stuc
 			list = append(list, difference{what, r, l})
 		}
 	}
+	if g.Consumer != nil {
+		// At INFO level a broker logs a consumer group's epochs and members, but not its states.
+		compare("generation", g.Generation, got.Generation)
+		compare("evictions", len(g.Evictions), len(got.Evictions))
+		compare("leaves", len(g.Leaves), got.LeaveCount)
+		compare("time known to be Reconciling", time.Duration(0), got.TimeIn[incident.Reconciling])
+		return list
+	}
 	reasons, evicted, late := map[trace.Reason]int{}, map[trace.Reason]int{}, 0
 	for _, r := range g.Rebalances {
 		reasons[r.Reason]++

@@ -254,7 +254,7 @@ func (t *analysisText) epochs() {
 		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.EpochCount-shown, "earlier one")+" omitted")
 	}
 	for i := first; i < len(g.Epochs); i++ {
-		t.Para("    "+t.a.when(g.Epochs[i].At)+" ", "      ", epochSaid(&g.Epochs[i]))
+		t.Para("    "+t.a.when(g.Epochs[i].At)+" ", "      ", epochSaid(g, &g.Epochs[i]))
 	}
 }
 

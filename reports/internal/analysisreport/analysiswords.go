@@ -133,7 +133,7 @@ func causeSentence(c *incident.Cause, all int) string {
 }
 
 // epochSaid says who computed an epoch's assignment, how long members took to reach it, and how it ended.
-func epochSaid(e *incident.Epoch) string {
+func epochSaid(g *incident.Group, e *incident.Epoch) string {
 	text := "epoch " + strconv.Itoa(int(e.Epoch)) + ": "
 	if e.Assignor != "" {
 		text += "assigned by " + textfmt.Short(e.Assignor)
@@ -141,6 +141,9 @@ func epochSaid(e *incident.Epoch) string {
 			text += " in " + timed(e.ComputedIn)
 		}
 		text += "; "
+	}
+	if e.Members == 0 && g.TimeIn[incident.Reconciling] == 0 { // brokers log that only at DEBUG level
+		return text + "the log does not say when members reached it"
 	}
 	text += metrics.Plural(e.Members, "member") + " reached it"
 	if len(e.Reached) == e.Members && e.Members > 0 && e.At != logs.NoTime {

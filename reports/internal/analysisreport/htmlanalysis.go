@@ -147,7 +147,7 @@ func (a *Analysis) htmlGroup(id string, g *incident.Group, t *timeline.Timeline,
 		a.tellRebalance(&h.Group, &r)
 	}
 	for _, e := range lastOf(g.Epochs, most) {
-		a.tellEpoch(&h.Group, &e)
+		a.tellEpoch(&h.Group, g, &e)
 	}
 	h.Untold = max(0, g.Count+g.EpochCount-len(h.Chains))
 	h.Open = len(h.Chains) <= textfmt.FirstLines
@@ -169,8 +169,8 @@ func (a *Analysis) tellRebalance(h *htmlfmt.Group, r *incident.Rebalance) {
 	htmlGroupAdd(h, a, c, r.At, r.Until)
 }
 
-func (a *Analysis) tellEpoch(h *htmlfmt.Group, e *incident.Epoch) {
-	c := htmlfmt.Chain{ID: h.ID + "-rebalance-" + strconv.Itoa(len(h.Chains)+1), Title: a.when(e.At) + "  " + epochSaid(e), Lines: a.quoteLines(e.Lines)}
+func (a *Analysis) tellEpoch(h *htmlfmt.Group, g *incident.Group, e *incident.Epoch) {
+	c := htmlfmt.Chain{ID: h.ID + "-rebalance-" + strconv.Itoa(len(h.Chains)+1), Title: a.when(e.At) + "  " + epochSaid(g, e), Lines: a.quoteLines(e.Lines)}
 	htmlGroupAdd(h, a, c, e.At, e.Until)
 }
 
