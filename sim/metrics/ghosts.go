@@ -14,6 +14,7 @@ type seat struct {
 	who     string // the process that it was made for, "" when unknown
 	pending bool
 	life    int        // which start of that process it belongs to; 0 for none
+	since   clock.Time // when the coordinator added or loaded it
 	vacant  clock.Time // since when nobody is behind it; Never while somebody is
 	dead    clock.Time // the same, or since when its process is halted until the end of the run
 	until   clock.Time // when it went, or the id was used; Never while it counts
@@ -22,7 +23,7 @@ type seat struct {
 // sit adds a seat that counts from now on.
 func (h *history) sit(s seat, at clock.Time) {
 	h.rise(s.member, at)
-	s.dead, s.until = s.vacant, clock.Never
+	s.since, s.dead, s.until = at, s.vacant, clock.Never
 	if since, dead := h.died[s.member]; dead { // it was loaded, and died before that
 		s.dead = min(since, s.dead)
 	}
@@ -76,7 +77,7 @@ func (h *history) alive(id wire.MemberID) bool {
 func (h *history) detection(p period) time.Duration {
 	var most time.Duration
 	for i := range h.seats {
-		if s := &h.seats[i]; !s.pending {
+		if s := &h.seats[i]; !s.pending && s.since < p.before {
 			most = max(most, p.clip(s.dead, s.until))
 		}
 	}
