@@ -120,3 +120,13 @@ func TestOverlappingPauses(t *testing.T) {
 		t.Errorf("the longest pause is usually %v and at worst %v, want 12s and nearly two in a row", usual, extreme)
 	}
 }
+
+func TestStretchedFaultsStillEnd(t *testing.T) {
+	s, _ := load(t, "", `{ at = "10m", do = "stall", who = "w-1", for = "8m" }, { at = "10m", do = "stall", who = "w-2", for = "10m" }`)
+	events := Stretch(s).Events
+	transient, _ := events[1].For.Longest()
+	permanent, _ := events[2].For.Longest()
+	if transient != 9*time.Minute+53*time.Second || permanent != 15*time.Minute {
+		t.Errorf("with 10m left, the stalls last %v and %v", transient, permanent)
+	}
+}

@@ -49,7 +49,12 @@ func Stretch(s *scenario.Scenario) *scenario.Scenario {
 	longer := *s
 	longer.Events, longer.Fleets = slices.Clone(s.Events), slices.Clone(s.Fleets)
 	for i := range longer.Events {
-		stretch(&longer.Events[i].For)
+		// A fault that outlasts the run counts as permanent, which would hide the eviction of a healthy member.
+		length, room := &longer.Events[i].For, s.Duration-s.Events[i].At-s.JitterOrDefault()-time.Second
+		ends := length.Quantile(Usual) < room
+		if stretch(length); ends && length.Quantile(Usual) > room {
+			length.Cap = room
+		}
 		stretch(&longer.Events[i].Down)
 	}
 	for i := range longer.Fleets {
