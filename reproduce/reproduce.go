@@ -195,7 +195,7 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	t := s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
-		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume,
+		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
 	for _, same := range incident.GroupFaults(s.story.faults) {

@@ -30,6 +30,8 @@ type Reproduction struct {
 	Current    []Outcome          // without a fix, for each hypothesis that fits
 	Fixes      []Fix              // the best first
 	Blocker    *Blocker           // nil if there is none
+
+	ClientModel string // whether recordings verify the clients
 }
 
 // Blocker is a problem in the logs that no consumer timeout fixes, such as a failed authorization.

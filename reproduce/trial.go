@@ -16,8 +16,9 @@ import (
 type trial struct {
 	draft *draft
 	*comparison
-	text   []byte
-	events []logs.Event
+	text        []byte
+	events      []logs.Event
+	clientModel string
 }
 
 // try runs a draft and compares what the broker would have logged with the story.
@@ -27,6 +28,7 @@ func (d *draft) try(ctx context.Context) (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.clientModel = s.ClientEvidence()
 	var all trace.Memory
 	if _, err := sim.RunWith(ctx, s, &all, sim.Options{}); err != nil {
 		return nil, err

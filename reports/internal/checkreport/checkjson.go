@@ -42,6 +42,7 @@ type checkedFileJSON struct {
 	Expectations []checkedExpectationJSON `json:"expectations"`
 	Races        []raceJSON               `json:"races"`
 	Warnings     []string                 `json:"warnings"`
+	ClientModel  string                   `json:"client_model,omitempty"`
 }
 
 type checkedExpectationJSON struct {
@@ -107,6 +108,7 @@ func newCheckedFileJSON(f *check.CheckedFile) checkedFileJSON {
 		File: f.Name, Verdict: string(f.Verdict), Sentence: fileWords(f), Problems: fileProblems(f),
 		Expectations: jsonfmt.Each(r.Expectations, func(e *runner.Expectation) checkedExpectationJSON { return newCheckedExpectationJSON(f, e) }),
 		Races:        jsonfmt.Each(r.Races, func(r *runner.Race) raceJSON { return newRaceJSON(f, r) }),
+		ClientModel:  r.Scenario.ClientModel,
 		Warnings:     jsonfmt.Each(phrase.AllWarnings(r), jsonfmt.Itself),
 	}
 	if f.Problem == "" {

@@ -3,6 +3,7 @@ package checkreport
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"simulate/check"
 	"simulate/internal/runner"
@@ -10,6 +11,8 @@ import (
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/clock"
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
 )
 
 // CheckTextOptions says how CheckText writes.
@@ -51,6 +54,7 @@ func writeFailedFile(p *textfmt.Page, f *check.CheckedFile) {
 		}
 	}
 	writeRaces(p, f)
+	writeCaveats(p, f)
 	if fileWorthReplay(f) {
 		p.Line("  For the full report and options to fix it:")
 		p.Line("  " + fileReplay(f))
@@ -61,6 +65,19 @@ func writeFailedFile(p *textfmt.Page, f *check.CheckedFile) {
 func writePassedFile(p *textfmt.Page, f *check.CheckedFile) {
 	p.Line(p.Good("ok") + "    " + textfmt.Clean(f.Name) + ": " + fileWords(f))
 	writeRaces(p, f)
+	writeCaveats(p, f)
+}
+
+// writeCaveats says why a result may deserve less trust. A recorded client model is named only with --verbose.
+func writeCaveats(p *textfmt.Page, f *check.CheckedFile) {
+	r := &f.Report
+	unrecorded := func(f scenario.Fleet) bool { return !consumers.Recorded(f.Plan.Client) }
+	if r.Input != nil && (p.All || slices.ContainsFunc(r.Input.Fleets, unrecorded)) {
+		p.Para("  ", "  ", r.Scenario.ClientModel)
+	}
+	if slices.Contains(r.Warnings, runner.IdenticalRuns) {
+		p.Para("  ", "  ", runner.IdenticalRuns)
+	}
 }
 
 func writeRaces(p *textfmt.Page, f *check.CheckedFile) {

@@ -340,7 +340,7 @@ func basis(p *textfmt.Page, r *reproduce.Reproduction) {
 	if !p.All {
 		text += ". Use --verbose for details."
 	}
-	p.Labelled("Scenario", text)
+	p.Labelled("Scenario", text, r.ClientModel)
 }
 
 // otherAssumptions lists the settings that the other columns of the fix table rest on.

@@ -56,6 +56,7 @@ type tuneJSON struct {
 	Margin         *marginJSON      `json:"margin"`
 	Load           rounded          `json:"load"`
 	Warnings       []string         `json:"warnings"`
+	ClientModel    string           `json:"client_model,omitempty"`
 	Undecided      []string         `json:"undecided"`
 	Untested       []string         `json:"untested"`
 	Protocols      *protocolsJSON   `json:"protocols,omitempty"`
@@ -156,7 +157,7 @@ func newTuneJSON(t *tuning.Tune) tuneJSON {
 		Rejected: jsonfmt.Each(t.Rejected, func(c *tuning.TuneCell) *tuneCellJSON { return newTuneCellJSON(t, c) }),
 		Changes:  jsonfmt.Each(t.Changes, func(c *scenario.Change) string { return c.Key + "=" + c.Value }),
 		Config:   notNull(t.Config), Rollout: notNull(t.Rollout), Margin: newMarginJSON(t), Load: rounded(t.Load),
-		Warnings: notNull(t.Warnings), Undecided: notNull(t.Undecided), Untested: notNull(t.Untested),
+		ClientModel: t.ClientModel, Warnings: notNull(t.Warnings), Undecided: notNull(t.Undecided), Untested: notNull(t.Untested),
 		Protocols: newProtocolsJSON(t.Protocols),
 	}
 }
