@@ -14,13 +14,6 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the output shown in console blocks")
 
-// pending lists pages whose examples do not follow the convention yet.
-var pending = []string{
-
-
-	"incidents.md", "studies.md",
-}
-
 var (
 	fileHeader = regexp.MustCompile(`^# ([\w./-]+\.\w+)\n`)
 	prompt     = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n`)
@@ -38,9 +31,6 @@ func TestExamples(t *testing.T) {
 	path := "PATH=" + built(t) + string(os.PathListSeparator) + os.Getenv("PATH")
 	for _, page := range pages {
 		name := filepath.Base(page)
-		if slices.Contains(pending, name) {
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := reader{t: t, dir: copyRepository(t), path: path, guide: slices.Contains([]string{"README.md", "tune.md", "diagnose.md", "ci.md"}, name)}

@@ -242,7 +242,7 @@ func shortly(of metrics.Type, e reports.Estimate) string {
 		}
 	}
 	text := grain(e.Value)
-	if e.Interval == nil {
+	if e.Interval == nil || e.Min == e.Max {
 		return text
 	}
 	if half := grain((e.Interval.High - e.Interval.Low) / 2); half != grain(0) {
