@@ -73,7 +73,7 @@ var arrows = map[string][]string{
 	"incident/logs": {"internal/progress", "incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
-	"internal/diagnosis": {"incident", "incident/logs", "internal/rounded", "sim/metrics"},
+	"internal/diagnosis": {"incident", "incident/logs", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/progress":  {},
 	"internal/rounded":   {},
 

@@ -73,6 +73,7 @@ func instants(s *scenario.Scenario) []clock.Time {
 func ofSummary(g *metrics.Group, at clock.Time) metrics.Snapshot {
 	s := metrics.Snapshot{
 		Name: g.Name, State: g.State, For: at.SinceStart(), Generation: g.Generation, Members: g.Members, Rebalances: len(g.Rebalances),
+		ConsumerGroup: g.Consumer != nil && g.Consumer.Current,
 	}
 	if n := len(g.Transitions); n > 0 {
 		s.Since = g.Transitions[n-1].At

@@ -149,10 +149,10 @@ func (s *Search) validate(ctx context.Context, c *candidate) (rejected string, e
 	if same, err := s.repeatsFailure(ctx, c); same || err != nil {
 		return noSafer, err
 	}
-	switch e, err := s.confirmLimits(ctx, c); {
-	case e == refuted:
+	switch e, err := s.confirmLimits(ctx, c); e {
+	case refuted:
 		return failsLimit, err
-	case e == undecided:
+	case undecided:
 		return unproven, err
 	}
 	if err := s.spend(ctx, max(s.minFresh, len(c.fresh().runs)/4), c.stressed(), s.present.stressed()); err != nil || c == s.present {

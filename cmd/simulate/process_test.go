@@ -185,7 +185,7 @@ func TestInterrupt(t *testing.T) {
 // TestRunsInterrupt holds that replications that a scheduler ends exit with 130 and count only those that were finished.
 func TestRunsInterrupt(t *testing.T) {
 	printed, _, code := interrupted(t, syscall.SIGTERM, "run", "-", "--replications", "3")
-	if code != 130 || !strings.Contains(printed, "\nINTERRUPTED after 0 of 3 runs: what follows is about these.\n") {
+	if code != 130 || !strings.HasPrefix(printed, "INTERRUPTED after 0 of 3 runs: the results are partial\n") {
 		t.Errorf("got exit code %d, want 130, and\n%s", code, printed)
 	}
 }
