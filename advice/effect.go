@@ -71,6 +71,11 @@ func effectOf(then, now []runner.Impact) runner.Effect {
 	stuck := trend(0.25, func(i runner.Impact) float64 { return float64(i.Stuck) })
 	wait := trend(10, func(i runner.Impact) float64 { return i.LongestWait.Seconds() })
 	rebalances := trend(2, func(i runner.Impact) float64 { return float64(i.Rebalances) })
+	stopped := trend(3, func(i runner.Impact) float64 { return i.Stopped.Seconds() })
+	// A wait that is only cut into pieces drops below the stuck threshold, but consumers wait just as long.
+	if stopped >= 0 && (wait >= 0 || trend(0.25, func(i runner.Impact) float64 { return float64(i.Rebalances) }) > 0) {
+		stuck = 0
+	}
 	switch {
 	case failures > 0 || evictions > 0:
 		return runner.Harmful

@@ -174,7 +174,13 @@ func (v *verifier) load(a *attempt) (runner.Loaded, error) {
 	if remedy.IsGroupPath(a.Key) {
 		o.Rollout = []string{remedy.GroupRollout}
 		if limit, ok := strings.CutPrefix(o.Changes[len(o.Changes)-1], "broker."); ok {
-			o.Notes = append(o.Notes, "The brokers must first be restarted with "+limit+".")
+			// An undecided option shows only its first note, which must include this precondition.
+			note := "The brokers must first be restarted with " + limit + "."
+			if len(o.Notes) == 0 {
+				o.Notes = []string{note}
+			} else {
+				o.Notes[0] += " " + note
+			}
 		}
 		return loaded, nil
 	}

@@ -62,7 +62,7 @@ func TestFirstScreen(t *testing.T) {
 	for _, c := range []struct{ name, what, why, fix string }{
 		{"slow-poll", "STUCK REBALANCE: invoice-writer consumed nothing for 3m59s", "invoice-writer-2 did not poll", "poll loop"},
 		{"slow-revoke", "STUCK REBALANCE", "ledger-writer-2 was inside a rebalance callback", "Move slow work"},
-		{"crash-loop", "STUCK REBALANCE", "mailer-4 exited", "Stop the crash loop"},
+		{"crash-loop", "CRASH LOOP: mailer-4", "mailer-4 exited", "Stop the crash loop"},
 		{"liveness-probe", "STUCK REBALANCE", "Reason: liveness probe", "Make the liveness probe tolerate"},
 		{"streams-bounce", "STUCK REBALANCE", "without leaving the group", "does not leave the group when it closes"},
 		{"streams-probing", "PROBING REBALANCES", "warm-up replica", "max.warmup.replicas"},
@@ -165,5 +165,38 @@ func TestLagPlotDoesNotAlias(t *testing.T) {
 		if low > 50 || high < 480 {
 			t.Fatalf("from %v, the lag is plotted between %d and %d, want about 0 and 500", from, low, high)
 		}
+	}
+}
+
+func TestVerdictNamesTheCause(t *testing.T) {
+	const crashes = `{at="2m",do="crash-loop",who="a-1",up="30s"}`
+	for _, c := range []struct {
+		name, fleet, event, headline string
+		parts                        []string
+	}{
+		{"failing listener", `client="spring",config={concurrency=2,back-off="20s"}`, `{at="2m",do="fail-records",who="a",for="5m"}`,
+			"LISTENER FAILING: 6 consumers of a spent 5m00s in error-handler retries", []string{"skips a record", "10 attempts"}},
+		{"early probe", `boot="50s",pod={liveness={}}`, "", "PROBE TOO EARLY: the liveness probe kills each pod", []string{"above 50s", "startup probe"}},
+		{"marginal probe", `boot="21s",pod={liveness={}}`, "", "PROBE TOO EARLY: the liveness probe can kill", nil},
+		{"probe as advised", `boot="50s",pod={liveness={initial-delay="51s"}}`, "", "OK", nil},
+		{"static Deployment", `static=true,boot="10s",pod={kind="deployment"},config={session.timeout.ms=120000}`, `{at="2m",do="rollout",who="a",kind="deployment"}`,
+			"STUCK REBALANCE", []string{"new group.instance.id; a StatefulSet", "No gain from request.timeout.ms=20s"}},
+		{"broker limit", `static=true,boot="5s",pod={},config={group.protocol="consumer"}`, `{at="2m",do="kill",who="a-1"}`,
+			"CONSUMER FAILED", []string{"group.consumer.min.session.timeout.ms=20s"}},
+		{"crash loop", `boot="15s",pod={}`, crashes, "CRASH LOOP: a-1 of a kept crashing and was evicted", []string{"kubelet's back-off"}},
+		{"static crash loop", `static=true`, crashes, "CRASH LOOP: a-1 of a kept crashing Cause", nil},
+		{"idle consumers", `client="spring",config={concurrency=8}`, "", "OK", []string{"Also at least 12 of 24 consumers idle"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			source := runner.Source{Name: "a", Text: fmt.Appendf(nil, `duration="10m"
+topic=[{name="o",partitions=12,rate="20/s"}]
+fleet=[{name="a",topics=["o"],count=3,%s}]
+event=[%s]`, c.fleet, c.event)}
+			r := run(t, source)
+			if err := advice.Verify(t.Context(), &r, r.Input, advice.Options{Load: source.Load}); err != nil {
+				t.Fatal(err)
+			}
+			checkScreen(t, firstScreen(t, r), c.headline, c.parts...)
+		})
 	}
 }

@@ -1,7 +1,9 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
@@ -66,4 +68,44 @@ func (g *group) sleeper() string {
 		}
 	}
 	return ""
+}
+
+// retrying reports Spring listeners that threw. They keep polling, so the group itself can look healthy.
+func (g *group) retrying() *Finding {
+	events, who := g.scripted(scenario.FailRecords)
+	if len(events) == 0 || g.Records == nil {
+		return nil
+	}
+	length := func(e metrics.Happening) time.Duration { return min(e.For, g.report.At.Sub(e.At)) }
+	longest := slices.MaxFunc(events, func(a, b metrics.Happening) int { return cmp.Compare(length(a), length(b)) })
+	span := textfmt.Duration(length(longest))
+	if slices.ContainsFunc(events, func(e metrics.Happening) bool { return length(e) != length(longest) }) {
+		span = "up to " + span
+	}
+	if len(events) > len(who) {
+		span += " at a time"
+	}
+	activity, attempts := "in error-handler retries", ""
+	for _, fleet := range g.fleets {
+		if retries := fleet.Plan.Config.Spring.MaxRetries; inFleet(longest.Who, fleet) {
+			attempts = " (" + metrics.Plural(retries+1, "attempt") + ")"
+			if retries == 0 {
+				activity = "skipping failed records"
+			}
+		}
+	}
+	consumers := metrics.Plural(min(len(who), g.Partitions), "consumer") // one without a partition gets no record
+	f := &Finding{
+		Level: Warn, Title: "LISTENER FAILING", Summary: consumers + " of " + g.name + " spent " + span + " " + activity,
+		Brief: span + " " + activity,
+		Cause: []string{
+			"The listener threw for every record from " + at(longest.At) + ".",
+			"The error handler skips a record once its retries run out" + attempts + ".",
+		},
+		Fix: "Fix the listener's error. Keep skipped records in a dead-letter topic (DeadLetterPublishingRecoverer).",
+	}
+	if length(longest) > g.report.Scenario.StuckAfter {
+		f.Level = Bad
+	}
+	return f
 }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"time"
 
 	"simulate/reports/internal/textfmt"
@@ -52,4 +53,12 @@ func (g *group) scaledToZero() *Finding {
 		Brief: "scaled to zero for " + empty + ", which counts as downtime",
 		Cause: []string{"The autoscaler removes all pods while there is no lag. That time counts as downtime."},
 	}
+}
+
+// surplus mentions members that cannot have a partition. The number is a minimum: an assignor can leave more idle.
+func (g *group) surplus() string {
+	if g.State != wire.Stable || g.Partitions == 0 || g.Members <= g.Partitions {
+		return ""
+	}
+	return fmt.Sprintf("at least %d of %d consumers idle (only %s)", g.Members-g.Partitions, g.Members, metrics.Plural(g.Partitions, "partition"))
 }

@@ -21,14 +21,14 @@ func (g *group) neverFormed() *Finding {
 		return nil
 	}
 	f := &Finding{
-		Level: Bad, Title: "GROUP NEVER FORMED", Summary: g.name + " consumed nothing",
+		Level: Bad, Title: "GROUP NEVER FORMED", Summary: g.name + " consumed nothing", Brief: "the group never formed",
 		Cause: []string{"No JoinGroup request reached the coordinator."},
 		Fix:   "Check that the consumers start within the scenario's duration, can reach the broker and subscribe to a topic that exists.",
 	}
 	if len(g.Transitions) > 0 {
 		f.Cause = []string{"No join phase completed before the run ended."}
 	}
-	if failure := cmp.Or(g.failed(), g.threw()); failure != nil {
+	if failure := cmp.Or(g.failed(), g.threw(), g.earlyProbe()); failure != nil {
 		f.Cause, f.Fix = failure.Cause, failure.Fix
 	}
 	return f
@@ -128,7 +128,11 @@ func (g *group) removal(e *metrics.Eviction) *Finding {
 	if g.native(e.Member) {
 		session, fix = trace.TimerGroupSession, g.withGroupSettings(fix)
 	}
-	return &Finding{Level: Bad, Cause: []string{phrase.NameOf(e.Who, e.Member) + " " + activity + ".", expiry(e, session)}, Fix: fix, Tunable: true}
+	cause := []string{phrase.NameOf(e.Who, e.Member) + " " + activity + ".", expiry(e, session)}
+	if renamed := g.newInstanceID(e.Who, e.Event, e.At); renamed != "" && !e.Alive {
+		cause, fix = append(cause, renamed), "Use a StatefulSet or dynamic membership."
+	}
+	return &Finding{Level: Bad, Cause: cause, Fix: fix, Tunable: true}
 }
 
 var busyWords = map[trace.Kind]string{

@@ -22,7 +22,7 @@ func (g *group) stuck() *Finding {
 	if len(g.Stuck) == 0 {
 		return nil
 	}
-	s := slices.MaxFunc(g.Stuck, func(a, b metrics.Stuck) int { return cmp.Compare(a.For(), b.For()) })
+	s := g.longestStuck()
 	length := textfmt.Duration(s.For())
 	f := &Finding{
 		Level: Bad, Title: "STUCK REBALANCE", Summary: g.name + " was in " + s.State.String() + " for " + length,
@@ -57,8 +57,15 @@ func (g *group) stuck() *Finding {
 	if blocker.Since >= s.Since || blocker.On == trace.OwesAppend {
 		f.Cause = []string{trigger, activity, ending}
 	}
+	if blocker.Because == trace.CauseStaticGhost {
+		f.Cause = append(f.Cause, g.newInstanceID(blocker.Who, g.exitOf(&blocker), blocker.Since))
+	}
 	f.Cause = slices.DeleteFunc(f.Cause, func(text string) bool { return text == "" })
 	return f
+}
+
+func (g *group) longestStuck() metrics.Stuck {
+	return slices.MaxFunc(g.Stuck, func(a, b metrics.Stuck) int { return cmp.Compare(a.For(), b.For()) })
 }
 
 func startedBy(r *metrics.Rebalance) string {

@@ -74,8 +74,9 @@ type group struct {
 
 // finders are in order of priority within a level. Each returns nil if it finds nothing.
 var finders = []func(*group) *Finding{
-	(*group).neverFormed, (*group).failed, (*group).overloaded, (*group).pollLoop, (*group).stuck, (*group).healthyEvicted,
-	(*group).lost, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
+	(*group).earlyProbe, (*group).neverFormed, (*group).failed, (*group).overloaded, (*group).pollLoop, (*group).crashLoop,
+	(*group).stuck, (*group).healthyEvicted, (*group).lost, (*group).retrying,
+	(*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
 	(*group).unsettled, (*group).anomaly, (*group).scaledToZero,
 }
 
@@ -131,6 +132,9 @@ func (g *group) verdict() Group {
 		if f.Brief != "" {
 			also = append(also, f.Brief)
 		}
+	}
+	if idle := g.surplus(); idle != "" {
+		also = append(also, idle)
 	}
 	v := Group{Finding: *found[0], Name: g.Name, Also: strings.Join(also, "; ")}
 	if g.Assigned {
