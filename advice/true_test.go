@@ -204,7 +204,7 @@ func compareClaim(t *testing.T, name string, stuckAfter float64, tried *trial) {
 	}
 	_, claim, _ := strings.Cut(*tried.Sentence, " would ")
 	for _, n := range numbers.FindAllString(regexp.MustCompile(`\S*-\d+\b`).ReplaceAllString(claim, "NAME"), -1) {
-		if !slices.Contains(known, n) {
+		if !slices.Contains(known, strings.TrimSuffix(n, ".")) {
 			t.Errorf("%s: nothing measured is %s in %q", name, n, claim)
 		}
 	}
