@@ -142,7 +142,7 @@ func remeasured(p printed, group int, about stay, event float64, before []transi
 		}
 		length := until - to.AtMs
 		switch {
-		case !strings.HasSuffix(to.To, "ingRebalance"):
+		case !strings.HasSuffix(to.To, "ingRebalance") && to.To != "Assigning" && to.To != "Reconciling":
 		case to.To == about.State && until > about.SinceMs && to.AtMs < about.UntilMs:
 			during = append(during, length)
 		case to.To == about.State && to.AtMs < about.UntilMs && to.AtMs >= event && !slices.Contains(before, to):
