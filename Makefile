@@ -14,9 +14,9 @@ test:
 test-all:
 	SIMULATE_TEST_ALL=1 go test -timeout 60m ./...
 
-# Leaves out the packages that start no goroutine, and those that only replay runs or execute the built program.
+# The packages that run simulations or read logs concurrently. They exercise the code that they share.
 race:
-	go test -race -pgo=off -timeout 30m $$(go list ./... | grep -vE '^simulate/(sim|scenarios|docs|internal/fidelity)(/|$$)')
+	go test -race -pgo=off -timeout 30m ./advice ./check ./cmd/simulate ./incident/logs ./internal/runner ./tuning
 
 golden docs tune-check reproduction: export SIMULATE_TEST_ALL = 1
 
