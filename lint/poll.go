@@ -24,13 +24,19 @@ func pollIntervalBelowProcessing(v *view) {
 	}
 	for i := range v.Events {
 		e := &v.Events[i]
-		if e.Do != scenario.Stall {
+		if !v.transientStall(e) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
 			v.tooSlow(v.setupOf(at), eventKey(i, "for"), "this stall", e.For)
 		}
 	}
+}
+
+// transientStall reports whether an event is a stall that ends during the run. One that does not is a hung consumer, which
+// a timeout should evict.
+func (v *view) transientStall(e *scenario.Event) bool {
+	return e.Do == scenario.Stall && e.For.Quantile(0.5) <= v.Duration-e.At
 }
 
 // backOffTooLong reports a Spring error handler that sleeps beyond max.poll.interval.ms.
@@ -227,7 +233,7 @@ func handlerLongerThanSession(v *view) {
 	}
 	for i := range v.Events {
 		e := &v.Events[i]
-		if e.Do != scenario.Stall {
+		if !v.transientStall(e) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
