@@ -17,7 +17,7 @@ import (
 func TestSweepInterrupt(t *testing.T) {
 	state := filepath.Join(t.TempDir(), "state.jsonl")
 	printed, said, code := interrupted(t, os.Interrupt, "sweep", "-", "--param", "session.timeout.ms=10s,45s", "--state", state)
-	if code != 130 || !strings.Contains(printed, "\nINTERRUPTED after 0 of 20 runs: what follows is about these.\n") {
+	if code != 130 || !strings.HasPrefix(printed, "INTERRUPTED: the sweep stopped after 0 of 20 runs; the results are partial\n") {
 		t.Errorf("got exit code %d, want 130, and\n%s", code, printed)
 	}
 	if want := "interrupted: 0 of 20 runs are in " + state + "; repeat the command to resume\n"; said != want {
