@@ -170,7 +170,7 @@ func TestLargeExport(t *testing.T) {
 	for pod := range 2 {
 		var values []string
 		for i := n - 1 - pod; i >= 0; i -= 2 {
-			values = append(values, fmt.Sprintf(`["%d","Successfully joined group with generation %d",{"pad":"%01500d"}]`, 1772611804000+i, i, 0))
+			values = append(values, fmt.Sprintf(`["%d","Successfully joined group with generation %d",{"pad":"%01500d"}]`, 1772611804000+int64(i), i, 0))
 		}
 		streams = append(streams, fmt.Sprintf(`{"stream":{"pod":"p%d"},"values":[%s]}`, pod, strings.Join(values, ",")))
 	}

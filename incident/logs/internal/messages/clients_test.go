@@ -42,7 +42,7 @@ func TestNothingAllocated(t *testing.T) {
 		`{"level":"info","msg":"joined the queue","group":"none"}`,
 		"2026-03-01 10:00:00,000 app: the group is not joined; we are leaving",
 	} {
-		r := envelope.Record{Text: []byte(line), Fields: []envelope.Field{{"level", "info"}}}
+		r := envelope.Record{Text: []byte(line), Fields: []envelope.Field{{Key: "level", Value: "info"}}}
 		var e Event
 		if n := testing.AllocsPerRun(100, func() { f.Find(&r, &e) }); n != 0 {
 			t.Errorf("%v allocations for %s", n, line)

@@ -115,7 +115,7 @@ func kgoPairs(m *message, key string) *message {
 			}
 		}
 		value := bytes.Trim(text[:end], "\" ")
-		pairs.fields = append(pairs.fields, envelope.Field{key, m.names.Text(value)})
+		pairs.fields = append(pairs.fields, envelope.Field{Key: key, Value: m.names.Text(value)})
 		text = text[min(len(text), end+len(separator)+len(next)+len(between)):]
 		key = next
 	}
