@@ -86,6 +86,10 @@ func (d *draft) knobs() []knob {
 	all = append(all, knob{"fleet.FLEET.count=" + strconv.Itoa(d.processes+d.batch), "more processes"})
 	all = append(all, d.shape.knobs...)
 	for i := range all {
+		// kafka-go has no metadata refresh. It polls for new partitions on request.
+		if d.profile.Name == "kafka-go" && strings.HasPrefix(all[i].set, "metadata.max.age.ms=") {
+			all[i] = knob{"WatchPartitionChanges=true", "watch for new partitions"}
+		}
 		all[i].set = d.filled(all[i].set)
 	}
 	return all
