@@ -96,7 +96,8 @@ const (
 func startLibrdkafka(c core.Client) core.Process {
 	p := &librdkafka{Client: c}
 	p.Owner = p
-	k := &p.Plan.Config // it would spin where these are 0; in a run no time would pass
+	p.Plan = new(*p.Plan) // parallel runs share the plan
+	k := &p.Plan.Config   // it would spin where these are 0; in a run no time would pass
 	k.ReconnectBackoff = max(k.ReconnectBackoff, time.Millisecond)
 	k.ReconnectMax = max(k.ReconnectMax, time.Millisecond)
 	p.appWaits(core.WaitBoot, p.Now.Add(p.Env.Work.Draw(p.Plan.Boot)))
