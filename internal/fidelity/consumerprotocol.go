@@ -127,7 +127,10 @@ func (o *Observed) readConsumer(text []byte, run *recordedRun) error {
 	}
 	seen := recorded.Observed
 	c := &ConsumerTimeline{States: map[string][]Event{}, Epoch: seen.Epoch, Members: seen.Members, Type: seen.Type}
-	maps.Copy(o.Kinds, setOf(slices.Concat(inJavaRuns, inConsumerRuns)))
+	maps.Copy(o.Kinds, setOf(inConsumerRuns))
+	if run.Observed.StableIs != "" { // the lab reads only logs, which do not show all of these
+		maps.Copy(o.Kinds, setOf(inJavaRuns))
+	}
 	o.Consumer, o.Allowed = c, Allowance{Time: tolerance}
 	var events []Event
 	for i, e := range o.Events {

@@ -16,15 +16,12 @@ type LabStart struct {
 // buildLab returns the scenario that the lab ran. Only JVM startup times and random IDs come from the recording.
 func buildLab(c *Case) (*scenario.Scenario, error) {
 	s, _, err := scenario.Load(c.ID, []byte(c.Scenario))
-	switch {
-	case c.Protocol != "classic":
-		return nil, unsupported("protocol %s", c.Protocol)
-	case err != nil:
+	if err != nil {
 		return nil, err
 	}
 	s.Seed, s.Cores = firstSeed, cores
 	s.Latency, s.Append = random.Constant(besideJVMs.latency), random.Constant(besideJVMs.appendTime)
-	b, ids, starts := builder{given: c}, map[string][]string{}, map[string][]scenario.RecordedStart{}
+	b, ids, starts := builder{given: c, scenario: s}, map[string][]string{}, map[string][]scenario.RecordedStart{}
 	for alias := range c.MemberIDs {
 		who, _, _ := strings.Cut(alias, "#")
 		ids[who] = b.memberIDs(who)
@@ -37,5 +34,5 @@ func buildLab(c *Case) (*scenario.Scenario, error) {
 	for i := range s.Fleets {
 		s.Fleets[i].MemberIDs, s.Fleets[i].Recorded = ids, starts
 	}
-	return s, nil
+	return s, b.pinTopics()
 }

@@ -183,5 +183,5 @@ func (j *jvm) await(ctx context.Context, text string) error {
 			return err
 		}
 	}
-	return fmt.Errorf("a process did not start; see %s", j.log)
+	return fmt.Errorf("a process did not log %q; see %s", text, j.log)
 }

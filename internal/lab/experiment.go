@@ -21,6 +21,9 @@ import (
 	"simulate/sim/scenario"
 )
 
+// adminLog is written by the process that creates the topics and describes the group.
+const adminLog = "topics.log"
+
 // experiment is one scenario on the shared broker.
 type experiment struct {
 	*scenario.Scenario
@@ -48,7 +51,7 @@ type process struct {
 
 func (x *experiment) run(ctx context.Context, c *cluster) error {
 	x.cluster = c
-	feeder, err := c.start("topics", x.topics(), filepath.Join(x.dir, "topics.log"))
+	feeder, err := c.start("topics", x.topics(), filepath.Join(x.dir, adminLog))
 	if err != nil {
 		return err
 	}
@@ -57,20 +60,23 @@ func (x *experiment) run(ctx context.Context, c *cluster) error {
 		return err
 	}
 	x.began = time.Now()
-	ctx, cancel := context.WithTimeout(ctx, x.Duration)
+	running, cancel := context.WithTimeout(ctx, x.Duration)
 	defer cancel()
-	group, ctx := errgroup.WithContext(ctx)
+	group, running := errgroup.WithContext(running)
 	for i, f := range x.Fleets {
 		for n, name := range f.Members() {
 			p := &process{name: name, fleet: i}
 			x.processes = append(x.processes, p)
-			group.Go(func() error { return x.drive(ctx, p, f.StartAt+time.Duration(n)*f.StartEvery) })
+			group.Go(func() error { return x.drive(running, p, f.StartAt+time.Duration(n)*f.StartEvery) })
 		}
 	}
 	if err := group.Wait(); !errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
-	return nil
+	if _, err := fmt.Fprintln(feeder.stdin, "describe 0"); err != nil {
+		return err
+	}
+	return feeder.await(ctx, "lab described")
 }
 
 func (x *experiment) prefixed(topics []string) string {
@@ -88,6 +94,16 @@ func (x *experiment) topics() properties {
 		}
 	}
 	p["lab.topics"] = x.prefixed(names)
+	if x.UsesConsumerProtocol() {
+		p["lab.group"] = x.prefix + x.Fleets[0].Plan.Group
+		for _, config := range x.fleetConfig {
+			for key, value := range config {
+				if name, ok := strings.CutPrefix(key, "consumer."); ok {
+					p["lab.group.consumer."+name] = value
+				}
+			}
+		}
+	}
 	if plan := &x.Fleets[0].Plan; plan.Framework() == consumers.KafkaConnect {
 		p["lab.connect"], p["lab.connectors"] = x.prefix+plan.Group, x.prefixed(plan.Topics)
 	}
@@ -177,8 +193,7 @@ func (x *experiment) launch(ctx context.Context, p *process) error {
 	if !f.Plan.Config.Streams.PersistentState {
 		state = life
 	}
-	config := maps.Clone(x.fleetConfig[p.fleet])
-	maps.Copy(config, p.change)
+	config := clientConfig(x.fleetConfig[p.fleet], p.change)
 	maps.Copy(config, properties{
 		"group.id": x.prefix + f.Plan.Group, "client.id": p.name, "enable.metrics.push": "false",
 		"state.dir":        filepath.Join(x.cluster.scratch, x.prefix+state),
@@ -195,4 +210,17 @@ func (x *experiment) launch(ctx context.Context, p *process) error {
 		p.lives = append(p.lives, j)
 	}
 	return err
+}
+
+// clientConfig applies an event's settings to the fleet's. It drops those of the other protocol, which Java refuses.
+func clientConfig(fleet, change properties) properties {
+	config, refused := maps.Clone(fleet), []string{"group.remote.assignor"}
+	maps.Copy(config, change)
+	if strings.EqualFold(config["group.protocol"], "consumer") {
+		refused = []string{"session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy"}
+	}
+	for _, key := range refused {
+		delete(config, key)
+	}
+	return config
 }

@@ -26,26 +26,21 @@ func load(file string) (*experiment, error) {
 	}
 	var raw struct {
 		Broker, Brokers, Network map[string]any
-		Fleet, Event             []struct {
-			Name   string
-			Config map[string]any
-		}
+		Fleet, Event             []struct{ Config map[string]any }
 	}
 	_, rawErr := toml.Decode(string(text), &raw)
 	x := &experiment{id: strings.TrimSuffix(filepath.Base(file), ".toml"), text: string(text), protocol: "classic", broker: flatten(raw.Broker)}
-	var classic []scenario.Override
 	for _, f := range raw.Fleet {
-		config := flatten(f.Config)
-		if x.fleetConfig = append(x.fleetConfig, config); strings.EqualFold(config["group.protocol"], "consumer") {
-			x.protocol = "consumer"
-			classic = append(classic, scenario.OverrideDefault("fleet."+f.Name+".config.group.protocol"))
-		}
+		x.fleetConfig = append(x.fleetConfig, flatten(f.Config))
 	}
 	for _, e := range raw.Event {
 		x.eventConfig = append(x.eventConfig, flatten(e.Config))
 	}
-	if x.Scenario, _, err = scenario.Load(file, text, classic...); err != nil || rawErr != nil {
+	if x.Scenario, _, err = scenario.Load(file, text); err != nil || rawErr != nil {
 		return nil, errors.Join(err, rawErr)
+	}
+	if x.UsesConsumerProtocol() {
+		x.protocol = "consumer"
 	}
 	var problems []error
 	refuse := func(bad bool, format string, args ...any) {

@@ -5,7 +5,7 @@
 //	lab [-out DIR] [-stagger DURATION] FILE...
 //
 // The scenarios share one broker on loopback. Each leaves DIR/NAME/case.json and the logs of its processes. The exit
-// status is 1 if a rebalance count differs, and 2 if a scenario could not be recorded. See docs/lab.md.
+// status is 1 if a count or the final state differs, and 2 if a scenario could not be recorded. See docs/lab.md.
 package main
 
 import (

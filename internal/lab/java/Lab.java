@@ -39,6 +39,7 @@ public class Lab {
             switch (verb) {
                 case "stall" -> stallMs.addAndGet(Long.parseLong(argument));
                 case "fail-records" -> failUntil = System.currentTimeMillis() + Long.parseLong(argument);
+                case "describe" -> Cluster.describe();
                 default -> new Thread(() -> {
                     close.run();
                     Runtime.getRuntime().halt(0);

@@ -1,5 +1,7 @@
 import java.time.Duration;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.Collection;
+import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -11,7 +13,12 @@ class PlainApp {
                 consumer.wakeup();
                 Lab.sleep(Integer.MAX_VALUE); // the loop ends the process
             };
-            consumer.subscribe(Lab.topics());
+            // Under the consumer protocol, callbacks are logged only if there is a listener.
+            consumer.subscribe(Lab.topics(), new ConsumerRebalanceListener() {
+                public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+
+                public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+            });
             while (true) {
                 var records = consumer.poll(Duration.ofMillis(Lab.number("lab.poll-timeout", 0)));
                 Lab.sleep(Lab.stallMs.getAndSet(0) + Lab.number("lab.processing", 0));
