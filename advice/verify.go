@@ -147,7 +147,7 @@ var errUnusable = errors.New("the change is not valid")
 // load applies a candidate to the scenario and describes it.
 func (v *verifier) load(a *attempt) (runner.Loaded, error) {
 	o := &a.option
-	o.Name = strings.ReplaceAll(a.Words, "%s", a.Values[0])
+	o.Name, o.Kind = strings.ReplaceAll(a.Words, "%s", a.Values[0]), a.Kind
 	o.Setting = strings.Contains(a.Key, ".config.") || strings.HasSuffix(a.Key, ".static") || strings.HasPrefix(a.Key, "broker.")
 	var overrides []scenario.Override
 	for _, key := range append([]string{a.Key}, a.Also...) {

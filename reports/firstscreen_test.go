@@ -87,7 +87,7 @@ func TestFirstScreen(t *testing.T) {
 			source := runner.Open(c.name, scenarios.Read)
 			r := run(t, source)
 			checkScreen(t, firstScreen(t, r), c.what, c.why, c.fix)
-			if !testenv.All() && c.name != "slow-poll" {
+			if !testenv.All() && c.name != "slow-poll" && c.name != "rolling-restart" {
 				return
 			}
 			if err := advice.Verify(t.Context(), &r, r.Input, advice.Options{Load: source.Load}); err != nil {
@@ -95,7 +95,9 @@ func TestFirstScreen(t *testing.T) {
 			}
 			screen := firstScreen(t, r)
 			checkScreen(t, screen, c.what, c.why)
-			if !strings.Contains(screen, "--set") && !strings.Contains(screen, c.fix) {
+			if c.name == "rolling-restart" || c.name == "rollout-deployment" { // the simulation rejects their general fix
+				checkScreen(t, screen, c.what, "Fix No simulated option helps")
+			} else if !strings.Contains(screen, "--set") && !strings.Contains(screen, c.fix) {
 				t.Errorf("neither an option nor a fix in\n%s", screen)
 			}
 		})

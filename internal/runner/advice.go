@@ -85,8 +85,9 @@ type GroupAdvice struct {
 // Option is one change with its result on the report's seed.
 type Option struct {
 	Name    string
-	Changes []string // KEY=VALUE, as --set takes them
-	Setting bool     // it changes configuration, not the application or a fault
+	Changes []string   // KEY=VALUE, as --set takes them
+	Kind    AdviceKind // tells a shorter timeout from a longer one
+	Setting bool       // it changes configuration, not the application or a fault
 	Impact
 	Effect  Effect
 	Notes   []string // lint warnings, and costs that the scenario cannot show

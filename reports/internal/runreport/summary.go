@@ -1,7 +1,6 @@
 package runreport
 
 import (
-	"slices"
 	"strings"
 
 	"simulate/internal/runner"
@@ -31,9 +30,6 @@ func summariesOf(r *runner.Report) []summary {
 			s.Fix = ""
 		case s.Level == verdict.Bad:
 			s.Options.Notes = append(s.Options.Notes, "These options reduce downtime. They may not fix the cause above.")
-		}
-		if rows := s.Options.Harmful; s.Tunable && s.Fix != "" && len(rows) > 1 && !slices.Contains(rows[1:], false) { // row 0 is the current settings
-			s.Fix += " In this scenario, no simulated option helps."
 		}
 		all = append(all, s)
 	}

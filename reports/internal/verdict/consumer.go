@@ -28,11 +28,13 @@ func clientRegex(f *scenario.Fleet) bool {
 	return f.Plan.Pattern != "" && !f.Plan.BrokerRegex && remedy.Profile(f).OnJava()
 }
 
+const sessionBounds = "The broker allows a group's session timeout to be"
+
 // withGroupSettings rewrites a fix for a member whose session timeout and heartbeat interval belong to its group.
 func (g *group) withGroupSettings(fix string) string {
 	text := strings.NewReplacer(" "+remedy.SessionKey, " "+remedy.GroupSessionKey, " "+remedy.HeartbeatKey, " "+remedy.GroupHeartbeatKey).Replace(fix)
 	if s := g.report.Input; s != nil && strings.Contains(text, remedy.GroupSessionKey) {
-		text += fmt.Sprintf(" The broker allows a group's session timeout to be %s to %s.",
+		text += fmt.Sprintf(" %s %s to %s.", sessionBounds,
 			metrics.Brief(s.ConsumerBounds.MinSessionTimeout), metrics.Brief(s.ConsumerBounds.MaxSessionTimeout))
 	}
 	return text

@@ -81,7 +81,7 @@ func (g *group) fixBusy(kind trace.Kind, silent bool) string {
 		fix = g.sleeper() + "Take fewer records per poll (max.poll.records in Java), or process them faster."
 	}
 	if silent {
-		fix += " Otherwise raise session.timeout.ms above that time."
+		fix += " Raising session.timeout.ms above that time avoids the eviction."
 	}
 	return fix
 }
@@ -121,9 +121,9 @@ func (g *group) fixExit(exit metrics.Happening) string {
 		timeout := f.Plan.Config.Spring.ShutdownTimeout
 		return timeout > 0 && remedy.FullBatch(g.report.Input, f) > timeout
 	}):
-		return "A batch can outlast Spring's shutdown timeout. Set immediate-stop, or lower max.poll.records."
+		return "A batch can outlast Spring's shutdown timeout. Set immediate-stop. A lower max.poll.records shortens batches."
 	case scenario.Verb(exit.Verb) != scenario.Kill && g.all(func(f *scenario.Fleet) bool { return remedy.LeaveKey(f) != "" }):
-		return "This client does not leave the group when it closes. Make it leave, or use static membership for restarts."
+		return "This client does not leave the group when it closes. Make it leave. Static membership keeps its place during a restart."
 	}
 	return "Close the consumer on shutdown so that it leaves the group. For crashes, a lower session.timeout.ms shortens the wait but tolerates only shorter pauses."
 }

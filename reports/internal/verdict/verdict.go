@@ -35,7 +35,7 @@ type Finding struct {
 	Summary string // the rest of the headline
 	Brief   string // a few words, for the list of other findings
 	Cause   []string
-	Fix     string // general guidance that was not simulated
+	Fix     string // general guidance, less what the simulated options reject
 
 	// Tunable is set if the harm is downtime, so that a simulated option with less downtime replaces Fix.
 	Tunable bool
@@ -137,6 +137,9 @@ func (g *group) verdict() Group {
 		also = append(also, idle)
 	}
 	v := Group{Finding: *found[0], Name: g.Name, Also: strings.Join(also, "; ")}
+	if a := g.report.Advice.Group(g.Name); a != nil {
+		v.Fix = withoutRejected(v.Fix, a.Options)
+	}
 	if g.Assigned {
 		v.Impact = textfmt.PartitionMinutes(g.Downtime) + " partition-minutes of downtime; " + metrics.Plural(len(g.Rebalances), "rebalance")
 		if g.Records != nil {
