@@ -231,14 +231,20 @@ func (v *view) fleetsOf(who []scenario.Selector) []int {
 	return all
 }
 
-func (v *view) selects(s scenario.Selector, f *scenario.Fleet) bool {
+// Selects reports whether a selector can choose a member of a fleet that grows to the given size.
+func Selects(s scenario.Selector, f *scenario.Fleet, size int) bool {
 	switch s.Kind {
 	case scenario.ByFleet:
 		return s.Name == f.Name
 	case scenario.ByMember:
 		return fleetName(s.Name) == f.Name
 	case scenario.ByGlob:
-		return v.matches(s.Name, f)
+		for n := 1; n <= size; n++ {
+			if ok, _ := path.Match(s.Name, f.Member(n)); ok { // the loader has checked the pattern
+				return true
+			}
+		}
+		return false
 	case scenario.ByLeader:
 		return s.Name == f.Plan.Group
 	}
@@ -248,15 +254,16 @@ func (v *view) selects(s scenario.Selector, f *scenario.Fleet) bool {
 // fleetName returns the name of a member's fleet.
 func fleetName(member string) string { return member[:max(strings.LastIndexByte(member, '-'), 0)] }
 
-// matches reports whether a glob matches a member that a fleet ever has.
-func (v *view) matches(glob string, f *scenario.Fleet) bool {
-	question := globIn{glob, f.Name}
-	answer, known := v.globs[question]
-	for n := 1; !known && !answer && n <= v.most[f.Name]; n++ {
-		answer, _ = path.Match(glob, f.Member(n))
+// selects is Selects for every member that a fleet ever has. It remembers globs, which are slow on large fleets.
+func (v *view) selects(s scenario.Selector, f *scenario.Fleet) bool {
+	if s.Kind != scenario.ByGlob {
+		return Selects(s, f, v.most[f.Name])
 	}
-	v.globs[question] = answer
-	return answer
+	question := globIn{s.Name, f.Name}
+	if _, known := v.globs[question]; !known {
+		v.globs[question] = Selects(s, f, v.most[f.Name])
+	}
+	return v.globs[question]
 }
 
 // hasMember reports whether a fleet ever has a member of that name.

@@ -55,6 +55,11 @@ func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
 	for _, f := range remedy.Fleets(then, s.group()) {
 		r.Load = max(r.Load, remedy.Load(then, f))
+		if c := &f.Plan.Config; s.automatic && c.ConsumerProtocol && strings.Contains(then.Broker.Consumer.Assignors, "uniform") &&
+			strings.HasPrefix(cmp.Or(c.RemoteAssignor, then.Broker.Consumer.Assignors), "range") {
+			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
+				"If you have none, use simulate sweep --param group.remote.assignor=range,uniform")
+		}
 		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
 		}
@@ -124,15 +129,11 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 	rest := []scenario.Change(r.Changes)
 	for i := range then.Fleets {
 		f := &then.Fleets[i]
-		var snippet Snippet
-		snippet.Where, snippet.Lines, rest = remedy.Snippet(f, rest)
-		if len(then.Fleets) > 1 {
-			snippet.Where += " of " + f.Name
-		}
-		if len(snippet.Lines) == 0 {
+		var found []Snippet
+		if found, rest = snippets(now, f, rest); len(found) == 0 {
 			continue
 		}
-		r.Config = append(r.Config, snippet)
+		r.Config = append(r.Config, found...)
 		for _, step := range remedy.Rollout(&now.Fleets[i], f) {
 			r.Rollout = appendNew(r.Rollout, step)
 		}
@@ -156,6 +157,28 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 		}
 		r.Config = append(r.Config, other)
 	}
+}
+
+// snippets writes a fleet's changes, each for the file that holds the setting, and returns the other changes.
+func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Change) (all []Snippet, rest []scenario.Change) {
+	for _, c := range changes {
+		where, lines, other := remedy.Snippet(f, []scenario.Change{c})
+		if rest = append(rest, other...); len(lines) == 0 {
+			continue
+		}
+		if origin, linked := now.LinkedAt(c.Key); linked {
+			where, lines = remedy.InFile(origin.File, where, lines)
+		}
+		if len(now.Fleets) > 1 {
+			where += " of " + f.Name
+		}
+		if i := slices.IndexFunc(all, func(s Snippet) bool { return s.Where == where }); i >= 0 {
+			all[i].Lines = append(all[i].Lines, lines...)
+		} else {
+			all = append(all, Snippet{where, lines})
+		}
+	}
+	return all, rest
 }
 
 // margin reports the least tolerant fleet of the group.

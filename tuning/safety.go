@@ -15,6 +15,8 @@ type guard struct {
 	session, poll bool
 	percentile    float64 // of random fault lengths
 	factor        float64 // by which faults may grow
+
+	current []remedy.Exposure // of each fleet under the current settings
 }
 
 func (s *Search) newGuard() guard {
@@ -33,6 +35,10 @@ func (s *Search) newGuard() guard {
 		case name == "false_evictions" || name != "detection" && !s.automatic:
 			g.session = false
 		}
+	}
+	now := s.Study.Base.Scenario
+	for i := range now.Fleets {
+		g.current = append(g.current, remedy.Expose(now, &now.Fleets[i], g.percentile))
 	}
 	return g
 }
@@ -53,8 +59,7 @@ func (s *Search) assess(c *candidate) {
 			c.risky = c.risky || after.Value != before.Value || after.Tolerates < before.Tolerates || restart > 0
 		}
 	}
-	for i := range now.Fleets {
-		before := remedy.Expose(now, &now.Fleets[i], s.guard.percentile)
+	for i, before := range s.guard.current {
 		after := remedy.Expose(then, &then.Fleets[i], s.guard.percentile)
 		var restart time.Duration
 		if then.Fleets[i].Static && !now.Fleets[i].Static {

@@ -130,3 +130,16 @@ func TestStretchedFaultsStillEnd(t *testing.T) {
 		t.Errorf("with 10m left, the stalls last %v and %v", transient, permanent)
 	}
 }
+
+func TestInFile(t *testing.T) {
+	for file, want := range map[string]string{
+		"a/application-prod.yaml":  "a/application-prod.yaml|a.b: 1|c:|  d,|  e",
+		"a/application.properties": `a/application.properties|a.b=1|c=\|  d,\|  e`,
+		"deployment.yaml":          `deployment.yaml (adapt the keys to its syntax)|a.b=1|c=\|  d,\|  e`,
+	} {
+		where, lines := InFile(file, springProperties, []string{"a.b=1", `c=\`, `  d,\`, "  e"})
+		if got := where + "|" + strings.Join(lines, "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

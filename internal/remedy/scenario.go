@@ -2,7 +2,6 @@ package remedy
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -28,20 +27,7 @@ func Path(f *scenario.Fleet, key string) string { return "fleet." + f.Name + ".c
 
 // Affects reports whether an event can act on a member of the fleet.
 func Affects(e *scenario.Event, f *scenario.Fleet) bool {
-	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool {
-		switch who.Kind {
-		case scenario.ByMember:
-			return who.Name[:max(0, strings.LastIndexByte(who.Name, '-'))] == f.Name
-		case scenario.ByFleet:
-			return who.Name == f.Name
-		case scenario.ByGlob:
-			return slices.ContainsFunc(f.Members(), func(member string) bool {
-				matches, _ := path.Match(who.Name, member) // the loader has checked the pattern
-				return matches
-			})
-		}
-		return who.Name == f.Name || who.Name == f.Plan.Group
-	})
+	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return lint.Selects(who, f, f.Count) })
 }
 
 // Stretch returns a copy of the scenario whose pauses, stalls, network faults and restarts last Margin times as long.

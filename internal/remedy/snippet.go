@@ -24,7 +24,10 @@ type syntax struct {
 	names     map[string]string // setting names that differ from the profile's
 }
 
-const javaPackage = "org.apache.kafka.clients.consumer."
+const (
+	javaPackage      = "org.apache.kafka.clients.consumer."
+	springProperties = "application.properties"
+)
 
 func assignorNames(format, byRange, roundRobin, sticky, cooperative string) map[string]string {
 	return map[string]string{
@@ -43,7 +46,7 @@ func syntaxOf(p *consumers.Profile) syntax {
 	}
 	switch is := func(name string) bool { return strings.HasPrefix(p.Name, name) }; {
 	case is("spring"):
-		s.where, s.line, s.instance[1] = "application.properties", "spring.kafka.consumer.properties.%s=%s", "${HOSTNAME}"
+		s.where, s.line, s.instance[1] = springProperties, "spring.kafka.consumer.properties.%s=%s", "${HOSTNAME}"
 	case is("streams"):
 		s.where, s.line = "Kafka Streams properties", "main.consumer.%s=%s"
 	case is("connect"):

@@ -116,6 +116,9 @@ func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Dura
 	if x.silentBatch || silentInHandler(f) {
 		batch = pause
 	}
+	if f.Plan.Config.ConsumerProtocol && Profile(f).OnJava() {
+		batch /= 3 // a revocation can take three polls
+	}
 	if f.Static {
 		restart = x.Session.Tolerates
 	}

@@ -12,7 +12,7 @@ var tuneTemplate = htmlfmt.ParsedPage("tune.gohtml")
 // TuneHTML writes the content of TuneText and the trade-off plot as one self-contained page.
 func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
 	v := newTuneView(&t)
-	if plot, ok := TunePlot(t); ok {
+	if plot, ok := TunePlot(t); ok && v.Curve != nil {
 		if v.Picture, err = plotInline(&plot); err != nil {
 			return err
 		}

@@ -146,3 +146,19 @@ func TestTuneKeepsItsSchema(t *testing.T) {
 		reporttest.KeepsSchema(t, schema, name, func(w io.Writer) error { return TuneJSON(w, s) })
 	}
 }
+
+func TestNegligibleChangeHasNoSign(t *testing.T) {
+	for ms, want := range map[float64]string{5: "~ 0", -5: "~ 0", 6000: "+0.1"} {
+		if got := change(metrics.PartitionSeconds, &tuning.Difference{Value: ms, Interval: &tuning.Interval{Low: ms - 1, High: ms + 1}}); got != want {
+			t.Errorf("%v ms: got %q, want %q", ms, got, want)
+		}
+	}
+}
+
+func TestCollapsedCurveIsNotShown(t *testing.T) {
+	for detection, want := range map[float64]bool{12000: false, 12010: false, 20000: true} {
+		if got := curveSpreads(&tuning.Tune{Curve: []tuning.TunePoint{{Detection: 12000}, {Detection: detection}}}); got != want {
+			t.Errorf("12000 and %v ms: shown is %t", detection, got)
+		}
+	}
+}

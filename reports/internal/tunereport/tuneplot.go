@@ -45,7 +45,7 @@ func tuneTradeOff(t *tuning.Tune) plotfmt.Plot {
 	colours = append(colours, tuneDrawPoints(t, p, strings.ToLower(tuneBestTitle(t)), best, draw.GlyphStyle{Color: bestColour, Shape: draw.CircleGlyph{}, Radius: vg.Points(4.5)})...)
 	tuneName(t, p, front, color.Black, text.XLeft, text.YBottom)
 	tuneName(t, p, best, bestColour, tuneRoomBelow(t), text.YTop)
-	p.Y.Max = max(1.05*p.Y.Max, 1)
+	p.X.Max, p.Y.Max = max(p.X.Max, 1), max(1.05*p.Y.Max, 1)
 	return plotfmt.Plot{Name: "trade-off", Plot: p, Key: colours}
 }
 
@@ -128,6 +128,7 @@ func (n whole) GlyphBoxes(p *plot.Plot) []plot.GlyphBox {
 	var boxes []plot.GlyphBox
 	for i, at := range n.places {
 		place := n.style.Rectangle(n.texts[i]).Add(n.offset)
+		place.Max.X += place.Size().X / 5 // a browser may draw the SVG in a wider font
 		boxes = append(boxes, plot.GlyphBox{X: p.X.Norm(at.X), Y: p.Y.Norm(at.Y), Rectangle: place})
 	}
 	return boxes

@@ -198,6 +198,9 @@ func change(kind metrics.Type, d *tuning.Difference) string {
 		return "no value"
 	}
 	text := amount(kind, d.Value)
+	if text == amount(kind, 0) { // too small to show, whatever its sign
+		return "~ " + text
+	}
 	if d.Value > 0 {
 		text = "+" + text
 	}

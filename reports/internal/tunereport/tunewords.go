@@ -87,7 +87,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 			v.Details = append(v.Details, d)
 		}
 	}
-	if len(t.Curve) > 1 {
+	if curveSpreads(t) {
 		v.Curve = &titledTable{tuneCurveTitle(t), curveTable(t)}
 	}
 	return v
@@ -248,4 +248,12 @@ func tuneBestTitle(t *tuning.Tune) string {
 
 func tuneCurveTitle(t *tuning.Tune) string {
 	return "Failure detection and false evictions over " + metrics.Plural(t.Curve[0].Cell.Runs, "run")
+}
+
+// curveSpreads reports whether the points of the trade-off differ by enough to show.
+func curveSpreads(t *tuning.Tune) bool {
+	return slices.ContainsFunc(t.Curve, func(p tuning.TunePoint) bool {
+		first := &t.Curve[0]
+		return p.FalseEvictions != first.FalseEvictions || math.Abs(p.Detection-first.Detection) > first.Detection/20
+	})
 }
