@@ -246,7 +246,7 @@ func (g *group) until(at clock.Time) {
 }
 
 func (g *group) now(until clock.Time) Segment {
-	return Segment{Since: g.since, Until: until, State: groupStates[g.state], Count: max(0, int(g.generation))}
+	return Segment{Since: g.since, Until: until, State: groupStates[g.state], Epoch: g.consumer, Count: max(0, int(g.generation))}
 }
 
 // Extend adds a segment to those before it, unless it has no length.
@@ -254,7 +254,7 @@ func Extend(past []Segment, s Segment) []Segment {
 	if s.Until <= s.Since {
 		return past
 	}
-	if n := len(past); n > 0 && past[n-1].State == s.State && past[n-1].Count == s.Count {
+	if n := len(past); n > 0 && past[n-1].State == s.State && past[n-1].Count == s.Count && past[n-1].Epoch == s.Epoch {
 		past[n-1].Until = s.Until
 		return past
 	}

@@ -53,7 +53,8 @@ const PollTimeout = "max.poll.interval.ms ran out"
 type Segment struct {
 	Since, Until clock.Time
 	State        State
-	Count        int // the partitions that a process holds; the generation of a group
+	Epoch        bool // Count is the epoch of a consumer group (KIP-848)
+	Count        int  // the partitions that a process holds; the generation of a group
 }
 
 // For returns how long the segment is.

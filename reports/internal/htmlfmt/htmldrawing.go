@@ -151,8 +151,8 @@ func segmentWords(s *timeline.Segment) string {
 	case s.State == timeline.NoGroup, s.State == timeline.Down, s.State == timeline.Unknown:
 		return s.State.String()
 	case s.State.OfGroup():
-		if s.State == timeline.Reconciling {
-			return "reconciling, epoch " + strconv.Itoa(s.Count)
+		if s.Epoch || s.State == timeline.Reconciling {
+			return s.State.String() + ", epoch " + strconv.Itoa(s.Count)
 		}
 		return s.State.String() + ", generation " + strconv.Itoa(s.Count)
 	case s.State >= timeline.Joining:

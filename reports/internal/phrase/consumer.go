@@ -59,7 +59,11 @@ func (t *teller) handover(l *trace.Link) string {
 		}
 		return textfmt.Listed(items)
 	}
-	text := t.name(l) + t.tense(" had", " has") + " not revoked " + listed(l.Partitions)
+	noun := "partition " // its name can look like a member's
+	if len(Items(l.Partitions)) > 1 {
+		noun = "partitions "
+	}
+	text := t.name(l) + t.tense(" had", " has") + " not revoked " + noun + listed(l.Partitions)
 	if l.Waiters != "" {
 		text += ", needed by " + listed(l.Waiters)
 	}

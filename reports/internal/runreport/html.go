@@ -30,6 +30,7 @@ func CompactHTML(w io.Writer, r runner.Report) error {
 
 type htmlPage struct {
 	Name, About  string
+	Description  string
 	Meta         []textfmt.Fact
 	Alerts       []verdict.Finding
 	Summaries    []summary
@@ -49,9 +50,12 @@ type htmlExpectation struct {
 }
 
 func newHTMLPage(r *runner.Report) *htmlPage {
+	notes := *r
+	notes.Scenario.Description = "" // it gets its own paragraph
 	p := &htmlPage{
-		Name: textfmt.Clean(r.Scenario.Name), About: htmlfmt.Flowing(func(p *textfmt.Page) { writeNotes(p, r) }),
-		Alerts: verdict.Alerts(r), Summaries: summariesOf(r), Limits: r.Limits,
+		Name: textfmt.Clean(r.Scenario.Name), About: htmlfmt.Flowing(func(p *textfmt.Page) { writeNotes(p, &notes) }),
+		Description: textfmt.Clean(r.Scenario.Description),
+		Alerts:      verdict.Alerts(r), Summaries: summariesOf(r), Limits: r.Limits,
 		Meta: []textfmt.Fact{
 			{Name: "seed", Text: strconv.FormatUint(r.Scenario.Seed, 10)},
 			{Name: "Kafka", Text: textfmt.Clean(r.Scenario.Kafka)},

@@ -149,7 +149,7 @@ func (t *groupText) verdict() string {
 	case g.State == wire.NoGroup:
 		return name + " no longer exists"
 	case g.State == wire.Dead:
-		return name + " has no coordinator; its generation was " + phrase.Generation(g.Generation)
+		return name + " has no coordinator; it was in " + phrase.Version(g.Consumer != nil && g.Consumer.Current, g.Generation)
 	case g.State == wire.PreparingRebalance || g.State == wire.CompletingRebalance || g.State.Converging():
 		name += " is still in " + g.State.String()
 	default:

@@ -40,7 +40,7 @@ func OpenMetrics(w io.Writer, r runner.Report) error {
 	o.family("simulate_run", "info", "The simulated run; time begins at 2026-01-01T00:00:00Z.")
 	o.sample("simulate_run_info", labelled("scenario", r.Scenario.Name, "seed", strconv.FormatUint(r.Scenario.Seed, 10),
 		"trace_digest", r.Digest, "outcome", r.Outcome.String()), "1", 0)
-	o.coordinator(r.Curves)
+	o.coordinator(r.Curves, &r.Summary)
 	o.consumers(r.Clients)
 	o.groups(r.Curves)
 	b.WriteString("# EOF\n")
@@ -128,11 +128,12 @@ func (o *exposition) readings(name, labels string, list []metrics.Reading) {
 var classicStates = []wire.GroupState{wire.Empty, wire.PreparingRebalance, wire.CompletingRebalance, wire.Stable}
 
 // coordinator writes what brokers show of all groups together.
-func (o *exposition) coordinator(groups []metrics.Curves) {
+func (o *exposition) coordinator(groups []metrics.Curves, summary *metrics.Summary) {
 	var all, converted []metrics.Curves
 	for i := range groups {
 		classic, consumer := groups[i].ByType()
 		if all = append(all, classic); len(groups[i].TypeChanges) > 0 {
+			consumer.Completed = countedBumps(summary.Group(groups[i].Group))
 			converted = append(converted, consumer)
 		}
 	}
@@ -155,13 +156,18 @@ func (o *exposition) coordinator(groups []metrics.Curves) {
 	}
 	o.levels(name, labelled("state", wire.Dead.String()), metrics.GroupsIn(nil))
 
+	o.meter("group_completed_rebalance", "classic group completed rebalances", all)
+}
+
+// meter writes the count and the rate of rebalances.
+func (o *exposition) meter(metric, what string, all []metrics.Curves) {
 	completed := metrics.AllCompleted(all)
-	name = ofCoordinator + "group_completed_rebalance_count"
-	o.family(name, "unknown", "The total number of classic group completed rebalances.")
+	name := ofCoordinator + metric + "_count"
+	o.family(name, "unknown", "The total number of "+what+".")
 	o.levels(name, "", metrics.Counted(completed))
 
-	name = ofCoordinator + "group_completed_rebalance_rate"
-	o.family(name, "gauge", "The rate of classic group completed rebalances per second.")
+	name = ofCoordinator + metric + "_rate"
+	o.family(name, "gauge", "The rate of "+what+" per second.")
 	for _, rate := range metrics.Rates(completed, metrics.Scraped, o.end) {
 		o.sample(name, "", strconv.FormatFloat(rate.Value, 'f', -1, 64), rate.At)
 	}
@@ -174,11 +180,25 @@ func (o *exposition) consumerGroups(all []metrics.Curves) {
 	name := ofCoordinator + "consumer_group_count"
 	o.family(name, "gauge", "The number of consumer groups in each state.")
 	for _, s := range consumerStates {
-		o.levels(name, labelled("state", strings.ToLower(s.String())), metrics.GroupsIn(all, s))
+		o.levels(name, labelled("state", s.String()), metrics.GroupsIn(all, s))
 	}
-	name = ofCoordinator + "consumer_group_rebalance_count"
-	o.family(name, "unknown", "The total number of epoch bumps of consumer groups.")
-	o.levels(name, "", metrics.Counted(metrics.AllCompleted(all)))
+	o.levels(name, labelled("state", wire.Dead.String()), metrics.GroupsIn(nil))
+	o.meter("consumer_group_rebalance", "consumer group rebalances", all)
+}
+
+// countedBumps returns the epoch bumps that Kafka 4.4.0 counts as rebalances: all but those that remove a member.
+func countedBumps(g *metrics.Group) (times []clock.Time) {
+	if g == nil || g.Consumer == nil {
+		return nil
+	}
+	for _, b := range g.Consumer.EpochBumps {
+		switch b.Reason {
+		case trace.Left, trace.SessionExpired, trace.RevocationExpired, trace.NotRejoinedInTime, trace.SyncExpired:
+		default:
+			times = append(times, b.At)
+		}
+	}
+	return times
 }
 
 // clientMetrics are the metrics of Java consumers. Suffixes are those that OpenMetrics wants of counters.

@@ -50,6 +50,7 @@ type traceArgs struct {
 	Name       string `json:"name,omitempty"`
 	Sort       int    `json:"sort_index,omitempty"`
 	Generation *int   `json:"generation,omitempty"`
+	Epoch      *int   `json:"epoch,omitempty"` // of a consumer group; existing queries read it as generation
 	Partitions *int   `json:"partitions,omitempty"`
 	Level      *int64 `json:"n,omitempty"`
 }
@@ -119,6 +120,9 @@ func (p *perfetto) segments(at place, list []timeline.Segment) {
 		args := &traceArgs{Partitions: &s.Count}
 		if s.State.OfGroup() {
 			args = &traceArgs{Generation: &s.Count}
+		}
+		if s.Epoch {
+			args.Epoch = &s.Count
 		}
 		p.emit(&traceEvent{
 			Phase: "X", Name: s.State.String(), Cat: "state", PID: at.pid, TID: at.tid, At: micros(s.Since),
