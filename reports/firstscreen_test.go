@@ -96,7 +96,7 @@ func TestFirstScreen(t *testing.T) {
 			screen := firstScreen(t, r)
 			checkScreen(t, screen, c.what, c.why)
 			if c.name == "rolling-restart" || c.name == "rollout-deployment" { // the simulation rejects their general fix
-				checkScreen(t, screen, c.what, "Fix No simulated option helps")
+				checkScreen(t, screen, c.what, "Fix In this scenario, no simulated option helps")
 			} else if !strings.Contains(screen, "--set") && !strings.Contains(screen, c.fix) {
 				t.Errorf("neither an option nor a fix in\n%s", screen)
 			}

@@ -83,5 +83,5 @@ func withoutRejected(fix string, options []runner.Option) string {
 	case slices.ContainsFunc(options, gains):
 		return "See the simulated options."
 	}
-	return `No simulated option helps reliably. "simulate tune" also tries combinations.`
+	return `In this scenario, no simulated option helps. "simulate tune" also tries combinations.`
 }
