@@ -85,7 +85,7 @@ fidelity:
 
 # Accuracy of `simulate reproduce` on the recordings in LIVE_DIR=DIR:DIR and on the built-in scenarios. About three CPU-minutes.
 reproduction:
-	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))) \
+	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))$(addprefix :,$(wildcard $(abspath ../shared/live-consumer)))) \
 		SIMULATE_TEST_ALL=1 go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestClientSamples' -v | \
 		awk 'sub(/^ *[a-z]*_test.go:[0-9]*: /, "") || /^panic/; /^ok/ { ok = 1 } END { exit !ok }'
 

@@ -94,6 +94,9 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	if e.Kind == logs.PollTimeout && g.view.repeats(e, reported) {
 		return
 	}
+	if e.Kind == logs.CommitRefused && e.At == logs.NoTime && s.written != logs.NoTime && g.epochs.found.Clients {
+		return // the stack trace of the line before
+	}
 	c := g.view.client(e)
 	if c == nil {
 		return

@@ -30,6 +30,8 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 	if e.Kind == logs.Migrated {
 		if e.Text != "consumer" {
 			g.superseded(at)
+		} else if g.course.state == Stable { // the generation becomes the epoch, without a rebalance
+			g.epochs.epoch = g.course.generation
 		}
 		g.epochs.consumer = e.Text == "consumer"
 		g.causes.migrated(e)
@@ -47,7 +49,9 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 			g.replaced(e, at)
 			m := g.member(e.Member)
 			m.epoch, m.quiet = epoch, quiet
-		} else if g.member(e.Member) == nil {
+		} else if m := g.member(e.Member); m != nil {
+			m.beat, m.polled = at, at
+		} else {
 			g.noteSameID(e)
 			g.joins(e, at, trace.NewDynamic)
 		}
@@ -56,7 +60,7 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 	case logs.MemberReconciled:
 		g.reconciled(e, at)
 	case logs.ConsumerLeft:
-		if e.Text == "temporarily" { // a static member keeps its place
+		if e.Text == logs.Temporarily { // a static member keeps its place
 			return
 		}
 		g.leave(e.Member, e, at)
@@ -120,7 +124,7 @@ func (g *group) superseded(at logs.Instant) {
 func (g *group) reconciled(e *logs.Event, at logs.Instant) {
 	k := &g.epochs
 	k.told = true
-	if e.Generation > k.epoch {
+	if e.Generation > max(k.epoch, 1) { // a new group can be at epoch 1 before its first bump
 		g.bumped(&logs.Event{Kind: logs.EpochBumped, Generation: e.Generation, Place: e.Place}, at)
 	}
 	m := g.member(e.Member)
@@ -128,6 +132,7 @@ func (g *group) reconciled(e *logs.Event, at logs.Instant) {
 		g.joins(e, logs.NoTime, trace.Loaded)
 		m = g.member(e.Member)
 	}
+	m.beat = at
 	if m.revoking == nil && unrevoked(e) && at != logs.NoTime {
 		m.revoking = &Revocation{Member: e.Member, Since: at, Lines: []logs.Place{e.Place}}
 	}

@@ -42,7 +42,7 @@ type classifier struct {
 	faults                       []Fault
 }
 
-func brokerFaults(all []clue, clients []*clientLog) []Fault {
+func classify(all []clue, clients []*clientLog) *classifier {
 	c := &classifier{
 		clues: all, clients: clients, logOf: map[wire.MemberID]*clientLog{}, added: map[wire.MemberID]int{}, newcomers: map[string][]int{},
 		reasons: map[wire.MemberID]string{}, removed: map[wire.MemberID]bool{}, fenced: map[wire.MemberID]bool{},
@@ -72,7 +72,7 @@ func brokerFaults(all []clue, clients []*clientLog) []Fault {
 		}
 	}
 	suspectSlow(c.faults)
-	return c.faults
+	return c
 }
 
 // suspectSlow makes slow processing the first candidate for the undecided evictions of a client that also had a poll timeout.
@@ -232,8 +232,7 @@ func (c *classifier) unnamedLog(f *Fault) *clientLog {
 	var found *clientLog
 	for _, l := range c.clients {
 		said := l.between(f.At.Add(-prompt), max(f.At, f.Until).Add(prompt))
-		if firstClue(said, func(e clue) bool { return e.rejected() || e.pollTimeout() || e.sessionTimer() }) == nil ||
-			firstClue(l.clues, func(e clue) bool { return e.member != "" }) != nil {
+		if firstClue(said, func(e clue) bool { return e.rejected() || e.pollTimeout() || e.sessionTimer() }) == nil || !l.anonymous() {
 			continue
 		}
 		if found != nil {

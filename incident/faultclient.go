@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/wire"
 )
 
 // longWait is a wait for a JoinGroup response that the initial rebalance delay does not explain.
@@ -92,13 +93,24 @@ func (f *Fault) survived(said []clue) {
 func (l *clientLog) faults() []Fault {
 	var all []Fault
 	last, from := clue{at: logs.NoTime}, 0
+	var own wire.MemberID // the ID that a client of the consumer protocol logged last
+	consumer := false
 	for i, c := range l.clues {
+		if c.consumer {
+			own = cmp.Or(c.member, own)
+		}
+		consumer = c.consumer || consumer && c.kind != logs.JoinAnswered
 		if !c.joined() && i < len(l.clues)-1 {
 			continue
 		}
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
 		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
-		f.episode(l.clues[from : i+1])
+		if consumer {
+			f.Member = own
+			f.consumerEpisode(l.clues[from : i+1])
+		} else {
+			f.episode(l.clues[from : i+1])
+		}
 		if f.outage(l.clues[from : i+1]); f.Kinds != nil {
 			if f.Kinds[0] == FaultNetwork {
 				f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client

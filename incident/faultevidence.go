@@ -17,6 +17,7 @@ type clue struct {
 	kind       logs.Kind
 	reason     trace.Reason
 	library    logs.Library
+	consumer   bool // only a client of the consumer protocol logs it
 	slowPoll   bool // the message blames the poll loop
 	generation int32
 	broker     int32
@@ -29,7 +30,10 @@ type clue struct {
 }
 
 // clues holds the latest clues of a group. Clients have their own list, so that a noisy one cannot displace the broker's.
-type clues struct{ broker, client kept[clue] }
+type clues struct {
+	broker, client kept[clue]
+	changes        kept[change]
+}
 
 // clueRoom bounds the clues of all groups to about 10 MB.
 var clueRoom = room{each: 8_000, left: 80_000}
@@ -47,7 +51,7 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 	default:
 		return
 	}
-	if len(e.List) == 0 {
+	if len(e.List) == 0 && !Unreleased(e) {
 		c.broker.add(one, r)
 	}
 	for _, one.member = range e.List {
@@ -56,8 +60,16 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 }
 
 func (c *clues) fromClient(e *logs.Event, r *room) {
+	kind, consumer := e.Kind, ofConsumerProtocol(e)
 	switch e.Kind {
-	case logs.HeartbeatSent, logs.JoinStateChanged, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
+	case logs.JoinStateChanged:
+		if !consumer || e.Text == "ACKNOWLEDGING" {
+			return
+		}
+		if e.Text == "JOINING" {
+			kind = logs.JoinSent
+		}
+	case logs.HeartbeatSent, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
 		return
 	case logs.ClientError:
 		if !connectionError(e) {
@@ -65,7 +77,7 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 		}
 	}
 	c.client.add(clue{
-		kind: e.Kind, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,
+		kind: kind, consumer: consumer, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,
 		took: max(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
 		slowPoll: e.ClientReason == logs.SlowPollHint,
 	}, r)
@@ -73,7 +85,8 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 
 // rejected reports whether the coordinator told a client that it is no longer a member.
 func (c clue) rejected() bool {
-	return c.kind == logs.HeartbeatEvicted || strings.Contains(c.text, "UNKNOWN_MEMBER_ID")
+	return c.kind == logs.HeartbeatEvicted || strings.Contains(c.text, "UNKNOWN_MEMBER_ID") || c.kind == logs.JoinStateChanged && c.text == "FENCED" ||
+		c.kind == logs.RejoinRequested && strings.HasPrefix(c.text, "member fenced")
 }
 
 // sessionTimer reports whether the client's own session timer fired.
@@ -129,6 +142,8 @@ func roughly(d time.Duration) string { return metrics.Duration(d.Round(time.Seco
 type clientLog struct {
 	clues []clue
 	end   logs.Instant // of the source, whatever its last line says
+
+	aligned bool
 }
 
 // between returns the clues after one time, up to and including another. NoTime is no bound.
@@ -143,11 +158,8 @@ func (l *clientLog) between(from, to logs.Instant) []clue {
 	return l.clues[after(from):max(after(from), after(to))]
 }
 
-// faults classifies the symptoms in the logs of a classic group.
+// faults classifies the symptoms in the logs of a group.
 func (g *group) faults(f *Fold) []Fault {
-	if g.epochs.consumer {
-		return nil
-	}
 	var clients []*clientLog
 	byKey := map[clientKey]*clientLog{}
 	for _, c := range g.clues.client.list() {
@@ -158,12 +170,16 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
-	all := brokerFaults(g.clues.broker.list(), clients)
+	c := classify(g.clues.broker.list(), clients)
+	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
+	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	brokerSaw := len(all) > 0
 	for _, l := range clients {
 		for _, fault := range l.faults() {
 			// A broker that logged no symptom outranks what clients infer about other members and about the coordinator.
-			if !g.brokered() || !brokerSaw && fault.Symptom <= SymptomRemoved {
+			// At INFO level, it logs nothing about a slow revocation.
+			unlogged := g.epochs.consumer && !g.epochs.told && fault.Symptom == SymptomLateJoin && ClientOf(fault.Member) == string(fault.Member)
+			if !g.brokered() || !brokerSaw && fault.Symptom <= SymptomRemoved || unlogged {
 				all = append(all, fault)
 			}
 		}
@@ -199,6 +215,11 @@ func (l *clientLog) align(completed map[int32]logs.Instant) {
 	if offset.Abs() < time.Second || offset > 0 && !dynamic && (offset-offset.Round(quarter)).Abs() > prompt {
 		return
 	}
+	l.shift(offset)
+}
+
+func (l *clientLog) shift(offset time.Duration) {
+	l.aligned = true
 	for i := range l.clues {
 		if c := &l.clues[i]; c.at != logs.NoTime {
 			c.at = c.at.Add(-offset)

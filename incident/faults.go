@@ -62,7 +62,7 @@ const (
 	SymptomNotRejoined                // the rebalance timeout removed a member
 	SymptomRemoved                    // a client learned that it was removed, but not by which timer
 	SymptomUnusedID                   // a member ID expired before its first use
-	SymptomLateJoin                   // a join phase waited for a member for more than LateJoin
+	SymptomLateJoin                   // a join phase waited for a member for more than LateJoin, or a revocation was slow
 	SymptomCoordinator                // the coordinator changed or was unavailable
 	SymptomLeft                       // a member sent LeaveGroup
 	SymptomReplaced                   // a static member returned with a new member ID
@@ -87,7 +87,7 @@ type Fault struct {
 	Since logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
 	At    logs.Instant  // when the symptom appeared; logs.NoTime without timestamps
 	Until logs.Instant  // when the member recovered; logs.NoTime if not logged
-	For   time.Duration // how long the client says it was silent; 0 if unknown
+	For   time.Duration // how long the member is known to have been silent; 0 if unknown
 }
 
 // Decide says what would tell the candidates apart. It is empty if there is only one.

@@ -117,6 +117,7 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 		return
 	}
 	g.clues.fromBroker(e, &f.clueRoom)
+	g.noteChange(e, &f.clueRoom)
 	at := g.course.at(e)
 	if e.Kind >= logs.ConsumerJoined {
 		g.consumer(e, at)

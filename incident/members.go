@@ -23,7 +23,9 @@ type member struct {
 	epoch int32        // of the consumer protocol: that it has reached
 	quiet bool         // it is two epochs behind
 
-	revoking *Revocation // nil unless it has partitions to revoke
+	beat     logs.Instant // its last heartbeat that the coordinator logged; 0: none
+	polled   logs.Instant // when it last rejoined or acknowledged a revocation; 0: never
+	revoking *Revocation  // nil unless it has partitions to revoke
 }
 
 // fleet is who is in a group, and who was.
@@ -226,7 +228,7 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 		g.pending++
 	case logs.Fenced:
 		g.causes.fenced(e)
-		g.epochs.owner = e.Other
+		g.epochs.owner, g.epochs.consumer = e.Other, g.epochs.consumer || Unreleased(e)
 	}
 }
 

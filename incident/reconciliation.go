@@ -20,6 +20,9 @@ type Reconciliation struct {
 	OwnerExpired bool         // a static member was refused, and the session of the ID's owner then expired
 }
 
+// SlowRevocation is the time from which a revocation is longer than a few short polls.
+const SlowRevocation = 7 * time.Second
+
 // Revocation is the time for which a member kept partitions that it was told to revoke.
 type Revocation struct {
 	Member       wire.MemberID
@@ -42,7 +45,23 @@ func ofConsumerProtocol(e *logs.Event) bool {
 	if e.Library == logs.Librdkafka {
 		return len(e.Member) == 22 && !strings.Contains(string(e.Member), "-")
 	}
-	return e.Kind == logs.JoinStateChanged
+	return e.Kind == logs.JoinStateChanged || LibraryOf(e.Member) == logs.FranzGo || e.Library == logs.Java && e.Kind == logs.HeartbeatSent && e.For > 0
+}
+
+// Unreleased reports whether a consumer group refused a static member because its instance ID was in use.
+func Unreleased(e *logs.Event) bool {
+	return e.Kind == logs.Fenced && e.Text == logs.InstanceUnreleased
+}
+
+// LibraryOf returns the library that made up a member ID of the consumer protocol, if its base64 variant shows that.
+func LibraryOf(id wire.MemberID) logs.Library {
+	switch {
+	case len(id) == 24 && strings.HasSuffix(string(id), "=="):
+		return logs.FranzGo
+	case len(id) == 22 && strings.ContainsAny(string(id), "+/"):
+		return logs.Librdkafka
+	}
+	return logs.NoLibrary
 }
 
 func unrevoked(e *logs.Event) bool { return e.Text == "UNREVOKED_PARTITIONS" || e.Text == "REVOKING" }
@@ -56,7 +75,7 @@ func (g *group) followRevocation(e *logs.Event, at logs.Instant) {
 	r := *m.revoking
 	switch {
 	case e.Kind == logs.MemberReconciled && !unrevoked(e):
-		r.EndedBy = trace.Reconciled
+		r.EndedBy, m.polled = trace.Reconciled, at
 	case e.Kind == logs.ConsumerLeft:
 		r.EndedBy = trace.Left
 	case e.Kind == logs.ConsumerFenced:
@@ -85,14 +104,24 @@ func (g *group) noteSameID(e *logs.Event) {
 // reconciliation includes the revocations that are still pending at the group's last line.
 func (g *group) reconciliation() Reconciliation {
 	found := g.epochs.found
-	if !g.epochs.consumer || g.course.state != Reconciling {
-		return found
-	}
-	for _, id := range slices.Sorted(maps.Keys(g.live)) {
-		if r := g.live[id].revoking; r != nil && g.course.last.Sub(r.Since) > found.Slowest.For() {
-			found.Slowest = *r
-			found.Slowest.Until = g.course.last
+	for _, c := range g.pendingRevocations() {
+		if c.at.Sub(c.revoking.Since) > found.Slowest.For() {
+			found.Slowest = *c.revoking
+			found.Slowest.Until = c.at
 		}
 	}
 	return found
+}
+
+// pendingRevocations returns the revocations whose end the log does not show, as changes without a line.
+func (g *group) pendingRevocations() (all []change) {
+	if !g.epochs.consumer || g.course.state != Reconciling {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(g.live)) {
+		if m := g.live[id]; m.revoking != nil {
+			all = append(all, change{clue: clue{kind: logs.MemberReconciled, at: g.course.last, member: id}, polled: m.Joined, revoking: m.revoking})
+		}
+	}
+	return all
 }

@@ -37,12 +37,20 @@ func begin(s *story, c choices) *draft {
 	d := &draft{story: s, choices: c, topics: 1, brokers: 1, duration: s.length + tail}
 	if slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins }) {
 		d.warmUp = gather
+		if s.consumer { // partitions move one heartbeat at a time
+			d.warmUp = 3 * gather
+		}
 	}
 	d.giveFleets()
 	for _, f := range d.fleets {
 		d.configure(f)
 	}
-	d.broker = append(d.broker, s.delay())
+	if s.consumer {
+		d.configureGroup()
+	}
+	if s.protocol() != Consumer {
+		d.broker = append(d.broker, s.delay())
+	}
 	for _, v := range c.set {
 		if ofBroker(v.key) {
 			d.broker = set(d.broker, v)
@@ -79,7 +87,7 @@ func (d *draft) makeRoom() {
 	was := d.warmUp
 	for _, a := range d.acts {
 		if was > 0 && a.fault != "" && a.at < 0 && d.story.headless() < 0 {
-			d.warmUp = max(d.warmUp, gather-a.at.Round(time.Second))
+			d.warmUp = max(d.warmUp, was-a.at.Round(time.Second))
 		}
 	}
 	for i := range d.acts {
@@ -104,15 +112,17 @@ func (d *draft) giveFleets() {
 	if c.silent != "" {
 		silent = setting{"client", c.silent, assumed, "members give no join reason; this library fits the log best"}
 	}
+	encoded, needed := d.consumerLibrary()
 	for _, p := range s.processes {
-		options := []setting{s.library(p), logged, c.configured, peers, silent}
+		options := []setting{s.library(p), logged, c.configured, peers, silent, encoded, needed}
+		consumer := slices.ContainsFunc(p.lives, func(l *life) bool { return l.consumer })
 		if s.silent(p) {
 			options[3] = silent
 		}
 		static := p.static || c.static && s.vague
 		options = slices.DeleteFunc(options, func(o setting) bool {
 			profile, _ := consumers.FindProfile(o.value)
-			return o.value == "" || c.plain || static && profile.AlwaysDynamic
+			return o.value == "" || c.plain || static && profile.AlwaysDynamic || consumer && !profile.HasConsumerProtocol()
 		})
 		client := append(options, setting{"client", consumers.Newest, assumed, "the log does not show the library"})[0]
 		switch {
@@ -127,7 +137,8 @@ func (d *draft) giveFleets() {
 }
 
 func (d *draft) give(p *process, c setting, static bool) {
-	i := slices.IndexFunc(d.fleets, func(f *fleet) bool { return f.client.value == c.value && f.static == static })
+	consumer := p.lives[0].consumer
+	i := slices.IndexFunc(d.fleets, func(f *fleet) bool { return f.client.value == c.value && f.static == static && f.consumer == consumer })
 	if i < 0 {
 		name := starter.FleetName(d.group())
 		if len(d.fleets) > 0 {
@@ -136,7 +147,10 @@ func (d *draft) give(p *process, c setting, static bool) {
 		if static && len(d.fleets) > 0 {
 			name += "-static"
 		}
-		d.fleets = append(d.fleets, &fleet{name: name, client: c, static: static})
+		if len(d.fleets) > 0 && consumer != d.fleets[0].consumer {
+			name += "-" + p.lives[0].protocol()
+		}
+		d.fleets = append(d.fleets, &fleet{name: name, client: c, static: static, consumer: consumer})
 		i = len(d.fleets) - 1
 	}
 	d.fleets[i].members = append(d.fleets[i].members, p)

@@ -27,7 +27,7 @@ func (d *draft) placeBrokers() {
 func (s *story) quiet(from, to int) bool {
 	for i := from + 1; i < to; i++ {
 		switch s.events[i].Kind {
-		case logs.Preparing, logs.Completing, logs.AssignmentReceived, logs.MemberFailed:
+		case logs.Preparing, logs.Completing, logs.AssignmentReceived, logs.MemberFailed, logs.EpochBumped:
 			return false
 		}
 	}
@@ -156,7 +156,7 @@ func (s *story) nearest(i int, kind logs.Kind) int {
 func (s *story) lastChange(i int) time.Duration {
 	for i--; i >= 0; i-- {
 		switch s.events[i].Kind {
-		case logs.Preparing, logs.Completing, logs.AssignmentReceived, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft:
+		case logs.Preparing, logs.Completing, logs.AssignmentReceived, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft, logs.EpochBumped:
 			return s.at(i)
 		}
 	}

@@ -21,11 +21,13 @@ type writer struct {
 
 // clientFacts is what one client's log reveals about its configuration.
 type clientFacts struct {
+	name         string
 	group        string
 	library      logs.Library
 	member       wire.MemberID
 	lastBeat     map[wire.MemberID]logs.Instant // has every member ID of the client; NoTime if no heartbeat is logged
 	intervals    []time.Duration                // between heartbeats
+	heartbeat    time.Duration                  // the interval that the coordinator asked for
 	pollInterval time.Duration
 	assignor     string
 	partitions   int // the highest partition number, plus one
@@ -56,6 +58,10 @@ func (c *clientFacts) add(e *logs.Event) {
 	}
 	switch e.Kind {
 	case logs.HeartbeatSent:
+		if e.Library == logs.Java && e.Generation < 0 && e.Member != "" { // logged only when the interval changes
+			c.heartbeat = cmp.Or(e.For, c.heartbeat)
+			break
+		}
 		if last, ok := c.lastBeat[c.member]; ok && last != logs.NoTime && e.At != logs.NoTime && len(c.intervals) < mostSamples {
 			c.intervals = append(c.intervals, e.At.Sub(last))
 		}

@@ -73,6 +73,12 @@ func (s *story) moments(events []logs.Event, from logs.Instant) []moment {
 	}
 	for i := range events {
 		e := &events[i]
+		if ofConsumerGroup(e) && e.At >= from.Add(-gather) { // the phase of a heartbeat can move it before the log
+			if m, compared := consumerMoment(e); compared {
+				m.at, m.event = e.At.Sub(from)-Within, i
+				all = append(all, m)
+			}
+		}
 		if !slices.Contains(kinds, e.Kind) || e.At < from {
 			continue
 		}
@@ -381,7 +387,7 @@ func (c *comparison) tally() {
 		switch k.kind {
 		case logs.Preparing:
 			c.score.miscount += max(n, -n)
-		case logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced:
+		case logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced, logs.Fenced, logs.Migrated:
 			c.score.removals += max(n, -n)
 		}
 	}

@@ -45,6 +45,7 @@ type fleet struct {
 	name     string
 	client   setting
 	static   bool
+	consumer bool       // its processes first start with the consumer protocol
 	members  []*process // member number n, from 1, is members[n-1]
 	settings []setting
 	every    time.Duration // between the first starts; 0: events start the members
@@ -64,6 +65,7 @@ type act struct {
 
 	fault    incident.FaultKind // that it stands for; ""
 	earliest time.Duration      // the log shows the member healthy until then; 0
+	delay    time.Duration      // until the callback that it slows down begins
 	guessed  bool               // the log does not show how long it lasts
 	group    []string           // all members, if it affects several
 	lengths  []time.Duration    // of its repetitions, if they vary

@@ -31,7 +31,8 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	if f != nil && len(f.Kinds) == 1 {
 		a.note = "from the logs: " + kind.Title()
 	}
-	if f != nil && f.Callback && kind == incident.FaultSlow {
+	// franz-go revokes without a poll, so only its callback can delay a consumer group.
+	if fleet := d.fleetOf(p); (f != nil && f.Callback || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
 		a.do = scenario.SlowRevoke
 	}
 	if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
@@ -45,15 +46,22 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 
 // comesBackByItself reports whether the process outlived its membership.
 func (d *draft) comesBackByItself(l *life) bool {
-	return transient(d.fate(l)) || unsubscribed(l.said) || l.end == forgotten || d.story.neverJoined(l)
+	if l.keepsID() {
+		return l.next().id == l.id
+	}
+	return transient(d.fate(l)) || l.unsubscribed() || l.end == forgotten || d.story.neverJoined(l)
 }
 
-func unsubscribed(said string) bool { return said == "the consumer unsubscribed from all topics" }
+const unsubscribed = "the consumer unsubscribed from all topics"
+
+func (l *life) unsubscribed() bool {
+	return l.said == unsubscribed || l.consumer && l.end == left && l.next() != nil && l.next().id == l.id
+}
 
 // placeEnd adds the fault that ends a membership. next is the process's following membership, or nil.
 func (d *draft) placeEnd(l, next *life) {
 	s, kind := d.story, d.fate(l)
-	if l.end == stays || l.end == forgotten || s.neverJoined(l) || faultVerbs[kind] == "" {
+	if l.end == stays || l.end == refused || l.end == forgotten || s.neverJoined(l) || faultVerbs[kind] == "" {
 		return
 	}
 	a := d.faultAct(kind, l.fault, l.process)
@@ -61,8 +69,11 @@ func (d *draft) placeEnd(l, next *life) {
 	d.onset(&a, l, next)
 	a.earliest = min(a.at, s.at(l.active)+lead)
 	switch {
+	case transient(kind) && next != nil && !d.comesBackByItself(l):
+		a.lasts = s.at(next.from) - a.at
+		d.add(act{at: s.at(next.from) - time.Second, do: scenario.Kill, who: a.who, aims: -1, ends: -1, note: "a new process replaces it"})
 	case transient(kind) && next != nil:
-		a.ends, a.lasts = next.from, s.at(next.from)-a.at
+		a.ends, a.lasts = next.from, s.at(next.from)-a.at-a.delay
 	case transient(kind):
 		a.lasts, a.guessed = s.length+pastLog-a.at, true
 	case next != nil && a.do == scenario.Kill && a.at > s.at(next.from)-time.Second:
@@ -85,6 +96,8 @@ func (d *draft) onset(a *act, l, next *life) {
 		if slow {
 			a.at -= f.patience()
 		}
+	case s.endsInConsumerGroup(l) && l.end != left:
+		d.consumerOnset(a, l)
 	case l.end == expired:
 		a.at = d.silentSince(f, l)
 		if slow && f.static && f.profile().Has(maxPollInterval) {
@@ -114,10 +127,15 @@ func (d *draft) onset(a *act, l, next *life) {
 		if a.at, a.aims = s.at(prepared)-longPoll, -1; s.joinedAt(l) >= prepared {
 			a.at = s.at(completing) + time.Millisecond
 		}
+	case slow && l.consumer: // the client notices at its next heartbeat
+		a.at = end - f.patience() - f.duration(groupHeartbeat)/2
+		if a.do == scenario.SlowRevoke {
+			a.at, a.aims = d.revocationCause(f, a.at)-longPoll, -1
+		}
 	case slow:
 		a.at = end - f.patience()
-	case unsubscribed(l.said):
-		a.do, a.at, a.note = scenario.Unsubscribe, end-justTime, l.said
+	case l.unsubscribed():
+		a.do, a.at, a.note = scenario.Unsubscribe, end-justTime, unsubscribed
 		if next != nil {
 			d.add(act{at: s.at(next.from) - lead, do: scenario.Subscribe, who: a.who, aims: next.from, ends: -1, keys: []pair{{"topics", `["topic-1"]`}}})
 		}
@@ -132,6 +150,7 @@ func (d *draft) onset(a *act, l, next *life) {
 func (d *draft) placeStart(l *life) {
 	joined := d.story.joinedAt(l)
 	a := act{at: d.story.at(joined) - lead, do: scenario.Start, who: d.member(l.process), aims: joined, ends: -1}
+	d.placeConsumerStart(&a, l)
 	first := d.story.lives[slices.IndexFunc(d.story.lives, func(o *life) bool { return o.instance == l.instance })]
 	if l.instance != "" && first.process != l.process {
 		d.duplicates(&a, first.process)

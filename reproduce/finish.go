@@ -40,7 +40,7 @@ func (d *draft) preface(r *Reproduction) []string {
 	verdict := strings.ToUpper(strings.ReplaceAll(string(r.Verdict), "-", " "))
 	all := []string{
 		fmt.Sprintf("%s: group %s, from %s to %s.", verdict, scenario.Brief(cmp.Or(r.Group, d.group())), r.From, r.To),
-		fmt.Sprintf("The log begins at %s in the run. Rebalances: %d logged, %d simulated.", d.warmUp, r.Rebalances.Logged, r.Rebalances.Simulated),
+		fmt.Sprintf("The log begins at %s in the run. %s: %d logged, %d simulated.", d.warmUp, r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated),
 	}
 	if b := r.Blocker; b != nil && !b.Simulated {
 		all = append(all, "Not simulated: "+plain(b.Cause))
@@ -66,7 +66,11 @@ func (d *draft) questions() []string {
 	if d.duration < d.story.length+longestSession { // a longer timeout would expire after the end
 		longer = " --set duration=" + metrics.Duration(d.longer())
 	}
-	return []string{"simulate explain FILE --ablate", "simulate sweep FILE" + longer + " --param session.timeout.ms=10s,30s,90s"}
+	param := sessionTimeout + "=10s,30s,90s"
+	if d.story.consumer {
+		param = groupSession + "=45s,60s"
+	}
+	return []string{"simulate explain FILE --ablate", "simulate sweep FILE" + longer + " --param " + param}
 }
 
 // longer returns a duration after which timeouts that are tried have run out that the log does not wait for.
@@ -90,17 +94,23 @@ func comment(b *strings.Builder, text string) {
 	b.WriteString(line + "\n")
 }
 
-// expected are metrics of the group of which the scenario expects what its run measures; a time is a snapshot.
-var expected = []struct {
+type expectation struct {
 	metric, zero string
 	snapshot     bool
-}{
+}
+
+// expected are metrics of the group of which the scenario expects what its run measures; a time is a snapshot.
+var expected = []expectation{
 	{"rebalances", "0", false}, {"generation", "0", false}, {"evictions", "0", false}, {"leaves", "0", false},
 	{"state", "Stable", false}, {"longest PreparingRebalance", "0s", true},
 }
 
 // expectations runs the scenario and writes what it measures.
 func (d *draft) expectations(text string) (string, error) {
+	expected := expected
+	if d.story.consumer {
+		expected = slices.Concat(expected[:len(expected)-1], []expectation{{"epoch_bumps", "0", false}, {"longest Reconciling", "0s", true}})
+	}
 	var asked strings.Builder
 	asked.WriteString(text)
 	for _, e := range expected {
@@ -150,6 +160,11 @@ func (d *draft) doubts() []string {
 	if n := d.story.passed(); n > 0 {
 		note(true, "the time and reason of "+metrics.Plural(n, "missing rebalance")+" (spread evenly)")
 	}
+	if s := d.story; s.consumer && !s.sketch {
+		note(s.missingEpochs() > 0, "the time and reason of "+metrics.Plural(s.missingEpochs(), "missing epoch bump")+" (not simulated)")
+		note(s.epochsOnly(), "how long the group was Reconciling, and members that stayed throughout (the coordinator logs both at DEBUG level)")
+		note(d.more > 0, "which topic or subscription changed")
+	}
 	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
 	note(true, fmt.Sprintf("the workload (the scenario has %s, no records and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition")))
 	note(d.warmUp > 0, "when the existing members joined")
@@ -174,6 +189,9 @@ func (t *trial) remaining() []Remaining {
 			all = append(all, Remaining{At: m.at, Logged: m.words() + " by " + somebody(m.whom), Simulated: "by " + somebody(t.simulated[p.Right].whom)})
 		}
 	}
+	if s := t.draft.story; t.otherWait {
+		all = append(all, Remaining{since(s.start, s.slowest.Since), "a revocation of " + metrics.Duration(s.slowest.For()), "of " + metrics.Duration(t.revocation)})
+	}
 	slices.SortStableFunc(all, func(a, b Remaining) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
@@ -189,6 +207,8 @@ var happened = map[logs.Kind]string{
 	logs.MemberLeft:     "a LeaveGroup from MEMBER",
 	logs.NotRejoined:    "the removal of MEMBER, which did not rejoin",
 	logs.PendingExpired: "the expiry of the unused ID MEMBER",
+	logs.Fenced:         "the refusal of MEMBER",
+	logs.Migrated:       "a change of the group's protocol",
 	logs.GroupLoaded:    "a coordinator move",
 }
 
@@ -197,6 +217,8 @@ func (m *moment) words() string {
 	switch {
 	case m.unseen:
 		return "a gap in the generations"
+	case m.kind == logs.Preparing && !m.state:
+		return fmt.Sprintf("an epoch bump (%s)", m.reason)
 	case m.kind == logs.Preparing && m.reason != trace.NoReason:
 		return fmt.Sprintf("a rebalance (%s)", m.reason)
 	case m.kind == logs.Preparing:

@@ -75,7 +75,11 @@ func expose(subjects []subject) exposure {
 			}
 			x.guessed = x.guessed || a.guessed
 			switch a.fault {
-			case incident.FaultPause, incident.FaultNetwork, incident.FaultCoordinator:
+			case incident.FaultCoordinator:
+				if !f.consumer { // a new coordinator restarts all sessions, and only classic clients time out themselves
+					x.silence = max(x.silence, a.lasts)
+				}
+			case incident.FaultPause, incident.FaultNetwork:
 				x.silence = max(x.silence, a.lasts)
 			case incident.FaultSlow:
 				limit := f.duration(f.profile().RebalanceTimeoutKey())
@@ -99,7 +103,10 @@ func setTimer(f *scenario.Fleet, key string, d time.Duration) scenario.Change {
 }
 
 // setSession changes the session timeout, and the settings that the client checks against it.
-func setSession(f *scenario.Fleet, d time.Duration) []scenario.Change {
+func setSession(_ *scenario.Scenario, f *scenario.Fleet, d time.Duration) []scenario.Change {
+	if f.Plan.Config.ConsumerProtocol {
+		return nil
+	}
 	all := []scenario.Change{setTimer(f, sessionTimeout, d)}
 	if f.Plan.Config.HeartbeatInterval > d/3 {
 		all = append(all, setTimer(f, heartbeatInterval, (d/3).Truncate(time.Second)))
@@ -121,9 +128,13 @@ func outgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
 }
 
 // timerProposals sizes timeouts for the longest fault, with a margin.
-func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal {
+func timerProposals(x exposure, of subject) []proposal {
+	first, guessed, setSession := of.victim(), of.guessed(), setSession
 	var all []proposal
 	config, profile := first.Plan.Config, remedy.Profile(first)
+	if config.ConsumerProtocol {
+		setSession = setGroupSession
+	}
 	covering := func(fault time.Duration) time.Duration {
 		return remedy.RoundUp(remedy.WithMargin(fault) + config.HeartbeatInterval)
 	}
@@ -135,11 +146,13 @@ func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal 
 	}
 	session := func(d time.Duration, caveat string) {
 		title := named(sessionTimeout, d)
-		if outgrowsRebalance(first, d) {
+		if config.ConsumerProtocol {
+			title = groupSessionTitle(of.scenario, d)
+		} else if outgrowsRebalance(first, d) {
 			title = "session, rebalance timeout " + brief(d)
 		}
-		all = append(all, proposal{title: title, caveat: caveat, evictsSooner: d < config.SessionTimeout, fleet: func(_ *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
-			return setSession(f, d)
+		all = append(all, proposal{title: title, caveat: caveat, evictsSooner: d < config.SessionTimeout, fleet: func(s *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
+			return setSession(s, f, d)
 		}})
 	}
 	measureFirst := ""
@@ -152,6 +165,10 @@ func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal 
 	}
 	if (x.silence > 0 || x.killed) && longer > config.SessionTimeout && longer <= longestSession {
 		session(longer, "A crash then takes up to "+brief(longer)+" to detect."+measureFirst)
+	}
+	if most := of.scenario.ConsumerBounds.MaxSessionTimeout; config.ConsumerProtocol && longer > most && most > config.SessionTimeout &&
+		x.silence > 0 && x.silence+config.HeartbeatInterval < most {
+		session(most, "This is the most that the brokers allow, and leaves little margin."+measureFirst)
 	}
 	if shorter := remedy.RoundUp(config.SessionTimeout * 2 / 5); x.killed && shorter < config.SessionTimeout {
 		session(shorter, "A pause over "+brief(shorter-min(config.HeartbeatInterval, shorter/3))+" can then evict a healthy consumer. Measure your pauses first.")
@@ -176,7 +193,7 @@ func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal 
 			}
 			changes := []scenario.Change{{Key: "fleet." + f.Name + ".static", Value: "true"}}
 			if needed > f.Plan.Config.SessionTimeout {
-				changes = append(changes, setSession(f, needed)...)
+				changes = append(changes, setSession(s, f, needed)...)
 			}
 			return changes
 		}})
@@ -185,11 +202,15 @@ func timerProposals(x exposure, first *scenario.Fleet, guessed bool) []proposal 
 }
 
 func propose(subjects []subject) []proposal {
-	x, first := expose(subjects), &subjects[0].scenario.Fleets[0]
+	x, first := expose(subjects), subjects[0].victim()
 	batch := floorUsual(min(x.batch, x.batchLimit) / 2).Truncate(time.Second)
 	how := "Handle fewer records at a time, or put a timeout on slow calls."
 	if profile := remedy.Profile(first); profile.Has(remedy.RecordsKey) && !profile.Handler {
 		how = "Lower " + profile.OwnName(remedy.RecordsKey) + ", or put a timeout on slow calls."
+	}
+	unsure := ""
+	if s := subjects[0].draft.story; s.consumer && !slices.ContainsFunc(s.faults, func(f incident.Fault) bool { return f.Callback }) {
+		unsure = "The logs do not show where the time went. A slow batch also delays the callback, so check both."
 	}
 	shorten := func(callback bool) func(act) (string, string) {
 		return func(a act) (string, string) {
@@ -199,9 +220,9 @@ func propose(subjects []subject) []proposal {
 			return "for", brief(batch)
 		}
 	}
-	return append(timerProposals(x, first, subjects[0].guessed()),
+	return append(timerProposals(x, subjects[0]),
 		proposal{title: "limit a batch to " + brief(batch), caveat: how, event: shorten(false)},
-		proposal{title: "limit the revoke callback to " + brief(batch), event: shorten(true)},
+		proposal{title: "limit the revoke callback to " + brief(batch), caveat: unsure, event: shorten(true)},
 		proposal{title: "close the consumer on exit", caveat: "Handle SIGTERM, and allow enough time to close. This cannot help after an OOM kill.", event: closeOnExit},
 		proposal{title: "use unique instance IDs", caveat: "Stop the old process before its replacement starts, or give each its own ID.", event: uniqueInstance},
 		proposal{title: remedy.Cooperative, fleet: cooperate},
@@ -226,7 +247,7 @@ func uniqueInstance(a act) (key, value string) {
 }
 
 func cooperate(s *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
-	if assignors.Cooperative(f.Plan.Config.Assignors) || slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return !remedy.CanCooperate(&f) }) {
+	if s.UsesConsumerProtocol() || assignors.Cooperative(f.Plan.Config.Assignors) || slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return !remedy.CanCooperate(&f) }) {
 		return nil
 	}
 	return []scenario.Change{{Key: remedy.Path(f, assignorList), Value: remedy.Cooperative}}
@@ -358,6 +379,7 @@ func (f *Fix) describe(caveat string, s subject, after *scenario.Scenario, chang
 	} else if len(f.Config) > 0 {
 		f.Notes = remedy.Rollout(&before.Fleets[0], &after.Fleets[0])
 	}
+	f.describeGroup(after, s.draft.group(), changes)
 	if slices.ContainsFunc(s.draft.acts, func(a act) bool { return a.do == scenario.BrokerRestart }) {
 		f.Notes = append(f.Notes, "No consumer setting restores consumption while brokers are down.")
 	}

@@ -62,7 +62,7 @@ func (d *draft) unused() error {
 	}
 	var wrong []error
 	for _, s := range d.choices.set {
-		if ofBroker(s.key) || slices.ContainsFunc(clients, func(name string) bool {
+		if ofBroker(s.key) || ofConsumerProtocol(s.key) || slices.ContainsFunc(clients, func(name string) bool {
 			profile, _ := consumers.FindProfile(name)
 			return profile.Has(s.key)
 		}) {

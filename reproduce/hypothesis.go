@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -31,7 +32,7 @@ var silencers = []incident.FaultKind{incident.FaultCrash, incident.FaultRestart,
 func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault {
 	known := fleet{settings: slices.Concat(c.set, c.config)}
 	all := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool {
-		return !needsSketch(g) && f.Symptom == incident.SymptomLateJoin && since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce
+		return !needsSketch(g) && f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce
 	})
 	profile, _ := consumers.FindProfile(o.Client)
 	extra := o.Assume
@@ -118,6 +119,10 @@ func (s *story) attachFaults() {
 	for i := range s.faults {
 		f := &s.faults[i]
 		if f.Symptom == incident.SymptomLateJoin {
+			continue
+		}
+		if s.consumer {
+			s.attachConsumerFault(f)
 			continue
 		}
 		for _, l := range s.lives {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -25,6 +26,7 @@ import (
 	"simulate/sim"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
+	"simulate/sim/coordinator"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
@@ -38,6 +40,18 @@ func brokerLog(s *scenario.Scenario) ([]byte, error) {
 	var b bytes.Buffer
 	err := brokerlog.Write(&b, all.Events, 0)
 	return b.Bytes(), err
+}
+
+// debugLog is brokerLog with the coordinator's DEBUG lines.
+func debugLog(s *scenario.Scenario) []byte {
+	var all trace.Memory
+	must(sim.RunWith(context.Background(), s, &all, sim.Options{}))
+	var b bytes.Buffer
+	return must(&b, brokerlog.WriteDebug(&b, all.Events, 0)).Bytes()
+}
+
+func readLog(text []byte) *Log {
+	return must(Read(context.Background(), must(logs.Open([]string{logs.Stdin}, bytes.NewReader(text), logs.Options{}))))
 }
 
 func percent(part, whole int) string {
@@ -61,8 +75,8 @@ func (f figures) report(t *testing.T, least map[string]int) {
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		n := f[name]
 		t.Logf("%s: %d of %d (%s)", name, n[0], n[1], percent(n[0], n[1]))
-		if 100*n[0] < least[name]*n[1] {
-			t.Errorf("%s: want at least %d %%", name, least[name])
+		if want := least[strings.TrimPrefix(name, consumerPart)]; 100*n[0] < want*n[1] {
+			t.Errorf("%s: want at least %d %%", name, want)
 		}
 	}
 }
@@ -92,10 +106,15 @@ func history(s *scenario.Scenario, from time.Duration) *incident.Group {
 
 var logBegins = regexp.MustCompile(`The log begins at (\S+)`)
 
-// sameRebalances reports whether the written scenario has as many rebalances for each reason as the log.
+// sameRebalances reports whether the written scenario has as many rebalances for each reason as the log. A consumer
+// group must also have its epochs, leaves and evictions.
 func sameRebalances(want *incident.Group, r *Result) bool {
 	from := must(time.ParseDuration(string(logBegins.FindSubmatch(r.Text)[1])))
-	return maps.Equal(want.ByReason, history(loaded(r.Text), from-Within).ByReason)
+	got := history(loaded(r.Text), from-Within)
+	if want.UsedConsumerProtocol() && (got.EpochCount != want.EpochCount || got.LeaveCount != want.LeaveCount || !maps.Equal(got.Evicted, want.Evicted)) {
+		return false
+	}
+	return maps.Equal(want.ByReason, got.ByReason)
 }
 
 // whatIfs change a consumer's settings. They report false if the client does not allow the change.
@@ -142,6 +161,10 @@ func responses(s *scenario.Scenario) map[string][2]int {
 				}
 			}
 		}
+		if timers := s.ConsumerConfig(group); name == "session x3" && s.UsesConsumerProtocol() {
+			timers.SessionTimeout *= 3
+			c.GroupConfigs = map[string]coordinator.ConsumerConfig{group: timers}
+		}
 		if allowed {
 			after := must(measure(context.Background(), &c, group))
 			all[name] = [2]int{direction(before.evictions, after.evictions, 0.5), direction(before.Downtime, after.Downtime, time.Duration(partitions)*time.Second)}
@@ -181,11 +204,17 @@ func trueKinds(s *scenario.Scenario, e scenario.Event) []incident.FaultKind {
 func leavesTrace(s *scenario.Scenario, verb scenario.Verb) bool {
 	without := *s
 	without.Events = slices.DeleteFunc(slices.Clone(s.Events), func(e scenario.Event) bool { return e.Do == verb })
+	if s.UsesConsumerProtocol() {
+		a, b := &readLog(debugLog(s)).Analysis.Groups[0], &readLog(debugLog(&without)).Analysis.Groups[0]
+		return a.EpochCount != b.EpochCount || a.FleetCount != b.FleetCount || a.TimeIn[incident.Elsewhere] != b.TimeIn[incident.Elsewhere] ||
+			a.Reconciliation.Slowest.For()-b.Reconciliation.Slowest.For() > 3*time.Second
+	}
 	a, b := history(s, 0), history(&without, 0)
 	return a.Records != b.Records || (a.TimeIn[incident.PreparingRebalance]-b.TimeIn[incident.PreparingRebalance]).Abs() > 3*time.Second
 }
 
 const (
+	consumerPart     = "consumer protocol: "
 	whatIfFigure     = "what-if accuracy, all logs"
 	faultFigure      = "true fault listed, broker log, faults that change it"
 	rebalancesFigure = "rebalance counts and reasons, broker log"
@@ -218,12 +247,13 @@ func (f figures) faults(t *testing.T, truth *scenario.Scenario, r *Reproduction)
 	}
 }
 
-func (f figures) recording(t *testing.T, folder string) {
+// recording scores one recording, and returns the prefix of its figures.
+func (f figures) recording(t *testing.T, folder string) (part string) {
 	truth, err := fidelity.Build(must(fidelity.Below(folder))[0].Case)
-	if err != nil || len(truth.Fleets) == 0 || truth.UsesConsumerProtocol() {
-		return // the consumer protocol
+	if err != nil || len(truth.Fleets) == 0 {
+		return ""
 	}
-	brokers := readFiles(filepath.Join(folder, "broker*.log"))
+	brokers := readFiles(libraryLogs(t, folder, brokerFiles, nil))
 	group := &brokers.Analysis.Groups[0]
 	o := Options{Group: group.Name, skipFixes: true}
 	alone := must(From(context.Background(), brokers, o))
@@ -231,7 +261,7 @@ func (f figures) recording(t *testing.T, folder string) {
 	if !f.add(rebalancesFigure, sameRebalances(group, alone)) {
 		t.Logf("%s: rebalances from the broker log: %+v", truth.Name, alone.Report.Rebalances)
 	}
-	full := must(From(context.Background(), readFiles(libraryLogs(t, folder)), o))
+	full := must(From(context.Background(), readFiles(libraryLogs(t, folder, allFiles, nil)), o))
 	if !f.add("rebalance counts and reasons, all logs", sameRebalances(group, full)) {
 		t.Logf("%s: rebalances from all logs: %+v", truth.Name, full.Report.Rebalances)
 	}
@@ -246,17 +276,56 @@ func (f figures) recording(t *testing.T, folder string) {
 		}
 		f.add("what-if answers in the opposite direction", w[0]*g[0] < 0 || w[1]*g[1] < 0)
 	}
+	if !truth.UsesConsumerProtocol() {
+		return ""
+	}
+	f.partialLogs(t, folder, truth, group)
+	return consumerPart
+}
+
+// partialLogs scores a consumer group without the coordinator's DEBUG lines, and from its clients' logs alone.
+func (f figures) partialLogs(t *testing.T, folder string, truth *scenario.Scenario, group *incident.Group) {
+	o := Options{Group: group.Name, skipFixes: true}
+	info := must(From(t.Context(), readFiles(libraryLogs(t, folder, brokerFiles, []byte("] DEBUG "))), o))
+	if !f.add("rebalance counts and reasons, broker log at INFO", sameRebalances(group, info)) {
+		t.Logf("%s: rebalances at INFO: %+v", truth.Name, info.Report.Rebalances)
+	}
+	var kinds []incident.FaultKind
+	for _, e := range truth.Events {
+		if k := trueKinds(truth, e); k != nil && transient(k[0]) && leavesTrace(truth, e.Do) {
+			kinds = union(kinds, k...)
+		}
+	}
+	if kinds == nil {
+		return
+	}
+	r, err := From(t.Context(), readFiles(libraryLogs(t, folder, clientFiles, nil)), o)
+	if !f.add("true fault listed, client logs, faults that the process survives", err == nil && r.Report.Verdict != NotReproduced &&
+		slices.ContainsFunc(r.Report.Hypotheses, func(h Hypothesis) bool { return h.Fits && slices.Contains(kinds, h.Fault) })) {
+		t.Logf("%s: the client logs do not give %v: %v", truth.Name, kinds, err)
+	}
 }
 
 // harnessLine matches what the recorded test applications logged themselves. Users' logs do not have these lines.
 var harnessLine = regexp.MustCompile(`\[app\] EVT|"ev": ?"(?:[^l]|l[^i])`)
 
-// libraryLogs copies the logs of a recording without the lines of the test application.
-func libraryLogs(t *testing.T, folder string) string {
+var (
+	allFiles    = regexp.MustCompile(`\.log$|^client.*\.log\.gz$`)
+	brokerFiles = regexp.MustCompile(`^(broker|coordinator).*\.log$`)
+	clientFiles = regexp.MustCompile(`^client`)
+)
+
+// libraryLogs copies logs of a recording without the lines of the test application, and those that contain omit.
+func libraryLogs(t *testing.T, folder string, files *regexp.Regexp, omit []byte) string {
 	dir := t.TempDir()
-	for i, path := range must(filepath.Glob(filepath.Join(folder, "*.log"))) {
-		lines := slices.DeleteFunc(bytes.SplitAfter(must(os.ReadFile(path)), []byte("\n")), func(line []byte) bool {
-			return (bytes.Contains(line, []byte("EVT")) || bytes.Contains(line, []byte(`"ev"`))) && harnessLine.Match(line[:min(len(line), 400)])
+	for i, path := range must(filepath.Glob(filepath.Join(folder, "*.log*"))) {
+		if !files.MatchString(filepath.Base(path)) {
+			continue
+		}
+		text := must(io.ReadAll(must(logs.Decode(path, bytes.NewReader(must(os.ReadFile(path)))))))
+		lines := slices.DeleteFunc(bytes.SplitAfter(text, []byte("\n")), func(line []byte) bool {
+			return omit != nil && bytes.Contains(line, omit) ||
+				(bytes.Contains(line, []byte("EVT")) || bytes.Contains(line, []byte(`"ev"`))) && harnessLine.Match(line[:min(len(line), 400)])
 		})
 		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%d.log", i)), bytes.Join(lines, nil), 0o600); err != nil {
 			t.Fatal(err)
@@ -279,10 +348,11 @@ func TestLive(t *testing.T) {
 				t.Run(filepath.Dir(path), func(t *testing.T) {
 					t.Parallel()
 					own := figures{}
-					own.recording(t, filepath.Dir(path))
+					part := own.recording(t, filepath.Dir(path))
 					mu.Lock()
 					defer mu.Unlock()
 					for name, n := range own {
+						name = part + name
 						f[name] = [2]int{f[name][0] + n[0], f[name][1] + n[1]}
 					}
 				})

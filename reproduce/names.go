@@ -16,6 +16,9 @@ func (s *story) loggedName(p *process) string {
 		}
 		return ""
 	}
+	if facts := s.factsOf(p); s.consumer && facts != nil && facts.name != "" {
+		return facts.name
+	}
 	for _, l := range p.lives {
 		if l.id != "" {
 			return incident.ClientOf(l.id)

@@ -34,6 +34,9 @@ func (d *draft) place() {
 			d.add(act{at: d.story.at(i) - justTime, do: scenario.DeleteGroup, keys: []pair{{"group", quoted(d.group())}}, aims: i, note: "the group was deleted"})
 		}
 	}
+	if d.story.consumer {
+		d.placeConsumerGroup()
+	}
 	d.placeBrokers()
 }
 
@@ -48,10 +51,6 @@ func (d *draft) add(a act) {
 func (d *draft) placeProcess(p *process) {
 	who := d.member(p)
 	for k, l := range p.lives {
-		var next *life
-		if k+1 < len(p.lives) {
-			next = p.lives[k+1]
-		}
 		switch {
 		case l.pending:
 			d.add(act{at: d.story.at(l.from) - justTime, do: scenario.AbandonMemberID, who: who, aims: l.from, ends: -1, note: "a consumer requests a member ID and never uses it", fault: incident.FaultCrash})
@@ -62,7 +61,7 @@ func (d *draft) placeProcess(p *process) {
 		default:
 			d.add(d.placeBefore(who))
 		}
-		d.placeEnd(l, next)
+		d.placeEnd(l, l.next())
 	}
 }
 
@@ -72,7 +71,7 @@ func (d *draft) placeBefore(who string) act {
 	a := act{at: -d.warmUp, do: scenario.Start, who: who, aims: -1, ends: -1, note: "already a member when the log begins"}
 	s := d.story
 	i := s.headless()
-	if i < 0 {
+	if i < 0 || s.protocol() == Consumer {
 		return a
 	}
 	var joins []time.Duration // all at once
@@ -231,6 +230,9 @@ func (d *draft) processOf(id wire.MemberID) *process {
 
 // duration returns a setting of a fleet.
 func (f *fleet) duration(key string) time.Duration {
+	if f.consumer && (key == sessionTimeout || key == heartbeatInterval) {
+		key = "consumer." + key
+	}
 	for _, s := range f.settings {
 		if s.key == key {
 			return s.duration()

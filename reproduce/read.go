@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,11 +24,12 @@ const mostTime = 7 * 24 * time.Hour
 
 // Log is what logs say.
 type Log struct {
-	Analysis *incident.Analysis
-	events   map[string][]logs.Event // by group; "" has what is about brokers
-	clients  []*clientFacts
-	writers  map[writer]*clientFacts
-	cut      map[string]bool // groups of which there is more than was kept
+	Analysis  *incident.Analysis
+	events    map[string][]logs.Event // by group; "" has what is about brokers
+	consumers map[string]*consumerLog // by group
+	clients   []*clientFacts
+	writers   map[writer]*clientFacts
+	cut       map[string]bool // groups of which there is more than was kept
 }
 
 // Read reads a source to its end. What it read is returned beside an error.
@@ -39,7 +41,7 @@ func Read(ctx context.Context, source incident.Source) (*Log, error) {
 }
 
 func newLog() *Log {
-	return &Log{events: map[string][]logs.Event{}, cut: map[string]bool{}, writers: map[writer]*clientFacts{}}
+	return &Log{consumers: map[string]*consumerLog{}, events: map[string][]logs.Event{}, cut: map[string]bool{}, writers: map[writer]*clientFacts{}}
 }
 
 // eventsOf returns the events of one group, and nothing of what they come to.
@@ -81,6 +83,14 @@ func (l *Log) keep(e *logs.Event) {
 		return
 	}
 	c := *e
+	if ofConsumerGroup(e) {
+		if l.consumers[e.Group] == nil {
+			l.consumers[e.Group] = &consumerLog{last: map[wire.MemberID]logs.Kind{}, partitions: map[string]bool{}}
+		}
+		if !l.consumers[e.Group].condense(&c) {
+			return
+		}
+	}
 	c.List, c.Partitions = slices.Clone(e.List), nil
 	if e.Details != nil {
 		details := *e.Details
@@ -128,20 +138,19 @@ func among(groups []incident.Group) string {
 // usable says what a group lacks for a scenario.
 func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
 	name := scenario.Brief(g.Name)
-	if f := diagnosis.Blocker(g); f != nil && (g.Count == 0 || g.From == logs.NoTime) && !needsSketch(g) {
+	if f := diagnosis.Blocker(g); f != nil && (!hasTimeline(g) || g.ClientView && g.UsedConsumerProtocol() || g.From == logs.NoTime) && !needsSketch(g) {
 		return nil, fmt.Errorf("not reproduced: group %s %s; this fault is not simulated\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
-	case g.UsedConsumerProtocol():
-		return nil, fmt.Errorf("not reproduced: group %s uses the consumer protocol (KIP-848), and reproduce supports only classic groups\n"+
-			`Use "simulate analyze" on these logs, or start from "simulate scenarios list kip-848"`, name)
+	case g.ClientView && g.UsedConsumerProtocol() && !needsSketch(g):
+		return nil, fmt.Errorf("not reproduced: the client logs of group %s show no fault; add the coordinator's log for its epochs", name)
 	case g.From == logs.NoTime && !needsSketch(g):
 		return nil, fmt.Errorf("not reproduced: the lines of group %s have no timestamps and show no fault", name)
 	case l.cut[g.Name]:
 		return nil, fmt.Errorf("not reproduced: group %s has more than %d events; select the incident with --since", name, mostEvents)
 	case g.To.Sub(g.From) > mostTime || g.To.Sub(g.From) < 0:
 		return nil, fmt.Errorf("not reproduced: the logs of group %s cover more than %d days; select the incident with --since", name, mostTime/(24*time.Hour))
-	case g.Count == 0 && !needsSketch(g):
+	case (!hasTimeline(g) || !g.ClientView && len(l.events[g.Name]) == 0) && !needsSketch(g):
 		return nil, fmt.Errorf("not reproduced: the logs show no fault and no rebalance of group %s; add broker or client logs at INFO level", name)
 	}
 	return g, nil
@@ -169,7 +178,7 @@ func (l *Log) of(g *incident.Group) []logs.Event {
 func (l *Log) keepClient(e *logs.Event) {
 	w := writer{e.Place.Source, e.Client}
 	if l.writers[w] == nil && len(l.clients) < mostEvents {
-		l.writers[w] = &clientFacts{lastBeat: map[wire.MemberID]logs.Instant{}}
+		l.writers[w] = &clientFacts{name: e.Client, lastBeat: map[wire.MemberID]logs.Instant{}}
 		l.clients = append(l.clients, l.writers[w])
 	}
 	if c := l.writers[w]; c != nil && (e.Group == "" || c.group == "" || e.Group == c.group) {
@@ -178,17 +187,21 @@ func (l *Log) keepClient(e *logs.Event) {
 }
 
 // story returns the story of a group under a hypothesis.
-func (l *Log) story(g *incident.Group, faults []incident.Fault, h hypothesis) *story {
-	var s *story
-	if needsSketch(g) {
-		s = sketchOf(g, faults)
-	} else {
-		s = tell(g.Name, l.of(g), faults, h)
-	}
-	s.vague = g.ClientView
-	s.clients = slices.DeleteFunc(slices.Clone(l.clients), func(c *clientFacts) bool {
+func (l *Log) story(g *incident.Group, faults []incident.Fault, c *choices) *story {
+	clients := slices.DeleteFunc(slices.Clone(l.clients), func(c *clientFacts) bool {
 		return c.group != g.Name && (c.group != "" || len(l.Analysis.Groups) > 1)
 	})
+	var s *story
+	if needsSketch(g) {
+		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer())
+	} else {
+		s = tell(g.Name, l.of(g), clients, faults, c.hypothesis)
+		if logged := l.consumers[g.Name]; logged != nil {
+			s.debug, s.assignor, s.partitions, s.slowest = logged.debug, logged.assignor, len(logged.partitions), g.Reconciliation.Slowest
+			s.length = max(s.length, since(s.start, cmp.Or(s.slowest.Until, s.start)))
+		}
+	}
+	s.vague, s.clients = g.ClientView, clients
 	return s
 }
 

@@ -7,6 +7,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/sim/assignors"
 	"simulate/sim/scenario"
+	"simulate/starter"
 )
 
 // search looks for the draft that repeats a story best.
@@ -117,6 +118,9 @@ func (s *search) run(c choices) {
 	}
 	if s.best == nil {
 		return
+	}
+	if n := len(s.story.processes); s.story.consumer && s.story.partitions == 0 { // with these, a join takes partitions from every member
+		vary(s, c, []int{n * (n - 1), n * (n + 1)}, func(c *choices, v int) { c.partitions = min(v, starter.MostPartitions) })
 	}
 	if !s.story.sketch {
 		if s.story.followsUps() || assignors.Cooperative(s.best.draft.fleets[0].profile().Config.Assignors) { // cooperative was a guess

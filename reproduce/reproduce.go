@@ -73,8 +73,11 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	meter.From(ctx).BeginAtMost("reproducing", budget)
 	for i, h := range all {
 		left := len(all) - i
-		s := &search{ctx: ctx, story: log.story(g, faults, h), budget: (budget + left - 1) / left, tried: map[string]bool{}}
 		c.hypothesis = h
+		s := &search{ctx: ctx, story: log.story(g, faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}
+		if err := c.checkProtocol(s.story); err != nil {
+			return nil, err
+		}
 		s.run(c)
 		searches, budget = append(searches, s), budget-s.runs
 	}
@@ -195,7 +198,7 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	t := s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
-		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel,
+		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel, Protocol: s.story.protocol(), EpochsOnly: s.story.epochsOnly(),
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
 	for _, same := range incident.GroupFaults(s.story.faults) {

@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"cmp"
 	"time"
 
 	"simulate/incident"
@@ -31,7 +32,24 @@ type Reproduction struct {
 	Fixes      []Fix              // the best first
 	Blocker    *Blocker           // nil if there is none
 
-	ClientModel string // whether recordings verify the clients
+	Protocol    Protocol // of the members; unless it is Classic, Rebalances also counts epoch bumps
+	EpochsOnly  bool     // the coordinator's log does not show how long a consumer group was Reconciling
+	ClientModel string   // whether recordings verify the clients
+}
+
+// Protocol is the rebalance protocol of a group's members.
+type Protocol string
+
+// The protocols.
+const (
+	Classic  Protocol = "classic"
+	Consumer Protocol = "consumer" // KIP-848
+	Mixed    Protocol = "mixed"    // both, as in a migration
+)
+
+// Counted names what Rebalances counts. A broker logs the epochs of a consumer group, but not its states.
+func (r *Reproduction) Counted() string {
+	return cmp.Or(map[Protocol]string{Consumer: "Epoch bumps", Mixed: "Classic rebalances and epoch bumps"}[r.Protocol], "Rebalances")
 }
 
 // Blocker is a problem in the logs that no consumer timeout fixes, such as a failed authorization.

@@ -76,7 +76,7 @@ func (s *story) beginsSession(l *life, i, joined int) bool {
 
 // joinedAt returns the event with which a life became a member.
 func (s *story) joinedAt(l *life) int {
-	if s.events[l.from].Kind == logs.StaticReplaced {
+	if s.events[l.from].Kind == logs.StaticReplaced || l.consumer {
 		return l.from
 	}
 	for i := l.from; i < len(s.events); i++ {

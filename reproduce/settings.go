@@ -36,7 +36,7 @@ func millis(d time.Duration) string {
 func (d *draft) configure(f *fleet) {
 	profile, facts := f.profile(), d.facts(f)
 	for _, s := range slices.Concat(d.choices.config, d.choices.set) {
-		if !ofBroker(s.key) && profile.Has(s.key) {
+		if !ofBroker(s.key) && !ofConsumerProtocol(s.key) && profile.Has(s.key) {
 			f.settings = set(f.settings, s)
 		}
 	}
@@ -52,6 +52,10 @@ func (d *draft) configure(f *fleet) {
 		beats.value, beats.why = millis(d.choices.heartbeat), fitsBest
 	}
 	infer(d.patience(f))
+	if f.consumer {
+		d.configureConsumer(f)
+		return
+	}
 	infer(d.session(f, cmp.Or(f.duration(heartbeatInterval), beats.duration())))
 	if session := f.duration(sessionTimeout); session <= beats.duration() {
 		infer(setting{heartbeatInterval, millis(session / 3), assumed, "a third of the session timeout"})
@@ -68,7 +72,7 @@ const fitsBest = "fits the log best"
 
 // ofBroker reports whether a key is one of the coordinator's.
 func ofBroker(key string) bool {
-	return key != "group.instance.id" && (strings.HasPrefix(key, "group.") || strings.HasPrefix(key, "offsets."))
+	return key != "group.instance.id" && !ofConsumerProtocol(key) && (strings.HasPrefix(key, "group.") || strings.HasPrefix(key, "offsets."))
 }
 
 // duration returns the value of a setting that is one.
@@ -135,12 +139,13 @@ func (s *story) longestWait() time.Duration {
 // timeout of all members counts.
 func (s *story) longestJoin() (time.Duration, string) {
 	for _, l := range s.lives {
-		switch l.end {
-		case notRejoined:
+		switch {
+		case s.endsInConsumerGroup(l):
+		case l.end == notRejoined:
 			if i := s.before(l.until, logs.Preparing); i >= 0 {
 				return roundUsual(s.at(l.until) - s.at(i)), fmt.Sprintf("a join phase ended without %s", incident.ClientOf(l.id))
 			}
-		case notSynced:
+		case l.end == notSynced:
 			if i := s.before(l.until, logs.Completing); i >= 0 {
 				return roundUsual(s.at(l.until) - s.at(i)), fmt.Sprintf("%s was removed because it did not sync", incident.ClientOf(l.id))
 			}

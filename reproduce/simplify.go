@@ -106,7 +106,8 @@ func (d *draft) foldRestarts() {
 		if a.do != scenario.Stop && a.do != scenario.Kill || n < 0 {
 			continue
 		}
-		if start := d.acts[i+1+n]; start.do == scenario.Start && start.keys == nil {
+		if start := d.acts[i+1+n]; start.do == scenario.Start && start.fault == "" {
+			a.with(start.keys...)
 			if a.do == scenario.Kill {
 				a.with(killed)
 			}

@@ -20,16 +20,24 @@ const (
 
 // needsSketch reports whether the logs show a fault but no rebalance from a broker.
 func needsSketch(g *incident.Group) bool {
-	return (g.ClientView || g.Count == 0 || g.From == logs.NoTime) &&
+	return (g.ClientView || !hasTimeline(g) || g.From == logs.NoTime) &&
 		slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
 }
 
-func sketchOf(g *incident.Group, faults []incident.Fault) *story {
+// hasTimeline reports whether the logs show a rebalance, or a change in the members of a consumer group.
+func hasTimeline(g *incident.Group) bool {
+	return g.Count+g.EpochCount > 0 || g.Consumer && slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom >= incident.SymptomLeft })
+}
+
+func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool) *story {
 	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
+	if s.consumer = consumer; consumer {
+		s.counted = g.EpochCount
+	}
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
 		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return c.Instance != "" })
 	for range max(sketchMembers, len(g.Clients), len(s.victims())) {
-		l := &life{until: -1}
+		l := &life{until: -1, consumer: consumer}
 		l.process = &process{lives: []*life{l}, static: static}
 		s.lives, s.processes = append(s.lives, l), append(s.processes, l.process)
 	}
@@ -113,6 +121,8 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	a := d.faultAct(kind, fault, p)
 	a.at = at
 	switch {
+	case f.consumer && d.sketchConsumerFault(a, fault, f):
+		return
 	case kind == incident.FaultDuplicate:
 		a = d.newcomer(f, at)
 		d.duplicates(&a, p)
@@ -156,23 +166,23 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 }
 
 // compareSketch checks that a run shows the most serious symptom of the log.
-func (d *draft) compareSketch(events []logs.Event) *comparison {
+func (d *draft) compareSketch(events []logs.Event, revocation time.Duration) *comparison {
 	run := &story{events: events[max(0, slices.IndexFunc(events, func(e logs.Event) bool { return e.Kind == logs.Completing })):]}
 	c := &comparison{rebalances: Repeated{Logged: d.story.counted}}
 	for i := range run.events {
-		if run.events[i].Kind == logs.Preparing {
+		if e := &run.events[i]; e.Kind == logs.Preparing || e.Kind == logs.EpochBumped && e.At.Sub(events[0].At) > gather {
 			c.rebalances.Simulated++
 		}
 	}
 	worst := &incident.GroupFaults(d.story.faults)[0][0]
-	shown := run.after(-1, logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced) >= 0
+	shown := run.after(-1, logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced, logs.ConsumerLeft, logs.ConsumerFenced, logs.Fenced) >= 0
 	switch {
 	case d.choices.pick(worst) == incident.FaultCoordinator:
 		shown = run.after(-1, logs.GroupLoaded) >= 0
 	case worst.Symptom == incident.SymptomCoordinator:
 		shown = true // the event itself is the symptom: a lost connection
 	case worst.Symptom == incident.SymptomLateJoin:
-		shown = run.longestWait() > max(incident.LateJoin, since(worst.At, worst.Until)/2)
+		shown = max(run.longestWait(), revocation) > max(incident.LateJoin, since(worst.At, worst.Until)/2)
 	}
 	if !shown {
 		c.score.removals++

@@ -27,6 +27,12 @@ type story struct {
 	reasons   bool // rebalances have reasons, as those of brokers since 2.1
 	counts    bool // generations have numbers of members, as those of brokers since 2.8
 	vague     bool // only clients logged: neither reasons nor numbers of members are known
+
+	consumer   bool                // it is a consumer group (KIP-848), at least for a time
+	debug      bool                // its log shows the state of each member
+	assignor   string              // the broker's
+	partitions int                 // that its DEBUG lines show
+	slowest    incident.Revocation // likewise
 }
 
 // life is the time of one member id in the group.
@@ -45,6 +51,8 @@ type life struct {
 	direct   bool   // it was added without that, as old clients are
 	details  *logs.MemberDetails
 	fault    *incident.Fault // that ends it; nil
+	refusal  *incident.Fault // why its instance ID was in use, if no eviction shows that; nil
+	consumer bool            // it uses the consumer protocol
 	process  *process        // that it is of
 }
 
@@ -60,6 +68,7 @@ const (
 	replaced    // by the next life of its group.instance.id
 	vanished    // the group is empty, and nothing says how
 	forgotten   // by a coordinator that loaded the group without it
+	refused     // it never became a member, because its instance ID was in use
 )
 
 // process is what has one life after the other.
@@ -69,8 +78,8 @@ type process struct {
 }
 
 // tell orders what a log says of a group.
-func tell(group string, events []logs.Event, faults []incident.Fault, h hypothesis) *story {
-	s := &story{group: group, faults: faults}
+func tell(group string, events []logs.Event, clients []*clientFacts, faults []incident.Fault, h hypothesis) *story {
+	s := &story{group: group, clients: clients, faults: faults}
 	if len(events) == 0 {
 		return s
 	}
@@ -94,6 +103,10 @@ func tell(group string, events []logs.Event, faults []incident.Fault, h hypothes
 // populate adds the members that nothing but their number tells of: those that were there before the log began.
 func (s *story) populate() {
 	first := s.after(-1, logs.Completing, logs.AssignmentReceived)
+	if s.consumer && (first < 0 || slices.ContainsFunc(s.events[:first], func(e logs.Event) bool { return ofConsumerGroup(&e) })) {
+		s.populateConsumers()
+		return
+	}
 	n, counted := 1, first >= 0 && s.events[first].Members > 0
 	if counted {
 		n = int(s.events[first].Members)
@@ -128,6 +141,10 @@ func (s *story) note(i int) {
 	e := &s.events[i]
 	if e.Broker >= 0 && !slices.Contains(s.brokers, e.Broker) {
 		s.brokers = append(s.brokers, e.Broker)
+	}
+	if ofConsumerGroup(e) {
+		s.noteConsumer(i)
+		return
 	}
 	if e.Member == "" && slices.Contains(aboutOne, e.Kind) {
 		return // the line was cut
@@ -321,13 +338,19 @@ func (s *story) giveProcesses(h hypothesis) {
 			s.processes = append(s.processes, l.process)
 			continue
 		}
-		l.process = s.processFor(l, h)
+		if l.process = s.processFor(l, h); l.process == nil {
+			l.process = &process{}
+			s.processes = append(s.processes, l.process)
+		}
 		l.process.lives = append(l.process.lives, l)
 		l.process.static = l.instance != ""
 	}
 }
 
 func (s *story) processFor(l *life, h hypothesis) *process {
+	if s.consumer {
+		return s.consumerProcess(l, h)
+	}
 	for _, p := range s.processes {
 		if f := p.lives[len(p.lives)-1].fault; f != nil && f.Successor == l.id && l.id != "" {
 			return p
@@ -348,9 +371,7 @@ func (s *story) processFor(l *life, h hypothesis) *process {
 			return p
 		}
 	}
-	p := &process{}
-	s.processes = append(s.processes, p)
-	return p
+	return nil
 }
 
 // lostAt returns the event with which a coordinator loaded the group without a member of which nothing was heard any more and
@@ -369,7 +390,7 @@ const newMemberTimeout = 5 * time.Minute
 
 // neverJoined reports whether a life ended because its first join phase took too long.
 func (s *story) neverJoined(l *life) bool {
-	if l.end != expired || l.pending {
+	if l.end != expired || l.pending || s.endsInConsumerGroup(l) {
 		return false
 	}
 	joined := s.joinedAt(l)

@@ -61,6 +61,7 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	if details := detailsOf(lives); details != nil && details.SessionTimeout > 0 {
 		return setting{sessionTimeout, millis(details.SessionTimeout), observed, inMetadata}
 	}
+	lives = slices.DeleteFunc(lives, func(l *life) bool { return l.consumer })
 	var b bounds
 	var silences []silence
 	needed := time.Duration(0) // by the hypothesis, not by the log
@@ -160,14 +161,23 @@ func (d *draft) patience(f *fleet) setting {
 	if logged := d.facts(f).pollInterval; logged > 0 && key == maxPollInterval {
 		return setting{key, millis(logged), observed, "the client logged it"}
 	}
+	for _, l := range lives {
+		if l.end == notRejoined && s.events[l.until].For > 0 {
+			return setting{key, millis(s.events[l.until].For), observed, "the broker logged it with the eviction"}
+		}
+	}
 	if expired, why := s.longestJoin(); expired > 0 {
 		return setting{key, millis(expired), derived, why}
 	}
-	b := bounds{least: roundUsual(s.longestWait())}
+	b := bounds{least: max(roundUsual(s.longestWait()), s.longestRevocation())}
 	if s.sketch {
 		_, b = d.sketchBounds(f)
 	}
 	for _, l := range lives {
+		if s.endsInConsumerGroup(l) && d.fate(l) == incident.FaultSlow {
+			boundConsumerPatience(&b, l)
+			continue
+		}
 		if l.end == stays || d.fate(l) != incident.FaultSlow || key != maxPollInterval || !l.joins && s.before(l.until, logs.Completing) < 0 {
 			continue
 		}
@@ -181,5 +191,9 @@ func (d *draft) patience(f *fleet) setting {
 			b.least = min(b.least, b.most/2) // the wait included a session timeout
 		}
 	}
-	return b.setting(key, b.choose(usual, floorUsual(cmp.Or(b.most, usual))), usual)
+	likely := cmp.Or(b.most, usual)
+	if s.consumer { // it takes a heartbeat to get partitions, and another to notice the timeout
+		likely -= min(likely/4, 2*defaultGroupHeartbeat)
+	}
+	return b.setting(key, b.choose(usual, floorUsual(likely), floorUsual(cmp.Or(b.most, usual))), usual)
 }

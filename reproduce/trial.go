@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"time"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/brokerlog"
 	"simulate/sim"
@@ -19,6 +21,8 @@ type trial struct {
 	text        []byte
 	events      []logs.Event
 	clientModel string
+	revocation  time.Duration // the slowest of the run, if it is compared
+	otherWait   bool          // that differs clearly from the log
 }
 
 // try runs a draft and compares what the broker would have logged with the story.
@@ -34,23 +38,43 @@ func (d *draft) try(ctx context.Context) (*trial, error) {
 		return nil, err
 	}
 	var log bytes.Buffer
-	if err := brokerlog.Write(&log, all.Events, 0); err != nil {
+	write, revokes := brokerlog.Write, d.story.longestRevocation() >= incident.SlowRevocation
+	if revokes {
+		write = brokerlog.WriteDebug
+	}
+	if err := write(&log, all.Events, 0); err != nil {
 		return nil, err
 	}
 	reader, err := logs.Open([]string{logs.Stdin}, &log, logs.Options{Groups: []string{d.group()}})
 	if err != nil {
 		return nil, err
 	}
-	if t.events, err = eventsOf(ctx, reader, d.group()); err != nil {
+	if err := t.read(ctx, reader, revokes); err != nil {
 		return nil, err
 	}
 	if d.story.sketch {
-		t.comparison = d.compareSketch(t.events)
+		t.comparison = d.compareSketch(t.events, t.revocation)
 		return t, nil
 	}
 	from := logs.Instant(brokerlog.Epoch.UnixNano()).Add(d.warmUp)
 	t.comparison = compare(d.story.logged(), d.story.moments(t.events, from), d.story.length)
+	if d.story.slowest.For() >= incident.SlowRevocation {
+		t.compareRevocations()
+	}
 	return t, nil
+}
+
+// read takes the events from the broker log of the run, and if asked its slowest revocation.
+func (t *trial) read(ctx context.Context, source incident.Source, revokes bool) (err error) {
+	if !revokes {
+		t.events, err = eventsOf(ctx, source, t.draft.group())
+		return err
+	}
+	log, err := Read(ctx, source)
+	if g := log.OnlyGroup(); g != nil {
+		t.events, t.revocation = log.events[g.Name], g.Reconciliation.Slowest.For()
+	}
+	return err
 }
 
 // kinds are those that are compared. Brokers that print reasons print also whose session ended: where they name nobody, nobody's

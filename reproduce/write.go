@@ -29,6 +29,11 @@ func (d *draft) partitions() int {
 	for i := range d.story.events {
 		members = max(members, int(d.story.events[i].Members))
 	}
+	if s := d.story; s.partitions > 0 {
+		return cmp.Or(d.choices.partitions, min(s.partitions, starter.MostPartitions))
+	} else if s.consumer {
+		members = len(s.processes)
+	}
 	if logged == 0 { // some libraries log only how many partitions they get
 		for _, c := range d.story.clients {
 			if c.assigned > 0 && since(d.story.clients[0].assignedAt, c.assignedAt).Abs() < Within {
@@ -181,7 +186,7 @@ func (p *process) memberIDs(n int) []string {
 			id = fmt.Sprintf("%s-00000000-0000-0000-%04d-%012d", l.instance, n, k)
 		}
 		if id != "" {
-			ids = append(ids, id)
+			ids = union(ids, id)
 		}
 	}
 	return ids

@@ -121,7 +121,28 @@ func different(g *metrics.Group, got *incident.Group, events []trace.Event, stuc
 	if g.Consumer != nil {
 		// At INFO level a broker logs a consumer group's epochs and members, but not its states.
 		compare("generation", g.Generation, got.Generation)
-		compare("evictions", len(g.Evictions), len(got.Evictions))
+		evicted := map[trace.Reason]int{}
+		for _, e := range g.Evictions {
+			if e.Cause == trace.RevocationExpired { // the analysis has one name for the rebalance timeout
+				e.Cause = trace.NotRejoinedInTime
+			}
+			evicted[e.Cause]++
+		}
+		bumps, members := 0, 0
+		for _, e := range events {
+			switch {
+			case e.Group != g.Name:
+			case e.Kind == trace.EpochBumped:
+				bumps++
+			case e.Kind == trace.MemberAdded:
+				members++
+			case e.Kind == trace.MemberRemoved:
+				members--
+			}
+		}
+		compare("evictions", evicted, got.Evicted)
+		compare("epochs", bumps, got.EpochCount)
+		compare("members", members, got.Members)
 		compare("leaves", len(g.Leaves), got.LeaveCount)
 		compare("time known to be Reconciling", time.Duration(0), got.TimeIn[incident.Reconciling])
 		return list

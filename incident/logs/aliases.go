@@ -142,6 +142,8 @@ const (
 	GroupFull              = messages.GroupFull
 	AssignUnderCooperative = messages.AssignUnderCooperative
 	IncrementalUnderEager  = messages.IncrementalUnderEager
+	Temporarily            = messages.Temporarily
+	InstanceUnreleased     = messages.InstanceUnreleased
 	UpgradeRefused         = messages.UpgradeRefused
 	AssignorFailed         = messages.AssignorFailed
 	CallbackFailed         = messages.CallbackFailed

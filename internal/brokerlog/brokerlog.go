@@ -19,12 +19,21 @@ var Epoch = new(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC))
 
 // Write writes the broker's log lines for the events. partitions is offsets.topic.num.partitions; 0 means 50.
 func Write(w io.Writer, events []trace.Event, partitions int) error {
+	return write(w, events, partitions, LogLines)
+}
+
+// WriteDebug is Write with the DEBUG lines that show the state of each member of a consumer group.
+func WriteDebug(w io.Writer, events []trace.Event, partitions int) error {
+	return write(w, events, partitions, debugLines)
+}
+
+func write(w io.Writer, events []trace.Event, partitions int, lines func(trace.Event) []LogLine) error {
 	if partitions == 0 {
 		partitions = 50
 	}
 	b := bufio.NewWriter(w)
 	for _, e := range events {
-		for _, l := range LogLines(e) {
+		for _, l := range lines(e) {
 			fmt.Fprintf(b, "[%s] %s [GroupCoordinator id=%d topic=__consumer_offsets partition=%d] %s (%s)\n",
 				stamp(e), l.Level, max(1, e.Broker), offsetsPartition(e.Group, partitions), oneLine(l.Text), l.Logger)
 		}

@@ -47,6 +47,15 @@ func consumerLines(e trace.Event) []LogLine {
 	return nil
 }
 
+// debugLines leaves out a member's previous epoch and its partitions.
+func debugLines(e trace.Event) []LogLine {
+	if e.Kind != trace.MemberAdvanced || e.Reason != trace.NoReason {
+		return LogLines(e)
+	}
+	const format = "[GroupId %s] Member %s new assignment state: epoch=%d, previousEpoch=0, state=%s, assignedPartitions=[] and revokedPartitions=[]."
+	return logged("DEBUG", managerLogger, format, []any{e.Group, e.Member, e.Generation, e.Text})
+}
+
 func prefixed(e trace.Event, format string, args ...any) []LogLine {
 	return info("[GroupId %s] %s", e.Group, fmt.Sprintf(format, args...))
 }

@@ -24,8 +24,9 @@ func (d *diagnoser) consumerProtocol() {
 		return
 	}
 	retry := fix("Keep restarting the consumer until the old session expires", "Only then is the instance ID free")
-	e := Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: "Another member still had its group.instance.id."}
+	e := Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true, Cause: "Another member still had its group.instance.id."}
 	if r.OwnerExpired {
+		e.Name = incident.FaultRestart.String()
 		e.Cause += " That member's session then expired, so its process had probably been killed."
 		e.Fixes = []Fix{retry, fix(d.client.closeCall+" on SIGTERM, and check for a crash or OOM kill", "A graceful close frees the ID at once")}
 	} else {
@@ -39,9 +40,28 @@ func (d *diagnoser) consumerProtocol() {
 
 // slowRevocation finds a revocation that is below the stuck threshold, but longer than a few short polls.
 func (d *diagnoser) slowRevocation() {
-	if d.Reconciliation.Slowest.For() >= 7*time.Second && !d.found(Stuck) {
+	if d.Reconciliation.Slowest.For() >= incident.SlowRevocation && !d.found(Stuck) {
 		d.revocation(Slow)
 	}
+	// Without the coordinator's DEBUG log, only the member's own log shows the wait.
+	var worst *incident.Fault
+	took := func(f *incident.Fault) time.Duration { return f.Until.Sub(f.At) }
+	for i := range d.Faults {
+		if f := &d.Faults[i]; d.slowToApply(f) && (worst == nil || took(f) > took(worst)) {
+			worst = f
+		}
+	}
+	if worst != nil && !d.found(Stuck, Slow) {
+		verdict := Slow
+		if took(worst) > d.stuckAfter {
+			verdict = Stuck
+		}
+		d.addAt(worst.At, verdict, "waited "+rounded.Duration(took(worst))+" for a member to apply its assignment", d.fromFault(worst, true))
+	}
+}
+
+func (d *diagnoser) slowToApply(f *incident.Fault) bool {
+	return d.Reconciliation.Clients && f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Member != "" && incident.ClientOf(f.Member) == string(f.Member)
 }
 
 func (d *diagnoser) revocation(v Verdict) {
@@ -57,19 +77,18 @@ func (d *diagnoser) revocation(v Verdict) {
 		f.Evidence += " It then left the group."
 	case trace.SessionExpired:
 		f.Evidence += " Its session then expired."
-		f.Kinds = []incident.FaultKind{incident.FaultCrash, incident.FaultPause, incident.FaultSlow}
 	case trace.NotRejoinedInTime:
 		f.Evidence += " Its rebalance timeout then expired."
 	}
-	if c := d.cause(incident.CoordinatorMoved); c != nil && !c.Possible {
-		f.Kinds[2] = incident.FaultCoordinator
+	if i := slices.IndexFunc(d.Faults, func(o incident.Fault) bool { return o.Member == r.Member && o.At >= r.Since }); i >= 0 {
+		f.Kinds, f.Callback = d.Faults[i].Kinds, d.Faults[i].Callback
 	}
 	d.addAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
 }
 
 // returned finds a poll timeout in a broker log, where a leave has no reason under this protocol.
 func (d *diagnoser) returned() {
-	if lines := d.Reconciliation.Returned; lines != nil {
+	if lines := d.Reconciliation.Returned; lines != nil && d.fault(incident.SymptomPollTimeout) != nil {
 		e := d.fromCause(&incident.Cause{Kind: incident.PollTimeouts, Lines: lines}, false)
 		e.Cause = "A member left and rejoined with the same ID, so it was not restarted. It exceeded max.poll.interval.ms, or the application unsubscribed."
 		d.add(PollTimeout, "lost a member that stopped polling or unsubscribed", e)
@@ -78,12 +97,8 @@ func (d *diagnoser) returned() {
 
 // consumerDoubt says why the logs cannot clear a consumer group, or returns "".
 func (d *diagnoser) consumerDoubt() string {
-	switch longest := d.Longest[incident.Reconciling]; {
-	case !d.UsedConsumerProtocol():
-	case longest > d.stuckAfter:
+	if longest := d.Longest[incident.Reconciling]; longest > d.stuckAfter {
 		return "was in Reconciling for " + rounded.Duration(longest) + ", and the log shows no slow revocation"
-	case len(d.Clients) == 0 && slices.ContainsFunc(d.Leaves, func(l incident.Leave) bool { return l.ClientReason == "" }):
-		return "has a member that left; the broker logs a shutdown and a poll timeout alike"
 	}
 	return ""
 }
@@ -92,6 +107,7 @@ func (d *diagnoser) consumerDoubt() string {
 func (d *diagnoser) reviseForConsumerProtocol() {
 	if d.ClientView && d.Reconciliation.Clients { // members reconcile one by one, so their lines do not add up to rebalances
 		d.findings = slices.DeleteFunc(d.findings, func(f Finding) bool { return f.Verdict == Frequent || f.Verdict == Slow })
+		d.slowRevocation()
 		if len(d.findings) == 0 {
 			d.add(Inconclusive, "uses the consumer protocol; its rebalances can be judged only from the coordinator's DEBUG log", Explanation{})
 		}

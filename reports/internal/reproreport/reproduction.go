@@ -80,7 +80,11 @@ func verdict(r *reproduce.Reproduction) reproduce.Verdict {
 
 func headline(r *reproduce.Reproduction) string {
 	group := cmp.Or(textfmt.Short(r.Group), "an unnamed group")
-	what := metrics.Plural(r.Rebalances.Logged, "rebalance") + " in " + group
+	counted := "rebalance"
+	if r.Protocol == reproduce.Consumer {
+		counted = "epoch bump"
+	}
+	what := metrics.Plural(r.Rebalances.Logged, counted) + " in " + group
 	if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 0 {
 		what = titles(&r.Causes[0]) + " in " + group
 		if slices.Contains(r.Causes[0].Faults, r.Assumed) {
@@ -130,7 +134,9 @@ func causes(p *textfmt.Page, r *reproduce.Reproduction) {
 		}
 		texts = append(texts, text)
 	}
-	if texts == nil {
+	if texts == nil && r.EpochsOnly {
+		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, or in the coordinator's DEBUG log."}
+	} else if texts == nil {
 		texts = []string{`The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace. ` +
 			`"simulate analyze" gives the reason of each rebalance.`}
 	}
@@ -313,7 +319,7 @@ func basis(p *textfmt.Page, r *reproduce.Reproduction) {
 	if assumed != nil {
 		p.Labelled("Assumed", strings.Join(assumed, ", ")+", no load."+otherAssumptions(r)+" Give your settings with --from, --set or --client.")
 	}
-	match := []string{fmt.Sprintf("Rebalances: %d logged, %d simulated.", r.Rebalances.Logged, r.Rebalances.Simulated)}
+	match := []string{fmt.Sprintf("%s: %d logged, %d simulated.", r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated)}
 	switch {
 	case r.Verdict == reproduce.Approximated:
 		match[0] = "The run shows the same symptom. The rest of the group is assumed; add the coordinator's log to check it."
@@ -323,6 +329,9 @@ func basis(p *textfmt.Page, r *reproduce.Reproduction) {
 		match[0] += " Reasons and evictions match."
 	case len(r.Fixes) > 0:
 		match[0] += " The run differs from the log, so treat the fixes as estimates."
+	}
+	if r.EpochsOnly {
+		match[0] += " Time in Reconciling is not compared: the coordinator logs it only at DEBUG level."
 	}
 	if r.Ended == reproduce.SearchSpent {
 		match[0] += " A larger --budget may find a better fit."

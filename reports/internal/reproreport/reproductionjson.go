@@ -30,7 +30,7 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		Hypotheses: jsonfmt.Each(r.Hypotheses, func(h *reproduce.Hypothesis) hypothesisJSON {
 			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check(), h.Assumes}
 		}),
-		Blocker: (*blockerJSON)(r.Blocker),
+		Blocker: (*blockerJSON)(r.Blocker), Protocol: r.Protocol,
 		Current: jsonfmt.Each(r.Current, newOutcome),
 		Fixes: jsonfmt.Each(r.Fixes, func(f *reproduce.Fix) fixJSON {
 			return fixJSON{f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself)}
@@ -65,13 +65,14 @@ type reproductionJSON struct {
 	Differences []remainingJSON     `json:"differences"`
 	Doubts      []string            `json:"doubts"`
 
-	Verdict    reproduce.Verdict `json:"verdict"`
-	Assumed    *string           `json:"assumed"`
-	Causes     []causeJSON       `json:"causes"`
-	Hypotheses []hypothesisJSON  `json:"hypotheses"`
-	Current    []outcomeJSON     `json:"current"`
-	Fixes      []fixJSON         `json:"fixes"`
-	Blocker    *blockerJSON      `json:"blocker,omitempty"`
+	Verdict    reproduce.Verdict  `json:"verdict"`
+	Assumed    *string            `json:"assumed"`
+	Causes     []causeJSON        `json:"causes"`
+	Hypotheses []hypothesisJSON   `json:"hypotheses"`
+	Current    []outcomeJSON      `json:"current"`
+	Fixes      []fixJSON          `json:"fixes"`
+	Blocker    *blockerJSON       `json:"blocker,omitempty"`
+	Protocol   reproduce.Protocol `json:"protocol,omitempty"`
 }
 
 type blockerJSON struct {

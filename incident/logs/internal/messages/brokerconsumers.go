@@ -2,8 +2,15 @@ package messages
 
 import (
 	"strings"
+	"time"
 
 	"simulate/sim/trace"
+)
+
+// Texts of events about consumer groups.
+const (
+	Temporarily        = "temporarily"            // of ConsumerLeft: a static member keeps its partitions
+	InstanceUnreleased = "UNRELEASED_INSTANCE_ID" // of Fenced: the new member is refused
 )
 
 // brokerConsumers are the messages about groups of the consumer protocol (KIP-848), 3.6+.
@@ -21,15 +28,16 @@ func brokerConsumers() []template {
 		says(MemberReconciled, "[GroupId {group}] Member {member} transitioned from {any} to CurrentAssignment(memberEpoch={generation}, previousMemberEpoch={number}, targetMemberEpoch={number}, state={text}, assignedPartitions={any}", upper), // 3.6, 3.7
 
 		says(ConsumerLeft, "[GroupId {group}] Member {member} left the consumer group"),
-		says(ConsumerLeft, "[GroupId {group}] Static Member {member} with instance id {instance} temporarily left the consumer group", text("temporarily")),
+		says(ConsumerLeft, "[GroupId {group}] Static Member {member} with instance id {instance} temporarily left the consumer group", text(Temporarily)),
 		says(ConsumerLeft, "[GroupId {group}] Static Member {member} with instance id {instance} left the consumer group"),
-		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} temporarily left the consumer group", text("temporarily")),
+		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} temporarily left the consumer group", text(Temporarily)),
 		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} left the consumer group"),
 		says(ConsumerLeft, "[GroupId {group}] Dynamic member {member} has left group through explicit `LeaveGroup` request; client reason: {text}", leaveReason),
+		says(ConsumerLeft, "[GroupId {group}] Static member {member} with instance id {instance} has left group through explicit `LeaveGroup` request; client reason: {text}", leaveReason),
 		says(ConsumerFenced, "[GroupId {group}] Member {member} fenced from the group because {text}", fencedBecause),
 		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} is fenced by existing member {other}"),
-		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is is owned by member {other}"),
-		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is owned by member {other}"), // late 4.x
+		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is is owned by member {other}", text(InstanceUnreleased)),
+		says(Fenced, "[GroupId {group}] Static member {member} with instance id {instance} cannot join the group because the instance id is owned by member {other}", text(InstanceUnreleased)), // late 4.x
 
 		says(Migrated, "[GroupId {group}] Converted the classic group to a consumer group", text("consumer")),
 		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
@@ -66,6 +74,9 @@ func fencedBecause(_ *message, e *Event) bool {
 		e.Reason = trace.SyncExpired
 	default: // failed to transition from an epoch, to revoke partitions, or to join
 		e.Reason = trace.NotRejoinedInTime
+		if ms, ok := cut([]byte(e.Text), " within ", "ms"); ok {
+			e.For = time.Duration(max(0, Wholly(ms))) * time.Millisecond
+		}
 	}
 	return true
 }

@@ -22,6 +22,9 @@ func kgoMessages() []kgoMessage {
 		grouped(ClientStarted, "beginning to manage the group lifecycle"),
 		grouped(JoinStateChanged, "beginning to manage the next-gen group lifecycle"),
 		grouped(HeartbeatFailed, "consumer group initial heartbeat hit retryable error, backing off and retrying", kgoError, unlessFenced),
+		grouped(MemberIDChanged, "consumer group initial heartbeat received assignment"),
+		grouped(JoinStateChanged, "consumer group heartbeat detected an updated assignment; exited heartbeat loop to assign & reentering"),
+		grouped(HeartbeatFailed, "heartbeat hit retryable error, retrying", kgoError, kgoHeartbeat),
 		grouped(JoinSent, "joining group"),
 		grouped(JoinFailed, "join returned MemberIDRequired, rejoining with response's MemberID", saying(memberIDRequired)),
 		grouped(JoinFailed, "join returned UnknownMemberID, rejoining without a member id", saying(unknownMemberID)),
@@ -93,7 +96,7 @@ func (k kgoMessage) fill(m *message, e *Event) bool {
 // kgoKeys are the keys of the messages above. A value ends where the next of them begins.
 var kgoKeys = []string{
 	"group", "member_id", "instance_id", "generation", "balance_protocol", "leader", "assigned", "added", "lost", "revoking", "stage",
-	"err", "why", "consecutive_errors", "backoff", "is848", "topic", "partition", "error",
+	"err", "why", "consecutive_errors", "backoff", "is848", "topic", "partition", "error", "now_assigned",
 }
 
 // kgoPairs makes fields of the keys in the text, "group: orders, member_id: m" or "group=orders member_id=m"; the first

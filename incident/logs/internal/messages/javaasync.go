@@ -7,6 +7,7 @@ func javaAsync() []template {
 	return by(Java,
 		java(JoinStateChanged, "Member {member} with epoch {generation} transitioned from {any} to {text}", memberState),
 		java(JoinStateChanged, "Reconciling assignment with local epoch ", saying("RECONCILING"), newAssignment),
+		java(HeartbeatSent, "Member {member} received heartbeat interval {ms}ms from the group coordinator"),
 		java(HeartbeatFailed, "HeartbeatRequest failed ", epochRefused),
 		java(RejoinRequested, "Time between subsequent calls to poll() was longer than the configured max.poll.interval.ms, exceeded "+
 			"approximately by {ms} ms. Member {member} will rejoin the group now", saying("max.poll.interval.ms was exceeded")),

@@ -55,7 +55,7 @@ const (
 	TargetComputed                    // Generation (the epoch), Text (the assignor), For
 	MemberReconciled                  // Member, Generation (its epoch), Text ("STABLE", "UNREVOKED_PARTITIONS", "UNRELEASED_PARTITIONS"), Partitions
 	ConsumerLeft                      // Member, Instance
-	ConsumerFenced                    // Member, Reason (SessionExpired, NotRejoinedInTime or SyncExpired), Text (why)
+	ConsumerFenced                    // Member, Reason (SessionExpired, NotRejoinedInTime or SyncExpired), Text (why), For (the rebalance timeout)
 	Migrated                          // Text: "classic" or "consumer", what the group is now; or UpgradeRefused
 )
 
@@ -85,7 +85,7 @@ const (
 	ClientStopped    // Text (why)
 	LeaderElected    // this member is the leader: Generation, Members
 	JoinStateChanged // Text: librdkafka's new join state, or that of the Java client of the consumer protocol, with Generation (its epoch)
-	HeartbeatSent    // Generation, Broker
+	HeartbeatSent    // Generation, Broker, For (the interval that the coordinator asked for)
 	MetadataUsed     // what a member knows of its topics counts as up to date when it joins: For (how old that is)
 	NoOffset         // no offset is committed of a partition that it got: Partitions
 	MemberIDChanged  // Member (the new id, "" when there is none any more), Other (the old one)

@@ -10,6 +10,7 @@ import (
 func librdkafka() []template {
 	return by(Librdkafka,
 		rdkafka(HeartbeatSent, "Heartbeat for group \"{group}\" generation id {generation}", rdkafkaCoordinator),
+		rdkafka(HeartbeatSent, "ConsumerGroupHeartbeat of member id \"{member}\", group id \"{group}\""),
 		rdkafka(JoinStateChanged, "Group \"{group}\" changed join state ", newJoinState),
 		rdkafka(JoinSent, "Joining group \"{group}\" with ", memberInQuotes),
 		rdkafka(JoinSent, "Group \"{group}\": join with {number} ({number}) subscribed topic(s)"), // 1.5 and older do not say the above
@@ -39,6 +40,7 @@ func librdkafka() []template {
 		rdkafka(ClientError, "Group \"{group}\": failed to run assignor ", saying(AssignorFailed)),
 		rdkafka(ClientError, "Timed out JoinGroupRequest in flight", saying(JoinTimedOut)),
 		rdkafka(HeartbeatFailed, "Timed out HeartbeatRequest in flight", saying("request timed out")),
+		rdkafka(HeartbeatFailed, "Timed out ConsumerGroupHeartbeatRequest in flight", saying("request timed out")),
 		rdkafka(ClientStarted, " initialized (builtin.features", func(_ *message, e *Event) bool { return e.Client != "" }),
 		rdkafka(LeaveSent, "Group \"{group}\": leave (in state "),
 		rdkafka(MetadataUsed, "metadata for subscription is up to date ({ms}ms old)"),

@@ -1,0 +1,341 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/trace"
+	"simulate/sim/wire"
+)
+
+// usualGroupSession is the longest session timeout that a broker allows a consumer group by default, with some slack.
+const usualGroupSession = time.Minute + prompt
+
+// change is a join, leave, eviction, refusal or slow revocation in a consumer group (KIP-848).
+type change struct {
+	clue
+	other         wire.MemberID // the member that it replaces, or that owns the instance ID
+	temporary     bool          // the leave of a static member
+	classic       bool          // the join of a classic member
+	heard, polled logs.Instant  // the member's last known heartbeat and poll; NoTime
+	revoking      *Revocation
+}
+
+// noteChange keeps what classification needs of a coordinator's line, before the line changes the member.
+func (g *group) noteChange(e *logs.Event, r *room) {
+	if e.Member == "" || e.Kind < logs.ConsumerJoined && !Unreleased(e) {
+		return
+	}
+	c := change{
+		clue:  clue{kind: e.Kind, reason: e.Reason, at: e.At, took: e.For, place: e.Place, member: e.Member, name: string(e.Instance), text: e.ClientReason},
+		other: e.Other, temporary: e.Text == logs.Temporarily, classic: e.Text == wire.ClassicProtocol, heard: logs.NoTime, polled: logs.NoTime,
+	}
+	m := g.member(e.Member)
+	if m != nil {
+		c.name, c.heard, c.polled, c.revoking = cmp.Or(c.name, string(m.Instance)), cmp.Or(m.beat, m.heard), cmp.Or(m.polled, m.Joined), m.revoking
+	}
+	rejoins := c.classic && m != nil // a classic member does so at every epoch
+	if !rejoins && (e.Kind != logs.MemberReconciled || !unrevoked(e) && c.blocked()) {
+		g.clues.changes.add(c, r)
+	}
+}
+
+// blocked reports whether the member had kept partitions for long that it was told to revoke.
+func (c *change) blocked() bool {
+	return c.revoking != nil && elapsed(c.revoking.Since, c.at) >= SlowRevocation
+}
+
+// consumerClassifier explains the changes of a consumer group. Its member IDs contain no client ID, and its leaves have no
+// reason. In return, Java and librdkafka keep their member ID for the life of the process.
+type consumerClassifier struct {
+	*classifier
+	changes []change
+	library logs.Library // as far as member IDs show it
+	claimed []bool       // the changes that are part of an earlier fault
+	end     logs.Instant
+}
+
+func (c *classifier) consumerFaults(changes []change, end logs.Instant) []Fault {
+	k := &consumerClassifier{classifier: c, changes: changes, claimed: make([]bool, len(changes)), end: end}
+	for i := range changes {
+		k.library = cmp.Or(k.library, LibraryOf(changes[i].member))
+		if l := c.logOf[changes[i].member]; l != nil && changes[i].kind == logs.ConsumerJoined {
+			l.alignJoin(&changes[i])
+		}
+	}
+	var all []Fault
+	for i := range changes {
+		if k.claimed[i] {
+			continue
+		}
+		e, f := &changes[i], k.begin(i)
+		switch {
+		case e.kind == logs.ConsumerLeft:
+			k.leave(&f, i)
+		case e.kind == logs.ConsumerFenced && e.reason == trace.SessionExpired:
+			k.expiry(&f, i)
+		case e.kind == logs.ConsumerFenced:
+			k.rebalanceTimeout(&f, i)
+		case e.kind == logs.Fenced:
+			k.refusal(&f, i)
+		case e.kind == logs.MemberReconciled:
+			k.slowRevocation(&f, i)
+		case e.other != "": // a classic static member sends no leave
+			f.Symptom, f.Member, f.Successor, f.Until = SymptomReplaced, e.other, e.member, e.at
+			f.conclude(f.subject()+" rejoined with the same group.instance.id.", FaultDeployment)
+		}
+		if f.Kinds != nil {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+func (k *consumerClassifier) begin(i int) Fault {
+	e := &k.changes[i]
+	f := Fault{Member: e.member, Client: e.name, Library: k.library, Since: e.polled, At: e.at, Until: logs.NoTime, Lines: []logs.Place{e.place}}
+	if own := k.logOf[e.member]; own != nil {
+		f.Client, f.Library = cmp.Or(f.Client, own.clues[0].name), own.clues[0].library
+	}
+	f.Client = cmp.Or(f.Client, ClientOf(e.member))
+	return f
+}
+
+// next returns the first change after i that matches, or -1.
+func (k *consumerClassifier) next(i int, matches func(*change) bool) int {
+	for j := i + 1; j < len(k.changes); j++ {
+		if matches(&k.changes[j]) {
+			return j
+		}
+	}
+	return -1
+}
+
+// sameConsumer reports whether a member ID, an instance ID or a client's log links two changes.
+func (k *consumerClassifier) sameConsumer(a, b *change) bool {
+	return a.member == b.member || a.name != "" && a.name == b.name || len(k.logOf) > 0 && k.logOf[a.member] != nil && k.logOf[a.member] == k.logOf[b.member]
+}
+
+// comeback finds the join with which the consumer of a change returned.
+func (k *consumerClassifier) comeback(f *Fault, i int) bool {
+	from := i
+	for from > 0 && k.changes[from-1].at > k.changes[i].heard && elapsed(k.changes[from-1].at, f.At) < usualGroupSession &&
+		k.changes[from-1].member != f.Member {
+		from-- // a new process need not wait for the eviction
+	}
+	return k.claim(f, k.next(from-1, func(e *change) bool { return e.kind == logs.ConsumerJoined && k.sameConsumer(&k.changes[i], e) }))
+}
+
+// replacement guesses which new member took the place of a dynamic one: the first that joined after a time.
+func (k *consumerClassifier) replacement(f *Fault, i int, after logs.Instant) bool {
+	if f.At == logs.NoTime || k.changes[i].name != "" {
+		return false
+	}
+	first, _ := slices.BinarySearchFunc(k.changes, after, func(e change, t logs.Instant) int { return cmp.Compare(e.at, t) })
+	for j := first; j < len(k.changes) && elapsed(f.At, k.changes[j].at) < rolloutStep; j++ {
+		e := &k.changes[j]
+		if e.kind == logs.ConsumerJoined && !k.claimed[j] && e.member != f.Member && e.name == "" &&
+			!slices.ContainsFunc(k.changes[:j], func(o change) bool { return k.sameConsumer(&o, e) }) {
+			return k.claim(f, j)
+		}
+	}
+	return false
+}
+
+func (k *consumerClassifier) claim(f *Fault, join int) bool {
+	if join >= 0 {
+		e := &k.changes[join]
+		k.claimed[join], f.Successor, f.Until, f.Lines = true, e.member, e.at, append(f.Lines, e.place)
+	}
+	return join >= 0
+}
+
+// testimony returns the log of a fault's member, and its lines from the last assignment until the member's return.
+func (k *consumerClassifier) testimony(f *Fault) (*clientLog, []clue) {
+	own := cmp.Or(k.logOf[f.Member], k.unnamedLog(f))
+	for _, l := range k.clients { // without debug logging, librdkafka reports only the poll timeout
+		if own == nil && f.At != logs.NoTime && f.Symptom != SymptomLeft && l.anonymous() &&
+			firstClue(l.between(f.At.Add(-usualGroupSession), f.At), clue.pollTimeout) != nil {
+			own = l
+		}
+	}
+	if own == nil {
+		return nil, nil
+	}
+	f.Library = own.clues[0].library
+	until := f.Until
+	if until != logs.NoTime {
+		until = until.Add(simultaneous)
+	}
+	said := own.between(f.Since, until)
+	for i, e := range slices.Backward(said) {
+		if e.joined() && elapsed(e.at, f.At) > simultaneous && (f.Until == logs.NoTime || e.at < f.Until) {
+			f.Since = max(f.Since, e.at)
+			return own, said[i+1:]
+		}
+	}
+	return own, said
+}
+
+func (k *consumerClassifier) leave(f *Fault, i int) {
+	e := &k.changes[i]
+	f.Symptom = SymptomLeft
+	k.comeback(f, i)
+	own, said := k.testimony(f)
+	left := f.subject() + " left the group"
+	switch timeout := firstClue(said, clue.pollTimeout); {
+	case PolledLate(e.text), timeout != nil && elapsed(f.At, timeout.at) < prompt:
+		if f.Successor == "" && e.text != "" { // a classic member returns with a new ID
+			k.replacement(f, i, f.At)
+		}
+		f.Symptom, f.Callback = SymptomPollTimeout, inCallback(said, f.At)
+		f.conclude(left+" because max.poll.interval.ms expired.", FaultSlow)
+	case f.Successor == f.Member && firstClue(said, ofKind(logs.LeaveSent)) != nil:
+		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)
+	case f.Successor == f.Member:
+		f.Symptom = SymptomPollTimeout
+		f.conclude(left+" and rejoined with the same member ID. It exceeded max.poll.interval.ms, unless the application unsubscribed.", FaultSlow)
+	case e.text != "", firstClue(said, ofKind(logs.LeaveSent, logs.ClientStopped)) != nil, own != nil && elapsed(f.At, own.end).Abs() < prompt:
+		f.conclude(left+" and shut down.", FaultDeployment)
+	case f.Library == logs.FranzGo, f.Library == logs.Librdkafka: // neither leaves while it is stalled
+		f.conclude(left+".", FaultDeployment)
+	case e.blocked():
+		f.conclude(left+" while a rebalance was waiting for it.", FaultSlow, FaultDeployment)
+	case k.rollout(i):
+		f.conclude(left+". Other members were also replaced within minutes.", FaultDeployment)
+	default:
+		f.conclude(left+". The broker logs a shutdown and a poll timeout alike.", FaultDeployment, FaultSlow)
+	}
+	if e.temporary {
+		k.absence(f, i)
+	}
+}
+
+// rollout reports whether several members left for good and several joined within minutes of a change.
+func (k *consumerClassifier) rollout(i int) bool {
+	const near = 50 // changes
+	left, joined := map[wire.MemberID]bool{}, 0
+	for _, e := range k.changes[max(0, i-near):min(i+near, len(k.changes))] {
+		switch {
+		case elapsed(e.at, k.changes[i].at).Abs() > rolloutStep:
+		case e.kind == logs.ConsumerLeft:
+			left[e.member] = true
+		case e.kind == logs.ConsumerJoined && left[e.member]:
+			delete(left, e.member)
+		case e.kind == logs.ConsumerJoined && len(left) > 0:
+			joined++
+		}
+	}
+	return len(left) > 1 && joined > 1
+}
+
+// absence makes an eviction of a static member's leave if its session expired before it returned.
+func (k *consumerClassifier) absence(f *Fault, i int) {
+	j := k.next(i, func(e *change) bool { return e.member == f.Member || e.other == f.Member })
+	if j < 0 || k.changes[j].kind != logs.ConsumerFenced {
+		return
+	}
+	k.claimed[j] = true
+	f.Symptom, f.At, f.For = SymptomExpired, k.changes[j].at, elapsed(f.At, k.changes[j].at)
+	f.Lines = slices.Insert(f.Lines, 0, k.changes[j].place)
+	f.Evidence += " As a static member, it kept its partitions until its session expired."
+}
+
+func (k *consumerClassifier) expiry(f *Fault, i int) {
+	e := &k.changes[i]
+	f.Symptom, f.Evidence = SymptomExpired, f.subject()+" was evicted when its session expired."
+	k.comeback(f, i)
+	own, said := k.testimony(f)
+	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && elapsed(f.At, timeout.at) < prompt {
+		f.For, f.Lines = max(0, elapsed(timeout.at, f.At)), append(f.Lines, timeout.place)
+		f.conclude("It had stopped its heartbeats when max.poll.interval.ms expired.", FaultSlow)
+		return
+	}
+	f.Since = max(f.Since, e.heard)
+	switch {
+	case slices.ContainsFunc(k.changes[:i], func(o change) bool {
+		return o.kind == logs.Fenced && o.other == f.Member && elapsed(o.at, f.At) < rolloutStep
+	}):
+		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID until then.", FaultRestart)
+	case firstClue(said, func(c clue) bool { return c.rejected() && c.at >= f.At.Add(-prompt) }) != nil, own != nil && f.Successor == f.Member && len(said) > 0:
+		f.outlived(said)
+	case f.Successor == f.Member:
+		f.conclude("It rejoined with the same member ID, so the process survived. A librdkafka consumer also expires if it stops polling.",
+			FaultPause, FaultNetwork, FaultSlow)
+	case f.Successor != "" && (own != nil || f.Library != logs.FranzGo):
+		f.conclude("It had not left, and a new process took its place.", FaultRestart)
+	default:
+		k.vanished(f, i, own != nil && own.end < f.At && slices.ContainsFunc(k.clients, func(l *clientLog) bool { return l.end >= f.At }))
+	}
+}
+
+// vanished explains the eviction of a member whose ID never returns.
+func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
+	replaced := f.Successor != "" || k.replacement(f, i, max(f.At.Add(-usualGroupSession), f.Since.Add(time.Second), k.changes[i].polled.Add(prompt)))
+	switch {
+	case logEnds && k.logOf[f.Successor] != nil && k.logOf[f.Successor].clues[0].name == f.Client:
+		f.conclude("It had not left, and the client logs show a new process in its place.", FaultRestart)
+	case logEnds && replaced:
+		f.conclude("Its log ends before that, and a new process joined.", FaultRestart, FaultCrash)
+	case logEnds:
+		f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
+	case replaced && f.Library == logs.FranzGo && f.Until >= f.At:
+		f.conclude("A new member joined later. franz-go also takes a new member ID if the process survives.", FaultPause, FaultNetwork, FaultRestart)
+	case replaced:
+		f.conclude("It did not return in this log. A new member may be its replacement.", FaultRestart, FaultCrash, FaultNetwork)
+	case f.Library == logs.Librdkafka:
+		f.conclude("This log does not show it returning. librdkafka also expires if it stops polling.", FaultCrash, FaultSlow, FaultNetwork)
+	default:
+		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
+	}
+}
+
+// rebalanceTimeout explains an eviction by the timer that starts when a heartbeat tells a member to revoke.
+func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
+	f.Symptom = SymptomNotRejoined
+	if !k.comeback(f, i) && f.Library == logs.FranzGo {
+		k.replacement(f, i, f.At)
+	}
+	_, said := k.testimony(f)
+	f.Callback = inCallback(said, f.At)
+	f.conclude(f.subject()+" was evicted because it did not revoke its partitions within the rebalance timeout.", FaultSlow)
+	if e := &k.changes[i]; elapsed(k.changes[0].at, f.At) > e.took && e.took > 0 && f.Library <= logs.Java && !f.Callback &&
+		!slices.ContainsFunc(k.changes[:i], func(o change) bool { return (elapsed(o.at, f.At) - e.took).Abs() < SlowRevocation }) {
+		f.Evidence += " If a subscribed topic was deleted, a Java consumer may instead have been retrying its offset commit."
+	}
+}
+
+func (k *consumerClassifier) slowRevocation(f *Fault, i int) {
+	e := &k.changes[i]
+	_, said := k.testimony(f)
+	f.Symptom, f.At, f.Until, f.Lines, f.Callback = SymptomLateJoin, e.revoking.Since, e.at, slices.Clone(e.revoking.Lines), inCallback(said, e.at)
+	f.conclude(f.subject()+" kept partitions for "+roughly(elapsed(f.At, e.at))+" after it was told to revoke them, so their new owners had to wait.", FaultSlow)
+	if slices.ContainsFunc(k.clues, func(c clue) bool {
+		return c.kind == logs.GroupLoaded && c.at > f.At && elapsed(c.at, e.at).Abs() < SlowRevocation
+	}) {
+		f.conclude("The coordinator was unavailable for part of that time.", FaultSlow, FaultCoordinator)
+	}
+	if e.place == (logs.Place{}) {
+		f.Until = logs.NoTime
+		f.Evidence += " The log does not show the end of the wait."
+	}
+}
+
+// refusal explains UNRELEASED_INSTANCE_ID, unless the eviction of the ID's owner does.
+func (k *consumerClassifier) refusal(f *Fault, i int) {
+	e := &k.changes[i]
+	j := k.next(i, func(o *change) bool { return o.member == e.other })
+	if j >= 0 && k.changes[j].reason == trace.SessionExpired && elapsed(f.At, k.changes[j].at) < rolloutStep {
+		return
+	}
+	f.Symptom = SymptomFenced
+	f.conclude(f.subject()+" was refused because another member had its group.instance.id.", FaultDuplicate)
+	if j < 0 && elapsed(f.At, k.end) < usualGroupSession {
+		f.conclude("The log ends too early to show whether that member was alive.", FaultDuplicate, FaultRestart)
+	}
+	for ; i >= 0; i = k.next(i, func(o *change) bool { return o.kind == logs.Fenced && o.other == e.other }) {
+		k.claimed[i] = true
+	}
+}

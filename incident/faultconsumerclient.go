@@ -1,0 +1,85 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/incident/logs"
+)
+
+// consumerEpisode is episode for a client of the consumer protocol, which has no session timer and no join phase.
+func (f *Fault) consumerEpisode(said []clue) {
+	f.episode(said)
+	switch {
+	case f.Kinds == nil, f.Symptom == SymptomLateJoin:
+		f.Kinds, f.Evidence, f.Peer = nil, "", false
+		f.slowReconciliation(said)
+	case f.Symptom == SymptomCoordinator:
+		if found := firstClue(said, ofKind(logs.CoordinatorFound)); found != nil && elapsed(found.at, said[len(said)-1].at) >= SlowRevocation {
+			f.slowReconciliation(said) // the outage does not explain all of the wait
+		}
+	case f.Symptom == SymptomFenced:
+		f.Evidence = f.subject() + " was refused because another member had its group.instance.id."
+		f.conclude("A killed process keeps the ID until its session expires.", FaultRestart, FaultDuplicate)
+	case f.Symptom == SymptomPollTimeout:
+		f.Callback = inCallback(said, f.At)
+	case f.Symptom == SymptomRemoved && f.Since != logs.NoTime && elapsed(f.Since, f.At) < simultaneous:
+		f.Kinds = nil // a late report of the previous fault
+	case f.Symptom == SymptomRemoved && inCallback(said, f.At):
+		f.Symptom, f.Callback, f.Evidence = SymptomNotRejoined, true, ""
+		f.conclude(f.subject()+" was removed from the group while it was revoking partitions.", FaultSlow)
+	case f.Symptom == SymptomRemoved:
+		f.Evidence, f.Lines = f.subject()+" was removed from the group.", nil
+		f.outlived(said)
+	}
+}
+
+// outlived is survived for a client that logged no poll timeout before its eviction.
+func (f *Fault) outlived(said []clue) {
+	f.survived(said)
+	f.Kinds = slices.DeleteFunc(f.Kinds, func(k FaultKind) bool { return k == FaultSlow })
+}
+
+// slowReconciliation looks for an assignment that the application took long to apply.
+func (f *Fault) slowReconciliation(said []clue) {
+	told := firstClue(said, func(c clue) bool {
+		return c.kind == logs.JoinStateChanged && c.text == "RECONCILING" ||
+			c.kind == logs.PartitionsRevoked && c.library == logs.Librdkafka && strings.HasPrefix(c.text, "sync group")
+	})
+	end := said[len(said)-1]
+	if told == nil || !end.joined() || elapsed(told.at, end.at) < SlowRevocation {
+		return
+	}
+	f.Symptom, f.At, f.Until, f.Lines, f.Callback = SymptomLateJoin, told.at, end.at, []logs.Place{told.place, end.place}, inCallback(said, end.at)
+	f.Evidence = ""
+	f.conclude(f.subject()+" took "+roughly(elapsed(f.At, f.Until))+" to apply a new assignment.", FaultSlow)
+}
+
+// inCallback reports whether a client had been in its revoke callback for a while at a time. librdkafka logs only that it
+// queues the callback. franz-go does not log its end, so there the sign is that it could not react to its eviction.
+func inCallback(said []clue, at logs.Instant) bool {
+	revoked := firstClue(said, ofKind(logs.PartitionsRevoked))
+	if revoked == nil || elapsed(revoked.at, at) < SlowRevocation {
+		return false
+	}
+	if revoked.library == logs.FranzGo {
+		told, back := firstClue(said, clue.rejected), firstClue(said, ofKind(logs.MemberIDChanged))
+		return told != nil && back != nil && elapsed(told.at, back.at) >= prompt && firstClue(said, clue.unreachable) == nil
+	}
+	return revoked.library == logs.Java
+}
+
+func (l *clientLog) anonymous() bool {
+	return firstClue(l.clues, func(c clue) bool { return c.member != "" }) == nil
+}
+
+// alignJoin moves a client log to the broker's time zone, by the first join that both have logged.
+func (l *clientLog) alignJoin(join *change) {
+	for i := 0; i < len(l.clues) && !l.aligned; i++ {
+		c := &l.clues[i]
+		offset := elapsed(join.at, c.at)
+		if c.member == join.member && (c.kind == logs.JoinSent || c.kind == logs.MemberIDChanged) && (offset-offset.Round(quarter)).Abs() < prompt {
+			l.shift(offset.Round(quarter))
+		}
+	}
+}
