@@ -21,6 +21,8 @@ type change struct {
 	classic       bool          // the join of a classic member
 	heard, polled logs.Instant  // the member's last known heartbeat and poll; NoTime
 	revoking      *Revocation
+
+	previous, next int // of the same consumer; -1
 }
 
 // noteChange keeps what classification needs of a coordinator's line, before the line changes the member.
@@ -65,6 +67,7 @@ func (c *classifier) consumerFaults(changes []change, end logs.Instant) []Fault 
 			l.alignJoin(&changes[i])
 		}
 	}
+	k.link()
 	var all []Fault
 	for i := range changes {
 		if k.claimed[i] {
@@ -103,29 +106,44 @@ func (k *consumerClassifier) begin(i int) Fault {
 	return f
 }
 
-// next returns the first change after i that matches, or -1.
-func (k *consumerClassifier) next(i int, matches func(*change) bool) int {
-	for j := i + 1; j < len(k.changes); j++ {
-		if matches(&k.changes[j]) {
-			return j
+// link chains the changes of each consumer, as far as a member ID, an instance ID or a client's log identifies it.
+func (k *consumerClassifier) link() {
+	latest := map[any]*int{} // the names of one consumer share the value
+	for i := range k.changes {
+		e := &k.changes[i]
+		names := slices.DeleteFunc([]any{e.member, e.other, e.name, k.logOf[e.member]}, func(name any) bool {
+			return name == wire.MemberID("") || name == "" || name == (*clientLog)(nil)
+		})
+		last := new(-1)
+		if n := slices.IndexFunc(names, func(name any) bool { return latest[name] != nil }); n >= 0 {
+			last = latest[names[n]]
+			k.changes[*last].next = i
+		}
+		e.previous, e.next, *last = *last, -1, i
+		for _, name := range names {
+			latest[name] = last
 		}
 	}
-	return -1
 }
 
-// sameConsumer reports whether a member ID, an instance ID or a client's log links two changes.
-func (k *consumerClassifier) sameConsumer(a, b *change) bool {
-	return a.member == b.member || a.name != "" && a.name == b.name || len(k.logOf) > 0 && k.logOf[a.member] != nil && k.logOf[a.member] == k.logOf[b.member]
+// next returns the first later change of the same consumer that matches, or -1.
+func (k *consumerClassifier) next(i int, matches func(*change) bool) int {
+	for i = k.changes[i].next; i >= 0 && !matches(&k.changes[i]); {
+		i = k.changes[i].next
+	}
+	return i
 }
 
 // comeback finds the join with which the consumer of a change returned.
 func (k *consumerClassifier) comeback(f *Fault, i int) bool {
-	from := i
-	for from > 0 && k.changes[from-1].at > k.changes[i].heard && elapsed(k.changes[from-1].at, f.At) < usualGroupSession &&
-		k.changes[from-1].member != f.Member {
-		from-- // a new process need not wait for the eviction
+	joins := func(e *change) bool { return e.kind == logs.ConsumerJoined }
+	if k.claim(f, k.next(i, func(e *change) bool { return joins(e) && e.member == f.Member })) {
+		return true
 	}
-	return k.claim(f, k.next(from-1, func(e *change) bool { return e.kind == logs.ConsumerJoined && k.sameConsumer(&k.changes[i], e) }))
+	if p := k.changes[i].previous; p >= 0 && joins(&k.changes[p]) && k.changes[p].member != f.Member && elapsed(k.changes[p].at, f.At) < usualGroupSession {
+		return k.claim(f, p) // a new process need not wait for the eviction
+	}
+	return k.claim(f, k.next(i, joins))
 }
 
 // replacement guesses which new member took the place of a dynamic one: the first that joined after a time.
@@ -136,8 +154,7 @@ func (k *consumerClassifier) replacement(f *Fault, i int, after logs.Instant) bo
 	first, _ := slices.BinarySearchFunc(k.changes, after, func(e change, t logs.Instant) int { return cmp.Compare(e.at, t) })
 	for j := first; j < len(k.changes) && elapsed(f.At, k.changes[j].at) < rolloutStep; j++ {
 		e := &k.changes[j]
-		if e.kind == logs.ConsumerJoined && !k.claimed[j] && e.member != f.Member && e.name == "" &&
-			!slices.ContainsFunc(k.changes[:j], func(o change) bool { return k.sameConsumer(&o, e) }) {
+		if e.kind == logs.ConsumerJoined && !k.claimed[j] && e.member != f.Member && e.name == "" && e.previous < 0 {
 			return k.claim(f, j)
 		}
 	}
@@ -154,7 +171,10 @@ func (k *consumerClassifier) claim(f *Fault, join int) bool {
 
 // testimony returns the log of a fault's member, and its lines from the last assignment until the member's return.
 func (k *consumerClassifier) testimony(f *Fault) (*clientLog, []clue) {
-	own := cmp.Or(k.logOf[f.Member], k.unnamedLog(f))
+	own := k.logOf[f.Member]
+	if own == nil {
+		own = k.unnamedLog(f)
+	}
 	for _, l := range k.clients { // without debug logging, librdkafka reports only the poll timeout
 		if own == nil && f.At != logs.NoTime && f.Symptom != SymptomLeft && l.anonymous() &&
 			firstClue(l.between(f.At.Add(-usualGroupSession), f.At), clue.pollTimeout) != nil {
@@ -255,9 +275,7 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	}
 	f.Since = max(f.Since, e.heard)
 	switch {
-	case slices.ContainsFunc(k.changes[:i], func(o change) bool {
-		return o.kind == logs.Fenced && o.other == f.Member && elapsed(o.at, f.At) < rolloutStep
-	}):
+	case e.previous >= 0 && k.changes[e.previous].kind == logs.Fenced && elapsed(k.changes[e.previous].at, f.At) < rolloutStep:
 		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID until then.", FaultRestart)
 	case firstClue(said, func(c clue) bool { return c.rejected() && c.at >= f.At.Add(-prompt) }) != nil, own != nil && f.Successor == f.Member && len(said) > 0:
 		f.outlived(said)

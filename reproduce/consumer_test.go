@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/brokerlog"
+	"simulate/internal/diagnosis"
 	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
@@ -132,6 +133,7 @@ func TestGroupSessionFix(t *testing.T) {
 	f := r.Fixes[0]
 	want := []string{"fleet.g.config.consumer.session.timeout.ms=2m", "broker.group.consumer.max.session.timeout.ms=120000"}
 	if !slices.Equal(f.Outcomes[0].Set, want) || f.Outcomes[0].HealthyEvictions != 0 || r.Current[0].HealthyEvictions != 1 ||
+		slices.ContainsFunc(f.Config, func(line string) bool { return len("Option A "+line) > 80 }) ||
 		!strings.HasPrefix(f.Config[0], "kafka-configs.sh") || !strings.Contains(f.Notes[0], "group.consumer.max.session.timeout.ms") {
 		t.Errorf("%+v", f)
 	}
@@ -169,5 +171,41 @@ func TestProtocolFromFlag(t *testing.T) {
 	r := must(From(t.Context(), log, Options{Set: []Set{{"group.protocol", "consumer"}}}))
 	if r.Report.Verdict != Approximated || !loaded(r.Text).UsesConsumerProtocol() {
 		t.Errorf("%s", r.Text)
+	}
+}
+
+func TestMissingEpochs(t *testing.T) {
+	text := bytes.Replace(must(brokerLog(consumerGroup("", longPause))), []byte("epoch to 9 "), []byte("epoch to 19 "), 1)
+	r := must(From(t.Context(), readLog(text), Options{skipFixes: true})).Report
+	if r.Verdict != PartlyReproduced || r.Remaining[0].Logged != "a gap of 10 epochs" {
+		t.Errorf("%s: %+v", r.Verdict, r.Remaining)
+	}
+}
+
+// Each recording has the coordinator's INFO log and the log of the consumer with the fault.
+func TestConsumerRecordings(t *testing.T) {
+	for name, want := range map[string]struct{ broker, client, both string }{
+		"java-network":      {"pause, network, slow-processing", "coordinator-move, network", "network"},
+		"java-stuck":        {"", "slow-processing", "slow-processing"},
+		"java-downgrade":    {"crash, pause, network", "pause, network", "pause, network"},
+		"librdkafka-stall":  {"pause, network, slow-processing", "slow-processing", "slow-processing"},
+		"librdkafka-pause":  {"pause, network, slow-processing", "pause, network", "pause, network"},
+		"franz-go-callback": {"slow-processing", "slow-processing", "slow-processing"},
+		"franz-go-network":  {"pause, network, restart", "coordinator-move, network", "network"},
+	} {
+		for files, want := range map[string]string{"broker": want.broker, "client": want.client, "*": want.both} {
+			log := readFiles("testdata/consumer/" + name + "." + files + ".log.gz")
+			r := must(From(t.Context(), log, Options{skipFixes: true})).Report
+			var got []incident.FaultKind
+			for _, h := range r.Hypotheses {
+				got = append(got, h.Fault)
+			}
+			if kindList(got) != want || r.Verdict != Reproduced && r.Verdict != Approximated || r.Protocol == Classic {
+				t.Errorf("%s, %s: %s %s %v, want %s", name, files, r.Protocol, r.Verdict, got, want)
+			}
+			if f := diagnosis.Diagnose(log.OnlyGroup(), incident.Options{})[0]; f.Verdict.Problem() != (want != "") || f.Verdict == diagnosis.NoProblem {
+				t.Errorf("%s, %s: analyze says %s", name, files, f.Verdict)
+			}
+		}
 	}
 }

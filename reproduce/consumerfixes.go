@@ -40,13 +40,10 @@ func setGroupSession(s *scenario.Scenario, f *scenario.Fleet, d time.Duration) [
 }
 
 func groupSessionTitle(s *scenario.Scenario, d time.Duration) string {
-	switch {
-	case d > s.ConsumerBounds.MaxSessionTimeout:
-		return brief(d) + " session, higher broker limit"
-	case d < s.ConsumerBounds.MinSessionTimeout:
-		return brief(d) + " session, lower broker limit"
+	if d > s.ConsumerBounds.MaxSessionTimeout || d < s.ConsumerBounds.MinSessionTimeout {
+		return "session, broker limit " + brief(d)
 	}
-	return groupSession + "=" + brief(d)
+	return "group session timeout " + brief(d)
 }
 
 // describeGroup adds the changes that are made on the brokers.
@@ -57,5 +54,9 @@ func (f *Fix) describeGroup(s *scenario.Scenario, group string, changes []scenar
 			f.Notes = slices.Insert(f.Notes, 0, "First set "+key+"="+c.Value+" on all brokers and restart them, unless they already allow this value.")
 		}
 	}
-	f.Config = append(f.Config, command...)
+	for _, line := range command { // the report indents them, and a wrapped line would break the command
+		line = strings.Replace(line, " --entity-type", " \\\n  --entity-type", 1)
+		line = strings.Replace(line, " --add-config \\", " \\\n  --add-config \\", 1)
+		f.Config = append(f.Config, strings.Split(line, "\n")...)
+	}
 }

@@ -131,12 +131,15 @@ func (s *story) populateConsumers() {
 	} else if i >= 0 {
 		n = min(n, int(s.events[i].Generation)-2) // a new group starts at epoch 2, and each join adds one
 	}
+	if len(s.lives) == 0 {
+		n = max(n, 1)
+	}
 	for _, l := range s.lives {
 		if !l.joins {
 			n--
 		}
 	}
-	if s.after(-1, logs.MemberReconciled) >= 0 { // DEBUG lines name every member
+	if s.after(-1, logs.MemberReconciled) >= 0 && len(s.lives) > 0 { // DEBUG lines name every member
 		return
 	}
 	converted := s.after(-1, logs.Migrated) >= 0 // the others were classic members at that time
@@ -164,7 +167,7 @@ func (s *story) consumerProcess(l *life, h hypothesis) *process {
 			return p
 		case succeeds && kind != incident.FaultCrash && (!transient(kind) || !last.keepsID() && last.until < l.from):
 			return p
-		case last.end != stays && last.until < l.from && !transient(kind) && kind != incident.FaultCrash && (last.fault == nil || last.fault.Successor == ""):
+		case last.end != stays && s.at(l.from)-s.at(last.until) > atOnce && !transient(kind) && kind != incident.FaultCrash && (last.fault == nil || last.fault.Successor == ""):
 			if was, is := s.factsOf(p), s.factsOf(&process{lives: []*life{l}}); was == nil || is == nil || was.name == is.name {
 				stopped = p
 			}

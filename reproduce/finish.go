@@ -161,7 +161,6 @@ func (d *draft) doubts() []string {
 		note(true, "the time and reason of "+metrics.Plural(n, "missing rebalance")+" (spread evenly)")
 	}
 	if s := d.story; s.consumer && !s.sketch {
-		note(s.missingEpochs() > 0, "the time and reason of "+metrics.Plural(s.missingEpochs(), "missing epoch bump")+" (not simulated)")
 		note(s.epochsOnly(), "how long the group was Reconciling, and members that stayed throughout (the coordinator logs both at DEBUG level)")
 		note(d.more > 0, "which topic or subscription changed")
 	}
@@ -189,7 +188,11 @@ func (t *trial) remaining() []Remaining {
 			all = append(all, Remaining{At: m.at, Logged: m.words() + " by " + somebody(m.whom), Simulated: "by " + somebody(t.simulated[p.Right].whom)})
 		}
 	}
-	if s := t.draft.story; t.otherWait {
+	if t.missingEpochs > 0 {
+		all = append(all, Remaining{Logged: "a gap of " + metrics.Plural(t.missingEpochs, "epoch")})
+	}
+	if t.otherWait {
+		s := t.draft.story
 		all = append(all, Remaining{since(s.start, s.slowest.Since), "a revocation of " + metrics.Duration(s.slowest.For()), "of " + metrics.Duration(t.revocation)})
 	}
 	slices.SortStableFunc(all, func(a, b Remaining) int { return cmp.Compare(a.At, b.At) })

@@ -167,7 +167,7 @@ func timerProposals(x exposure, of subject) []proposal {
 		session(longer, "A crash then takes up to "+brief(longer)+" to detect."+measureFirst)
 	}
 	if most := of.scenario.ConsumerBounds.MaxSessionTimeout; config.ConsumerProtocol && longer > most && most > config.SessionTimeout &&
-		x.silence > 0 && x.silence+config.HeartbeatInterval < most {
+		x.silence+config.HeartbeatInterval > config.SessionTimeout && x.silence+config.HeartbeatInterval < most {
 		session(most, "This is the most that the brokers allow, and leaves little margin."+measureFirst)
 	}
 	if shorter := remedy.RoundUp(config.SessionTimeout * 2 / 5); x.killed && shorter < config.SessionTimeout {

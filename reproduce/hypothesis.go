@@ -15,10 +15,15 @@ import (
 type hypothesis struct {
 	kind   incident.FaultKind
 	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
+
+	minorLeaves bool // leaves keep their likeliest cause
 }
 
 // pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
 func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
+	if h.minorLeaves && f.Symptom == incident.SymptomLeft {
+		return f.Kinds[0]
+	}
 	if slices.Contains(f.Kinds, h.kind) {
 		return h.kind
 	}
@@ -52,17 +57,19 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 }
 
 // hypotheses returns one hypothesis for each candidate of the most serious undecided fault.
-func hypotheses(faults []incident.Fault, assume incident.FaultKind) ([]hypothesis, error) {
+func hypotheses(faults []incident.Fault, assume incident.FaultKind, consumer bool) ([]hypothesis, error) {
+	// No leave from a consumer group has a reason. That doubt must not displace a member's real fault.
+	minorLeaves := consumer && slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomLateJoin })
 	var kinds, possible []incident.FaultKind
 	for _, same := range incident.GroupFaults(faults) {
-		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 {
+		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && (!minorLeaves || same[0].Symptom != incident.SymptomLeft) {
 			kinds = same[0].Kinds
 		}
 		possible = union(possible, same[0].Kinds...)
 	}
 	switch {
 	case slices.Contains(possible, assume):
-		return []hypothesis{{assume, kinds}}, nil
+		return []hypothesis{{assume, kinds, minorLeaves}}, nil
 	case assume != "" && kinds == nil:
 		return nil, fmt.Errorf("--assume %s: the logs show no fault to explain", scenario.Brief(string(assume)))
 	case assume != "":
@@ -72,7 +79,7 @@ func hypotheses(faults []incident.Fault, assume incident.FaultKind) ([]hypothesi
 	}
 	var all []hypothesis
 	for _, k := range kinds {
-		all = append(all, hypothesis{k, kinds})
+		all = append(all, hypothesis{k, kinds, minorLeaves})
 	}
 	return all, nil
 }
@@ -149,7 +156,7 @@ func (t *trial) verdict() Verdict {
 		return PartlyReproduced
 	case t.draft.story.sketch:
 		return Approximated
-	case t.score.removals == 0 && t.score.miscount == 0 && t.score.waits == 0:
+	case t.score.removals == 0 && t.score.miscount == 0 && t.score.waits == 0 && t.missingEpochs == 0:
 		return Reproduced
 	case t.score.miscount >= t.rebalances.Logged:
 		return NotReproduced

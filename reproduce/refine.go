@@ -119,7 +119,7 @@ func (s *search) run(c choices) {
 	if s.best == nil {
 		return
 	}
-	if n := len(s.story.processes); s.story.consumer && s.story.partitions == 0 { // with these, a join takes partitions from every member
+	if n := len(s.story.processes); s.story.consumer && (s.story.partitions == 0 || s.best.draft.warmUp > 0) { // with these, a join takes partitions from every member
 		vary(s, c, []int{n * (n - 1), n * (n + 1)}, func(c *choices, v int) { c.partitions = min(v, starter.MostPartitions) })
 	}
 	if !s.story.sketch {

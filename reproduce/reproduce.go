@@ -64,7 +64,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		return nil, err
 	}
 	faults := candidateFaults(g, &o, &c)
-	all, err := hypotheses(faults, o.Assume)
+	all, err := hypotheses(faults, o.Assume, g.UsedConsumerProtocol())
 	if err != nil {
 		return nil, err
 	}

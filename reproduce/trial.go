@@ -18,16 +18,17 @@ import (
 type trial struct {
 	draft *draft
 	*comparison
-	text        []byte
-	events      []logs.Event
-	clientModel string
-	revocation  time.Duration // the slowest of the run, if it is compared
-	otherWait   bool          // that differs clearly from the log
+	text          []byte
+	events        []logs.Event
+	clientModel   string
+	revocation    time.Duration // the slowest of the run, if it is compared
+	missingEpochs int           // in the log, and so in the run
+	otherWait     bool          // that differs clearly from the log
 }
 
 // try runs a draft and compares what the broker would have logged with the story.
 func (d *draft) try(ctx context.Context) (*trial, error) {
-	t := &trial{draft: d, text: d.text()}
+	t := &trial{draft: d, text: d.text(), missingEpochs: d.story.missingEpochs()}
 	s, _, err := scenario.Load("reproduced.toml", t.text)
 	if err != nil {
 		return nil, err

@@ -54,7 +54,7 @@ func filled(events []logs.Event) []entry {
 	last := -1
 	for i := range events {
 		e := &events[i]
-		if e.Kind == logs.GroupLoaded {
+		if e.Kind == logs.GroupLoaded || ofConsumerGroup(e) { // epochs continue the generations
 			last = -1
 		}
 		if now, ok := progressOf(e); ok {

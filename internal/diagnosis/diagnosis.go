@@ -299,6 +299,8 @@ func (d *diagnoser) lostMembers() {
 			d.addAt(lastEviction, Eviction, lost(evictions, evictedIDs, ""), d.explain(f, c, false))
 		case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
 			d.add(Eviction, "has a consumer whose session timed out", d.explain(f, d.cause(incident.SessionTimeouts), false))
+		case f != nil && d.ClientView && d.Reconciliation.Clients:
+			d.addAt(f.At, Eviction, "has a consumer that was removed", d.explain(f, nil, false))
 		}
 	}
 	// A paused process also logs a poll timeout when it resumes.
