@@ -83,7 +83,7 @@ bench-growth:
 fidelity:
 	go run ./internal/fidelity/cmd/fidelity
 
-# Accuracy of `simulate reproduce` on the recordings in LIVE_DIR=DIR:DIR and on the built-in scenarios. About three CPU-minutes.
+# Accuracy of `simulate reproduce` on the recordings in LIVE_DIR=DIR:DIR and on the built-in scenarios. About four CPU-minutes.
 reproduction:
 	LIVE_DIR=$(or $(LIVE_DIR),$(wildcard $(abspath ../shared/live))$(addprefix :,$(wildcard $(abspath ../shared/live-clients)))$(addprefix :,$(wildcard $(abspath ../shared/live-consumer)))) \
 		SIMULATE_TEST_ALL=1 go test ./reproduce -count=1 -timeout 30m -run 'TestLive|TestRoundTrips|TestClientSamples' -v | \
