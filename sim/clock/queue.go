@@ -1,8 +1,8 @@
 package clock
 
 import (
-	"cmp"
 	"iter"
+	"math/bits"
 	"slices"
 )
 
@@ -12,49 +12,33 @@ import (
 // order in which they were last scheduled. That is a promise, and there is no other priority, unless
 // ShuffleTies asks for another order.
 //
-// It is a 4-ary heap of runs over a slab of payloads: payloads never move, and a handle finds its event in
-// constant time. A run is what was scheduled for one instant without a break, as members that started together
-// do; to join one, to leave it and to take its first event costs no search. When the first run of all is over, its place
-// at the root stays vacant for the next one that is scheduled, which often comes soon. The zero Queue is empty and at
-// instant 0.
+// Events with about the same delay share a lane. Most of them arrive in order, as all session timers do, and form a
+// sorted list called a run. Adding to a run and leaving it take constant time. Two heaps merge the runs, so that the few
+// messages in flight are not sorted among the many timers. The zero Queue is empty and at instant 0.
 type Queue[E any] struct {
-	heap     []run
-	headless bool      // the root is vacant
-	slab     []slot[E] // from 1 on
-	free     []int32
-	open     [1 << openBits]end
-	seq      uint64
-	now      Time
+	near, far runHeap
+	links     []link // by slot, from 1 on
+	events    []E    // by slot
+	free      []int32
+	seq       uint64
+	now       Time
 
 	owner func(E) uint32 // nil: ties are not shuffled
 	seed  uint64
+
+	tails [64 << laneBits]int32 // the last slot of each lane's newest run; 0 for none
 }
 
-// run is a list of events of one instant. An instant may have several, one behind the other.
-type run struct {
-	at   Time
-	seq  uint64 // place among the runs of its instant
-	slot int32  // of the first event
-}
+const (
+	laneBits = 3              // eight lanes for each doubling of the delay
+	farLane  = 25 << laneBits // from about 130 ms
+)
 
-type slot[E any] struct {
-	event E
-	at    Time
-	prev  int32 // slots of the events before and behind it in its run; 0 for none
-	next  int32
-	index int32  // of the run in the heap, of its first event only; -1 when the slot is free
-	uses  uint32 // how often the slot was taken, so that an old handle is recognised
+// laneOf returns the logarithm of a delay, in fixed point.
+func laneOf(delay uint64) uint16 {
+	shift := max(0, bits.Len64(delay)-laneBits-1)
+	return uint16(shift<<laneBits) + uint16(delay>>shift)
 }
-
-// end is where the newest run of an instant ends: the slot of its last event, 0 for none. Those of the instants
-// that were scheduled for last are known; who misses one begins another run.
-type end struct {
-	at   Time
-	slot int32
-}
-
-// openBits are enough for the instants that members who do the same at once schedule for in turns.
-const openBits = 6
 
 // Handle names a scheduled event. The zero Handle names none; a handle is spent when its event was
 // taken or cancelled.
@@ -72,15 +56,15 @@ func (q *Queue[E]) ShuffleTies(seed uint64, owner func(E) uint32) { q.seed, q.ow
 func (q *Queue[E]) Now() Time { return q.now }
 
 // Len returns the number of scheduled events.
-func (q *Queue[E]) Len() int { return max(len(q.slab)-1, 0) - len(q.free) }
+func (q *Queue[E]) Len() int { return max(len(q.links)-1, 0) - len(q.free) }
 
 // Schedule adds e at the given instant. An instant before Now is a mistake of the caller and panics.
 func (q *Queue[E]) Schedule(at Time, e E) Handle {
 	q.check(at)
 	s := q.takeSlot()
-	q.slab[s].event = e
-	q.add(s, at, -1)
-	return Handle{slot: s, uses: q.slab[s].uses}
+	q.events[s] = e
+	q.add(s, at)
+	return Handle{slot: s, uses: q.links[s].uses}
 }
 
 // Reschedule moves the event to another instant, behind everything already scheduled for that instant.
@@ -90,8 +74,8 @@ func (q *Queue[E]) Reschedule(h Handle, at Time) bool {
 		return false
 	}
 	q.check(at)
-	q.settle()
-	q.add(h.slot, at, q.detach(h.slot))
+	q.detach(h.slot)
+	q.add(h.slot, at)
 	return true
 }
 
@@ -100,14 +84,13 @@ func (q *Queue[E]) Cancel(h Handle) bool {
 	if !q.Pending(h) {
 		return false
 	}
-	q.settle()
 	q.remove(h.slot)
 	return true
 }
 
 // Pending reports whether the handle names an event that is still scheduled.
 func (q *Queue[E]) Pending(h Handle) bool {
-	return h.uses != 0 && int(h.slot) < len(q.slab) && q.slab[h.slot].uses == h.uses && q.slab[h.slot].index >= 0
+	return h.uses != 0 && int(h.slot) < len(q.links) && q.links[h.slot].uses == h.uses && q.links[h.slot].index >= 0
 }
 
 // All yields every scheduled event with its instant, in the order in which Next takes them. The queue must not change
@@ -116,7 +99,7 @@ func (q *Queue[E]) All() iter.Seq2[Time, E] {
 	slots := q.ordered()
 	return func(yield func(Time, E) bool) {
 		for _, s := range slots {
-			if !yield(q.slab[s].at, q.slab[s].event) {
+			if !yield(q.links[s].at, q.events[s]) {
 				return
 			}
 		}
@@ -126,25 +109,26 @@ func (q *Queue[E]) All() iter.Seq2[Time, E] {
 // Retime moves each event to the time that f returns for it. Events that move together keep their order.
 func (q *Queue[E]) Retime(f func(Time, E) Time) {
 	for _, s := range q.ordered() {
-		if at := f(q.slab[s].at, q.slab[s].event); at != q.slab[s].at {
-			q.Reschedule(Handle{s, q.slab[s].uses}, at)
+		if at := f(q.links[s].at, q.events[s]); at != q.links[s].at {
+			q.Reschedule(Handle{s, q.links[s].uses}, at)
 		}
 	}
 }
 
 // ordered returns the slots of all events, in the order in which Next takes them.
 func (q *Queue[E]) ordered() []int32 {
-	q.settle()
-	runs := slices.Clone(q.heap)
-	slices.SortFunc(runs, func(a, b run) int {
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.seq, b.seq))
-	})
 	slots := make([]int32, 0, q.Len())
-	for _, r := range runs {
-		for s := r.slot; s != 0; s = q.slab[s].next {
-			slots = append(slots, s)
+	for s := 1; s < len(q.links); s++ {
+		if q.links[s].index >= 0 {
+			slots = append(slots, int32(s))
 		}
 	}
+	slices.SortFunc(slots, func(a, b int32) int {
+		if q.links[a].before(q.links[b].order) {
+			return -1
+		}
+		return 1
+	})
 	return slots
 }
 
@@ -153,30 +137,29 @@ func (q *Queue[E]) At(h Handle) Time {
 	if !q.Pending(h) {
 		return Never
 	}
-	return q.slab[h.slot].at
+	return q.links[h.slot].at
 }
 
 // NextAt returns the instant of the first event, Never when there is none.
 func (q *Queue[E]) NextAt() Time {
-	if q.settle(); len(q.heap) == 0 {
-		return Never
+	if first := q.first(); first != nil {
+		return first.at
 	}
-	return q.heap[0].at
+	return Never
 }
 
 // Next takes the first event whose instant is at most limit, and moves Now to it. When there is none it
 // reports false and leaves Now alone: bounds are arguments, inclusive, never events.
 func (q *Queue[E]) Next(limit Time) (Time, E, bool) {
-	q.settle()
-	if len(q.heap) == 0 || q.heap[0].at > limit {
+	first := q.first()
+	if first == nil || first.at > limit {
 		var none E
 		return 0, none, false
 	}
-	first := q.heap[0]
-	e := q.slab[first.slot].event
+	e := q.events[first.slot]
 	q.now = first.at
 	q.remove(first.slot)
-	return first.at, e, true
+	return q.now, e, true
 }
 
 // takeSlot returns a free slot.
@@ -186,60 +169,35 @@ func (q *Queue[E]) takeSlot() int32 {
 		s = q.free[n-1]
 		q.free = q.free[:n-1]
 	} else {
-		s = int32(max(len(q.slab), 1))
-		q.slab = append(q.slab, make([]slot[E], int(s)+1-len(q.slab))...)
+		s = int32(max(len(q.links), 1))
+		q.links = append(q.links, make([]link, int(s)+1-len(q.links))...)
+		q.events = append(q.events, make([]E, int(s)+1-len(q.events))...)
 	}
-	q.slab[s].uses++
+	q.links[s].uses++
 	return s
 }
 
-// add puts the event in a slot behind all that are scheduled for an instant. At vacant in the heap stands a run of
-// which nothing is left, unless it is negative.
-func (q *Queue[E]) add(s int32, at Time, vacant int) {
+// add puts the event in a slot behind all that are scheduled for an instant.
+func (q *Queue[E]) add(s int32, at Time) {
 	q.seq++
-	q.slab[s].at = at
-	last := q.endOf(at)
-	switch {
-	case last.at == at && last.slot != s && q.isEnd(last):
-		q.slab[last.slot].next, q.slab[s].prev = s, last.slot
-		q.slab[s].index = 0
-		q.drop(vacant)
-	case vacant >= 0:
-		q.fix(vacant, run{at: at, seq: q.place(at, s), slot: s})
-	case q.headless:
-		q.headless = false
-		q.down(0, run{at: at, seq: q.place(at, s), slot: s})
-	default:
-		q.heap = append(q.heap, run{})
-		q.up(len(q.heap)-1, run{at: at, seq: q.place(at, s), slot: s})
+	links, key, lane := q.links, order{at, q.seq}, laneOf(uint64(at-q.now))
+	if q.owner != nil {
+		key.seq = q.shuffled(at, s)
 	}
-	if q.owner == nil {
-		*last = end{at: at, slot: s}
+	l, tail := &links[s], q.tails[lane]
+	l.order, l.lane, l.prev, l.next, l.index = key, lane, 0, 0, 0
+	q.tails[lane] = s
+	if tail != 0 && links[tail].before(key) {
+		links[tail].next, l.prev = s, tail
+	} else {
+		q.heapOf(lane).push(links, run{key, s})
 	}
 }
 
-// isEnd reports whether a noted end is one still: its event may have gone, and its slot may have been taken since.
-func (q *Queue[E]) isEnd(last *end) bool {
-	if last.slot == 0 {
-		return false
-	}
-	e := &q.slab[last.slot]
-	return e.index >= 0 && e.at == last.at && e.next == 0
-}
-
-// endOf returns where the end of the newest run of an instant is noted, if it is.
-func (q *Queue[E]) endOf(at Time) *end {
-	return &q.open[uint64(at)*0x9e3779b97f4a7c15>>(64-openBits)]
-}
-
-// place returns the place of a run that begins with the event in a slot among those of its instant, behind all that were
-// scheduled before. Where ties are shuffled each event is a run, and the upper bits are its owner's, drawn for that
-// instant. Two owners that draw the same keep their order.
-func (q *Queue[E]) place(at Time, s int32) uint64 {
-	if q.owner == nil {
-		return q.seq
-	}
-	return mixed(q.seed, uint64(at), uint64(q.owner(q.slab[s].event)))<<placeBits | q.seq
+// shuffled returns a sequence number whose upper bits are drawn for the event's owner and instant. Two owners that draw
+// the same bits keep their order.
+func (q *Queue[E]) shuffled(at Time, s int32) uint64 {
+	return mixed(q.seed, uint64(at), uint64(q.owner(q.events[s])))<<placeBits | q.seq
 }
 
 // placeBits are enough for more events than any run has.
@@ -265,112 +223,49 @@ func (q *Queue[E]) check(at Time) {
 
 // remove takes an event out and frees its slot.
 func (q *Queue[E]) remove(s int32) {
-	q.drop(q.detach(s))
+	q.detach(s)
 	var none E
-	q.slab[s].event = none
-	q.slab[s].index = -1
+	q.events[s] = none
+	q.links[s].index = -1
 	q.free = append(q.free, s)
 }
 
-// detach takes an event out of its run. It returns where in the heap the run stands when nothing is left of it, else a
-// negative number.
-func (q *Queue[E]) detach(s int32) (vacant int) {
-	d := &q.slab[s]
-	prev, next := d.prev, d.next
-	if prev == 0 && next == 0 {
-		return int(d.index)
+// detach takes an event out of its run.
+func (q *Queue[E]) detach(s int32) {
+	links := q.links
+	l := &links[s]
+	if q.tails[l.lane] == s {
+		q.tails[l.lane] = l.prev
 	}
-	d.prev, d.next = 0, 0
-	if next != 0 {
-		q.slab[next].prev = prev
-	}
-	if prev != 0 {
-		q.slab[prev].next = next
-	} else {
-		q.heap[d.index].slot = next
-		q.slab[next].index = d.index
-	}
-	return -1
-}
-
-// drop closes the gap that a run left in the heap; a negative one is none. The root may stay vacant.
-func (q *Queue[E]) drop(vacant int) {
-	switch {
-	case vacant == 0:
-		q.headless = true
-	case vacant > 0:
-		if last := q.shorten(); vacant < len(q.heap) {
-			q.fix(vacant, last)
-		}
-	}
-}
-
-// settle fills a vacant root.
-func (q *Queue[E]) settle() {
-	if !q.headless {
+	links[l.next].prev = l.prev // slot 0 absorbs the write at the end of a run
+	if l.prev != 0 {
+		links[l.prev].next = l.next
 		return
 	}
-	q.headless = false
-	if last := q.shorten(); len(q.heap) > 0 {
-		q.down(0, last)
-	}
-}
-
-// shorten takes the last run off the heap.
-func (q *Queue[E]) shorten() run {
-	n := len(q.heap) - 1
-	last := q.heap[n]
-	q.heap = q.heap[:n]
-	return last
-}
-
-// fix puts r into position i of the heap or, from there, where it belongs.
-func (q *Queue[E]) fix(i int, r run) {
-	if i > 0 && before(r, q.heap[(i-1)/4]) {
-		q.up(i, r)
+	h := q.heapOf(l.lane)
+	if h.settle(links); l.next == 0 {
+		h.remove(links, int(l.index))
 	} else {
-		q.down(i, r)
+		h.down(links, int(l.index), run{links[l.next].order, l.next})
 	}
 }
 
-func (q *Queue[E]) up(i int, r run) {
-	for i > 0 {
-		parent := (i - 1) / 4
-		if !before(r, q.heap[parent]) {
-			break
-		}
-		q.put(i, q.heap[parent])
-		i = parent
+func (q *Queue[E]) heapOf(lane uint16) *runHeap {
+	if lane < farLane {
+		return &q.near
 	}
-	q.put(i, r)
+	return &q.far
 }
 
-func (q *Queue[E]) down(i int, r run) {
-	for {
-		child := 4*i + 1
-		if child >= len(q.heap) {
-			break
-		}
-		least := child
-		for c := child + 1; c < min(child+4, len(q.heap)); c++ {
-			if before(q.heap[c], q.heap[least]) {
-				least = c
-			}
-		}
-		if !before(q.heap[least], r) {
-			break
-		}
-		q.put(i, q.heap[least])
-		i = least
+// first returns the run with the first event, or nil if the queue is empty.
+func (q *Queue[E]) first() *run {
+	q.near.settle(q.links)
+	q.far.settle(q.links)
+	switch near, far := q.near.runs, q.far.runs; {
+	case len(near) > 0 && (len(far) == 0 || near[0].before(far[0].order)):
+		return &near[0]
+	case len(far) > 0:
+		return &far[0]
 	}
-	q.put(i, r)
-}
-
-func (q *Queue[E]) put(i int, r run) {
-	q.heap[i] = r
-	q.slab[r.slot].index = int32(i)
-}
-
-func before(a, b run) bool {
-	return a.at < b.at || a.at == b.at && a.seq < b.seq
+	return nil
 }

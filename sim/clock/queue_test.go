@@ -71,16 +71,15 @@ func (m *model) pending() int {
 	return n
 }
 
-// crowded is a distance of instants of which the queue can note the end of one run alone: the Fibonacci numbers are
-// where the golden ratio, which spreads them, comes near to whole numbers.
-const crowded = 610
-
-func TestCrowdedInstantsShareANote(t *testing.T) {
+func TestEqualDelaysShareARun(t *testing.T) {
 	var q Queue[int]
-	for i := range Time(5) {
-		if q.endOf(i*crowded) != q.endOf(0) {
-			t.Errorf("%d and 0 do not share a note", i*crowded)
-		}
+	for i := range 100 {
+		q.Schedule(q.Now().Add(45*time.Second), i)
+		q.Schedule(q.Now().Add(time.Duration(i)*time.Microsecond), i)
+		q.Next(Never)
+	}
+	if q.Len() != 100 || len(q.far.runs) != 1 {
+		t.Errorf("%d timers are in %d runs, want 100 in one", q.Len(), len(q.far.runs))
 	}
 }
 
@@ -88,14 +87,14 @@ func TestCrowdedInstantsShareANote(t *testing.T) {
 func TestQueueAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var q Queue[int]
-		apart := rapid.SampledFrom([]int{1, crowded}).Draw(t, "apart")
+		apart := rapid.SampledFrom([]int{1, 610, 50_000_000}).Draw(t, "apart") // the last one uses both heaps
 		var m model
 		var handles []Handle // of event i; most of them spent
 		instant := func(t *rapid.T) Time {
 			if rapid.IntRange(0, 20).Draw(t, "never") == 0 {
 				return Never
 			}
-			return m.now.Add(time.Duration(apart * rapid.IntRange(0, 4).Draw(t, "in")))
+			return m.now.Add(time.Duration(apart*rapid.IntRange(0, 4).Draw(t, "in") + rapid.IntRange(0, 1).Draw(t, "late")))
 		}
 		event := func(t *rapid.T) int {
 			if len(handles) == 0 {
@@ -209,7 +208,7 @@ func TestShuffledTies(t *testing.T) {
 			handles = append(handles, q.Schedule(Time(rapid.IntRange(0, 3).Draw(t, "at")), e))
 		}
 		moved := rapid.IntRange(0, len(handles)-1).Draw(t, "moved")
-		last := q.slab[handles[moved].slot].event
+		last := q.events[handles[moved].slot]
 		q.Reschedule(handles[moved], 3)
 
 		all, at := takeAll(t, &q, more, count)
