@@ -77,23 +77,33 @@ const z99 = 2.3263478740408408
 // Draw returns the next variate of d: one uniform number, by inversion, rounded to microseconds. A
 // constant takes none and is not rounded.
 func (s *Stream) Draw(d Distribution) time.Duration {
+	if d.Kind == ConstantKind {
+		return d.capped(d.A)
+	}
+	return d.variate(s.Unit())
+}
+
+// variate maps a uniform number to a sample.
+func (d *Distribution) variate(u float64) time.Duration {
 	var v time.Duration
 	switch d.Kind {
-	case ConstantKind:
-		v = d.A
 	case ExponentialKind:
-		v = micros(-float64(d.A) * ln(s.Unit()))
+		v = micros(-float64(d.A) * ln(u))
 	case LogNormalKind:
-		z := normQuantile(s.Unit())
+		z := normQuantile(u)
 		v = d.A
 		if d.A > 0 {
 			v = logNormal(float64(d.A), float64(d.B), z)
 		}
 	case UniformKind:
-		v = d.A + time.Duration(float64(d.B-d.A)/1e3*s.Unit())*time.Microsecond // cut, so that it stays below B
+		v = d.A + time.Duration(float64(d.B-d.A)/1e3*u)*time.Microsecond // cut, so that it stays below B
 	case ChoiceKind:
-		v = d.Values[s.Below(len(d.Values))]
+		v = d.Values[int(float64(len(d.Values))*u)]
 	}
+	return d.capped(v)
+}
+
+func (d *Distribution) capped(v time.Duration) time.Duration {
 	if d.Cap > 0 {
 		v = min(v, d.Cap)
 	}

@@ -15,11 +15,13 @@ func ln(x float64) float64 {
 	z := (m - 1) / (m + 1)
 	z2 := float64(z * z)
 	sum := 0.0
-	for k := 25; k >= 1; k -= 2 {
-		sum = float64(sum*z2) + 1/float64(k)
+	for _, c := range &lnSeries {
+		sum = float64(sum*z2) + c
 	}
 	return float64(float64(e)*math.Ln2) + float64(2*z*sum)
 }
+
+var lnSeries = [...]float64{1. / 25, 1. / 23, 1. / 21, 1. / 19, 1. / 17, 1. / 15, 1. / 13, 1. / 11, 1. / 9, 1. / 7, 1. / 5, 1. / 3, 1}
 
 // exp returns e^x, 0 below and +Inf above the range of float64.
 func exp(x float64) float64 {

@@ -57,7 +57,10 @@ func (g *Group) Period(topic string) (time.Duration, bool) { return g.logs.Perio
 // Hand notes that an application gets the records of a partition from one offset to before another. It returns how
 // many of them an application of the group had got before.
 func (g *Group) Hand(tp wire.TopicPartition, from, to int64) (again int64) {
-	p := g.at(tp)
+	return g.at(tp).hand(from, to)
+}
+
+func (p *position) hand(from, to int64) (again int64) {
 	before := p.handed
 	p.handed = max(before, to)
 	return max(0, min(to, before)-from)

@@ -2,6 +2,7 @@ package records
 
 import (
 	"math/bits"
+	"slices"
 	"time"
 
 	"simulate/sim/clock"
@@ -43,6 +44,9 @@ type Logs struct {
 	topics map[string]*topic
 	first  *topic        // most scenarios have one, which then needs no map
 	ahead  time.Duration // the sum of all skips
+
+	version int        // counts the changes, for cursors
+	changed clock.Time // when a topic last grew or was deleted
 }
 
 // topic is one topic. Its records go to its partitions in turn.
@@ -67,6 +71,7 @@ func NewLogs() *Logs { return &Logs{topics: map[string]*topic{}} }
 // Create adds a topic in which backlog records are at the start of the run, in equal parts, and others arrive at
 // a rate.
 func (l *Logs) Create(name string, partitions int, rate Rate, backlog int64) {
+	l.version++
 	l.topics[name] = &topic{name: name, rate: rate, backlog: backlog, deleted: clock.Never, stretches: []stretch{{partitions: int64(partitions)}}}
 	if l.first == nil || l.first.name == name {
 		l.first = l.topics[name]
@@ -82,6 +87,7 @@ func (l *Logs) find(name string) *topic {
 
 // Grow gives a topic more partitions from an instant on.
 func (l *Logs) Grow(name string, partitions int, at clock.Time) {
+	l.version, l.changed = l.version+1, max(l.changed, at)
 	if t := l.find(name); t != nil {
 		t.stretches = append(t.stretches, stretch{t.rate.by(at.Add(l.ahead)), int64(partitions)})
 	}
@@ -89,6 +95,7 @@ func (l *Logs) Grow(name string, partitions int, at clock.Time) {
 
 // Delete ends a topic at an instant. No records arrive in one that is created again under its name.
 func (l *Logs) Delete(name string, at clock.Time) {
+	l.version, l.changed = l.version+1, max(l.changed, at)
 	if t := l.find(name); t != nil {
 		t.deleted = min(t.deleted, at)
 	}
@@ -129,6 +136,31 @@ func (l *Logs) All(name string, at clock.Time) (n int64, partitions int) {
 		return 0, 0
 	}
 	return t.backlog + t.rate.by(at.Add(l.ahead)), int(t.stretches[len(t.stretches)-1].partitions)
+}
+
+// Sum returns the sum of End over some partitions of a topic, which must be sorted. It counts skipped records too.
+func (l *Logs) Sum(name string, partitions []int32, at clock.Time) int64 {
+	t := l.has(name, at)
+	if t == nil {
+		return 0
+	}
+	below := func(p int64) int64 {
+		n, _ := slices.BinarySearch(partitions, int32(p))
+		return int64(n)
+	}
+	shares := func(n, among int64) int64 {
+		if among == 0 {
+			return 0
+		}
+		return n/among*below(among) + below(n%among)
+	}
+	sum, to := shares(t.backlog, t.stretches[0].partitions), t.rate.by(at.Add(l.ahead))
+	for _, s := range slices.Backward(t.stretches) {
+		if to > s.from {
+			sum, to = sum+shares(to-s.from, s.partitions), s.from
+		}
+	}
+	return sum
 }
 
 // share returns how many of n records partition number p gets, if they go to the partitions in turn.
@@ -191,6 +223,7 @@ func (l *Logs) Skip(now clock.Time, d time.Duration) {
 		t.skipped = skipped
 	}
 	l.ahead += d
+	l.version++
 }
 
 // Skipped returns how many records of a partition arrived during skips.
