@@ -21,17 +21,18 @@ var arrows = map[string][]string{
 	"sim/clock":       {},
 	"sim/wire":        {},
 	"sim/random":      {},
-	"sim/assignors":   {"sim/wire"},
+	"sim/assignors":   {"sim/internal/partitions", "sim/wire"},
 	"sim/records":     {"sim/clock", "sim/wire"},
 	"sim/trace":       {"sim/clock", "sim/wire"},
 	"sim/coordinator": {"sim/clock", "sim/internal/consumergroup", "sim/trace", "sim/wire"},
 	"sim/consumers":   {"sim/clock", "sim/consumers/internal/...", "sim/wire"},
-	"sim/metrics":     {"sim/clock", "sim/records", "sim/trace", "sim/wire"},
+	"sim/metrics":     {"sim/clock", "sim/internal/partitions", "sim/records", "sim/trace", "sim/wire"},
 	"sim/offsetslog":  {"sim/assignors", "sim/coordinator", "sim/internal/consumergroup", "sim/wire"},
 	"sim/scenario":    {"sim/assignors", "sim/consumers", "sim/coordinator", "sim/metrics", "sim/offsetslog", "sim/random", "sim/records", "sim/wire"},
 	"sim":             {"internal/progress", "sim/..."},
 
 	"sim/consumers/internal/core": belowClients,
+	"sim/internal/partitions":     {"sim/wire"},
 	"sim/internal/quiet":          {"sim/clock", "sim/consumers", "sim/random", "sim/scenario"},
 	"sim/internal/kubernetes":     {"sim/clock", "sim/random", "sim/scenario"},
 	"sim/internal/serverassignor": {"sim/wire"},
@@ -116,7 +117,7 @@ func renderer(results ...string) []string {
 	return append(results, "sim/...")
 }
 
-var belowClients = []string{"sim/assignors", "sim/clock", "sim/random", "sim/records", "sim/trace", "sim/wire"}
+var belowClients = []string{"sim/assignors", "sim/clock", "sim/internal/partitions", "sim/random", "sim/records", "sim/trace", "sim/wire"}
 
 // A client library may import the shared packages, but no other library. A new one needs no row above.
 func init() {

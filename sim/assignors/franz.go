@@ -3,6 +3,7 @@ package assignors
 import (
 	"slices"
 
+	"simulate/sim/internal/partitions"
 	"simulate/sim/wire"
 )
 
@@ -36,9 +37,9 @@ func FindFranz(name string) (Assignor, bool) {
 type franz struct {
 	members    []int // indices, in the order of range
 	partitions []wire.TopicPartition
-	numbers    map[wire.TopicPartition]int
-	plan       [][]int // of each member, in that order: numbers of partitions
-	levels     [][]int // members that have so many
+	numbers    partitions.Table[int] // index in partitions, plus one
+	plan       [][]int               // of each member, in that order: numbers of partitions
+	levels     [][]int               // members that have so many
 }
 
 // franzClaims reads what a member holds: what its subscription says when that names a generation, its user data
@@ -58,9 +59,9 @@ func newFranz(in Input) *franz {
 	if racks := newRackInfo(in.Members, topics); differ || racks.matter {
 		return nil
 	}
-	f := &franz{members: order, partitions: allPartitions(topics), numbers: map[wire.TopicPartition]int{}, plan: make([][]int, len(order))}
+	f := &franz{members: order, partitions: allPartitions(topics), plan: make([][]int, len(order))}
 	for n, tp := range f.partitions {
-		f.numbers[tp] = n
+		*f.numbers.At(tp) = n + 1
 	}
 	return f
 }
@@ -72,6 +73,7 @@ func (f *franz) assign(in Input, claimed func(*Subscription) claims) Output {
 	out := Output{Assigned: make([][]wire.TopicPartition, len(in.Members)), MaxGeneration: in.MaxGeneration}
 	for i, m := range f.members {
 		slices.Sort(f.plan[i])
+		out.Assigned[m] = slices.Grow(out.Assigned[m], len(f.plan[i]))
 		for _, n := range f.plan[i] {
 			out.Assigned[m] = append(out.Assigned[m], f.partitions[n])
 		}
@@ -82,26 +84,26 @@ func (f *franz) assign(in Input, claimed func(*Subscription) claims) Output {
 // withhold takes from a plan what somebody else has to give up first. A claim that a later generation contradicts
 // does not count as owned. kgo: BalancePlan.AdjustCooperative.
 func withhold(in Input, out Output) Output {
-	latest := map[wire.TopicPartition]wire.Generation{}
-	for _, m := range in.Members {
-		for _, tp := range m.Owned {
-			if g, claimed := latest[tp]; !claimed || m.Generation > g {
-				latest[tp] = m.Generation
-			}
-		}
-	}
-	revoked := map[wire.TopicPartition]bool{}
+	var all partitions.Table[struct {
+		latest           wire.Generation
+		claimed, revoked bool
+	}]
 	for i, m := range in.Members {
-		planned := setOf(out.Assigned[i])
+		planned := partitions.NewSet(out.Assigned[i])
 		for _, tp := range m.Owned {
-			revoked[tp] = revoked[tp] || !planned[tp]
+			c := all.At(tp)
+			if !c.claimed || m.Generation > c.latest {
+				c.latest = m.Generation
+			}
+			c.claimed, c.revoked = true, c.revoked || !planned.Has(tp)
 		}
 	}
 	out.Withheld = make([][]wire.TopicPartition, len(in.Members))
 	for i, m := range in.Members {
-		owned := setOf(m.Owned)
+		owned := partitions.NewSet(m.Owned)
 		out.Assigned[i] = slices.DeleteFunc(out.Assigned[i], func(tp wire.TopicPartition) bool {
-			moves := revoked[tp] && (!owned[tp] || m.Generation < latest[tp])
+			c := all.At(tp)
+			moves := c.revoked && (!owned.Has(tp) || m.Generation < c.latest)
 			if moves {
 				out.Withheld[i] = append(out.Withheld[i], tp)
 			}
@@ -128,8 +130,8 @@ func (f *franz) keep(members []Member, claimed func(*Subscription) claims) {
 		c := claimed(&members[m].Subscription)
 		generation := max(c.generation, 0)
 		for _, tp := range c.partitions {
-			n, exists := f.numbers[tp]
-			if !exists {
+			n := *f.numbers.At(tp) - 1
+			if n < 0 {
 				continue
 			}
 			switch h := &held[n]; {

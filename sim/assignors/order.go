@@ -11,7 +11,10 @@ import (
 func compareJava[S ~string](a, b S) int { return wire.CompareStrings(a, b) }
 
 func compareByTopic(a, b wire.TopicPartition) int {
-	return cmp.Or(compareJava(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	if a.Topic == b.Topic {
+		return cmp.Compare(a.Partition, b.Partition)
+	}
+	return compareJava(a.Topic, b.Topic)
 }
 
 // compareByNumber orders partitions by number, then topic.
@@ -27,17 +30,17 @@ func memberOrder(members []Member) []int {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(i, j int) int {
+	slices.SortFunc(order, func(i, j int) int {
 		a, b := &members[i], &members[j]
 		switch {
 		case a.Instance != "" && b.Instance != "":
-			return compareJava(a.Instance, b.Instance)
+			return cmp.Or(compareJava(a.Instance, b.Instance), i-j)
 		case a.Instance != "":
 			return -1
 		case b.Instance != "":
 			return 1
 		}
-		return compareJava(a.ID, b.ID)
+		return cmp.Or(compareJava(a.ID, b.ID), i-j)
 	})
 	return order
 }

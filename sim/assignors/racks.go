@@ -11,11 +11,8 @@ import (
 func (t *Topic) rackSets() (sets []map[string]bool, all map[string]bool) {
 	sets = make([]map[string]bool, t.Partitions)
 	all = map[string]bool{}
-	for p := range sets {
+	for p := range min(len(sets), len(t.Racks)) {
 		sets[p] = map[string]bool{}
-		if p >= len(t.Racks) {
-			continue
-		}
 		for _, rack := range t.Racks[p] {
 			if rack != "" {
 				sets[p][rack] = true
@@ -56,6 +53,9 @@ func newRackInfo(members []Member, topics []subscribed) rackInfo {
 		if m.Rack != "" {
 			r.inRack[m.Rack]++
 		}
+	}
+	if len(r.inRack) == 0 {
+		return r
 	}
 	all := map[string]bool{}
 	var sets []map[string]bool

@@ -3,6 +3,7 @@ package assignors
 import (
 	"slices"
 
+	"simulate/sim/internal/partitions"
 	"simulate/sim/wire"
 )
 
@@ -125,25 +126,26 @@ func (s *sticky) settleConflicts() {
 	for _, t := range s.topics {
 		exists[t.name] = true
 	}
-	claimant := map[wire.TopicPartition]int{}
+	var claimants partitions.Table[int] // the member, plus one
 	for _, m := range s.walk {
 		for _, tp := range s.claims[m].partitions {
 			if !exists[tp.Topic] {
 				continue
 			}
-			other, claimed := claimant[tp]
+			claimant := claimants.At(tp)
+			other, claimed := *claimant-1, *claimant > 0
 			switch generation := s.claims[m].generation; {
 			case !claimed:
 				s.owned[m] = append(s.owned[m], tp)
-				claimant[tp] = m
+				*claimant = m + 1
 			case generation == s.members[other].Generation:
 				s.multi[tp] = true
 				s.owned[other] = without(s.owned[other], tp)
-				claimant[tp] = m
+				*claimant = m + 1
 			case generation > s.members[other].Generation:
 				s.owned[m] = append(s.owned[m], tp)
 				s.owned[other] = without(s.owned[other], tp)
-				claimant[tp] = m
+				*claimant = m + 1
 			}
 		}
 	}
@@ -189,7 +191,8 @@ func setOf(list []wire.TopicPartition) map[wire.TopicPartition]bool {
 // after it counts as unassigned (rule A16).
 // Kafka: AbstractStickyAssignor.getUnassignedPartitions.
 func unassigned(all, assigned []wire.TopicPartition, compare func(a, b wire.TopicPartition) int) []wire.TopicPartition {
-	assigned = slices.SortedStableFunc(slices.Values(assigned), compare)
+	assigned = slices.Clone(assigned)
+	slices.SortFunc(assigned, compare)
 	var rest []wire.TopicPartition
 	for _, tp := range all {
 		if len(assigned) > 0 && assigned[0] == tp {
@@ -205,6 +208,7 @@ func unassigned(all, assigned []wire.TopicPartition, compare func(a, b wire.Topi
 func allPartitions(topics []subscribed) []wire.TopicPartition {
 	var all []wire.TopicPartition
 	for _, t := range topics {
+		all = slices.Grow(all, t.Partitions)
 		for p := range t.Partitions {
 			all = append(all, wire.TopicPartition{Topic: t.name, Partition: int32(p)})
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"unique"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -39,7 +40,7 @@ func EncodeSubscription(s Subscription, version int16) []byte {
 		owned := &m.OwnedPartitions[last]
 		owned.Partitions = append(owned.Partitions, tp.Partition)
 	}
-	return m.AppendTo(make([]byte, 0, 48))
+	return m.AppendTo(make([]byte, 0, 48+4*len(s.Owned)+len(s.UserData)))
 }
 
 // inOrder returns list if it is sorted, and a sorted copy if not.
@@ -56,8 +57,8 @@ func inOrder[T any](list []T, compare func(a, b T) int) []T {
 // Kafka: ConsumerProtocol.deserializeSubscription.
 func DecodeSubscription(b []byte) (Subscription, error) {
 	var m kmsg.ConsumerMemberMetadata
-	if err := readProtocol(&m, b); err != nil {
-		return Subscription{}, fmt.Errorf("subscription: %w", err)
+	if !hasVersion(b) || m.ReadFrom(b) != nil {
+		return Subscription{}, fmt.Errorf("subscription: %w", errSchema)
 	}
 	s := Subscription{Topics: m.Topics, UserData: slices.Clone(m.UserData), Generation: max(wire.NoGeneration, wire.Generation(m.Generation))}
 	for _, t := range m.OwnedPartitions {
@@ -86,32 +87,30 @@ func EncodeAssignment(partitions []wire.TopicPartition, userData []byte, version
 		}
 		m.Topics[i].Partitions = append(m.Topics[i].Partitions, tp.Partition)
 	}
-	return m.AppendTo(nil)
+	return m.AppendTo(make([]byte, 0, 32+4*len(partitions)+len(userData)))
 }
 
 // DecodeAssignment reads what EncodeAssignment wrote, in any version.
 // Kafka: ConsumerProtocol.deserializeAssignment.
 func DecodeAssignment(b []byte) (partitions []wire.TopicPartition, userData []byte, err error) {
 	var m kmsg.ConsumerMemberAssignment
-	if err := readProtocol(&m, b); err != nil {
-		return nil, nil, fmt.Errorf("assignment: %w", err)
+	if !hasVersion(b) || m.ReadFrom(b) != nil {
+		return nil, nil, fmt.Errorf("assignment: %w", errSchema)
 	}
 	for _, t := range m.Topics {
-		partitions = appendPartitions(partitions, t.Topic, t.Partitions)
+		// Every commit compares topic names, which is faster when they share memory.
+		partitions = appendPartitions(partitions, unique.Make(t.Topic).Value(), t.Partitions)
 	}
 	return partitions, slices.Clone(m.UserData), nil
 }
 
 var errSchema = errors.New("the bytes are not of the consumer protocol; Kafka throws SchemaException")
 
-func readProtocol(m interface{ ReadFrom([]byte) error }, b []byte) error {
-	if len(b) < 2 || b[0]&0x80 != 0 || m.ReadFrom(b) != nil { // too short, a negative version, truncated
-		return errSchema
-	}
-	return nil
-}
+// hasVersion reports whether b starts with a version that is not negative.
+func hasVersion(b []byte) bool { return len(b) >= 2 && b[0]&0x80 == 0 }
 
 func appendPartitions(list []wire.TopicPartition, topic string, partitions []int32) []wire.TopicPartition {
+	list = slices.Grow(list, len(partitions))
 	for _, p := range partitions {
 		list = append(list, wire.TopicPartition{Topic: topic, Partition: p})
 	}

@@ -28,7 +28,7 @@ func EncodeStickyUserData(last []wire.TopicPartition, generation wire.Generation
 	if generation == wire.NoGeneration { // kmsg would write version 0, which has no generation
 		return binary.BigEndian.AppendUint32(m.AppendTo(nil), uint32(generation))
 	}
-	return m.AppendTo(nil)
+	return m.AppendTo(make([]byte, 0, 32+4*len(last)))
 }
 
 // EncodeCooperativeUserData returns what a member with the cooperative-sticky assignor puts into its
@@ -42,6 +42,9 @@ func EncodeCooperativeUserData(generation wire.Generation) []byte {
 // filled: unlike put, it grows the table one key later and adds at the front of a bucket.
 // Kafka: CollectionUtils.groupPartitionsByTopic.
 func byTopicHash(list []wire.TopicPartition) []wire.TopicPartition {
+	if !slices.ContainsFunc(list, func(tp wire.TopicPartition) bool { return tp.Topic != list[0].Topic }) {
+		return list
+	}
 	byTopic := map[string][]wire.TopicPartition{}
 	var topics []string // the last one first
 	for _, tp := range list {

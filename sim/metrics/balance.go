@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
 	"sort"
 	"strings"
@@ -35,30 +34,19 @@ type balance struct {
 	tiers []*tier // sorted by topics, then by partitions held
 }
 
-// tier is the processes with one load, as a heap by name.
+// tier is the processes with one load.
 type tier struct {
 	load
 	processes []*process
+	first     *process // by name; nil if not known
 }
 
-func (t *tier) Len() int           { return len(t.processes) }
-func (t *tier) Less(i, j int) bool { return t.processes[i].name < t.processes[j].name }
-
-func (t *tier) Swap(i, j int) {
-	all := t.processes
-	all[i], all[j] = all[j], all[i]
-	all[i].rank, all[j].rank = i, j
-}
-
-func (t *tier) Push(x any) {
-	p := x.(*process)
-	p.tier, p.rank, t.processes = t, t.Len(), append(t.processes, p)
-}
-
-func (t *tier) Pop() any {
-	p := t.processes[t.Len()-1]
-	p.tier, t.processes = nil, t.processes[:t.Len()-1]
-	return p
+// firstName returns the lowest name in the tier.
+func (t *tier) firstName() string {
+	if t.first == nil {
+		t.first = slices.MinFunc(t.processes, func(a, b *process) int { return strings.Compare(a.name, b.name) })
+	}
+	return t.first.name
 }
 
 func (b *balance) reset() {
@@ -79,13 +67,24 @@ func (b *balance) put(p *process, l load) {
 	if !found {
 		b.tiers = slices.Insert(b.tiers, i, &tier{load: l})
 	}
-	heap.Push(b.tiers[i], p)
+	t := b.tiers[i]
+	p.tier, p.rank, t.processes = t, len(t.processes), append(t.processes, p)
+	if t.first != nil && p.name < t.first.name {
+		t.first = p
+	}
 }
 
 // take notes that a process is no member, or does not run.
 func (b *balance) take(p *process) {
 	if t := p.tier; t != nil {
-		if heap.Remove(t, p.rank); t.Len() == 0 {
+		n := len(t.processes) - 1
+		last := t.processes[n]
+		t.processes[p.rank], last.rank = last, p.rank
+		t.processes, p.tier = t.processes[:n], nil
+		if t.first == p {
+			t.first = nil
+		}
+		if n == 0 {
 			b.tiers = slices.DeleteFunc(b.tiers, func(other *tier) bool { return other == t })
 		}
 	}
@@ -100,7 +99,7 @@ func (b *balance) skew(ratio float64) Skew {
 			i++
 		}
 		if most := b.tiers[i]; most.held-least.held >= 2 && float64(most.held) > ratio*float64(least.held) {
-			return Skew{Most: most.processes[0].name, Least: least.processes[0].name, Held: most.held, Fewest: least.held}
+			return Skew{Most: most.firstName(), Least: least.firstName(), Held: most.held, Fewest: least.held}
 		}
 	}
 	return Skew{}
@@ -109,7 +108,7 @@ func (b *balance) skew(ratio float64) Skew {
 // weigh notes what a process holds, and how even that leaves its group; the last value of an instant counts.
 func (f *Fold) weigh(p *process, at clock.Time) {
 	h := p.group
-	if _, member := h.seatOf[p.member]; member && p.running {
+	if p.running && p.seated() {
 		h.balance.put(p, load{p.topics, len(p.held)})
 	} else {
 		h.balance.take(p)

@@ -18,7 +18,7 @@ func (p *process) syncConsumed() {
 		return
 	}
 	p.halted = !p.halted
-	for tp := range p.held { // order does not matter: partitions are only counted
+	for _, tp := range p.held {
 		if p.halted {
 			p.group.consumed.release(tp)
 		} else {

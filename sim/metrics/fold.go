@@ -66,7 +66,7 @@ func (f *Fold) Record(e trace.Event) {
 	case e.Kind.OfCoordinator():
 		f.coordinator(e)
 	case e.Kind < trace.FaultBegan:
-		f.consumer(e)
+		f.consumer(&e)
 	case e.Kind == trace.FaultBegan:
 		f.faultBegan(e)
 	case e.Kind == trace.TopicChanged:
@@ -131,20 +131,23 @@ func (f *Fold) coordinator(e trace.Event) {
 	case trace.Fenced, trace.InstanceUnreleased:
 		h.fenced = append(h.fenced, Fencing{At: e.At, Member: e.Member, Who: f.who(e)})
 	case trace.OffsetsCommitted:
-		h.read.committed(e, f.logs)
+		h.read.committed(&e, f.logs)
 	case trace.Blocked:
 		s := h.current()
 		s.blocked = append(s.blocked, f.blocked(h, e))
 	}
 }
 
-func (f *Fold) consumer(e trace.Event) {
+func (f *Fold) consumer(e *trace.Event) {
 	p := f.process(e.Who)
 	if p == nil {
 		return
 	}
-	if e.Member != "" {
-		f.names[e.Member] = e.Who
+	if e.Member != "" && e.Member != p.named {
+		if other := f.processes[f.names[e.Member]]; other != nil {
+			other.named = ""
+		}
+		f.names[e.Member], p.named = e.Who, e.Member
 	}
 	switch e.Kind {
 	case trace.ProcessStarted:
@@ -376,7 +379,7 @@ func (f *Fold) process(name string) *process {
 		return nil
 	}
 	p := &process{
-		name: name, group: f.group(fleet.Group), topics: topicsOf(fleet.Topics), held: map[wire.TopicPartition]bool{}, gap: -1,
+		name: name, group: f.group(fleet.Group), topics: topicsOf(fleet.Topics), gap: -1,
 	}
 	f.processes[name] = p
 	return p

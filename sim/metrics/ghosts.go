@@ -67,6 +67,15 @@ func (h *history) die(id wire.MemberID, at clock.Time) {
 	}
 }
 
+// seated reports whether the process's member counts in its group.
+func (p *process) seated() (ok bool) {
+	if seats := p.group.seats; p.seat < len(seats) && seats[p.seat].until == clock.Never && seats[p.seat].member == p.member {
+		return true
+	}
+	p.seat, ok = p.group.seatOf[p.member]
+	return ok
+}
+
 // alive reports whether there is a process behind a member.
 func (h *history) alive(id wire.MemberID) bool {
 	i, ok := h.seatOf[id]

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/partitions"
 	"simulate/sim/records"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -41,6 +42,7 @@ type history struct {
 	issued   map[wire.MemberID]clock.Time // when a pending id was handed out
 	seatOf   map[wire.MemberID]int        // the seats that count now
 	died     map[wire.MemberID]clock.Time // when the processes behind members died
+	heldBy   partitions.Table[[]*process]
 	holding  holding
 	consumed holding // like holding, without paused, stalled and unreachable processes
 	balance  balance
@@ -239,8 +241,16 @@ func (h *history) held(at clock.Time) {
 
 // openGap begins a gap of a process and returns its place.
 func (h *history) openGap(who string, at clock.Time) int {
-	h.gaps = append(h.gaps, gap{who: who, since: at, until: clock.Never})
+	h.gaps = push(h.gaps, gap{who: who, since: at, until: clock.Never})
 	return len(h.gaps) - 1
+}
+
+// push is append for lists with millions of entries. It doubles the capacity, where append adds only a quarter.
+func push[T any](list []T, v T) []T {
+	if len(list) == cap(list) {
+		list = slices.Grow(list, len(list))
+	}
+	return append(list, v)
 }
 
 // period is the part of a run that a summary looks at. Happenings count when from <= instant < before;

@@ -1,8 +1,7 @@
 package metrics
 
 import (
-	"maps"
-
+	"simulate/sim/internal/partitions"
 	"simulate/sim/wire"
 )
 
@@ -12,13 +11,13 @@ import (
 type holding struct {
 	topics  map[string]int // the partitions that the group subscribes to
 	total   int
-	holders map[wire.TopicPartition]int // how many processes hold it; a zombie can be a second one
-	held    int                         // of the partitions that the group subscribes to
-	running int                         // processes that hold something and run
+	holders partitions.Table[int32] // how many processes hold it; a zombie can be a second one
+	held    int                     // of the partitions that the group subscribes to
+	running int                     // processes that hold something and run
 }
 
 func newHolding(topics map[string]int) holding {
-	h := holding{holders: map[wire.TopicPartition]int{}}
+	var h holding
 	h.subscribe(topics)
 	return h
 }
@@ -27,22 +26,22 @@ func newHolding(topics map[string]int) holding {
 func (h *holding) counts(p wire.TopicPartition) bool { return int(p.Partition) < h.topics[p.Topic] }
 
 func (h *holding) take(p wire.TopicPartition) {
-	h.holders[p]++
-	if h.holders[p] == 1 && h.counts(p) {
+	n := h.holders.At(p)
+	if *n++; *n == 1 && h.counts(p) {
 		h.held++
 	}
 }
 
 func (h *holding) release(p wire.TopicPartition) {
-	switch h.holders[p] {
+	switch n := h.holders.At(p); *n {
 	case 0: // it is nobody's since its topic was deleted
 	case 1:
-		delete(h.holders, p)
+		*n = 0
 		if h.counts(p) {
 			h.held--
 		}
 	default:
-		h.holders[p]--
+		*n--
 	}
 }
 
@@ -52,8 +51,8 @@ func (h *holding) subscribe(topics map[string]int) {
 	for _, n := range topics {
 		h.total += n
 	}
-	for p := range h.holders {
-		if h.counts(p) {
+	for p, n := range h.holders.All() {
+		if *n > 0 && h.counts(p) {
 			h.held++
 		}
 	}
@@ -61,9 +60,11 @@ func (h *holding) subscribe(topics map[string]int) {
 
 // resize notes how many partitions a topic has from now on. Those that do not exist any more are nobody's.
 func (h *holding) resize(topic string, partitions int) {
-	maps.DeleteFunc(h.holders, func(p wire.TopicPartition, _ int) bool {
-		return p.Topic == topic && int(p.Partition) >= partitions
-	})
+	for p, n := range h.holders.All() {
+		if p.Topic == topic && int(p.Partition) >= partitions {
+			*n = 0
+		}
+	}
 	h.topics[topic] = partitions
 	h.subscribe(h.topics)
 }

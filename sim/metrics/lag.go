@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/partitions"
 	"simulate/sim/records"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -41,21 +42,32 @@ func (r *Records) value(name string) Value {
 
 // readings is from where a group's lag counts, in each partition, over the course of time.
 type readings struct {
-	from    map[wire.TopicPartition]int64 // now; for look-up only
+	from    partitions.Table[origin] // now
 	changes []reading
+	toggles []toggle
 	held    map[wire.TopicPartition]int64 // the constant lag of partitions whose commits are coalesced; for look-up only
 }
 
 // reading says that the lag counts from another place from an instant on.
 type reading struct {
-	at   clock.Time
-	sum  int64               // of what it counts from in all partitions by then
-	tp   wire.TopicPartition // whose lag counts from then on, or no longer
-	join int8                // 1: it does from then on; -1: it does no longer; 0: nothing changed but sum
+	at  clock.Time
+	sum int64 // of what it counts from in all partitions by then
+}
+
+// origin is the offset from which a partition's lag counts.
+type origin struct {
+	offset int64
+	known  bool
+}
+
+// toggle says that a partition's lag starts or stops counting.
+type toggle struct {
+	reading int // index in readings.changes
+	tp      wire.TopicPartition
 }
 
 // committed takes in a commit.
-func (r *readings) committed(e trace.Event, logs *records.Logs) {
+func (r *readings) committed(e *trace.Event, logs *records.Logs) {
 	for i, tp := range e.Partitions {
 		if i < len(e.Offsets) {
 			r.set(e.At, tp, e.Offsets[i])
@@ -67,23 +79,23 @@ func (r *readings) committed(e trace.Event, logs *records.Logs) {
 }
 
 // hold keeps the lag of the event's partitions constant until their next commit.
-func (r *readings) hold(e trace.Event, logs *records.Logs) {
+func (r *readings) hold(e *trace.Event, logs *records.Logs) {
 	if r.held == nil {
 		r.held = map[wire.TopicPartition]int64{}
 	}
 	for _, tp := range e.Partitions {
-		if offset, known := r.from[tp]; known {
+		if from := *r.from.At(tp); from.known {
 			r.set(e.At, tp, -1)
-			r.held[tp] = logs.End(tp, e.At) - offset
+			r.held[tp] = logs.End(tp, e.At) - from.offset
 			r.changes[len(r.changes)-1].sum -= r.held[tp]
 		}
 	}
 }
 
 // began takes in where a member begins to read, which counts while nothing is committed.
-func (r *readings) began(e trace.Event) {
+func (r *readings) began(e *trace.Event) {
 	for i, tp := range e.Partitions {
-		if _, known := r.from[tp]; !known && i < len(e.Offsets) {
+		if !r.from.At(tp).known && i < len(e.Offsets) {
 			r.set(e.At, tp, e.Offsets[i])
 		}
 	}
@@ -91,44 +103,31 @@ func (r *readings) began(e trace.Event) {
 
 // set lets the lag of a partition count from an offset on; from -1, not at all.
 func (r *readings) set(at clock.Time, tp wire.TopicPartition, offset int64) {
-	if r.from == nil {
-		r.from = map[wire.TopicPartition]int64{}
+	from, to := r.from.At(tp), origin{max(0, offset), offset >= 0}
+	if !from.known && !to.known {
+		return
 	}
-	before, known := r.from[tp]
-	now := reading{at: at}
-	if n := len(r.changes); n > 0 {
-		now.sum = r.changes[n-1].sum
+	n, now := len(r.changes), reading{at, to.offset - from.offset}
+	if n > 0 {
+		now.sum += r.changes[n-1].sum
 	}
-	if lag, held := r.held[tp]; held && offset >= 0 {
-		now.sum += lag
+	if len(r.held) > 0 && to.known {
+		now.sum += r.held[tp]
 		delete(r.held, tp)
 	}
-	switch {
-	case offset < 0 && !known:
-		return
-	case offset < 0:
-		delete(r.from, tp)
-		now.sum, now.tp, now.join = now.sum-before, tp, -1
-	case !known:
-		now.sum, now.tp, now.join = now.sum+offset, tp, 1
-	default:
-		now.sum += offset - before
+	if from.known != to.known {
+		r.toggles = append(r.toggles, toggle{n, tp})
+	} else if r.changes[n-1].at == at {
+		r.changes = r.changes[:n-1]
 	}
-	if offset >= 0 {
-		r.from[tp] = offset
-	}
-	if n := len(r.changes); n > 0 && now.join == 0 && r.changes[n-1].at == at {
-		r.changes[n-1].sum = now.sum
-		return
-	}
-	r.changes = append(r.changes, now)
+	*from, r.changes = to, push(r.changes, now)
 }
 
 // forget lets a topic that is gone count no longer.
 func (r *readings) forget(topic string, at clock.Time) {
 	var gone []wire.TopicPartition
-	for tp := range r.from {
-		if tp.Topic == topic {
+	for tp, from := range r.from.All() {
+		if from.known && tp.Topic == topic {
 			gone = append(gone, tp)
 		}
 	}
@@ -165,20 +164,21 @@ func (f *Fold) logsChanged(topic string, e trace.Event) {
 // lagWalk goes through the readings of a group in order of time. Between two of them the lag never falls.
 type lagWalk struct {
 	logs *records.Logs
-	of   map[string]*[]int32 // the partitions whose lag counts, by topic
+	of   []topicPartitions // whose lag counts
 	sum  int64
 }
 
-func (w *lagWalk) pass(r *reading) {
-	w.sum = r.sum
-	if r.join == 0 {
-		return
+type topicPartitions struct {
+	topic   string
+	numbers []int32
+}
+
+func (w *lagWalk) toggle(r toggle) {
+	t := slices.IndexFunc(w.of, func(t topicPartitions) bool { return t.topic == r.tp.Topic })
+	if t < 0 {
+		t, w.of = len(w.of), append(w.of, topicPartitions{topic: r.tp.Topic})
 	}
-	list := w.of[r.tp.Topic]
-	if list == nil {
-		list = &[]int32{}
-		w.of[r.tp.Topic] = list
-	}
+	list := &w.of[t].numbers
 	if i, found := slices.BinarySearch(*list, r.tp.Partition); found {
 		*list = slices.Delete(*list, i, i+1)
 	} else {
@@ -189,15 +189,13 @@ func (w *lagWalk) pass(r *reading) {
 // lag returns the lag at an instant before the next reading.
 func (w *lagWalk) lag(at clock.Time) int64 {
 	n := -w.sum
-	for topic, list := range w.of {
-		all, partitions := w.logs.All(topic, at)
-		if partitions == len(*list) {
+	for _, t := range w.of {
+		all, partitions := w.logs.All(t.topic, at)
+		if partitions == len(t.numbers) {
 			n += all
 			continue
 		}
-		for _, p := range *list {
-			n += w.logs.End(wire.TopicPartition{Topic: topic, Partition: p}, at)
-		}
+		n += w.logs.Sum(t.topic, t.numbers, at)
 	}
 	return max(0, n)
 }
@@ -205,8 +203,8 @@ func (w *lagWalk) lag(at clock.Time) int64 {
 // eachLag calls visit for the greatest lag of each time between two readings in a period, with the part of the period
 // that it is the last instant of.
 func (h *history) eachLag(p period, visit func(w *lagWalk, since, until clock.Time)) {
-	w := &lagWalk{logs: h.logs, of: map[string]*[]int32{}}
-	since := p.from
+	w := &lagWalk{logs: h.logs}
+	since, toggles := p.from, h.read.toggles
 	for i := range h.read.changes {
 		r := &h.read.changes[i]
 		if r.at >= p.before {
@@ -216,7 +214,11 @@ func (h *history) eachLag(p period, visit func(w *lagWalk, since, until clock.Ti
 			visit(w, since, r.at)
 			since = r.at
 		}
-		w.pass(r)
+		w.sum = r.sum
+		if len(toggles) > 0 && toggles[0].reading == i {
+			w.toggle(toggles[0])
+			toggles = toggles[1:]
+		}
 	}
 	visit(w, since, p.to)
 }

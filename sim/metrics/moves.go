@@ -2,13 +2,14 @@ package metrics
 
 import (
 	"simulate/sim/clock"
+	"simulate/sim/internal/partitions"
 	"simulate/sim/wire"
 )
 
 // moves tracks the partitions that change their consumer. One that returns to the same consumer has not moved, even if
 // that consumer restarted in between.
 type moves struct {
-	owners map[wire.TopicPartition]*process
+	owners partitions.Table[*process]
 	list   []move
 }
 
@@ -20,19 +21,16 @@ type move struct {
 }
 
 func (m *moves) assigned(p *process, at clock.Time, partitions []wire.TopicPartition) {
-	if m.owners == nil {
-		m.owners = map[wire.TopicPartition]*process{}
-	}
 	moved := 0
 	for _, tp := range partitions {
-		if last := m.owners[tp]; last != p {
-			if m.owners[tp] = p; last != nil {
-				moved++
-			}
+		owner := m.owners.At(tp)
+		if *owner != p && *owner != nil {
+			moved++
 		}
+		*owner = p
 	}
 	if moved > 0 {
-		m.list = append(m.list, move{at, p, moved})
+		m.list = push(m.list, move{at, p, moved})
 	}
 }
 

@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -16,7 +15,7 @@ type process struct {
 	group      *history
 	instance   wire.InstanceID
 	client     string // its library, "" for what is built on the Java consumer
-	held       map[wire.TopicPartition]bool
+	held       []wire.TopicPartition
 	pauses     []halt // why it does not run
 	stalls     []halt
 	drops      []halt // network drops, which outlast a restart
@@ -36,6 +35,9 @@ type process struct {
 	limit      time.Duration // that max.poll.interval.ms
 
 	busy Busy // the latest period in which it did not poll
+
+	named wire.MemberID // the last ID that Fold.names got from it
+	seat  int           // the index at which its seat was last found
 
 	tier *tier // in its group's balance; nil if it is in none
 	rank int   // its index there
@@ -88,11 +90,11 @@ func (p *process) change(at clock.Time, f func()) {
 	p.group.held(at)
 }
 
-func (p *process) assigned(e trace.Event) {
+func (p *process) assigned(e *trace.Event) {
 	p.change(e.At, func() {
 		for _, tp := range e.Partitions {
-			if !p.held[tp] {
-				p.held[tp] = true
+			if by := p.group.heldBy.At(tp); !slices.Contains(*by, p) {
+				*by, p.held = append(*by, p), append(p.held, tp)
 				p.group.holding.take(tp)
 				if !p.halted {
 					p.group.consumed.take(tp)
@@ -107,14 +109,16 @@ func (p *process) released(at clock.Time, partitions []wire.TopicPartition) {
 	before := len(p.held)
 	p.change(at, func() {
 		for _, tp := range partitions {
-			if p.held[tp] {
-				delete(p.held, tp)
+			by := p.group.heldBy.At(tp)
+			if i := slices.Index(*by, p); i >= 0 {
+				*by = slices.Delete(*by, i, i+1)
 				p.group.holding.release(tp)
 				if !p.halted {
 					p.group.consumed.release(tp)
 				}
 			}
 		}
+		p.held = slices.DeleteFunc(p.held, func(tp wire.TopicPartition) bool { return !slices.Contains(*p.group.heldBy.At(tp), p) })
 	})
 	unsubscribed := p.subscribed != nil && len(p.subscribed) == 0 // nobody stopped it
 	if before > 0 && len(p.held) == 0 && !unsubscribed {
@@ -134,7 +138,7 @@ func (p *process) fail(f Failure) {
 }
 
 func (p *process) exited(at clock.Time) {
-	p.released(at, slices.Collect(maps.Keys(p.held))) // in any order: they are only counted
+	p.released(at, p.held)
 	p.closeGap(at, true)
 	p.pauses, p.stalls, p.timedOut, p.calling = nil, nil, false, false
 	p.busy = Busy{}

@@ -150,7 +150,7 @@ func (h *history) addStops(all []Rebalance, p period) {
 			continue
 		}
 		open := g.until >= p.before
-		r.Stopped = append(r.Stopped, Stop{Who: g.who, At: g.since, For: min(g.until, p.to).Sub(g.since), Open: open})
+		r.Stopped = push(r.Stopped, Stop{Who: g.who, At: g.since, For: min(g.until, p.to).Sub(g.since), Open: open})
 	}
 }
 

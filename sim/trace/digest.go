@@ -21,7 +21,7 @@ func (d *Digest) Record(e Event) {
 	if e.Kind.Routine() {
 		return
 	}
-	d.json = AppendJSON(d.json[:0], e)
+	d.json = appendEvent(d.json[:0], &e)
 	d.hash.Write(d.json) // never fails (hash.Hash)
 }
 

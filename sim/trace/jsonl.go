@@ -110,10 +110,10 @@ func appendHeader(b []byte, h Header) []byte {
 // microseconds), clock.Never as "never". Bytes that are not UTF-8 become U+FFFD.
 //
 // It allocates only to make b longer.
-func AppendJSON(b []byte, e Event) []byte {
-	o := object{append(b, '{')}
-	o.key("at_ms")
-	o.b = appendTime(o.b, e.At)
+func AppendJSON(b []byte, e Event) []byte { return appendEvent(b, &e) }
+
+func appendEvent(b []byte, e *Event) []byte {
+	o := object{appendTime(append(b, `{"at_ms":`...), e.At)}
 	o.text("kind", e.Kind.String())
 	if e.ConsumerGroup {
 		o.key("consumer_group")
@@ -167,19 +167,16 @@ func AppendJSON(b []byte, e Event) []byte {
 // object is a JSON object under construction; its opening brace is written.
 type object struct{ b []byte }
 
-func (o *object) key(name string) {
-	if o.b[len(o.b)-1] != '{' {
-		o.b = append(o.b, ',')
+func (o *object) key(name string) { o.b = appendKey(o.b, name) }
+
+func appendKey(b []byte, name string) []byte {
+	if b[len(b)-1] != '{' {
+		b = append(b, ',')
 	}
-	o.b = append(o.b, '"')
-	o.b = append(o.b, name...)
-	o.b = append(o.b, '"', ':')
+	return append(append(append(b, '"'), name...), '"', ':')
 }
 
-func (o *object) text(key, value string) {
-	o.key(key)
-	o.b = appendString(o.b, value)
-}
+func (o *object) text(key, value string) { o.b = appendString(appendKey(o.b, key), value) }
 
 func (o *object) optText(key, value string) {
 	if value != "" {
@@ -382,20 +379,29 @@ func appendMillis(b []byte, ns int64) []byte {
 		return b
 	}
 	b = append(b, '.')
-	for unit := perMilli / 10; rest > 0; unit /= 10 {
-		b = append(b, '0'+byte(rest/unit))
-		rest %= unit
+	for rest > 0 {
+		rest *= 10
+		b = append(b, '0'+byte(rest/perMilli))
+		rest %= perMilli
 	}
 	return b
 }
 
 const hexDigits = "0123456789abcdef"
 
+// unescaped marks the bytes that stand for themselves in a JSON string.
+var unescaped = func() (table [256]bool) {
+	for c := ' '; c < utf8.RuneSelf; c++ {
+		table[c] = c != '"' && c != '\\'
+	}
+	return table
+}()
+
 // appendString writes s as a JSON string.
 func appendString(b []byte, s string) []byte {
 	b = append(b, '"')
 	plain := 0
-	for plain < len(s) && s[plain]-' ' < utf8.RuneSelf-' ' && s[plain] != '"' && s[plain] != '\\' {
+	for plain < len(s) && unescaped[s[plain]] {
 		plain++
 	}
 	b = append(b, s[:plain]...)
