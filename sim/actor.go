@@ -31,24 +31,28 @@ type fleet struct {
 
 // actor is one member of a fleet over all the lives of its process.
 type actor struct {
+	// What every message needs comes first, to share cache lines.
+
+	process consumers.Process // nil while none runs
+	life    uint32            // counts the processes; what was meant for an earlier one is dropped
+	alarm   clock.Handle
+	frozen  clock.Time // until when the process is paused; zero when it is not
+	conns   [consumers.NumConns]*connection
+	latency random.Stream
+
 	name     string
 	owner    uint32          // of its events
 	fleet    *fleet          // nil: it is no member of one, and has no process
 	plan     *consumers.Plan // what the next process is started from
 	instance string          // and its group.instance.id, "" when it is dynamic
 
-	process  consumers.Process // nil while none runs
-	life     uint32            // counts the processes; what was meant for an earlier one is dropped
 	orders   uint32            // counts what it was told to do; a later order cancels what an earlier one planned
 	exited   clock.Time        // when the last process ended
 	done     consumers.Routine // by the processes before this one
-	alarm    clock.Handle
-	conns    [consumers.NumConns]*connection
-	links    []link // by broker number - 1
+	links    []link            // by broker number - 1
 	delays   [2][]delay
 	restarts int // of a single broker, that its process has seen
 
-	frozen   clock.Time // until when the process is paused; zero when it is not
 	frozenAt clock.Time
 	frozenBy scenario.Verb
 	wokenAt  clock.Time      // when a freeze in the next assignment ends, if not 0
@@ -58,7 +62,7 @@ type actor struct {
 	pauses    []pauses // that befall it, by kind
 	container kubernetes.Container
 
-	ids, latency, backoff, work, listen, node *random.Stream
+	ids, backoff, work, listen, node *random.Stream
 
 	pinned []string // member ids that the coordinator hands out, in order
 	issued int
@@ -108,7 +112,7 @@ func (w *world) newActor(f *fleet, name string) *actor {
 	a := &actor{
 		name: name, owner: w.newOwner(), fleet: f, pinned: f.MemberIDs[name], links: w.links(),
 		ids:     w.stream("coordinator/"+name, "member-id"),
-		latency: w.stream("network/"+name, "latency"),
+		latency: *w.stream("network/"+name, "latency"),
 		backoff: w.stream("consumer/"+name, "backoff"),
 		work:    w.stream("consumer/"+name, "processing"),
 		listen:  w.stream("consumer/"+name, "listener"),

@@ -114,7 +114,7 @@ func BenchmarkDiagnosis(b *testing.B) {
 				begin = time.Now()
 				w := newWorld(s, &trace.Memory{})
 				for _, e := range events.Events {
-					w.watch(e)
+					w.watch(&e)
 				}
 				fold.Summary(r.At)
 				diagnosis += time.Since(begin)

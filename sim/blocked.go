@@ -26,7 +26,7 @@ type groupWatch struct {
 }
 
 // watch keeps the watches up to date with what the coordinator records.
-func (w *world) watch(e trace.Event) {
+func (w *world) watch(e *trace.Event) {
 	switch e.Kind {
 	case trace.GroupCreated:
 		if w.watchOf(e.Group) == nil {
@@ -45,7 +45,7 @@ func (w *world) watch(e trace.Event) {
 }
 
 // became begins a stay.
-func (w *world) became(g *groupWatch, e trace.Event) {
+func (w *world) became(g *groupWatch, e *trace.Event) {
 	g.state, g.generation, g.since = e.To, e.Generation, e.At
 	if e.From.Converging() && e.To.Converging() {
 		return // the same rebalance goes on
@@ -56,7 +56,7 @@ func (w *world) became(g *groupWatch, e trace.Event) {
 	}
 	w.queue.Cancel(g.check)
 	g.stuck, g.chain, g.holders = false, nil, nil
-	if trace.Waits(e) || e.To.Converging() {
+	if trace.Waits(*e) || e.To.Converging() {
 		g.check = w.queue.Schedule(e.At.Add(w.scenario.StuckAfter), event{kind: stuckCheck, to: g})
 	}
 }

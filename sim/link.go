@@ -40,7 +40,10 @@ func (c *connection) link() *link { return c.actor.linkTo(c.broker) }
 
 // oneWay draws the time of one message on a's link.
 func (w *world) oneWay(a *actor, dir int) time.Duration {
-	d := a.latency.Draw(w.scenario.Latency)
+	d := w.latency.Draw(&a.latency)
+	if !w.delays {
+		return d
+	}
 	for _, x := range processOf(a).delays[dir] {
 		if w.now() < x.until {
 			d += a.latency.Draw(x.add)
@@ -105,6 +108,7 @@ func (a *actor) fetchesOn(b *broker) *connection {
 
 func (w *world) delay(f *fault, a *actor, until clock.Time) {
 	w.began(f, a, until)
+	w.delays = true
 	for _, dir := range directions(f.event.Direction) {
 		all := slices.DeleteFunc(a.delays[dir], func(d delay) bool { return d.until <= w.now() })
 		a.delays[dir] = append(all, delay{until: until, add: f.event.Add})

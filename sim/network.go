@@ -21,10 +21,9 @@ const (
 // connection is one TCP connection between a process and the broker. It never comes back: a process that
 // connects again gets another one.
 type connection struct {
-	serial wire.Ticket
-	actor  *actor
-	life   uint32
-	name   consumers.Conn
+	actor *actor
+	life  uint32
+	name  consumers.Conn
 
 	up         bool // established, as far as the client knows
 	clientGone bool // closed on the client's side
@@ -32,26 +31,26 @@ type connection struct {
 	reset      bool // both sides have lost it
 	busy       bool // the broker has taken a request and not answered it
 
-	asked  wire.Ticket // that request, or the one that it took last
-	broker *broker
-
-	requests  []wire.Request // in flight, from out.head on
-	responses []wire.Response
-	out, in   pipe
-	waiting   []wire.Request // arrived behind the one that the broker has taken
-
 	call *adminCall // what it is for, when an administrator opened it
 	raw  *rawClient // what it is for, when it is that of a raw-join
 
-	fetch wire.Ticket // of the Fetch whose answer is lost, 0 when none is
+	responses []wire.Response
+	in, out   pipe
+	requests  []wire.Request // in flight, from out.head on
 
-	refused []wire.PartitionError // of a commit, before the coordinator sees it
+	serial wire.Ticket
+	asked  wire.Ticket // the request that the broker took last
+	broker *broker
 
 	// Looked up once for many requests: the group of the last one, its partition, and the timer of its member.
 
 	group     string
 	partition *partition
 	timer     *brokerTimer
+
+	waiting []wire.Request        // arrived behind the one that the broker has taken
+	refused []wire.PartitionError // of a commit, before the coordinator sees it
+	fetch   wire.Ticket           // of the Fetch whose answer is lost, 0 when none is
 }
 
 // pipe is one direction of a connection, on which messages keep their order.
@@ -109,14 +108,14 @@ func (w *world) establish(c *connection) {
 
 // sendRequest puts a request on its way to the broker.
 func (w *world) sendRequest(c *connection, r *wire.Request) {
-	c.requests = append(c.requests, *r)
+	c.requests = append(w.requests.lend(c.requests), *r)
 	w.keepSync(c, r)
 	w.transmit(c, outward)
 }
 
 // sendResponse puts a response on its way to the client.
 func (w *world) sendResponse(c *connection, r *wire.Response) {
-	c.responses = append(c.responses, *r)
+	c.responses = append(w.responses.lend(c.responses), *r)
 	w.transmit(c, inward)
 }
 
@@ -216,6 +215,24 @@ func (w *world) retransmit(c *connection) {
 	w.scheduleRetransmission(c)
 }
 
+// buffers lets all connections share the memory for messages in flight, so that it stays in the CPU cache.
+type buffers[T any] [][]T
+
+// lend returns messages, or a spare buffer if that is nil.
+func (b *buffers[T]) lend(messages []T) []T {
+	if n := len(*b); messages == nil && n > 0 {
+		messages, *b = (*b)[n-1], (*b)[:n-1]
+	}
+	return messages
+}
+
+// reclaim takes back a buffer if it is empty.
+func (b *buffers[T]) reclaim(messages *[]T) {
+	if len(*messages) == 0 {
+		*b, *messages = append(*b, *messages), nil
+	}
+}
+
 // take removes the message at the head of a pipe, which is valid until another one is sent: the memory of an empty pipe is
 // used again.
 func take[T any](messages *[]T, head *int) *T {
@@ -231,6 +248,7 @@ func (w *world) arriveAtClient(c *connection) {
 		return
 	}
 	r := take(&c.responses, &c.in.head)
+	defer w.responses.reclaim(&c.responses)
 	if c.call != nil {
 		w.callAnswered(c, *r)
 		return
@@ -257,6 +275,7 @@ func (w *world) arriveAtBroker(c *connection) {
 	default:
 		w.take(c, r)
 	}
+	w.requests.reclaim(&c.requests)
 }
 
 // closeByClient closes a connection on the client's side. The coordinator never learns of it: a request that

@@ -28,7 +28,7 @@ func TestConnection(t *testing.T) {
 		w := newWorld(loadRapid(t, three), trace.Discard)
 		w.end = clock.At(time.Hour)
 		w.scenario.Latency = random.Uniform(quickest, slowest)
-		a := &actor{latency: w.stream("network/x", "latency"), links: []link{drawLink(t)}}
+		a := &actor{latency: *w.stream("network/x", "latency"), links: []link{drawLink(t)}}
 		w.cuts = true
 		w.queue = clock.Queue[event]{} // without the fleet
 		w.connect(a, consumers.NodeConn, w.cluster.brokers[0])

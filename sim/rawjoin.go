@@ -54,7 +54,7 @@ func (w *world) rawActor(f *fault) *actor {
 	a := &actor{
 		name: name, owner: w.newOwner(), plan: w.fleets[i].plan, links: w.links(), pinned: f.event.MemberIDs,
 		ids:     w.stream("coordinator/"+name, "member-id"),
-		latency: w.stream("network/"+name, "latency"),
+		latency: *w.stream("network/"+name, "latency"),
 	}
 	w.byName[a.name] = a
 	return a

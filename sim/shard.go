@@ -113,14 +113,19 @@ func (s *shard) resign(now clock.Time) []coordinator.Effect {
 
 // apply carries out what a shard wants done.
 func (w *world) apply(s *shard, effects []coordinator.Effect) {
-	now := w.now()
+	now, c, waiting := w.now(), w.taking, false
 	for i := range effects {
 		e := &effects[i]
 		switch e.Kind {
 		case coordinator.Reply:
-			w.answer(w.conns[e.Response.Ticket-1], e.Response)
+			c = w.conns[e.Response.Ticket-1]
+			w.answer(c, e.Response)
+			waiting = waiting || len(c.waiting) > 0
 		case coordinator.SetTimer:
-			w.setTimer(s, &e.Timer, max(e.At, now))
+			// Unless a coordinator moves, every append ends by s.last and stops its write timers.
+			if e.Timer.Kind != coordinator.WriteTimer || e.At <= s.last || s.partition.log.kept {
+				w.setTimer(s.timerOf(&e.Timer, c), max(e.At, now))
+			}
 		case coordinator.StopTimer:
 			if t := s.timer(&e.Timer); t != nil {
 				w.queue.Cancel(t.handle)
@@ -132,19 +137,19 @@ func (w *world) apply(s *shard, effects []coordinator.Effect) {
 			w.queue.Schedule(s.last, event{kind: appended, to: s, life: s.term})
 		}
 	}
-	w.takeWaiting(effects)
+	if waiting {
+		w.takeWaiting(effects)
+	}
 }
 
-func (w *world) setTimer(s *shard, key *coordinator.TimerKey, at clock.Time) {
-	t := w.timerOf(s, key)
+func (w *world) setTimer(t *brokerTimer, at clock.Time) {
 	if !w.queue.Reschedule(t.handle, at) {
 		t.handle = w.queue.Schedule(at, event{kind: brokerTimed, to: t})
 	}
 }
 
-// timerOf returns the timer of a key. That of the member whose request is being handled needs no look-up most times.
-func (w *world) timerOf(s *shard, key *coordinator.TimerKey) *brokerTimer {
-	c := w.taking
+// timerOf returns the timer of a key. It is usually the one cached in c, the connection that was served last.
+func (s *shard) timerOf(key *coordinator.TimerKey, c *connection) *brokerTimer {
 	if c != nil && c.timer != nil && c.timer.shard == s && c.timer.armed && c.timer.key == *key {
 		return c.timer
 	}

@@ -20,6 +20,10 @@ type world struct {
 	sink     trace.Sink
 	topics   map[string]assignors.Topic
 	records  recordLogs
+	latency  random.Sampler
+
+	requests  buffers[wire.Request]
+	responses buffers[wire.Response]
 
 	forward       fastForward
 	skip          *skipping // nil in an exact run
@@ -28,6 +32,7 @@ type world struct {
 	conns         []*connection     // by serial number; a connection's number is also the ticket of its request
 	admin         *actor            // whoever administers the cluster; it has a place in the network and no process
 	cuts          bool              // at least one, of any link
+	delays        bool              // at least one, of any process
 	topicsDeleted bool              // at least one
 	syncHolds     []syncHold        // that wait for the SyncGroup of a leader
 	byName        map[string]*actor // client.id, of a member its name -> actor; for look-up only
@@ -106,6 +111,7 @@ func newWorldWith(s *scenario.Scenario, sink trace.Sink, o Options) *world {
 		eventStreams: make(map[streamKey]*random.Stream),
 		cores:        make(cores, s.Cores),
 		commits:      o.Commits,
+		latency:      random.NewSampler(s.Latency),
 	}
 	if o.ShuffleTies != 0 {
 		w.queue.ShuffleTies(o.ShuffleTies, ownerOf)
@@ -116,7 +122,7 @@ func newWorldWith(s *scenario.Scenario, sink trace.Sink, o Options) *world {
 	w.records = newRecordLogs(s)
 	w.forward = newFastForward(w, o)
 	w.skip = newSkipping(w, o)
-	w.admin = &actor{name: "admin", owner: w.newOwner(), latency: w.stream("network/admin", "latency"), links: w.links()}
+	w.admin = &actor{name: "admin", owner: w.newOwner(), latency: *w.stream("network/admin", "latency"), links: w.links()}
 	w.addBrokers()
 	for i := range s.Fleets {
 		w.addFleet(&s.Fleets[i])
@@ -152,7 +158,7 @@ func (w *world) Record(e trace.Event) {
 		w.noteEvent(&e)
 		w.sink.Record(w.translated(e))
 	}
-	w.watch(e)
+	w.watch(&e)
 	switch e.Kind {
 	case trace.FaultBegan, trace.FaultEnded:
 		w.recordForThreads(e)

@@ -106,7 +106,7 @@ func (s *Shard) dispatchConsumer(c *consumergroup.Group, r *wire.Request) bool {
 	case wire.OffsetCommit:
 		s.event.name = "commit-offset"
 		body := r.Body.(*wire.OffsetCommitRequest)
-		s.storeOffsets(r, c.LastCommit(r.Member), body, OffsetCommitRecord{}, s.consumers.CheckCommit(c, r, body.Offsets, s.fits))
+		s.storeOffsets(r, c.LastCommit(r), body, OffsetCommitRecord{}, s.consumers.CheckCommit(c, r, body.Offsets, s.fits))
 	default:
 		return false
 	}

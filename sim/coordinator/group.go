@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"slices"
 	"time"
 
 	"simulate/sim/clock"
@@ -140,7 +141,7 @@ func (g *group) supports(protocolType string, protocols []wire.Protocol) bool {
 // Kafka: GroupMetadataManager.acceptJoiningMember.
 func (g *group) accepts(id wire.MemberID) bool {
 	limit := g.shard.cfg.MaxSize
-	m, isMember := g.members.get(id)
+	m, isMember := g.members.getHinted(id, uint64(g.shard.ticket))
 	switch g.state {
 	case wire.PreparingRebalance:
 		return isMember && m.join != nil || g.awaiting < limit
@@ -166,7 +167,7 @@ func (g *group) validate(id wire.MemberID, instance wire.InstanceID, operation s
 			return nil, wire.FencedInstanceID
 		}
 	}
-	m, known := g.members.get(id)
+	m, known := g.members.getHinted(id, uint64(g.shard.ticket))
 	if !known {
 		return nil, wire.UnknownMemberID
 	}
@@ -239,9 +240,11 @@ func (g *group) count(protocols []wire.Protocol, n int) {
 //
 // Kafka: ClassicGroup.updateMember.
 func (g *group) update(m *member, t terms, join *request) {
-	g.count(m.protocols, -1)
+	if !slices.EqualFunc(m.protocols, t.protocols, func(a, b wire.Protocol) bool { return a.Name == b.Name }) {
+		g.count(m.protocols, -1)
+		g.count(t.protocols, 1)
+	}
 	m.terms = t
-	g.count(m.protocols, 1)
 	g.unparkJoin(m)
 	if join != nil {
 		g.parkJoin(m, join)

@@ -1,6 +1,10 @@
 package coordinator
 
-import "simulate/sim/wire"
+import (
+	"slices"
+
+	"simulate/sim/wire"
+)
 
 // metadata returns the record of the group as it is, with the given assignments in place of the
 // members' own where there is one.
@@ -15,6 +19,7 @@ func (g *group) metadata(assignments map[wire.MemberID][]byte) GroupMetadataReco
 		Leader:           g.leader,
 		StateTimestampMs: g.sinceMs(),
 	}
+	r.Members = slices.Grow(r.Members, g.members.len())
 	for id, m := range g.members.all() {
 		assignment := m.assignment
 		if assignments != nil {

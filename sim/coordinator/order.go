@@ -15,13 +15,15 @@ import (
 type javaMap[K ~string, V any] struct {
 	byKey   map[K]*entry[K, V]
 	buckets []*entry[K, V] // oldest entry first; never shrinks
+	recent  []*entry[K, V] // cache of getHinted
 }
 
 type entry[K ~string, V any] struct {
-	key   K
-	value V
-	hash  uint32
-	next  *entry[K, V]
+	key     K
+	value   V
+	hash    uint32
+	removed bool
+	next    *entry[K, V]
 }
 
 const initialCapacity = 16
@@ -38,6 +40,20 @@ func (m *javaMap[K, V]) get(k K) (V, bool) {
 	}
 	var none V
 	return none, false
+}
+
+// getHinted is get. It avoids hashing the key if the same hint came with it last time.
+func (m *javaMap[K, V]) getHinted(k K, hint uint64) (value V, ok bool) {
+	if len(m.recent) < 4*len(m.buckets) {
+		m.recent = make([]*entry[K, V], 4*len(m.buckets))
+	}
+	e := &m.recent[hint&uint64(len(m.recent)-1)]
+	if *e == nil || (*e).removed || (*e).key != k {
+		if *e = m.byKey[k]; *e == nil {
+			return value, false
+		}
+	}
+	return (*e).value, true
 }
 
 func (m *javaMap[K, V]) has(k K) bool { return m.byKey[k] != nil }
@@ -62,6 +78,7 @@ func (m *javaMap[K, V]) remove(k K) {
 		return
 	}
 	delete(m.byKey, k)
+	e.removed = true
 	at := m.bucket(e)
 	for *at != e {
 		at = &(*at).next
@@ -73,6 +90,7 @@ func (m *javaMap[K, V]) remove(k K) {
 func (m *javaMap[K, V]) clear() {
 	clear(m.byKey)
 	clear(m.buckets)
+	clear(m.recent)
 }
 
 // all walks the entries in Java's order. The entry that was yielded last may be removed meanwhile.

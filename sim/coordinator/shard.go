@@ -35,6 +35,7 @@ type Shard struct {
 	spares
 
 	now     clock.Time
+	ticket  wire.Ticket // of the last request; a host may use one ticket for a whole connection
 	effects []Effect
 	event   event    // what is being handled
 	records []Record // what the event writes
@@ -75,6 +76,7 @@ func New(cfg Config, ids MemberIDs, sink trace.Sink) *Shard {
 // a request of an API that is not coordinated here is answered UNSUPPORTED_VERSION.
 func (s *Shard) Handle(now clock.Time, r *wire.Request) []Effect {
 	s.begin(now)
+	s.ticket = r.Ticket
 	s.dispatch(r)
 	if s.failure != "" {
 		s.refuseFailed()
@@ -266,7 +268,15 @@ func (s *Shard) refuseFailed() {
 
 // reply answers a request.
 func (s *Shard) reply(r wire.Response) {
-	s.effects = append(s.effects, Effect{Kind: Reply, Response: r})
+	s.emit(Reply).Response = r
+}
+
+// emit adds an effect for the caller to fill in place.
+func (s *Shard) emit(kind EffectKind) *Effect {
+	s.effects = append(s.effects, Effect{})
+	e := &s.effects[len(s.effects)-1]
+	e.Kind = kind
+	return e
 }
 
 // replyAfterWrites answers the request of this event once everything written so far is committed.
@@ -305,11 +315,13 @@ func (s *Shard) refuse(r *request, err wire.Err, id wire.MemberID) {
 }
 
 func (s *Shard) setTimer(k TimerKey, at clock.Time) {
-	k.Left = s.leaving
-	s.effects = append(s.effects, Effect{Kind: SetTimer, Timer: k, At: at})
+	e := s.emit(SetTimer)
+	e.Timer, e.At = k, at
+	e.Timer.Left = s.leaving
 }
 
 func (s *Shard) stopTimer(k TimerKey) {
-	k.Left = s.leaving
-	s.effects = append(s.effects, Effect{Kind: StopTimer, Timer: k})
+	e := s.emit(StopTimer)
+	e.Timer = k
+	e.Timer.Left = s.leaving
 }

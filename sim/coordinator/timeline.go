@@ -92,15 +92,16 @@ type timelineMap[K cmp.Ordered, V any] struct {
 	last    *cell[K, V]       // that was looked up last; nil: it was not there, or is gone
 	slots   []*cell[K, V]
 	live    int
+	spare   [][]version[V] // for cell.past, which is empty most of the time
 }
 
 // cell holds one key. It is in its slot while it has a value now.
 type cell[K cmp.Ordered, V any] struct {
 	table *timelineMap[K, V]
 	key   K
+	next  *cell[K, V]
 	now   version[V]
 	past  []version[V] // what each unsettled change replaced, oldest first
-	next  *cell[K, V]
 }
 
 // version is a value, or the absence of one.
@@ -117,9 +118,18 @@ func newTimelineMap[K cmp.Ordered, V any](h *history, hash func(K) int32) *timel
 // cell returns the cell of a key, nil when there is none. Most look-ups are for the key of the one before.
 func (m *timelineMap[K, V]) cell(k K) *cell[K, V] {
 	if m.last == nil || m.last.key != k {
-		m.last = m.cells[k]
+		m.last = m.find(k)
 	}
 	return m.last
+}
+
+func (m *timelineMap[K, V]) find(k K) *cell[K, V] {
+	for c := m.slots[m.slot(k)]; c != nil; c = c.next {
+		if c.key == k {
+			return c
+		}
+	}
+	return m.cells[k]
 }
 
 // get returns the latest value.
@@ -200,9 +210,11 @@ func (c *cell[K, V]) settled() version[V] {
 func (c *cell[K, V]) set(v version[V]) {
 	h := c.table.history
 	if !h.settled {
-		before := c.now
-		before.batch = h.batch
-		c.past = append(c.past, before)
+		if c.past == nil {
+			c.past = pop(&c.table.spare)
+		}
+		c.past = append(c.past, c.now)
+		c.past[len(c.past)-1].batch = h.batch
 		h.note(c)
 	}
 	c.become(v)
@@ -252,7 +264,11 @@ func (c *cell[K, V]) drop() {
 }
 
 func (c *cell[K, V]) settle() {
-	c.past = slices.Delete(c.past, 0, 1)
+	if len(c.past) == 1 {
+		c.table.spare, c.past = append(c.table.spare, c.past[:0]), nil
+	} else {
+		c.past = slices.Delete(c.past, 0, 1)
+	}
 	c.drop()
 }
 

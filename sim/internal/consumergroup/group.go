@@ -3,6 +3,7 @@ package consumergroup
 import (
 	"cmp"
 	"math"
+	"math/bits"
 	"slices"
 
 	"simulate/sim/clock"
@@ -37,6 +38,8 @@ type Group struct {
 	sameTopics bool
 	// refreshedAt is the group epoch at the last metadata refresh. A rollback below it forces another refresh.
 	refreshedAt wire.Generation
+
+	recent []*member // cache of sender, by ticket
 
 	undo []undo // of the uncommitted records, oldest first
 }
@@ -108,6 +111,21 @@ func (g *Group) State() wire.GroupState {
 	}
 	return wire.Stable
 }
+
+// sender returns the member that a request names, or nil. A host may use one ticket for a whole connection, which saves
+// hashing the ID.
+func (g *Group) sender(r *wire.Request) *member {
+	if len(g.recent) <= 2*len(g.members) {
+		g.recent = make([]*member, 4<<bits.Len(uint(len(g.members))))
+	}
+	m := &g.recent[uint(r.Ticket)&uint(len(g.recent)-1)]
+	if *m == nil || (*m).id != r.Member || (*m).removed() {
+		*m = g.members[r.Member]
+	}
+	return *m
+}
+
+func (m *member) removed() bool { return m.Metadata == noMetadata && m.Assignment == noAssignment }
 
 // Epoch returns the group epoch.
 func (g *Group) Epoch() wire.Generation { return g.epoch.Epoch }
@@ -193,7 +211,7 @@ func (g *Group) applyMember(r *Record, now clock.Time) (previous Value) {
 		previous = m.Assignment
 		g.setAssignment(m, valueOr(r, noAssignment))
 	}
-	if m.Metadata == noMetadata && m.Assignment == noAssignment {
+	if m.removed() {
 		delete(g.members, m.id)
 	} else {
 		g.countReconciled(m, 1)

@@ -95,7 +95,11 @@ func (x *Machine) Heartbeat(g *Group, r *wire.Request, response *wire.Response) 
 			HeartbeatIntervalMs: interval, Assignment: appendNamed([]wire.TopicPartition{}, x.host.Topics(), u.next.Assigned),
 		}
 	}
-	x.renewSession(x.commit(g), u.next.id, u.cfg.SessionTimeout)
+	if len(x.records) == 0 { // the member is still the stored one
+		x.renewSessionOf(x.commit(g), u.old, u.cfg.SessionTimeout)
+	} else {
+		x.renewSession(x.commit(g), u.next.id, u.cfg.SessionTimeout)
+	}
 	return nil
 }
 
@@ -104,7 +108,10 @@ func (x *Machine) heartbeat(u *update, r *wire.Request, body *wire.ConsumerGroup
 	switch {
 	case refusal != nil:
 	case r.Generation != wire.JoinEpoch:
-		if u.old, refusal = x.authenticate(u.g, r.Member, r.Instance); refusal == nil {
+		if u.old = u.g.sender(r); u.old == nil || r.Instance != "" {
+			u.old, refusal = x.authenticate(u.g, r.Member, r.Instance)
+		}
+		if refusal == nil {
 			refusal = u.checkEpoch(r.Generation)
 		}
 	case r.Member == "":
@@ -206,7 +213,7 @@ func (m *Metadata) merge(r *wire.Request, body *wire.ConsumerGroupHeartbeatReque
 	if next.equal(m) {
 		return m
 	}
-	return &next
+	return new(next) // only a change allocates
 }
 
 // updateMetadata stores what the member declared, and bumps the group epoch if the assignor's input changed.
@@ -244,7 +251,7 @@ func (x *Machine) updateMetadata(u *update, metadata *Metadata) *Refusal {
 // refreshMetadata bumps the epoch for the given reason, or without one if a subscribed topic changed.
 func (x *Machine) refreshMetadata(u *update, reason trace.Reason) {
 	g, size := u.g, len(u.g.members)
-	s := g.clone()
+	s := x.scratch.copyOf(&g.subscriptions)
 	s.addMember(u.old.Metadata, -1)
 	s.addMember(u.next.Metadata, 1)
 	if s.regexes[u.old.Regex] == 0 {

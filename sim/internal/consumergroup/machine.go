@@ -95,6 +95,7 @@ type Machine struct {
 	deadlines map[Timer]deadline // the armed timers, except sessions
 	newTopics int64              // the version of the last metadata that may have added a topic
 	keepalive *wire.ConsumerGroupHeartbeatResponse
+	scratch   subscriptions
 
 	// The output of the current operation.
 	records []*Record

@@ -11,7 +11,7 @@ func (x *Machine) CheckCommit(g *Group, r *wire.Request, offsets []wire.OffsetTo
 	if r.Generation < 0 && len(g.members) == 0 || transactional && r.Generation == wire.NoGeneration && r.Member == "" && r.Instance == "" {
 		return wire.None
 	}
-	m := g.members[r.Member]
+	m := g.sender(r)
 	switch {
 	case m == nil:
 		return wire.UnknownMemberID
@@ -52,7 +52,7 @@ func (m *member) staleEpoch() wire.Err {
 
 // CheckFetch fences an OffsetFetch that names a member or an epoch.
 func (g *Group) CheckFetch(r *wire.Request) wire.Err {
-	switch m := g.members[r.Member]; {
+	switch m := g.sender(r); {
 	case m == nil:
 		return wire.UnknownMemberID
 	case m.Epoch != r.Generation:
@@ -62,8 +62,8 @@ func (g *Group) CheckFetch(r *wire.Request) wire.Err {
 }
 
 // LastCommit returns where the host may keep a member's last commit response for reuse, or nil for an unknown member.
-func (g *Group) LastCommit(id wire.MemberID) **wire.OffsetCommitResponse {
-	if m := g.members[id]; m != nil {
+func (g *Group) LastCommit(r *wire.Request) **wire.OffsetCommitResponse {
+	if m := g.sender(r); m != nil {
 		return &m.lastCommit
 	}
 	return nil

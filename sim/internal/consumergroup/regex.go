@@ -97,7 +97,7 @@ func (t *Topics) matching(regex string) []string {
 
 // storeResolutions bumps the epoch if a result changed. The next heartbeat computes the target.
 func (x *Machine) storeResolutions(g *Group, regexes []string, results []*Resolution) {
-	s, changed := g.clone(), false
+	s, changed := x.scratch.copyOf(&g.subscriptions), false
 	for i, regex := range regexes {
 		if g.regexes[regex] == 0 {
 			continue

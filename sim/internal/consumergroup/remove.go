@@ -54,7 +54,7 @@ func (x *Machine) remove(g *Group, reason trace.Reason, leaving ...*member) {
 		x.downgrade(g, leaving, nil, cause)
 		return
 	}
-	s := g.clone()
+	s := x.scratch.copyOf(&g.subscriptions)
 	var unused []string
 	for _, m := range leaving {
 		x.writeRemoval(g, m)

@@ -1,6 +1,7 @@
 package consumergroup
 
 import (
+	"cmp"
 	"time"
 
 	"simulate/sim/clock"
@@ -41,11 +42,12 @@ type deadline struct {
 const retryBackoff = 500 * time.Millisecond
 
 func (x *Machine) renewSession(g *Group, id wire.MemberID, timeout time.Duration) {
-	now := x.host.Now()
-	if m := g.members[id]; m != nil {
-		m.heardAt = now
-	}
-	x.host.SetTimer(Timer{SessionTimer, g.ID, id}, now.Add(timeout))
+	x.renewSessionOf(g, cmp.Or(g.members[id], &member{id: id}), timeout)
+}
+
+func (x *Machine) renewSessionOf(g *Group, m *member, timeout time.Duration) {
+	m.heardAt = x.host.Now()
+	x.host.SetTimer(Timer{SessionTimer, g.ID, m.id}, m.heardAt.Add(timeout))
 }
 
 func (x *Machine) arm(g *Group, m *member, kind TimerKind) {

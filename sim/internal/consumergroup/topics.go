@@ -138,8 +138,16 @@ type subscriptions struct {
 
 type subscribers struct{ members, regexes int }
 
-func (s *subscriptions) clone() *subscriptions {
-	return &subscriptions{maps.Clone(s.topics), maps.Clone(s.regexes)}
+// copyOf overwrites s with a copy of other, and returns s.
+func (s *subscriptions) copyOf(other *subscriptions) *subscriptions {
+	if s.topics == nil {
+		*s = subscriptions{map[string]subscribers{}, map[string]int{}}
+	}
+	clear(s.topics)
+	clear(s.regexes)
+	maps.Copy(s.topics, other.topics)
+	maps.Copy(s.regexes, other.regexes)
+	return s
 }
 
 func (s *subscriptions) addMember(m *Metadata, n int) {

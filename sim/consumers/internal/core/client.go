@@ -42,55 +42,73 @@ type Cores interface {
 // Client is what the processes of all libraries have: the membership as the client knows it, connections, and the
 // requests on them. A machine embeds it and says in owner what follows from an answer.
 type Client struct {
-	Who         Identity // constant
-	Plan        *Plan    // constant
-	Cooperative bool     // constant; in franz-go as the group has voted
-	Profile     *Profile // constant
-	Machine     *Machine // constant: of the profile
-	Env         Env      // constant
-	routine     bool     // constant: its sink takes routine events
-	Owner       owner    // constant
-	Started     clock.Time
+	// Fields that every step uses come first: with 1,000 processes, cache misses take more time than computing.
 
-	Now     clock.Time // of the step that runs, or of an earlier one that it makes up for
-	Stepped clock.Time // of the step that makes up for earlier ones, else 0
-	Out     []Effect   // of that step so far
-
-	Done       Routine // in steps or otherwise
-	Forwarding bool    // requests are answered at once
-
+	Now         clock.Time // of the step that runs, or of an earlier one that it makes up for
+	Stepped     clock.Time // of the step that makes up for earlier ones, else 0
 	StrideUntil clock.Time // until when what it does with records needs no steps, 0 while it does
+	CutUntil    clock.Time // no record arrives before it
+
+	Plan        *Plan    // constant
+	Machine     *Machine // constant: of the profile
+	Owner       owner    // constant
+	Cooperative bool     // constant; in franz-go as the group has voted
+	routine     bool     // constant: its sink takes routine events
+	Forwarding  bool     // requests are answered at once
 
 	// The membership.
 
 	State      memberState
-	MemberID   wire.MemberID
 	Generation wire.Generation
-	Protocol   string // that the group voted for
-	Leading    bool
+	MemberID   wire.MemberID
 	Assigned   []wire.TopicPartition // held until a callback has given it up
-	Positions  positions
-	CutUntil   clock.Time // no record arrives before it
-	Memory     memory     // of the assignors
-
-	UserData     []byte // what a framework adds to its subscription
-	Subscription subscription
-	Metadata     metadata
-	RejoinReason string // goes into the next JoinGroup (KIP-800)
+	Leading    bool
 
 	// The network client.
 
-	Coordinator int32 // the broker, -1 when unknown
-	Blinked     bool  // the metadata were empty for a moment
-	Conns       [NumConns]Connection
-	connecting  int              // how many of them are being set up
+	Blinked     bool             // the metadata were empty for a moment
+	Coordinator int32            // the broker, -1 when unknown
+	connecting  int              // how many connections are being set up
+	Out         []Effect         // of the step so far
 	Outstanding []PendingRequest // in flight or unsent
 	Inbox       []arrival        // what nobody has read yet
 	Tickets     wire.Ticket      // the last one given to a request
+	inline      inline
+	Done        Routine  // in steps or otherwise
+	Who         Identity // constant
+	Conns       [NumConns]Connection
 
-	Asked orders
+	Positions    positions
+	sampling     Sampling
+	Env          Env // constant
+	Asked        orders
+	Metadata     metadata
+	Subscription subscription
 
-	sampling Sampling
+	Profile      *Profile // constant
+	Started      clock.Time
+	Protocol     string // that the group voted for
+	RejoinReason string // goes into the next JoinGroup (KIP-800)
+	Memory       memory // of the assignors
+	UserData     []byte // what a framework adds to its subscription
+}
+
+// inline backs the client's lists while they have a single element, as they usually do.
+type inline struct {
+	out         [1]Effect
+	outstanding [1]PendingRequest
+	inbox       [1]arrival
+}
+
+// extend adds a zero element to a list and returns it. An empty list moves back into its inline storage.
+func extend[T any](list *[]T, inline *[1]T) *T {
+	var zero T
+	if len(*list) == 0 {
+		*list, inline[0] = inline[:], zero
+		return &inline[0]
+	}
+	*list = append(*list, zero)
+	return &(*list)[len(*list)-1]
 }
 
 // owner is the machine around a client.
@@ -134,7 +152,7 @@ func (p *Client) Work(d time.Duration) clock.Time {
 	return p.Env.Cores.Run(p.Now, d)
 }
 
-func (p *Client) emit(e Effect) { p.Out = append(p.Out, e) }
+func (p *Client) emit(e Effect) { *extend(&p.Out, &p.inline.out) = e }
 
 func (p *Client) Record(e trace.Event) {
 	e.At, e.Who, e.Group = max(p.Now, p.Stepped), p.Who.Name, p.Plan.Group

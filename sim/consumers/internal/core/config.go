@@ -130,7 +130,7 @@ type Plan struct {
 // RebalanceTimeout returns how long a group waits for the process: what its JoinGroup carries.
 func (p *Plan) RebalanceTimeout() time.Duration {
 	c := &p.Config
-	if profile, _ := FindProfile(p.Client); c.RebalanceTimeout == 0 && profile.machine.RebalancesInSession {
+	if c.RebalanceTimeout == 0 && ProfileOf(p.Client).machine.RebalancesInSession {
 		return c.SessionTimeout
 	}
 	return RebalanceTimeoutOf(c)

@@ -69,7 +69,8 @@ func (r *PendingRequest) Lost() wire.Response {
 
 // Receive puts a response into the socket buffer. It is read when a thread polls the network.
 func (p *Client) Receive(c Conn, r wire.Response) {
-	p.Inbox = append(p.Inbox, arrival{kind: arrivedResponse, conn: c, response: r})
+	a := extend(&p.Inbox, &p.inline.inbox)
+	a.kind, a.conn, a.response = arrivedResponse, c, r
 }
 
 // Connected tells that a connection is established and its ApiVersions are known.
@@ -240,14 +241,15 @@ func (p *Client) Send(c Conn, r wire.Request, timeout time.Duration) wire.Ticket
 	r.Ticket = p.Tickets
 	r.ClientID = p.Who.Name
 	r.Group = p.Plan.Group
-	p.Outstanding = append(p.Outstanding, PendingRequest{
+	*extend(&p.Outstanding, &p.inline.outstanding) = PendingRequest{
 		Ticket: r.Ticket, API: r.API, Conn: c, Deadline: p.Now.Add(timeout),
 		Member: p.MemberID, Generation: p.Generation,
-	})
+	}
 	conn := &p.Conns[c]
 	if conn.State == Ready {
 		conn.UsedAt = p.Now
-		p.emit(Effect{Kind: Send, Conn: c, Request: r})
+		e := extend(&p.Out, &p.inline.out)
+		e.Kind, e.Conn, e.Request = Send, c, r
 		return r.Ticket
 	}
 	conn.unsent = append(conn.unsent, r)

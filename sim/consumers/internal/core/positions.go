@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"simulate/sim/clock"
+	"simulate/sim/internal/partitions"
 	"simulate/sim/wire"
 )
 
@@ -52,13 +53,13 @@ func Without(list, others []wire.TopicPartition) []wire.TopicPartition {
 	if len(others) == 0 {
 		return list
 	}
-	set := make(map[wire.TopicPartition]bool, len(others))
-	for _, tp := range others {
-		set[tp] = true
+	if len(list) == 0 || slices.Equal(list, others) {
+		return nil
 	}
+	set := partitions.NewSet(others)
 	var rest []wire.TopicPartition
 	for _, tp := range list {
-		if !set[tp] {
+		if !set.Has(tp) {
 			rest = append(rest, tp)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"simulate/sim/clock"
+	"simulate/sim/records"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -11,9 +12,10 @@ import (
 // load is how far a member has come with the records of what is assigned to it. Partitions are read in turn: a fetch
 // takes all that one has before it goes on to the next.
 type load struct {
-	At    []progress // of the partitions of client.assigned, in their order; nil without records
-	Turn  int        // the partition from which the next fetch takes first
-	Marks int        // the partition of which the next records are handled
+	At    []progress       // of the partitions of client.assigned, in their order; nil without records
+	Logs  []records.Cursor // in the same order
+	Turn  int              // the partition from which the next fetch takes first
+	Marks int              // the partition of which the next records are handled
 }
 
 // progress is how far a member has come in one partition, as offsets: noPosition until its OffsetFetch is answered.
@@ -38,14 +40,15 @@ func (p *Client) keep(partitions []wire.TopicPartition) load {
 	for i, tp := range p.Assigned {
 		before[tp] = p.Positions.Load.At[i]
 	}
-	at := make([]progress, len(partitions))
+	at, logs := make([]progress, len(partitions)), make([]records.Cursor, len(partitions))
 	for i, tp := range partitions {
+		logs[i] = p.Env.Records.Cursor(tp)
 		var held bool
 		if at[i], held = before[tp]; !held {
 			at[i] = progress{Taken: noPosition, Handled: noPosition, offered: noPosition}
 		}
 	}
-	return load{At: at}
+	return load{At: at, Logs: logs}
 }
 
 // offsetFetchBody is the body of an OffsetFetch for the partitions without a position; none without records, where the
@@ -123,29 +126,33 @@ func (p *Client) Left(i int) int64 {
 	if at.Taken == noPosition || at.Paused || p.Now < p.CutUntil {
 		return 0
 	}
-	return max(0, p.Env.Records.End(p.Assigned[i], p.Now)-at.Taken)
+	end, _ := p.Positions.Load.Logs[i].At(p.Now)
+	return max(0, end-at.Taken)
 }
 
 // NextRecord returns when a fetch returns something: now if something is there, else when the next record arrives;
 // clock.Never when none ever does.
 func (p *Client) NextRecord() clock.Time {
-	next := clock.Never
-	for i, tp := range p.Assigned {
-		switch {
-		case !p.Loaded() || p.Positions.Load.At[i].Taken == noPosition || p.Positions.Load.At[i].Paused:
-		case p.Left(i) > 0:
-			return p.Now
-		default:
-			next = min(next, p.Env.Records.Next(tp, p.Now))
+	l, next := &p.Positions.Load, clock.Never
+	for i := range l.At {
+		at := &l.At[i]
+		if at.Taken == noPosition || at.Paused {
+			continue
 		}
+		end, arrives := l.Logs[i].At(p.Now)
+		if end > at.Taken && p.Now >= p.CutUntil {
+			return p.Now
+		}
+		next = min(next, arrives)
 	}
 	return max(next, p.CutUntil)
 }
 
 // redelivers reports whether records are to come that an application of the group has had.
 func (p *Client) redelivers() bool {
-	for i, tp := range p.Assigned {
-		if p.Env.Records.Handed(tp) > p.Positions.Load.At[i].Taken {
+	l := &p.Positions.Load
+	for i := range l.At {
+		if l.Logs[i].Handed() > l.At[i].Taken {
 			return true
 		}
 	}
@@ -158,7 +165,7 @@ func (p *Client) Take(n int) {
 	l.Turn = p.inTurn(l.Turn, n, func(i int, n int64) int64 {
 		at := &l.At[i]
 		n = min(n, p.Left(i))
-		again += p.Env.Records.Hand(p.Assigned[i], at.Taken, at.Taken+n)
+		again += l.Logs[i].Hand(at.Taken, at.Taken+n)
 		at.Taken += n
 		return n
 	})
@@ -193,7 +200,10 @@ func (p *Client) HandleAll() {
 func (p *Client) inTurn(from, n int, part func(i int, n int64) int64) int {
 	rest, count := int64(n), len(p.Assigned)
 	for k := range count {
-		i := (from + k) % count
+		i := from + k
+		if i >= count {
+			i %= count
+		}
 		if rest -= part(i, rest); rest == 0 {
 			return i
 		}
@@ -212,8 +222,8 @@ func (p *Client) RecordsTake(n int) (d time.Duration) {
 	if n == 0 {
 		return d
 	}
-	if each := p.Plan.PerRecord; each.IsConstant() {
-		return time.Duration(n) * p.Env.Work.Draw(each)
+	if each := &p.Plan.PerRecord; each.IsConstant() {
+		return time.Duration(n) * p.Env.Work.Draw(*each)
 	}
 	for range n {
 		d += p.sampling.take(1, p.Env.Work.Draw(p.Plan.PerRecord))

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"simulate/sim/assignors"
 	"simulate/sim/wire"
 )
@@ -150,7 +152,9 @@ func (p *Client) CommitBody() *wire.OffsetCommitRequest {
 	}
 	if p.Positions.commit == nil {
 		body := &wire.OffsetCommitRequest{RetentionTimeMs: -1}
-		for _, tp := range Without(p.Assigned, p.Positions.Missing) {
+		known := Without(p.Assigned, p.Positions.Missing)
+		body.Offsets = slices.Grow(body.Offsets, len(known))
+		for _, tp := range known {
 			body.Offsets = append(body.Offsets, wire.OffsetToCommit{TopicPartition: tp, LeaderEpoch: -1})
 		}
 		p.Positions.commit = body

@@ -35,11 +35,14 @@ func (p *Client) mayWorkLong(until clock.Time, most int) bool {
 	if !ok || !bounded || rest < 0 {
 		return true
 	}
+	if each == 0 || most > 0 && time.Duration(most) <= rest/each {
+		return false
+	}
 	now := p.Now
 	p.Now = until
 	n := p.Fetchable(most)
 	p.Now = now
-	return each > 0 && time.Duration(n) > rest/each
+	return time.Duration(n) > rest/each
 }
 
 // MakeUp does what a stride has left out before an instant. What has reached the sockets meanwhile comes after that.

@@ -18,10 +18,10 @@ import (
 // Kafka: AsyncKafkaConsumer.
 type async struct {
 	*java
-	session membership.Session
 	stage   asyncStage
 	passAt  clock.Time // of the last pass of poll() that had work to do
 	thrown  bool       // poll() has thrown the coordinator's refusal
+	session membership.Session
 }
 
 // asyncStage is what a reconciliation, or close(), does next.
@@ -73,16 +73,16 @@ func (a *async) Step(now clock.Time) []core.Effect {
 		if a.loopStepped() {
 			break
 		}
-		switch {
-		case a.Now >= a.PollDeadline():
+		switch next, deadline := a.session.Next(), a.PollDeadline(); {
+		case a.Now >= deadline:
 			a.pollTimedOut()
-		case a.session.Due():
+		case len(a.Inbox) > 0 || a.Now >= next:
 			a.session.Run()
 			a.networkRan()
 		case a.Now >= a.poll.wait.Until:
 			a.pollThreadWakes()
 		default:
-			a.due = min(a.poll.wait.Until, a.session.Next(), a.PollDeadline())
+			a.due = min(a.poll.wait.Until, next, deadline)
 			if a.loop != nil && a.Loaded() && a.loop.quietUntil() > a.Now {
 				a.due = min(a.due, a.loop.quietUntil()) // coalesced commits are flushed then
 			}

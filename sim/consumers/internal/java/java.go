@@ -14,25 +14,25 @@ type java struct {
 	core.Client
 
 	bootstrapped clock.Time // no lookup before it
-	due          clock.Time // of the next step, as the last one left it
-
-	poll      pollThread
-	heartbeat heartbeatThread
-
-	rejoinNeeded bool
-	needsPrepare bool // run the pre-join hook before the next JoinGroup
-	join         core.JoinFuture
-	lookingUp    bool // a FindCoordinator is outstanding
 
 	// Under a framework.
 
-	async    *async        // set under the consumer protocol
-	loop     pollLoop      // nil: the plain application
 	protocol groupProtocol // nil: the configured assignors
-	worker   *worker       // nil but for Connect
-	batch    batch
 	sync     syncCommit
+	batch    batch
+	async    *async     // set under the consumer protocol
+	loop     pollLoop   // nil: the plain application
+	worker   *worker    // nil but for Connect
 	exitAt   clock.Time // when the JVM exits, whether the consumer has closed or not
+
+	due       clock.Time // of the next step, as the last one left it
+	heartbeat heartbeatThread
+	poll      pollThread
+
+	rejoinNeeded bool
+	needsPrepare bool // run the pre-join hook before the next JoinGroup
+	lookingUp    bool // a FindCoordinator is outstanding
+	join         core.JoinFuture
 }
 
 func startJava(c core.Client) core.Process { return newJava(c) }

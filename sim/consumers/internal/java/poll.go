@@ -24,20 +24,21 @@ type pollThread struct {
 
 	throwsAt clock.Time // when the answer to Metadata makes it throw InvalidTopicException
 
-	// What it does for the group.
-
-	hook         preJoinHook
-	listener     core.ListenerCall
-	thrown       bool // onPartitionsRevoked has thrown in the post-join hook that runs
-	commit       core.AwaitedCommit
 	autoCommitAt clock.Time
-	idGiven      bool // a member id was just handed out: the JoinGroup with it needs no time
-	warm         warmth
 
 	// The end.
 
 	closing       closing
 	unsubscribing bool
+
+	// What it does for the group.
+
+	hook     preJoinHook
+	listener core.ListenerCall
+	thrown   bool // onPartitionsRevoked has thrown in the post-join hook that runs
+	commit   core.AwaitedCommit
+	idGiven  bool // a member id was just handed out: the JoinGroup with it needs no time
+	warm     warmth
 }
 
 // warmth says what the process has done before, and does quicker from then on.
@@ -131,6 +132,11 @@ func (p *java) pollThreadWakes() {
 
 // beginPoll is the application's call of poll().
 func (p *java) beginPoll() {
+	p.enterPoll()
+	p.continuePoll()
+}
+
+func (p *java) enterPoll() {
 	p.Done.Polls++
 	p.batch.polledAt, p.batch.since = p.Now, 0
 	if p.Now >= p.poll.fetchAt.Add(core.FetchCycle) {
@@ -139,7 +145,6 @@ func (p *java) beginPoll() {
 	p.poll.ends = p.Now.Add(p.Plan.PollTimeout + core.PollCost)
 	p.poll.records = clock.Never
 	p.poll.lookups = lookups{}
-	p.continuePoll()
 }
 
 // continuePoll is one iteration inside poll(): the membership step, then the wait for records.

@@ -39,15 +39,20 @@ func (p *java) catchUp(to clock.Time) {
 	if p.StrideUntil == 0 {
 		return
 	}
-	p.StrideUntil, p.Stepped = 0, to
 	inbox := p.Inbox
 	p.Inbox = nil
+	plain := to <= p.StrideUntil && p.pollsPlainly()
+	p.StrideUntil, p.Stepped = 0, to
 	var before lull
 	search := cycleSearch{next: p.Done.Polls + firstSnapshot}
 	period := p.arrivalPeriod()
 	for p.poll.wait.Until < to {
 		p.Now = p.poll.wait.Until
-		p.pollThreadWakes()
+		if plain {
+			p.plainPollWakes()
+		} else {
+			p.pollThreadWakes()
+		}
 		if period > 0 && p.loop == nil && p.skipCycles(&search, period, to) {
 			period = 0
 		}
@@ -63,6 +68,29 @@ func (p *java) catchUp(to clock.Time) {
 		}
 	}
 	p.Inbox, p.Stepped = inbox, 0
+}
+
+// pollsPlainly reports whether the polls of a stride involve no framework, and nothing has interrupted them.
+func (p *java) pollsPlainly() bool {
+	return p.loop == nil && p.async == nil && p.worker == nil && !p.Asked.Any() && p.justConsumes() && !p.Metadata.News &&
+		p.poll.throwsAt == clock.Never && p.Conns[core.CoordinatorConn].State == core.Ready && !p.Subscription.None()
+}
+
+// plainPollWakes is pollThreadWakes without the network and membership steps, which have nothing to do in a stride.
+func (p *java) plainPollWakes() {
+	if p.poll.wait.Kind == core.WaitRecords {
+		if !p.pollReturns() {
+			p.continuePoll()
+			return
+		}
+		if p.fetchesReturned(); p.handles(p.takeRecords()) {
+			return
+		}
+	}
+	p.enterPoll()
+	p.polled(p.Now)
+	p.poll.records = p.NextRecord().Add(core.PollCost)
+	p.wait(core.WaitRecords, min(p.nextHeartbeat(), p.poll.autoCommitAt, p.poll.records, p.poll.ends))
 }
 
 // lull is an instant at which a member has handled everything and calls poll(). Where records arrive in even periods and
@@ -85,11 +113,8 @@ func (p *java) arrivalPeriod() time.Duration {
 		return 0
 	}
 	var common time.Duration
-	for i, tp := range p.Assigned {
-		if i > 0 && tp.Topic == p.Assigned[i-1].Topic {
-			continue
-		}
-		period, ok := p.Env.Records.Period(tp.Topic)
+	for i := range p.Positions.Load.Logs {
+		period, ok := p.Positions.Load.Logs[i].Period()
 		if !ok || common > 0 && period != common {
 			return 0
 		}
@@ -112,9 +137,9 @@ func (p *java) skip(since lull, period time.Duration, records int64, n time.Dura
 			*at = at.Add(by)
 		}
 	}
-	for i, tp := range p.Assigned {
+	for i := range p.Positions.Load.At {
 		at := &p.Positions.Load.At[i]
-		p.Env.Records.Hand(tp, at.Taken, at.Taken+int64(n)*records)
+		p.Positions.Load.Logs[i].Hand(at.Taken, at.Taken+int64(n)*records)
 		at.Taken += int64(n) * records
 	}
 	p.HandleAll()

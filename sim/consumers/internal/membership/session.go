@@ -39,30 +39,29 @@ type Session struct {
 	rules *Rules
 
 	Phase          Phase
+	Changed        bool     // an assignment has arrived that no reconciliation has taken up
 	Err            wire.Err // why it is Fenced or Refused
-	Assignor       string
-	ByRegex        bool   // the broker evaluates a pattern subscription
-	NoOffset       bool   // auto.offset.reset is none, and a partition has no committed offset
-	RetriesDeleted bool   // a commit for a deleted topic is retried until its deadline
-	Positioned     func() // if set, is called when positions have arrived
+	ByRegex        bool     // the broker evaluates a pattern subscription
+	NoOffset       bool     // auto.offset.reset is none, and a partition has no committed offset
+	RetriesDeleted bool     // a commit for a deleted topic is retried until its deadline
 
-	// Changed is set when an assignment arrives that no reconciliation has taken up.
-	Changed      bool
-	received     []wire.TopicPartition // nil until the first assignment
-	goal         []wire.TopicPartition // of the reconciliation in progress
-	acknowledged []wire.TopicPartition // nil until the first acknowledgement
-
-	interval         time.Duration
 	dueAt            clock.Time
 	heartbeat, leave wire.Ticket // in flight
-	full, reports    bool        // the next heartbeat carries all fields; it carries the owned partitions
+	commit           syncCommit
+	interval         time.Duration
+	full, reports    bool // the next heartbeat carries all fields; it carries the owned partitions
 	sentTopics       []string
 	sentRegex        string
 	failures         int // consecutive
 
+	Assignor     string
+	Positioned   func()                // if set, is called when positions have arrived
+	received     []wire.TopicPartition // nil until the first assignment
+	goal         []wire.TopicPartition // of the reconciliation in progress
+	acknowledged []wire.TopicPartition // nil until the first acknowledgement
+
 	lookup           wire.Ticket
 	lookupAt, dialAt clock.Time
-	commit           syncCommit
 }
 
 // New returns the session of a consumer that is constructed at startAt.
