@@ -26,7 +26,7 @@ func (w workload) run(t *testing.T, command string, flags ...string) func() time
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, args := string(file), append([]string{"run", "-", "--no-verify"}, flags...)
+	text, args := string(file), append([]string{"run", "-"}, flags...)
 	if w.variant == "g1" {
 		text = strings.Replace(text, "pauses = [", `pauses = ["g1", `, 1)
 	}
@@ -53,14 +53,18 @@ func TestWorkloads(t *testing.T) {
 		for _, w := range all {
 			name := strings.TrimSpace(w.file + " " + w.variant)
 			t.Run(title+" "+name, func(t *testing.T) {
-				before, after := w.run(t, *baseline)(), turns(rounds, w.run(t, *current, flags...))[0]
+				// The release runs between the two halves, so that a drift in the machine's speed cancels out.
+				run := w.run(t, *current, flags...)
+				first, before := turns(rounds, run)[0], w.run(t, *baseline, "--no-verify")()
+				after := (first + turns(rounds, run)[0]) / 2
 				part.rows = append(part.rows, []string{name, span(before), span(after), times(before, after)})
 			})
 		}
 		part.show()
 	}
-	var long []workload
+	var plain, long []workload
 	for _, file := range []string{"spring-day", "idle-week", "librdkafka-day", "franz-day"} {
+		plain = append(plain, workload{file: file})
 		long = append(long, workload{file: file}, workload{file: file, variant: "g1"})
 	}
 	for _, w := range [][2]string{
@@ -69,7 +73,8 @@ func TestWorkloads(t *testing.T) {
 	} {
 		long = append(long, workload{w[0], w[1], []string{"fleet.orders.client=" + w[1]}})
 	}
-	compare("skip-quiet", 3, long, "--skip-quiet")
+	compare("skip-quiet", 3, long, "--skip-quiet", "--no-verify")
+	compare("skip-quiet, also comparing options", 1, plain, "--skip-quiet")
 	members := func(n string, sets ...string) []string {
 		return append(sets, "fleet.parcels.count="+n, "topic.scans.partitions="+n)
 	}
@@ -77,8 +82,8 @@ func TestWorkloads(t *testing.T) {
 		{"rate", "1,000/s", []string{"topic.scans.rate=1000/s"}},
 		{"rate", "10,000/s", nil},
 		{"large-hour", "", nil},
-		{"roll-300", "1,000 members, 20m", members("1000", "duration=20m")},
+		{"roll-300", "1,000 members, 200m", members("1000", "duration=200m")},
 		{"roll-300", "1,000 members, 140s", members("1000", "duration=140s")},
 		{"roll-300", "10,000 members, 140s", members("10000", "duration=140s")},
-	})
+	}, "--no-verify")
 }

@@ -26,7 +26,12 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
-		PersistentPreRunE: t.guardOutputs,
+		PersistentPreRunE: func(c *cobra.Command, args []string) error {
+			if c.Name() != "analyze" { // it simulates nothing, and often runs on a broker host
+				ballast()
+			}
+			return t.guardOutputs(c, args)
+		},
 	}
 	root.SetIn(t.stdin)
 	root.SetOut(t.stdout)

@@ -32,7 +32,7 @@ const mostLanes = 500
 // AnalysisHTML writes what logs say as one page that needs nothing else: for each group a timeline, with the lines of
 // the logs behind each rebalance, and below it what AnalysisText says.
 func AnalysisHTML(w io.Writer, a Analysis) error {
-	return htmlfmt.WritePage(w, analysisTemplate, newAnalysisPage(&a))
+	return htmlfmt.WritePage(w, analysisTemplate(), newAnalysisPage(&a))
 }
 
 type analysisPage struct {

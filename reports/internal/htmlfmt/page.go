@@ -7,6 +7,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"simulate/reports/internal/textfmt"
@@ -20,12 +21,14 @@ type ChainLine struct{ When, What string }
 //go:embed html
 var htmlFiles embed.FS
 
-// ParsedPage reads the template of a page, with the parts that pages share.
-func ParsedPage(name string) *template.Template {
-	return template.Must(template.New(name).Funcs(template.FuncMap{
-		"style":  func() template.CSS { return template.CSS(File("page.css")) },
-		"script": func() template.JS { return template.JS(File("timeline.js")) },
-	}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+name))
+// ParsedPage reads the template of a page, with the parts that pages share, when it is first needed.
+func ParsedPage(name string) func() *template.Template {
+	return sync.OnceValue(func() *template.Template {
+		return template.Must(template.New(name).Funcs(template.FuncMap{
+			"style":  func() template.CSS { return template.CSS(File("page.css")) },
+			"script": func() template.JS { return template.JS(File("timeline.js")) },
+		}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+name))
+	})
 }
 
 func File(name string) string {

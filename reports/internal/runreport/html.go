@@ -20,12 +20,12 @@ var htmlTemplate = htmlfmt.ParsedPage("run.gohtml")
 // read without its script, which adds zooming and the story of a rebalance beside the timeline. The Report needs its
 // course, which check.Course adds.
 func HTML(w io.Writer, r runner.Report) error {
-	return htmlfmt.WritePage(w, htmlTemplate, newHTMLPage(&r))
+	return htmlfmt.WritePage(w, htmlTemplate(), newHTMLPage(&r))
 }
 
 // CompactHTML writes a finished run for a narrow frame. The timeline follows the verdict, so that two runs line up.
 func CompactHTML(w io.Writer, r runner.Report) error {
-	return htmlfmt.WritePage(w, htmlTemplate.Lookup("compact"), newHTMLPage(&r))
+	return htmlfmt.WritePage(w, htmlTemplate().Lookup("compact"), newHTMLPage(&r))
 }
 
 type htmlPage struct {

@@ -20,7 +20,7 @@ func SweepHTML(w io.Writer, s tuning.SweepResult) error {
 	if err != nil {
 		return err
 	}
-	return htmlfmt.WritePage(w, sweepTemplate, page)
+	return htmlfmt.WritePage(w, sweepTemplate(), page)
 }
 
 type sweepPage struct {

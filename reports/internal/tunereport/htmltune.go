@@ -17,5 +17,5 @@ func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
 			return err
 		}
 	}
-	return htmlfmt.WritePage(w, tuneTemplate, v)
+	return htmlfmt.WritePage(w, tuneTemplate(), v)
 }
