@@ -39,7 +39,7 @@ func reconciliationWords(r *metrics.Rebalance, name string) string {
 	case trace.Upgraded:
 		return "the group moved to the consumer protocol"
 	}
-	return "another reason"
+	return "its assignment changed"
 }
 
 // Items splits the Partitions or Waiters of a link.
