@@ -19,6 +19,8 @@ type ConsumerGroup struct {
 	Assigning, Reconciling StateTime
 
 	Members []wire.MemberID // all that have joined with the consumer protocol
+
+	OnlyClassic bool // it ends with members, and all use the classic protocol; only Fold.Detailed sets it
 }
 
 // EpochBump is one increase of the group epoch.
@@ -203,6 +205,12 @@ func (h *history) addConsumer(g *Group, p period) {
 		Current: last.consumer, EpochBumps: h.bumpsIn(p), Targets: count(h.targets, p), Members: h.native,
 		Conversions: within(h.conversions, p, func(c Conversion) clock.Time { return c.At }),
 	}
+}
+
+func (h *history) onlyClassic(p period) bool {
+	return h.size(p) > 0 && !slices.ContainsFunc(h.seats, func(s seat) bool {
+		return s.since < p.before && s.until >= p.before && slices.Contains(h.native, s.member)
+	})
 }
 
 func (h *history) bumpsIn(p period) []EpochBump {

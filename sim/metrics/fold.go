@@ -157,7 +157,7 @@ func (f *Fold) consumer(e *trace.Event) {
 	case trace.ConsumerFailed:
 		p.fail(Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
 	case trace.PollThrew:
-		p.group.thrown = append(p.group.thrown, Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
+		p.threw(Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
 	case trace.ProcessExited:
 		if e.Reason == trace.Failed {
 			p.fail(Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
@@ -183,6 +183,9 @@ func (f *Fold) consumer(e *trace.Event) {
 		f.resubscribe(p, e.At)
 	case trace.JoinSent:
 		p.timedOut = false
+		if r := p.refusal; r != nil {
+			r.retried = min(r.retried, e.At)
+		}
 		p.group.current().joiner = e.Who
 		if p.instance != "" {
 			f.joiners[instanceKey{p.group.name, p.instance}] = e.Who

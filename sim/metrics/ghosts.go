@@ -110,6 +110,7 @@ func (f *Fold) seat(h *history, e trace.Event) {
 			delete(h.died, e.Member)
 		}
 		p.member, s.vacant, s.life = e.Member, clock.Never, p.life
+		p.resolveRefusal(e.At)
 	}
 	h.sit(s, e.At)
 	f.weigh(p, e.At)

@@ -30,6 +30,7 @@ type history struct {
 	fenced    []Fencing
 	failures  []Failure
 	thrown    []Failure
+	refusals  []*refusal
 	faults    []Happening // scenario events that act on the group's processes
 	gaps      []gap       // times in which a live process held nothing after it held something
 	holds     []holdAt

@@ -76,6 +76,9 @@ func (h *history) addContext(g *Group, p period) {
 		s := &g.Stuck[i]
 		s.Stopped, _ = h.unheld(period{from: s.Since, to: s.Until, before: s.Until})
 	}
+	if g.Consumer != nil {
+		g.Consumer.OnlyClassic = h.onlyClassic(p)
+	}
 	if g.Records != nil {
 		g.Records.Trend = h.lagTrend(p, g.Records)
 	}

@@ -36,6 +36,8 @@ type process struct {
 
 	busy Busy // the latest period in which it did not poll
 
+	refusal *refusal // the error that keeps it out of its group, if any
+
 	named wire.MemberID // the last ID that Fold.names got from it
 	seat  int           // the index at which its seat was last found
 
@@ -103,6 +105,7 @@ func (p *process) assigned(e *trace.Event) {
 		}
 	})
 	p.closeGap(e.At, false)
+	p.resolveRefusal(e.At)
 }
 
 func (p *process) released(at clock.Time, partitions []wire.TopicPartition) {
@@ -135,6 +138,7 @@ func (p *process) fail(f Failure) {
 		p.group.failures = append(p.group.failures, f)
 	}
 	p.failed = true
+	p.resolveRefusal(f.At)
 }
 
 func (p *process) exited(at clock.Time) {
@@ -142,6 +146,9 @@ func (p *process) exited(at clock.Time) {
 	p.closeGap(at, true)
 	p.pauses, p.stalls, p.timedOut, p.calling = nil, nil, false, false
 	p.busy = Busy{}
+	if p.refusal != nil {
+		p.refusal.exited, p.refusal = at, nil
+	}
 }
 
 func (p *process) closeGap(at clock.Time, gone bool) {

@@ -50,6 +50,7 @@ type Group struct {
 	Fenced         []Fencing
 	Failures       []Failure // exceptions that ended the application
 	Thrown         []Failure // exceptions after which it polled again
+	Lockouts       []Lockout // those of Thrown after which it stayed out of the group
 	Joins          []Joins   // sorted by process
 	Stuck          []Stuck
 	Detection      time.Duration // the longest for which a dead member counted; 0 when none died
@@ -153,6 +154,14 @@ type Failure struct {
 	Exception string // the Java class, or what the library calls it
 }
 
+// Name returns the protocol error, or else the exception.
+func (f *Failure) Name() string {
+	if f.Err == wire.None {
+		return f.Exception
+	}
+	return f.Err.String()
+}
+
 // Happening is an event of the scenario that acts on a group.
 type Happening struct {
 	At   clock.Time
@@ -208,6 +217,7 @@ func (h *history) summarize(p period, o Options) Group {
 		Fenced:         within(h.fenced, p, func(f Fencing) clock.Time { return f.At }),
 		Failures:       within(h.failures, p, func(f Failure) clock.Time { return f.At }),
 		Thrown:         within(h.thrown, p, func(f Failure) clock.Time { return f.At }),
+		Lockouts:       h.lockouts(p),
 		Joins:          h.joinsOf(p),
 		Stuck:          h.stuck(p, o.StuckAfter),
 		Detection:      h.detection(p),
