@@ -65,6 +65,8 @@ type loader struct {
 	files         Files           // nil: the scenario is no file beside others
 	startsFromLog bool            // there can be groups that no fleet names
 	logged        map[string]bool // these; nil when the log cannot be read
+
+	classicOnly, consumerOnly []string // keys of the protocol that is not in use
 }
 
 // wrong reports a mistake at the value of a path.
@@ -189,13 +191,16 @@ func elements(v any) []map[string]any {
 	return all
 }
 
-func (l *loader) warnings() []Warning {
-	if len(l.ignored) == 0 {
-		return nil
+func (l *loader) warnings() (all []Warning) {
+	add := func(what string, keys []string) {
+		if slices.Sort(keys); len(keys) > 0 {
+			all = append(all, Warning(what+": "+strings.Join(slices.Compact(keys), ", ")))
+		}
 	}
-	slices.Sort(l.ignored)
-	keys := slices.Compact(l.ignored)
-	return []Warning{Warning("ignored settings (not modelled): " + strings.Join(keys, ", "))}
+	add("ignored settings (not modelled)", l.ignored)
+	add("used only with group.protocol=consumer", l.consumerOnly)
+	add("used only with group.protocol=classic", l.classicOnly)
+	return all
 }
 
 // nameOf makes a scenario's name of its file's.

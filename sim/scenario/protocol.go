@@ -102,6 +102,17 @@ var replacements = map[string]string{
 	strategy:                "group.remote.assignor, or group.consumer.assignors in [broker]",
 }
 
+// replacement says what to do about such a setting. A client's own file has no place for those of a group or a broker.
+func (l *loader) replacement(t *table, key string) string {
+	switch _, linked := l.originOf(t.at(key)); {
+	case !linked:
+		return "set " + replacements[key]
+	case key == strategy:
+		return "remove this line, and set group.remote.assignor if you need range"
+	}
+	return "remove this line, and set it on the group: kafka-configs.sh --alter --entity-type groups --entity-name GROUP --add-config consumer." + key + "=MS"
+}
+
 // plans lists the plans of all fleets and events.
 func (s *Scenario) plans() (all []*consumers.Plan) {
 	for i := range s.Fleets {
@@ -153,7 +164,7 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config) {
 	}
 	if !c.ConsumerProtocol {
 		c.RemoteAssignor = ""
-		l.ignore(t, remoteAssignorKey)
+		l.consumerOnly = appendGiven(l.consumerOnly, t, remoteAssignorKey)
 		return
 	}
 	profile, _ := consumers.FindProfile(client)
@@ -165,13 +176,13 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config) {
 		switch {
 		case !t.has(key):
 		case l.flags[t.at(protocolKey)] != "" && l.flags[t.at(key)] == "": // a flag tries the protocol on a classic scenario
-			l.ignore(t, key)
+			l.classicOnly = append(l.classicOnly, key)
 		case !profile.ToleratesClassicSettings:
-			l.wrongKey(t.at(key), "%s refuses %s with group.protocol=consumer; set %s", clientCalled(profile), key, replacements[key])
+			l.wrongKey(t.at(key), "%s refuses %s with group.protocol=consumer; %s", clientCalled(profile), key, l.replacement(t, key))
 		case key != strategy:
-			l.ignore(t, key)
+			l.classicOnly = append(l.classicOnly, key)
 		case c.Assignors[0] == "roundrobin":
-			l.wrong(t.at(key), "the broker has no roundrobin assignor; set %s", replacements[key])
+			l.wrong(t.at(key), "the broker has no roundrobin assignor; %s", l.replacement(t, key))
 		case c.Assignors[0] == "range":
 			c.RemoteAssignor = "range"
 		}
@@ -193,12 +204,11 @@ func consumerClients() string {
 	return strings.Join(names, ", ")
 }
 
-func (l *loader) ignore(t *table, keys ...string) {
-	for _, key := range keys {
-		if t.has(key) {
-			l.ignored = append(l.ignored, key)
-		}
+func appendGiven(keys []string, t *table, key string) []string {
+	if t.has(key) {
+		return append(keys, key)
 	}
+	return keys
 }
 
 // consumerGroups reads the settings of the broker and of the groups, once the fleets and events are known.
@@ -209,7 +219,7 @@ func (l *loader) consumerGroups(s *Scenario, broker *table, fleets []*table) {
 			if v, ok := t.get(setting.key); ok && used {
 				setting.read(t, v, into)
 			} else {
-				l.ignore(t, setting.key)
+				l.consumerOnly = appendGiven(l.consumerOnly, t, setting.key)
 			}
 		}
 	}
