@@ -26,6 +26,14 @@ var consumerRules = []Rule{
 		check:   migrationRefused,
 	},
 	{
+		ID: "rollback-incomplete", Severity: Warning,
+		Summary: "the migration policy keeps the group from returning to classic",
+		Why:     "With the upgrade policy, classic members join a consumer group but never convert it back. The broker keeps assigning their partitions.",
+		Instead: "Set group.consumer.migration.policy=bidirectional, or stop all consumers first.",
+		Sources: []string{brokerKey + "group.consumer.migration.policy"},
+		check:   rollbackIncomplete,
+	},
+	{
 		ID: "unsupported-remote-assignor", Severity: Error,
 		Summary: "the broker does not offer this group.remote.assignor",
 		Why:     "The consumer fails with UNSUPPORTED_ASSIGNOR.",
@@ -109,14 +117,48 @@ func migrationRefused(v *view) {
 	}
 	for i := range v.Events {
 		e := &v.Events[i]
-		for _, at := range v.fleetsOf(e.Who) {
-			f := &v.Fleets[at]
-			overlap := f.Count > 1 && (!whole(e, f) || e.Do == scenario.RollingRestart && e.Batch < f.Count) || e.Do == scenario.Rollout && !replacesAllAtOnce(e, f)
-			if e.Plan != nil && overlap && !v.goneBy(e.At, f) {
+		for _, r := range v.targets(e) {
+			f := r.Fleet
+			if e.Plan != nil && overlaps(e, f) && !v.goneBy(e.At, f) {
 				check(eventKey(i, "config."+groupProtocol), e.Plan, &f.Plan)
 			}
 		}
 	}
+}
+
+// overlaps reports whether members that an event starts meet others of their fleet that still run.
+func overlaps(e *scenario.Event, f *scenario.Fleet) bool {
+	return f.Count > 1 && (!whole(e, f) || e.Do == scenario.RollingRestart && e.Batch < f.Count) || e.Do == scenario.Rollout && !replacesAllAtOnce(e, f)
+}
+
+func rollbackIncomplete(v *view) {
+	if v.Broker.Consumer.MigrationPolicy != "upgrade" {
+		return
+	}
+	for _, i := range v.changes {
+		e := &v.Events[i]
+		for _, f := range v.targets(e) {
+			if e.Plan.Config.ConsumerProtocol || !f.Plan.Config.ConsumerProtocol {
+				continue
+			}
+			if classic, migrated := v.spared(e, f.Plan.Group); migrated == 0 && (classic > 0 || overlaps(e, f.Fleet) && !v.goneBy(e.At, f.Fleet)) {
+				v.report(eventKey(i, "config."+groupProtocol), cure{"allow the downgrade, or stop all consumers first", "broker.group.consumer.migration.policy=bidirectional"},
+					"group.consumer.migration.policy is upgrade, so group %s does not return to the classic protocol with its members. "+
+						"The broker keeps assigning its partitions", f.Plan.Group)
+			}
+		}
+	}
+}
+
+// afterEviction says what happens to a member whose session expires during an event. franz-go retries after any error.
+func (v *view) afterEviction(e *scenario.Event, p *consumers.Plan) string {
+	if p.Config.ConsumerProtocol && p.Client != "franz-go" && v.Broker.Consumer.MigrationPolicy != "upgrade" {
+		if classic, migrated := v.spared(e, p.Group); classic > 0 && migrated == 0 {
+			return "No other member has migrated, so an eviction is fatal: the group returns to the classic protocol, " +
+				"and the consumer fails with GROUP_ID_NOT_FOUND"
+		}
+	}
+	return "The member may be evicted and rejoin, which causes two rebalances"
 }
 
 func unsupportedRemoteAssignor(v *view) {
@@ -138,15 +180,15 @@ func unreleasedInstanceID(v *view) {
 				f.Name, in(back), in(c.SessionTimeout))
 		}
 	}
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
 		if !e.Graceful {
-			check(i, f, e.Down.Quantile(0.5))
+			check(i, f.Fleet, e.Down.Quantile(0.5))
 		}
 	})
 	for i := range v.Events {
 		if e := &v.Events[i]; e.Do == scenario.Kill && v.comesBack(e) >= 0 {
-			for _, at := range v.fleetsOf(e.Who) {
-				check(i, &v.Fleets[at], v.Events[v.comesBack(e)].At-e.At)
+			for _, f := range v.targets(e) {
+				check(i, f.Fleet, v.Events[v.comesBack(e)].At-e.At)
 			}
 		}
 	}

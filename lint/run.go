@@ -101,10 +101,9 @@ func runEndsBeforeEviction(v *view) {
 		if e.Do != scenario.Kill {
 			continue
 		}
-		for _, at := range v.fleetsOf(e.Who) {
-			f := &v.Fleets[at]
+		for _, f := range v.targets(e) {
 			session := f.Plan.Config.SessionTimeout
-			if e.At+session < v.Duration || v.startsAgain(e.At, f) {
+			if e.At+session < v.Duration || v.startsAgain(e.At, f.Fleet) {
 				continue
 			}
 			v.report(eventKey(i, "at"), cure{"extend the run past the session timeout", setTo("duration", seconds(e.At+session)+time.Minute)},

@@ -72,18 +72,16 @@ func sessionShorterThanOutage(v *view) {
 		if e.Do != scenario.Pause && !cut {
 			continue
 		}
-		for _, at := range v.fleetsOf(e.Who) {
-			f := &v.Fleets[at]
+		for _, f := range v.targets(e) {
 			c := f.Plan.Config
 			need := rare(e.For) + c.HeartbeatInterval
 			if need < c.SessionTimeout {
 				continue
 			}
 			enough := seconds(need) + time.Second
-			v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), "fleet."+f.Name+".config."+sessionTimeout, enough),
-				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. The member may be evicted and "+
-					"rejoin, which causes two rebalances",
-				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name)
+			v.report(eventKey(i, "for"), v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough),
+				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. %s",
+				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name, v.afterEviction(e, &f.Plan))
 		}
 	}
 }

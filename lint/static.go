@@ -12,17 +12,17 @@ import (
 )
 
 // eachRestart calls a rule with every event that ends processes of a fleet and starts them again.
-func (v *view) eachRestart(rule func(i int, e *scenario.Event, f *scenario.Fleet)) {
+func (v *view) eachRestart(rule func(i int, e *scenario.Event, f running)) {
 	for i := range v.Events {
 		e := &v.Events[i]
 		switch e.Do {
 		case scenario.Restart, scenario.RollingRestart, scenario.CrashLoop:
-			for _, at := range v.fleetsOf(e.Who) {
-				rule(i, e, &v.Fleets[at])
+			for _, f := range v.targets(e) {
+				rule(i, e, f)
 			}
 		case scenario.Rollout:
-			for _, at := range v.fleetsOf(e.Who) {
-				f, restart := &v.Fleets[at], *e
+			for _, f := range v.targets(e) {
+				restart := *e
 				restart.Graceful, restart.Down = true, f.Pod.Scheduling
 				rule(i, &restart, f)
 			}
@@ -43,8 +43,8 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 }
 
 func staticSessionBelowRestart(v *view) {
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
-		if f.Static && !leaves(e, f) && !renamesPods(e) {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
+		if f.Static && !leaves(e, f.Fleet) && !renamesPods(e) {
 			v.awayTooLong(eventKey(i, "down"), f, rare(e.Down)+rare(f.Plan.Boot))
 		}
 	})
@@ -53,9 +53,8 @@ func staticSessionBelowRestart(v *view) {
 		if e.Do != scenario.Kill && e.Do != scenario.Stop {
 			continue
 		}
-		for _, at := range v.fleetsOf(e.Who) {
-			f := &v.Fleets[at]
-			if back := v.comesBack(e); back >= 0 && f.Static && !leaves(e, f) {
+		for _, f := range v.targets(e) {
+			if back := v.comesBack(e); back >= 0 && f.Static && !leaves(e, f.Fleet) {
 				v.awayTooLong(eventKey(back, "at"), f, v.Events[back].At-e.At+rare(f.Plan.Boot))
 			}
 		}
@@ -73,21 +72,21 @@ func (v *view) comesBack(end *scenario.Event) int {
 }
 
 // awayTooLong reports a static member that comes back after its session.
-func (v *view) awayTooLong(path string, f *scenario.Fleet, away time.Duration) {
+func (v *view) awayTooLong(path string, f running, away time.Duration) {
 	c := f.Plan.Config
 	if away+c.HeartbeatInterval < c.SessionTimeout {
 		return
 	}
 	need := seconds(away+c.HeartbeatInterval) + time.Second
-	v.report(path, v.longerSession(&f.Plan, "raise the session timeout above the restart time", "fleet."+f.Name+".config."+sessionTimeout, need),
+	v.report(path, v.longerSession(&f.Plan, "raise the session timeout above the restart time", f.sessionKey, need),
 		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
 		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
 
 func staticMemberLeaves(v *view) {
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
-		if f.Static && leaves(e, f) {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
+		if f.Static && leaves(e, f.Fleet) {
 			v.report(eventKey(i, "group-membership-operation"), cure{"use DEFAULT, which keeps static members in the group",
 				fmt.Sprintf("event.%d.group-membership-operation=DEFAULT", i+1)},
 				"close() with LEAVE_GROUP removes static members of %s from the group, so each restart causes two rebalances", f.Name)
@@ -225,9 +224,9 @@ func alwaysDynamic(f *scenario.Fleet) bool {
 // the client has none.
 func (v *view) staticSet(f *scenario.Fleet) string {
 	helps := !alwaysDynamic(f) && !v.IsDeployment(f)
-	v.eachRestart(func(_ int, e *scenario.Event, restarted *scenario.Fleet) {
+	v.eachRestart(func(_ int, e *scenario.Event, restarted running) {
 		away := rare(e.Down) + rare(f.Plan.Boot) + f.Plan.Config.HeartbeatInterval
-		helps = helps && (restarted != f || away < f.Plan.Config.SessionTimeout)
+		helps = helps && (restarted.Name != f.Name || away < f.Plan.Config.SessionTimeout)
 	})
 	if !helps {
 		return ""
@@ -236,21 +235,21 @@ func (v *view) staticSet(f *scenario.Fleet) string {
 }
 
 func restartWithoutStaticIDs(v *view) {
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
 		batches := (f.Count + max(e.Batch, 1) - 1) / max(e.Batch, 1)
 		rolling := e.Do == scenario.RollingRestart || e.Do == scenario.Rollout
-		if f.Plan.Config.ConsumerProtocol || !rolling || v.IsDeployment(f) || f.Static || !leaves(e, f) || alwaysDynamic(f) || batches < 2 || !whole(e, f) {
+		if f.Plan.Config.ConsumerProtocol || !rolling || v.IsDeployment(f.Fleet) || f.Static || !leaves(e, f.Fleet) || alwaysDynamic(f.Fleet) || batches < 2 || !whole(e, f.Fleet) {
 			return
 		}
-		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f)}
+		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f.Fleet)}
 		v.report(eventKey(i, "do"), c, "%s of %s restart in %d steps. Each step has a leave and a join, which causes up to %d rebalances in total",
 			metrics.Plural(f.Count, "dynamic member"), f.Name, batches, 2*batches)
 	})
 }
 
 func restartLeavesGhost(v *view) {
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
-		if f.Static || leaves(e, f) {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
+		if f.Static || leaves(e, f.Fleet) {
 			return
 		}
 		c := f.Plan.Config
@@ -265,8 +264,8 @@ func restartLeavesGhost(v *view) {
 				f.Name, in(c.SessionTimeout))
 			return
 		}
-		fix := cure{"leave the group on shutdown, or use static membership", v.staticSet(f)}
-		if v.IsDeployment(f) {
+		fix := cure{"leave the group on shutdown, or use static membership", v.staticSet(f.Fleet)}
+		if v.IsDeployment(f.Fleet) {
 			fix.instead += " in a StatefulSet"
 		}
 		v.report(eventKey(i, "do"), fix,
@@ -276,8 +275,8 @@ func restartLeavesGhost(v *view) {
 }
 
 func restartGap(v *view) {
-	v.eachRestart(func(i int, e *scenario.Event, f *scenario.Fleet) {
-		if e.Do != scenario.RollingRestart || !whole(e, f) || f.Count <= e.Batch {
+	v.eachRestart(func(i int, e *scenario.Event, f running) {
+		if e.Do != scenario.RollingRestart || !whole(e, f.Fleet) || f.Count <= e.Batch {
 			return
 		}
 		need, parts, then := rare(f.Plan.Boot), "boot", "Two members are down at the same time"

@@ -18,14 +18,15 @@ import (
 // view is a scenario as rules look at it.
 type view struct {
 	*scenario.Scenario
-	places *scenario.Places
-	groups []group
-	topics map[string][]string      // fleet -> the topics that it subscribes to, those of a pattern included
-	most   map[string]int           // fleet -> its highest member number at any time
-	ended  map[string]time.Duration // fleet -> when an event first ends all of its members
-	globs  map[globIn]bool          // whether a glob matches a member of a fleet, where that is known
-	rule   *Rule                    // that looks
-	found  []Finding
+	places  *scenario.Places
+	groups  []group
+	topics  map[string][]string      // fleet -> the topics that it subscribes to, those of a pattern included
+	most    map[string]int           // fleet -> its highest member number at any time
+	ended   map[string]time.Duration // fleet -> when an event first ends all of its members
+	globs   map[globIn]bool          // whether a glob matches a member of a fleet, where that is known
+	changes []int                    // the events that change settings, in order of time
+	rule    *Rule                    // that looks
+	found   []Finding
 }
 
 // group is a consumer group with its fleets, in the order of the file.
@@ -63,6 +64,7 @@ func newView(s *scenario.Scenario, text []byte) *view {
 			v.most[s.Fleets[i].Name] = max(v.most[s.Fleets[i].Name], a.Max)
 		}
 	}
+	v.changes = slices.DeleteFunc(v.inOrder(), func(i int) bool { return s.Events[i].Plan == nil })
 	return v
 }
 
@@ -96,9 +98,10 @@ type cure struct{ instead, set string }
 func (v *view) report(path string, c cure, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	o := v.origin(path, text)
-	v.found = append(v.found, Finding{
-		Rule: v.rule, File: o.File, Line: o.Line, Column: o.Column, Text: text, Instead: c.instead, Set: c.set,
-	})
+	f := Finding{Rule: v.rule, File: o.File, Line: o.Line, Column: o.Column, Text: text, Instead: c.instead, Set: c.set}
+	if n := len(v.found); n == 0 || v.found[n-1] != f { // targets can list a fleet twice
+		v.found = append(v.found, f)
+	}
 }
 
 // origin places a finding. One about a default goes to a linked setting that its text names, because that is the line
@@ -196,6 +199,9 @@ func setTo(key string, d time.Duration) string {
 // longerSession says to choose a longer session for a plan, and how to try it where the broker and the client take one as
 // long.
 func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Duration) cure {
+	if p.Config.ConsumerProtocol {
+		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
+	}
 	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
 	} else if p.Config.ConsumerProtocol {

@@ -95,10 +95,18 @@ func writeFinding(p *textfmt.Page, file string, f *lint.Finding) {
 
 // lintTally writes "1 error, 2 warnings, 0 notes in 3 files", and after it what does not count.
 func lintTally(files []Linted) string {
-	t := TotalLint(files)
+	t, invalid := TotalLint(files), 0
+	for _, f := range files {
+		if all, ok := errors.AsType[*scenario.Errors](f.Err); ok {
+			t.Errors, t.Wrong, invalid = t.Errors+len(all.Mistakes), t.Wrong-1, invalid+1
+		}
+	}
 	text := fmt.Sprintf("%s, %s, %s in %s", metrics.Plural(t.Errors, "error"), metrics.Plural(t.Warnings, "warning"), metrics.Plural(t.Notes, "note"), metrics.Plural(len(files), "file"))
 	if t.Ignored > 0 {
 		text += fmt.Sprintf("; %d ignored by comments", t.Ignored)
+	}
+	if invalid > 0 {
+		text += fmt.Sprintf("; %s not checked further", metrics.Plural(invalid, "invalid file"))
 	}
 	if t.Wrong > 0 {
 		text += fmt.Sprintf("; %s could not be read", metrics.Plural(t.Wrong, "file"))
