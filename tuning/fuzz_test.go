@@ -20,7 +20,7 @@ func FuzzMerge(f *testing.F) {
 		f.Fatal(err)
 	}
 	head := line(s.Head)
-	runs := [][]byte{line(Run{0, 0, Values{1, 2, 0.5, 3}}), line(Run{1, 0, Values{4, 5, 0.25, 6}})}
+	runs := [][]byte{line(Run{Values: Values{1, 2, 0.5, 3}}), line(Run{Cell: 1, Values: Values{4, 5, 0.25, 6}})}
 	f.Add(bytes.Join([][]byte{head, runs[0], runs[1]}, nil))
 	f.Add(bytes.Join([][]byte{head, runs[1], []byte(`{"cell":0,"rep`)}, nil))
 	f.Add(bytes.Replace(bytes.Join([][]byte{head, runs[0], runs[1]}, nil), []byte(`"over":0`), []byte(`"over":4`), 1))

@@ -53,8 +53,8 @@ func (s *Search) migrationCost(ctx context.Context) *MigrationCost {
 	}
 	m.Migrating, m.Ordinary = with.Downtime, without.Downtime
 	for _, g := range runs {
-		if len(g.Failures) > 0 && without.Failures.Mean == 0 {
-			m.Problem = "consumers fail with " + g.Failures[0].Err.String()
+		if fatal := g.FatalErrors(); len(fatal) > 0 && without.Failures.Mean == 0 {
+			m.Problem = "consumers fail with " + fatal[0].Name()
 		} else if g.Consumer == nil || len(g.Consumer.Members) < members {
 			m.Problem = "the simulated restart did not migrate every member"
 		}

@@ -271,7 +271,7 @@ func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *s
 	for _, g := range runs {
 		row.downtime = append(row.downtime, float64((g.Downtime + g.StartupDowntime).Milliseconds()))
 		detection = append(detection, float64(g.Detection.Milliseconds()))
-		evictions, failures = append(evictions, float64(g.HealthyEvictions())), append(failures, float64(len(g.Failures)))
+		evictions, failures = append(evictions, float64(g.HealthyEvictions())), append(failures, float64(len(g.FatalErrors())))
 	}
 	mean := func(kind metrics.Type, x []float64) MeanEstimate { return estimateAs(kind, scenario.Aggregation{}, x) }
 	row.Session, row.Downtime, row.Detection = longestSession(of, s.group()), mean(metrics.PartitionSeconds, row.downtime), mean(metrics.DurationType, detection)

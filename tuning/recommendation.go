@@ -27,6 +27,7 @@ const (
 // Margin says how much worse faults may get under the chosen settings.
 type Margin struct {
 	Pause, Batch, Restart Tolerance
+	Stall                 Tolerance // one long batch among regular ones; zero if Batch covers it
 
 	Stressed, StressedPresent *TuneCell // the chosen and the current settings with faults 1.5 times as long
 	Edges                     []Edge
@@ -77,6 +78,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
+	if fatal := average(best.fresh().sample(s.column(fatalErrors))); fatal > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf(`Consumers have fatal errors with these settings (%.2f per run). "simulate run" shows the cause.`, fatal))
+	}
 	limited := slices.ContainsFunc(s.Goal.SubjectTo, func(e scenario.Expectation) bool { return strings.HasSuffix(e.Query.Name, "evictions") })
 	switch evictions := r.Best.HealthyEvictions.Mean; {
 	case !limited && increased(best.fresh(), s.present.fresh(), s.column(healthyEvictions)):
@@ -97,6 +101,11 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	for _, f := range remedy.Lint(then) {
 		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
+	}
+	// With several fleets, a limit and a fault may belong to different ones.
+	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })
+	if exceeded && len(r.Warnings) == 0 && !limited && len(remedy.Fleets(then, s.group())) == 1 {
+		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings tolerate (see Margin), so it can evict a healthy member.")
 	}
 }
 
@@ -195,6 +204,11 @@ func (s *Search) margin(best *candidate) *Margin {
 		x := remedy.Expose(then, f, remedy.Usual)
 		pause, batch, restart := x.Tolerated(f)
 		add(&m.Pause, pause, x.Pause)
+		if remedy.RevokesInThreePolls(f) && x.Batch > x.Repeated {
+			limit := max(0, x.Poll.Tolerates-2*x.Repeated)
+			m.Stall = Tolerance{min(limit, cmp.Or(m.Stall.Limit, limit)), max(m.Stall.Scenario, x.Batch)}
+			x.Batch = x.Repeated
+		}
 		add(&m.Batch, batch, x.Batch)
 		add(&m.Restart, restart, x.Restart)
 	}

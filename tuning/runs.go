@@ -197,7 +197,7 @@ func (s *Sweep) take(text []byte) error {
 		case s.runs[r.Cell][r.Replication] != nil && !bytes.Equal(line(s.runs[r.Cell][r.Replication]), line(r.Values)):
 			return fmt.Errorf("line %d contradicts an earlier run (cell %d, replication %d)", number, r.Cell, r.Replication)
 		}
-		s.runs[r.Cell][r.Replication] = r.Values
+		s.keep(r)
 	}
 	return nil
 }

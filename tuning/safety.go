@@ -97,6 +97,9 @@ func (s *Search) evictsMore(c, base *candidate) bool {
 	return false
 }
 
+// failsMore reports whether c loses more consumers to fatal errors than base. That can even lower the downtime.
+func (s *Search) failsMore(c, base *candidate) bool { return increased(c, base, s.column(fatalErrors)) }
+
 // increased reports whether a count is higher by more than 10%, and by more than one event in 20 runs. A single event
 // does not count.
 func increased(c, base *candidate, column int) bool {

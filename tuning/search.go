@@ -155,11 +155,13 @@ const (
 	pollTimeouts
 	downtime
 	rebalances
+	fatalErrors
 )
 
 var alwaysMeasured = []metrics.Query{
 	detection: {Name: "detection"}, falseEvictions: {Name: "false_evictions"}, healthyEvictions: {Name: "healthy_evictions"},
 	pollTimeouts: {Name: "leaves", Arg: "poll-timeout"}, downtime: {Name: "downtime"}, rebalances: {Name: "rebalances"},
+	fatalErrors: {Name: fatalQuery},
 }
 
 // column returns the index in Values of one of these metrics.

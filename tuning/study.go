@@ -127,18 +127,33 @@ type Values []float64
 // Evaluate runs one replication of a cell, numbered from 0. Replication r has the same seed in all cells. The error is
 // that of ctx, an invariant of the simulator that broke, or that the run spins.
 func (c *Cell) Evaluate(ctx context.Context, r int) (Values, error) {
-	measured, err := runner.Measure(ctx, c.Loaded, r, c.queries)
+	values, _, err := c.evaluate(ctx, r)
+	return values, err
+}
+
+// fatalQuery lets a search count fatal errors like a metric. Scenarios cannot name it.
+const fatalQuery = "fatal errors"
+
+func (c *Cell) evaluate(ctx context.Context, r int) (values Values, fatal FatalErrors, err error) {
+	summary, _, err := runner.Summarize(ctx, c.Loaded, r)
 	if err != nil {
-		return nil, err
+		return nil, fatal, err
 	}
-	values := make(Values, len(measured))
-	for i, v := range measured {
+	values = make(Values, len(c.queries))
+	for i, q := range c.queries {
 		values[i] = math.NaN()
-		if v != nil {
-			values[i] = number(*v)
+		if g := summary.Group(q.Subject); g != nil && q.Name == fatalQuery {
+			values[i] = float64(len(g.FatalErrors()))
+		} else if v, err := summary.Value(q); err == nil {
+			values[i] = number(v)
 		}
 	}
-	return values, nil
+	for i := range summary.Groups {
+		if list := summary.Groups[i].FatalErrors(); len(list) > 0 {
+			fatal.add(FatalErrors{len(list), list[0].Name()})
+		}
+	}
+	return values, fatal, nil
 }
 
 // number is a value as Values has it.
@@ -174,6 +189,10 @@ func (e *BrokenError) Unwrap() error { return e.Err }
 // Evaluate does jobs, as many at once as parallel says, and calls done with the number and the values of each that was
 // finished, one after the other, in whatever order they end. The error is that of ctx, or a *BrokenError.
 func (s *Study) Evaluate(ctx context.Context, jobs []Job, parallel int, done func(i int, v Values)) error {
+	return s.evaluate(ctx, jobs, parallel, func(r result) { done(r.i, r.values) })
+}
+
+func (s *Study) evaluate(ctx context.Context, jobs []Job, parallel int, done func(result)) error {
 	results := make(chan result)
 	running, ctx := errgroup.WithContext(ctx)
 	running.SetLimit(parallel)
@@ -183,9 +202,9 @@ func (s *Study) Evaluate(ctx context.Context, jobs []Job, parallel int, done fun
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				v, err := job.Cell.Evaluate(ctx, job.Replication)
+				v, fatal, err := job.Cell.evaluate(ctx, job.Replication)
 				if err == nil {
-					results <- result{i, v}
+					results <- result{i, v, fatal}
 				} else if ctx.Err() == nil {
 					err = &BrokenError{fmt.Sprintf("%s, replication %d", Label(s.Params, job.Cell.Point), job.Replication+1), err}
 				}
@@ -196,7 +215,7 @@ func (s *Study) Evaluate(ctx context.Context, jobs []Job, parallel int, done fun
 		close(results)
 	}()
 	for r := range results {
-		done(r.i, r.values)
+		done(r)
 	}
 	return running.Wait()
 }
@@ -204,4 +223,5 @@ func (s *Study) Evaluate(ctx context.Context, jobs []Job, parallel int, done fun
 type result struct {
 	i      int
 	values Values
+	fatal  FatalErrors
 }

@@ -14,6 +14,8 @@ type Sweep struct {
 	study *Study     // nil of what was merged
 	cells []*Cell    // by point
 	runs  [][]Values // by point and replication; nil: not yet
+
+	fatal map[[2]int]FatalErrors // by point and replication, for the runs that had any
 }
 
 // batch is how many replications a sweep that stops early adds to a cell at a time.
@@ -42,6 +44,7 @@ func (s *Study) New(o Options) (*Sweep, error) {
 }
 
 func (s *Sweep) noRuns() {
+	s.fatal = map[[2]int]FatalErrors{}
 	s.runs = make([][]Values, len(s.Plan.Points))
 	for i := range s.runs {
 		s.runs[i] = make([]Values, s.Plan.Replications)
@@ -53,6 +56,15 @@ type Run struct {
 	Cell        int    `json:"cell"`
 	Replication int    `json:"replication"`
 	Values      Values `json:"values"`
+
+	Fatal FatalErrors `json:"fatal_errors,omitzero"` // older files lack it
+}
+
+func (s *Sweep) keep(r Run) {
+	s.runs[r.Cell][r.Replication] = r.Values
+	if r.Fatal.Count > 0 {
+		s.fatal[[2]int{r.Cell, r.Replication}] = r.Fatal
+	}
 }
 
 // Run does the runs of the shard that there are not yet, as many at once as parallel says, and calls done with each, one
@@ -65,9 +77,10 @@ func (s *Sweep) Run(ctx context.Context, parallel int, done func(Run) error) err
 		for i, r := range due {
 			jobs[i] = Job{s.cells[r.Cell], r.Replication}
 		}
-		err := s.study.Evaluate(ctx, jobs, parallel, func(i int, v Values) {
-			r := Run{due[i].Cell, due[i].Replication, v}
-			s.runs[r.Cell][r.Replication] = v
+		err := s.study.evaluate(ctx, jobs, parallel, func(ended result) {
+			r := due[ended.i]
+			r.Values, r.Fatal = ended.values, ended.fatal
+			s.keep(r)
 			if err := done(r); err != nil {
 				stop(err)
 			}
@@ -189,6 +202,12 @@ func (s *Sweep) Report() SweepResult {
 		c := SweepCell{Values: at, Runs: s.done(i, p.Replications)}
 		for m := range p.Metrics {
 			c.Metrics = append(c.Metrics, s.estimate(i, m))
+		}
+		for n := range p.Replications {
+			if fatal, ok := s.fatal[[2]int{i, n}]; ok {
+				c.Fatal.add(fatal)
+				c.FatalRuns++
+			}
 		}
 		r.Cells = append(r.Cells, c)
 		r.Done += c.Runs

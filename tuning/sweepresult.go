@@ -1,6 +1,7 @@
 package tuning
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -43,6 +44,19 @@ type SweepCell struct {
 	Values  []string // by parameter
 	Runs    int
 	Metrics []MeanEstimate // by metric
+
+	Fatal     FatalErrors // of all runs together
+	FatalRuns int         // runs that had any
+}
+
+// FatalErrors counts the errors that cost a group a consumer. A sweep reports them whatever its metrics are.
+type FatalErrors struct {
+	Count int    `json:"count"`
+	First string `json:"first"` // such as UNRELEASED_INSTANCE_ID
+}
+
+func (f *FatalErrors) add(more FatalErrors) {
+	f.Count, f.First = f.Count+more.Count, cmp.Or(f.First, more.First)
 }
 
 // MeanEstimate is what a metric came to in the replications of a cell.

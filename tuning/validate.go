@@ -24,6 +24,7 @@ const (
 	noGain        = "no gain"
 	unprovenGain  = "gain unproven"
 	moreEvictions = "evicts more"
+	moreFailures  = "fatal errors"
 	noMargin      = "no margin"
 	failsLint     = "fails lint"
 )
@@ -162,6 +163,8 @@ func (s *Search) validate(ctx context.Context, c *candidate) (rejected string, e
 	switch {
 	case err != nil:
 		return "", err
+	case s.failsMore(c.fresh(), s.present.fresh()):
+		rejected = moreFailures
 	case s.evictsMore(c.fresh(), s.present.fresh()):
 		rejected = moreEvictions
 	case s.strict && s.fragile(c):

@@ -28,6 +28,11 @@ func RefusedAfterCrash(f *scenario.Fleet) bool {
 	return f.Plan.Config.ConsumerProtocol && f.Plan.Client != "franz-go"
 }
 
+// RevokesInThreePolls reports whether three batches in a row must fit into the fleet's max.poll.interval.ms.
+func RevokesInThreePolls(f *scenario.Fleet) bool {
+	return f.Plan.Config.ConsumerProtocol && Profile(f).OnJava()
+}
+
 // KeyFor returns the name that SessionKey or HeartbeatKey has under the fleet's protocol.
 func KeyFor(f *scenario.Fleet, key string) string {
 	if f.Plan.Config.ConsumerProtocol {

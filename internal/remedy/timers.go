@@ -106,6 +106,8 @@ type Exposure struct {
 	// The longest of each kind; 0 if there is none. Pauses include network drops, and batches include stalls.
 	Pause, Batch, Restart time.Duration
 
+	Repeated time.Duration // the longest batch that can occur several times in a row, unlike a stall
+
 	silentBatch bool // some batch blocks heartbeats
 }
 
@@ -116,8 +118,8 @@ func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Dura
 	if x.silentBatch || silentInHandler(f) {
 		batch = pause
 	}
-	if f.Plan.Config.ConsumerProtocol && Profile(f).OnJava() {
-		batch /= 3 // a revocation can take three polls
+	if RevokesInThreePolls(f) {
+		batch /= 3
 	}
 	if f.Static {
 		restart = x.Session.Tolerates
@@ -149,6 +151,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	}
 	x.Poll.Tolerates = max(0, rebalance-c.HeartbeatInterval)
 	silent := silentInHandler(f)
+	x.Repeated = batch
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
 		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile))
@@ -182,6 +185,7 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 		}
 	case scenario.FailRecords:
 		c := &f.Plan.Config.Spring
+		x.Repeated = max(x.Repeated, c.BackOffBefore(c.MaxRetries))
 		x.addBatch(c.BackOffBefore(c.MaxRetries), silent)
 	case scenario.Kill, scenario.CrashLoop:
 		x.Session.Failure = true

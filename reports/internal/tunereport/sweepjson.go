@@ -44,6 +44,8 @@ type sweepCellJSON struct {
 	Values  []string       `json:"values"`
 	Runs    int            `json:"runs"`
 	Metrics []estimateJSON `json:"metrics"`
+
+	FatalErrors int `json:"fatal_errors,omitempty"`
 }
 
 type estimateJSON struct {
@@ -79,7 +81,7 @@ func newSweepJSON(s *tuning.SweepResult) sweepJSON {
 	}
 	for i := range s.Cells {
 		c := &s.Cells[i]
-		cell := sweepCellJSON{Cell: i + 1, Values: c.Values, Runs: c.Runs}
+		cell := sweepCellJSON{Cell: i + 1, Values: c.Values, Runs: c.Runs, FatalErrors: c.Fatal.Count}
 		for m := range c.Metrics {
 			cell.Metrics = append(cell.Metrics, newEstimateJSON(s.Metrics[m].Text, &c.Metrics[m]))
 		}

@@ -14,6 +14,7 @@ import (
 func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 	var changed []string
 	compared := true
+	failing, findings := sweepFailures(s)
 	for m, metric := range s.Metrics {
 		cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c tuning.SweepCell) bool { return c.Metrics[m].Runs == 0 })
 		low, high, differs := 0, 0, false
@@ -42,6 +43,8 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 	switch {
 	case s.Cut():
 		v = verdict{"bad", "INTERRUPTED", sweepCut(s)}
+	case failing > 0:
+		v = verdict{"bad", "CONSUMER FAILED", fmt.Sprintf("fatal consumer errors in %d of %s", failing, metrics.Plural(len(s.Cells), "configuration"))}
 	case len(s.Cells) == 1:
 		v = verdict{"warn", "ONE CONFIGURATION", "there is nothing to compare it with"}
 	case len(changed) == 0:
@@ -53,6 +56,24 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 		}
 	}
 	return v, cleaned(append(findings, s.Warnings()...))
+}
+
+// sweepFailures counts the configurations with fatal consumer errors, and describes the first few.
+func sweepFailures(s *tuning.SweepResult) (failing int, texts []string) {
+	for i := range s.Cells {
+		c := &s.Cells[i]
+		if c.FatalRuns == 0 {
+			continue
+		}
+		if failing++; failing <= textfmt.Few {
+			texts = append(texts, fmt.Sprintf("%s: %s in %s, starting with %s.",
+				sweepCellLabel(s, c), metrics.Plural(c.Fatal.Count, "fatal error"), metrics.Plural(c.FatalRuns, "run"), c.Fatal.First))
+		}
+	}
+	if failing > textfmt.Few {
+		texts = append(texts, "--format json has the fatal errors of every configuration.")
+	}
+	return failing, texts
 }
 
 // sweepCellLabel names a configuration by its settings.

@@ -65,6 +65,7 @@ type tuneJSON struct {
 type marginJSON struct {
 	Pause           toleranceJSON `json:"pause"`
 	Batch           toleranceJSON `json:"batch"`
+	Stall           toleranceJSON `json:"stall,omitzero"`
 	Restart         toleranceJSON `json:"restart"`
 	Stressed        *tuneCellJSON `json:"longer_faults"`
 	StressedPresent *tuneCellJSON `json:"longer_faults_present"`
@@ -84,7 +85,7 @@ func newMarginJSON(t *tuning.Tune) *marginJSON {
 	of := func(x tuning.Tolerance) toleranceJSON {
 		return toleranceJSON{jsonfmt.Millis(x.Limit), jsonfmt.Millis(x.Scenario)}
 	}
-	return &marginJSON{of(m.Pause), of(m.Batch), of(m.Restart), newTuneCellJSON(t, m.Stressed), newTuneCellJSON(t, m.StressedPresent), notNull(m.Edges)}
+	return &marginJSON{of(m.Pause), of(m.Batch), of(m.Stall), of(m.Restart), newTuneCellJSON(t, m.Stressed), newTuneCellJSON(t, m.StressedPresent), notNull(m.Edges)}
 }
 
 func notNull[T any](list []T) []T { return append([]T{}, list...) }

@@ -187,7 +187,11 @@ func margin(t *tuning.Tune) []string {
 	if m.Restart.Limit > 0 {
 		restarts = upTo("Restarts", m.Restart) + " do not rebalance."
 	}
-	texts := []string{"Tolerates " + upTo("pauses", m.Pause) + " and " + upTo("batches", m.Batch) + ". " + restarts}
+	batches := " and " + upTo("batches", m.Batch)
+	if m.Stall.Scenario > 0 {
+		batches = ", " + upTo("a single stall", m.Stall) + " and " + upTo("consecutive batches", m.Batch)
+	}
+	texts := []string{"Tolerates " + upTo("pauses", m.Pause) + batches + ". " + restarts}
 	if m.Stressed.Runs > 0 {
 		down, evicted := amount(metrics.PartitionSeconds, m.Stressed.Downtime.Mean), amount(metrics.CountType, m.Stressed.HealthyEvictions.Mean)
 		text := "With faults 1.5 times as long: downtime " + down + " partition-min, healthy evictions " + evicted
