@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"cmp"
 	"slices"
 
 	"simulate/internal/runner"
@@ -18,12 +19,30 @@ func impactOf(g *metrics.Group, startup bool) runner.Impact {
 	i := runner.Impact{
 		Downtime: g.Downtime, Stopped: g.Stopped, Rebalances: len(g.Rebalances), HealthyEvictions: g.HealthyEvictions(),
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance], g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
-		Stuck:       len(g.Stuck), Failures: len(g.Failures),
+		Stuck:       len(g.Stuck), Failures: len(g.FatalErrors()),
 	}
 	if startup || !g.Assigned {
 		i.Downtime += g.StartupDowntime
 	}
 	return i
+}
+
+// addedError names the most frequent fatal error of the runs with a change, if they have more than those without it.
+func addedError(group string, then []metrics.Summary, now []runner.Impact) (name string) {
+	added, count := 0, map[string]int{}
+	for i := range then {
+		added -= now[i].Failures
+		for _, f := range cmp.Or(then[i].Group(group), &metrics.Group{}).FatalErrors() {
+			added++
+			if count[f.Name()]++; count[f.Name()] > count[name] {
+				name = f.Name()
+			}
+		}
+	}
+	if added <= 0 {
+		return ""
+	}
+	return name
 }
 
 // stuckAtStartup reports whether the group's first join phase was stuck.

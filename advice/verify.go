@@ -221,6 +221,7 @@ func (v *verifier) try(a *attempt, group *runner.GroupAdvice) error {
 	if err != nil {
 		return err
 	}
+	o.Fatal = addedError(group.Group, slices.Concat(first, runs), append(impacts(v.jittered), group.Current))
 	switch effect := effectOf(append(impacts(runs), o.Impact), append(impacts(v.jittered), group.Current)); {
 	case effect == runner.Harmful, effect == runner.TradeOff && o.Effect == runner.Helps:
 		o.Effect = effect

@@ -90,6 +90,7 @@ type Option struct {
 	Setting bool       // it changes configuration, not the application or a fault
 	Impact
 	Effect  Effect
+	Fatal   string   // the error with which it makes more consumers fail, if it does
 	Notes   []string // lint warnings, and costs that the scenario cannot show
 	Rollout []string
 }

@@ -62,6 +62,9 @@ func (l Library) AfterException() string {
 	return l.threw() + "; the application polled again"
 }
 
+// AfterLockout says that an application outlived its membership.
+func (l Library) AfterLockout() string { return l.threw() + "; the consumer stayed out of the group" }
+
 func (l Library) threw() string {
 	if l.Call != "" {
 		return l.Call + " failed"

@@ -188,6 +188,9 @@ func (t *teller) doing(l *trace.Link) string {
 		return name + " exited at " + Instant(l.Since) + " with its JoinGroup pending, and " +
 			"the coordinator made it the leader"
 	case trace.CauseStaticGhost:
+		if t.stay.State.Converging() { // it may have sent a temporary leave
+			return name + " exited at " + Instant(l.Since) + ", but a static member keeps its place"
+		}
 		return name + " exited at " + Instant(l.Since) + " without leaving the group (a static member " +
 			"keeps its place)"
 	case trace.CausePendingID:

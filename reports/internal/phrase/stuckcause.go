@@ -1,6 +1,7 @@
 package phrase
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -45,7 +46,23 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 	if handover := t.handover(&blocker); handover != "" {
 		activity += ". It" + strings.TrimPrefix(handover, t.name(&blocker))
 	}
+	if others := OtherBlockers(s, &blocker); len(others) > 0 && s.Freed.Member != blocker.Member {
+		ending = textfmt.Listed(others) + " also blocked the rebalance. " + ending
+	}
 	return blocker, activity + ".", ending
+}
+
+// OtherBlockers names the other consumers that a stuck rebalance waited for, the last one first.
+func OtherBlockers(s *metrics.Stuck, blocker *trace.Link) (names []string) {
+	seen := map[string]bool{"": true, blocker.Who: true}
+	for _, turn := range slices.Backward(TurnsOf(s)) {
+		for _, l := range turn.Chain {
+			if !seen[l.Who] {
+				seen[l.Who], names = true, append(names, textfmt.Short(l.Who))
+			}
+		}
+	}
+	return names
 }
 
 func longestTurn(s *metrics.Stuck) *metrics.Blocked {

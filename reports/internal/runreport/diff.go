@@ -34,7 +34,7 @@ func writeDiff(p *textfmt.Page, r *diff.Result) {
 	p.Blank()
 	writeParting(p, r)
 	for i := range r.Groups {
-		d := diffText{p, &r.Groups[i]}
+		d := diffText{Page: p, diff: &r.Groups[i]}
 		d.write()
 	}
 }
@@ -93,6 +93,7 @@ func sameWords(part *diff.Parting) bool { return happeningLine(part.A) == happen
 type diffText struct {
 	*textfmt.Page
 	diff *diff.Group
+	timeColumns
 }
 
 func (t *diffText) write() {
@@ -111,7 +112,11 @@ func (t *diffText) write() {
 	}
 	t.Para("", "", name)
 	t.numbers()
-	t.section("Rebalances", "rebalance", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "trigger"), rebalances)
-	t.section("Stuck", "wait", fmt.Sprintf("%-11s %-9s %-11s %-9s %s", "at in A", "took", "at in B", "took", "state and cause"), stuck)
-	t.section("Evicted", "eviction", fmt.Sprintf("%-11s %-11s %s", "at in A", "at in B", "member and cause"), evictions)
+	fitPairs(t.diff.Rebalances, func(r *metrics.Rebalance) { t.fit(r.At, r.For()) })
+	fitPairs(t.diff.Stuck, func(s *metrics.Stuck) { t.fit(s.Since, s.For()) })
+	fitPairs(t.diff.Evictions, func(e *metrics.Eviction) { t.fit(e.At, 0) })
+	spans := t.span("at in A", "took") + t.span("at in B", "took")
+	t.section("Rebalances", "rebalance", spans+"trigger", rebalances)
+	t.section("Stuck", "wait", spans+"state and cause", stuck)
+	t.section("Evicted", "eviction", t.instant("at in A")+t.instant("at in B")+"member and cause", evictions)
 }

@@ -8,7 +8,6 @@ import (
 
 	"simulate/diff"
 	"simulate/reports/internal/phrase"
-	"simulate/reports/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 )
@@ -110,7 +109,7 @@ func (t *diffText) rebalanceRows() rows {
 		}
 		atA, tookA := span(a)
 		atB, tookB := span(b)
-		t.Para(fmt.Sprintf("    %-11s %-9s %-11s %-9s ", atA, tookA, atB, tookB), textfmt.Indent(48), bothSentence(a, b))
+		writeTimedRow(t.Page, t.span(atA, tookA)+t.span(atB, tookB), bothSentence(a, b))
 	})
 }
 
@@ -150,8 +149,8 @@ func (t *diffText) stuckRows() rows {
 		case a == nil:
 			t.story("only in B: ", b)
 		default:
-			t.Para(fmt.Sprintf("    %-11s %-9s %-11s %-9s ", phrase.Instant(a.Since), metrics.Brief(a.For()), phrase.Instant(b.Since), metrics.Brief(b.For())),
-				textfmt.Indent(48), t.bothStays(a, b))
+			writeTimedRow(t.Page, t.span(phrase.Instant(a.Since), metrics.Brief(a.For()))+t.span(phrase.Instant(b.Since), metrics.Brief(b.For())),
+				t.bothStays(a, b))
 		}
 	})
 	for i := range all {
@@ -207,6 +206,6 @@ func (t *diffText) evictionRows() rows {
 		if of == nil {
 			of = b
 		}
-		t.Para(fmt.Sprintf("    %-11s %-11s ", at(a), at(b)), textfmt.Indent(28), phrase.NameOf(of.Who, of.Member)+": "+phrase.CauseWords(of.Cause))
+		writeTimedRow(t.Page, t.instant(at(a))+t.instant(at(b)), phrase.NameOf(of.Who, of.Member)+": "+phrase.CauseWords(of.Cause))
 	})
 }

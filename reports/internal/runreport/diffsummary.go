@@ -14,6 +14,7 @@ import (
 type totals struct {
 	downtime, longest                    time.Duration
 	rebalances, stuck, evicted, failures int
+	errors, members                      int
 	lag                                  int64
 	unformed                             bool // some group has no downtime to measure
 }
@@ -26,7 +27,9 @@ func totalsOf(s *metrics.Summary) totals {
 		t.rebalances += len(g.Rebalances)
 		t.stuck += len(g.Stuck)
 		t.evicted += g.HealthyEvictions()
-		t.failures += len(g.Failures)
+		t.failures += len(g.FatalErrors())
+		t.errors += len(g.Survived())
+		t.members += g.Members
 		t.unformed = t.unformed || !g.Assigned
 		for n := range g.Rebalances {
 			t.longest = max(t.longest, g.Rebalances[n].For())
@@ -38,13 +41,16 @@ func totalsOf(s *metrics.Summary) totals {
 	return t
 }
 
-// diffHeadline compares the downtime of two runs, and names the harm that moves the other way.
+// diffHeadline compares the downtime of two runs, and names the harm that moves the other way. Fatal errors
+// come first: the remaining members take over, so a lost consumer adds little downtime.
 func diffHeadline(r *diff.Result, a, b totals) string {
 	switch {
 	case r.A.Summary.To != r.B.Summary.To:
 		return "the runs differ in length, so their totals are not comparable"
 	case a.unformed || b.unformed:
 		return "a group never formed, so downtime is not comparable"
+	case a.failures != b.failures:
+		return fmt.Sprintf("B has %s; A has %d", metrics.Plural(b.failures, "fatal consumer error"), a.failures)
 	}
 	text := "B has about the same downtime as A"
 	switch change := b.downtime - a.downtime; {
@@ -55,8 +61,6 @@ func diffHeadline(r *diff.Result, a, b totals) string {
 		return "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A"
 	}
 	switch {
-	case b.failures > a.failures:
-		text += ", but more fatal errors"
 	case b.evicted > a.evicted:
 		text += ", but evicts more healthy consumers"
 	case b.stuck > a.stuck:
@@ -90,6 +94,10 @@ func writeDiffSummary(p *textfmt.Page, r *diff.Result) {
 	row("Times stuck", func(t totals) string { return strconv.Itoa(t.stuck) })
 	row("Healthy consumers evicted", func(t totals) string { return strconv.Itoa(t.evicted) })
 	row("Fatal consumer errors", func(t totals) string { return strconv.Itoa(t.failures) })
+	row("Other consumer errors", func(t totals) string { return strconv.Itoa(t.errors) })
+	if a.members != b.members {
+		row("Members at the end", func(t totals) string { return strconv.Itoa(t.members) })
+	}
 	row("Lag at the end (records)", func(t totals) string { return textfmt.Count(t.lag) })
 	p.Table(t)
 }

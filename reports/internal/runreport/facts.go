@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -66,7 +67,9 @@ func addRecords(f *textfmt.Facts, r *metrics.Records) {
 func failuresOf(g *metrics.Group) textfmt.Facts {
 	var f textfmt.Facts
 	addExceptions(&f, "Failed", g.Failures, "failure", phrase.Library.AfterFailure)
-	addExceptions(&f, "Threw", g.Thrown, "exception", phrase.Library.AfterException)
+	locked := slices.DeleteFunc(slices.Clone(g.Thrown), func(e metrics.Failure) bool { return !g.InLockout(e) })
+	addExceptions(&f, "Locked out", locked, "exception", phrase.Library.AfterLockout)
+	addExceptions(&f, "Threw", g.Survived(), "exception", phrase.Library.AfterException)
 	return f
 }
 

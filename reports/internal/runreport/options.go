@@ -98,9 +98,7 @@ func (o *options) recommend(now runner.Impact, shown []runner.Option) {
 		case runner.TradeOff:
 			notes = append([]string{"Fewer evictions, but partitions wait longer for their member."}, option.Notes...)
 		case runner.Harmful:
-			if 2*option.Rebalances <= now.Rebalances && option.Downtime > now.Downtime {
-				notes = []string{"Fewer rebalances, but partitions wait longer for their member."}
-			}
+			notes = harm(now, option)
 		case runner.NoMargin:
 			notes = []string{"Harmful if faults last 1.5 times as long."}
 		case runner.Unreliable:
@@ -116,4 +114,17 @@ func (o *options) recommend(now runner.Impact, shown []runner.Option) {
 			o.Command = append(o.Command, "--set", textfmt.ShellWord(textfmt.Clean(change)))
 		}
 	}
+}
+
+// harm says why an option is harmful, unless its row makes that plain.
+func harm(now runner.Impact, option runner.Option) []string {
+	switch {
+	case option.Fatal != "":
+		return []string{"Consumers fail with " + textfmt.Clean(option.Fatal) + "."}
+	case 2*option.Rebalances <= now.Rebalances && option.Downtime > now.Downtime:
+		return []string{"Fewer rebalances, but partitions wait longer for their member."}
+	case option.Downtime <= now.Downtime && option.HealthyEvictions <= now.HealthyEvictions:
+		return []string{"With other seeds and timing, it adds downtime or evicts healthy consumers."}
+	}
+	return nil
 }

@@ -170,19 +170,20 @@ func (t *groupText) rebalances() {
 		return
 	}
 	t.Para("  ", "    ", metrics.Plural(len(list), "rebalance")+", "+strconv.Itoa(t.group.Completed)+" completed"+phrase.FollowUpWords(list))
-	t.Para("    ", "    ", fmt.Sprintf("%-11s %-9s %s", "at", "took", "trigger and impact"))
 	rows := t.alikeRebalances()
+	var c timeColumns
+	for _, row := range rows {
+		c.fit(row[0].At, row[0].For())
+	}
+	writeTimedRow(t.Page, c.span("at", "took"), "trigger and impact")
 	size := func(i int) int { return len(rows[i]) }
 	t.Long(len(rows), "rebalance", size, func(i int) {
-		t.rebalance(&rows[i][0])
+		r := &rows[i][0]
+		writeTimedRow(t.Page, c.span(phrase.Instant(r.At), metrics.Brief(r.For())), phrase.RebalanceSentence(r))
 		if more := rows[i][1:]; len(more) > 0 {
-			t.Para(textfmt.Indent(26), textfmt.Indent(26), moreWords(more))
+			writeTimedRow(t.Page, c.span("", ""), moreWords(more))
 		}
 	})
-}
-
-func (t *groupText) rebalance(r *metrics.Rebalance) {
-	t.Para(fmt.Sprintf("    %-11s %-9s ", phrase.Instant(r.At), metrics.Brief(r.For())), textfmt.Indent(26), phrase.RebalanceSentence(r))
 }
 
 func (t *groupText) times() {

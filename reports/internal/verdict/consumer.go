@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"simulate/internal/remedy"
+	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
@@ -43,7 +44,7 @@ func (g *group) withGroupSettings(fix string) string {
 // reconciling adapts the finding about a stuck rebalance to a consumer group, which one member blocks only in part.
 func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
 	if l.Who != "" && len(g.Stuck) == 1 {
-		f.Summary += ", blocked by " + textfmt.Short(l.Who)
+		f.Summary += ", blocked by " + textfmt.AndOthers(textfmt.Short(l.Who), 1+len(phrase.OtherBlockers(s, l)))
 	}
 	switch {
 	case l.Timer == trace.TimerNone && l.Because != trace.CauseUnaware:
@@ -58,6 +59,36 @@ func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
 	default:
 		f.Fix = g.withGroupSettings(f.Fix)
 	}
+}
+
+// notRolledBack reports a rollback after which the migration policy keeps the group a consumer group.
+func (g *group) notRolledBack() *Finding {
+	s := g.report.Input
+	if s == nil || s.Broker.Consumer.MigrationPolicy != "upgrade" || !g.converted() || !g.Consumer.OnlyClassic || g.State == wire.Dead {
+		return nil
+	}
+	return &Finding{
+		Level: Warn, Title: "ROLLBACK INCOMPLETE", Summary: g.name + " did not return to the classic protocol", Brief: "rollback incomplete (migration policy)",
+		Cause: []string{"All members use group.protocol=classic, but group.consumer.migration.policy=upgrade forbids converting the group back.",
+			"The broker still assigns its partitions, not the clients' assignor."},
+		Fix: "Set group.consumer.migration.policy=bidirectional on the brokers before the rollback, or stop all consumers and then start them.",
+	}
+}
+
+// planned reports whether rebalances are just the leaves and joins of a deployment under the consumer protocol.
+// A migration or a rollback also has one or two classic ones.
+func (g *group) planned(list []metrics.Rebalance) bool {
+	classic := 0
+	for _, r := range list {
+		if r.PollTimeout || !r.FollowUp() && !slices.Contains([]trace.Reason{trace.MemberJoined, trace.Left, trace.StaticLeft, trace.Upgraded, trace.Downgraded}, r.Reason) {
+			return false
+		}
+		if !r.ConsumerGroup {
+			classic++
+		}
+	}
+	return g.Consumer != nil && classic <= 2 && len(g.FatalErrors()) == 0 && !slices.ContainsFunc(g.fleets, autoscaled) &&
+		!slices.ContainsFunc(g.Events, func(e metrics.Happening) bool { return e.By != "" || scenario.Verb(e.Verb) == scenario.CrashLoop })
 }
 
 // fixHandover says what to do about an outage during a reconciliation.
@@ -86,7 +117,8 @@ func (g *group) fixConsumerError(f *metrics.Failure) string {
 	case f.Err == wire.GroupIDNotFound && policy == "downgrade", policy == "disabled" && (f.Err == wire.GroupIDNotFound || f.Err == wire.InconsistentGroupProtocol):
 		return "Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol."
 	case f.Err == wire.GroupIDNotFound && g.Consumer != nil && len(g.Consumer.Conversions) > 0:
-		return "The group returned to the classic protocol when it lost its last migrated member. Restart this consumer and finish the migration."
+		return "The group returned to the classic protocol when it lost its last migrated member. " +
+			"Migrate more members, or raise the group's consumer.session.timeout.ms."
 	case f.Err == wire.UnknownServerError && slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return !r.ConsumerGroup && r.At <= f.At && f.At <= r.Until }):
 		return "Start consumers with group.protocol=consumer only after the classic group is Stable."
 	}

@@ -143,9 +143,7 @@ func (g *group) fixChurn() string {
 	if slices.ContainsFunc(g.fleets, autoscaled) {
 		fixes = append(fixes, "Scale less often, with a longer stabilization window.")
 	}
-	if g.converted() {
-		fixes = append(fixes, "This may need no fix: under the consumer protocol, a rebalance pauses only the partitions that move.")
-	} else if happened(scenario.Restart, scenario.RollingRestart, scenario.Rollout) &&
+	if !g.converted() && happened(scenario.Restart, scenario.RollingRestart, scenario.Rollout) &&
 		g.all(func(f *scenario.Fleet) bool { return !f.Static && remedy.StaticObstacle(g.report.Input, f) == "" }) {
 		fixes = append(fixes, "Static membership (group.instance.id) avoids rebalances on restart, but a member's partitions wait until it returns.")
 	}
@@ -156,6 +154,9 @@ func (g *group) fixChurn() string {
 		return remedy.CanCooperate(f) && !slices.Equal(f.Plan.Config.Assignors, []string{"cooperative-sticky"})
 	}) {
 		fixes = append(fixes, "With cooperative-sticky, members keep consuming during a rebalance.")
+	}
+	if len(fixes) == 0 && g.converted() {
+		return "This may need no fix: under the consumer protocol, a rebalance pauses only the partitions that move."
 	}
 	if len(fixes) == 0 {
 		return `If this downtime matters, use "simulate explain" to find the root cause of each rebalance.`

@@ -28,22 +28,55 @@ func (g *group) neverFormed() *Finding {
 	if len(g.Transitions) > 0 {
 		f.Cause = []string{"No join phase completed before the run ended."}
 	}
-	if failure := cmp.Or(g.failed(), g.threw(), g.earlyProbe()); failure != nil {
+	if failure := cmp.Or(g.failed(), g.lockedOut(), g.threw(), g.earlyProbe()); failure != nil {
 		f.Cause, f.Fix = failure.Cause, failure.Fix
 	}
 	return f
 }
 
 func (g *group) failed() *Finding {
-	return g.errors(g.Failures, Bad, "CONSUMER FAILED", "fatal consumer error", "The application exited.")
+	f := g.errors(g.Failures, Bad, "CONSUMER FAILED", "fatal consumer error", "The application exited.")
+	if f != nil && g.Failures[0].Err != wire.UnreleasedInstanceID && g.fixConsumerError(&g.Failures[0]) != "" {
+		f.Fix += " Restart the failed consumers."
+	}
+	return f
+}
+
+// lockedOut reports consumers that look alive but are no longer in the group.
+func (g *group) lockedOut() *Finding {
+	if len(g.Lockouts) == 0 {
+		return nil
+	}
+	var all, stopped []string
+	for _, l := range g.Lockouts {
+		if who := textfmt.Short(l.Who); !slices.Contains(all, who) {
+			if all = append(all, who); !l.Retried {
+				stopped = append(stopped, who)
+			}
+		}
+	}
+	first, result := g.Lockouts[0], "The application kept running, but its consumer never tried to join again."
+	if first.Retried {
+		result = "It tried again, but never joined the group."
+	}
+	f := g.errors([]metrics.Failure{first.Failure}, Bad, "CONSUMER FAILED", "", result)
+	count := metrics.Plural(len(all), "consumer")
+	f.Summary, f.Brief = g.name+" lost "+count+" and ends with "+metrics.Plural(g.Members, "member"), count+" running outside the group"
+	if !slices.ContainsFunc(g.Lockouts, func(l metrics.Lockout) bool { return l.Until > g.report.At }) {
+		f.Summary = g.name + " had " + f.Brief // later events ended those processes
+	}
+	if stopped != nil {
+		f.Fix += " Restart " + textfmt.Listed(stopped) + ": polling again does not recover from this error."
+	}
+	return f
 }
 
 func (g *group) threw() *Finding {
-	level := Warn
-	if len(g.Thrown) >= manyErrors {
+	level, survived := Warn, g.Survived()
+	if len(survived) >= manyErrors {
 		level = Bad
 	}
-	return g.errors(g.Thrown, level, "CONSUMER ERRORS", "consumer error", "The application continued.")
+	return g.errors(survived, level, "CONSUMER ERRORS", "consumer error", "The application continued.")
 }
 
 func (g *group) errors(list []metrics.Failure, level Level, title, noun, result string) *Finding {
@@ -152,6 +185,8 @@ func (g *group) activity(e *metrics.Eviction) (words, fix string) {
 		return "was paused" + span, fixSilence(e.Healthy, fixPauses)
 	case verb == scenario.Drop || verb == scenario.Delay:
 		return "could not reach the coordinator" + span, fixSilence(e.Healthy, "Fix the network fault.")
+	case !e.Alive && slices.Contains(exits, verb) && g.native(e.Member) && g.all(func(f *scenario.Fleet) bool { return f.Static }):
+		return "exited (" + exitWords(e.Event) + "), but a static member keeps its place", g.fixExit(e.Event)
 	case !e.Alive && slices.Contains(exits, verb):
 		return "exited without leaving the group (" + exitWords(e.Event) + ")", g.fixExit(e.Event)
 	case e.Busy.Why == trace.ErrorBackOff:

@@ -97,30 +97,51 @@ func (g *group) coordinatorMoved() *Finding {
 	}
 }
 
-func (g *group) frequent() *Finding {
-	var worst metrics.Anomaly
-	level := Warn
+func countsRebalances(a metrics.Anomaly) bool {
+	return a.Kind == metrics.Frequent || a.Kind == metrics.Storm || a.Kind == metrics.GenerationLoop
+}
+
+// frequent reports the longest series of rebalances that is a finding.
+func (g *group) frequent() (worst *Finding) {
+	most, level := 0, Warn
 	for _, a := range g.Anomalies {
-		if a.Kind != metrics.Frequent && a.Kind != metrics.Storm && a.Kind != metrics.GenerationLoop {
+		if !countsRebalances(a) {
+			continue
+		}
+		f := g.series(a)
+		if f == nil {
 			continue
 		}
 		if a.Kind == metrics.Storm {
 			level = Bad
 		}
-		if a.Count > worst.Count {
-			worst = a
+		if worst == nil || a.Count > most {
+			worst, most = f, a.Count
 		}
 	}
-	list := slices.DeleteFunc(slices.Clone(g.Rebalances), func(r metrics.Rebalance) bool { return r.At < worst.Since || r.At > worst.Until })
-	// A static member's restart puts a consumer group into Reconciling, but moves no partition.
-	moved := slices.ContainsFunc(list, func(r metrics.Rebalance) bool { return r.Reason != trace.StaticLeft && triggerName(&r) != "startup" })
-	if worst.Count == 0 || len(list) == 0 || g.converted() && !moved {
+	if worst != nil {
+		worst.Level, worst.Fix = level, g.fixChurn()
+	}
+	return worst
+}
+
+// series describes the rebalances of an anomaly. It returns nil if they are planned, or too few without the startup.
+func (g *group) series(a metrics.Anomaly) *Finding {
+	list := slices.DeleteFunc(slices.Clone(g.Rebalances), func(r metrics.Rebalance) bool { return r.At < a.Since || r.At > a.Until })
+	length := " in " + textfmt.Duration(a.For())
+	if len(list) > 0 && g.triggerName(&list[0]) == "startup" {
+		if list = list[1:]; len(list) == 0 || a.Kind == metrics.Frequent && len(list) < cmp.Or(g.report.Thresholds, metrics.Defaults()).FrequentCount {
+			return nil
+		}
+		length = " in " + textfmt.Duration(a.Until.Sub(list[0].At)) + ", startup excluded"
+	}
+	if len(list) == 0 || g.planned(list) {
 		return nil
 	}
-	brief := fmt.Sprintf("%d rebalances in %s", len(list), textfmt.Duration(worst.For()))
+	brief := metrics.Plural(len(list), "rebalance") + length
 	return &Finding{
-		Level: level, Title: "FREQUENT REBALANCES", Summary: g.name + " had " + brief, Brief: brief,
-		Cause: g.triggers(list), Fix: g.fixChurn(), Tunable: true,
+		Title: "FREQUENT REBALANCES", Summary: g.name + " had " + brief, Brief: brief,
+		Cause: g.triggers(list), Tunable: true,
 	}
 }
 
@@ -128,7 +149,7 @@ func (g *group) frequent() *Finding {
 func (g *group) triggers(list []metrics.Rebalance) []string {
 	var names, verbs []string
 	for i := range list {
-		names = append(names, triggerName(&list[i]))
+		names = append(names, g.triggerName(&list[i]))
 	}
 	cause := []string{"Rebalance triggers: " + textfmt.Tally(names) + "."}
 	for _, e := range g.Events {
@@ -145,9 +166,9 @@ func (g *group) triggers(list []metrics.Rebalance) []string {
 	return cause
 }
 
-func triggerName(r *metrics.Rebalance) string {
+func (g *group) triggerName(r *metrics.Rebalance) string {
 	switch {
-	case r.Old == 0 && !r.ConsumerGroup, r.ConsumerGroup && r.Old <= 2 && r.Reason == trace.MemberJoined && r.At.SinceStart() < longOutage:
+	case r.Old == 0 && !r.ConsumerGroup, r.ConsumerGroup && r.Old <= 2 && r.Reason == trace.MemberJoined && len(g.Transitions) > 0 && r.At.Sub(g.Transitions[0].At) < longOutage:
 		return "startup"
 	case r.FollowUp():
 		return "cooperative follow-up"
@@ -198,7 +219,7 @@ func (g *group) outage() *Finding {
 	// An outage without any rebalance appears in no other finding.
 	if !slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.At <= o.Until && r.Until >= o.Since }) {
 		f.Brief = partitions + " not consumed for " + textfmt.Duration(o.For()) + " from " + at(o.Since)
-		f.leads = 2*o.Downtime > g.Downtime && len(g.Evictions) > 0 && g.HealthyEvictions()+len(g.Stuck)+len(g.Failures) == 0 && g.overloaded() == nil
+		f.leads = 2*o.Downtime > g.Downtime && len(g.Evictions) > 0 && g.HealthyEvictions()+len(g.Stuck)+len(g.FatalErrors()) == 0 && g.overloaded() == nil
 	}
 	if o.Open {
 		f.Brief = "partitions still not consumed at the end"
@@ -284,10 +305,11 @@ func (g *group) unsettled() *Finding {
 
 // anomaly keeps a group with any other anomaly from being reported as healthy.
 func (g *group) anomaly() *Finding {
-	if len(g.Anomalies) == 0 {
+	list := slices.DeleteFunc(slices.Clone(g.Anomalies), countsRebalances) // frequent has judged those
+	if len(list) == 0 {
 		return nil
 	}
-	a := &g.Anomalies[max(0, slices.IndexFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == metrics.Imbalance }))]
+	a := &list[max(0, slices.IndexFunc(list, func(a metrics.Anomaly) bool { return a.Kind == metrics.Imbalance }))]
 	f := &Finding{
 		Level: Warn, Title: "ANOMALY", Summary: a.Kind.String() + " in " + g.name, Fix: fixUnknown,
 		Cause: []string{"From " + at(a.Since) + " to " + at(a.Until) + ": " + phrase.AnomalyNoun(a) + "."},

@@ -74,9 +74,9 @@ type group struct {
 
 // finders are in order of priority within a level. Each returns nil if it finds nothing.
 var finders = []func(*group) *Finding{
-	(*group).earlyProbe, (*group).neverFormed, (*group).failed, (*group).overloaded, (*group).pollLoop, (*group).crashLoop,
+	(*group).earlyProbe, (*group).neverFormed, (*group).failed, (*group).lockedOut, (*group).overloaded, (*group).pollLoop, (*group).crashLoop,
 	(*group).stuck, (*group).healthyEvicted, (*group).lost, (*group).retrying,
-	(*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
+	(*group).notRolledBack, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
 	(*group).unsettled, (*group).anomaly, (*group).scaledToZero,
 }
 
