@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/progress"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -51,6 +52,7 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 		return s.report, nil, err
 	}
 	s.describeGoal()
+	progress.From(ctx).BeginAtMost("searching", s.Budget)
 	err := s.search(ctx)
 	if errors.Is(err, errBudget) {
 		s.report.Reason = fmt.Sprintf("the budget of %d runs ended before a candidate was validated", s.Budget)

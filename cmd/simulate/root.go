@@ -27,9 +27,7 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 		SilenceUsage:  true,
 
 		PersistentPreRunE: func(c *cobra.Command, args []string) error {
-			if c.Name() != "analyze" { // it simulates nothing, and often runs on a broker host
-				ballast()
-			}
+			reserveHeap(c.Name())
 			return t.guardOutputs(c, args)
 		},
 	}

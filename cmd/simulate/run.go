@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"simulate/advice"
+	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/reports"
 	"simulate/sim/scenario"
@@ -71,6 +73,9 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 	}
 	ctx, stop := t.working(1)
 	defer stop()
+	if s := loaded.Scenario; s.SkipQuiet == nil && s.Duration >= time.Hour && f.needsEveryStep() == "" {
+		progress.From(ctx).Begin("simulating (--skip-quiet may be faster)", 1)
+	}
 	if f.replications != "" {
 		return f.replicate(ctx, t, loaded)
 	}

@@ -102,10 +102,11 @@ func (f *sweepFlags) sweep(t *terminal, name string) error {
 		return err
 	}
 	defer store.Close()
-	ctx, stop := interruptible(context.Background())
+	done, planned := sweep.Progress()
+	ctx, stop := t.working(planned - done)
 	defer stop()
 	warn(t, study.Base.Name, study.Base.Warnings)
-	if err := runSweep(ctx, t, sweep, parallel, store); err != nil {
+	if err := sweep.Run(ctx, parallel, store.Add); err != nil {
 		return f.ended(t, sweep, err)
 	}
 	if o.Shard.Of > 0 {

@@ -2,14 +2,9 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"os"
-	"runtime"
 	"strings"
-	"time"
-
-	"github.com/schollz/progressbar/v3"
 
 	"simulate/tuning"
 )
@@ -72,39 +67,4 @@ func fileName(text string) string {
 		return ' '
 	}
 	return cmp.Or(strings.Join(strings.Fields(strings.Map(plain, text)), "-"), "sweep")
-}
-
-// runSweep does the runs that there are not yet and keeps them, and tells on a terminal how far it is.
-func runSweep(ctx context.Context, t *terminal, s *tuning.Sweep, parallel int, store *tuning.Store) error {
-	defer headroom()()
-	bar := t.bar(s.Progress())
-	defer bar.Finish()
-	return s.Run(ctx, parallel, func(r tuning.Run) error {
-		bar.Add(1)
-		return store.Add(r)
-	})
-}
-
-// headroom makes the heap larger until release is called, by memory that nobody touches and that therefore takes none.
-// Garbage is collected when the heap has doubled; that of small runs is a few MB, and many of them would spend a tenth of
-// their time on it.
-func headroom() (release func()) {
-	untouched := make([]byte, 64<<20)
-	return func() { runtime.KeepAlive(untouched) }
-}
-
-// bar shows how many of the runs that were left are done, how fast they come and how long the others will take; only a
-// terminal shows it.
-func (t *terminal) bar(done, planned int) *progressbar.ProgressBar {
-	return progressbar.NewOptions(planned-done,
-		progressbar.OptionSetWriter(t.stderr),
-		progressbar.OptionSetVisibility(t.live && !t.quiet),
-		progressbar.OptionShowCount(),
-		progressbar.OptionShowIts(),
-		progressbar.OptionSetItsString("runs"),
-		progressbar.OptionSetPredictTime(true),
-		progressbar.OptionSetWidth(20),
-		progressbar.OptionThrottle(100*time.Millisecond),
-		progressbar.OptionClearOnFinish(),
-	)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -108,19 +106,9 @@ func (f *tuneFlags) tune(t *terminal, name string) error {
 	}
 	base := &search.Study.Base
 	warn(t, base.Name, base.Warnings)
-	var bar *progressbar.ProgressBar
-	search.Progress = func(runs, budget int) {
-		if bar == nil {
-			bar = t.bar(0, budget)
-		}
-		bar.Set(runs)
-	}
-	ctx, stop := interruptible(context.Background())
+	ctx, stop := t.working(0)
 	defer stop()
 	report, settings, err := search.Run(ctx)
-	if bar != nil {
-		bar.Finish()
-	}
 	if err != nil {
 		return t.stopped(base.Name, err)
 	}
