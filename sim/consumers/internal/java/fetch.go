@@ -11,6 +11,16 @@ func (p *java) fetching() bool {
 	return p.HasPositions() && p.Conns[core.NodeConn].State == core.Ready && p.PendingOn(core.NodeConn) < 0
 }
 
+// nextFetchDial returns when poll() replaces a lost connection for fetching. Without records, nothing depends on it. While a
+// heartbeat is unanswered, the coordinator may be lost too, and its lookup opens the connection.
+// Kafka: AbstractFetch.prepareFetchRequests, NetworkClient.ready.
+func (p *java) nextFetchDial() clock.Time {
+	if c := &p.Conns[core.NodeConn]; p.Loaded() && c.State == core.Disconnected && p.HasPositions() && !p.Awaits(wire.Heartbeat) {
+		return max(c.RetryAt, p.CutUntil)
+	}
+	return clock.Never
+}
+
 // awaitRecords notes when poll() returns with records: a moment after they are there. The broker answers a Fetch as soon
 // as it has one record, which is fetch.min.bytes = 1.
 func (p *java) awaitRecords() {

@@ -176,6 +176,9 @@ func (p *java) continuePoll() {
 	p.awaitRecords()
 	if p.membershipStep() {
 		p.FetchPositions()
+		if p.Now >= p.nextFetchDial() {
+			p.Connect(core.NodeConn)
+		}
 		p.autoCommit()
 		p.waitInPoll(core.WaitRecords, p.nextDue())
 	}
@@ -200,7 +203,7 @@ func (p *java) nextDue() clock.Time {
 	if p.async != nil {
 		return p.async.nextPass()
 	}
-	due := min(p.nextHeartbeat(), p.NextPositions(), p.NextMetadata())
+	due := min(p.nextHeartbeat(), p.NextPositions(), p.NextMetadata(), p.nextFetchDial())
 	if p.Plan.Config.AutoCommit {
 		due = min(due, p.poll.autoCommitAt)
 	}
