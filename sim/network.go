@@ -249,6 +249,9 @@ func (w *world) arriveAtClient(c *connection) {
 	}
 	r := take(&c.responses, &c.in.head)
 	defer w.responses.reclaim(&c.responses)
+	if r.API == wire.Fetch && r.Ticket == c.fetch {
+		c.fetch = 0
+	}
 	if c.call != nil {
 		w.callAnswered(c, *r)
 		return

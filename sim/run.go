@@ -31,6 +31,7 @@ type Result struct {
 	At         clock.Time // the last instant that was simulated
 	Events     int64      // how many events were taken from the queue
 	Heartbeats int64      // how many heartbeats the coordinator handled
+	NotSkipped string     // with skip-quiet: the main reason why the simulated time was not skipped
 }
 
 // mostAtOneInstant bounds the events of one instant. A real group can spin: static members only, none of
@@ -118,6 +119,7 @@ func (w *world) run(ctx context.Context) Result {
 		r.At = w.now()
 	}
 	r.Heartbeats = w.cluster.heartbeats + w.forward.heartbeats
+	r.NotSkipped = w.notSkipped()
 	w.cause = 0
 	if r.Outcome == Finished {
 		w.warnOfAllPending()

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -31,10 +30,12 @@ type skipping struct {
 
 	classes     map[classKey]*quiet.Class // for look-up only
 	peaks       map[string]int64          // the highest lag seen in each group; for look-up only
-	topics      map[string][]string       // of each group; for look-up only
-	checkpoints []time.Duration           // times that have to be simulated, ascending
-	long        *longSample               // to be injected after the landing
-	dropTails   bool                      // a fault that tests plant
+	overlaps    map[string]quiet.Overlaps // of each group; for look-up only
+	obstacles   obstacles
+	topics      map[string][]string // of each group; for look-up only
+	checkpoints []time.Duration     // times that have to be simulated, ascending
+	long        *longSample         // to be injected after the landing
+	dropTails   bool                // a fault that tests plant
 }
 
 // gap is one skip.
@@ -59,6 +60,7 @@ func newSkipping(w *world, o Options) *skipping {
 	q := &skipping{
 		random: w.stream("skip-quiet", "samples"), steady: clock.Never, patience: leastPatience,
 		classes: map[classKey]*quiet.Class{}, peaks: map[string]int64{}, topics: map[string][]string{},
+		overlaps: map[string]quiet.Overlaps{},
 	}
 	for _, f := range s.MetricsOptions().Fleets {
 		q.topics[f.Group] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(q.topics[f.Group], f.Topics))))
@@ -145,8 +147,10 @@ func (w *world) skipQuiet() {
 	for len(q.checkpoints) > 0 && w.at(q.checkpoints[0]) <= now {
 		q.checkpoints = q.checkpoints[1:]
 		clear(q.peaks) // an expectation may ask for the maximum lag from here on
+		clear(q.overlaps)
 	}
 	q.lookAt, q.patience = now.Add(q.patience), min(q.patience+q.patience/4, mostPatience)
+	q.obstacles.look(now)
 	v, ok := w.survey()
 	if !ok {
 		return
@@ -165,7 +169,7 @@ func (w *world) skipQuiet() {
 	if mean < quiet.Forever && !q.dropTails {
 		sampleAt = now.Add(q.random.Draw(random.Exponential(mean)))
 	}
-	to := quiet.Reach(w.scouts(v), now, min(next.Add(-v.landing), sampleAt), v.landing)
+	to := w.reachDespitePauses(v, min(next.Add(-v.landing), sampleAt))
 	step := w.skipStep()
 	if step > leastPatience && mean < 100*step {
 		return // rounding would change how often long samples occur
@@ -244,45 +248,6 @@ func (w *world) skipStep() time.Duration {
 	return step
 }
 
-// pauseSources copies the state of a process's pauses.
-func (a *actor) pauseSources() quiet.Sources {
-	var all quiet.Sources
-	for _, p := range a.pauses {
-		all = append(all, quiet.Source{Pauses: p.Pauses, Next: p.next, Gaps: *p.every, Lengths: *p.lasts})
-	}
-	return all
-}
-
-// scouts returns a scout for each process that pauses.
-func (w *world) scouts(v *survey) []quiet.Scout {
-	var all []quiet.Scout
-	for _, a := range v.consumers {
-		if len(a.pauses) == 0 {
-			continue
-		}
-		s := quiet.Scout{Sources: a.pauseSources(), Class: a.class, Tolerance: brokerIdle / 2, Spare: quiet.Forever}
-		if pod := a.fleet.Pod; pod != nil && pod.Liveness != nil {
-			s.Tolerance = min(s.Tolerance, pod.Liveness.Timeout) // separate pauses can fail consecutive probes
-		}
-		threads := append(a.running(), a)
-		for _, t := range threads {
-			s.Tolerance, s.Spare = min(s.Tolerance, t.class.Tolerance), min(s.Spare, t.spare/time.Duration(len(threads)))
-			if t.class.SlowPolls {
-				s.Tolerance = min(s.Tolerance, quiet.Short)
-			}
-			if t.class.Load > s.Class.Load {
-				s.Class = t.class
-			}
-		}
-		for i := range s.Sources {
-			p := &s.Sources[i]
-			p.Ordinary = min(quiet.Short, quiet.Ordinary(p.For, w.consumerSeconds(a)/p.Every.Quantile(0.6).Seconds()))
-		}
-		all = append(all, s)
-	}
-	return all
-}
-
 // skipBy advances the scenario's clock by d.
 func (w *world) skipBy(d time.Duration, v *survey) {
 	q, now := w.skip, w.now()
@@ -351,42 +316,6 @@ func (w *world) recordOffsets(v *survey, text string) {
 			w.Record(e)
 		}
 	}
-}
-
-// skipPauses accounts for the pauses that start before a time. It sums the short ones and returns events for the others.
-func (w *world) skipPauses(to clock.Time, v *survey) (listed []trace.Event) {
-	for _, a := range v.consumers {
-		sources, threads := a.pauseSources(), append(a.running(), a)
-		alone := slices.ContainsFunc(threads, func(t *actor) bool { return !t.group.shared }) // each pause stops the group
-		var short time.Duration
-		var thawed clock.Time
-		for kind, from, until := sources.Take(to); kind >= 0; kind, from, until = sources.Take(to) {
-			if from, until = max(from, thawed), min(until, to); from >= until {
-				continue
-			}
-			thawed = until
-			for _, t := range threads {
-				t.phases.Pause(from, until)
-			}
-			if until.Sub(from) < quiet.Short && !alone {
-				short += until.Sub(from)
-				continue
-			}
-			by, verb := a.pauses[kind].source, string(scenario.Pause)
-			listed = append(listed,
-				trace.Event{At: from, Kind: trace.FaultBegan, Who: a.name, Group: a.plan.Group, Text: verb, Until: until, Cause: by.number, Operation: by.name},
-				trace.Event{At: until, Kind: trace.FaultEnded, Who: a.name, Group: a.plan.Group, Text: verb, Since: from, Cause: by.number})
-		}
-		for _, t := range threads {
-			t.group.paused += short * time.Duration(len(t.cadence.Assigned))
-		}
-		for i, s := range sources {
-			p := &a.pauses[i]
-			p.next, *p.every, *p.lasts = s.Next.Add(-to.Sub(w.now())), s.Gaps, s.Lengths
-		}
-	}
-	slices.SortStableFunc(listed, func(a, b trace.Event) int { return cmp.Compare(a.At, b.At) })
-	return listed
 }
 
 // retimed returns when an event is due on the machines' clock after a skip of d.

@@ -55,6 +55,8 @@ var skipCases = []skipCase{
 	{"overload", "8/s", `per-record = "502ms"`, "", 0},
 	{"vicious-circle", "20/s", `per-record = "150ms", config = { max.poll.interval.ms = 60000 }`, `{ at = "35m", do = "stall", who = "w", for = "90s" }`, 0.4},
 	{"spring-rollout", "8/s", collecting + `client = "spring", per-record = "20ms", pod = {}, config = { concurrency = 2 }`, `{ at = "20m", do = "rollout", who = "w", kind = "deployment" }`, 0.6},
+	{"spring-throttled", "80/s", `client = "spring", per-record = "25ms", pauses = "cpu-throttling"`, "", 0.3},
+	{"network-blips", "8/s", `per-record = "50ms"`, `{ at = "5m", every = { mean = "20m" }, do = "drop", who = "any(w)", for = { p50 = "2s", p99 = "60s" } }`, 0.6},
 	{"streams", "4/s", `client = "streams", per-record = "20ms", poll-timeout = "1s", config = { restore-time = "1m" }`, `{ at = "20m", do = "scale", who = "w", to = 5 }`, 0.3},
 	{"connect", "", pausing + `client = "connect"`, crashes, 0.4},
 	{"librdkafka", "8/s", pausing + `client = "librdkafka", per-record = "50ms", ` + session10, restarts, 0.6},

@@ -112,6 +112,9 @@ func (w *world) noteEvent(e *trace.Event) {
 			q.disturb(now, now.Add(2*max(k.MetadataMaxAge, k.PartitionWatchInterval)+time.Minute))
 		}
 	default:
+		if e.Kind == trace.GroupBecame && e.To == wire.Empty {
+			q.obstacles.meet(unstableGroup) // no event may follow that would start a survey
+		}
 		q.changed = now
 		q.disturb(now, now)
 	}
@@ -126,6 +129,7 @@ func (q *skipping) disturb(now, until clock.Time) {
 func (w *world) survey() (*survey, bool) {
 	q, now, v := w.skip, w.now(), &survey{}
 	if slices.ContainsFunc(w.groups, func(g *groupWatch) bool { return g.state != wire.Stable }) {
+		q.obstacles.meet(unstableGroup)
 		return nil, false
 	}
 	for _, f := range w.fleets {
@@ -205,6 +209,11 @@ func (w *world) surveyConsumer(a *actor, v *survey) bool {
 	}
 	class := w.classOf(a, &c, rate)
 	if class == nil {
+		if w.scalerTolerance(&c) < c.Session {
+			w.skip.obstacles.meet(activeAutoscaler)
+		} else {
+			w.skip.obstacles.meet(noSteadyState)
+		}
 		return false
 	}
 	if class != a.class {
@@ -233,7 +242,11 @@ func (w *world) surveyConsumer(a *actor, v *survey) bool {
 	usual, slack := backlog+class.Records(c.Timers[consumers.CommitTimer].Interval), class.Records(quiet.Short/2)
 	g.usual += usual
 	v.catchUp = max(v.catchUp, class.Recovery(quiet.Lasting(float64(max(0, c.Backlog-int64(len(c.Assigned)))), rate)))
-	return ok && c.Backlog <= backlog+slack && c.Lag <= usual+slack
+	if c.Backlog > backlog+slack || c.Lag > usual+slack {
+		w.skip.obstacles.meet(consumerBehind)
+		return false
+	}
+	return ok
 }
 
 // partitionRate returns the records per second that a group gets in each partition of a topic.
@@ -312,7 +325,11 @@ func (w *world) clusterIsSteady(v *survey) bool {
 		}
 	}
 	return !slices.ContainsFunc(w.fleets, func(f *fleet) bool {
-		return f.rollingOut || f.scaler != nil && !f.scaler.Rests(w.now(), w.skipped(), len(f.living()))
+		scaling := f.scaler != nil && !f.scaler.Rests(w.now(), w.skipped(), len(f.living()))
+		if scaling {
+			w.skip.obstacles.meet(activeAutoscaler)
+		}
+		return scaling || f.rollingOut
 	})
 }
 

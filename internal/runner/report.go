@@ -18,6 +18,7 @@ type Report struct {
 	Outcome      Outcome
 	At           clock.Time // the last instant that was simulated
 	Digest       string     // of the trace
+	NotSkipped   string     // as in sim.Result
 	Summary      metrics.Summary
 	Thresholds   metrics.Thresholds // of the anomalies in the Summary; zero: metrics.Defaults()
 	Expectations []Expectation

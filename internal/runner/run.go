@@ -73,6 +73,7 @@ func runInto(ctx context.Context, l Loaded, fold *metrics.Fold, sinks []trace.Si
 		ShuffleTies: l.ShuffleTies,
 		NotModelled: missing(s),
 		Limits:      limits(s),
+		NotSkipped:  result.NotSkipped,
 		Input:       s,
 	}
 	for _, w := range l.Warnings {

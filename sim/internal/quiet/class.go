@@ -19,6 +19,7 @@ type Class struct {
 	Long      time.Duration // a longer sample of processing time is always simulated
 	Cycle     time.Duration // the time in which it goes through its whole routine
 	SlowPolls bool          // the time of its polls affects a rebalance
+	Throttled bool          // it pauses so often that overlaps set the maximum lag
 
 	observed time.Duration
 	counts   Counts
@@ -42,10 +43,13 @@ type Setting struct {
 // maxLoad leaves a margin for costs that the estimate of the load omits.
 const maxLoad = 0.96
 
+// throttledShare is the share of paused time above which pauses often overlap.
+const throttledShare = 0.03
+
 // NewClass estimates the steady state of a consumer. It returns nil if there is none, or if it is close to a timeout.
 func NewClass(c *consumers.Cadence, s Setting) *Class {
 	k, heartbeat := &c.Plan.Config, c.Timers[consumers.HeartbeatTimer].Interval
-	class := &Class{Rate: s.Rate, Tails: [2]*Tail{NewTail(c.Plan.Processing), NewTail(c.Plan.PerRecord)}}
+	class := &Class{Rate: s.Rate, Throttled: s.Rate > 0 && s.Paused > throttledShare, Tails: [2]*Tail{NewTail(c.Plan.Processing), NewTail(c.Plan.PerRecord)}}
 	limit := min(s.Tolerance, c.Session-heartbeat-c.Late)
 	for _, timeout := range [][2]time.Duration{{k.MaxPollInterval, c.Plan.PollTimeout}, {k.RequestTimeout, 0}, {k.IdleTimeout, heartbeat + c.Late}} {
 		if timeout[0] > 0 {

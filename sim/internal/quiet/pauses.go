@@ -52,6 +52,16 @@ type Scout struct {
 
 type episode struct{ from, until clock.Time }
 
+// pause adds a pause to the current episode or starts a new one. It returns how far the process is behind afterwards.
+func (s *Scout) pause(from, until clock.Time) (behind time.Duration) {
+	if from >= s.recovered {
+		s.began, s.recovered = from, from
+	}
+	behind = until.Sub(from) + time.Duration(float64(s.recovered.Sub(from))*(1-s.Class.Load))
+	s.recovered = from.Add(s.Class.Recovery(behind))
+	return behind
+}
+
 // advance returns the start of the first episode that has to be simulated, or limit. It collects the harmless long ones.
 func (s *Scout) advance(limit clock.Time, long *[]episode) clock.Time {
 	for {
@@ -59,15 +69,11 @@ func (s *Scout) advance(limit clock.Time, long *[]episode) clock.Time {
 		if kind < 0 {
 			return limit
 		}
-		if from >= s.recovered {
-			s.began, s.recovered = from, from
-		}
-		d := until.Sub(from)
-		behind := d + time.Duration(float64(s.recovered.Sub(from))*(1-s.Class.Load))
+		d, behind := until.Sub(from), s.pause(from, until)
 		if behind > s.Tolerance || behind > s.Spare && d > s.Sources[kind].Ordinary {
 			return s.began
 		}
-		if s.recovered = from.Add(s.Class.Recovery(behind)); behind >= Short {
+		if behind >= Short {
 			*long = append(*long, episode{s.began, s.recovered})
 		}
 	}

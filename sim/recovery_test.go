@@ -1,0 +1,58 @@
+package sim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"simulate/sim/clock"
+	"simulate/sim/trace"
+)
+
+// After a passing fault, every client must consume again, and skip-quiet must find the steady state again.
+func TestConsumingAndSkippingResume(t *testing.T) {
+	var fleets []string
+	for _, client := range strings.Fields("java java-2.0 spring streams librdkafka franz-go sarama kafka-go kafkajs kafka-python kafka-python-2.0 aiokafka") {
+		fleets = append(fleets, fmt.Sprintf("client = %q", client))
+	}
+	for _, client := range strings.Fields("java spring librdkafka franz-go") {
+		fleets = append(fleets, fmt.Sprintf("client = %q, %s", client, kip848))
+	}
+	faults := []string{
+		`do = "reset", who = "w"`, `do = "pause", who = "w-1", for = "11m"`, `do = "stall", who = "w-1", for = "20s"`,
+		`do = "drop", who = "w", for = "2s"`, `do = "drop", who = "w-1", for = "28s"`, `do = "drop", who = "w-1", for = "70s"`,
+		`do = "delay", who = "w", add = "1s", for = "20s"`,
+	}
+	for broker := 1; broker <= 3; broker++ {
+		faults = append(faults,
+			fmt.Sprintf(`do = "broker-restart", broker = %d, down = "40s"`, broker),
+			fmt.Sprintf(`do = "broker-restart", broker = %d, down = "40s", graceful = false`, broker),
+			fmt.Sprintf(`do = "drop", who = "w", broker = %d, for = "70s"`, broker))
+	}
+	for _, fleet := range fleets {
+		for _, fault := range faults {
+			s := skipCase{rate: "8/s", fleet: fleet + `, per-record = "5ms", pod = {}`, events: `{ at = "2m", ` + fault + ` }`}.load(t, "brokers.count = 3")
+			summary := runSkipping(t, *s, true, false).Summary(clock.At(s.Duration))
+			if lag := summary.Group("w").Records.Lag; lag > 300 || summary.Skipped < s.Duration/2 {
+				t.Errorf("%s; %s: the lag ends at %d, and %v was skipped", fleet, fault, lag, summary.Skipped)
+			}
+		}
+	}
+}
+
+func TestSkipQuietSaysWhatPreventedIt(t *testing.T) {
+	for want, c := range map[obstacle]skipCase{
+		noSteadyState:    {rate: "8/s", fleet: `per-record = "502ms", pauses = "cpu-throttling"`},
+		activeAutoscaler: {rate: "8/s", fleet: `pod = {}, autoscaler = { lag = 1000, min = 0, max = 8 }`},
+		unstableGroup:    {fleet: session10, events: `{ at = "1m", do = "stop", who = "w" }`},
+		consumerBehind:   {rate: "8/s", fleet: `per-record = "450ms"`, events: `{ at = "1m", do = "stall", who = "w", for = "2m" }`},
+		frequentFaults:   {fleet: session10, events: `{ at = "1m", every = "8s", do = "pause", who = "w-1", for = "1s" }`},
+	} {
+		s := c.load(t, "skip-quiet = true")
+		s.Duration = 15 * time.Minute
+		if r, err := Run(t.Context(), s, trace.Discard); err != nil || r.NotSkipped != obstacleTexts[want] {
+			t.Errorf("got %q, %v; want %q", r.NotSkipped, err, obstacleTexts[want])
+		}
+	}
+}
