@@ -14,15 +14,28 @@ import (
 )
 
 // modelVersion keeps runs of builds that simulate differently apart. When a correction changes the results of existing
-// scenarios, return a higher number for those. Stored runs of all other scenarios stay valid.
-func modelVersion(cells []*Cell) int {
+// scenarios, return a higher number for those. Stored runs of all other scenarios stay valid, and so do those that
+// give the same results when repeated.
+func modelVersion(cells []*Cell) (version int) {
+	disconnects := func(e scenario.Event) bool {
+		return e.Do == scenario.BrokerRestart || e.Do == scenario.Drop || e.Do == scenario.Reset || e.Do == scenario.Delay
+	}
 	for _, c := range cells {
 		s := c.Loaded.Scenario
+		if s.SkipsQuiet() || s.HasRecords() && slices.ContainsFunc(s.Events, disconnects) {
+			return 2
+		}
 		if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Pod != nil || f.Plan.Framework() != "" }) {
-			return 1
+			version = 1
 		}
 	}
-	return 0
+	return version
+}
+
+// upgraded returns the header with at least the given model version.
+func (h Head) upgraded(model int) *Head {
+	h.Model = max(h.Model, model)
+	return &h
 }
 
 // inputsDigest hashes the parts of each cell's scenario that decide its results.

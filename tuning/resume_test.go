@@ -3,6 +3,7 @@ package tuning
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -101,6 +102,28 @@ func TestModelVersion(t *testing.T) {
 	s.cells[0].Loaded.Scenario.Fleets[0].Pod = &scenario.Pod{}
 	if modelVersion(s.cells) == s.Model {
 		t.Error("released runs with pods must not be reused")
+	}
+}
+
+func TestRunsOfAnOlderModelResumeOnlyIfUnchanged(t *testing.T) {
+	corrected := func() *Sweep {
+		s := releasedSweep(t, Options{})
+		s.Model++
+		return s
+	}
+	path := stateFile(t, "")
+	finish(t, releasedSweep(t, Options{}), path, 1)
+	changed := stateFile(t, regexp.MustCompile(`("replication".*\[)[^,]*`).ReplaceAllString(string(read(t, path, "").Text), "${1}77"))
+	if _, err := corrected().Open(changed); err == nil || !strings.Contains(err.Error(), "simulation model 0, not 1") {
+		t.Errorf("changed results: got %v", err)
+	}
+	s := corrected()
+	store, err := s.Open(path)
+	if done, _ := s.Progress(); err != nil || done != 8 || store.Close() != nil {
+		t.Fatalf("resumed %d of 8 runs: %v", done, err)
+	}
+	if merged, err := Merge([]File{read(t, path, "state")}); err != nil || merged.Model != s.Model {
+		t.Errorf("the file was not upgraded: %v", err)
 	}
 }
 

@@ -106,7 +106,8 @@ func (s *Sweep) resume(file *os.File) error {
 	if err != nil {
 		return fmt.Errorf("%w; use another file", err)
 	}
-	why := s.differs(&found)
+	older := found.Model < s.Model
+	why := s.differs(found.upgraded(s.Model))
 	switch {
 	case why != "":
 	case found.Shard != s.Shard:
@@ -120,12 +121,15 @@ func (s *Sweep) resume(file *os.File) error {
 		if found.InputsDigest == "" && !s.confirms(&found) {
 			s.noRuns()
 			why = differentScenario
+		} else if older && !s.repeats() {
+			s.noRuns()
+			why = s.differs(&found)
 		}
 	}
 	if why != "" {
 		return fmt.Errorf("its runs used %s\nThe stored runs are kept unchanged. Use another --state file for this sweep.", why)
 	}
-	if err := file.Truncate(int64(len(whole))); err != nil || found.CellsDigest == s.CellsDigest {
+	if err := file.Truncate(int64(len(whole))); err != nil || found.CellsDigest == s.CellsDigest && !older {
 		return err
 	}
 	_, err = file.Write(head) // appended, so that a crash cannot lose runs
@@ -179,7 +183,7 @@ func (s *Sweep) take(text []byte) error {
 	number := 0
 	for l := range bytes.Lines(text) {
 		if number++; number == 1 || bytes.HasPrefix(l, []byte(headStart)) {
-			if h, err := readHead(l); err != nil || last.differs(&h) != "" || last.InputsDigest == "" && h.CellsDigest != last.CellsDigest {
+			if h, err := readHead(l); err != nil || last.differs(h.upgraded(last.Model)) != "" || last.InputsDigest == "" && h.CellsDigest != last.CellsDigest {
 				return fmt.Errorf("line %d is not a header of this sweep", number)
 			}
 			continue
