@@ -27,13 +27,10 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 		p.restarts(f)
 		p.fewerRecords(f)
 		x := remedy.Expose(s, f, remedy.Usual)
-		for _, t := range []remedy.Timer{x.Session, x.Poll} {
-			if len(g.Evictions)+g.LeftByPollTimeout() > 0 {
-				p.timeout(runner.SparesMember, f, t, longerTimeout(f, t, t.Longest()))
-			}
-			if t.Failure {
-				p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
-			}
+		p.bothWays(f, x.Session)
+		p.bothWays(f, x.Poll)
+		if m := migrated(s, f); m != nil {
+			p.bothWays(m, remedy.Expose(s, m, remedy.Usual).Session)
 		}
 	}
 	for i := range g.Stuck {
@@ -46,6 +43,28 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 		}
 	}
 	return p.found
+}
+
+// bothWays proposes a longer timeout against evictions, and a shorter one to detect failures sooner.
+func (p *proposer) bothWays(f *scenario.Fleet, t remedy.Timer) {
+	if len(p.group.Evictions)+p.group.LeftByPollTimeout() > 0 {
+		p.timeout(runner.SparesMember, f, t, longerTimeout(f, t, t.Longest()))
+	}
+	if t.Failure {
+		p.timeout(runner.EndsWait, f, t, shorterTimeout(f, t))
+	}
+}
+
+// migrated returns a classic fleet with the settings of the event that moves it to the consumer protocol, or nil.
+func migrated(s *scenario.Scenario, f *scenario.Fleet) *scenario.Fleet {
+	for i := range s.Events {
+		if e := &s.Events[i]; !f.Plan.Config.ConsumerProtocol && e.Plan != nil && e.Plan.Config.ConsumerProtocol && remedy.Affects(e, f) {
+			after := *f
+			after.Plan.Config = e.Plan.Config
+			return &after
+		}
+	}
+	return nil
 }
 
 // cooperative switches every fleet at once, because a group's members need a common assignor.

@@ -294,7 +294,27 @@ func classify(entries []entry) (found marks) {
 			classifyOne(e, found, sections)
 		}
 	}
+	leaveGroupSettings(entries)
 	return found
+}
+
+// leaveGroupSettings sets aside a group's configuration that was put next to group.protocol=consumer. In other files,
+// "consumer." is a prefix for the client's own settings.
+func leaveGroupSettings(entries []entry) {
+	plain, migrated := false, false
+	for i := range entries {
+		if e := &entries[i]; e.key == "group.protocol" && strings.EqualFold(strings.TrimSpace(e.value), "consumer") {
+			plain, migrated = plain || e.spelled == e.key, true
+		}
+	}
+	for i := range entries {
+		for _, key := range []string{"consumer.session.timeout.ms", "consumer.heartbeat.interval.ms"} {
+			if e := &entries[i]; plain && e.rule != nil && e.spelled == key || migrated && e.left != nil && strings.HasSuffix(e.spelled, key) {
+				e.left = &Left{Reason: Unknown, Setting: key, Why: "clients ignore it; set it on the group: " +
+					"kafka-configs.sh --alter --entity-type groups --entity-name GROUP --add-config " + key + "=MS"}
+			}
+		}
+	}
 }
 
 func classifyOne(e *entry, found marks, sections map[string]bool) {

@@ -47,6 +47,7 @@ type replicated struct {
 	groups   []overviewed
 	warnings []string
 	downtime time.Duration // of all groups, startup included
+	fatal    int           // errors; they rank first, because losing a consumer can lower the downtime
 }
 
 // overviewed is what the metrics of a group came to, in the order of overviewOf; nil where there is no value.
@@ -85,7 +86,9 @@ func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 		}
 		r.Warnings = append(r.Warnings, warningsOf(runs)...)
 		r.Expectations = judge(l.Scenario, trials)
-		worst := slices.MaxFunc(runs, func(a, b *replicated) int { return cmp.Compare(a.downtime, b.downtime) })
+		worst := slices.MaxFunc(runs, func(a, b *replicated) int {
+			return cmp.Or(cmp.Compare(a.fatal, b.fatal), cmp.Compare(a.downtime, b.downtime))
+		})
 		if report, err := Run(ctx, l.Replication(int(worst.run.Seed-r.Scenario.Seed))); err == nil && report.Outcome == Finished && !r.Cut() {
 			r.Worst = &report
 		}
@@ -105,6 +108,7 @@ func (l Loaded) overview(ctx context.Context) *replicated {
 	}
 	for i := range report.Summary.Groups {
 		name := report.Summary.Groups[i].Name
+		r.fatal += len(report.Summary.Groups[i].FatalErrors())
 		r.downtime += report.Summary.Groups[i].Downtime + report.Summary.Groups[i].StartupDowntime
 		g := overviewed{name: name}
 		for _, q := range overviewOf(l.Scenario) {

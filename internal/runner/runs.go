@@ -16,7 +16,7 @@ type Runs struct {
 	Expectations []Expectation
 	Warnings     []string
 	NotModelled  []string
-	Worst        *Report // the finished run with the most downtime; nil if the runs were interrupted
+	Worst        *Report // the finished run with the most fatal errors, then downtime; nil if the runs were interrupted
 }
 
 // Replication is one of several replications.

@@ -180,10 +180,21 @@ func (h *history) stuckBlocks(p period, after time.Duration) (list []Stuck) {
 			if b.until < p.before {
 				s.Open, s.Until, s.Freed = false, b.until, b.freed
 			}
+			s.Alternated = h.alternated(&s)
 			list = append(list, s)
 		}
 	}
 	return list
+}
+
+func (h *history) alternated(s *Stuck) bool {
+	var other time.Duration
+	for i := range h.stays {
+		if in := &h.stays[i]; in.state.Converging() && in.state != s.State {
+			other += max(0, min(h.until(i), s.Until).Sub(max(in.entered.At, s.Since)))
+		}
+	}
+	return other > s.For()/10
 }
 
 func (h *consumerHistory) epochBefore(t clock.Time) epochAt {

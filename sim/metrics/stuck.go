@@ -24,6 +24,8 @@ type Stuck struct {
 	Clients    []string  // the libraries of the group's processes so far, "" for what is built on the Java consumer
 
 	Stopped time.Duration // the part of it in which no running process held a partition
+
+	Alternated bool // a consumer group spent over a tenth of it in the other of Assigning and Reconciling
 }
 
 // stuckInRebalance counts the stays but for those without a coordinator.

@@ -66,12 +66,20 @@ func sameMembers(a, b []trace.Link) bool {
 	return slices.EqualFunc(a, b, func(a, b trace.Link) bool { return a.Member == b.Member && a.Who == b.Who && a.On == b.On })
 }
 
+// StuckState names the state or states in which a group was stuck.
+func StuckState(s *metrics.Stuck) string {
+	if s.Alternated {
+		return "Assigning/Reconciling"
+	}
+	return s.State.String()
+}
+
 func stayWords(group string, s *metrics.Stuck) string {
 	was, when := " was in ", Instant(s.Since)+" to "+Instant(s.Until)
 	if s.Open {
 		was, when = " has been in ", "since "+Instant(s.Since)+", to the end of the run"
 	}
-	where := s.State.String()
+	where := StuckState(s)
 	if s.State == wire.Dead {
 		where += ", without a coordinator,"
 	}

@@ -40,6 +40,7 @@ type sideJSON struct {
 	PlannedDurationMs jsonfmt.Millis `json:"planned_duration_ms"`
 	StuckAfterMs      jsonfmt.Millis `json:"stuck_after_ms"`
 	TraceDigest       string         `json:"trace_digest"`
+	FatalErrors       int            `json:"fatal_errors,omitempty"`
 }
 
 type partingJSON struct {
@@ -93,7 +94,7 @@ func newSideJSON(s *diff.Side) sideJSON {
 		Source: s.Name, Changes: jsonfmt.Each(s.Changes, func(c *string) string { return *c }),
 		Scenario: s.Header.Scenario, Seed: s.Header.Seed, Kafka: s.Header.Kafka, Outcome: outcomeOf(s).String(),
 		DurationMs: jsonfmt.At(s.Summary.To), PlannedDurationMs: jsonfmt.Millis(s.Header.Duration),
-		StuckAfterMs: jsonfmt.Millis(s.Header.StuckAfter), TraceDigest: s.Digest,
+		StuckAfterMs: jsonfmt.Millis(s.Header.StuckAfter), TraceDigest: s.Digest, FatalErrors: totalsOf(&s.Summary).failures,
 	}
 }
 

@@ -161,7 +161,7 @@ func (t *diffText) stuckRows() rows {
 
 // bothStays says whom a stay waited for in both runs, and what ended it.
 func (t *diffText) bothStays(a, b *metrics.Stuck) string {
-	text := a.State.String()
+	text := phrase.StuckState(a)
 	if lines := phrase.StuckLines(t.diff.Name, a); len(a.Blocked) > 0 && len(a.Blocked[0].Chain) > 0 {
 		waited, _, _ := strings.Cut(lines[1], ";")
 		text += "; " + waited

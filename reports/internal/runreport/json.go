@@ -66,6 +66,7 @@ type groupJSON struct {
 	Fenced             int                            `json:"fenced"`
 	Failures           []failureJSON                  `json:"failures"`
 	Thrown             []failureJSON                  `json:"thrown"`
+	Lockouts           []failureJSON                  `json:"lockouts,omitempty"`
 	Joins              jsonfmt.Object[int]            `json:"joins"`
 	Stuck              []advisedJSON                  `json:"stuck"`
 	Anomalies          []anomalyJSON                  `json:"anomalies"`
@@ -220,6 +221,7 @@ func newGroupJSON(g *metrics.Group, a *runner.Advice) groupJSON {
 		Evictions: jsonfmt.Each(g.Evictions, newEvictionJSON), PendingExpired: g.PendingExpired,
 		Leaves: len(g.Leaves), LeavesPollTimeout: g.LeftByPollTimeout(),
 		Fenced: len(g.Fenced), Failures: jsonfmt.Each(g.Failures, newFailureJSON), Thrown: jsonfmt.Each(g.Thrown, newFailureJSON),
+		Lockouts:  jsonfmt.Each(g.Lockouts, func(l *metrics.Lockout) failureJSON { return newFailureJSON(&l.Failure) }),
 		Joins:     jsonfmt.Each(g.Joins, func(j *metrics.Joins) jsonfmt.Entry[int] { return jsonfmt.Entry[int]{Key: j.Who, Value: j.Count} }),
 		Anomalies: jsonfmt.Each(g.Anomalies, newAnomalyJSON), StoppedMs: jsonfmt.Millis(g.Stopped),
 		LastEvent: newHappeningJSON(g.LastEvent), Consumer: newConsumerJSON(g),

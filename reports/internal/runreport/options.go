@@ -119,6 +119,8 @@ func (o *options) recommend(now runner.Impact, shown []runner.Option) {
 // harm says why an option is harmful, unless its row makes that plain.
 func harm(now runner.Impact, option runner.Option) []string {
 	switch {
+	case option.Fatal != "" && now.Failures > 0:
+		return []string{"More consumers fail, with " + textfmt.Clean(option.Fatal) + "."}
 	case option.Fatal != "":
 		return []string{"Consumers fail with " + textfmt.Clean(option.Fatal) + "."}
 	case 2*option.Rebalances <= now.Rebalances && option.Downtime > now.Downtime:

@@ -50,8 +50,11 @@ func writeRunsVerdict(p *textfmt.Page, r *runner.Runs) {
 		return
 	}
 	if all := summariesOf(r.Worst); len(all) > 0 {
-		worst := &all[0]
-		worst.Summary += fmt.Sprintf(" (the worst of %s by downtime)", metrics.Plural(len(r.Runs), "run"))
+		worst, by := &all[0], "downtime"
+		if totalsOf(&r.Worst.Summary).failures > 0 {
+			by = "fatal errors"
+		}
+		worst.Summary += fmt.Sprintf(" (the worst of %s by %s)", metrics.Plural(len(r.Runs), "run"), by)
 		worst.WriteHeadline(p)
 		worst.writeBody(p)
 		p.Labelled("Replay", fmt.Sprintf("Replace --replications with --seed %d.", r.Worst.Scenario.Seed))

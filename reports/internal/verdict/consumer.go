@@ -75,6 +75,24 @@ func (g *group) notRolledBack() *Finding {
 	}
 }
 
+// assignorConflict reports a tied vote on the server assignor. It counts epochs, because the group may never become Stable
+// between them. A rollout of another assignor and its rollback change the vote once each.
+func (g *group) assignorConflict() *Finding {
+	if g.Consumer == nil {
+		return nil
+	}
+	bumps := slices.DeleteFunc(slices.Clone(g.Consumer.EpochBumps), func(b metrics.EpochBump) bool { return b.Reason != trace.AssignorChanged })
+	if len(bumps) <= 2 {
+		return nil
+	}
+	return &Finding{
+		Level: Warn, Title: "ASSIGNOR CONFLICT", Summary: "members of " + g.name + " disagree on group.remote.assignor", Brief: "mixed group.remote.assignor",
+		Cause: []string{fmt.Sprintf("The vote on the assignor raised the group epoch %d times from %s to %s.", len(bumps), at(bumps[0].At), at(bumps[len(bumps)-1].At)),
+			"This repeats for as long as each assignor has exactly one vote."},
+		Fix: "Give all members the same group.remote.assignor.",
+	}
+}
+
 // planned reports whether rebalances are just the leaves and joins of a deployment under the consumer protocol.
 // A migration or a rollback also has one or two classic ones.
 func (g *group) planned(list []metrics.Rebalance) bool {

@@ -147,9 +147,6 @@ func (g *group) fixChurn() string {
 		g.all(func(f *scenario.Fleet) bool { return !f.Static && remedy.StaticObstacle(g.report.Input, f) == "" }) {
 		fixes = append(fixes, "Static membership (group.instance.id) avoids rebalances on restart, but a member's partitions wait until it returns.")
 	}
-	if slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.Reason == trace.AssignorChanged }) {
-		fixes = append(fixes, "Give all members the same group.remote.assignor.")
-	}
 	if !g.converted() && !slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return r.FollowUp() }) && g.all(func(f *scenario.Fleet) bool {
 		return remedy.CanCooperate(f) && !slices.Equal(f.Plan.Config.Assignors, []string{"cooperative-sticky"})
 	}) {

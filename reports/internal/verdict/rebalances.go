@@ -25,7 +25,7 @@ func (g *group) stuck() *Finding {
 	s := g.longestStuck()
 	length := textfmt.Duration(s.For())
 	f := &Finding{
-		Level: Bad, Title: "STUCK REBALANCE", Summary: g.name + " was in " + s.State.String() + " for " + length,
+		Level: Bad, Title: "STUCK REBALANCE", Summary: g.name + " was in " + phrase.StuckState(&s) + " for " + length,
 		Brief: "rebalance stuck for " + length, Tunable: true,
 	}
 	trigger := ""

@@ -76,7 +76,8 @@ type group struct {
 var finders = []func(*group) *Finding{
 	(*group).earlyProbe, (*group).neverFormed, (*group).failed, (*group).lockedOut, (*group).overloaded, (*group).pollLoop, (*group).crashLoop,
 	(*group).stuck, (*group).healthyEvicted, (*group).lost, (*group).retrying,
-	(*group).notRolledBack, (*group).coordinatorMoved, (*group).threw, (*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
+	(*group).notRolledBack, (*group).assignorConflict, (*group).coordinatorMoved, (*group).threw,
+	(*group).frequent, (*group).outage, (*group).lagging, (*group).probing,
 	(*group).unsettled, (*group).anomaly, (*group).scaledToZero,
 }
 
