@@ -55,6 +55,9 @@ func describe(t *terminal, in *input, name, at string) error {
 		fmt.Fprintf(t.stderr, "%s: the run hit the event limit before %s\n", loaded.Name, metrics.Duration(instant))
 		return ended(check.Broken)
 	}
+	if loaded.Scenario.SkipsQuiet() { // on stderr, because stdout follows kafka-consumer-groups.sh
+		warn(t, loaded.Name, []string{"skip-quiet is on; use --skip-quiet=false for an exact run"})
+	}
 	return reports.Describe(t.stdout, groups)
 }
 

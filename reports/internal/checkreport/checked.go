@@ -22,8 +22,16 @@ func checkedBad(c *check.Checked) []*check.CheckedFile {
 	return list
 }
 
-// fileWords says in a few words how the check of a file ended.
+// fileWords is outcomeWords with a mark on runs that may skip steady periods.
 func fileWords(f *check.CheckedFile) string {
+	if f.Report.Scenario.SkipQuiet {
+		return outcomeWords(f) + ", with skip-quiet"
+	}
+	return outcomeWords(f)
+}
+
+// outcomeWords says in a few words how the check of a file ended.
+func outcomeWords(f *check.CheckedFile) string {
 	r := &f.Report
 	switch {
 	case f.Verdict == check.FileWrong:

@@ -43,6 +43,7 @@ type checkedFileJSON struct {
 	Races        []raceJSON               `json:"races"`
 	Warnings     []string                 `json:"warnings"`
 	ClientModel  string                   `json:"client_model,omitempty"`
+	SkipQuiet    bool                     `json:"skip_quiet,omitempty"`
 }
 
 type checkedExpectationJSON struct {
@@ -105,10 +106,11 @@ type raceJSON struct {
 func newCheckedFileJSON(f *check.CheckedFile) checkedFileJSON {
 	r := &f.Report
 	j := checkedFileJSON{
-		File: f.Name, Verdict: string(f.Verdict), Sentence: fileWords(f), Problems: fileProblems(f),
+		File: f.Name, Verdict: string(f.Verdict), Sentence: outcomeWords(f), Problems: fileProblems(f),
 		Expectations: jsonfmt.Each(r.Expectations, func(e *runner.Expectation) checkedExpectationJSON { return newCheckedExpectationJSON(f, e) }),
 		Races:        jsonfmt.Each(r.Races, func(r *runner.Race) raceJSON { return newRaceJSON(f, r) }),
 		ClientModel:  r.Scenario.ClientModel,
+		SkipQuiet:    r.Scenario.SkipQuiet,
 		Warnings:     jsonfmt.Each(phrase.AllWarnings(r), jsonfmt.Itself),
 	}
 	if f.Problem == "" {

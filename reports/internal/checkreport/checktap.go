@@ -58,6 +58,9 @@ func (t *tap) subtest(f *check.CheckedFile) {
 		plan += " # SKIP no expectations"
 	}
 	t.line(plan)
+	if f.Report.Scenario.SkipQuiet {
+		t.line("    # " + phrase.SkipQuiet)
+	}
 	for i := range expectations {
 		e := &expectations[i]
 		t.point("    ", i+1, e.Pass, e.That)

@@ -81,6 +81,9 @@ func newJUnitSuite(f *check.CheckedFile) junitSuite {
 		s.Properties = &junitProperties{[]junitProperty{
 			{"seed", strconv.FormatUint(f.Report.Scenario.Seed, 10)}, {"replay", fileReplay(f)},
 		}}
+		if f.Report.Scenario.SkipQuiet {
+			s.Properties.List = append(s.Properties.List, junitProperty{"skip-quiet", "true"})
+		}
 	}
 	for i := range f.Report.Expectations {
 		e := &f.Report.Expectations[i]

@@ -169,6 +169,3 @@ func partitionWords(list []wire.TopicPartition) []string {
 	}
 	return names
 }
-
-// SkipQuiet is the note on runs that skip steady periods.
-const SkipQuiet = "Steady periods are skipped (skip-quiet). Use --skip-quiet=false for exact runs."

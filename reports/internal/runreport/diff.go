@@ -50,6 +50,9 @@ func writeSide(p *textfmt.Page, letter string, s *diff.Side) {
 	if len(s.Changes) > 0 {
 		p.Para(rest, rest, "with "+textfmt.Clean(strings.Join(s.Changes, ", ")))
 	}
+	if s.Summary.Skipped > 0 { // a trace records the skips, not the setting
+		p.Para(rest, rest, phrase.Skipped(&s.Summary, ""))
+	}
 	if cut := s.Cut(); cut != "" {
 		p.Para(rest, rest, p.Bad(strings.ToUpper(textfmt.Clean(cut)))+" at "+phrase.Instant(s.Summary.To)+": its metrics end there")
 	}

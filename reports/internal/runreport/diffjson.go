@@ -40,6 +40,8 @@ type sideJSON struct {
 	PlannedDurationMs jsonfmt.Millis `json:"planned_duration_ms"`
 	StuckAfterMs      jsonfmt.Millis `json:"stuck_after_ms"`
 	TraceDigest       string         `json:"trace_digest"`
+	SkipQuiet         bool           `json:"skip_quiet,omitempty"`
+	SkippedMs         jsonfmt.Millis `json:"skipped_ms,omitempty"`
 	FatalErrors       int            `json:"fatal_errors,omitempty"`
 }
 
@@ -95,6 +97,7 @@ func newSideJSON(s *diff.Side) sideJSON {
 		Scenario: s.Header.Scenario, Seed: s.Header.Seed, Kafka: s.Header.Kafka, Outcome: outcomeOf(s).String(),
 		DurationMs: jsonfmt.At(s.Summary.To), PlannedDurationMs: jsonfmt.Millis(s.Header.Duration),
 		StuckAfterMs: jsonfmt.Millis(s.Header.StuckAfter), TraceDigest: s.Digest, FatalErrors: totalsOf(&s.Summary).failures,
+		SkipQuiet: s.Summary.Skipped > 0, SkippedMs: jsonfmt.Millis(s.Summary.Skipped),
 	}
 }
 

@@ -27,6 +27,7 @@ type runJSON struct {
 	ShuffleTies       *uint64                `json:"shuffle_ties"`
 	SkipQuiet         bool                   `json:"skip_quiet,omitempty"`
 	SkippedMs         jsonfmt.Millis         `json:"skipped_ms,omitempty"`
+	NotSkipped        string                 `json:"not_skipped_reason,omitempty"`
 	Replications      *replicationsJSON      `json:"replications"`
 	Kafka             string                 `json:"kafka"`
 	Recorded          bool                   `json:"recorded"`
@@ -196,7 +197,7 @@ func newRunJSON(r *runner.Report) runJSON {
 	s := &r.Scenario
 	return runJSON{
 		Schema: RunSchema, Scenario: s.Name, Description: s.Description, Seed: s.Seed,
-		SkipQuiet: r.Scenario.SkipQuiet, SkippedMs: jsonfmt.Millis(r.Summary.Skipped),
+		SkipQuiet: r.Scenario.SkipQuiet, SkippedMs: jsonfmt.Millis(r.Summary.Skipped), NotSkipped: r.NotSkipped,
 		ShuffleTies: jsonfmt.Numbered(r.ShuffleTies), Replications: newReplicationsJSON(&r.Replicated),
 		Kafka: s.Kafka, Recorded: s.Kafka == "4",
 		Differences: jsonfmt.Each(s.Differences, jsonfmt.Itself),

@@ -25,7 +25,7 @@ func RunsText(w io.Writer, r runner.Runs, o textfmt.TextOptions) error {
 	p.Blank()
 	p.Para("", "", fmt.Sprintf("%s  seeds %d to %d  Kafka %s  %s",
 		textfmt.Clean(s.Name), s.Seed, s.Seed+uint64(r.Planned-1), textfmt.Clean(s.Kafka), metrics.Duration(s.Duration)))
-	writeAbout(&p, s)
+	writeAbout(&p, s, phrase.SkipQuiet)
 	writeOptions(&p, r.Thresholds, r.ShuffleTies)
 	if o.All {
 		p.List("Not modelled", r.NotModelled)

@@ -46,13 +46,13 @@ func writeHeader(p *textfmt.Page, r *runner.Report) {
 // writeNotes tells what a reader has to know of the run before its numbers.
 func writeNotes(p *textfmt.Page, r *runner.Report) {
 	s := &r.Scenario
-	writeAbout(p, s)
+	writeAbout(p, s, phrase.Skipped(&r.Summary, r.NotSkipped))
 	writeOptions(p, r.Thresholds, r.ShuffleTies)
 	writeReplicated(p, r)
 }
 
 // writeAbout tells what the scenario says of itself, and how much of its coordinator is proved.
-func writeAbout(p *textfmt.Page, s *runner.Scenario) {
+func writeAbout(p *textfmt.Page, s *runner.Scenario, skipNote string) {
 	if s.Description != "" {
 		p.Para("", "", textfmt.Clean(s.Description))
 	}
@@ -60,7 +60,7 @@ func writeAbout(p *textfmt.Page, s *runner.Scenario) {
 		p.Para("", "", s.ClientModel)
 	}
 	if s.SkipQuiet {
-		p.Para("", "", phrase.SkipQuiet)
+		p.Para("", "", skipNote)
 	}
 	if n := len(s.Differences); n > 0 {
 		p.Para("", "", fmt.Sprintf("The Kafka %s coordinator is not validated against recordings. It is modelled as Kafka 4 with %d "+

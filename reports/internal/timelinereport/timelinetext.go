@@ -40,7 +40,7 @@ func TimelineText(w io.Writer, r runner.Report) error {
 	p.Blank()
 	p.Para("", "  ", fmt.Sprintf("Timeline of %s, seed %d, %s%s", textfmt.Short(r.Scenario.Name), r.Scenario.Seed, phrase.Instant(r.At), phrase.CutShort(&r)))
 	if r.Scenario.SkipQuiet {
-		p.Para("", "", phrase.SkipQuiet)
+		p.Para("", "", phrase.Skipped(&r.Summary, r.NotSkipped))
 	}
 	for i := range r.Timeline.Groups {
 		g := &r.Timeline.Groups[i]

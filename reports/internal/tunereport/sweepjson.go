@@ -32,6 +32,7 @@ type sweepJSON struct {
 	Cells             []sweepCellJSON   `json:"cells"`
 	Warnings          []string          `json:"warnings"`
 	ClientModel       string            `json:"client_model,omitempty"`
+	SkipQuiet         bool              `json:"skip_quiet,omitempty"`
 }
 
 type sweptMetricJSON struct {
@@ -71,7 +72,8 @@ type differenceJSON struct {
 
 func newSweepJSON(s *tuning.SweepResult) sweepJSON {
 	j := sweepJSON{
-		Schema: SweepSchema, ClientModel: s.ClientModel, Warnings: notNull(s.Warnings()), Scenario: s.Scenario, Question: jsonfmt.Given(s.Question), Seed: s.Seed, Kafka: s.Kafka,
+		Schema: SweepSchema, ClientModel: s.ClientModel, SkipQuiet: s.SkipQuiet,
+		Warnings: notNull(s.Warnings()), Scenario: s.Scenario, Question: jsonfmt.Given(s.Question), Seed: s.Seed, Kafka: s.Kafka,
 		PlannedDurationMs: jsonfmt.Millis(s.Duration), Design: s.Design, Params: s.Params, Replications: s.Replications,
 		BaseCell: s.Base + 1, PlannedRuns: s.Planned, Runs: s.Done, Interrupted: s.Cut(),
 		Metrics: jsonfmt.Each(s.Metrics, func(m *tuning.SweepMetric) sweptMetricJSON { return sweptMetricJSON{m.Text, jsonfmt.Units[m.Type]} }),
