@@ -314,6 +314,11 @@ func (g *group) anomaly() *Finding {
 		Level: Warn, Title: "ANOMALY", Summary: a.Kind.String() + " in " + g.name, Fix: fixUnknown,
 		Cause: []string{"From " + at(a.Since) + " to " + at(a.Until) + ": " + phrase.AnomalyNoun(a) + "."},
 	}
+	if i := slices.IndexFunc(g.Rebalances, func(r metrics.Rebalance) bool {
+		return r.Reason == trace.AppendFailed && a.Since <= r.At && r.At <= a.Until
+	}); i >= 0 && a.Kind != metrics.Imbalance {
+		f.Cause, f.Fix = append(f.Cause, startedBy(&g.Rebalances[i])), fixAppend
+	}
 	switch {
 	case a.Kind == metrics.Imbalance:
 		f.Brief, f.Fix = "uneven assignment", "Use an assignor that balances across topics, such as roundrobin."
