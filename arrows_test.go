@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 
 	"internal/remedy": {"lint", "sim/..."},
 
-	"tuning": {"internal/filelock", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/progress", "internal/remedy", "internal/runner", "lint", "sim/...", "tuning"},
 
 	"clientconfig": {"sim/consumers", "sim/scenario"},
