@@ -1,6 +1,9 @@
 package textfmt
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // labelWidth is the column in which the text of a labelled paragraph starts.
 const labelWidth = 9
@@ -61,27 +64,37 @@ func (p *Page) Table(t Table) {
 }
 
 func (t *Table) widths() []int {
-	var widths []int
+	var widths, words []int
 	for _, row := range append([][]string{t.Head}, t.Rows...) {
 		for i, cell := range row {
 			if i == len(widths) {
-				widths = append(widths, 0)
+				widths, words = append(widths, 0), append(words, minColumn)
+			}
+			for word := range strings.FieldsSeq(cell) {
+				words[i] = max(words[i], Columns(word))
 			}
 			for line := range strings.SplitSeq(cell, "\n") {
 				widths[i] = max(widths[i], Columns(line))
 			}
 		}
 	}
+	t.shrink(widths, words) // a word is cut only if wrapping is not enough
+	t.shrink(widths, slices.Repeat([]int{minColumn}, len(widths)))
+	return widths
+}
+
+// shrink narrows the widest columns until the table fits or all are at their minimum.
+func (t *Table) shrink(widths, minimum []int) {
 	for {
-		total, widest := t.Indent-columnGap, 0
+		total, widest := t.Indent-columnGap, -1
 		for i, w := range widths {
 			total += w + columnGap
-			if w > widths[widest] {
+			if w > minimum[i] && (widest < 0 || w > widths[widest]) {
 				widest = i
 			}
 		}
-		if total <= Width || widths[widest] <= minColumn {
-			return widths
+		if total <= Width || widest < 0 {
+			return
 		}
 		widths[widest]--
 	}

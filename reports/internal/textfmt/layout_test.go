@@ -38,3 +38,12 @@ Try: simulate run x --set \
 		t.Errorf("got\n%s\nwant\n%s", p.String(), want)
 	}
 }
+
+func TestTableKeepsSettingWhole(t *testing.T) {
+	const setting = "group.consumer.migration.policy=bidirectional"
+	var p Page
+	p.Table(Table{Head: []string{"Fix", "Effect"}, Rows: [][]string{{"Set " + setting, strings.Repeat("word ", 15)}}, Align: "ll"})
+	if !strings.Contains(p.String(), setting) {
+		t.Error(p.String())
+	}
+}
