@@ -35,6 +35,7 @@ func (g *group) noteError(c *client, e *logs.Event) {
 		return
 	}
 	switch {
+	case name == logs.RevokeCommitFailed: // harmless unless it took long; see stuckCommit
 	case name == logs.GroupFull:
 		g.causes.tallies[OverCapacity].sign(e.Place)
 	case inconsistent(name):

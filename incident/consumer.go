@@ -19,6 +19,10 @@ type epochs struct {
 
 	found Reconciliation
 	owner wire.MemberID // of the instance ID that was refused last
+
+	loop    EpochLoop
+	changed bool   // a member joined or left since the last bump
+	hash    string // of the topics at the last bump
 }
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
@@ -42,6 +46,7 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		g.course.end(metrics.Abandoned, at, true)
 	}
 	g.followRevocation(e, at)
+	g.epochs.changed = g.epochs.changed || e.Kind == logs.ConsumerLeft || e.Kind == logs.ConsumerFenced || e.Kind == logs.ConsumerJoined && g.member(e.Member) == nil
 	switch e.Kind {
 	case logs.ConsumerJoined:
 		if old := g.member(e.Other); old != nil && e.Member != "" && e.Member != e.Other {
@@ -55,7 +60,10 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 			g.noteSameID(e)
 			g.joins(e, at, trace.NewDynamic)
 		}
-	case logs.EpochBumped, logs.TargetComputed:
+	case logs.EpochBumped:
+		g.epochs.followLoop(e, at)
+		g.bumped(e, at)
+	case logs.TargetComputed:
 		g.bumped(e, at)
 	case logs.MemberReconciled:
 		g.reconciled(e, at)

@@ -138,6 +138,9 @@ func (c clue) removal() (Symptom, bool) {
 func (c *classifier) fault(i int, s Symptom) Fault {
 	e := c.clues[i]
 	f := Fault{Symptom: s, Member: e.member, Client: ClientOf(e.member), Since: logs.NoTime, At: e.at, Until: logs.NoTime, Lines: []logs.Place{e.place}}
+	if s != SymptomCoordinator {
+		f.Protocol = wire.ClassicProtocol
+	}
 	if c.completed >= 0 {
 		f.Since = c.clues[c.completed].at
 	}

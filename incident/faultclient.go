@@ -106,9 +106,12 @@ func (l *clientLog) faults() []Fault {
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
 		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
 		if consumer {
-			f.Member = own
+			f.Member, f.Protocol = own, wire.ConsumerProtocol
 			f.consumerEpisode(l.clues[from : i+1])
 		} else {
+			if ClientOf(f.Member) != string(f.Member) {
+				f.Protocol = wire.ClassicProtocol
+			}
 			f.episode(l.clues[from : i+1])
 		}
 		if f.outage(l.clues[from : i+1]); f.Kinds != nil {

@@ -18,7 +18,8 @@ type change struct {
 	clue
 	other         wire.MemberID // the member that it replaces, or that owns the instance ID
 	temporary     bool          // the leave of a static member
-	classic       bool          // the join of a classic member
+	classic       bool          // the member joined with the classic protocol
+	downgrades    bool          // the group became a classic group with it
 	heard, polled logs.Instant  // the member's last known heartbeat and poll; NoTime
 	revoking      *Revocation
 
@@ -27,6 +28,9 @@ type change struct {
 
 // noteChange keeps what classification needs of a coordinator's line, before the line changes the member.
 func (g *group) noteChange(e *logs.Event, r *room) {
+	if last := g.clues.changes.last(); e.Kind == logs.Migrated && e.Text == wire.ClassicProtocol && last != nil {
+		last.downgrades = elapsed(last.at, e.At) < prompt
+	}
 	if e.Member == "" || e.Kind < logs.ConsumerJoined && !Unreleased(e) {
 		return
 	}
@@ -89,6 +93,10 @@ func (c *classifier) consumerFaults(changes []change, end logs.Instant) []Fault 
 			f.Symptom, f.Member, f.Successor, f.Until = SymptomReplaced, e.other, e.member, e.at
 			f.conclude(f.subject()+" rejoined with the same group.instance.id.", FaultDeployment)
 		}
+		if e.downgrades && e.kind == logs.ConsumerFenced && f.Successor == "" && f.Detail == NoDetail && f.Protocol == wire.ConsumerProtocol {
+			f.Detail = DetailDowngraded
+			f.Evidence += " The group then returned to the classic protocol, so a consumer that is still running gets GROUP_ID_NOT_FOUND."
+		}
 		if f.Kinds != nil {
 			all = append(all, f)
 		}
@@ -102,7 +110,10 @@ func (k *consumerClassifier) begin(i int) Fault {
 	if own := k.logOf[e.member]; own != nil {
 		f.Client, f.Library = cmp.Or(f.Client, own.clues[0].name), own.clues[0].library
 	}
-	f.Client = cmp.Or(f.Client, ClientOf(e.member))
+	f.Client, f.Protocol = cmp.Or(f.Client, ClientOf(e.member)), wire.ConsumerProtocol
+	if e.classic || ClientOf(e.member) != string(e.member) {
+		f.Protocol = wire.ClassicProtocol
+	}
 	return f
 }
 
@@ -118,6 +129,7 @@ func (k *consumerClassifier) link() {
 		if n := slices.IndexFunc(names, func(name any) bool { return latest[name] != nil }); n >= 0 {
 			last = latest[names[n]]
 			k.changes[*last].next = i
+			e.classic = e.classic || k.changes[*last].classic && k.changes[*last].member == e.member
 		}
 		e.previous, e.next, *last = *last, -1, i
 		for _, name := range names {
@@ -213,6 +225,7 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 		f.Symptom, f.Callback = SymptomPollTimeout, inCallback(said, f.At)
 		f.conclude(left+" because max.poll.interval.ms expired.", FaultSlow)
 	case f.Successor == f.Member && firstClue(said, ofKind(logs.LeaveSent)) != nil:
+		f.Detail = DetailUnsubscribed
 		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)
 	case f.Successor == f.Member:
 		f.Symptom = SymptomPollTimeout
@@ -223,6 +236,8 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 		f.conclude(left+".", FaultDeployment)
 	case e.blocked():
 		f.conclude(left+" while a rebalance was waiting for it.", FaultSlow, FaultDeployment)
+	case e.temporary && e.next >= 0 && k.changes[e.next].other == f.Member:
+		f.conclude(left+", and a new process took over its instance ID within the session timeout.", FaultDeployment)
 	case k.rollout(i):
 		f.conclude(left+". Other members were also replaced within minutes.", FaultDeployment)
 	default:
@@ -308,6 +323,16 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 	default:
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	}
+	if logEnds {
+		return
+	}
+	if !slices.Contains(f.Kinds, FaultPause) {
+		f.Also = append(f.Also, FaultPause)
+	}
+	// Most member IDs do not show the library, and a hung librdkafka consumer does not leave.
+	if (f.Library == logs.NoLibrary || f.Library == logs.Librdkafka) && f.Protocol == wire.ConsumerProtocol && !slices.Contains(f.Kinds, FaultSlow) {
+		f.Also = append(f.Also, FaultSlow)
+	}
 }
 
 // rebalanceTimeout explains an eviction by the timer that starts when a heartbeat tells a member to revoke.
@@ -319,9 +344,13 @@ func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 	_, said := k.testimony(f)
 	f.Callback = inCallback(said, f.At)
 	f.conclude(f.subject()+" was evicted because it did not revoke its partitions within the rebalance timeout.", FaultSlow)
+	if f.stuckCommit(said) || firstClue(said, clue.pollTimeout) != nil {
+		return
+	}
 	if e := &k.changes[i]; elapsed(k.changes[0].at, f.At) > e.took && e.took > 0 && f.Library <= logs.Java && !f.Callback &&
 		!slices.ContainsFunc(k.changes[:i], func(o change) bool { return (elapsed(o.at, f.At) - e.took).Abs() < SlowRevocation }) {
-		f.Evidence += " If a subscribed topic was deleted, a Java consumer may instead have been retrying its offset commit."
+		f.Detail = DetailTopicChange
+		f.Evidence += " If a subscribed topic was deleted, a Java consumer may have been retrying its offset commit."
 	}
 }
 
@@ -335,6 +364,7 @@ func (k *consumerClassifier) slowRevocation(f *Fault, i int) {
 	}) {
 		f.conclude("The coordinator was unavailable for part of that time.", FaultSlow, FaultCoordinator)
 	}
+	f.stuckCommit(said)
 	if e.place == (logs.Place{}) {
 		f.Until = logs.NoTime
 		f.Evidence += " The log does not show the end of the wait."

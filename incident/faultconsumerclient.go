@@ -36,14 +36,19 @@ func (f *Fault) consumerEpisode(said []clue) {
 
 // outlived is survived for a client that logged no poll timeout before its eviction.
 func (f *Fault) outlived(said []clue) {
+	before := f.Evidence
 	f.survived(said)
+	if failed := firstClue(said, func(c clue) bool { return c.text == logs.GroupDowngraded }); failed != nil {
+		f.Detail, f.Lines = DetailDowngraded, slices.Insert(slices.DeleteFunc(f.Lines, func(p logs.Place) bool { return p == failed.place }), 0, failed.place)
+		f.Evidence = before + " The group then returned to the classic protocol, so the consumer failed with GROUP_ID_NOT_FOUND. It does not rejoin by itself."
+	}
 	f.Kinds = slices.DeleteFunc(f.Kinds, func(k FaultKind) bool { return k == FaultSlow })
 }
 
 // slowReconciliation looks for an assignment that the application took long to apply.
 func (f *Fault) slowReconciliation(said []clue) {
 	told := firstClue(said, func(c clue) bool {
-		return c.kind == logs.JoinStateChanged && c.text == "RECONCILING" ||
+		return c.reconciling() ||
 			c.kind == logs.PartitionsRevoked && c.library == logs.Librdkafka && strings.HasPrefix(c.text, "sync group")
 	})
 	end := said[len(said)-1]
@@ -53,12 +58,36 @@ func (f *Fault) slowReconciliation(said []clue) {
 	f.Symptom, f.At, f.Until, f.Lines, f.Callback = SymptomLateJoin, told.at, end.at, []logs.Place{told.place, end.place}, inCallback(said, end.at)
 	f.Evidence = ""
 	f.conclude(f.subject()+" took "+roughly(elapsed(f.At, f.Until))+" to apply a new assignment.", FaultSlow)
+	f.stuckCommit(said)
 }
+
+// stuckCommit reports whether a connected, polling Java consumer spent a revocation retrying the auto-commit before it.
+func (f *Fault) stuckCommit(said []clue) bool {
+	began := logs.NoTime
+	for _, c := range said {
+		switch {
+		case c.rejected(), c.pollTimeout(), c.unreachable():
+			return false
+		case c.reconciling():
+			began = c.at
+		case c.text == logs.RevokeCommitFailed && elapsed(began, c.at) >= SlowRevocation:
+			f.Detail, f.Lines = DetailCommit, slices.Insert(f.Lines, 0, c.place)
+			f.Evidence += " It retried its auto-commit for " + roughly(elapsed(began, c.at)) + ", as Java does when a topic is deleted under a regex subscription."
+			return true
+		}
+	}
+	return false
+}
+
+func (c clue) reconciling() bool { return c.kind == logs.JoinStateChanged && c.text == "RECONCILING" }
 
 // inCallback reports whether a client had been in its revoke callback for a while at a time. librdkafka logs only that it
 // queues the callback. franz-go does not log its end, so there the sign is that it could not react to its eviction.
 func inCallback(said []clue, at logs.Instant) bool {
 	revoked := firstClue(said, ofKind(logs.PartitionsRevoked))
+	if revoked != nil && firstClue(said, clue.reconciling) != nil { // Java's first line only queues the callback
+		revoked = firstClue(said[slices.Index(said, *revoked)+1:], ofKind(logs.PartitionsRevoked))
+	}
 	if revoked == nil || elapsed(revoked.at, at) < SlowRevocation {
 		return false
 	}

@@ -72,7 +72,12 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 	case logs.HeartbeatSent, logs.MetadataUsed, logs.NoOffset, logs.LeaderElected:
 		return
 	case logs.ClientError:
-		if !connectionError(e) {
+		switch {
+		case e.Text == logs.GroupDowngraded:
+			kind = logs.HeartbeatEvicted
+		case e.Text == logs.RevokeCommitFailed:
+			kind = logs.CommitRefused
+		case !connectionError(e):
 			return
 		}
 	}
@@ -173,6 +178,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c := classify(g.clues.broker.list(), clients)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
+	noteRetired(all, c.clues, g.clues.changes.list())
 	brokerSaw := len(all) > 0
 	for _, l := range clients {
 		for _, fault := range l.faults() {

@@ -68,17 +68,51 @@ const (
 	SymptomReplaced                   // a static member returned with a new member ID
 )
 
+// FaultDetail is a circumstance that changes the fix for a fault.
+type FaultDetail uint8
+
+// The details.
+const (
+	NoDetail           FaultDetail = iota
+	DetailRetired                  // the instance ID of an evicted static member never returns
+	DetailRenamed                  // the same, and new instance IDs joined
+	DetailDowngraded               // the eviction converted the group to the classic protocol
+	DetailUnsubscribed             // the application unsubscribed and kept running
+	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
+	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
+)
+
+// Title returns the name of a kind of fault under this circumstance.
+func (d FaultDetail) Title(k FaultKind) string {
+	switch {
+	case k == FaultDeployment && d == DetailRetired:
+		return "scale-down or shutdown"
+	case k == FaultDeployment && d == DetailRenamed:
+		return "deployment with new instance IDs"
+	case d == DetailUnsubscribed:
+		return "unsubscribe() call"
+	case d == DetailCommit:
+		return "stuck offset commit"
+	case d == DetailTopicChange:
+		return "deleted topic or slow processing"
+	}
+	return k.Title()
+}
+
 // Fault is one symptom with the faults that can explain it.
 type Fault struct {
 	Symptom  Symptom
 	Kinds    []FaultKind // at most three, the likeliest first; one if the evidence decides
-	Evidence string      // in full sentences
+	Also     []FaultKind // less likely candidates, which reproduce simulates only on request
+	Detail   FaultDetail
+	Evidence string // in full sentences
 	Lines    []logs.Place
 
 	Member    wire.MemberID // "" if the logs do not name it
 	Successor wire.MemberID // the member ID with which the consumer returned, if any
 	Client    string        // client ID or instance ID; "" if unknown
 	Library   logs.Library  // known only from a client log
+	Protocol  string        // of the member, which in a migration is not always the group's; "" if unknown
 	Peer      bool          // the fault is in another member than the client that logged it
 	Callback  bool          // the time was spent in the callback that revokes partitions
 	Outage    bool          // the client could not connect: brokers were down or unreachable
@@ -119,7 +153,7 @@ func GroupFaults(faults []Fault) [][]Fault {
 	var groups [][]Fault
 	for _, f := range faults {
 		i := slices.IndexFunc(groups, func(g []Fault) bool {
-			return g[0].Symptom == f.Symptom && g[0].Outage == f.Outage && slices.Equal(g[0].Kinds, f.Kinds)
+			return g[0].Symptom == f.Symptom && g[0].Outage == f.Outage && g[0].Detail == f.Detail && slices.Equal(g[0].Kinds, f.Kinds)
 		})
 		if i < 0 {
 			i, groups = len(groups), append(groups, nil)
@@ -131,3 +165,6 @@ func GroupFaults(faults []Fault) [][]Fault {
 	})
 	return groups
 }
+
+// UsesConsumerProtocol reports whether the member is known to use the consumer protocol (KIP-848).
+func (f *Fault) UsesConsumerProtocol() bool { return f.Protocol == wire.ConsumerProtocol }

@@ -28,6 +28,11 @@ func newPartitions() partitions { return partitions{at: logs.NoTime, given: logs
 func (p *partitions) moved(e *logs.Event, at, near logs.Instant, g *group) bool {
 	got, count := isAssignment(e.Kind), int(e.Count)
 	last := p.moves.last()
+	// Under the consumer protocol, Java logs a revocation when it begins and again when the callback runs.
+	if e.Library == logs.Java && g.epochs.found.Clients && e.Kind == logs.PartitionsRevoked && last != nil && last.Kind == e.Kind && p.going &&
+		last.Count == len(e.Partitions) && (len(p.names) == 0 || slices.Contains(e.Partitions, p.names[0])) {
+		return false
+	}
 	same := last != nil && isAssignment(last.Kind) == got && (p.at >= near || p.going && len(e.Partitions) == 0)
 	if !same {
 		if !got || last == nil || isAssignment(last.Kind) { // else it gave them up just before

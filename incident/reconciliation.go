@@ -18,6 +18,35 @@ type Reconciliation struct {
 	Returned     []logs.Place // the latest leave of a member that rejoined with the same ID, and that join
 	Refused      []logs.Place // the coordinator refused to convert the classic group
 	OwnerExpired bool         // a static member was refused, and the session of the ID's owner then expired
+	Loop         EpochLoop    // the longest
+}
+
+// EpochLoop is a series of epoch bumps that no join, leave or eviction explains.
+type EpochLoop struct {
+	Count        int
+	SameTopics   int // the bumps that left the metadata hash unchanged
+	Since, Until logs.Instant
+	Line         logs.Place
+}
+
+// followLoop extends or begins an EpochLoop.
+func (k *epochs) followLoop(e *logs.Event, at logs.Instant) {
+	const longestGap = 2 * time.Minute
+	explained, sameTopics := k.changed, e.Text != "" && e.Text == k.hash
+	k.changed, k.hash = false, e.Text
+	if explained || at == logs.NoTime || e.Generation <= k.epoch {
+		return
+	}
+	if k.loop.Count == 0 || at.Sub(k.loop.Until) > longestGap {
+		k.loop = EpochLoop{Since: at, Line: e.Place}
+	}
+	k.loop.Count, k.loop.Until = k.loop.Count+1, at
+	if sameTopics {
+		k.loop.SameTopics++
+	}
+	if k.loop.Count > k.found.Loop.Count {
+		k.found.Loop = k.loop
+	}
 }
 
 // SlowRevocation is the time from which a revocation is longer than a few short polls.
@@ -45,7 +74,7 @@ func ofConsumerProtocol(e *logs.Event) bool {
 	if e.Library == logs.Librdkafka {
 		return len(e.Member) == 22 && !strings.Contains(string(e.Member), "-")
 	}
-	return e.Kind == logs.JoinStateChanged || LibraryOf(e.Member) == logs.FranzGo || e.Library == logs.Java && e.Kind == logs.HeartbeatSent && e.For > 0
+	return e.Kind == logs.JoinStateChanged || e.Text == logs.GroupDowngraded || LibraryOf(e.Member) == logs.FranzGo || e.Library == logs.Java && e.Kind == logs.HeartbeatSent && e.For > 0
 }
 
 // Unreleased reports whether a consumer group refused a static member because its instance ID was in use.

@@ -174,7 +174,7 @@ func (g *group) plainSentence(kind CauseKind, t *tally, out *Group) string {
 	case Enforced:
 		return fmt.Sprintf("a consumer requested a rebalance %s%s", n, stated(t.reason))
 	case OverCapacity:
-		return "more consumers tried to join than the broker's group.max.size allows"
+		return "more consumers tried to join than the broker allows"
 	case Admin:
 		return fmt.Sprintf("an administrator removed members or deleted the group %s", metrics.Times(max(t.signs, t.rebalances)))
 	case Migration:
@@ -367,7 +367,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")
 	}
 	if out.Consumer && !g.epochs.told {
-		list = append(list, "the group coordinator's DEBUG log, for the epoch of each member")
+		list = append(list, "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, for the epoch of each member")
 	}
 	return list
 }

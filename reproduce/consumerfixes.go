@@ -39,13 +39,6 @@ func setGroupSession(s *scenario.Scenario, f *scenario.Fleet, d time.Duration) [
 	return all
 }
 
-func groupSessionTitle(s *scenario.Scenario, d time.Duration) string {
-	if d > s.ConsumerBounds.MaxSessionTimeout || d < s.ConsumerBounds.MinSessionTimeout {
-		return "session, broker limit " + brief(d)
-	}
-	return "group session timeout " + brief(d)
-}
-
 // describeGroup adds the changes that are made on the brokers.
 func (f *Fix) describeGroup(s *scenario.Scenario, group string, changes []scenario.Change) {
 	command, rest := remedy.GroupCommand(s, group, changes)

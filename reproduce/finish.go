@@ -46,10 +46,14 @@ func (d *draft) preface(r *Reproduction) []string {
 		all = append(all, "Not simulated: "+plain(b.Cause))
 	}
 	for i, h := range r.Hypotheses {
+		title := h.Fault.Title()
+		if len(r.Causes) > 0 && r.Blocker == nil && slices.Contains(r.Causes[0].Faults, h.Fault) {
+			title = r.Causes[0].Detail.Title(h.Fault)
+		}
 		if i == 0 {
-			all = append(all, "Fault: "+h.Fault.Title()+".")
+			all = append(all, "Fault: "+title+".")
 		} else if h.Fits {
-			all = append(all, fmt.Sprintf("Also possible: %s (reproduce --assume %s).", h.Fault.Title(), h.Fault))
+			all = append(all, fmt.Sprintf("Also possible: %s (reproduce --assume %s).", title, h.Fault))
 		}
 	}
 	all = append(all, "", "Each setting is marked observed (a log line states it), derived (the log bounds it), given (by a flag) or assumed. "+

@@ -62,12 +62,16 @@ func (p *proposal) changes(s subject) []scenario.Change {
 type exposure struct {
 	silence, batch, restart time.Duration
 	killed, guessed         bool
+	retired                 bool          // a static member was shut down for good
 	batchLimit              time.Duration // the shortest timer that a slow batch runs into
 }
 
 func expose(subjects []subject) exposure {
 	var x exposure
 	for _, s := range subjects {
+		x.retired = x.retired || slices.ContainsFunc(s.draft.story.faults, func(f incident.Fault) bool {
+			return (f.Detail == incident.DetailRetired || f.Detail == incident.DetailRenamed) && s.draft.choices.pick(&f) == incident.FaultDeployment
+		})
 		f := s.draft.fleets[0]
 		for _, a := range s.draft.acts {
 			if p := s.draft.named(a.who); p != nil {
@@ -147,7 +151,7 @@ func timerProposals(x exposure, of subject) []proposal {
 	session := func(d time.Duration, caveat string) {
 		title := named(sessionTimeout, d)
 		if config.ConsumerProtocol {
-			title = groupSessionTitle(of.scenario, d)
+			title = groupSession + "=" + brief(d)
 		} else if outgrowsRebalance(first, d) {
 			title = "session, rebalance timeout " + brief(d)
 		}
@@ -182,7 +186,8 @@ func timerProposals(x exposure, of subject) []proposal {
 			},
 		})
 	}
-	if needed := covering(max(x.restart, coldStart)); x.restart > 0 && needed <= longestSession {
+	// Under the consumer protocol a restart stops no other member, and a static member is refused after a crash.
+	if needed := covering(max(x.restart, coldStart)); x.restart > 0 && !of.scenario.UsesConsumerProtocol() && needed <= longestSession {
 		title := "static membership"
 		if needed > config.SessionTimeout {
 			title += ", " + brief(needed) + " session"
@@ -220,7 +225,14 @@ func propose(subjects []subject) []proposal {
 			return "for", brief(batch)
 		}
 	}
+	dynamic := func(_ *scenario.Scenario, f *scenario.Fleet) []scenario.Change {
+		if !f.Static || !x.retired {
+			return nil
+		}
+		return []scenario.Change{{Key: "fleet." + f.Name + ".static", Value: "false"}}
+	}
 	return append(timerProposals(x, subjects[0]),
+		proposal{title: "dynamic membership", caveat: "Static membership helps only if the same instance ID returns.", fleet: dynamic},
 		proposal{title: "limit a batch to " + brief(batch), caveat: how, event: shorten(false)},
 		proposal{title: "limit the revoke callback to " + brief(batch), caveat: unsure, event: shorten(true)},
 		proposal{title: "close the consumer on exit", caveat: "Handle SIGTERM, and allow enough time to close. This cannot help after an OOM kill.", event: closeOnExit},
@@ -312,6 +324,8 @@ func (p *proposal) effect(before, after Outcome, partitions int) Effect {
 	switch {
 	case before.fenced > 0 && after.fenced == 0:
 		return Helps
+	case before.fenced == 0 && after.fenced > 0:
+		return Harmful
 	case p.evictsSooner && after.HealthyEvictions > 0:
 		return Harmful // the shorter pauses that the log cannot show would evict members too
 	case p.savesRebalances && evictions == 0 && downtime > 0 && after.Rebalances < before.Rebalances/2:

@@ -47,10 +47,12 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	for i := range all {
 		f := &all[i]
 		f.Handler = f.Handler && o.Client == "" && o.Assume == ""
-		if f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra) && !slices.Contains(f.Kinds, extra) {
+		silenced := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra)
+		if (silenced || slices.Contains(f.Also, extra)) && !slices.Contains(f.Kinds, extra) {
 			// For such a library a slow handler has the effect of a pause, so that is the candidate to drop.
 			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultPause })
 			f.Kinds = append([]incident.FaultKind{extra}, others...)
+			f.Also = nil
 		}
 	}
 	return all

@@ -161,7 +161,9 @@ func (r *Reproduction) noteBlocker(g *incident.Group) {
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: f.Verdict == diagnosis.Unreachable}
 	switch {
 	case r.Blocker.Simulated:
-	case !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft }):
+	case !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool {
+		return f.Symptom < incident.SymptomLeft && f.Detail != incident.DetailCommit
+	}):
 		r.Verdict = NotReproduced
 	case r.Verdict != NotReproduced:
 		r.Verdict = PartlyReproduced
@@ -203,7 +205,7 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	}
 	for _, same := range incident.GroupFaults(s.story.faults) {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler})
+		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also})
 	}
 	for _, c := range g.Causes {
 		if len(s.story.faults) == 0 {

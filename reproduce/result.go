@@ -76,6 +76,8 @@ type Cause struct {
 	Count    int
 	Evidence string // for the longest occurrence
 	Handler  bool   // a pause also stands for a slow handler
+	Detail   incident.FaultDetail
+	Untested []incident.FaultKind // less likely faults, which Options.Assume can select
 }
 
 // Hypothesis is one explanation of the logs.

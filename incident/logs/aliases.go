@@ -145,6 +145,8 @@ const (
 	Temporarily            = messages.Temporarily
 	InstanceUnreleased     = messages.InstanceUnreleased
 	UpgradeRefused         = messages.UpgradeRefused
+	GroupDowngraded        = messages.GroupDowngraded
+	RevokeCommitFailed     = messages.RevokeCommitFailed
 	AssignorFailed         = messages.AssignorFailed
 	CallbackFailed         = messages.CallbackFailed
 	JoinTimedOut           = messages.JoinTimedOut

@@ -21,8 +21,11 @@ type client struct {
 	shorten     string // how to spend less time between polls
 	slowSign    string // what shows slow processing, in a library without a poll timeout
 
-	maxSize string // the broker's limit on members, if it is not the classic one
-	static  bool   // the group already uses static membership
+	maxSize     string // the broker's limit on members, if it is not the classic one
+	consumer    bool   // the member uses the consumer protocol
+	incremental bool   // the group has used that protocol, under which a restart stops no other member
+	evicted     bool   // a session has expired
+	static      bool   // the group already uses static membership
 }
 
 var java = client{
@@ -148,9 +151,18 @@ func clientOf(g *incident.Group) client {
 	}
 	if converted {
 		c.maxSize = "group.consumer.max.size"
-		c.session = "the group's consumer.session.timeout.ms (default limits: 45s to 60s)"
 	}
+	c.evicted = slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomExpired })
+	c.consumer, c.incremental = converted, g.UsedConsumerProtocol()
 	return c
+}
+
+// sessionKey names the session timeout. Clients of the consumer protocol refuse their own setting.
+func (c *client) sessionKey() string {
+	if c.consumer {
+		return "the group's consumer.session.timeout.ms"
+	}
+	return c.session
 }
 
 // secondRound reports whether a rebalance hands over the partitions that a cooperative one revoked.

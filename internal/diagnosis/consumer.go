@@ -40,7 +40,9 @@ func (d *diagnoser) consumerProtocol() {
 
 // slowRevocation finds a revocation that is below the stuck threshold, but longer than a few short polls.
 func (d *diagnoser) slowRevocation() {
-	if d.Reconciliation.Slowest.For() >= incident.SlowRevocation && !d.found(Stuck) {
+	r := &d.Reconciliation.Slowest
+	reported := r.EndedBy == trace.NotRejoinedInTime && d.found(PollTimeout, Eviction)
+	if r.For() >= incident.SlowRevocation && !d.found(Stuck) && !reported {
 		d.revocation(Slow)
 	}
 	// Without the coordinator's DEBUG log, only the member's own log shows the wait.
@@ -67,8 +69,8 @@ func (d *diagnoser) slowToApply(f *incident.Fault) bool {
 func (d *diagnoser) revocation(v Verdict) {
 	r := &d.Reconciliation.Slowest
 	f := incident.Fault{
-		Kinds: []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
-		Evidence: "Member " + string(r.Member) + " kept partitions that it was told to revoke, so their new owners had to wait.",
+		Symptom: incident.SymptomLateJoin, Kinds: []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
+		Evidence: " kept partitions that it was told to revoke, so their new owners had to wait.",
 	}
 	switch r.EndedBy {
 	case trace.NoReason:
@@ -80,9 +82,18 @@ func (d *diagnoser) revocation(v Verdict) {
 	case trace.NotRejoinedInTime:
 		f.Evidence += " Its rebalance timeout then expired."
 	}
+	who := "Member " + string(r.Member)
 	if i := slices.IndexFunc(d.Faults, func(o incident.Fault) bool { return o.Member == r.Member && o.At >= r.Since }); i >= 0 {
-		f.Kinds, f.Callback = d.Faults[i].Kinds, d.Faults[i].Callback
+		own := &d.Faults[i]
+		f.Kinds, f.Callback, f.Detail, f.Protocol, f.Library = own.Kinds, own.Callback, own.Detail, own.Protocol, own.Library
+		if own.Client != "" && own.Client != string(r.Member) {
+			who = own.Client
+		}
+		if own.Detail == incident.DetailCommit {
+			f, who = *own, ""
+		}
 	}
+	f.Evidence = who + f.Evidence
 	d.addAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
 }
 

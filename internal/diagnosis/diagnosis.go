@@ -121,19 +121,22 @@ func Diagnose(g *incident.Group, o incident.Options) []Finding {
 	d.frequent()
 	d.sampled()
 	d.reviseForConsumerProtocol()
+	d.epochLoop()
+	d.churn()
 	if len(d.findings) == 0 {
 		d.remaining()
 	}
 	return d.findings
 }
 
-// add keeps the first finding of each verdict, and every client error.
+// add keeps the first finding of each verdict, and every client error that no other verdict reports.
 func (d *diagnoser) add(v Verdict, summary string, e Explanation) {
 	d.addAt(logs.NoTime, v, summary, e)
 }
 
 func (d *diagnoser) addAt(at logs.Instant, v Verdict, summary string, e Explanation) {
-	if v == ClientError || !d.found(v) {
+	repeated := slices.ContainsFunc(d.findings, func(f Finding) bool { return f.Summary == summary && f.Verdict != v })
+	if !repeated && (v == ClientError || !d.found(v)) {
 		d.findings = append(d.findings, Finding{v, summary, at, e})
 	}
 }
@@ -255,6 +258,10 @@ func (d *diagnoser) clientErrors(root bool) {
 	}
 }
 
+func (d *diagnoser) logged(clientError string) bool {
+	return slices.ContainsFunc(d.Errors, func(e incident.ClientError) bool { return e.Name == clientError })
+}
+
 func (d *diagnoser) evictions() int {
 	n := 0
 	for _, count := range d.Evicted {
@@ -280,6 +287,9 @@ func (d *diagnoser) pollTimeouts() int {
 func (d *diagnoser) lostMembers() {
 	polls, evictions := d.pollTimeouts(), d.evictions()
 	f := d.fault(incident.SymptomExpired, incident.SymptomNotRejoined, incident.SymptomRemoved)
+	if late := d.fault(incident.SymptomLateJoin); f == nil && late != nil && late.Detail == incident.DetailCommit {
+		f = late
+	}
 	c := d.cause(incident.SessionTimeouts, incident.PollTimeouts, incident.SlowRejoin, incident.NeverSynced, incident.CoordinatorMoved)
 	lastEviction, lastPoll := logs.NoTime, logs.NoTime
 	var evictedIDs, lateIDs []string
@@ -295,6 +305,8 @@ func (d *diagnoser) lostMembers() {
 	}
 	evicted := func() {
 		switch {
+		case evictions == 1 && f != nil && f.Detail == incident.DetailDowngraded && d.logged(logs.GroupDowngraded):
+			d.addAt(lastEviction, Eviction, d.client.describeError(logs.GroupDowngraded).summary, d.explain(f, c, false))
 		case evictions > 0:
 			d.addAt(lastEviction, Eviction, lost(evictions, evictedIDs, ""), d.explain(f, c, false))
 		case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
@@ -311,10 +323,20 @@ func (d *diagnoser) lostMembers() {
 	case late == nil:
 	case !late.Possible:
 		e := d.fromCause(late, false)
-		if f := d.fault(incident.SymptomPollTimeout); f != nil && len(f.Kinds) > 1 {
+		if f := d.fault(incident.SymptomPollTimeout); f != nil && (len(f.Kinds) > 1 || f.Callback) {
+			e = d.fromFault(f, false)
+		}
+		// A member that stops polling may be evicted before it can leave.
+		same := f != nil && evictions <= polls && !slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
+			return o.Symptom <= incident.SymptomRemoved && (o.Symptom == incident.SymptomPollTimeout || len(o.Kinds) > 1 || o.Kinds[0] != incident.FaultSlow)
+		})
+		if same && f.Callback {
 			e = d.fromFault(f, false)
 		}
 		d.addAt(lastPoll, PollTimeout, lost(max(1, polls), lateIDs, " that stopped polling,"), e)
+		if same {
+			return
+		}
 	case evictions == 0:
 		d.add(PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}

@@ -59,9 +59,20 @@ func (d *diagnoser) remaining() {
 		d.add(Inconclusive, "has a member that left, and the log does not say why", d.fromFault(f, false))
 		return
 	}
+	if d.State == incident.Unknown && d.Consumer {
+		d.add(Inconclusive, "had no eviction, but this log cannot show a slow rebalance", Explanation{})
+		return
+	}
+	if d.State == incident.Unknown || d.State == incident.Elsewhere {
+		d.add(Inconclusive, "shows no problem, but its final state is unknown", Explanation{})
+		return
+	}
 	if d.ClientView && d.unexplained() > 0 {
 		d.add(Inconclusive, "rebalanced without delay, but these logs do not say why", unknownTrigger())
 		return
+	}
+	if f != nil && f.Detail == incident.DetailUnsubscribed && d.LeaveCount == 1 {
+		e.Cause = f.Evidence
 	}
 	e.Candidates = nil
 	if e.Name != incident.MetadataChanges.String() && e.Name != incident.Enforced.String() {
@@ -99,8 +110,6 @@ func (d *diagnoser) doubt() string {
 			return fmt.Sprintf("is at generation %d, but the log shows no complete rebalance", d.Generation)
 		}
 		return "has no complete rebalance in the log"
-	case d.State == incident.Unknown, d.State == incident.Elsewhere:
-		return "shows no problem, but its final state is unknown"
 	}
 	return ""
 }

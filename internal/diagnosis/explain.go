@@ -5,7 +5,10 @@ import (
 	"strings"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 )
+
+const slowCallback = "slow revoke callback"
 
 var causeTitles = [incident.NumCauseKinds]string{
 	incident.SessionTimeouts:   "session timeout",
@@ -52,7 +55,7 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
 	if hint := d.hint(f); hint != "" {
 		e.Cause += " " + hint
-	} else if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 {
+	} else if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed {
 		e.Cause += " " + burst.Text + "."
 	}
 	return e
@@ -63,29 +66,51 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) Explanation {
 	if f.Outage {
 		return outage(f)
 	}
-	if len(f.Kinds) == 1 {
-		e.Cause = capitalized(f.Kinds[0].Title()) + ". " + f.Evidence
-		e.Fixes = d.client.faultFixes(f.Kinds[0], blocking)
+	detail := f.Detail
+	switch detail {
+	case incident.DetailDowngraded:
+		e.Fixes = []Fix{finishMigration}
+	case incident.DetailCommit:
+		e.Name, e.Simulated, e.root = "client-error", false, true
+	case incident.DetailTopicChange:
+		deleted := Candidate{"deleted topic", `the broker logs "deleting offsets for topics"`}
+		e.Candidates, e.Fixes, detail = []Candidate{deleted}, []Fix{{deleted.Cause, avoidCommit.Change, avoidCommit.Effect}}, incident.NoDetail
+	}
+	// Only the member's own log tells a slow callback from a slow batch.
+	mayBeCallback := blocking && f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultSlow && !f.Callback &&
+		(f.Library == logs.NoLibrary || len(d.Clients) == 0)
+	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback {
+		title := detail.Title(f.Kinds[0])
 		if f.Callback {
-			e.Fixes = []Fix{fix("Return quickly from onPartitionsRevoked", "The member rejoins only after the callback")}
+			title = slowCallback
 		}
+		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
 		return e
 	}
-	for _, kind := range f.Kinds {
+	if detail == incident.DetailDowngraded {
+		e.Fixes[0].If = "any of these"
+	}
+	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		check := kind.Check()
 		if kind == incident.FaultSlow && d.client.slowSign != "" {
 			check = d.client.slowSign
 		}
-		first := d.client.faultFixes(kind, blocking)[0]
-		first.If = kind.Title()
+		first := d.fixesFor(f, kind, blocking)[0]
+		first.If = detail.Title(kind)
 		switch {
 		case kind == incident.FaultPause && f.Handler:
 			first.If, check = "pause or slow handler", incident.SlowHandlerCheck
 			first.Change += ", or shorten the handler"
+		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
+			first.Change, check = clients[logs.Librdkafka].shorten, "librdkafka only: MAXPOLL in the client log"
 		case kind == incident.FaultRestart:
 			first.Change += "; check for crashes and OOM kills"
 		}
 		e.Candidates, e.Fixes = append(e.Candidates, Candidate{first.If, check}), append(e.Fixes, first)
+	}
+	if mayBeCallback {
+		e.Candidates = append(e.Candidates, Candidate{slowCallback, "a thread dump or the client log shows it running"})
+		e.Fixes = append(e.Fixes, Fix{slowCallback, quickCallback.Change, quickCallback.Effect})
 	}
 	return e
 }

@@ -10,16 +10,49 @@ import (
 
 func fix(change, effect string) Fix { return Fix{Change: change, Effect: effect} }
 
+var (
+	finishMigration = fix("Restart this consumer, and finish the migration", "The group converts again when it joins")
+	quickCallback   = fix("Return quickly from onPartitionsRevoked", "The member rejoins only after the callback")
+	avoidCommit     = fix("Before deleting topics, subscribe by name, or set enable.auto.commit=false and commit in the application", "The revocation does not wait; a longer max.poll.interval.ms is worse")
+)
+
+// fixesFor returns the fixes for one candidate of a fault, for the protocol of its member.
+func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blocking bool) []Fix {
+	c := d.client
+	if f.Protocol != "" {
+		c.consumer = f.UsesConsumerProtocol()
+	}
+	instance := cmp.Or(c.instance, java.instance)
+	dynamic := fix("Remove "+instance, "A consumer that shuts down frees its partitions at once")
+	switch {
+	case kind == incident.FaultDeployment && f.Detail == incident.DetailRenamed:
+		return []Fix{dynamic, fix("Or keep each "+instance+" across restarts, as a StatefulSet does", "The new process takes over the partitions")}
+	case kind == incident.FaultDeployment && f.Detail == incident.DetailRetired:
+		return []Fix{fix("Remove stopped members with Admin.removeMembersFromConsumerGroup, or do not set "+instance, "Frees their partitions at once; a longer session timeout is worse")}
+	case f.Detail == incident.DetailCommit:
+		return []Fix{avoidCommit}
+	case kind == incident.FaultSlow && f.Callback:
+		return []Fix{quickCallback}
+	}
+	return c.faultFixes(kind, blocking)
+}
+
 // faultFixes returns at least one fix, the best first. blocking says that a rebalance waited for the member.
 func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 	outlast := func(what string) Fix {
-		timeouts := c.session
+		timeouts := c.sessionKey()
+		if c.consumer {
+			what = "interruption; beyond 60s, first raise the brokers' group.consumer.max.session.timeout.ms"
+		}
 		if strings.Contains(c.poll, c.session) { // it names both timeouts that a silent member runs into
 			timeouts = c.poll
 		}
 		return fix("Raise "+timeouts+" well above the "+what, "Avoids the eviction; a crash is detected later")
 	}
-	lower := fix("Lower "+c.session, "Shortens the outage; pauses evict more often")
+	lower := fix("Lower "+c.sessionKey(), "Shortens the outage; pauses evict more often")
+	if c.consumer {
+		lower.Change += "; below 45s, first lower the brokers' group.consumer.min.session.timeout.ms"
+	}
 	switch kind {
 	case incident.FaultCrash:
 		return []Fix{fix("Find why the process died (OOM kill, liveness probe, lost node)", "Removes the cause"), lower}
@@ -41,14 +74,17 @@ func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 		return []Fix{shorten, fix("Raise "+c.poll+" well above the longest batch", "No help if the consumer hangs; rebalances can wait longer")}
 	case incident.FaultRestart:
 		crashed := fix("Check for a crash or OOM kill", "A killed process cannot close")
-		if c.static {
+		if c.static && !c.consumer {
 			return []Fix{fix("Keep "+c.instance+" across restarts, and restart within "+c.session, "A restart causes no rebalance"), crashed}
 		}
 		closing := fix(c.closeCall+" on SIGTERM, within the grace period", "Sends LeaveGroup, so the group does not wait")
 		return append(append([]Fix{closing, crashed}, c.stayStatic()...), lower)
 	case incident.FaultDeployment:
-		if c.static {
+		if c.static && c.evicted {
 			return []Fix{outlast("restart time")}
+		}
+		if c.static || c.incremental {
+			return []Fix{fix("If it was not planned, check for crash loops and autoscaling", "A planned restart needs no fix")}
 		}
 		return append(append(c.stayStatic(), c.cooperate()...),
 			fix("If no deployment was running, check for crash loops and autoscaling", "Each restart costs up to two rebalances"))
@@ -56,7 +92,7 @@ func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 		return []Fix{
 			fix("Check for broker restarts and offline __consumer_offsets partitions", "A single move is harmless; repeated errors are not"),
 			fix("Check that consumers can reach every broker in advertised.listeners", "Any broker can become the coordinator"),
-			fix("Keep "+c.session+" above the failover time", "Members survive the move"),
+			fix("Keep "+c.sessionKey()+" above the failover time", "Members survive the move"),
 		}
 	}
 	return []Fix{
@@ -66,14 +102,14 @@ func (c *client) faultFixes(kind incident.FaultKind, blocking bool) []Fix {
 }
 
 func (c *client) cooperate() []Fix {
-	if c.cooperative == "" {
+	if c.cooperative == "" || c.consumer {
 		return nil
 	}
 	return []Fix{fix(c.cooperative, "Other members keep consuming; "+c.rollout)}
 }
 
 func (c *client) stayStatic() []Fix {
-	if c.instance == "" {
+	if c.instance == "" || c.incremental {
 		return nil
 	}
 	return []Fix{fix("Set a stable, unique "+c.instance, "No rebalance for a restart within the session timeout")}
@@ -170,7 +206,10 @@ func (c *client) describeError(name string) knownError {
 			fix("Grant its principal Read on the group, or correct the group ID", "The consumer can join and commit")}
 	case logs.UpgradeRefused:
 		return knownError{true, rejected, "The coordinator refused to convert the classic group to the consumer protocol (GROUP_ID_NOT_FOUND).",
-			fix("Set group.consumer.migration.policy=bidirectional, or stop all consumers first", "A custom assignor can also require the full stop")}
+			fix("Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol",
+				"The group can convert. With a custom assignor, use the full stop")}
+	case logs.GroupDowngraded:
+		return knownError{false, "has a consumer that failed with GROUP_ID_NOT_FOUND", "The group had returned to the classic protocol.", finishMigration}
 	case logs.MissingSourceTopic:
 		return knownError{true, "cannot assign its tasks", "A source topic of the Streams application does not exist.",
 			fix("Create all source topics before the application starts", "The assignment succeeds")}

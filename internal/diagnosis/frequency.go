@@ -1,7 +1,9 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"simulate/incident"
@@ -96,5 +98,49 @@ func (d *diagnoser) sampled() {
 	}
 	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); n >= loopCount && span > 0 && span < time.Duration(n)*loopPeriod {
 		d.add(Frequent, fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span)), unknownTrigger())
+	}
+}
+
+// epochLoop finds a consumer group that keeps bumping its epoch while its members stay.
+func (d *diagnoser) epochLoop() {
+	l := &d.Reconciliation.Loop
+	span := l.Until.Sub(l.Since)
+	// One change of the subscription costs a bump for each member.
+	if l.Count < loopCount+min(len(d.Fleet), highGeneration) || span < 30*time.Second {
+		return
+	}
+	e := Explanation{Name: incident.MetadataChanges.String(), Lines: []logs.Place{l.Line}}
+	e.Cause = "The epoch rose about every " + rounded.Duration(span/time.Duration(l.Count-1)) + " without a logged join or leave."
+	candidate := func(cause, check, change string) {
+		e.Candidates, e.Fixes = append(e.Candidates, Candidate{cause, check}), append(e.Fixes, Fix{cause, change, "The group becomes Stable"})
+	}
+	if e.root = 2*l.SameTopics > l.Count; e.root {
+		e.Cause += " The topics did not change, so members probably ask for different assignors."
+		candidate("mixed assignors", "group.remote.assignor differs between members", "Give all members the same group.remote.assignor")
+	} else {
+		candidate("changing topics", "topics or partitions are created or deleted", "Create topics and partitions in advance, and narrow subscription patterns")
+	}
+	candidate("changing subscription", "the application keeps calling subscribe()", "Subscribe once")
+	d.findings = slices.DeleteFunc(d.findings, func(f Finding) bool { return f.Verdict == Frequent })
+	d.addAt(l.Since, Frequent, fmt.Sprintf("bumped its epoch %s in %s", metrics.Times(l.Count), rounded.Duration(span)), e)
+}
+
+// churn finds a consumer group in which short-lived members follow each other. A deployment replaces each member only once.
+func (d *diagnoser) churn() {
+	if !d.Consumer || len(d.findings) > 0 {
+		return
+	}
+	short := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
+		return m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) > loopPeriod || m.Instance != ""
+	})
+	slices.SortStableFunc(short, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) })
+	n, last := 0, logs.NoTime
+	for _, m := range short {
+		if n == 0 || m.Joined >= last {
+			n, last = n+1, m.Left
+		}
+	}
+	if n >= loopCount && last.Sub(short[0].Joined) < time.Duration(n)*loopPeriod {
+		d.add(Frequent, fmt.Sprintf("had %d short-lived members in %s", len(short), rounded.Duration(last.Sub(short[0].Joined))), d.trigger())
 	}
 }

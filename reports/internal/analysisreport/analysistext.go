@@ -120,6 +120,8 @@ func (t *analysisText) stuckWords() string {
 		return "unknown: the log has no timestamps"
 	case len(g.Stuck) > 0:
 		return "a member blocked a rebalance; the logged wait is below " + t.stuckAfter
+	case g.Reconciliation.Slowest.For() > 0:
+		return "the slowest logged revocation took " + textfmt.Duration(g.Reconciliation.Slowest.For()) + threshold
 	case stuckCount(g) == noTime:
 		return "unknown: the log has no complete rebalance"
 	case g.UnseenCount > 0 || slices.ContainsFunc(g.Rebalances, untimed):

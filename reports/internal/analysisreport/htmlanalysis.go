@@ -257,6 +257,8 @@ func (a *Analysis) stateLane(g *incident.Group, end clock.Time) []timeline.Segme
 		segment := timeline.Segment{Since: max(at, since), Until: until, State: laneStates[s.State]}
 		if s.State != incident.Unknown {
 			segment.Count = max(0, int(s.Generation))
+			segment.Epoch = s.State == incident.Reconciling || g.Consumer && g.Count == 0 ||
+				s.State != incident.PreparingRebalance && slices.ContainsFunc(g.Epochs, func(e incident.Epoch) bool { return e.Epoch == s.Generation && e.At <= s.Since })
 		}
 		lane = timeline.Extend(lane, segment)
 		at = max(at, until)
@@ -278,7 +280,7 @@ func (a *Analysis) memberLane(g *incident.Group, m *incident.Member, states []ti
 	absent := absentState(g, m)
 	for _, s := range states {
 		missing := a.missedRebalance(g, m, s)
-		s.Since, s.Until, s.Count = max(s.Since, joined), min(s.Until, left), 0
+		s.Since, s.Until, s.Count, s.Epoch = max(s.Since, joined), min(s.Until, left), 0, false
 		switch s.State {
 		case timeline.PreparingRebalance, timeline.CompletingRebalance, timeline.Reconciling:
 			s.State = timeline.Joining

@@ -52,6 +52,10 @@ func (a *Analysis) summary(g *incident.Group) summary {
 		if fix.If != "" {
 			s.Fixes.Head, row = []string{"If it is", "Fix"}, []string{fix.If, fix.Change}
 		}
+		if n := len(s.Fixes.Rows) - 1; n >= 0 && fix.If != "" && s.Fixes.Rows[n][1] == fix.Change {
+			s.Fixes.Rows[n][0] += " or\n" + fix.If
+			continue
+		}
 		s.Fixes.Rows = append(s.Fixes.Rows, row)
 	}
 	for _, other := range findings[1:] {

@@ -50,7 +50,7 @@ func titles(c *reproduce.Cause) string {
 	kinds := c.Faults
 	var all []string
 	for _, k := range kinds {
-		title := k.Title()
+		title := c.Detail.Title(k)
 		if len(kinds) > 1 {
 			title, _, _ = strings.Cut(title, " or ")
 		}
@@ -88,7 +88,7 @@ func headline(r *reproduce.Reproduction) string {
 	if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 0 {
 		what = titles(&r.Causes[0]) + " in " + group
 		if slices.Contains(r.Causes[0].Faults, r.Assumed) {
-			what = r.Assumed.Title() + " (assumed) in " + group
+			what = r.Causes[0].Detail.Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
 	if r.Blocker != nil {
@@ -135,12 +135,15 @@ func causes(p *textfmt.Page, r *reproduce.Reproduction) {
 		texts = append(texts, text)
 	}
 	if texts == nil && r.EpochsOnly {
-		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, or in the coordinator's DEBUG log."}
+		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, or in the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager."}
 	} else if texts == nil {
 		texts = []string{`The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace. ` +
 			`"simulate analyze" gives the reason of each rebalance.`}
 	}
 	p.Labelled("Cause", texts...)
+	if slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == incident.DetailDowngraded }) {
+		p.Labelled("First", "Restart this consumer, and finish the migration.")
+	}
 	if len(r.Hypotheses) < 2 {
 		return
 	}
@@ -154,6 +157,11 @@ func causes(p *textfmt.Page, r *reproduce.Reproduction) {
 			check += " (did not reproduce the log)"
 		}
 		t.Rows = append(t.Rows, []string{string(h.Fault), check})
+	}
+	if len(r.Causes) > 0 {
+		for _, k := range r.Causes[0].Untested {
+			t.Rows = append(t.Rows, []string{string(k), k.Check() + " (not tested)"})
+		}
 	}
 	p.Blank()
 	p.Table(t)
@@ -221,6 +229,13 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
 		p.Labelled("Fix", `The logs show no fault that a consumer timeout would fix. "simulate analyze" suggests other fixes.`)
 		return
+	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
+		p.Labelled("Fix", "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe().")
+		return
+	case len(r.Fixes) == 0 && r.Protocol != reproduce.Classic && len(r.Hypotheses) == 1 &&
+		slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{incident.FaultDeployment}):
+		p.Labelled("Fix", "A planned restart needs no fix. If it was not planned, check for crash loops and autoscaling.")
+		return
 	case len(r.Fixes) == 0:
 		p.Labelled("Fix", "None of the known fixes applies to this incident and client.")
 		return
@@ -231,6 +246,7 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 	} else if len(r.Hypotheses) > 1 {
 		p.Line("The table assumes " + r.Hypotheses[0].Fault.Title() + ".")
 	}
+	brokerChanges(p, r)
 	p.Blank()
 	best := &r.Fixes[0]
 	switch best.Effect {
@@ -257,6 +273,17 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 			text += " Instead, " + repair + "."
 		}
 		p.Labelled("Fix", text)
+	}
+}
+
+// brokerChanges names the broker settings that the fixes depend on.
+func brokerChanges(p *textfmt.Page, r *reproduce.Reproduction) {
+	for i, f := range r.Fixes {
+		for _, set := range f.Outcomes[0].Set {
+			if setting, ok := strings.CutPrefix(set, "broker."); ok {
+				p.Para("", "  ", letter(i)+" also needs "+setting+" on the brokers.")
+			}
+		}
 	}
 }
 

@@ -26,7 +26,9 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		}),
 		Doubts:  jsonfmt.Each(r.Doubts, func(d *string) string { return *d }),
 		Verdict: verdict(&r), Assumed: jsonfmt.Given(string(r.Assumed)),
-		Causes: jsonfmt.Each(r.Causes, func(c *reproduce.Cause) causeJSON { return causeJSON(*c) }),
+		Causes: jsonfmt.Each(r.Causes, func(c *reproduce.Cause) causeJSON {
+			return causeJSON{c.Faults, c.Count, c.Evidence, c.Handler, c.Untested}
+		}),
 		Hypotheses: jsonfmt.Each(r.Hypotheses, func(h *reproduce.Hypothesis) hypothesisJSON {
 			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check(), h.Assumes}
 		}),
@@ -107,6 +109,7 @@ type causeJSON struct {
 	Count    int                  `json:"count"`
 	Evidence string               `json:"evidence"`
 	Handler  bool                 `json:"slow_handler,omitempty"`
+	Untested []incident.FaultKind `json:"untested,omitempty"`
 }
 
 type hypothesisJSON struct {

@@ -22,7 +22,7 @@ func brokerConsumers() []template {
 		says(ConsumerJoined, "[GroupId {group}] Member {member} joins the consumer group", text("consumer")), // 3.6
 		says(MemberIDIssued, "[GroupId {group}] Dynamic member with unknown member id joins the consumer group. Created a new member id {member} and request"),
 
-		says(EpochBumped, "[GroupId {group}] Bumped group epoch to {generation}"),
+		says(EpochBumped, "[GroupId {group}] Bumped group epoch to {generation}< with metadata hash {text}>"),
 		says(TargetComputed, "[GroupId {group}] Computed a new target assignment for epoch {generation}< with '{text}' assignor>< in {ms}ms>"),
 		says(MemberReconciled, "[GroupId {group}] Member {member} new assignment state: epoch={generation}, previousEpoch={number}, state={text}, assignedPartitions={partitions}"),
 		says(MemberReconciled, "[GroupId {group}] Member {member} transitioned from {any} to CurrentAssignment(memberEpoch={generation}, previousMemberEpoch={number}, targetMemberEpoch={number}, state={text}, assignedPartitions={any}", upper), // 3.6, 3.7
@@ -41,7 +41,7 @@ func brokerConsumers() []template {
 
 		says(Migrated, "[GroupId {group}] Converted the classic group to a consumer group", text("consumer")),
 		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
-		says(Migrated, "Cannot upgrade classic group {group} to consumer group", text(UpgradeRefused)),
+		says(Migrated, "Cannot upgrade classic group {group} to consumer group", text(UpgradeRefused), thrown),
 		says(Migrated, "[GroupId {group}] Converted the empty classic group to a consumer group", text("consumer")),
 	)
 }
@@ -77,6 +77,14 @@ func fencedBecause(_ *message, e *Event) bool {
 		if ms, ok := cut([]byte(e.Text), " within ", "ms"); ok {
 			e.For = time.Duration(max(0, Wholly(ms))) * time.Millisecond
 		}
+	}
+	return true
+}
+
+// thrown makes a client error of a broker's message that an application logs as the text of an exception.
+func thrown(m *message, e *Event) bool {
+	if containsAny(m.before, "Exception: ") {
+		e.Kind, e.Library = ClientError, Java
 	}
 	return true
 }

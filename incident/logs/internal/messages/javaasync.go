@@ -9,6 +9,7 @@ func javaAsync() []template {
 		java(JoinStateChanged, "Reconciling assignment with local epoch ", saying("RECONCILING"), newAssignment),
 		java(HeartbeatSent, "Member {member} received heartbeat interval {ms}ms from the group coordinator"),
 		java(HeartbeatFailed, "HeartbeatRequest failed ", epochRefused),
+		java(ClientError, "Auto-commit request before reconciling new assignment failed", saying(RevokeCommitFailed)),
 		java(RejoinRequested, "Time between subsequent calls to poll() was longer than the configured max.poll.interval.ms, exceeded "+
 			"approximately by {ms} ms. Member {member} will rejoin the group now", saying("max.poll.interval.ms was exceeded")),
 	)
@@ -45,6 +46,10 @@ func epochRefused(m *message, e *Event) bool {
 	}
 	if bytes.Contains(m.after, []byte("Cannot upgrade classic group")) {
 		e.Kind, e.Text = ClientError, UpgradeRefused
+		return true
+	}
+	if bytes.Contains(m.after, []byte(" is not a consumer group")) {
+		e.Kind, e.Text = ClientError, GroupDowngraded
 		return true
 	}
 	if name := ProtocolError(string(m.after)); name == fencedInstanceID || name == GroupFull {

@@ -51,7 +51,7 @@ const (
 // What a broker says about groups of the newer consumer protocol (KIP-848).
 const (
 	ConsumerJoined   Kind = iota + 60 // Member, Instance, Text ("consumer" or "classic")
-	EpochBumped                       // Generation (the epoch)
+	EpochBumped                       // Generation (the epoch), Text (the hash of the subscribed topics)
 	TargetComputed                    // Generation (the epoch), Text (the assignor), For
 	MemberReconciled                  // Member, Generation (its epoch), Text ("STABLE", "UNREVOKED_PARTITIONS", "UNRELEASED_PARTITIONS"), Partitions
 	ConsumerLeft                      // Member, Instance

@@ -13,6 +13,8 @@ const (
 	AssignUnderCooperative = "assign-under-cooperative"
 	IncrementalUnderEager  = "incremental-assign-under-eager"
 	UpgradeRefused         = "upgrade-refused"
+	GroupDowngraded        = "group-downgraded"
+	RevokeCommitFailed     = "commit-before-revocation-failed"
 	AssignorFailed         = "assignor-failed"
 	CallbackFailed         = "rebalance-callback-failed"
 	JoinTimedOut           = "join-request-timeout"
