@@ -78,6 +78,11 @@ func (t *Table) widths() []int {
 			}
 		}
 	}
+	for i := range widths {
+		if i >= len(t.Align) || t.Align[i] != 'l' { // a figure and its interval count as one word
+			words[i] = widths[i]
+		}
+	}
 	t.shrink(widths, words) // a word is cut only if wrapping is not enough
 	t.shrink(widths, slices.Repeat([]int{minColumn}, len(widths)))
 	return widths
