@@ -75,9 +75,9 @@ bench-workloads:
 skip-check:
 	go test ./sim -v -timeout 60m -run 'SkipQuiet(Agrees|Comparison)' -skip-seeds 200
 
-# What fast-forward saves, and how the cost of a run grows.
+# What fast-forward saves, and how the cost of a run grows. Two processes, because a child inherits its parent's peak memory.
 bench-growth:
-	@cd bench && go test -run 'TestGrowth|TestFastForward' -timeout 90m -full $(if $(MARKDOWN),-markdown)
+	@cd bench && for test in TestGrowth TestFastForward; do go test -run $$test -timeout 90m -full $(if $(MARKDOWN),-markdown) || exit 1; done
 
 # One row a recorded case; LIVE_DIR=DIR for other recordings, FIDELITY_CASE=NAME for one case line by line.
 fidelity:

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"runtime"
 	"slices"
 	"syscall"
 	"time"
@@ -26,6 +27,7 @@ func turns(rounds int, works ...func() time.Duration) []time.Duration {
 // timed makes a work of something that does not time itself.
 func timed(do func()) func() time.Duration {
 	return func() time.Duration {
+		runtime.GC() // as testing.B does: otherwise this side pays for the garbage of the previous one
 		begin := processorTime()
 		do()
 		return processorTime() - begin
