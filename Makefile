@@ -64,7 +64,7 @@ bench-peers:
 		{ python3 -m venv $(CACHE) && $(CACHE)/bin/pip install --quiet simpy==4.1.2; } || echo "SimPy could not be installed"
 	@cd bench && go test -run TestPeers -timeout 90m -full -python $(CACHE)/bin/python $(if $(MARKDOWN),-markdown)
 
-# This build against a release on production-like scenarios. Five minutes. BASELINE=BINARY saves building the release.
+# This build against a release on production-like scenarios. Twelve minutes. BASELINE=BINARY saves building the release.
 RELEASE ?= $(shell sed -n 's/^release=//p' .ci/lib.sh)
 bench-workloads:
 	@dir=$$(mktemp -d) && trap 'rm -rf $$dir' EXIT && go build -o $$dir/current ./cmd/simulate && \
