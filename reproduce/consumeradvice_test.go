@@ -133,3 +133,24 @@ func TestRevocationsCountOnce(t *testing.T) {
 		t.Errorf("%+v", revoked)
 	}
 }
+
+func TestLongerBlockedRebalanceIsHarmful(t *testing.T) {
+	const stall = `{ at = "2m", do = "stall", who = "g-2", for = "8m" }`
+	for events, want := range map[string]Effect{stall: TradeOff, stall + `, { at = "3m", do = "scale", who = "g", to = 12 }`: Harmful} {
+		r := must(From(t.Context(), readLog(must(brokerLog(consumerGroup("", events)))), Options{})).Report
+		if i := slices.IndexFunc(r.Fixes, func(f Fix) bool { return strings.HasPrefix(f.Title, maxPollInterval) }); i < 0 || r.Fixes[i].Effect != want {
+			t.Errorf("%s: want %s in %+v", events, want, r.Fixes)
+		}
+	}
+}
+
+func TestSlowCallbackIsNamed(t *testing.T) {
+	for files, want := range map[string]string{
+		"java-callback.*": "slow revoke callback", "franz-go-callback.broker.*": "slow revoke callback or slow processing", "java-stuck.*": "slow processing",
+	} {
+		r := must(From(t.Context(), readFiles("testdata/consumer/"+files), Options{skipFixes: true})).Report
+		if got := r.Causes[0].Title(incident.FaultSlow); got != want {
+			t.Errorf("%s: got %q, want %q", files, got, want)
+		}
+	}
+}

@@ -43,12 +43,12 @@ func (d *draft) preface(r *Reproduction) []string {
 		fmt.Sprintf("The log begins at %s in the run. %s: %d logged, %d simulated.", d.warmUp, r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated),
 	}
 	if b := r.Blocker; b != nil && !b.Simulated {
-		all = append(all, "Not simulated: "+plain(b.Cause))
+		all = append(all, "Not in this scenario: "+plain(b.Cause))
 	}
 	for i, h := range r.Hypotheses {
 		title := h.Fault.Title()
 		if len(r.Causes) > 0 && r.Blocker == nil && slices.Contains(r.Causes[0].Faults, h.Fault) {
-			title = r.Causes[0].Detail.Title(h.Fault)
+			title = r.Causes[0].Title(h.Fault)
 		}
 		if i == 0 {
 			all = append(all, "Fault: "+title+".")

@@ -15,6 +15,7 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 const (
@@ -296,6 +297,7 @@ func measure(ctx context.Context, s *scenario.Scenario, group string) (Outcome, 
 				sum.Downtime += g.Downtime
 				sum.HealthyEvictions += float64(g.HealthyEvictions())
 				sum.Rebalances += float64(len(g.Rebalances))
+				sum.wait += max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance], g.In(wire.Reconciling).Longest)
 				sum.fenced += len(g.Fenced)
 				sum.evictions += float64(len(g.Evictions))
 			}
@@ -304,6 +306,7 @@ func measure(ctx context.Context, s *scenario.Scenario, group string) (Outcome, 
 	sum.Downtime /= fixRuns
 	sum.HealthyEvictions /= fixRuns
 	sum.Rebalances /= fixRuns
+	sum.wait /= fixRuns
 	sum.evictions /= fixRuns
 	return sum, nil
 }
@@ -330,6 +333,8 @@ func (p *proposal) effect(before, after Outcome, partitions int) Effect {
 		return Harmful // the shorter pauses that the log cannot show would evict members too
 	case p.savesRebalances && evictions == 0 && downtime > 0 && after.Rebalances < before.Rebalances/2:
 		return TradeOff
+	case downtime > 0 && direction(before.wait, after.wait, max(before.wait/10, 10*time.Second)) > 0:
+		return Harmful // the member stays, but the others wait longer for it
 	case evictions < 0 && downtime > 0:
 		return TradeOff
 	case evictions > 0, evictions == 0 && downtime > 0:

@@ -139,7 +139,7 @@ func among(groups []incident.Group) string {
 func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
 	name := scenario.Brief(g.Name)
 	if f := diagnosis.Blocker(g); f != nil && (!hasTimeline(g) || g.ClientView && g.UsedConsumerProtocol() || g.From == logs.NoTime) && !needsSketch(g) {
-		return nil, fmt.Errorf("not reproduced: group %s %s; this fault is not simulated\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
+		return nil, fmt.Errorf("not reproduced: group %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
 	case g.ClientView && g.UsedConsumerProtocol() && !needsSketch(g):

@@ -24,6 +24,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
 	meter "simulate/internal/progress"
+	"simulate/sim/scenario"
 )
 
 // DefaultBudget is how many runs a search may make.
@@ -203,9 +204,13 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel, Protocol: s.story.protocol(), EpochsOnly: s.story.epochsOnly(),
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
+	slowRevoke := slices.ContainsFunc(t.draft.acts, func(a act) bool { return a.do == scenario.SlowRevoke })
 	for _, same := range incident.GroupFaults(s.story.faults) {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		r.Causes = append(r.Causes, Cause{Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also})
+		r.Causes = append(r.Causes, Cause{
+			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
+			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
+		})
 	}
 	for _, c := range g.Causes {
 		if len(s.story.faults) == 0 {

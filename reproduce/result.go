@@ -78,6 +78,21 @@ type Cause struct {
 	Handler  bool   // a pause also stands for a slow handler
 	Detail   incident.FaultDetail
 	Untested []incident.FaultKind // less likely faults, which Options.Assume can select
+
+	callback      bool // the logs show a slow revoke callback
+	mayBeCallback bool // the scenario has one, but the logs also allow a slow batch
+}
+
+// Title names one of the cause's faults.
+func (c *Cause) Title(k incident.FaultKind) string {
+	switch {
+	case k != incident.FaultSlow, c.Detail.Title(k) != k.Title():
+	case c.callback:
+		return "slow revoke callback"
+	case c.mayBeCallback:
+		return "slow revoke callback or slow processing"
+	}
+	return c.Detail.Title(k)
 }
 
 // Hypothesis is one explanation of the logs.
@@ -108,6 +123,7 @@ type Outcome struct {
 
 	evictions float64
 	fenced    int
+	wait      time.Duration // the longest time in one state of a rebalance
 }
 
 // Effect is what a fix does to healthy evictions and downtime.

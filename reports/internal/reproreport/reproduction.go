@@ -50,7 +50,7 @@ func titles(c *reproduce.Cause) string {
 	kinds := c.Faults
 	var all []string
 	for _, k := range kinds {
-		title := c.Detail.Title(k)
+		title := c.Title(k)
 		if len(kinds) > 1 {
 			title, _, _ = strings.Cut(title, " or ")
 		}
@@ -88,7 +88,7 @@ func headline(r *reproduce.Reproduction) string {
 	if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 0 {
 		what = titles(&r.Causes[0]) + " in " + group
 		if slices.Contains(r.Causes[0].Faults, r.Assumed) {
-			what = r.Causes[0].Detail.Title(r.Assumed) + " (assumed) in " + group
+			what = r.Causes[0].Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
 	if r.Blocker != nil {
@@ -106,7 +106,7 @@ func headline(r *reproduce.Reproduction) string {
 func blocker(p *textfmt.Page, b *reproduce.Blocker) {
 	cause := textfmt.Shorten(b.Cause, 400)
 	if !b.Simulated {
-		cause += " This fault is not simulated."
+		cause += " The reproduce command does not rebuild this fault."
 	}
 	p.Labelled("Cause", cause)
 	if b.Simulated {
