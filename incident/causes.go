@@ -42,7 +42,10 @@ type causes struct {
 	burstMembers   int
 	fiveMinutes    int // joins of one client id some five minutes after the one before
 	staticReplaced int
-	returned       int // new members of a client id that another member had just left
+	returned       int  // new members of a client id that another member had just left
+	refused        bool // a static member got UNRELEASED_INSTANCE_ID
+	disconnected   bool // a member rejoined after a lost connection
+	notCoordinator bool // a rebalance began with an error that names the coordinator
 	fencedIDs      map[wire.InstanceID]int
 	errors         []string // of the store, each once
 }
@@ -113,7 +116,7 @@ func (c *causes) behind(g *group, r *round, text string) (CauseKind, bool) {
 		return g.joinedFor(r), true
 	case trace.MemberRejoined, trace.LeaderRejoined:
 		if v := g.view; v != nil && r.ClientReason == "" && v.stated != "" && r.At.Sub(v.statedAt) <= lateRejoin {
-			return saidFor(v.stated), true // only some libraries send their reason to the broker
+			return c.heard(v.stated), true // only some libraries send their reason to the broker
 		}
 		return c.rejoinedFor(r), true
 	case trace.Left:
@@ -131,6 +134,7 @@ func (c *causes) behind(g *group, r *round, text string) (CauseKind, bool) {
 		return Restarts, true
 	case trace.AppendFailed:
 		if strings.Contains(text, "NOT_COORDINATOR") { // it moved while the leader's assignment was stored
+			c.notCoordinator = true
 			return CoordinatorMoved, true
 		}
 		return StoreErrors, true
@@ -192,7 +196,7 @@ func (g *group) joinedFor(r *round) CauseKind {
 // rejoinedFor returns why a member joined again, from what its client says; older ones, and others than Java's, say nothing.
 func (c *causes) rejoinedFor(r *round) CauseKind {
 	if r.ClientReason != c.said {
-		c.said, c.saidFor = r.ClientReason, saidFor(r.ClientReason)
+		c.said, c.saidFor = r.ClientReason, c.heard(r.ClientReason)
 	}
 	if c.saidFor == follows || r.ClientReason == "" && r.From == CompletingRebalance {
 		return c.before
@@ -201,6 +205,16 @@ func (c *causes) rejoinedFor(r *round) CauseKind {
 		c.unsaid++
 	}
 	return c.saidFor
+}
+
+// heard returns the cause behind a reason to rejoin, and records whether it blames the coordinator or only the connection.
+func (c *causes) heard(said string) CauseKind {
+	kind := saidFor(said)
+	if kind == CoordinatorMoved {
+		named := strings.Contains(logs.ProtocolError(said), "COORDINATOR")
+		c.notCoordinator, c.disconnected = c.notCoordinator || named, c.disconnected || !named
+	}
+	return kind
 }
 
 // follows stands for the cause of the rebalance before.
@@ -389,6 +403,7 @@ func errorName(text string) string {
 
 func (c *causes) fenced(e *logs.Event) {
 	c.tallies[DuplicateInstance].sign(e.Place)
+	c.refused = c.refused || Unreleased(e)
 	if c.fencedIDs == nil {
 		c.fencedIDs = map[wire.InstanceID]int{}
 	}

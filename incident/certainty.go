@@ -24,9 +24,20 @@ func (g *group) unconfirmed(kind CauseKind, out *Group) bool {
 	case MetadataChanges:
 		return t.signs == 0 && c.unsaid >= t.rebalances
 	case CoordinatorMoved:
-		return c.handover != nil && c.handover.lookups > 0 && c.handover.lookups == t.signs
+		return t.signs == 0 && g.onlyDisconnected() || c.handover != nil && c.handover.lookups > 0 && c.handover.lookups == t.signs
 	}
 	return false
+}
+
+// onlyDisconnected reports whether lost connections are all that ties rebalances to the coordinator. A client also
+// disconnects when its own request times out.
+func (g *group) onlyDisconnected() bool {
+	return g.causes.disconnected && !g.causes.notCoordinator && g.stayed()
+}
+
+// refusedInstance reports whether a clash of instance IDs refused the new member, as the consumer protocol does.
+func (g *group) refusedInstance(out *Group) bool {
+	return g.causes.refused || out.ClientView && out.Reconciliation.Clients
 }
 
 // noLeave reports whether a restarted process left a stale member behind.

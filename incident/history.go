@@ -243,14 +243,16 @@ type Anomaly struct {
 
 // Cause is something that explains rebalances.
 type Cause struct {
-	Kind       CauseKind
-	Rebalances int           // that it explains
-	Member     wire.MemberID // whom it is about: a member, or the client id of several; "" for the group
-	Possible   bool          // the logs allow this cause but do not confirm it
-	NoLeave    bool          // of Restarts: the old process sent no LeaveGroup
-	Reason     string        // what a client gave as its reason; ""
-	Text       string        // in a sentence, with the numbers that say so
-	Lines      []logs.Place
+	Kind         CauseKind
+	Rebalances   int           // that it explains
+	Member       wire.MemberID // whom it is about: a member, or the client id of several; "" for the group
+	Possible     bool          // the logs allow this cause but do not confirm it
+	NoLeave      bool          // of Restarts: the old process sent no LeaveGroup
+	Refused      bool          // of DuplicateInstance: the new member was refused, which also happens after a crash
+	Disconnected bool          // of CoordinatorMoved: members rejoined after a lost connection, and no broker logged a move
+	Reason       string        // what a client gave as its reason; ""
+	Text         string        // in a sentence, with the numbers that say so
+	Lines        []logs.Place
 }
 
 // Member is one member id in the time in which it was in the group.

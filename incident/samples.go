@@ -1,9 +1,11 @@
 package incident
 
 import (
+	"slices"
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/wire"
 )
 
 // Samples are what was seen of a group at moments, by scrapes of metrics or by kafka-consumer-groups. What was between
@@ -19,6 +21,16 @@ type Samples struct {
 	Rebalances  int            // at least, as far as generations or states tell
 	Least, Most int            // members that were seen; logs.Unknown
 	Seen        []Sample       // the last Options.MaxKept
+	Awaited     *Awaited       // in the last sample; nil if it shows none
+}
+
+// Awaited is a member that keeps a consumer group (KIP-848) in Reconciling, as a member table shows it.
+type Awaited struct {
+	Member    wire.MemberID
+	Client    string
+	Unrevoked []string // partitions outside its target assignment; none for a static member that is away
+	Others    int      // further such members
+	Line      logs.Place
 }
 
 // Sample is a moment at which the state of a group was seen.
@@ -74,12 +86,17 @@ func (s *sampling) take(e *logs.Event, r *room) {
 	if now.State == Unknown && !now.Rebalancing {
 		return
 	}
+	if e.Details != nil {
+		s.Awaited = &Awaited{e.Member, e.Details.ClientID, slices.Clone(e.Partitions), max(0, len(e.List)-1), e.Place}
+	} else if now.At != s.To || !now.Rebalancing {
+		s.Awaited = nil
+	}
 	s.see(now, r)
 }
 
 func (s *sampling) see(now Sample, r *room) {
 	if last := s.kept.last(); last != nil {
-		if now.At == last.At && now.State == last.State && now.At != logs.NoTime {
+		if now.At == last.At && (now.State == last.State || now.State == Unknown && last.Rebalancing) && now.At != logs.NoTime {
 			return // it was printed twice
 		}
 		if now.changed(last) {

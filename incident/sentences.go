@@ -119,6 +119,8 @@ func (c *causes) movedSentence(g *group, out *Group) string {
 		text = fmt.Sprintf("a consumer released its partitions and looked up the coordinator again%s", repeated(t.signs))
 	case !g.brokered(), t.rebalances == 0 && g.stayed():
 		text = fmt.Sprintf("consumers lost the connection to their coordinator, or the broker was no longer the coordinator (%s)", metrics.Plural(max(t.signs, t.rebalances), "line"))
+	case g.onlyDisconnected():
+		text = "a member rejoined after a disconnect (a request timeout, the network or the broker); no broker logged a coordinator move"
 	case g.stayed():
 		text = "a rebalance began with a coordinator error" + errorsOf(out)
 	case h.from != logs.Unknown && h.to != logs.Unknown && h.from != h.to:

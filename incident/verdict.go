@@ -32,6 +32,7 @@ func (g *group) verdict(out *Group) []Cause {
 		list = append(list, Cause{
 			Kind: kind, Rebalances: t.rebalances, Member: member, Text: text, Lines: slices.Clone(t.lines), Reason: t.reason,
 			Possible: g.unconfirmed(kind, out), NoLeave: kind == Restarts && c.noLeave(),
+			Refused: kind == DuplicateInstance && g.refusedInstance(out), Disconnected: kind == CoordinatorMoved && g.onlyDisconnected(),
 		})
 	}
 	slices.SortStableFunc(list, func(a, b Cause) int {
@@ -47,9 +48,11 @@ func (g *group) rank(c *Cause) int {
 		return 3
 	case c.NoLeave:
 		return 0
+	case c.Refused && g.epochs.found.OwnerExpired: // it follows from the session timeout
+		return 1
 	case c.Kind == DuplicateInstance, c.Kind == NoCommonAssignor: // the errors that follow are symptoms
 		return -1
-	case c.Possible && c.Kind != MetadataChanges && c.Kind != CoordinatorMoved && g.causes.tallies[c.Kind].stays == 0:
+	case c.Possible && c.Kind != MetadataChanges && (c.Kind != CoordinatorMoved || c.Disconnected) && g.causes.tallies[c.Kind].stays == 0:
 		return 1
 	case c.Kind == NewMembers, c.Kind == Departures, c.Kind == Restarts && c.Rebalances == 0, c.Kind == MetadataChanges && c.Rebalances < 2, c.Kind == CoordinatorMoved && c.Rebalances == 0 && (g.stayed() || c.Possible):
 		return 2
@@ -166,6 +169,14 @@ func (g *group) plainSentence(kind CauseKind, t *tally, out *Group) string {
 		}
 		return fmt.Sprintf("a member rejoined %s because a topic, subscription or configuration changed%s", n, stated(t.reason))
 	case DuplicateInstance:
+		if g.refusedInstance(out) {
+			code := ""
+			if c.refused {
+				code = " with " + logs.InstanceUnreleased
+			}
+			return fmt.Sprintf("a new member was refused%s because another member still had its group.instance.id%s; logged %s",
+				code, instances(c.fencedIDs), metrics.Times(t.signs))
+		}
 		return fmt.Sprintf("a member was fenced because another consumer joined with the same group.instance.id%s; logged %s", instances(c.fencedIDs), metrics.Times(max(t.signs, t.rebalances)))
 	case NeverSynced:
 		return c.unsyncedSentence(t, out)

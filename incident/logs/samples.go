@@ -71,7 +71,7 @@ type sampler struct {
 // samplesOf reads all of a source.
 func (r *Reader) samplesOf(s *stream, source io.Reader) (*samples, error) {
 	p := &sampler{names: r.names, calendar: s.calendar, at: s.written, zoned: s.written != NoTime}
-	p.source, p.pending = s.source, map[string]int{}
+	p.source, p.pending, p.latest = s.source, map[string]int{}, map[string]*snapshot{}
 	lines := newLines(source)
 	for {
 		line, err := lines.next()

@@ -17,9 +17,16 @@ type cliTables struct {
 	columns   []string              // of the current table; nil outside a table
 	named     string                // the group of the last notice or command line, for tables without a GROUP column
 	pending   map[string]int        // by group: the index of a notice's event, which the next table completes
+	latest    map[string]*snapshot  // by group, since the last date or command line
 	rows      map[string]*groupRows // of the current table
-	stateless []int                 // indexes of events that have members but no state
+	stateless []int                 // indexes of events that have members and may lack a state
 	stderr    bool                  // the source contains a notice, so it includes standard error
+}
+
+// snapshot is one sample of a group, which can span a state, a member and an offsets table.
+type snapshot struct {
+	event  int
+	tables [][]string // the columns of each
 }
 
 // groupRows collects the rows of one group in a table.
@@ -68,14 +75,17 @@ func (p *sampler) cliLine(line []byte) {
 	} else if m := cliCommand.FindSubmatch(line); m != nil {
 		p.columns, p.named = nil, p.names.Text(m[1])
 		clear(p.pending)
+		clear(p.latest)
 	} else if !p.row(strings.Fields(string(line))) && p.date(line) {
 		p.columns = nil
 		clear(p.pending)
+		clear(p.latest)
 	}
 }
 
 func (p *sampler) notice(group, what string) {
 	p.columns, p.named = nil, group
+	delete(p.latest, group)
 	e := p.event(group)
 	switch what {
 	case "has no active members":
@@ -148,14 +158,15 @@ func (p *sampler) memberRow(cells []string, id int) bool {
 		return true
 	}
 	e := &p.list[g.event]
-	if e.Members == Unknown && e.Text == "" {
+	if e.Members == Unknown {
 		p.stateless = append(p.stateless, g.event)
 	}
 	if cells[id] != "-" {
 		g.members[cells[id]] = true
+		p.memberEpochs(e, wire.MemberID(cells[id]), cells)
 	}
 	if len(g.members) > 0 || e.Text != Rebalancing { // older brokers hide the members during a rebalance
-		e.Members = int32(len(g.members))
+		e.Members = max(e.Members, int32(len(g.members))) // the offsets table omits idle members
 	}
 	return true
 }
@@ -170,6 +181,10 @@ func (p *sampler) rowsOf(cells []string) *groupRows {
 		p.source.addWarning("skipped a table without a GROUP column; put the kafka-consumer-groups command line above it")
 		return nil
 	}
+	if s := p.latest[group]; p.rows[group] == nil && s.continuedBy(p.columns) {
+		s.tables = append(s.tables, p.columns)
+		p.rows[group] = &groupRows{s.event, map[string]bool{}}
+	}
 	if p.rows[group] == nil {
 		i, noticed := p.pending[group]
 		if !noticed {
@@ -179,9 +194,15 @@ func (p *sampler) rowsOf(cells []string) *groupRows {
 			i = len(p.list) - 1
 		}
 		delete(p.pending, group)
+		p.latest[group] = &snapshot{i, [][]string{p.columns}}
 		p.rows[group] = &groupRows{i, map[string]bool{}}
 	}
 	return p.rows[group]
+}
+
+// continuedBy reports whether a table adds to the sample. A state table or a repeated table starts a new one.
+func (s *snapshot) continuedBy(columns []string) bool {
+	return s != nil && !slices.Contains(columns, "STATE") && !slices.ContainsFunc(s.tables, func(t []string) bool { return slices.Equal(t, columns) })
 }
 
 const useState = "run kafka-consumer-groups with --describe --state"
@@ -190,9 +211,11 @@ const useState = "run kafka-consumer-groups with --describe --state"
 // notice goes to standard error. A missing notice therefore means Stable only if standard error was captured.
 func (p *sampler) inferStable() {
 	for _, i := range p.stateless {
-		if !p.stderr {
+		switch e := &p.list[i]; {
+		case e.State != wire.NoGroup, e.Text != "":
+		case !p.stderr:
 			p.source.addWarning("member rows do not show whether a group is rebalancing; " + useState)
-		} else if e := &p.list[i]; e.Members > 0 {
+		case e.Members > 0:
 			e.State = wire.Stable
 		}
 	}

@@ -19,6 +19,10 @@ func TestRecordedTables(t *testing.T) {
 		"classic-rebalancing": `((members=3 )?state=PreparingRebalance|members=[23] text="rebalancing")`,
 		"missing":             "state=Dead",
 	}
+	awaited := map[string]string{
+		"consumer-reconciling": `member="7wJI\w+" list=\["\w+"\] members=3 text="Reconciling" details=\S+ partitions=\["orders-2"\]`,
+		"consumer-static-away": `member="3k_q\w+" list=\["\w+"\] members=2 text="Reconciling" details=\S+`,
+	}
 	files, err := os.ReadDir("testdata/cli")
 	if err != nil {
 		t.Fatal(err)
@@ -34,7 +38,11 @@ func TestRecordedTables(t *testing.T) {
 		undecided := strings.Contains(truth[group], "Stable") && !strings.Contains(command, "state")
 		equal(t, file.Name()+" warns", undecided, got.warning != "")
 		for _, e := range got.events {
-			want := truth[strings.Split(e, `"`)[1]]
+			name := strings.Split(e, `"`)[1]
+			want := truth[name]
+			if awaited[name] != "" && strings.Contains(command, "members-verbose") {
+				want = awaited[name]
+			}
 			if undecided {
 				want = strings.Replace(want, " )?state=Stable", ")", 1)
 			}

@@ -391,7 +391,7 @@ func (d *diagnoser) coordinator() {
 	e := d.fromCause(c, false)
 	if f := d.fault(incident.SymptomCoordinator); f != nil && d.ClientView {
 		e = d.fromFault(f, false)
-	} else if f == nil && d.TimeIn[incident.Elsewhere] == 0 && d.State != incident.Elsewhere && len(d.Brokers) < 2 && c.Rebalances == 0 {
+	} else if f == nil && d.TimeIn[incident.Elsewhere] == 0 && d.State != incident.Elsewhere && len(d.Brokers) < 2 && (c.Rebalances == 0 || c.Disconnected) {
 		if d.found(Eviction) {
 			return // the member's own trouble
 		}

@@ -40,12 +40,14 @@ func (d *diagnoser) remaining() {
 	}
 	if doubt := d.doubt(); doubt != "" {
 		switch {
+		case d.seenReconciling() && (e.Cause == "" || d.Samples.Awaited != nil):
+			e = d.awaited()
 		case e.Cause != "", d.UsedConsumerProtocol():
 		case d.State == incident.CompletingRebalance:
 			e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
 			e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
 		case d.Count+d.UnseenCount > 0, d.Samples != nil && d.Samples.Rebalances > 0:
-			e = unknownTrigger()
+			e = d.unknownTrigger()
 		}
 		d.add(Inconclusive, doubt, e)
 		return
@@ -68,7 +70,7 @@ func (d *diagnoser) remaining() {
 		return
 	}
 	if d.ClientView && d.unexplained() > 0 {
-		d.add(Inconclusive, "rebalanced without delay, but these logs do not say why", unknownTrigger())
+		d.add(Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
 		return
 	}
 	if f != nil && f.Detail == incident.DetailUnsubscribed && d.LeaveCount == 1 {
@@ -87,6 +89,8 @@ func (d *diagnoser) doubt() string {
 	untimed := func(r incident.Rebalance) bool { return r.Lost || r.At == logs.NoTime }
 	timed := func(r incident.Rebalance) bool { return !r.Headless }
 	switch s := d.Samples; {
+	case s != nil && s.Awaited != nil:
+		return "was waiting for " + metrics.Plural(1+s.Awaited.Others, "member") + "; samples do not show for how long"
 	case s != nil && s.Rebalances > 0 && d.Count == 0:
 		return "was seen rebalancing; samples do not show why or for how long"
 	case s != nil && s.Count == 0 && d.SpanCount == 0:

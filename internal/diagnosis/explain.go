@@ -36,7 +36,12 @@ var causeTitles = [incident.NumCauseKinds]string{
 // Describe returns a cause with its title, without a full stop.
 func Describe(c *incident.Cause) string {
 	text := causeTitles[c.Kind]
-	if c.Possible {
+	switch {
+	case c.Refused:
+		text = "instance ID in use"
+	case c.Disconnected:
+		text = "lost connection"
+	case c.Possible:
 		text = "possible " + strings.Replace(text, "moved or unavailable", "move", 1)
 	}
 	if c.Text != "" {
@@ -148,6 +153,8 @@ func faultsBehind(c *incident.Cause) []incident.FaultKind {
 		return kinds{incident.FaultRestart}
 	case c.Kind == incident.Restarts, c.Kind == incident.Departures:
 		return kinds{incident.FaultDeployment}
+	case c.Disconnected:
+		return kinds{incident.FaultNetwork, incident.FaultCoordinator}
 	case c.Kind == incident.CoordinatorMoved:
 		return kinds{incident.FaultCoordinator}
 	case c.Kind == incident.DuplicateInstance:
@@ -156,7 +163,10 @@ func faultsBehind(c *incident.Cause) []incident.FaultKind {
 	return nil
 }
 
-func unknownTrigger() Explanation {
+func (d *diagnoser) unknownTrigger() Explanation {
+	if d.Consumer || d.seenReconciling() {
+		return Explanation{Cause: `These logs do not say what triggers the rebalances. The coordinator logs joins, leaves and evictions before its "Bumped group epoch" line.`}
+	}
 	return Explanation{
 		Cause: `These logs do not say what triggers the rebalances. The coordinator logs the reason in its "Preparing to rebalance group" line.`,
 		Candidates: []Candidate{

@@ -73,7 +73,7 @@ func (d *diagnoser) unexplained() int {
 func (d *diagnoser) trigger() Explanation {
 	switch c := d.mainCause(); {
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
-		return unknownTrigger()
+		return d.unknownTrigger()
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.Restarts || c.Kind == incident.Departures:
@@ -94,10 +94,16 @@ func (d *diagnoser) sampled() {
 	}
 	if longest := d.Samples.Longest; longest > d.stuckAfter {
 		const text = "samples cannot tell one long rebalance from many short ones, or which member is late"
-		d.add(Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), d.fromCause(&incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: text}, true))
+		e := d.fromCause(&incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: text}, true)
+		if d.seenReconciling() {
+			e = d.awaited()
+			e.Name = incident.SlowRejoin.String()
+			e.Cause += " Samples cannot tell one long rebalance from many short ones."
+		}
+		d.add(Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), e)
 	}
 	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); n >= loopCount && span > 0 && span < time.Duration(n)*loopPeriod {
-		d.add(Frequent, fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span)), unknownTrigger())
+		d.add(Frequent, fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span)), d.unknownTrigger())
 	}
 }
 

@@ -26,9 +26,16 @@ func (a *Analysis) sampleWords(g *incident.Group) string {
 	if s.Rebalancing > 0 {
 		text += "; " + metrics.Plural(s.Rebalancing, "time") + " rebalancing"
 	}
-	text += "; at least " + metrics.Plural(s.Changes, "change") + " of state and " + metrics.Plural(s.Rebalances, "rebalance")
-	if s.Most != logs.Unknown {
+	if s.Count > 1 {
+		text += "; at least " + metrics.Plural(s.Changes, "change") + " of state and " + metrics.Plural(s.Rebalances, "rebalance")
+	}
+	if s.Least != s.Most {
 		text += "; " + strconv.Itoa(s.Least) + " to " + metrics.Plural(s.Most, "member")
+	} else if s.Most != logs.Unknown {
+		text += "; " + metrics.Plural(s.Most, "member")
+	}
+	if s.Count < 2 {
+		return text
 	}
 	return text + ". The state between samples is unknown."
 }

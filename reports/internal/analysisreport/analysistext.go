@@ -247,7 +247,11 @@ func (t *analysisText) epochs() {
 	if g.EpochCount == 0 {
 		return
 	}
-	t.Para("  ", "    ", metrics.Plural(g.EpochCount, "epoch")+": members learn of each with their heartbeats, every 5s by default")
+	note := "the log does not say when members reached each"
+	if slices.ContainsFunc(g.Epochs, func(e incident.Epoch) bool { return progressLogged(g, &e) }) {
+		note = "members learn of each with their heartbeats, every 5s by default"
+	}
+	t.Para("  ", "    ", metrics.Plural(g.EpochCount, "epoch")+": "+note)
 	first := 0
 	if !t.All {
 		first = max(0, len(g.Epochs)-lastRebalances)

@@ -132,6 +132,11 @@ func causeSentence(c *incident.Cause, all int) string {
 	return text
 }
 
+// progressLogged reports whether the log says when members reached an epoch. Brokers log that only at DEBUG level.
+func progressLogged(g *incident.Group, e *incident.Epoch) bool {
+	return e.Members > 0 || g.TimeIn[incident.Reconciling] > 0
+}
+
 // epochSaid says who computed an epoch's assignment, how long members took to reach it, and how it ended.
 func epochSaid(g *incident.Group, e *incident.Epoch) string {
 	text := "epoch " + strconv.Itoa(int(e.Epoch)) + ": "
@@ -142,8 +147,8 @@ func epochSaid(g *incident.Group, e *incident.Epoch) string {
 		}
 		text += "; "
 	}
-	if e.Members == 0 && g.TimeIn[incident.Reconciling] == 0 { // brokers log that only at DEBUG level
-		return text + "the log does not say when members reached it"
+	if !progressLogged(g, e) {
+		return strings.TrimRight(text, ":; ")
 	}
 	text += metrics.Plural(e.Members, "member") + " reached it"
 	if len(e.Reached) == e.Members && e.Members > 0 && e.At != logs.NoTime {
