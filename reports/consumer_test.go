@@ -55,9 +55,10 @@ func TestProtocolComparison(t *testing.T) {
 	t.Chdir("internal/reporttest") // it reads the schemas from there
 	schema := reporttest.Compile(t, "tune")
 	for fleet, want := range map[string]string{
-		"":                   "consumer 45s, 5s .* has more downtime than .* To keep a 20s session timeout, lower group.consumer.min",
-		"static = true":      "UNRELEASED_INSTANCE_ID",
-		`client = "kafkajs"`: "only one protocol is modelled for kafkajs",
+		"":                    "consumer 45s, 5s .* has more downtime than .* To keep a 20s session timeout, lower group.consumer.min",
+		`client = "franz-go"`: `Add kgo.ServerSideBalancer\(\) [^=]* stays classic. The group's`,
+		"static = true":       "UNRELEASED_INSTANCE_ID",
+		`client = "kafkajs"`:  "only one protocol is modelled for kafkajs",
 		"[broker]\ngroup.consumer.min.session.timeout.ms = 10000": "consumer 20s, 5s",
 		"[broker]\ngroup.consumer.migration.policy = 'disabled'":  "all consumers must stop first",
 	} {

@@ -95,9 +95,17 @@ func (m *MigrationCost) restartOnly(base *scenario.Scenario, group string) *scen
 func migrationNotes(from, to *scenario.Scenario, group string) []string {
 	c, session := to.ConsumerConfig(group), longestSession(from, group)
 	assignor, _, _ := strings.Cut(c.Assignors, ",")
-	notes := []string{fmt.Sprintf("Remove %s, %s and %s from the client. The group's %s (%s) and %s (%s) and the broker's %s assignor replace them.",
-		remedy.SessionKey, remedy.HeartbeatKey, remedy.AssignorKey, remedy.GroupSessionKey, metrics.Brief(c.SessionTimeout),
-		remedy.GroupHeartbeatKey, metrics.Brief(c.HeartbeatInterval), assignor)}
+	var notes []string
+	for _, f := range remedy.Fleets(from, group) {
+		notes = appendNew(notes, remedy.OptIn(f))
+		// franz-go derives the broker's assignor from its first balancer.
+		if f.Plan.Client == "franz-go" && (slices.Index(f.Plan.Config.Assignors, "range") == 0) != (assignor == "range") {
+			notes = appendNew(notes, "The "+assignor+" assignor needs "+remedy.RemoteAssignor(f, assignor)+".")
+		}
+	}
+	notes = append(notes, fmt.Sprintf("The group's %s (%s) and %s (%s) and the broker's %s assignor then apply.",
+		remedy.GroupSessionKey, metrics.Brief(c.SessionTimeout),
+		remedy.GroupHeartbeatKey, metrics.Brief(c.HeartbeatInterval), assignor))
 	const limit = "To keep a %s session timeout, %s.session.timeout.ms on the brokers."
 	if session < to.ConsumerBounds.MinSessionTimeout {
 		notes = append(notes, fmt.Sprintf(limit, metrics.Brief(session), "lower group.consumer.min"))
@@ -109,7 +117,7 @@ func migrationNotes(from, to *scenario.Scenario, group string) []string {
 			notes = appendNew(notes, remedy.StaticCrashWarning)
 		}
 		if len(f.Plan.Topics) > 1 && assignor != "range" {
-			notes = appendNew(notes, "Co-partitioned topics need group.remote.assignor=range.")
+			notes = appendNew(notes, "Co-partitioned topics need "+remedy.RemoteAssignor(f, "range")+".")
 		}
 		if f.Plan.Client == "librdkafka" {
 			notes = appendNew(notes, "Rebalance callbacks must use incremental_assign and incremental_unassign.")

@@ -15,7 +15,30 @@ const (
 	GroupHeartbeatKey = groupPrefix + HeartbeatKey
 )
 
-const classicKeys = SessionKey + ", " + HeartbeatKey + " and " + AssignorKey
+const (
+	protocolKey = "group.protocol"
+	franzOptIn  = "kgo.ServerSideBalancer()"
+)
+
+// OptIn says how the fleet's client switches to the consumer protocol.
+func OptIn(f *scenario.Fleet) string {
+	if f.Plan.Client == "franz-go" {
+		return "Add " + franzOptIn + " (franz-go 1.22 or later, which recommends Kafka 4.3 or later). " +
+			"The first balancer must be sticky, cooperative-sticky or range, or the client stays classic."
+	}
+	return "Set " + protocolKey + "=consumer. Remove " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + " from the client."
+}
+
+// RemoteAssignor says how the fleet's client asks the broker for the uniform or the range assignor.
+func RemoteAssignor(f *scenario.Fleet, name string) string {
+	switch {
+	case f.Plan.Client != "franz-go":
+		return "group.remote.assignor=" + name
+	case name == "range":
+		return "kgo.Balancers(kgo.RangeBalancer())"
+	}
+	return "kgo.Balancers(kgo.CooperativeStickyBalancer())"
+}
 
 // GroupRollout says how a group configuration is changed.
 const GroupRollout = "Change the group's configuration with kafka-configs.sh; consumers need no restart for that."

@@ -100,6 +100,13 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 			}
 			lines = append(lines, comment+"Remove "+s.instance[0])
 			continue
+		case isConfig && key == protocolKey && profile.Name == "franz-go":
+			line := "// Remove " + franzOptIn
+			if f.Plan.Config.ConsumerProtocol {
+				line = franzOptIn + ","
+			}
+			lines = append(lines, line)
+			continue
 		case isConfig && key == AssignorKey:
 			value = s.assignorList(f.Plan.Config.Assignors)
 		case isConfig && strings.HasSuffix(key, ".ms"):
@@ -152,7 +159,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 	step := "One rolling restart."
 	switch {
 	case to.Plan.Config.ConsumerProtocol && !from.Plan.Config.ConsumerProtocol:
-		step += " Remove " + classicKeys + " from the client."
+		step += " " + OptIn(to)
 	case from.Plan.Config.ConsumerProtocol:
 	case was != will && profile.OneProtocol:
 		step = "Full stop: stop every consumer, then start them with the new settings. " + profile.Name +

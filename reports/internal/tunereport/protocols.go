@@ -88,7 +88,7 @@ func migrationCost(m *tuning.MigrationCost) string {
 	case m.Problem != "":
 		return "A rolling migration is not confirmed: " + m.Problem + "."
 	}
-	text := "One rolling restart from the current settings to group.protocol=consumer costs " + amount(metrics.PartitionSeconds, m.Migrating.Mean) +
+	text := "One rolling restart from the current settings to the consumer protocol costs " + amount(metrics.PartitionSeconds, m.Migrating.Mean) +
 		" partition-min; an ordinary one costs " + amount(metrics.PartitionSeconds, m.Ordinary.Mean)
 	if m.Assumed != "" {
 		text += " (assumed: " + m.Assumed + ")"

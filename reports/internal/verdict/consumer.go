@@ -133,12 +133,12 @@ func (g *group) fixConsumerError(f *metrics.Failure) string {
 	case f.Err == wire.GroupMaxSizeReached && g.Consumer != nil:
 		return "Run fewer consumers, or raise group.consumer.max.size on the brokers. Stale members count towards the limit."
 	case f.Err == wire.GroupIDNotFound && policy == "downgrade", policy == "disabled" && (f.Err == wire.GroupIDNotFound || f.Err == wire.InconsistentGroupProtocol):
-		return "Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol."
+		return "Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing the protocol."
 	case f.Err == wire.GroupIDNotFound && g.Consumer != nil && len(g.Consumer.Conversions) > 0:
 		return "The group returned to the classic protocol when it lost its last migrated member. " +
 			"Migrate more members, or raise the group's consumer.session.timeout.ms."
 	case f.Err == wire.UnknownServerError && slices.ContainsFunc(g.Rebalances, func(r metrics.Rebalance) bool { return !r.ConsumerGroup && r.At <= f.At && f.At <= r.Until }):
-		return "Start consumers with group.protocol=consumer only after the classic group is Stable."
+		return "Start consumers with the consumer protocol only after the classic group is Stable."
 	}
 	return ""
 }
