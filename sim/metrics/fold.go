@@ -129,7 +129,7 @@ func (f *Fold) coordinator(e trace.Event) {
 	case trace.LeaderElected:
 		h.leaders = append(h.leaders, leaderAt{e.At, Leader{Member: e.Member, Who: f.who(e)}})
 	case trace.Fenced, trace.InstanceUnreleased:
-		h.fenced = append(h.fenced, Fencing{At: e.At, Member: e.Member, Who: f.who(e)})
+		h.fenced = append(h.fenced, Fencing{At: e.At, Member: e.Member, Who: f.who(e), Unreleased: e.Kind == trace.InstanceUnreleased})
 	case trace.OffsetsCommitted:
 		h.read.committed(&e, f.logs)
 	case trace.Blocked:

@@ -94,7 +94,7 @@ var Definitions = []Definition{
 	{"detection", DurationType, OfGroup, NoArgument, "longest failure detection time, from a member's failure until its removal or replacement; a failure is an exit without LeaveGroup, or a pause or network drop that lasts to the end of the run; 0 without failures"},
 	{"pending_expired", CountType, OfGroup, NoArgument, "number of member IDs that expired before they were used to join"},
 	{"leaves", CountType, OfGroup, LeaveCause, "number of members that left with LeaveGroup"},
-	{"fenced", CountType, OfGroup, NoArgument, "number of requests rejected with FENCED_INSTANCE_ID"},
+	{"fenced", CountType, OfGroup, NoArgument, "number of requests rejected with FENCED_INSTANCE_ID or UNRELEASED_INSTANCE_ID"},
 	{"joins", CountType, OfMember, NoArgument, "number of times a member was added to its group"},
 	{"unassigned", PartitionSeconds, OfGroup, NoArgument, "partition-time in which no process owned the partition, from the end of the first join phase"},
 	{"stopped", DurationType, OfGroup, NoArgument, "group downtime: time in which no running consumer owned any partition, including startup; a consumer that is dead, paused, stalled or in a rebalance callback is not running"},

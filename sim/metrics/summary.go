@@ -137,11 +137,13 @@ type Leave struct {
 	PollLimit time.Duration // the max.poll.interval.ms that expired; 0 without PollTimeout
 }
 
-// Fencing is a request that was refused with FENCED_INSTANCE_ID.
+// Fencing is a request that was refused with FENCED_INSTANCE_ID or UNRELEASED_INSTANCE_ID.
 type Fencing struct {
 	At     clock.Time
 	Member wire.MemberID
 	Who    string
+
+	Unreleased bool // the error was UNRELEASED_INSTANCE_ID
 }
 
 // Failure is a consumer whose poll() threw. Err is None where the exception does not come from an error of the

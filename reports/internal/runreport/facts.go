@@ -9,6 +9,7 @@ import (
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 func factsOf(g *metrics.Group) textfmt.Facts {
@@ -24,8 +25,11 @@ func factsOf(g *metrics.Group) textfmt.Facts {
 	if g.PendingExpired > 0 {
 		f.Add("Unused IDs", metrics.Plural(g.PendingExpired, "member ID")+" expired unused")
 	}
-	if len(g.Fenced) > 0 {
-		f.Add("Fenced", fencedWords(g.Fenced))
+	if text := fencedWords(g.Fenced, wire.UnreleasedInstanceID); text != "" {
+		f.Add("Refused", text)
+	}
+	if text := fencedWords(g.Fenced, wire.FencedInstanceID); text != "" {
+		f.Add("Fenced", text)
 	}
 	if g.Assigned {
 		startup := "startup excluded"
@@ -189,10 +193,15 @@ func pollTimeouts(g *metrics.Group) string {
 	}
 }
 
-func fencedWords(list []metrics.Fencing) string {
-	names := make([]string, len(list))
-	for i, f := range list {
-		names[i] = phrase.NameOf(f.Who, f.Member)
+func fencedWords(list []metrics.Fencing, err wire.Err) string {
+	var names []string
+	for _, f := range list {
+		if f.Unreleased == (err == wire.UnreleasedInstanceID) {
+			names = append(names, phrase.NameOf(f.Who, f.Member))
+		}
 	}
-	return metrics.Plural(len(list), "request") + " rejected with FENCED_INSTANCE_ID: " + textfmt.Tally(names)
+	if names == nil {
+		return ""
+	}
+	return metrics.Plural(len(names), "request") + " rejected with " + err.String() + ": " + textfmt.Tally(names)
 }
