@@ -31,6 +31,9 @@ type Margin struct {
 
 	Stressed, StressedPresent *TuneCell // the chosen and the current settings with faults 1.5 times as long
 	Edges                     []Edge
+
+	GracefulOnly bool // Restart does not cover a crash, because the consumer protocol keeps the instance ID reserved
+	FatalErrors  bool // consumers already fail with the scenario's own faults
 }
 
 // Tolerance compares the longest fault that a member survives with the longest one in the scenario.
@@ -79,6 +82,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
 	if fatal := average(best.fresh().sample(s.column(fatalErrors))); fatal > 0 {
+		r.Margin.FatalErrors = true
 		r.Warnings = append(r.Warnings, fmt.Sprintf(`Consumers have fatal errors with these settings (%.2f per run). "simulate run" shows the cause.`, fatal))
 	}
 	limited := slices.ContainsFunc(s.Goal.SubjectTo, func(e scenario.Expectation) bool { return strings.HasSuffix(e.Query.Name, "evictions") })
@@ -211,6 +215,7 @@ func (s *Search) margin(best *candidate) *Margin {
 		}
 		add(&m.Batch, batch, x.Batch)
 		add(&m.Restart, restart, x.Restart)
+		m.GracefulOnly = m.GracefulOnly || f.Static && f.Plan.Config.ConsumerProtocol
 	}
 	for i, p := range s.Study.Params {
 		value := best.cell.Point[i]

@@ -124,6 +124,13 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	case outcome(t) == tuning.Recommended:
 		v.Word, v.Text = "RECOMMENDED", gain(t)
 	}
+	if t.Margin != nil && t.Margin.FatalErrors {
+		if outcome(t) == tuning.Recommended {
+			v.Text += "; fatal consumer errors remain"
+		} else {
+			v.Word, v.Text = "NO FIX FOUND", "consumers have fatal errors with the current settings"
+		}
+	}
 	if n := len(t.Warnings); n > 0 {
 		v.Level, v.Word = "warn", v.Word+", "+metrics.Plural(n, "warning")
 	}
@@ -184,7 +191,9 @@ func margin(t *tuning.Tune) []string {
 		return what
 	}
 	restarts := "Every restart rebalances."
-	if m.Restart.Limit > 0 {
+	if m.Restart.Limit > 0 && m.GracefulOnly {
+		restarts = upTo("Graceful restarts", m.Restart) + " move no partitions, but count as rebalances. A crashed member cannot return until its session expires."
+	} else if m.Restart.Limit > 0 {
 		restarts = upTo("Restarts", m.Restart) + " do not rebalance."
 	}
 	batches := " and " + upTo("batches", m.Batch)
