@@ -28,6 +28,9 @@ type ProtocolComparison struct {
 	Migration *MigrationCost   // nil unless the group can migrate and has not
 	Notes     []string         // what changes in the configuration
 
+	Tuned   bool             // Rows use recommended settings that differ from the current ones
+	Untuned []ProtocolResult // if so, the current settings before and after a migration; nil if not measured
+
 	FreeCallbacks bool // no fleet spends time in its rebalance callbacks
 }
 
@@ -58,7 +61,7 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 	}
 	protocols := []string{eagerProtocol, cooperativeProtocol, wire.ConsumerProtocol}
 	runs := min(fewestFresh, max(fewestCompared, s.Replications), (s.Budget-s.ended-2*fewestCompared)/len(protocols))
-	c := &ProtocolComparison{Skipped: incomparable(base, group)}
+	c := &ProtocolComparison{Skipped: incomparable(base, group), Tuned: s.report.Outcome == Recommended}
 	if c.Skipped == "" && runs < fewestCompared {
 		c.Skipped = "the search used up the budget"
 	}
@@ -95,10 +98,29 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 		}
 		c.Rows = append(c.Rows, row)
 	}
+	if c.Tuned && c.Migration != nil && s.ended+2*fewestCompared <= s.Budget {
+		c.Untuned = s.compareUntuned(ctx)
+	}
 	if ctx.Err() != nil {
 		return nil
 	}
 	return c
+}
+
+// compareUntuned measures what migrating gains without tuning. Tuning can remove most of that gain.
+func (s *Search) compareUntuned(ctx context.Context) []ProtocolResult {
+	base := s.withBrokerLimits(s.present.cell.Loaded.Scenario)
+	converted, err := convert(base, s.group(), wire.ConsumerProtocol)
+	if err != nil {
+		return nil
+	}
+	rows := []ProtocolResult{{Protocol: wire.ClassicProtocol}, {Protocol: wire.ConsumerProtocol}}
+	for i, of := range []*scenario.Scenario{base, converted} {
+		if _, err := s.measureProtocol(ctx, &rows[i], of, fewestCompared); err != nil {
+			return nil
+		}
+	}
+	return rows
 }
 
 // undoStatic takes back static membership that was recommended for the classic protocol. It reports whether there was any.

@@ -3,6 +3,7 @@ package tunereport
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"simulate/reports/internal/jsonfmt"
 	"simulate/reports/internal/textfmt"
@@ -42,7 +43,8 @@ func newProtocolsView(t *tuning.Tune) *protocolsView {
 		})
 	}
 	v.Title = fmt.Sprintf("Protocols with the %s settings (%d paired runs, startup excluded)", settings, runs)
-	v.Notes = labels(labelled{"KIP-848", []string{protocolAnswer(c)}}, labelled{"Migrate", append([]string{migrationCost(c.Migration)}, c.Notes...)}, labelled{"Skipped", missing})
+	v.Notes = labels(labelled{"KIP-848", []string{protocolAnswer(c), untunedAnswer(c)}},
+		labelled{"Migrate", append([]string{migrationCost(c.Migration)}, c.Notes...)}, labelled{"Skipped", missing})
 	return v
 }
 
@@ -67,6 +69,9 @@ func protocolAnswer(c *tuning.ProtocolComparison) string {
 			text += " The scenario has no on-revoke or on-assign time, which favours eager."
 		}
 	}
+	if c.Tuned {
+		text = "With the recommended settings, " + strings.ToLower(text[:1]) + text[1:]
+	}
 	if more := consumer.HealthyEvictions.Mean - classic.HealthyEvictions.Mean; more >= 0.25 {
 		text += " It evicts more healthy members."
 	} else if more <= -0.25 {
@@ -79,6 +84,19 @@ func protocolAnswer(c *tuning.ProtocolComparison) string {
 		text += " It causes fatal consumer errors (" + amount(metrics.CountType, consumer.Failures.Mean) + " per run)."
 	}
 	return text
+}
+
+func untunedAnswer(c *tuning.ProtocolComparison) string {
+	if len(c.Untuned) < 2 {
+		return ""
+	}
+	now, then := &c.Untuned[0], &c.Untuned[1]
+	text := fmt.Sprintf("With the current settings, migrating takes downtime from %s to %s partition-min (%d paired runs)",
+		amount(metrics.PartitionSeconds, now.Downtime.Mean), amount(metrics.PartitionSeconds, then.Downtime.Mean), now.Downtime.Runs)
+	if then.Failures.Mean > now.Failures.Mean {
+		text += " and causes fatal consumer errors"
+	}
+	return text + "."
 }
 
 func migrationCost(m *tuning.MigrationCost) string {
@@ -141,7 +159,7 @@ func newProtocolsJSON(c *tuning.ProtocolComparison) *protocolsJSON {
 		}
 	})}
 	if c.Skipped == "" {
-		j.Sentence, j.Baseline = protocolAnswer(c), c.Rows[c.Baseline].Protocol
+		j.Sentence, j.Baseline = strings.TrimSpace(protocolAnswer(c)+" "+untunedAnswer(c)), c.Rows[c.Baseline].Protocol
 	}
 	if m := c.Migration; m != nil {
 		j.Migration = &migrationJSON{m.Problem, m.Assumed, of("downtime", m.Migrating), of("downtime", m.Ordinary)}
