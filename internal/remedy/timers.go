@@ -94,7 +94,7 @@ func (t Timer) Undecided() string {
 	case !t.Transient:
 		return prefix + transient + ", so a shorter timeout shows no cost."
 	case !t.Failure:
-		return prefix + failure + ", so a longer timeout shows no cost."
+		return prefix + failure + ", so the cost of detecting one later is not measured."
 	}
 	return ""
 }

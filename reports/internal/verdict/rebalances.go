@@ -50,6 +50,7 @@ func (g *group) stuck() *Finding {
 	if exit := g.exitOf(&blocker); exit.By != "" {
 		activity += " Reason: " + textfmt.Short(exit.By) + "."
 	}
+	ending = g.heartbeatsStopped(&s) + ending
 	f.Cause, f.Fix = []string{activity, trigger, ending}, g.fixBlocker(&blocker)
 	if s.State.Converging() {
 		g.reconciling(f, &s, &blocker)
@@ -62,6 +63,16 @@ func (g *group) stuck() *Finding {
 	}
 	f.Cause = slices.DeleteFunc(f.Cause, func(text string) bool { return text == "" })
 	return f
+}
+
+// heartbeatsStopped explains a session timeout that ended a wait but began only at the member's poll timeout.
+func (g *group) heartbeatsStopped(s *metrics.Stuck) string {
+	for i := range g.Evictions {
+		if e := &g.Evictions[i]; e.Member == s.Freed.Member && e.At == s.Until && e.Cause == trace.SessionExpired && e.PollLimit > 0 {
+			return phrase.NameOf(e.Who, e.Member) + " stopped heartbeating when max.poll.interval.ms (" + metrics.Brief(e.PollLimit) + ") expired. "
+		}
+	}
+	return ""
 }
 
 func (g *group) longestStuck() metrics.Stuck {
@@ -206,7 +217,10 @@ func (g *group) outage() *Finding {
 		return g.shortOutages()
 	}
 	partitions := metrics.Plural(o.Partitions, "partition")
-	if o.Downtime < time.Duration(o.Partitions)*o.For() {
+	mean := int((o.Downtime + o.For()/2) / o.For())
+	if mean < o.Partitions {
+		partitions = "an average of " + metrics.Plural(mean, "partition")
+	} else if o.Downtime < time.Duration(o.Partitions)*o.For() {
 		partitions = "up to " + partitions
 	}
 	f := &Finding{
@@ -226,6 +240,9 @@ func (g *group) outage() *Finding {
 		f.Summary += " and has not recovered"
 	}
 	f.Cause, f.Fix = g.outageCause(&o)
+	if mean < o.Partitions {
+		f.Cause = append(f.Cause, fmt.Sprintf("At the peak, %d partitions were not consumed.", o.Partitions))
+	}
 	return f
 }
 
