@@ -26,6 +26,14 @@ var consumerRules = []Rule{
 		check:   migrationRefused,
 	},
 	{
+		ID: "migration-changes-session", Severity: Warning,
+		Summary: "a migration replaces the client's session timeout with the broker's",
+		Why:     "Under the consumer protocol, the session timeout belongs to the group. The client's value no longer applies.",
+		Instead: "Set the group's consumer.session.timeout.ms before migrating, within the broker's limits.",
+		Sources: []string{brokerKey + "group.consumer.session.timeout.ms"},
+		check:   migrationChangesSession,
+	},
+	{
 		ID: "rollback-incomplete", Severity: Warning,
 		Summary: "the migration policy keeps the group from returning to classic",
 		Why:     "With the upgrade policy, classic members join a consumer group but never convert it back. The broker keeps assigning their partitions.",
@@ -122,6 +130,30 @@ func migrationRefused(v *view) {
 			if e.Plan != nil && overlaps(e, f) && !v.goneBy(e.At, f) {
 				check(eventKey(i, "config."+groupProtocol), e.Plan, &f.Plan)
 			}
+		}
+	}
+}
+
+func migrationChangesSession(v *view) {
+	for _, i := range v.changes {
+		e := &v.Events[i]
+		for _, f := range v.targets(e) {
+			was, will := f.Plan.Config.SessionTimeout, v.ConsumerConfig(f.Plan.Group).SessionTimeout
+			chosen := will != v.Broker.Consumer.SessionTimeout
+			if f.Plan.Config.ConsumerProtocol || !e.Plan.Config.ConsumerProtocol || was == will || chosen {
+				continue
+			}
+			effect, fix := "Crashes are detected later", "set the group's consumer.session.timeout.ms"
+			if will < was {
+				effect = "Shorter pauses evict a member"
+			}
+			if was < v.ConsumerBounds.MinSessionTimeout {
+				fix = "lower group.consumer.min.session.timeout.ms on the brokers, then " + fix
+			} else if was > v.ConsumerBounds.MaxSessionTimeout {
+				fix = "raise group.consumer.max.session.timeout.ms on the brokers, then " + fix
+			}
+			v.report(eventKey(i, "config."+groupProtocol), cure{"to keep " + in(was) + ", " + fix, ""},
+				"this migration changes the session timeout of %s from %s to the broker's %s. %s", f.Name, in(was), in(will), effect)
 		}
 	}
 }

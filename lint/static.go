@@ -241,7 +241,10 @@ func restartWithoutStaticIDs(v *view) {
 		if f.Plan.Config.ConsumerProtocol || !rolling || v.IsDeployment(f.Fleet) || f.Static || !leaves(e, f.Fleet) || alwaysDynamic(f.Fleet) || batches < 2 || !whole(e, f.Fleet) {
 			return
 		}
-		c := cure{"use static membership, with a session timeout longer than one restart", v.staticSet(f.Fleet)}
+		if e.Plan != nil && e.Plan.Config.ConsumerProtocol {
+			return // after a migration, rebalances no longer stop the group
+		}
+		c := cure{"static membership avoids them if the session timeout covers a restart, but can add downtime; compare with simulate run", v.staticSet(f.Fleet)}
 		v.report(eventKey(i, "do"), c, "%s of %s restart in %d steps. Each step has a leave and a join, which causes up to %d rebalances in total",
 			metrics.Plural(f.Count, "dynamic member"), f.Name, batches, 2*batches)
 	})

@@ -39,6 +39,11 @@ topics = ["t"]
 count = 3
 config.session.timeout.ms = 20000
 ` + fleet)}
+	return search(t, source, budget, compare)
+}
+
+func search(t *testing.T, source runner.Source, budget int, compare bool) tuning.Tune {
+	t.Helper()
 	base, err := source.Load()
 	if err != nil {
 		t.Fatal(err)
@@ -85,4 +90,33 @@ func TestProtocolComparisonChangesNothingElse(t *testing.T) {
 			t.Error(diff)
 		}
 	}
+}
+
+func tuneText(t *testing.T, source runner.Source) string {
+	t.Helper()
+	var b strings.Builder
+	if err := reports.TuneText(&b, search(t, source, 0, true), reports.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	return strings.Join(strings.Fields(b.String()), " ")
+}
+
+func TestStaticCrashIsReportedAlike(t *testing.T) {
+	source := runner.Source{Name: "a", Text: []byte(`duration = "4m"
+topic = [{ name = "t", partitions = 6 }]
+fleet = [{ name = "a", topics = ["t"], count = 3, static = true, pod = {}, config.group.protocol = "consumer" }]
+event = [{ at = "1m", do = "restart", graceful = false, down = "10s", who = "a-1" }]`)}
+	var b strings.Builder
+	if err := reports.Text(&b, run(t, source), reports.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if text := b.String(); strings.Contains(text, "FENCED") || !strings.Contains(text, "rejected with UNRELEASED_INSTANCE_ID") {
+		t.Errorf("wrong error in\n%s", text)
+	}
+	checkScreen(t, tuneText(t, source), "CONSUMERS FAIL", "Graceful restarts up to 40s")
+}
+
+func TestProtocolAnswerNamesItsSettings(t *testing.T) {
+	checkScreen(t, tuneText(t, runner.Open("slow-poll", scenarios.Read)), "RECOMMENDED",
+		"KIP-848 With the recommended settings", "With the current settings, migrating takes downtime from")
 }

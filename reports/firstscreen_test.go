@@ -172,6 +172,8 @@ func TestLagPlotDoesNotAlias(t *testing.T) {
 
 func TestVerdictNamesTheCause(t *testing.T) {
 	const crashes = `{at="2m",do="crash-loop",who="a-1",up="30s"}`
+	const stall = `{at="1m",do="stall",who="a-2",for="8m"},{at="2m",do="scale",who="a",to=4}`
+	const migrate = `{at="2m",do="rolling-restart",who="a",down="5s",gap="20s",config={group.protocol="consumer"}}`
 	for _, c := range []struct {
 		name, fleet, event, headline string
 		parts                        []string
@@ -187,6 +189,12 @@ func TestVerdictNamesTheCause(t *testing.T) {
 			"CONSUMER FAILED", []string{"group.consumer.min.session.timeout.ms=20s"}},
 		{"crash loop", `boot="15s",pod={}`, crashes, "CRASH LOOP: a-1 of a kept crashing and was evicted", []string{"kubelet's back-off"}},
 		{"static crash loop", `static=true`, crashes, "CRASH LOOP: a-1 of a kept crashing Cause", nil},
+		{"heartbeats stop", `client="librdkafka",config={group.protocol="consumer"}`, stall, "STUCK REBALANCE",
+			[]string{"a-2 stopped heartbeating when max.poll.interval.ms (5m) expired"}},
+		{"brief peak", `client="franz-go",config={group.protocol="consumer"}`, stall, "DOWNTIME: a did not consume an average of 3 partitions", []string{"At the peak"}},
+		{"migration", `config={session.timeout.ms=10000}`, migrate, "OK", []string{"migration complete: 3 of 3", "now 45s, not 10s"}},
+		{"static migration", `static=true`, migrate, "", []string{"migration complete: 3 of 3"}},
+		{"partial migration", `static=false`, strings.Replace(migrate, `"a"`, `"a-1"`, 1), "OK", []string{"migration incomplete: 1 of 3"}},
 		{"idle consumers", `client="spring",config={concurrency=8}`, "", "OK", []string{"Also at least 12 of 24 consumers idle"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

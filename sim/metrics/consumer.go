@@ -21,6 +21,7 @@ type ConsumerGroup struct {
 	Members []wire.MemberID // all that have joined with the consumer protocol
 
 	OnlyClassic bool // it ends with members, and all use the classic protocol; only Fold.Detailed sets it
+	Migrated    int  // members that use the consumer protocol at the end; only Fold.Detailed sets it
 }
 
 // EpochBump is one increase of the group epoch.
@@ -218,10 +219,13 @@ func (h *history) addConsumer(g *Group, p period) {
 	}
 }
 
-func (h *history) onlyClassic(p period) bool {
-	return h.size(p) > 0 && !slices.ContainsFunc(h.seats, func(s seat) bool {
-		return s.since < p.before && s.until >= p.before && slices.Contains(h.native, s.member)
-	})
+func (h *history) migrated(p period) (n int) {
+	for _, s := range h.seats {
+		if s.since < p.before && s.until >= p.before && slices.Contains(h.native, s.member) {
+			n++
+		}
+	}
+	return n
 }
 
 func (h *history) bumpsIn(p period) []EpochBump {

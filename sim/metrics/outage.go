@@ -77,7 +77,8 @@ func (h *history) addContext(g *Group, p period) {
 		s.Stopped, _ = h.unheld(period{from: s.Since, to: s.Until, before: s.Until})
 	}
 	if g.Consumer != nil {
-		g.Consumer.OnlyClassic = h.onlyClassic(p)
+		g.Consumer.Migrated = h.migrated(p)
+		g.Consumer.OnlyClassic = h.size(p) > 0 && g.Consumer.Migrated == 0
 	}
 	if g.Records != nil {
 		g.Records.Trend = h.lagTrend(p, g.Records)

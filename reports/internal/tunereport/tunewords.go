@@ -128,7 +128,7 @@ func tuneVerdict(t *tuning.Tune) verdict {
 		if outcome(t) == tuning.Recommended {
 			v.Text += "; fatal consumer errors remain"
 		} else {
-			v.Word, v.Text = "NO FIX FOUND", "consumers have fatal errors with the current settings"
+			v.Word, v.Text = "CONSUMERS FAIL", "fatal errors occur, and no change is recommended"
 		}
 	}
 	if n := len(t.Warnings); n > 0 {

@@ -61,6 +61,31 @@ func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
 	}
 }
 
+// migration says how far a change of protocol got by the end of the run, and what it did to the session timeout.
+func (g *group) migration() string {
+	if g.Consumer == nil || len(g.Consumer.Conversions) == 0 || g.Members == 0 || g.State == wire.Dead {
+		return ""
+	}
+	if !g.converted() {
+		return "the group returned to the classic protocol"
+	}
+	text := fmt.Sprintf("%d of %s on the consumer protocol", g.Consumer.Migrated, metrics.Plural(g.Members, "member"))
+	switch {
+	case g.Consumer.OnlyClassic:
+		return ""
+	case g.Consumer.Migrated < g.Members:
+		text = "migration incomplete: " + text
+	case g.State == wire.Stable && len(g.FatalErrors()) == 0:
+		text = "migration complete: " + text
+	}
+	for _, f := range g.fleets {
+		if was, is := f.Plan.Config.SessionTimeout, g.report.Input.ConsumerConfig(g.Name).SessionTimeout; was != is {
+			return text + "; their session timeout is now " + metrics.Brief(is) + ", not " + metrics.Brief(was)
+		}
+	}
+	return text
+}
+
 // notRolledBack reports a rollback after which the migration policy keeps the group a consumer group.
 func (g *group) notRolledBack() *Finding {
 	s := g.report.Input

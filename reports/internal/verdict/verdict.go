@@ -134,6 +134,9 @@ func (g *group) verdict() Group {
 			also = append(also, f.Brief)
 		}
 	}
+	if progress := g.migration(); progress != "" {
+		also = append(also, progress)
+	}
 	if idle := g.surplus(); idle != "" {
 		also = append(also, idle)
 	}
