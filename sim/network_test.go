@@ -25,9 +25,10 @@ type passage struct {
 // during a cut.
 func TestConnection(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := newWorld(loadRapid(t, three), trace.Discard)
+		s := loadRapid(t, three)
+		s.Latency = random.Uniform(quickest, slowest)
+		w := newWorld(s, trace.Discard)
 		w.end = clock.At(time.Hour)
-		w.scenario.Latency = random.Uniform(quickest, slowest)
 		a := &actor{latency: *w.stream("network/x", "latency"), links: []link{drawLink(t)}}
 		w.cuts = true
 		w.queue = clock.Queue[event]{} // without the fleet

@@ -50,9 +50,9 @@ var bugs = []bug{
 		`if planted("R-10") { g.touch(m) } else { g.armSession(m, firstJoinTimeout) }`},
 	{[]string{"R-20"}, "group.go",
 		`g.count(m.protocols, -1)
-	m.terms = t`,
+		g.count(t.protocols, 1)`,
 		`if !planted("R-20") { g.count(m.protocols, -1) }
-	m.terms = t`},
+		g.count(t.protocols, 1)`},
 	{[]string{"R-50"}, "rebalance.go",
 		`if g.initial && g.newMemberAdded && g.remainingDelay != 0 {`,
 		`if g.initial && g.newMemberAdded && g.remainingDelay != 0 && !planted("R-50") {`},
