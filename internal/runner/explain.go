@@ -28,7 +28,7 @@ func ExplainCauses(ctx context.Context, l Loaded) (Explanation, error) {
 func follow(ctx context.Context, l Loaded, sinks ...trace.Sink) (Explanation, *metrics.Fold, error) {
 	fold := l.fold()
 	causes := explain.NewFold(fold)
-	report, _, err := runInto(ctx, l, fold, append(sinks, causes))
+	report, _, err := runInto(ctx, l, fold, causes, sinks)
 	if err != nil {
 		return Explanation{}, nil, err
 	}

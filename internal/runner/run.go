@@ -53,13 +53,22 @@ func Run(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, error) {
 
 // RunUnjudged runs a scenario and returns the report, but for expectations, and the fold that it comes from.
 func RunUnjudged(ctx context.Context, l Loaded, sinks ...trace.Sink) (Report, *metrics.Fold, error) {
-	return runInto(ctx, l, l.fold(), sinks)
+	return runInto(ctx, l, l.fold(), trace.Discard, sinks)
 }
 
-func runInto(ctx context.Context, l Loaded, fold *metrics.Fold, sinks []trace.Sink) (Report, *metrics.Fold, error) {
+// runInto records each event to fold and then to derived, which may read the fold. The caller's sinks stay on its goroutine.
+func runInto(ctx context.Context, l Loaded, fold *metrics.Fold, derived trace.Sink, sinks []trace.Sink) (Report, *metrics.Fold, error) {
 	s := l.Scenario
 	digest := trace.NewDigest()
-	result, err := sim.RunWith(ctx, s, append(trace.Tee{fold, digest}, sinks...), l.options())
+	folds := &background{sink: trace.Tee{fold, digest, derived}}
+	var sink trace.Sink = folds
+	if len(sinks) > 0 {
+		sink = append(trace.Tee{folds}, sinks...)
+	}
+	result, err := sim.RunWith(ctx, s, sink, l.options())
+	if bug := folds.close(); bug != nil {
+		err = fmt.Errorf("seed %d: %w", s.Seed, bug)
+	}
 	if err != nil {
 		return Report{}, nil, err
 	}
