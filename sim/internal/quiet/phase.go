@@ -136,15 +136,13 @@ type Phases [2]Phase
 
 // Pause applies a skipped pause.
 func (all *Phases) Pause(from, until clock.Time) {
-	delayed := false
 	for i := range all {
 		p := &all[i]
 		if p.period == 0 {
 			continue
 		}
 		p.advance(from)
-		due := p.next < until
-		if delayed = delayed || due; due && !p.Drift.Ticker || delayed && p.Drift.Restarts {
+		if p.next < until && (!p.Drift.Ticker || p.Drift.Restarts) {
 			p.next = until
 		}
 	}

@@ -29,7 +29,7 @@ const (
 type Timer struct {
 	Interval time.Duration // 0: the consumer has no such timer
 	Ticker   bool          // delays do not add up
-	Restarts bool          // a pause that delays any timer restarts this one
+	Restarts bool          // a ticker that a pause delays starts a new interval
 	Creep    time.Duration // the delay of each cycle, unless a poll serves the timer first
 }
 

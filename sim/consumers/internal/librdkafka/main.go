@@ -9,20 +9,25 @@ import (
 // freeze (recorded): the threads of brokers first have to hand that over.
 func (p *librdkafka) mainRuns() {
 	if due := p.mainWakes(); p.Now >= due {
+		served := p.main.servedAt
 		p.serve()
 		if p.Now > due {
-			p.overslept()
+			p.overslept(served)
 		}
 	}
 	p.PollNetwork()
 	p.serve()
 }
 
-// overslept begins the timers anew after a freeze. librdkafka: rd_kafka_timers_run.
-func (p *librdkafka) overslept() {
-	p.main.committing = p.Now
-	if p.main.ticksFrom > 0 {
-		p.main.ticksFrom = p.Now
+// overslept restarts the timers after a freeze. The commit timer keeps its phase unless it has expired since the main
+// thread last ran. librdkafka: rd_kafka_timers_run.
+func (p *librdkafka) overslept(served clock.Time) {
+	m, c := &p.main, &p.Plan.Config
+	if c.AutoCommit && core.FirstTick(m.committing, c.AutoCommitInterval, served.Add(1)) <= p.Now {
+		m.committing = p.Now
+	}
+	if m.ticksFrom > 0 {
+		m.ticksFrom = p.Now
 	}
 }
 
