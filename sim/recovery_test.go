@@ -41,12 +41,57 @@ func TestConsumingAndSkippingResume(t *testing.T) {
 	}
 }
 
+// The lag peaks just before the first commit after a slow record, so a skip must not begin earlier.
+func TestSkipQuietWaitsForTheCommitAfterASlowRecord(t *testing.T) {
+	for _, client := range []string{"java", "librdkafka", "franz-go"} {
+		s := skipCase{rate: "20/s", fleet: fmt.Sprintf(`client = %q, per-record = { p50 = "3ms", p99 = "200ms" }`, client)}.load(t, "")
+		s.Duration = 12 * time.Hour
+		var all everything
+		runSkipping(t, *s, true, false, &all)
+		slow, behind := 0, map[string]clock.Time{}
+		for _, e := range all.events {
+			switch {
+			case e.Kind == trace.ProcessingBegan:
+				slow, behind[e.Who] = slow+1, e.At.Add(e.For)
+			case e.Kind == trace.CommitAnswered && e.At >= behind[e.Who]:
+				delete(behind, e.Who)
+			case e.Kind == trace.QuietSkipped && len(behind) > 0:
+				t.Fatalf("%s: a skip begins at %v, but %v have not committed", client, e.At, behind)
+			}
+		}
+		if slow < 10 {
+			t.Errorf("%s: only %d slow records", client, slow)
+		}
+	}
+}
+
+// A pause restarts only the timers that expire during it.
+func TestShortPausesDoNotCostLibrdkafkaACommit(t *testing.T) {
+	s := skipCase{rate: "8/s", fleet: `client = "librdkafka", per-record = "5ms", pauses = "g1-young"`}.load(t, "")
+	var all everything
+	runSkipping(t, *s, false, false, &all)
+	last := map[string]clock.Time{}
+	for _, e := range all.events {
+		if e.Kind != trace.CommitAnswered || e.At < clock.At(time.Minute) {
+			continue
+		}
+		if before, ok := last[e.Who]; ok && e.At.Sub(before) > 5200*time.Millisecond {
+			t.Fatalf("%s commits at %v and then at %v, want every 5 s", e.Who, before, e.At)
+		}
+		last[e.Who] = e.At
+	}
+	if len(last) != 4 {
+		t.Errorf("%d consumers commit, want 4", len(last))
+	}
+}
+
 func TestSkipQuietSaysWhatPreventedIt(t *testing.T) {
 	for want, c := range map[obstacle]skipCase{
 		noSteadyState:    {rate: "8/s", fleet: `per-record = "502ms", pauses = "cpu-throttling"`},
 		activeAutoscaler: {rate: "8/s", fleet: `pod = {}, autoscaler = { lag = 1000, min = 0, max = 8 }`},
 		unstableGroup:    {fleet: session10, events: `{ at = "1m", do = "stop", who = "w" }`},
 		consumerBehind:   {rate: "8/s", fleet: `per-record = "450ms"`, events: `{ at = "1m", do = "stall", who = "w", for = "2m" }`},
+		slowBatches:      {rate: "10/s", fleet: `per-record = { p50 = "5ms", p99 = "1s" }`},
 		frequentFaults:   {fleet: session10, events: `{ at = "1m", every = "8s", do = "pause", who = "w-1", for = "1s" }`},
 	} {
 		s := c.load(t, "skip-quiet = true")

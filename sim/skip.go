@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -162,6 +163,8 @@ func (w *world) skipQuiet() {
 	samples, rate := w.longSamples(v)
 	mean := quiet.Lasting(1, rate)
 	if mean < 4*v.landing {
+		commonest := slices.MaxFunc(samples, func(a, b longSample) int { return cmp.Compare(a.rate, b.rate) })
+		q.obstacles.meet(slowBatches, commonest.of.plan.Group)
 		return
 	}
 	// Simulated time has its own long samples, so only skipped time counts towards the next one.

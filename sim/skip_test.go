@@ -61,6 +61,7 @@ var skipCases = []skipCase{
 	{"connect", "", pausing + `client = "connect"`, crashes, 0.4},
 	{"librdkafka", "8/s", pausing + `client = "librdkafka", per-record = "50ms", ` + session10, restarts, 0.6},
 	{"librdkafka-busy", "170/s", pausing + `client = "librdkafka", per-record = "5ms"`, restarts, 0.6},
+	{"librdkafka-tail", "20/s", `client = "librdkafka", per-record = { p50 = "3ms", p99 = "100ms" }, pauses = "g1"`, restarts, 0.6},
 	{"franz-go", "8/s", collecting + `client = "franz-go", per-record = { mean = "20ms" }`, crashes, 0.6},
 	{"sarama", "8/s", pausing + `client = "sarama", per-record = "50ms"`, crashes, 0.6},
 	{"kafka-go", "2/s", pausing + `client = "kafka-go", per-record = "50ms"`, restarts, 0.6},

@@ -12,6 +12,7 @@ type obstacle uint8
 
 const (
 	frequentFaults obstacle = iota
+	slowBatches
 	unstableGroup
 	consumerBehind
 	activeAutoscaler
@@ -20,6 +21,7 @@ const (
 
 var obstacleTexts = [...]string{
 	frequentFaults:   "faults, long pauses or framework timers left few steady periods",
+	slowBatches:      "slow records or batches were too frequent",
 	unstableGroup:    "a group was empty or rebalancing",
 	consumerBehind:   "consumers were behind",
 	activeAutoscaler: "an autoscaler could have reacted at any time",
@@ -28,18 +30,22 @@ var obstacleTexts = [...]string{
 
 // obstacles accounts for the simulated time.
 type obstacles struct {
-	current obstacle
-	since   clock.Time
-	total   [len(obstacleTexts)]time.Duration
+	current   obstacle
+	disturbed obstacle // what last ended a steady state
+	since     clock.Time
+	total     [len(obstacleTexts)]time.Duration
+	group     [len(obstacleTexts)]string // in which it was met last
 }
 
 // look starts another attempt to skip.
 func (o *obstacles) look(now clock.Time) {
 	o.total[o.current] += now.Sub(o.since)
-	o.current, o.since = frequentFaults, now
+	o.current, o.since = o.disturbed, now
 }
 
-func (o *obstacles) meet(found obstacle) { o.current = max(o.current, found) }
+func (o *obstacles) meet(found obstacle, group string) {
+	o.current, o.group[found] = max(o.current, found), group
+}
 
 // notSkipped returns the main reason why a run with skip-quiet did not skip more.
 func (w *world) notSkipped() string {
@@ -47,9 +53,13 @@ func (w *world) notSkipped() string {
 	case !s.SkipsQuiet():
 		return ""
 	case w.skip != nil:
-		w.skip.obstacles.look(w.end)
-		total := w.skip.obstacles.total[:]
-		return obstacleTexts[slices.Index(total, slices.Max(total))]
+		o := &w.skip.obstacles
+		o.look(w.end)
+		main := slices.Index(o.total[:], slices.Max(o.total[:]))
+		if len(s.Groups()) > 1 && o.group[main] != "" {
+			return obstacleTexts[main] + " (group " + o.group[main] + ")"
+		}
+		return obstacleTexts[main]
 	case forwardsExactly(s):
 		return "this scenario needs no skipping to be fast"
 	}

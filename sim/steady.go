@@ -104,8 +104,13 @@ func (w *world) noteEvent(e *trace.Event) {
 		if e.At.Sub(e.Since) >= quiet.Short {
 			q.lookAt = now // the lag is at its peak
 		}
-	case e.Kind == trace.ProcessingBegan || e.Kind == trace.FaultBegan && e.Freezes():
+	case e.Kind == trace.ProcessingBegan:
 		q.disturb(now, now)
+		q.obstacles.meet(slowBatches, e.Group)
+		q.obstacles.disturbed = slowBatches
+	case e.Kind == trace.FaultBegan && e.Freezes():
+		q.disturb(now, now)
+		q.obstacles.disturbed = frequentFaults
 	case e.Kind == trace.TopicChanged:
 		for _, f := range w.fleets { // sarama needs a refresh and then a check
 			k := &f.plan.Config
@@ -113,9 +118,9 @@ func (w *world) noteEvent(e *trace.Event) {
 		}
 	default:
 		if e.Kind == trace.GroupBecame && e.To == wire.Empty {
-			q.obstacles.meet(unstableGroup) // no event may follow that would start a survey
+			q.obstacles.meet(unstableGroup, e.Group) // no event may follow that would start a survey
 		}
-		q.changed = now
+		q.changed, q.obstacles.disturbed = now, frequentFaults
 		q.disturb(now, now)
 	}
 }
@@ -128,8 +133,8 @@ func (q *skipping) disturb(now, until clock.Time) {
 // survey measures the consumers, and reports whether they are in a steady state that is known well enough to skip.
 func (w *world) survey() (*survey, bool) {
 	q, now, v := w.skip, w.now(), &survey{}
-	if slices.ContainsFunc(w.groups, func(g *groupWatch) bool { return g.state != wire.Stable }) {
-		q.obstacles.meet(unstableGroup)
+	if i := slices.IndexFunc(w.groups, func(g *groupWatch) bool { return g.state != wire.Stable }); i >= 0 {
+		q.obstacles.meet(unstableGroup, w.groups[i].group)
 		return nil, false
 	}
 	for _, f := range w.fleets {
@@ -163,7 +168,7 @@ func (w *world) survey() (*survey, bool) {
 		return nil, false
 	}
 	for _, a := range v.consumers {
-		if !a.isMeasured(q.changed) {
+		if !a.isMeasured(q.changed) || a.mayPeak(now, q.steady) {
 			return nil, false
 		}
 		// Half of the headroom is left for other consumers, and a hundredth of the peak is no difference.
@@ -171,6 +176,12 @@ func (w *world) survey() (*survey, bool) {
 		a.spare = quiet.Lasting(float64(max(0, peak-a.group.usual)/2+peak/100), a.class.Rate)
 	}
 	return v, true
+}
+
+// mayPeak reports whether the consumer's lag can still rise because of a disturbance. A commit during one leaves records
+// uncommitted, so the peak comes just before the first commit after it.
+func (a *actor) mayPeak(now, steady clock.Time) bool {
+	return a.class.Rate > 0 && a.phases[consumers.CommitTimer].Fired < steady && now < steady.Add(a.class.Cycle)
 }
 
 // isMeasured reports whether the consumer's routine can be extrapolated.
@@ -210,9 +221,9 @@ func (w *world) surveyConsumer(a *actor, v *survey) bool {
 	class := w.classOf(a, &c, rate)
 	if class == nil {
 		if w.scalerTolerance(&c) < c.Session {
-			w.skip.obstacles.meet(activeAutoscaler)
+			w.skip.obstacles.meet(activeAutoscaler, g.name)
 		} else {
-			w.skip.obstacles.meet(noSteadyState)
+			w.skip.obstacles.meet(noSteadyState, g.name)
 		}
 		return false
 	}
@@ -243,7 +254,7 @@ func (w *world) surveyConsumer(a *actor, v *survey) bool {
 	g.usual += usual
 	v.catchUp = max(v.catchUp, class.Recovery(quiet.Lasting(float64(max(0, c.Backlog-int64(len(c.Assigned)))), rate)))
 	if c.Backlog > backlog+slack || c.Lag > usual+slack {
-		w.skip.obstacles.meet(consumerBehind)
+		w.skip.obstacles.meet(consumerBehind, g.name)
 		return false
 	}
 	return ok
@@ -327,7 +338,7 @@ func (w *world) clusterIsSteady(v *survey) bool {
 	return !slices.ContainsFunc(w.fleets, func(f *fleet) bool {
 		scaling := f.scaler != nil && !f.scaler.Rests(w.now(), w.skipped(), len(f.living()))
 		if scaling {
-			w.skip.obstacles.meet(activeAutoscaler)
+			w.skip.obstacles.meet(activeAutoscaler, f.plan.Group)
 		}
 		return scaling || f.rollingOut
 	})
