@@ -310,8 +310,7 @@ func leaveGroupSettings(entries []entry) {
 	for i := range entries {
 		for _, key := range []string{"consumer.session.timeout.ms", "consumer.heartbeat.interval.ms"} {
 			if e := &entries[i]; plain && e.rule != nil && e.spelled == key || migrated && e.left != nil && strings.HasSuffix(e.spelled, key) {
-				e.left = &Left{Reason: Unknown, Setting: key, Why: "clients ignore it; set it on the group: " +
-					"kafka-configs.sh --alter --entity-type groups --entity-name GROUP --add-config " + key + "=MS"}
+				e.left = &Left{Reason: Unknown, Setting: key, Why: "clients ignore it; set it on the group with kafka-configs.sh"}
 			}
 		}
 	}

@@ -246,7 +246,7 @@ func (m *merger) convert(e *entry) (value any, problem string) {
 		return nil, "only earliest, latest and none are modelled"
 	case e.key == resetKey:
 		return resets[lower], ""
-	case e.key == "ack-mode", e.key == "group.protocol":
+	case e.key == "ack-mode", e.key == "group.protocol", e.key == "broker.group.consumer.migration.policy":
 		return strings.ReplaceAll(lower, "-", "_"), ""
 	case kind == scenario.UnknownKey:
 		return fact(e.key, text)

@@ -146,7 +146,9 @@ func (l *loader) eventConfig(t *table, e *Event) {
 	if client {
 		become(&plan, l.client(t))
 	}
-	plan.Config = l.config(config, plan.Client, plan.Config)
+	choice := l.choices[indexed("fleet", l.cast.index[fleets[0].Name])+".config"]
+	plan.Config = l.config(config, plan.Client, plan.Config, choice)
+	e.DropsRemoteAssignor = !plan.Config.ConsumerProtocol && config.has(remoteAssignorKey) && remoteAssignorIn(config) == ""
 	e.Plan = &plan
 }
 

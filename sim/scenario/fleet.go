@@ -58,7 +58,7 @@ func (l *loader) plan(t *table, fleet string) consumers.Plan {
 	p.Topics, p.Pattern = l.subscription(t)
 	p.BrokerRegex = t.truth(brokerRegexKey, false)
 	config := t.sub("config", "[fleet.config]", fleetConfigKeys)
-	p.Config = l.config(config, profile.Name, profile.Config)
+	p.Config = l.config(config, profile.Name, profile.Config, assignorChoice{})
 	return p
 }
 
@@ -114,14 +114,14 @@ func become(p *consumers.Plan, profile consumers.Profile) {
 }
 
 // config reads the settings of a client on top of others.
-func (l *loader) config(t *table, client string, c consumers.Config) consumers.Config {
+func (l *loader) config(t *table, client string, c consumers.Config, fleet assignorChoice) consumers.Config {
 	c.Assignors = slices.Clone(c.Assignors)
 	settings := settingsOf(client)
 	if client == consumers.KafkaConnect && !t.has(rebalanceTimeoutKey) {
 		t.rename(pollIntervalKey, rebalanceTimeoutKey) // older scenarios had only this name for it
 	}
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
-	l.protocol(t, client, &c)
+	l.protocol(t, client, &c, fleet)
 	library, _ := consumers.FindProfile(client)
 	l.checkAssignorNames(t, &library)
 	// Kafka: CommonClientConfigs.postProcessReconnectBackoffConfigs. A back-off without a maximum does not grow.

@@ -244,6 +244,9 @@ func (w *writer) eventConfig(e *Event) {
 	if e.Instance != nil {
 		w.pair("group.instance.id", literal(*e.Instance))
 	}
+	if e.DropsRemoteAssignor && !e.Plan.Config.ConsumerProtocol {
+		w.pair(remoteAssignorKey, `""`)
+	}
 	w.config(e.Plan)
 }
 

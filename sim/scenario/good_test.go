@@ -14,6 +14,7 @@ import (
 
 // equal compares scenarios but for the lines that their parts stand in.
 var equal = cmp.Options{
+	cmpopts.IgnoreFields(Scenario{}, "Caveats"), // like warnings, they are about the text
 	cmpopts.IgnoreFields(Event{}, "Line"),
 	cmpopts.IgnoreFields(Expectation{}, "Line"),
 	cmpopts.IgnoreFields(ParamText{}, "Place"),

@@ -278,7 +278,7 @@ func CheckLinked(client string, values []LinkedValue) []Mistake {
 // SettingKinds returns the modelled settings of all clients, those of the broker with the prefix "broker.", and
 // those of a group with "config.".
 func SettingKinds() map[string]KeyKind {
-	kinds := map[string]KeyKind{}
+	kinds := map[string]KeyKind{"broker." + protocolsKey: TextKey}
 	for _, s := range everySetting() {
 		kinds[s.key] = s.kind()
 	}

@@ -47,6 +47,7 @@ func LoadLinked(files Files, linker Linker, name string, text []byte, overrides 
 		return nil, nil, NewErrors(name, l.mistakes)
 	}
 	l.recordOrigins(s)
+	s.Caveats = l.caveats
 	return s, append(l.warnings(), l.linkWarnings...), nil
 }
 
@@ -67,6 +68,9 @@ type loader struct {
 	logged        map[string]bool // these; nil when the log cannot be read
 
 	classicOnly, consumerOnly []string // keys of the protocol that is not in use
+
+	choices map[string]assignorChoice // by the path of a config table
+	caveats []Caveat
 }
 
 // wrong reports a mistake at the value of a path.
@@ -200,6 +204,11 @@ func (l *loader) warnings() (all []Warning) {
 	add("ignored settings (not modelled)", l.ignored)
 	add("used only with group.protocol=consumer", l.consumerOnly)
 	add("used only with group.protocol=classic", l.classicOnly)
+	for _, c := range l.caveats {
+		if w := c.Warning(); w != "" && !slices.Contains(all, w) {
+			all = append(all, w)
+		}
+	}
 	return all
 }
 

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -20,6 +21,9 @@ const (
 	remoteAssignorKey = "group.remote.assignor"
 	brokerRegexKey    = "broker-regex"
 	assignorsKey      = "group.consumer.assignors"
+
+	migrationPolicyKey = "group.consumer.migration.policy"
+	protocolsKey       = "group.coordinator.rebalance.protocols"
 )
 
 var serverAssignors = []string{"uniform", "range"}
@@ -81,7 +85,7 @@ var consumerBrokerSettings, groupSettings = func() (broker, group []setting[cons
 	return append(broker, []setting[consumerBroker]{
 		{key: "group.consumer.max.size", means: "maximum number of members in a consumer group", least: 1, most: math.MaxInt32, number: func(c *consumerBroker) *int { return &c.MaxSize }},
 		{key: assignorsKey, means: "server assignors, separated by commas; the first is the default", text: func(c *consumerBroker) *string { return &c.Assignors }},
-		{key: "group.consumer.migration.policy", means: "directions in which a group with members may change its protocol", words: []string{"bidirectional", "upgrade", "downgrade", "disabled"}, text: func(c *consumerBroker) *string { return &c.MigrationPolicy }},
+		{key: migrationPolicyKey, means: "directions in which a group with members may change its protocol", words: []string{"bidirectional", "upgrade", "downgrade", "disabled"}, text: func(c *consumerBroker) *string { return &c.MigrationPolicy }},
 		{key: "group.consumer.regex.refresh.interval.ms", means: "interval at which the broker resolves regex subscriptions again", least: 10_000, most: math.MaxInt32, millis: func(c *consumerBroker) *time.Duration { return &c.RegexRefreshInterval }},
 	}...), group
 }()
@@ -110,7 +114,7 @@ func (l *loader) replacement(t *table, key string) string {
 	case key == strategy:
 		return "remove this line, and set group.remote.assignor if you need range"
 	}
-	return "remove this line, and set it on the group: kafka-configs.sh --alter --entity-type groups --entity-name GROUP --add-config consumer." + key + "=MS"
+	return "remove this line, and set consumer." + key + " with kafka-configs.sh"
 }
 
 // plans lists the plans of all fleets and events.
@@ -153,8 +157,22 @@ func (s *Scenario) SyncConsumerPlans() {
 	}
 }
 
-// protocol reads group.protocol and what depends on it, after the other settings of the table.
-func (l *loader) protocol(t *table, client string, c *consumers.Config) {
+// assignorChoice is what a fleet's table says about assignors. A plan holds only the part that its protocol uses, and
+// an event that changes the protocol needs the other.
+type assignorChoice struct {
+	classic []string
+	remote  string
+}
+
+// triesProtocol reports whether a flag sets group.protocol over a key that the file wrote for the other protocol.
+func (l *loader) triesProtocol(t *table, key string) bool {
+	return l.flags[t.at(protocolKey)] != "" && l.flags[t.at(key)] == ""
+}
+
+// protocol reads group.protocol and what depends on it, after the other settings of the table. fleet is the choice of
+// the fleet that an event's table changes.
+func (l *loader) protocol(t *table, client string, c *consumers.Config, fleet assignorChoice) {
+	was, inherited := c.ConsumerProtocol, c.RemoteAssignor
 	if t.has(protocolKey) {
 		name := t.text(protocolKey, wire.ClassicProtocol)
 		c.ConsumerProtocol = strings.EqualFold(name, wire.ConsumerProtocol)
@@ -162,29 +180,41 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config) {
 			l.wrong(t.at(protocolKey), "group.protocol is %s; write classic or consumer", quote(name))
 		}
 	}
+	profile, _ := consumers.FindProfile(client)
+	if was && profile.ToleratesClassicSettings && !t.has(strategy) && fleet.classic != nil {
+		c.Assignors = slices.Clone(fleet.classic)
+	}
+	if l.choices == nil {
+		l.choices = map[string]assignorChoice{}
+	}
+	choice := assignorChoice{remote: remoteAssignorIn(t)}
+	if profile.ToleratesClassicSettings {
+		choice.classic = c.Assignors
+	}
+	l.choices[t.path] = choice
 	if !c.ConsumerProtocol {
 		c.RemoteAssignor = ""
-		l.consumerOnly = appendGiven(l.consumerOnly, t, remoteAssignorKey)
+		l.classicRemoteAssignor(t, &profile, inherited)
 		return
 	}
-	profile, _ := consumers.FindProfile(client)
 	if !profile.HasConsumerProtocol() {
 		l.wrong(t.at(protocolKey), "group.protocol consumer is not available for client %s; use classic, or one of %s", client, consumerClients())
 		return
 	}
+	if slices.Contains(serverAssignors, fleet.remote) {
+		c.RemoteAssignor = fleet.remote
+	}
+	if profile.ToleratesClassicSettings && !l.balancer(t, c, fleet) {
+		c.ConsumerProtocol = false
+		return
+	}
 	for _, key := range sortedKeys(replacements) {
 		switch {
-		case !t.has(key):
-		case l.flags[t.at(protocolKey)] != "" && l.flags[t.at(key)] == "": // a flag tries the protocol on a classic scenario
+		case !t.has(key), key == strategy && profile.ToleratesClassicSettings:
+		case profile.ToleratesClassicSettings, l.triesProtocol(t, key):
 			l.classicOnly = append(l.classicOnly, key)
-		case !profile.ToleratesClassicSettings:
+		default:
 			l.wrongKey(t.at(key), "%s refuses %s with group.protocol=consumer; %s", clientCalled(profile), key, l.replacement(t, key))
-		case key != strategy:
-			l.classicOnly = append(l.classicOnly, key)
-		case c.Assignors[0] == "roundrobin":
-			l.wrong(t.at(key), "the broker has no roundrobin assignor; %s", l.replacement(t, key))
-		case c.Assignors[0] == "range":
-			c.RemoteAssignor = "range"
 		}
 	}
 	c.Assignors = slices.Clone(profile.Config.Assignors)
@@ -192,6 +222,33 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config) {
 	if t.has(remoteAssignorKey) && !l.bad[t.at(remoteAssignorKey)] && !slices.Contains(serverAssignors, c.RemoteAssignor) {
 		l.wrong(t.at(remoteAssignorKey), "group.remote.assignor is %s; write uniform or range", quote(c.RemoteAssignor))
 	}
+}
+
+// balancer derives the server assignor from franz-go's first balancer, and reports whether the client uses the consumer
+// protocol with it. A group.remote.assignor stands for a change of balancer. franz-go: should848, manage848.
+func (l *loader) balancer(t *table, c *consumers.Config, fleet assignorChoice) bool {
+	if len(c.Assignors) == 0 { // the event names no fleet, which is reported already
+		return true
+	}
+	switch first := c.Assignors[0]; {
+	case first == "roundrobin" && t.has(strategy) && !l.triesProtocol(t, strategy):
+		l.wrong(t.at(strategy), "the broker has no roundrobin assignor; %s", l.replacement(t, strategy))
+	case t.has(remoteAssignorKey), c.RemoteAssignor != "" && !t.has(strategy):
+	case first == "roundrobin":
+		c.RemoteAssignor = ""
+		l.caveat(Caveat{
+			Rule: RuleBalancerStaysClassic, Path: t.at(protocolKey),
+			Text:    "franz-go stays on the classic protocol, because its first balancer is roundrobin",
+			Instead: "put cooperative-sticky, sticky or range first in " + strategy,
+			Set:     eventSet(t.path, strategy+"=cooperative-sticky"),
+		})
+		return false
+	case first == "range":
+		c.RemoteAssignor = first
+	case c.RemoteAssignor != "" || slices.Index(fleet.classic, "range") == 0 || slices.Index(fleet.classic, "roundrobin") == 0:
+		c.RemoteAssignor = "uniform" // a formatted event has no balancer, and must not inherit the fleet's
+	}
+	return true
 }
 
 func consumerClients() string {
@@ -227,6 +284,10 @@ func (l *loader) consumerGroups(s *Scenario, broker *table, fleets []*table) {
 		l.wrong("kafka", `the consumer protocol needs Kafka 4; set kafka = "4", or use group.protocol classic`)
 	}
 	read(broker, consumerBrokerSettings, &c)
+	l.checkBrokerProtocols(broker, used)
+	if !used {
+		l.checkUnusedTimers(broker)
+	}
 	c.Assignors = l.serverAssignors(broker, c.Assignors)
 	l.checkBounds(broker, "group.consumer.", &c)
 	s.Broker.Consumer, s.ConsumerBounds = c.ConsumerConfig, c.ConsumerBounds
@@ -257,6 +318,7 @@ func (l *loader) consumerGroups(s *Scenario, broker *table, fleets []*table) {
 		}
 	}
 	s.SyncConsumerPlans()
+	l.checkCoPartitioning(s)
 }
 
 func (l *loader) serverAssignors(broker *table, text string) string {
@@ -272,24 +334,41 @@ func (l *loader) serverAssignors(broker *table, text string) string {
 
 // checkBounds refuses what a broker refuses, at startup or in a group configuration.
 func (l *loader) checkBounds(t *table, prefix string, c *consumerBroker) {
-	either := func(key, other string) string {
-		if t.has(key) {
-			return t.at(key)
+	for _, v := range boundViolations(t, prefix, c) {
+		switch _, linked := l.originOf(v.path); {
+		case v.fix == "":
+			l.wrong(v.path, "%s", v.text)
+		case linked:
+			l.wrong(v.path, "%s; %s", v.text, v.fix)
+		default:
+			l.wrong(v.path, "%s; %s in [broker]", v.text, v.fix)
 		}
-		return t.at(other)
+	}
+}
+
+// violation is a timer that a broker refuses. fix names the bound to move, if there is one.
+type violation struct{ path, text, fix string }
+
+func boundViolations(t *table, prefix string, c *consumerBroker) (all []violation) {
+	add := func(key, other, fix, format string, args ...any) {
+		if !t.has(key) {
+			key = other
+		}
+		all = append(all, violation{t.at(key), fmt.Sprintf(format, args...), fix})
 	}
 	for _, b := range boundedSettings {
 		f, key := b.fields(c), prefix+b.name
 		if bound := "group.consumer.min." + b.name; *f[0] < *f[1] {
-			l.wrong(either(key, bound), "%s is %s, below the broker's minimum of %s; also lower %s in [broker]", key, metrics.Duration(*f[0]), metrics.Duration(*f[1]), bound)
+			add(key, bound, "also lower "+bound, "%s is %s, below the broker's minimum of %s", key, metrics.Duration(*f[0]), metrics.Duration(*f[1]))
 		}
 		if bound := "group.consumer.max." + b.name; *f[0] > *f[2] {
-			l.wrong(either(key, bound), "%s is %s, above the broker's maximum of %s; also raise %s in [broker]", key, metrics.Duration(*f[0]), metrics.Duration(*f[2]), bound)
+			add(key, bound, "also raise "+bound, "%s is %s, above the broker's maximum of %s", key, metrics.Duration(*f[0]), metrics.Duration(*f[2]))
 		}
 	}
 	if heartbeat, session := prefix+"heartbeat.interval.ms", prefix+"session.timeout.ms"; c.HeartbeatInterval >= c.SessionTimeout {
-		l.wrong(either(heartbeat, session), "%s (%s) must be less than %s (%s)", heartbeat, metrics.Duration(c.HeartbeatInterval), session, metrics.Duration(c.SessionTimeout))
+		add(heartbeat, session, "", "%s (%s) must be less than %s (%s)", heartbeat, metrics.Duration(c.HeartbeatInterval), session, metrics.Duration(c.SessionTimeout))
 	}
+	return all
 }
 
 // config writes the settings of a plan. A scenario without the consumer protocol does not mention it.

@@ -160,7 +160,7 @@ var (
 	groupID    = key{name: "group.id", refused: `group.id cannot be set here; write group = "..." in [[fleet]]`}
 	instanceID = key{name: "group.instance.id", refused: "group.instance.id would be the same for all members; write static = true in [[fleet]], or set it for one member in a start event"}
 
-	remoteAssignor = key{name: remoteAssignorKey, form: aText, means: "server assignor to request under the consumer protocol: `uniform` or `range`", absent: "the broker's default"}
+	remoteAssignor = key{name: remoteAssignorKey, form: aText, means: "server assignor to request under the consumer protocol: `uniform` or `range`; `\"\"` removes it in a rollback", absent: "the broker's default"}
 
 	fleetConfigKeys = append([]key{protocol, remoteAssignor, groupID, instanceID}, asKeys(groupSettings)...)
 	eventConfigKeys = []key{

@@ -65,7 +65,7 @@ func TestReferenceOfKeys(t *testing.T) {
 	p.keys("## `[network]`", networkKeys)
 	p.keys("## `[[topic]]`", topicKeys)
 	p.keys("## `[[fleet]]`", fleetKeys)
-	p.keys("### `[fleet.config]`\n\nDefaults are those of `java`. `simulate clients NAME` shows those of\n[other clients](clients.md).", []key{protocol})
+	p.keys("### `[fleet.config]`\n\nDefaults are those of `java`. `simulate clients NAME` shows those of\n[other clients](clients.md).", fleetConfigKeys)
 	settingRows(p, consumerSettings, consumers.Defaults())
 	p.table("These settings apply only to some clients:", "Key", "Description", "Clients")
 	for _, s := range otherSettings {

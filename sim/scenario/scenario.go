@@ -63,6 +63,8 @@ type Scenario struct {
 	GroupConfigs   map[string]coordinator.ConsumerConfig // of the groups that override a setting
 	TopicIDs       map[string]wire.UUID                  // pinned for replaying a recording; a file cannot set them
 
+	Caveats []Caveat // of the text that it was loaded from
+
 	// Both are keyed by the paths of Places, and nil unless a fleet has config-from.
 	Origins   map[string]Origin // of linked values; "fleet[N].config-from" has the fleet's first file
 	Overrides map[string]string // the scenario line or flag of each consumer setting that has one
@@ -230,6 +232,8 @@ type Event struct {
 	Plan *consumers.Plan
 	// Instance, when set, is the group.instance.id that start comes back with.
 	Instance *string
+	// DropsRemoteAssignor is set if a return to the classic protocol also removes group.remote.assignor.
+	DropsRemoteAssignor bool
 
 	Line int // where it stands in the file, 0 when there is none
 }
