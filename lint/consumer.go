@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
@@ -14,6 +13,8 @@ const (
 	remoteAssignor = "group.remote.assignor"
 	groupProtocol  = "group.protocol"
 	kip848         = "KIP-848: The Next Generation of the Consumer Rebalance Protocol"
+
+	classicUnsupported = "ConsumerConfig.CLASSIC_PROTOCOL_UNSUPPORTED_CONFIGS"
 )
 
 var consumerRules = []Rule{
@@ -42,6 +43,63 @@ var consumerRules = []Rule{
 		check:   rollbackIncomplete,
 	},
 	{
+		ID: scenario.RuleRollbackKeepsRemoteAssignor, Severity: Warning,
+		Summary: "a rollback to classic keeps group.remote.assignor",
+		Why:     "A classic Java consumer throws ConfigException at startup if the key is set. A run does not show this. librdkafka ignores the key.",
+		Instead: "Remove the key in the same deployment. In the event, write `group.remote.assignor = \"\"`.",
+		Sources: []string{classicUnsupported},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleRemoteAssignorWithClassic, Severity: Error,
+		Summary: "a classic Java consumer has group.remote.assignor",
+		Why:     "The consumer throws ConfigException at startup. A run does not show this. librdkafka ignores the key.",
+		Instead: "Remove the key, or set group.protocol=consumer.",
+		Sources: []string{classicUnsupported},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleBalancerStaysClassic, Severity: Warning,
+		Summary: "franz-go's first balancer keeps it on the classic protocol",
+		Why:     "franz-go uses the consumer protocol only if its first balancer is sticky, cooperative-sticky or range.",
+		Instead: "Change the balancer in the deployment that migrates.",
+		Sources: []string{"franz-go: groupConsumer.should848"},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleMigrationDropsRange, Severity: Warning,
+		Summary: "a migration replaces range for topics that may be co-partitioned",
+		Why: "For topics of equal size, range gives the same partition numbers to one member. The broker's default " +
+			"assignor, uniform, does not. That breaks joins across topics.",
+		Instead: "Set group.remote.assignor to range, or to uniform if the topics are independent.",
+		Sources: []string{consumerKey + "group.remote.assignor", brokerKey + "group.consumer.assignors"},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleConsumerProtocolDisabled, Severity: Error,
+		Summary: "consumers use the consumer protocol, but the broker disables it",
+		Why:     "The broker answers their heartbeats with UNSUPPORTED_VERSION. A run does not show this.",
+		Instead: "Add consumer to group.coordinator.rebalance.protocols.",
+		Sources: []string{brokerKey + "group.coordinator.rebalance.protocols", "KafkaApis.isConsumerGroupProtocolEnabled"},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleBrokerBlocksMigration, Severity: Note,
+		Summary: "a broker setting rules out a migration to the consumer protocol",
+		Why:     "Classic groups work, but the broker refuses the first consumer that migrates.",
+		Instead: "List consumer in group.coordinator.rebalance.protocols, and set group.consumer.migration.policy=bidirectional.",
+		Sources: []string{brokerKey + "group.coordinator.rebalance.protocols", brokerKey + "group.consumer.migration.policy"},
+		check:   caveats,
+	},
+	{
+		ID: scenario.RuleConsumerTimersInvalid, Severity: Error,
+		Summary: "a group.consumer.* timer is outside the broker's own limits",
+		Why:     "The broker checks these settings at startup, even if all groups are classic.",
+		Instead: "Change the matching group.consumer.min.* or group.consumer.max.* setting too.",
+		Sources: []string{brokerKey + "group.consumer.min.session.timeout.ms", "GroupCoordinatorConfig"},
+		check:   caveats,
+	},
+	{
 		ID: "unsupported-remote-assignor", Severity: Error,
 		Summary: "the broker does not offer this group.remote.assignor",
 		Why:     "The consumer fails with UNSUPPORTED_ASSIGNOR.",
@@ -52,7 +110,8 @@ var consumerRules = []Rule{
 	{
 		ID: "unreleased-instance-id", Severity: Warning,
 		Summary: "a killed static member returns before its session expires",
-		Why:     "Under the consumer protocol, the old member keeps the instance ID. Java and librdkafka treat the refusal as fatal.",
+		Why: "Under the consumer protocol, the old member keeps the instance ID. Java and librdkafka treat the refusal as fatal. " +
+			"Kubernetes restarts a killed container at once, also after a liveness probe or an expired grace period.",
 		Instead: "Shut down gracefully, or keep restarting the consumer until the old session has expired.",
 		Sources: []string{kip848},
 		check:   unreleasedInstanceID,
@@ -65,6 +124,15 @@ var consumerRules = []Rule{
 		Sources: []string{kip848, "AbstractMembershipManager.maybeReconcile"},
 		check:   slowRevocation,
 	},
+}
+
+// caveats reports what the loader found for the current rule.
+func caveats(v *view) {
+	for _, c := range v.Caveats {
+		if c.Rule == v.rule.ID {
+			v.report(c.Path, cure{c.Instead, c.Set}, "%s", c.Text)
+		}
+	}
 }
 
 // keyOf returns the name of a setting under the plan's protocol.
@@ -199,29 +267,6 @@ func unsupportedRemoteAssignor(v *view) {
 		if name := s.plan.Config.RemoteAssignor; name != "" && !slices.Contains(offered, name) {
 			v.report(s.at(remoteAssignor), cure{"choose an assignor that the broker offers", s.to + remoteAssignor + "=" + offered[0]},
 				"%s asks for the %s assignor, but group.consumer.assignors is %s. It fails with UNSUPPORTED_ASSIGNOR", s.fleet.Name, name, v.Broker.Consumer.Assignors)
-		}
-	}
-}
-
-func unreleasedInstanceID(v *view) {
-	check := func(i int, f *scenario.Fleet, down time.Duration) {
-		c, back := &f.Plan.Config, down+f.Plan.Boot.Quantile(0.5)
-		if f.Static && c.ConsumerProtocol && f.Plan.Client != "franz-go" && back < c.SessionTimeout {
-			v.report(eventKey(i, "do"), cure{"shut down gracefully, or use dynamic membership", "fleet." + f.Name + ".static=false"},
-				"a killed static member of %s returns after %s and fails with UNRELEASED_INSTANCE_ID. The old member keeps the ID until its %s session timeout expires",
-				f.Name, in(back), in(c.SessionTimeout))
-		}
-	}
-	v.eachRestart(func(i int, e *scenario.Event, f running) {
-		if !e.Graceful {
-			check(i, f.Fleet, e.Down.Quantile(0.5))
-		}
-	})
-	for i := range v.Events {
-		if e := &v.Events[i]; e.Do == scenario.Kill && v.comesBack(e) >= 0 {
-			for _, f := range v.targets(e) {
-				check(i, f.Fleet, v.Events[v.comesBack(e)].At-e.At)
-			}
 		}
 	}
 }
