@@ -108,6 +108,11 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 	if err != nil {
 		return nil, 0, err
 	}
+	for _, c := range base.Caveats {
+		if c.Warning() != "" {
+			d.caveats = append(d.caveats, "WARNING: "+c.Text+".\nFix: "+c.Instead+".")
+		}
+	}
 	loaded := runner.Loaded{Scenario: base}
 	values = make([][]metrics.Value, len(pinned))
 	progress.From(ctx).BeginAtMost("measuring expectations", mostRuns)

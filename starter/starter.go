@@ -68,12 +68,13 @@ type draft struct {
 	guesses         []string
 	unformed        int // runs in which the group was never Stable
 	warning         string
+	caveats         []string
 
 	assumed struct{ topics, partitions, members bool }
 }
 
-// Write returns the text of a scenario. It loads without a warning, and what it expects holds if the group forms.
-// The error says which option is wrong, or why the settings make no scenario.
+// Write returns the text of a scenario. It loads without a warning unless the configuration has a scenario.Caveat, and
+// what it expects holds if the group forms. The error says which option is wrong, or why the settings make no scenario.
 func Write(ctx context.Context, o Options) ([]byte, error) {
 	result, err := Generate(ctx, o)
 	return result.Text, err
@@ -84,6 +85,7 @@ type Result struct {
 	Text    []byte
 	Guesses []string // the assumed values, as flags of init
 	Warning string   // set if the group did not form; the scenario then has no baseline
+	Caveats []string // settings that fail in a real deployment, although the scenario runs
 }
 
 // Generate is Write, and also returns what the user should review.
@@ -95,7 +97,7 @@ func Generate(ctx context.Context, o Options) (Result, error) {
 	if err := d.expectations(ctx); err != nil {
 		return Result{}, err
 	}
-	return Result{[]byte(d.text.String()), d.guesses, d.warning}, nil
+	return Result{[]byte(d.text.String()), d.guesses, d.warning, d.caveats}, nil
 }
 
 // Minimal returns a scenario that has only the configuration, for static checks. It loads with c.Linker. Topics of

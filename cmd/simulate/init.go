@@ -205,6 +205,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	if config != nil {
 		t.notify(config.Warnings()...)
 	}
+	t.notify(result.Caveats...)
 	if result.Warning != "" {
 		t.notify(result.Warning)
 	}

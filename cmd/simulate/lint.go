@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -116,7 +117,9 @@ func (t *terminal) lint(source check.Source, disabled []string) reports.Linted {
 		fmt.Fprintln(t.stderr, err)
 		return reports.Linted{File: source.Name, IsPath: source.File, Err: err}
 	}
-	warn(t, source.Name, loaded.Warnings)
+	warn(t, source.Name, slices.DeleteFunc(slices.Clone(loaded.Warnings), func(w scenario.Warning) bool { // caveats become findings
+		return slices.ContainsFunc(loaded.Scenario.Caveats, func(c scenario.Caveat) bool { return c.Warning() == w })
+	}))
 	findings := lint.Check(loaded.Scenario, source.Text, disabled...)
 	for i := range findings {
 		if f := &findings[i]; !loadsWith(source, f.Set) {
