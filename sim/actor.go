@@ -189,8 +189,12 @@ func (w *world) startConsumer(a *actor) {
 	a.life++
 	w.tickets += 1 << 32
 	a.restarts = w.cluster.brokers[0].restarts
+	var cores consumers.Cores // nil: unlimited
+	if len(w.cores) > 0 {
+		cores = w.cores
+	}
 	a.process = consumers.Start(w.now(), consumers.Identity{Name: a.name, Instance: a.instance}, w.recordedPlan(a), consumers.Env{
-		IDs: memberIDs{w}, Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: w.cores,
+		IDs: memberIDs{w}, Sink: w, Topics: w.topics, Tickets: w.tickets, Backoff: a.backoff, Work: a.work, Listen: a.listen, Cores: cores,
 		Records: w.records.of(a.plan.Group), Brokers: len(w.cluster.brokers), StateDir: a.stateDir,
 		EveryCommit: slices.ContainsFunc(w.scenario.Events, disturbsAppends),
 	})

@@ -94,7 +94,7 @@ func EncodeAssignment(partitions []wire.TopicPartition, userData []byte, version
 // Kafka: ConsumerProtocol.deserializeAssignment.
 func DecodeAssignment(b []byte) (partitions []wire.TopicPartition, userData []byte, err error) {
 	var m kmsg.ConsumerMemberAssignment
-	if !hasVersion(b) || m.ReadFrom(b) != nil {
+	if !hasVersion(b) || m.UnsafeReadFrom(b) != nil { // unique.Make copies the names
 		return nil, nil, fmt.Errorf("assignment: %w", errSchema)
 	}
 	for _, t := range m.Topics {

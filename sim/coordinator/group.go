@@ -28,10 +28,10 @@ type group struct {
 	members     javaMap[wire.MemberID, *member]
 	static      map[wire.InstanceID]wire.MemberID
 	pendingJoin javaMap[wire.MemberID, clock.Time] // ids handed out and not used yet, with their deadline
-	pendingSync javaMap[wire.MemberID, struct{}]   // who has not synced in this generation
-	awaiting    int                                // members whose JoinGroup is parked
-	supported   map[string]int                     // how many members list each protocol
-	subscribed  subscription                       // of the last generation
+	pendingSync pendingSync
+	awaiting    int            // members whose JoinGroup is parked
+	supported   map[string]int // how many members list each protocol
+	subscribed  subscription   // of the last generation
 
 	// newMemberAdded extends the initial rebalance delay. Nothing clears it but the join timer, so it
 	// can leak into the group's next initial rebalance, as in Kafka.
@@ -71,7 +71,6 @@ func (s *Shard) emptyGroup(id string) *group {
 		members:      newJavaMap[wire.MemberID, *member](),
 		static:       map[wire.InstanceID]wire.MemberID{},
 		pendingJoin:  newJavaMap[wire.MemberID, clock.Time](),
-		pendingSync:  newJavaMap[wire.MemberID, struct{}](),
 		supported:    map[string]int{},
 		joinDeadline: clock.Never,
 		syncDeadline: clock.Never,
@@ -212,7 +211,7 @@ func (g *group) remove(id wire.MemberID, why trace.Event) {
 		g.record(why)
 	}
 	g.pendingJoin.remove(id)
-	g.pendingSync.remove(id)
+	g.pendingSync.remove(id, 0)
 }
 
 func (g *group) firstMember() wire.MemberID {

@@ -28,6 +28,8 @@ type member struct {
 	join *request // the parked JoinGroup; nil when the member has not joined this phase
 	sync *request // the parked SyncGroup
 
+	syncIndex int // where it was last added to pendingSync
+
 	// isNew until its first join phase ends. A new member does not heartbeat yet, so its session
 	// expires even while it is parked.
 	isNew bool

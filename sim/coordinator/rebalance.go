@@ -168,13 +168,22 @@ func (g *group) confirmLeader() bool {
 
 // answerJoins answers every parked JoinGroup with the new generation. All members must now sync.
 func (g *group) answerJoins() {
+	var follower wire.Response // all followers get the same body
 	for id, m := range g.members.all() {
-		if m.join != nil {
+		switch {
+		case m.join == nil:
+		case id == g.leader:
 			g.answerJoin(m, g.joinResponse(m))
+		default:
+			if follower.Body == nil {
+				follower = g.joinResponse(m)
+			}
+			follower.Member = id
+			g.answerJoin(m, follower)
 		}
 		g.touch(m)
 		m.isNew = false
-		g.pendingSync.put(id, struct{}{})
+		g.pendingSync.add(m)
 	}
 }
 

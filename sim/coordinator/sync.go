@@ -19,13 +19,13 @@ func (s *Shard) syncGroup(r *wire.Request, body *wire.SyncGroupRequest) {
 	}
 	if g.state == wire.CompletingRebalance {
 		m.sync = sync
-		g.synced(m.id)
+		g.synced(m)
 		if m.id == g.leader {
 			g.storeAssignments(m, body.Assignments)
 		}
 		return
 	}
-	g.synced(m.id)
+	g.synced(m)
 	s.answer(sync, g.syncResponse(m))
 	if s.old[SyncIsHeartbeat] {
 		g.touch(m)
@@ -65,9 +65,9 @@ func (s *Shard) differ(given, own string) bool {
 // synced notes that a member owes no SyncGroup any more.
 //
 // Kafka: GroupMetadataManager.removePendingSyncMember.
-func (g *group) synced(id wire.MemberID) {
-	g.pendingSync.remove(id)
-	if g.pendingSync.len() == 0 {
+func (g *group) synced(m *member) {
+	g.pendingSync.remove(m.id, m.syncIndex)
+	if g.pendingSync.left == 0 {
 		g.stopSync()
 	}
 }

@@ -31,13 +31,14 @@ func hashUTF16(s string) int32 {
 // CompareStrings orders strings as java.lang.String.compareTo does, by UTF-16 code units. It differs from
 // Go's order only beyond U+FFFF, whose surrogates sort before U+E000.
 func CompareStrings[S ~string](a, b S) int {
-	i := 0
-	for ; i < len(a) && i < len(b) && a[i]|b[i] < utf8.RuneSelf; i++ {
-		if a[i] != b[i] {
-			return cmp.Compare(a[i], b[i])
-		}
+	i, n := 0, min(len(a), len(b))
+	for i < n && a[i] == b[i] {
+		i++
 	}
-	for a, b = a[i:], b[i:]; len(a) > 0 && len(b) > 0; {
+	if i < n && a[i]|b[i] < utf8.RuneSelf {
+		return cmp.Compare(a[i], b[i])
+	}
+	for len(a) > 0 && len(b) > 0 {
 		ra, na := utf8.DecodeRuneInString(string(a))
 		rb, nb := utf8.DecodeRuneInString(string(b))
 		if ra != rb {
