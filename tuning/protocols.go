@@ -265,8 +265,8 @@ func started(s *scenario.Scenario, group string) (at time.Duration) {
 	return at
 }
 
-// measureProtocol fills in a row. It leaves startup out, because a consumer group counts its first handovers as downtime
-// and a classic group does not count its first join phase.
+// measureProtocol fills in a row. It leaves out the whole start of the fleets, including members that join too late
+// to be part of the group's startup.
 func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *scenario.Scenario, n int) ([]*metrics.Group, error) {
 	loaded, from := s.Study.Base, min(started(of, s.group()), of.Duration/2)
 	loaded.Scenario = of

@@ -107,7 +107,7 @@ func another(list []Level, at clock.Time) []Level {
 
 // unassignedLevels begins where Summary begins to count.
 func (h *history) unassignedLevels(p period) []Level {
-	first := h.firstJoined()
+	first := h.started()
 	if first >= p.before {
 		return nil
 	}

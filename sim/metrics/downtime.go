@@ -39,20 +39,25 @@ func (h *history) recordDowntime(at clock.Time) {
 	}
 }
 
-// downtime returns the unconsumed partition-time of a period, split at the end of the first join phase.
+// downtime returns the unconsumed partition-time of a period: that of the group's startup, and the rest.
 func (h *history) downtime(p period) (startup, after time.Duration) {
-	first := h.firstJoined()
+	for _, counted := range h.counted() {
+		after += h.unconsumed(p.during(counted))
+	}
+	_, paused := h.skipped(p)
+	return h.unconsumed(p) - after, after + paused
+}
+
+func (h *history) unconsumed(p period) (sum time.Duration) {
 	next := sort.Search(len(h.down), func(i int) bool { return h.down[i].at > p.from })
 	for i := max(0, next-1); i < len(h.down) && h.down[i].at < p.to; i++ {
-		since, until, partitions := h.down[i].at, clock.Never, time.Duration(h.down[i].unassigned)
+		until := clock.Never
 		if i+1 < len(h.down) {
 			until = h.down[i+1].at
 		}
-		startup += partitions * p.clip(since, min(until, first))
-		after += partitions * p.clip(max(since, first), until)
+		sum += time.Duration(h.down[i].unassigned) * p.clip(h.down[i].at, until)
 	}
-	_, paused := h.skipped(p)
-	return startup, after + paused
+	return sum
 }
 
 // skip is a steady period that was not simulated.
@@ -104,7 +109,11 @@ func (g *Group) HealthyEvictions() int {
 }
 
 func (h *history) momentsOfDowntime(q asked) []Moment {
-	return holdTimes(h.down, q.period, h.firstJoined(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
+	var all []Moment
+	for _, counted := range h.counted() {
+		all = append(all, holdTimes(h.down, q.during(counted), counted.since, NobodyHeld, func(hold holdAt) int { return hold.unassigned })...)
+	}
+	return all
 }
 
 func (h *history) momentsOfHealthyEvictions(q asked) []Moment {

@@ -170,6 +170,7 @@ func (f *Fold) consumer(e *trace.Event) {
 		f.ended(p, e.At)
 	case trace.PartitionsAssigned:
 		p.assigned(e)
+		p.group.noteStartup(e)
 		p.group.moves.assigned(p, e.At, e.Partitions)
 		f.weigh(p, e.At)
 	case trace.PartitionsRevoked, trace.PartitionsLost:
@@ -209,6 +210,7 @@ func (f *Fold) consumer(e *trace.Event) {
 		p.busy = Busy{e.Kind, e.At, e.For, e.Text}
 		p.halt(&p.stalls, e.At, e.At.Add(e.For))
 		p.calling, p.called = true, e.At
+		p.group.noteStartup(e)
 	case trace.StallEnded:
 		p.resume(&p.stalls, e.At, e.Since)
 	case trace.CallbackEnded:
@@ -272,7 +274,11 @@ func (f *Fold) faultBegan(e trace.Event) {
 		group = p.group.name
 	}
 	for _, h := range f.groups {
-		if e.Cause >= 0 && (group == h.name || group == "" && h.concerns(e)) { // a source never rests
+		if group != h.name && (group != "" || !h.concerns(e)) {
+			continue
+		}
+		h.disturb(&e)
+		if e.Cause >= 0 { // a source never rests
 			h.faults = append(h.faults, event)
 		}
 	}
@@ -366,7 +372,7 @@ func (f *Fold) group(name string) *history {
 	})
 	if !found {
 		h := newHistory(name, f.options.partitions(name))
-		h.logs = f.logsOf(name)
+		h.logs, h.startup.stuckAfter = f.logsOf(name), f.options.StuckAfter
 		f.groups = slices.Insert(f.groups, i, h)
 	}
 	return f.groups[i]
@@ -445,4 +451,10 @@ func (f *Fold) Window(from, to clock.Time) Summary {
 // Unheld returns what the window [from, to) has as a group's Stopped and Unassigned, without the rest of it.
 func (f *Fold) Unheld(group string, from, to clock.Time) (stopped, unassigned time.Duration) {
 	return f.group(group).unheld(period{from: from, to: to, before: to})
+}
+
+// Downtime returns what the window [from, to) has as a group's Downtime, without the rest of it.
+func (f *Fold) Downtime(group string, from, to clock.Time) time.Duration {
+	_, downtime := f.group(group).downtime(period{from: from, to: to, before: to})
+	return downtime
 }

@@ -14,7 +14,8 @@ import (
 // history is everything about one group that any metric needs, in order of time.
 type history struct {
 	consumerHistory
-	moves moves
+	moves   moves
+	startup startup
 
 	name      string
 	stays     []stay // the first is the time before the group exists
@@ -120,7 +121,7 @@ func newHistory(name string, topics map[string]int) *history {
 	h := &history{
 		name: name, holding: newHolding(topics), consumed: newHolding(topics), skews: []skewAt{{}},
 		members: map[wire.MemberID]bool{}, issued: map[wire.MemberID]clock.Time{}, seatOf: map[wire.MemberID]int{},
-		died: map[wire.MemberID]clock.Time{},
+		died: map[wire.MemberID]clock.Time{}, startup: startup{assigned: clock.Never, disturbed: clock.Never},
 	}
 	h.stays = []stay{{state: wire.NoGroup}}
 	h.holds = []holdAt{{unassigned: h.holding.unassigned(), stopped: true}}

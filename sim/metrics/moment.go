@@ -442,7 +442,7 @@ func (h *history) momentsOfJoins(q asked) []Moment {
 
 // momentsUnassigned finds the times without a break in which some partition had no holder.
 func (h *history) momentsUnassigned(q asked) []Moment {
-	return holdTimes(h.holds, q.period, h.firstJoined(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
+	return holdTimes(h.holds, q.period, h.started(), NobodyHeld, func(hold holdAt) int { return hold.unassigned })
 }
 
 // momentsStopped finds the times without a break in which no running process held anything.

@@ -35,12 +35,18 @@ func (p *process) busyAt(t clock.Time) Busy {
 	return p.busy
 }
 
-// outages returns the outages of a period, from the end of the first join phase on.
-func (h *history) outages(p period) []Outage {
+// outages returns the outages of a period, without the group's startup.
+func (h *history) outages(p period) (list []Outage) {
+	for _, counted := range h.counted() {
+		list = append(list, h.outagesIn(p.during(counted), p.to)...)
+	}
+	return list
+}
+
+func (h *history) outagesIn(p period, end clock.Time) []Outage {
 	var list []Outage
-	from := max(p.from, h.firstJoined())
 	for i, down := range h.down {
-		since, until := max(down.at, from), p.to
+		since, until := max(down.at, p.from), p.to
 		if i+1 < len(h.down) {
 			until = min(until, h.down[i+1].at)
 		}
@@ -51,7 +57,7 @@ func (h *history) outages(p period) []Outage {
 			list = append(list, Outage{Since: since})
 		}
 		o := &list[len(list)-1]
-		o.Until, o.Open = until, until == p.to
+		o.Until, o.Open = until, until == end
 		o.Partitions = max(o.Partitions, down.unassigned)
 		o.Downtime += time.Duration(down.unassigned) * until.Sub(since)
 	}

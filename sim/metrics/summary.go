@@ -57,12 +57,13 @@ type Group struct {
 	Anomalies      []Anomaly
 
 	// Unassigned is partition x time without a holder, from the end of the first join phase with a
-	// member on; without such a phase Assigned is false and there is nothing to count.
+	// member on; without such a phase Assigned is false and there is nothing to count. A consumer group
+	// counts from the end of its first members' handovers instead.
 	Unassigned time.Duration
 	Assigned   bool
 
 	// Downtime is the partition-time in which no running consumer was consuming the partition. Like Unassigned, it
-	// counts from the end of the first join phase. StartupDowntime is the partition-time before that.
+	// leaves out the group's startup. StartupDowntime is the partition-time that it leaves out.
 	Downtime, StartupDowntime time.Duration
 
 	// Stopped is the time in which no running process of the group held anything, start-up included.
@@ -275,7 +276,7 @@ func (h *history) addHolding(g *Group, p period) {
 
 // unheld adds up for how long nobody who runs held anything, and partition x time without a holder.
 func (h *history) unheld(p period) (stopped, unassigned time.Duration) {
-	first := h.firstJoined()
+	first := h.started()
 	next := sort.Search(len(h.holds), func(i int) bool { return h.holds[i].at > p.from })
 	for i := max(0, next-1); i < len(h.holds) && h.holds[i].at < p.to; i++ {
 		hold, until := h.holds[i], clock.Never
@@ -292,12 +293,19 @@ func (h *history) unheld(p period) (stopped, unassigned time.Duration) {
 
 // firstJoined returns the instant at which the first join phase ended with a member.
 func (h *history) firstJoined() clock.Time {
-	for _, s := range h.stays {
-		if s.state == wire.CompletingRebalance || s.entered.ConsumerGroup && s.state != wire.Empty {
-			return s.entered.At
-		}
+	if i := h.firstJoinedStay(); i >= 0 {
+		return h.stays[i].entered.At
 	}
 	return clock.Never
+}
+
+func (h *history) firstJoinedStay() int {
+	for i := range h.stays {
+		if s := &h.stays[i]; s.state == wire.CompletingRebalance || s.entered.ConsumerGroup && s.state != wire.Empty {
+			return i
+		}
+	}
+	return -1
 }
 
 func (h *history) addSettled(g *Group, p period, last int) {

@@ -17,6 +17,9 @@ type totals struct {
 	errors, members                      int
 	lag                                  int64
 	unformed                             bool // some group has no downtime to measure
+
+	initial time.Duration // the part of downtime that belongs to the first rebalance
+	native  int           // groups that start under the consumer protocol
 }
 
 func totalsOf(s *metrics.Summary) totals {
@@ -24,6 +27,10 @@ func totalsOf(s *metrics.Summary) totals {
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		t.downtime += g.Downtime
+		t.initial += initialDowntime(g)
+		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
+			t.native++
+		}
 		t.rebalances += len(g.Rebalances)
 		t.stuck += len(g.Stuck)
 		t.evicted += g.HealthyEvictions()
@@ -41,6 +48,27 @@ func totalsOf(s *metrics.Summary) totals {
 	return t
 }
 
+// initialDowntime sums the outages that begin during a group's first rebalance and end before any scripted event.
+func initialDowntime(g *metrics.Group) (sum time.Duration) {
+	for _, o := range g.Outages {
+		if len(g.Rebalances) > 0 && o.Since < g.Rebalances[0].Until && (len(g.Events) == 0 || o.Until <= g.Events[0].At) {
+			sum += o.Downtime
+		}
+	}
+	return sum
+}
+
+// trend compares B's downtime with A's.
+func trend(a, b time.Duration) string {
+	switch {
+	case (b - a).Abs() <= max(6*time.Second, a/20):
+		return "about the same"
+	case b < a:
+		return "less"
+	}
+	return "more"
+}
+
 // diffHeadline compares the downtime of two runs, and names the harm that moves the other way. Fatal errors
 // come first: the remaining members take over, so a lost consumer adds little downtime.
 func diffHeadline(r *diff.Result, a, b totals) string {
@@ -53,8 +81,13 @@ func diffHeadline(r *diff.Result, a, b totals) string {
 		return fmt.Sprintf("B has %s; A has %d", metrics.Plural(b.failures, "fatal consumer error"), a.failures)
 	}
 	text := "B has about the same downtime as A"
+	overall, later := trend(a.downtime, b.downtime), trend(a.downtime-a.initial, b.downtime-b.initial)
+	// The protocols start differently: busy classic members count the wait for their first assignment, for example.
+	startupDecides := a.native != b.native && overall != later
 	switch change := b.downtime - a.downtime; {
-	case change.Abs() <= max(6*time.Second, a.downtime/20):
+	case startupDecides:
+		text = "B has " + overall + " downtime in total (" + later + " after the first rebalance)"
+	case overall == "about the same":
 	case change < 0:
 		text = fmt.Sprintf("B has %d%% less downtime than A", int(-100*change.Seconds()/a.downtime.Seconds()))
 	default:

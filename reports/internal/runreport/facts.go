@@ -32,11 +32,7 @@ func factsOf(g *metrics.Group) textfmt.Facts {
 		f.Add("Fenced", text)
 	}
 	if g.Assigned {
-		startup := "startup excluded"
-		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
-			startup = "from the first assignment on"
-		}
-		f.Add("Downtime", textfmt.PartitionMinutes(g.Downtime)+" partition-minutes not consumed, "+startup)
+		f.Add("Downtime", textfmt.PartitionMinutes(g.Downtime)+" partition-minutes not consumed, startup excluded")
 		f.Add("Unassigned", textfmt.PartitionMinutes(g.Unassigned)+" partition-minutes without an owner")
 	}
 	addRecords(&f, g.Records)

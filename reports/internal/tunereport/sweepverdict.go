@@ -2,6 +2,7 @@ package tunereport
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -26,7 +27,7 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 			if e.Value > cells[high].Metrics[m].Value {
 				high = i
 			}
-			if d := e.Difference; d != nil && d.Value != 0 {
+			if d := e.Difference; d != nil && math.Abs(d.Value) > negligible(s, m) {
 				differs = differs || d.Interval == nil || d.Interval.Low > 0 || d.Interval.High < 0
 				compared = compared && d.Interval != nil
 			}
@@ -56,6 +57,16 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 		}
 	}
 	return v, cleaned(append(findings, s.Warnings()...))
+}
+
+// negligible returns the largest difference in a metric that is no effect. Between protocols, that is 0.1
+// partition-minutes, as in diff: only a classic group has a first SyncGroup, which counts after its startup.
+func negligible(s *tuning.SweepResult, m int) float64 {
+	protocol := func(param string) bool { return strings.HasSuffix(param, "group.protocol") }
+	if s.Metrics[m].Type == metrics.PartitionSeconds && slices.ContainsFunc(s.Params, protocol) {
+		return 6000
+	}
+	return 0
 }
 
 // sweepFailures counts the configurations with fatal consumer errors, and describes the first few.
