@@ -98,6 +98,7 @@ type Chain struct {
 	Stopped    time.Duration // of all consumers that gave up everything they had, together
 	Idle       time.Duration // in which no running process of the group held anything, as metrics' stopped
 	Unassigned time.Duration // partition x time without a process that holds the partition
+	Downtime   time.Duration // partition x time without a process that consumes the partition, as metrics' downtime
 }
 
 // First returns the step with which the chain begins.

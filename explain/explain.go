@@ -119,5 +119,6 @@ func price(g Group, fold *metrics.Fold) {
 			c.Stopped += s.For
 		}
 		c.Idle, c.Unassigned = fold.Unheld(g.Name, c.Rebalance.At, c.Rebalance.Until)
+		c.Downtime = fold.Downtime(g.Name, c.Rebalance.At, c.Rebalance.Until)
 	}
 }

@@ -16,10 +16,10 @@ const firstRootCauses = 5
 
 // rootCause sums up the rebalances that go back to one event.
 type rootCause struct {
-	words      string
-	count      int
-	worst      *explain.Chain
-	unassigned time.Duration
+	words  string
+	count  int
+	worst  *explain.Chain
+	impact time.Duration
 }
 
 // rootCauses writes a table of the group's root causes, the most expensive first.
@@ -38,20 +38,27 @@ func (x explained) rootCauses() {
 			byWords[words], causes = cause, append(causes, cause)
 		}
 		cause.count++
-		cause.unassigned += c.Unassigned
+		if x.byDowntime {
+			cause.impact += c.Downtime
+		} else {
+			cause.impact += c.Unassigned
+		}
 		if c.Rebalance.For() > cause.worst.Rebalance.For() {
 			cause.worst = c
 		}
 	}
-	slices.SortStableFunc(causes, func(a, b *rootCause) int { return cmp.Compare(b.unassigned, a.unassigned) })
+	slices.SortStableFunc(causes, func(a, b *rootCause) int { return cmp.Compare(b.impact, a.impact) })
 	t := textfmt.Table{Head: []string{"Root cause", "Rebalances", "Longest", "Unassigned\npartition-min"}, Align: "l", Indent: 2}
+	if x.byDowntime {
+		t.Head[3] = "Downtime,\npartition-min"
+	}
 	for i, c := range causes {
 		if i == firstRootCauses && !x.All {
 			t.Rows = append(t.Rows, []string{metrics.Plural(len(causes)-i, "other") + " (--verbose)"})
 			break
 		}
 		longest := textfmt.Duration(c.worst.Rebalance.For()) + " (#" + strconv.Itoa(c.worst.Number) + ")"
-		t.Rows = append(t.Rows, []string{c.words, strconv.Itoa(c.count), longest, textfmt.PartitionMinutes(c.unassigned)})
+		t.Rows = append(t.Rows, []string{c.words, strconv.Itoa(c.count), longest, textfmt.PartitionMinutes(c.impact)})
 	}
 	x.Table(t)
 }
