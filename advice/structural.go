@@ -23,13 +23,14 @@ func candidates(s *scenario.Scenario, g *metrics.Group) []Candidate {
 	fleets := remedy.Fleets(s, g.Name)
 	p.cooperative(fleets)
 	for _, f := range fleets {
+		p.slowRevocation(f)
 		p.framework(f)
 		p.restarts(f)
 		p.fewerRecords(f)
 		x := remedy.Expose(s, f, remedy.Usual)
 		p.bothWays(f, x.Session)
 		p.bothWays(f, x.Poll)
-		if m := migrated(s, f); m != nil {
+		if m := remedy.Migrated(s, f); m != nil {
 			p.bothWays(m, remedy.Expose(s, m, remedy.Usual).Session)
 		}
 	}
@@ -55,16 +56,26 @@ func (p *proposer) bothWays(f *scenario.Fleet, t remedy.Timer) {
 	}
 }
 
-// migrated returns a classic fleet with the settings of the event that moves it to the consumer protocol, or nil.
-func migrated(s *scenario.Scenario, f *scenario.Fleet) *scenario.Fleet {
-	for i := range s.Events {
-		if e := &s.Events[i]; !f.Plan.Config.ConsumerProtocol && e.Plan != nil && e.Plan.Config.ConsumerProtocol && remedy.Affects(e, f) {
-			after := *f
-			after.Plan.Config = e.Plan.Config
-			return &after
+// slowRevocation proposes a max.poll.interval.ms that fits the three polls of a revocation, and batches that fit the
+// current one. It comes before the proposals for the same keys that allow for only one batch.
+func (p *proposer) slowRevocation(f *scenario.Fleet) {
+	r, slow := remedy.SlowRevocation(p.scenario, f)
+	if !slow || !slices.ContainsFunc(p.group.Evictions, remedy.RevokedTooLate) && p.group.LeftByPollTimeout() == 0 {
+		return
+	}
+	n := len(p.found)
+	poll := remedy.Expose(p.scenario, f, remedy.Usual).Poll
+	poll.Value = r.Limit
+	p.timeout(runner.SparesMember, f, poll, longerTimeout(f, poll, max(r.Takes, poll.Longest())))
+	for i := range p.scenario.Events {
+		e := &p.scenario.Events[i]
+		if len(p.found) > n && e.Plan != nil && remedy.Affects(e, f) && e.Plan.Config.MaxPollInterval != f.Plan.Config.MaxPollInterval {
+			p.found[n].Also = append(p.found[n].Also, eventKey(i+1, "config."+remedy.PollKey)) // it overrides the fleet's value
 		}
 	}
-	return nil
+	if d := f.Plan.Processing; d.IsConstant() {
+		p.add(runner.EndsWait, "fleet."+f.Name+".processing", "limit batches to %s", lower(min(p.scenario.StuckAfter, r.Limit/3-(r.Batch-d.A)), d.A))
+	}
 }
 
 // cooperative switches every fleet at once, because a group's members need a common assignor.
@@ -97,7 +108,9 @@ func (p *proposer) restarts(f *scenario.Fleet) {
 		if !remedy.Affects(e, f) || !restart && e.Do != scenario.Rollout && e.Do != scenario.CrashLoop {
 			continue
 		}
-		if !f.Static && remedy.StaticObstacle(p.scenario, f) == "" {
+		// A change of protocol happens once, so it is no reason for static membership.
+		migrates := e.Plan != nil && (e.Plan.Config.ConsumerProtocol != f.Plan.Config.ConsumerProtocol)
+		if !f.Static && !migrates && remedy.StaticObstacle(p.scenario, f) == "" {
 			p.add(runner.EndsWait, "fleet."+f.Name+".static", "static membership", []string{"true"})
 		}
 		if restart && !e.Graceful {

@@ -227,6 +227,9 @@ func (v *verifier) try(a *attempt, group *runner.GroupAdvice) error {
 		o.Effect = effect
 	case effect != o.Effect:
 		o.Effect = runner.Unreliable
+	case effect == runner.Helps && v.leavesSlowRevocation(loaded.Scenario, group.Group):
+		o.Effect = runner.Undecided
+		o.Notes = slices.Insert(o.Notes, 0, "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.")
 	case effect == runner.Helps && a.Kind == runner.EndsWait && a.Caveat != "":
 		o.Effect = runner.Undecided
 	case effect == runner.Helps:
@@ -236,6 +239,17 @@ func (v *verifier) try(a *attempt, group *runner.GroupAdvice) error {
 		}
 	}
 	return err
+}
+
+// leavesSlowRevocation reports whether members were evicted for revoking too slowly, and a change leaves them as slow.
+// Such a change gains only by avoiding this scenario's revocations, or by their timing.
+func (v *verifier) leavesSlowRevocation(changed *scenario.Scenario, group string) bool {
+	return slices.ContainsFunc(remedy.Fleets(changed, group), func(f *scenario.Fleet) bool {
+		_, slow := remedy.SlowRevocation(changed, f)
+		return slow && slices.ContainsFunc(v.now.Group(group).Evictions, func(e metrics.Eviction) bool {
+			return remedy.RevokedTooLate(e) && remedy.Runs(f, e.Who)
+		})
+	})
 }
 
 // paired makes n jittered runs of a changed scenario, and of its baseline unless that has run already.

@@ -3,9 +3,13 @@ package remedy
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/sim/consumers"
+	"simulate/sim/metrics"
+	"simulate/sim/random"
 	"simulate/sim/scenario"
+	"simulate/sim/trace"
 )
 
 // The group configuration that replaces two client settings under the consumer protocol (KIP-848).
@@ -54,6 +58,46 @@ func RefusedAfterCrash(f *scenario.Fleet) bool {
 // RevokesInThreePolls reports whether three batches in a row must fit into the fleet's max.poll.interval.ms.
 func RevokesInThreePolls(f *scenario.Fleet) bool {
 	return f.Plan.Config.ConsumerProtocol && Profile(f).OnJava()
+}
+
+// Migrated returns a classic fleet with the settings of the event that moves it to the consumer protocol, or nil.
+func Migrated(s *scenario.Scenario, f *scenario.Fleet) *scenario.Fleet {
+	for i := range s.Events {
+		if e := &s.Events[i]; !f.Plan.Config.ConsumerProtocol && e.Plan != nil && e.Plan.Config.ConsumerProtocol && Affects(e, f) {
+			after := *f
+			after.Plan.Config = e.Plan.Config
+			return &after
+		}
+	}
+	return nil
+}
+
+// Revocation compares the three polls that a Java consumer can need to revoke a partition with the time that it has.
+type Revocation struct {
+	Batch time.Duration // a full one
+	Takes time.Duration // that batch and two typical ones
+	Limit time.Duration // max.poll.interval.ms
+}
+
+// SlowRevocation returns the revocation of a fleet, after its migration if it has one, and whether it exceeds its limit.
+func SlowRevocation(s *scenario.Scenario, of *scenario.Fleet) (r Revocation, slow bool) {
+	f := *of
+	if m := Migrated(s, of); m != nil {
+		f = *m
+	}
+	if !RevokesInThreePolls(&f) {
+		return r, false
+	}
+	f.Plan.OnRevoke, f.Plan.OnAssign = random.Distribution{}, random.Distribution{}
+	r.Batch, r.Limit = FullBatch(s, &f), f.Plan.Config.MaxPollInterval
+	f.Plan.Processing = random.Constant(f.Plan.Processing.Quantile(0.5))
+	r.Takes = r.Batch + 2*FullBatch(s, &f)
+	return r, r.Takes >= r.Limit
+}
+
+// RevokedTooLate reports whether a member was evicted during a batch because it had not revoked its partitions.
+func RevokedTooLate(e metrics.Eviction) bool {
+	return e.Cause == trace.RevocationExpired && e.Busy.Kind == trace.ProcessingBegan && e.Busy.Why != trace.ErrorBackOff
 }
 
 // KeyFor returns the name that SessionKey or HeartbeatKey has under the fleet's protocol.

@@ -22,6 +22,11 @@ func Fleets(s *scenario.Scenario, group string) []*scenario.Fleet {
 	return fleets
 }
 
+// Runs reports whether a process, such as orders-2, belongs to the fleet.
+func Runs(f *scenario.Fleet, who string) bool {
+	return who[:max(0, strings.LastIndex(who, "-"))] == f.Name
+}
+
 // Path returns the --set key of a fleet's Kafka setting.
 func Path(f *scenario.Fleet, key string) string { return "fleet." + f.Name + ".config." + key }
 
