@@ -36,6 +36,7 @@ func TestRecordedConsumerAdvice(t *testing.T) {
 		{"java-refused.client", "migration.policy", "coordinator-lost"},
 		{"java-unsubscribe.*", "inconclusive", "deployment"},
 		{"java-topic-deleted.client", "Stuck offset commit.", "max.poll.records"},
+		{"java-topic-deleted.client", "Subscribe by topic name", "enable.auto.commit=false"},
 		{"java-topic-deleted.broker", "deleted topic", "Slow processing."},
 	} {
 		t.Run(c.files, func(t *testing.T) {

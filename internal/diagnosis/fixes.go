@@ -13,7 +13,9 @@ func fix(change, effect string) Fix { return Fix{Change: change, Effect: effect}
 var (
 	finishMigration = fix("Restart this consumer, and finish the migration", "The group converts again when it joins")
 	quickCallback   = fix("Return quickly from onPartitionsRevoked", "The member rejoins only after the callback")
-	avoidCommit     = fix("Before deleting topics, subscribe by name, or set enable.auto.commit=false and commit in the application", "The revocation does not wait; a longer max.poll.interval.ms is worse")
+
+	// enable.auto.commit=false is no fix: it is recorded only without records, when the application has nothing to commit.
+	avoidCommit = fix("Subscribe by topic name if topics can be deleted", "The revocation does not wait; a longer max.poll.interval.ms is worse")
 )
 
 // fixesFor returns the fixes for one candidate of a fault, for the protocol of its member.

@@ -216,6 +216,9 @@ func (t *teller) doing(l *trace.Link) string {
 	case trace.CauseQueued:
 		return "the request of " + name + t.tense(" waited", " waits") + " behind a pending request on the same connection"
 	case trace.CauseCommitting:
+		if t.stay.State.Converging() && l.On != trace.OwesJoin {
+			return name + t.tense(" could", " can") + " not commit its offsets" + during(l)
+		}
 		return name + t.tense(" could", " can") + " not commit its offsets before rejoining" + during(l)
 	case trace.CauseLoading:
 		return "the new coordinator " + t.tense("was", "is") + " loading the offsets partition" + during(l)

@@ -215,13 +215,20 @@ func fixTable(r *reproduce.Reproduction) textfmt.Table {
 	}
 	add("current", r.Current, "")
 	for i := range r.Fixes {
-		add(letter(i)+" "+r.Fixes[i].Title, r.Fixes[i].Outcomes, effect(&r.Fixes[i], r.Current))
+		// This key is too long to share a line with its letter.
+		title := strings.Replace(r.Fixes[i].Title, "consumer.session.timeout.ms=", "group session timeout ", 1)
+		add(letter(i)+" "+title, r.Fixes[i].Outcomes, effect(&r.Fixes[i], r.Current))
 	}
 	return t
 }
 
 func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 	p.Blank()
+	if mayBeDeletedTopic(r) {
+		p.Labelled("Check", `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow processing. `+
+			"Subscribe by topic name if topics can be deleted.")
+		p.Blank()
+	}
 	switch {
 	case len(r.Current) == 0:
 		p.Labelled("Fix", "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set.")
@@ -252,7 +259,7 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 	switch best.Effect {
 	case reproduce.Helps, reproduce.TradeOff:
 		if len(r.Current) == 1 || best.Effect == reproduce.Helps {
-			if repair := repairs[r.Current[0].Fault]; best.Effect == reproduce.TradeOff && repair != "" {
+			if repair := repairOf(r, 0); best.Effect == reproduce.TradeOff && repair != "" {
 				p.Labelled("Fix", "To avoid both the eviction and the downtime, "+repair+".")
 			}
 			advice(p, r, 0)
@@ -269,7 +276,7 @@ func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
 		p.Labelled("Fix", lines...)
 	default:
 		text := "No tested change helps with this incident."
-		if repair := repairs[r.Current[0].Fault]; len(r.Current) == 1 && repair != "" {
+		if repair := repairOf(r, 0); len(r.Current) == 1 && repair != "" {
 			text += " Instead, " + repair + "."
 		}
 		p.Labelled("Fix", text)
@@ -294,9 +301,23 @@ var repairs = map[incident.FaultKind]string{
 	incident.FaultSlow:    "process smaller batches",
 }
 
+// repairOf returns the repair under one hypothesis, or "".
+func repairOf(r *reproduce.Reproduction, hypothesis int) string {
+	fault := r.Current[hypothesis].Fault
+	if fault == incident.FaultSlow && mayBeDeletedTopic(r) {
+		return "shorten batches and the revoke callback if no topic was deleted"
+	}
+	return repairs[fault]
+}
+
+// mayBeDeletedTopic reports whether the logs also allow a cause that the scenario does not have.
+func mayBeDeletedTopic(r *reproduce.Reproduction) bool {
+	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == incident.DetailTopicChange })
+}
+
 // bestUnder says what to do under one hypothesis, or returns "".
 func bestUnder(r *reproduce.Reproduction, hypothesis int) string {
-	i, repair := r.BestFix(hypothesis), repairs[r.Current[hypothesis].Fault]
+	i, repair := r.BestFix(hypothesis), repairOf(r, hypothesis)
 	switch {
 	case i < 0:
 		return repair

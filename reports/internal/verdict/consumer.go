@@ -1,13 +1,16 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/internal/remedy"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
+	"simulate/sim/clock"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -15,7 +18,13 @@ import (
 	"simulate/sim/wire"
 )
 
-const fixRevocation = "Shorten batches and rebalance callbacks, and check that offset commits succeed: a member commits before it revokes."
+const (
+	fixRevocation = "Shorten batches and rebalance callbacks, and check that offset commits succeed: a member commits before it revokes."
+	fixCommit     = "Find out why offset commits fail or take so long: a member commits before it revokes."
+	fixThreePolls = "Raise max.poll.interval.ms well above three batches."
+	fixDeleted    = "Subscribe by topic name if topics can be deleted. " +
+		"Disabling auto-commit is not enough if the application commits offsets of the deleted topic itself."
+)
 
 // converted reports whether the group ends as a consumer group (KIP-848).
 func (g *group) converted() bool { return g.Consumer != nil && g.Consumer.Current }
@@ -42,7 +51,9 @@ func (g *group) withGroupSettings(fix string) string {
 }
 
 // reconciling adapts the finding about a stuck rebalance to a consumer group, which one member blocks only in part.
-func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
+// It returns the cause behind what that member did, if there is one.
+func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) (cause string) {
+	var fix string
 	if l.Who != "" && len(g.Stuck) == 1 {
 		f.Summary += ", blocked by " + textfmt.AndOthers(textfmt.Short(l.Who), 1+len(phrase.OtherBlockers(s, l)))
 	}
@@ -54,11 +65,42 @@ func (g *group) reconciling(f *Finding, s *metrics.Stuck, l *trace.Link) {
 	case l.On == trace.OwesJoin:
 	case l.Because == trace.CauseProcessing && l.Client == "":
 		f.Fix += " A Java consumer needs up to three polls to revoke a partition."
+		cause, fix = g.revocationCause(l.Who, l.Since, s.Until, false)
 	case l.Because == trace.CauseCommitting:
-		f.Fix = fixRevocation
+		f.Fix = fixCommit
+		cause, fix = g.revocationCause(l.Who, l.Since, s.Until, true)
 	default:
 		f.Fix = g.withGroupSettings(f.Fix)
 	}
+	f.Fix = cmp.Or(fix, f.Fix)
+	return cause
+}
+
+// revocationCause explains why a Java consumer that polls did not revoke its partitions between two times: a deleted
+// topic if it was committing, or else long batches. The cause is "" if that does not apply.
+func (g *group) revocationCause(who string, since, until clock.Time, committing bool) (cause, fix string) {
+	i := slices.IndexFunc(g.fleets, func(f *scenario.Fleet) bool { return remedy.Runs(f, who) })
+	if i < 0 {
+		return "", ""
+	}
+	f := g.fleets[i]
+	if committing {
+		for _, e := range slices.Backward(g.Events) {
+			// The member learns of the deletion within two heartbeats, and commits at its next poll.
+			recent := since.Sub(e.At) <= 2*g.report.Input.ConsumerConfig(g.Name).HeartbeatInterval+remedy.FullBatch(g.report.Input, f)+time.Second
+			if scenario.Verb(e.Verb) == scenario.DeleteTopic && e.At <= until && recent && f.Plan.BrokerRegex && remedy.Profile(f).OnJava() {
+				return "A subscribed topic was deleted at " + at(e.At) + ". Under a broker-side regex, Java keeps retrying the commit for that topic.",
+					fixDeleted
+			}
+		}
+		return "", ""
+	}
+	evicted := slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool { return remedy.RevokedTooLate(e) && remedy.Runs(f, e.Who) })
+	if r, slow := remedy.SlowRevocation(g.report.Input, f); slow && evicted {
+		return fmt.Sprintf("A Java consumer needs up to three polls (%s) to revoke a partition, but max.poll.interval.ms is %s.",
+			textfmt.Duration(r.Takes), metrics.Brief(r.Limit)), fixThreePolls + " " + g.fixBusy(trace.ProcessingBegan, false)
+	}
+	return "", ""
 }
 
 // migration says how far a change of protocol got by the end of the run, and what it did to the session timeout.
@@ -75,13 +117,21 @@ func (g *group) migration() string {
 		return ""
 	case g.Consumer.Migrated < g.Members:
 		text = "migration incomplete: " + text
-	case g.State == wire.Stable && len(g.FatalErrors()) == 0:
+	case len(g.FatalErrors()) > 0: // consumers that failed are no members
+		text = fmt.Sprintf("%s on the consumer protocol after %s", metrics.Plural(g.Members, "member"), metrics.Plural(len(g.FatalErrors()), "fatal error"))
+	case g.State == wire.Stable:
 		text = "migration complete: " + text
 	}
 	for _, f := range g.fleets {
-		if was, is := f.Plan.Config.SessionTimeout, g.report.Input.ConsumerConfig(g.Name).SessionTimeout; was != is {
-			return text + "; their session timeout is now " + metrics.Brief(is) + ", not " + metrics.Brief(was)
+		was, is := f.Plan.Config.SessionTimeout, g.report.Input.ConsumerConfig(g.Name).SessionTimeout
+		if was == is || remedy.Migrated(g.report.Input, f) == nil { // a classic member keeps its own
+			continue
 		}
+		whose := "their session timeout"
+		if len(g.fleets) > 1 {
+			whose = "the session timeout of fleet " + textfmt.Short(f.Name)
+		}
+		return text + "; " + whose + " is now " + metrics.Brief(is) + ", not " + metrics.Brief(was)
 	}
 	return text
 }

@@ -7,6 +7,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
+	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -165,7 +166,22 @@ func (g *group) removal(e *metrics.Eviction) *Finding {
 	if renamed := g.newInstanceID(e.Who, e.Event, e.At); renamed != "" && !e.Alive {
 		cause, fix = append(cause, renamed), "Use a StatefulSet or dynamic membership."
 	}
+	if late := remedy.RevokedTooLate(*e); late || e.Cause == trace.RevocationExpired && e.Busy.Kind == trace.NoKind && e.Event.Verb == "" {
+		if root, rootFix := g.revocationCause(e.Who, g.rebalanceStart(e.At), e.At, !late); root != "" {
+			cause, fix = append(cause, root), rootFix
+		}
+	}
 	return &Finding{Level: Bad, Cause: cause, Fix: fix, Tunable: true}
+}
+
+// rebalanceStart returns when the last rebalance before a time began.
+func (g *group) rebalanceStart(before clock.Time) clock.Time {
+	for _, r := range slices.Backward(g.Rebalances) {
+		if r.At < before {
+			return r.At
+		}
+	}
+	return before
 }
 
 var busyWords = map[trace.Kind]string{

@@ -52,8 +52,9 @@ func (g *group) stuck() *Finding {
 	}
 	ending = g.heartbeatsStopped(&s) + ending
 	f.Cause, f.Fix = []string{activity, trigger, ending}, g.fixBlocker(&blocker)
+	root := ""
 	if s.State.Converging() {
-		g.reconciling(f, &s, &blocker)
+		root = g.reconciling(f, &s, &blocker)
 	}
 	if blocker.Since >= s.Since || blocker.On == trace.OwesAppend {
 		f.Cause = []string{trigger, activity, ending}
@@ -61,7 +62,7 @@ func (g *group) stuck() *Finding {
 	if blocker.Because == trace.CauseStaticGhost {
 		f.Cause = append(f.Cause, g.newInstanceID(blocker.Who, g.exitOf(&blocker), blocker.Since))
 	}
-	f.Cause = slices.DeleteFunc(f.Cause, func(text string) bool { return text == "" })
+	f.Cause = slices.DeleteFunc(append(f.Cause, root), func(text string) bool { return text == "" })
 	return f
 }
 

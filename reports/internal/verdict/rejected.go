@@ -25,7 +25,7 @@ func tested(sentence, option string, kind runner.AdviceKind, rest string) tested
 var testedFixes = []testedAdvice{
 	tested(`lower (consumer\.)?session\.timeout`, `(group )?session.timeout`, runner.EndsWait, ""),
 	tested(`(higher|Raising) (consumer\.)?session\.timeout`, `(group )?session.timeout`, runner.SparesMember, ""),
-	tested(`^Raise the rebalance timeout`, `max.poll.interval|rebalance.timeout`, runner.SparesMember, ""),
+	tested(`^Raise (the rebalance timeout|max\.poll\.interval)`, `max.poll.interval|rebalance.timeout`, runner.SparesMember, ""),
 	tested(`^Lower heartbeat`, `heartbeat`, runner.EndsWait, ""),
 	tested(`lower group\.initial`, `initial rebalance delay`, runner.EndsWait, "Start the consumers together."),
 	tested(`^Static membership`, `static`, runner.EndsWait, ""),
