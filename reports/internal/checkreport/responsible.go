@@ -65,6 +65,10 @@ func responsibleLines(r *runner.Responsible, above known) []told {
 		}
 		list = append(list, chainLines(c)...)
 	}
+	if c := r.Cause.Earlier; c != nil {
+		list = append(list, told{"", "no rebalance was in progress; the last one ended " + textfmt.Duration(r.Moment.At.Sub(c.Rebalance.Until)) +
+			" earlier. Check the load, slow batches, pauses and faults"})
+	}
 	if words := settingsWords(r.Cause.Settings); words != "" {
 		list = append(list, told{"settings", words})
 	}
