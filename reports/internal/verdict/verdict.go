@@ -169,7 +169,7 @@ func (g *group) healthy() *Finding {
 	return f
 }
 
-// Alerts returns the findings about the run as a whole: it is incomplete, or expectations failed.
+// Alerts returns the findings about the run as a whole: it is incomplete, expectations failed, or production would differ.
 func Alerts(r *runner.Report) []Finding {
 	var all []Finding
 	add := func(title, format string, args ...any) {
@@ -190,6 +190,13 @@ func Alerts(r *runner.Report) []Finding {
 	}
 	if n := r.Failed(); n > 0 {
 		add("FAILED", "%d of %s", n, metrics.Plural(len(r.Expectations), "expectation"))
+	}
+	if r.Input != nil {
+		for _, c := range r.Input.Caveats {
+			if c.Warning() != "" {
+				all = append(all, Finding{Level: Warn, Title: "WARNING", Summary: textfmt.Clean(c.Text + ". Fix: " + c.Instead)})
+			}
+		}
 	}
 	return all
 }
