@@ -24,6 +24,8 @@ type Curves struct {
 
 	LagExtremes []Level // the peaks and troughs of the lag, for plots
 
+	Skipped [][2]clock.Time // the periods that skip-quiet left out, in which the lag is only held constant
+
 	TypeChanges []clock.Time // when it became a consumer group and a classic one, in turn
 	EpochBumps  []clock.Time
 }
@@ -68,6 +70,11 @@ func (h *history) curves(p period) Curves {
 	for _, s := range h.sizes {
 		if s.at < p.before {
 			c.Members = level(c.Members, s.at, int64(s.n))
+		}
+	}
+	for _, s := range h.skips {
+		if s.since < p.to {
+			c.Skipped = append(c.Skipped, [2]clock.Time{s.since, min(s.until, p.to)})
 		}
 	}
 	h.addEpochs(&c, p)

@@ -7,7 +7,7 @@ import (
 )
 
 // SkipQuiet is the note on runs that skip steady periods.
-const SkipQuiet = "Steady periods are skipped (skip-quiet). Use --skip-quiet=false for exact runs."
+const SkipQuiet = "Any steady periods are skipped (skip-quiet). Use --skip-quiet=false for exact runs."
 
 // Skipped says how much of one run was skipped. Below 90%, it adds the reason why the rest was not.
 func Skipped(s *metrics.Summary, reason string) string {

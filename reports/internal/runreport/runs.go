@@ -18,7 +18,7 @@ func RunsText(w io.Writer, r runner.Runs, o textfmt.TextOptions) error {
 	writeRunsVerdict(&p, &r)
 	p.List("Warnings", r.Warnings)
 	for i := range r.Groups {
-		writeSpreads(&p, &r.Groups[i], len(r.Runs))
+		writeSpreads(&p, &r, &r.Groups[i])
 	}
 	writeExpectations(&p, r.Expectations)
 	s := &r.Scenario
@@ -62,12 +62,17 @@ func writeRunsVerdict(p *textfmt.Page, r *runner.Runs) {
 }
 
 // writeSpreads writes one line a metric.
-func writeSpreads(p *textfmt.Page, g *runner.GroupSpread, runs int) {
+func writeSpreads(p *textfmt.Page, r *runner.Runs, g *runner.GroupSpread) {
+	runs := len(r.Runs)
+	unscripted := r.Worst != nil && r.Worst.Input != nil && len(r.Worst.Input.Events) == 0
 	p.Blank()
 	p.Para("", "", "Group "+textfmt.Short(g.Group)+" over "+metrics.Plural(runs, "run"))
 	table := textfmt.Table{Head: []string{"", "mean", "min", "p50", "p95", "max"}, Align: "l", Indent: 2}
 	for i := range g.Metrics {
 		s := &g.Metrics[i]
+		if s.Query.Name == "settled" && unscripted {
+			continue // it would be the time of the last random fault
+		}
 		row := []string{cmp.Or(spreadLabels[s.Query], s.Query.Name)}
 		if s.Runs < runs {
 			row[0] += " (" + metrics.Plural(s.Runs, "run") + ")"

@@ -30,9 +30,33 @@ func RunPlots(r runner.Report) []plotfmt.Plot {
 	}
 	plots := []plotfmt.Plot{statePlot(&r), rebalancePlot(&r), levelPlot(&r, "unassigned", "Unassigned partitions", "partitions", unassigned)}
 	if slices.ContainsFunc(r.Curves, func(c metrics.Curves) bool { return len(c.Lag) > 0 }) {
-		plots = append(plots, levelPlot(&r, "lag", "Lag", "records", lag))
+		plots = append(plots, maskSkipped(levelPlot(&r, "lag", "Lag", "records", lag), r.Curves[0].Skipped))
 	}
 	return plots
+}
+
+var skippedColour = color.RGBA{232, 232, 232, 255}
+
+// maskSkipped covers the periods that skip-quiet left out. The lag held in them is an arbitrary point of its sawtooth.
+func maskSkipped(p plotfmt.Plot, skipped [][2]clock.Time) plotfmt.Plot {
+	if len(skipped) > 0 {
+		p.Key = append(p.Key, plotfmt.KeyEntry{Shade: skippedColour, Text: "steady, not simulated (skip-quiet)"})
+		p.Plot.Add(mask(skipped))
+	}
+	return p
+}
+
+// mask fills periods, but leaves room for the simulated peaks between them.
+type mask [][2]clock.Time
+
+func (m mask) Plot(c draw.Canvas, p *plot.Plot) {
+	const room = vg.Length(1)
+	x, _ := p.Transforms(&c)
+	for _, period := range m {
+		if from, to := x(seconds(period[0]))+room, x(seconds(period[1]))-room; from < to {
+			c.FillPolygon(skippedColour, []vg.Point{{X: from, Y: c.Min.Y}, {X: to, Y: c.Min.Y}, {X: to, Y: c.Max.Y}, {X: from, Y: c.Max.Y}})
+		}
+	}
 }
 
 // overTime begins a plot over the time of the run.
