@@ -20,13 +20,19 @@ func modelVersion(cells []*Cell) (version int) {
 	disconnects := func(e scenario.Event) bool {
 		return e.Do == scenario.BrokerRestart || e.Do == scenario.Drop || e.Do == scenario.Reset || e.Do == scenario.Delay
 	}
+	pauses := func(e scenario.Event) bool { return e.Do == scenario.Pause || e.Do == scenario.FreezeInAssign }
 	for _, c := range cells {
 		s := c.Loaded.Scenario
-		if s.SkipsQuiet() || s.HasRecords() && slices.ContainsFunc(s.Events, disconnects) {
-			return 2
-		}
-		if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Pod != nil || f.Plan.Framework() != "" }) {
-			version = 1
+		pausesLibrdkafka := slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool {
+			return f.Plan.Client == "librdkafka" && (len(f.Pauses) > 0 || slices.ContainsFunc(s.Events, pauses))
+		})
+		switch {
+		case s.SkipsQuiet() || s.UsesConsumerProtocol() || pausesLibrdkafka:
+			return 3
+		case s.HasRecords() && slices.ContainsFunc(s.Events, disconnects):
+			version = 2
+		case slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Pod != nil || f.Plan.Framework() != "" }):
+			version = max(version, 1)
 		}
 	}
 	return version
