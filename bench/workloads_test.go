@@ -20,8 +20,8 @@ type workload struct {
 	sets          []string
 }
 
-// run returns a function that runs the workload and reports its CPU time.
-func (w workload) run(t *testing.T, command string, flags ...string) func() time.Duration {
+// run returns a function that runs the workload and reports its CPU time. It adds the elapsed time to a total.
+func (w workload) run(t *testing.T, elapsed *time.Duration, command string, flags ...string) func() time.Duration {
 	file, err := os.ReadFile("workloads/" + w.file + ".toml")
 	if err != nil {
 		t.Fatal(err)
@@ -36,9 +36,11 @@ func (w workload) run(t *testing.T, command string, flags ...string) func() time
 	return func() time.Duration {
 		run := exec.Command(command, args...)
 		run.Stdin = strings.NewReader(text)
+		began := time.Now()
 		if out, err := run.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
+		*elapsed += time.Since(began)
 		return run.ProcessState.UserTime() + run.ProcessState.SystemTime()
 	}
 }
@@ -49,15 +51,17 @@ func TestWorkloads(t *testing.T) {
 		t.Skip("needs -baseline and -current")
 	}
 	compare := func(title string, rounds int, all []workload, flags ...string) {
-		part := table{title: title, head: []string{"workload", "release", "this build", "speedup"}}
+		part := table{title: title, head: []string{"workload", "release", "this build", "speedup", "elapsed speedup"}}
 		for _, w := range all {
 			name := strings.TrimSpace(w.file + " " + w.variant)
 			t.Run(title+" "+name, func(t *testing.T) {
 				// The release runs between the two halves, so that a drift in the machine's speed cancels out.
-				run := w.run(t, *current, flags...)
-				first, before := turns(rounds, run)[0], w.run(t, *baseline, "--no-verify")()
+				var released, built time.Duration
+				run := w.run(t, &built, *current, flags...)
+				first, before := turns(rounds, run)[0], w.run(t, &released, *baseline, "--no-verify")()
 				after := (first + turns(rounds, run)[0]) / 2
-				part.rows = append(part.rows, []string{name, span(before), span(after), times(before, after)})
+				part.rows = append(part.rows, []string{name, span(before), span(after), times(before, after),
+					times(released, built/time.Duration(2*rounds))})
 			})
 		}
 		part.show()
