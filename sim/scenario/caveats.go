@@ -64,13 +64,43 @@ func (l *loader) classicRemoteAssignor(t *table, profile *consumers.Profile, inh
 			Text:    "the Java client fails to start with group.remote.assignor and the classic protocol",
 			Instead: "remove group.remote.assignor, or set group.protocol=consumer",
 		})
-	case inherited != "" && t.has(protocolKey):
-		l.caveat(Caveat{
-			Rule: RuleRollbackKeepsRemoteAssignor, Path: t.at(protocolKey),
-			Text:    "this rollback keeps group.remote.assignor=%s, with which a classic Java client fails to start",
-			Instead: `remove it in the same deployment; in the event, write group.remote.assignor = ""`,
-			Set:     eventSet(t.path, remoteAssignorKey+"="),
-		}, inherited)
+	}
+}
+
+// checkRollbacks reports a return to the classic protocol that keeps the group.remote.assignor of the fleet or of an
+// earlier event.
+func (l *loader) checkRollbacks(s *Scenario) {
+	order := make([]int, len(s.Events))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(s.Events[i].At, s.Events[j].At) })
+	deployed := map[string]string{} // by fleet
+	for _, f := range s.Fleets {
+		deployed[f.Name] = f.Plan.Config.RemoteAssignor
+	}
+	for _, i := range order {
+		e, config := &s.Events[i], indexed("event", i)+".config"
+		if e.Plan == nil {
+			continue
+		}
+		profile, _ := consumers.FindProfile(e.Plan.Client)
+		choice, kept := l.choices[config], ""
+		for _, f := range l.cast.fleetsOfAll(e.Who) {
+			if choice.setsRemote {
+				deployed[f.Name] = choice.remote
+			} else {
+				kept = cmp.Or(kept, deployed[f.Name])
+			}
+		}
+		if kept != "" && choice.setsProtocol && !e.Plan.Config.ConsumerProtocol && refusesRemoteAssignor(&profile) {
+			l.caveat(Caveat{
+				Rule: RuleRollbackKeepsRemoteAssignor, Path: join(config, protocolKey),
+				Text:    "this rollback keeps group.remote.assignor=%s, with which a classic Java client fails to start",
+				Instead: `remove it in the same deployment; in the event, write group.remote.assignor = ""`,
+				Set:     eventSet(config, remoteAssignorKey+"="),
+			}, kept)
+		}
 	}
 }
 

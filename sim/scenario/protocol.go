@@ -162,6 +162,8 @@ func (s *Scenario) SyncConsumerPlans() {
 type assignorChoice struct {
 	classic []string
 	remote  string
+
+	setsProtocol, setsRemote bool
 }
 
 // triesProtocol reports whether a flag sets group.protocol over a key that the file wrote for the other protocol.
@@ -187,7 +189,7 @@ func (l *loader) protocol(t *table, client string, c *consumers.Config, fleet as
 	if l.choices == nil {
 		l.choices = map[string]assignorChoice{}
 	}
-	choice := assignorChoice{remote: remoteAssignorIn(t)}
+	choice := assignorChoice{remote: remoteAssignorIn(t), setsProtocol: t.has(protocolKey), setsRemote: t.has(remoteAssignorKey)}
 	if profile.ToleratesClassicSettings {
 		choice.classic = c.Assignors
 	}
@@ -319,6 +321,7 @@ func (l *loader) consumerGroups(s *Scenario, broker *table, fleets []*table) {
 	}
 	s.SyncConsumerPlans()
 	l.checkCoPartitioning(s)
+	l.checkRollbacks(s)
 }
 
 func (l *loader) serverAssignors(broker *table, text string) string {
