@@ -98,7 +98,9 @@ type Chain struct {
 	Stopped    time.Duration // of all consumers that gave up everything they had, together
 	Idle       time.Duration // in which no running process of the group held anything, as metrics' stopped
 	Unassigned time.Duration // partition x time without a process that holds the partition
-	Downtime   time.Duration // partition x time without a process that consumes the partition, as metrics' downtime
+
+	// Downtime is the metric of that name, for the whole outage around the rebalance.
+	Downtime time.Duration
 }
 
 // First returns the step with which the chain begins.
@@ -139,6 +141,8 @@ func (s *Step) rebalance() int { return max(s.Rebalance, s.began) }
 type Group struct {
 	Name   string
 	Chains []Chain
+
+	OtherDowntime time.Duration // that is part of no rebalance
 
 	native   []wire.MemberID // the members that use the consumer protocol
 	removed  []*Step         // members and ids, in order of time

@@ -51,6 +51,7 @@ func (f *Fold) Groups(summary metrics.Summary) []Group {
 		})
 		groups[len(groups)-1].addConsumer(g.Consumer)
 		price(groups[len(groups)-1], fold)
+		groups[len(groups)-1].shareDowntime(fold, summary.To)
 	}
 	return groups
 }
@@ -119,6 +120,5 @@ func price(g Group, fold *metrics.Fold) {
 			c.Stopped += s.For
 		}
 		c.Idle, c.Unassigned = fold.Unheld(g.Name, c.Rebalance.At, c.Rebalance.Until)
-		c.Downtime = fold.Downtime(g.Name, c.Rebalance.At, c.Rebalance.Until)
 	}
 }

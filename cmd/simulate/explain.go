@@ -32,7 +32,7 @@ func newExplain(t *terminal) *cobra.Command {
 		Short: "Show the cause and impact of each rebalance",
 		Long: `Run a scenario and trace each rebalance to its root cause: a scripted event, a
 random fault or a consumer's startup. Show which consumers stopped and how long
-partitions were unassigned, or not consumed under the consumer protocol.`,
+partitions were not consumed.`,
 		Example: `  simulate explain gc-pause-long
   simulate explain gc-pause-long --rebalance 2
   simulate explain incident.toml --at 12m30s

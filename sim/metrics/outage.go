@@ -64,6 +64,11 @@ func (h *history) outagesIn(p period, end clock.Time) []Outage {
 	return list
 }
 
+// Outages returns the outages of a group up to an instant.
+func (f *Fold) Outages(group string, end clock.Time) []Outage {
+	return f.group(group).outages(period{to: end, before: end.Add(1)})
+}
+
 // Detailed is Summary with what reports need to explain a run: each group's Partitions, Outages and Events, Stuck.Stopped
 // and Records.Trend. No metric depends on them, so sweeps do not compute them.
 func (f *Fold) Detailed(end clock.Time) Summary {

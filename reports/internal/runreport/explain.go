@@ -39,7 +39,7 @@ func Explain(w io.Writer, e runner.Explanation, chosen Chosen, o textfmt.TextOpt
 	}
 	writeHeader(&p, &e.Report)
 	for i := range e.Chains {
-		x := newExplained(&p, &e.Chains[i])
+		x := explained{Page: &p, group: &e.Chains[i]}
 		if e.Ablations != nil {
 			x.ablations = e.Ablations[i]
 		}
@@ -68,12 +68,6 @@ type explained struct {
 	*textfmt.Page
 	group     *explain.Group
 	ablations []explain.Ablation
-
-	byDowntime bool // in a consumer group, a blocked partition still has an owner, so unassigned time misses it
-}
-
-func newExplained(p *textfmt.Page, g *explain.Group) explained {
-	return explained{Page: p, group: g, byDowntime: slices.ContainsFunc(g.Chains, func(c explain.Chain) bool { return c.Rebalance.ConsumerGroup })}
 }
 
 func (x explained) write(chosen Chosen) {
@@ -158,7 +152,7 @@ func (x explained) lines(c *explain.Chain) []htmlfmt.ChainLine {
 		}
 		add(phrase.Instant(b.At), phrase.Version(true, b.Epoch)+": "+phrase.RebalanceWords(&metrics.Rebalance{Reason: b.Reason, Who: b.Who, Member: b.Member}))
 	}
-	add("impact", priceWords(c, x.byDowntime))
+	add("impact", priceWords(c))
 	if len(c.Children) > 0 {
 		add("led to", rebalancesWords(c.Children))
 	}
@@ -317,7 +311,7 @@ func (x explained) period(chosen Chosen) (from, to clock.Time, some bool) {
 	return 0, 0, false
 }
 
-func priceWords(c *explain.Chain, byDowntime bool) string {
+func priceWords(c *explain.Chain) string {
 	var words []string
 	if len(c.Rebalance.Stopped) > 0 {
 		words = append(words, stopsWords(c.Rebalance.Stopped))
@@ -325,11 +319,8 @@ func priceWords(c *explain.Chain, byDowntime bool) string {
 	if c.Idle >= time.Second { // shorter ones come with every eager rebalance
 		words = append(words, "no consumer was working for "+textfmt.Duration(c.Idle))
 	}
-	switch {
-	case byDowntime && c.Downtime > 0:
+	if c.Downtime > 0 {
 		words = append(words, textfmt.PartitionMinutes(c.Downtime)+" partition-minutes of downtime")
-	case !byDowntime && c.Unassigned > 0:
-		words = append(words, textfmt.PartitionMinutes(c.Unassigned)+" partition-minutes unassigned")
 	}
 	if len(words) == 0 {
 		return "none"

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"simulate/explain"
 	"simulate/internal/runner"
 	"simulate/reports/internal/htmlfmt"
 	"simulate/reports/internal/phrase"
@@ -107,9 +108,8 @@ func htmlGroupChains(h *htmlfmt.Group, r *runner.Report, g *metrics.Group) {
 	most := htmlfmt.MostChains / len(r.Summary.Groups)
 	for i := range r.Chains {
 		if of := &r.Chains[i]; of.Name == g.Name {
-			x := newExplained(nil, of)
 			for n := range of.Chains[:min(most, len(of.Chains))] {
-				h.Chains = append(h.Chains, newHTMLChain(h.ID, x, n))
+				h.Chains = append(h.Chains, newHTMLChain(h.ID, of, n))
 			}
 			h.Untold = len(of.Chains) - len(h.Chains)
 		}
@@ -117,11 +117,11 @@ func htmlGroupChains(h *htmlfmt.Group, r *runner.Report, g *metrics.Group) {
 	h.Open = len(h.Chains) <= textfmt.FirstLines
 }
 
-func newHTMLChain(group string, x explained, n int) htmlfmt.Chain {
-	c := &x.group.Chains[n]
+func newHTMLChain(group string, of *explain.Group, n int) htmlfmt.Chain {
+	c := &of.Chains[n]
 	return htmlfmt.Chain{
 		ID: group + "-rebalance-" + strconv.Itoa(c.Number), Title: chainTitle(c), Took: metrics.Brief(c.Rebalance.For()),
-		Lines: x.lines(c),
+		Lines: explained{group: of}.lines(c),
 	}
 }
 

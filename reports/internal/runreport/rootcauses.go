@@ -14,6 +14,9 @@ import (
 // firstRootCauses is how many root causes are listed without --verbose.
 const firstRootCauses = 5
 
+// noticeableDowntime is a tenth of a partition-minute, the table's precision.
+const noticeableDowntime = 6 * time.Second
+
 // rootCause sums up the rebalances that go back to one event.
 type rootCause struct {
 	words  string
@@ -38,20 +41,13 @@ func (x explained) rootCauses() {
 			byWords[words], causes = cause, append(causes, cause)
 		}
 		cause.count++
-		if x.byDowntime {
-			cause.impact += c.Downtime
-		} else {
-			cause.impact += c.Unassigned
-		}
+		cause.impact += c.Downtime
 		if c.Rebalance.For() > cause.worst.Rebalance.For() {
 			cause.worst = c
 		}
 	}
 	slices.SortStableFunc(causes, func(a, b *rootCause) int { return cmp.Compare(b.impact, a.impact) })
-	t := textfmt.Table{Head: []string{"Root cause", "Rebalances", "Longest", "Unassigned\npartition-min"}, Align: "l", Indent: 2}
-	if x.byDowntime {
-		t.Head[3] = "Downtime,\npartition-min"
-	}
+	t := textfmt.Table{Head: []string{"Root cause", "Rebalances", "Longest", "Downtime,\npartition-min"}, Align: "l", Indent: 2}
 	for i, c := range causes {
 		if i == firstRootCauses && !x.All {
 			t.Rows = append(t.Rows, []string{metrics.Plural(len(causes)-i, "other") + " (--verbose)"})
@@ -59,6 +55,9 @@ func (x explained) rootCauses() {
 		}
 		longest := textfmt.Duration(c.worst.Rebalance.For()) + " (#" + strconv.Itoa(c.worst.Number) + ")"
 		t.Rows = append(t.Rows, []string{c.words, strconv.Itoa(c.count), longest, textfmt.PartitionMinutes(c.impact)})
+	}
+	if other := x.group.OtherDowntime; other >= noticeableDowntime {
+		t.Rows = append(t.Rows, []string{"other faults", "0", "-", textfmt.PartitionMinutes(other)})
 	}
 	x.Table(t)
 }
