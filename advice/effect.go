@@ -102,7 +102,7 @@ func effectOf(then, now []runner.Impact) runner.Effect {
 		return runner.TradeOff
 	case downtime > 0:
 		return runner.Harmful
-	case min(downtime, evictions) < 0, min(stuck, rebalances) < 0 && totalDowntime(then) <= totalDowntime(now)*1.01:
+	case min(downtime, evictions, failures) < 0, min(stuck, rebalances) < 0 && totalDowntime(then) <= totalDowntime(now)*1.01:
 		return runner.Helps
 	}
 	return runner.NoGain

@@ -238,6 +238,15 @@ func (v *verifier) try(a *attempt, group *runner.GroupAdvice) error {
 			o.Effect = runner.NoMargin
 		}
 	}
+	if o.Failures < group.Current.Failures && (o.Effect == runner.Helps || o.Effect == runner.Undecided) {
+		// The table has no column for this gain, and an undecided option shows only its first note.
+		note := fmt.Sprintf("Fatal errors fall from %d to %d.", group.Current.Failures, o.Failures)
+		if len(o.Notes) == 0 {
+			o.Notes = []string{note}
+		} else {
+			o.Notes[0] = note + " " + o.Notes[0]
+		}
+	}
 	return err
 }
 
