@@ -44,8 +44,13 @@ const sessionBounds = "The broker allows a group's session timeout to be"
 func (g *group) withGroupSettings(fix string) string {
 	text := strings.NewReplacer(" "+remedy.SessionKey, " "+remedy.GroupSessionKey, " "+remedy.HeartbeatKey, " "+remedy.GroupHeartbeatKey).Replace(fix)
 	if s := g.report.Input; s != nil && strings.Contains(text, remedy.GroupSessionKey) {
-		text += fmt.Sprintf(" %s %s to %s.", sessionBounds,
-			metrics.Brief(s.ConsumerBounds.MinSessionTimeout), metrics.Brief(s.ConsumerBounds.MaxSessionTimeout))
+		b, now, first := s.ConsumerBounds, s.ConsumerConfig(g.Name).SessionTimeout, ""
+		if strings.Contains(text, "lower "+remedy.GroupSessionKey) && now <= b.MinSessionTimeout {
+			first = ", so lower group.consumer.min.session.timeout.ms first"
+		} else if strings.Contains(text, "higher "+remedy.GroupSessionKey) && now >= b.MaxSessionTimeout {
+			first = ", so raise group.consumer.max.session.timeout.ms first"
+		}
+		text += fmt.Sprintf(" %s %s to %s%s.", sessionBounds, metrics.Brief(b.MinSessionTimeout), metrics.Brief(b.MaxSessionTimeout), first)
 	}
 	return text
 }

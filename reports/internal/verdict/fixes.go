@@ -46,9 +46,9 @@ func (g *group) fixBlocker(l *trace.Link) string {
 	case trace.CauseAssigning:
 		return "Speed up the assignor. The whole group waits while the leader runs it."
 	case trace.CauseFrozen:
-		return fixPauses + " " + fixDetection
+		return fixSilence(g.sessionEvictsHealthy(), fixPauses)
 	case trace.CauseUnreachable, trace.CauseConnecting:
-		return "Fix the connection to the coordinator. " + fixDetection
+		return fixSilence(g.sessionEvictsHealthy(), "Fix the connection to the coordinator.")
 	case trace.CauseDead, trace.CauseDeadParked, trace.CauseStaticGhost, trace.CauseUnsubscribed:
 		if strings.HasPrefix(l.Who, "raw/") { // the one-off client of a raw-join event
 			return "Make the client wait for its JoinGroup response longer than a rebalance can take. Each abandoned request leaves a stale member."
@@ -66,6 +66,11 @@ func (g *group) fixBlocker(l *trace.Link) string {
 		return fixCoordinator
 	}
 	return fixUnknown
+}
+
+// sessionEvictsHealthy reports whether the session timeout is already too short for the group's faults.
+func (g *group) sessionEvictsHealthy() bool {
+	return slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool { return e.Healthy && e.Cause == trace.SessionExpired && e.PollLimit == 0 })
 }
 
 // fixBusy says what to do about an application that does not poll. If silent, that also stopped its heartbeats.

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"simulate/internal/runner"
+	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
 func TestFixOmitsRejectedOptions(t *testing.T) {
-	g := &group{report: &runner.Report{Input: &scenario.Scenario{}}}
+	g := &group{Group: &metrics.Group{}, report: &runner.Report{Input: &scenario.Scenario{}}}
 	blocked := func(cause string) string { return g.fixBlocker(&trace.Link{Because: cause}) }
 	for _, c := range []struct {
 		fix, option string
