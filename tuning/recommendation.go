@@ -34,6 +34,7 @@ type Margin struct {
 
 	GracefulOnly bool // Restart does not cover a crash, because the consumer protocol keeps the instance ID reserved
 	FatalErrors  bool // consumers already fail with the scenario's own faults
+	Evicts       bool // healthy members are evicted with the scenario's own faults, and no constraint allows that
 }
 
 // Tolerance compares the longest fault that a member survives with the longest one in the scenario.
@@ -90,6 +91,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	case !limited && increased(best.fresh(), s.present.fresh(), s.column(healthyEvictions)):
 		r.Warnings = append(r.Warnings, "These settings evict more healthy members than the current ones.")
 	case evictions >= 0.5 && s.guard.session:
+		r.Margin.Evicts = true
 		r.Warnings = append(r.Warnings, fmt.Sprintf("Healthy members are still evicted (%.1f per run). To rule that out, add "+
 			"--subject-to 'max(healthy_evictions(%s)) == 0'.", evictions, s.group()))
 	}
@@ -98,7 +100,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
 		// The runs show this only if a rebalance happens to overlap the fault.
-		if x := remedy.Expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
+		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s too. During a rebalance, it evicts a slow member before the session timeout does.",
 				remedy.Profile(f).OwnName(x.Poll.Key), metrics.Duration(x.Session.Value)))
 		}
@@ -119,7 +121,7 @@ func (s *Search) describeUndecided(best *candidate) {
 	for i, p := range s.Study.Params {
 		var all remedy.Timer
 		for _, f := range remedy.Fleets(now, s.group()) {
-			x := remedy.Expose(now, f, remedy.Usual)
+			x := s.expose(now, f, remedy.Usual)
 			for _, t := range []remedy.Timer{x.Session, x.Poll} {
 				if slices.Contains(p.Paths, remedy.Path(f, t.Key)) {
 					all.Key, all.Transient, all.Failure = t.Key, all.Transient || t.Transient, all.Failure || t.Failure
@@ -205,7 +207,10 @@ func (s *Search) margin(best *candidate) *Margin {
 			}
 			t.Scenario = max(t.Scenario, longest)
 		}
-		x := remedy.Expose(then, f, remedy.Usual)
+		x := s.expose(then, f, remedy.Usual)
+		if remedy.CanExpireInBatch(then, f) && average(best.fresh().sample(s.column(falseEvictions))) > 0 { // the first run can miss it
+			x.SilenceBatches()
+		}
 		pause, batch, restart := x.Tolerated(f)
 		add(&m.Pause, pause, x.Pause)
 		if remedy.RevokesInThreePolls(f) && x.Batch > x.Repeated {

@@ -38,7 +38,7 @@ func (s *Search) newGuard() guard {
 	}
 	now := s.Study.Base.Scenario
 	for i := range now.Fleets {
-		g.current = append(g.current, remedy.Expose(now, &now.Fleets[i], g.percentile))
+		g.current = append(g.current, s.expose(now, &now.Fleets[i], g.percentile))
 	}
 	return g
 }
@@ -60,7 +60,7 @@ func (s *Search) assess(c *candidate) {
 		}
 	}
 	for i, before := range s.guard.current {
-		after := remedy.Expose(then, &then.Fleets[i], s.guard.percentile)
+		after := s.expose(then, &then.Fleets[i], s.guard.percentile)
 		var restart time.Duration
 		if then.Fleets[i].Static && !now.Fleets[i].Static {
 			restart = after.Restart

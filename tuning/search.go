@@ -35,8 +35,9 @@ type Search struct {
 	curved  []*candidate // the points of the trade-off curve
 	ended   int          // runs
 
-	automatic          bool // the parameters are the default ones
-	strict             bool // a recommendation has to survive longer faults
+	automatic          bool     // the parameters are the default ones
+	strict             bool     // a recommendation has to survive longer faults
+	silent             []string // fleets whose sessions expired during a batch in the first run
 	guard              guard
 	minFresh, maxFresh int          // validation runs of one candidate
 	rejected           []*candidate // in the order of validation

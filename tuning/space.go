@@ -37,6 +37,11 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 	if err != nil && !errors.Is(err, ctx.Err()) { // an interrupted search still reports its goal
 		return 0, &BrokenError{"the current settings", err}
 	}
+	for i := range base.Fleets {
+		if f := &base.Fleets[i]; err == nil && remedy.ExpiredInBatch(base, f, pilot.Group(f.Plan.Group)) {
+			s.silent = append(s.silent, f.Name)
+		}
+	}
 	goal := scenario.Tune{}
 	if s.Goal != nil {
 		goal = *s.Goal
@@ -56,6 +61,15 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 		return events, err
 	}
 	return events, nil
+}
+
+// expose is remedy.Expose with what only a run can show.
+func (s *Search) expose(of *scenario.Scenario, f *scenario.Fleet, percentile float64) remedy.Exposure {
+	x := remedy.Expose(of, f, percentile)
+	if slices.Contains(s.silent, f.Name) && !f.Plan.Config.ConsumerProtocol {
+		x.SilenceBatches()
+	}
+	return x
 }
 
 // worstGroup returns the group with the most downtime.
@@ -83,7 +97,7 @@ func (s *Search) defaultParams() []Param {
 	var sessions, polls []time.Duration
 	cooperative, eager := true, false
 	for _, f := range fleets {
-		x, beat := remedy.Expose(base, f, remedy.Usual), f.Plan.Config.HeartbeatInterval
+		x, beat := s.expose(base, f, remedy.Usual), f.Plan.Config.HeartbeatInterval
 		if f.Plan.Config.ConsumerProtocol {
 			groupSession.Paths = append(groupSession.Paths, remedy.Path(f, groupSession.Key))
 			groupHeartbeat.Paths = append(groupHeartbeat.Paths, remedy.Path(f, groupHeartbeat.Key))

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"simulate/sim/consumers"
+	"simulate/sim/metrics"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
+	"simulate/sim/trace"
 )
 
 // Kafka's names of the settings that recommendations change.
@@ -220,6 +222,23 @@ func (x *Exposure) addBatch(length time.Duration, silent bool) {
 		x.Session.raisable = max(x.Session.raisable, min(length, raisableStall))
 	}
 }
+
+// CanExpireInBatch reports whether a batch can outlast the session of a classic Java consumer. Its heartbeats stop if poll()
+// returns during a join, so only a run shows whether that happens.
+func CanExpireInBatch(s *scenario.Scenario, f *scenario.Fleet) bool {
+	c := &f.Plan.Config
+	return Profile(f).OnJava() && !c.ConsumerProtocol && FullBatch(s, f)+c.HeartbeatInterval >= c.SessionTimeout
+}
+
+// ExpiredInBatch reports whether that happened to a member of the fleet in a run of its group.
+func ExpiredInBatch(s *scenario.Scenario, f *scenario.Fleet, g *metrics.Group) bool {
+	return g != nil && CanExpireInBatch(s, f) && slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool {
+		return e.Healthy && e.Cause == trace.SessionExpired && e.Busy.Kind == trace.ProcessingBegan && e.PollLimit == 0 && e.Event.Verb == "" && Runs(f, e.Who)
+	})
+}
+
+// SilenceBatches makes the regular batches a fault that the session timeout has to outlast.
+func (x *Exposure) SilenceBatches() { x.addBatch(x.Repeated, true) }
 
 // FullBatch estimates the longest regular time between two polls: a batch of max.poll.records, as after an outage.
 func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {

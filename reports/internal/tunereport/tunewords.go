@@ -124,6 +124,9 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	case outcome(t) == tuning.Recommended:
 		v.Word, v.Text = "RECOMMENDED", gain(t)
 	}
+	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
+		v.Word, v.Text = "HEALTHY CONSUMERS EVICTED", `the search found no change to recommend; "simulate run" shows the cause and more options`
+	}
 	if t.Margin != nil && t.Margin.FatalErrors {
 		if outcome(t) == tuning.Recommended {
 			v.Text += "; fatal consumer errors remain"
