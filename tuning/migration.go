@@ -19,10 +19,15 @@ import (
 type MigrationCost struct {
 	Problem             string       // why the rolling migration does not work
 	Assumed             string       // the restart that was simulated, if the scenario has none
-	Migrating, Ordinary MeanEstimate // downtime
+	Fix                 string       // what to change before migrating
+	Migrating, Ordinary MeanEstimate // downtime; without runs if the group does not settle, because it then keeps growing
 }
 
 const assumedDown, assumedGap = 10 * time.Second, 30 * time.Second
+
+// settlingBatches is how long a run continues after its restart. One handover can take three batches, and several can follow
+// each other.
+const settlingBatches = 12
 
 func (s *Search) migrationCost(ctx context.Context) *MigrationCost {
 	m, group := &MigrationCost{}, s.group()
@@ -51,15 +56,65 @@ func (s *Search) migrationCost(ctx context.Context) *MigrationCost {
 		m.Problem = firstOf(err)
 		return m
 	}
-	m.Migrating, m.Ordinary = with.Downtime, without.Downtime
-	for _, g := range runs {
-		if fatal := g.FatalErrors(); len(fatal) > 0 && without.Failures.Mean == 0 {
-			m.Problem = "consumers fail with " + fatal[0].Name()
-		} else if g.Consumer == nil || len(g.Consumer.Members) < members {
-			m.Problem = "the simulated restart did not migrate every member"
-		}
+	if !with.unsettled {
+		m.Migrating = with.Downtime
+	}
+	if !without.unsettled {
+		m.Ordinary = without.Downtime
+	}
+	m.Problem, m.Fix = migrationProblem(runs, &with, &without, members), migrationFix(base, target, group, runs)
+	if m.Fix == "" && (with.HealthyEvictions.Mean > 0 || with.unsettled) {
+		m.Fix = `To see the cause, add config = { group.protocol = "consumer" } to a rolling-restart event and use "simulate run".`
 	}
 	return m
+}
+
+// unsettled reports whether a group still rebalances when its run ends. One that evicts members in a loop can be Stable
+// between two evictions, so the last quarter of the run has to be free of them.
+func unsettled(g *metrics.Group, duration time.Duration) bool {
+	return g.State != wire.Stable && g.Members > 0 ||
+		slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool { return e.Healthy && e.At.SinceStart() > duration-duration/4 })
+}
+
+// migrationProblem names the worst thing that happened in the runs of a migration, or returns "".
+func migrationProblem(runs []*metrics.Group, with, without *ProtocolResult, members int) string {
+	for _, g := range runs {
+		if fatal := g.FatalErrors(); len(fatal) > 0 && without.Failures.Mean == 0 {
+			return "consumers fail with " + fatal[0].Name()
+		}
+	}
+	switch evicts := with.HealthyEvictions.Mean > 0; {
+	case evicts && with.unsettled:
+		return "it evicts healthy members, and the group does not settle"
+	case evicts:
+		return fmt.Sprintf("it evicts healthy members (%.1f per restart; an ordinary restart evicts %.1f)", with.HealthyEvictions.Mean, without.HealthyEvictions.Mean)
+	case slices.ContainsFunc(runs, func(g *metrics.Group) bool { return g.Consumer == nil || len(g.Consumer.Members) < members }):
+		return "the simulated restart did not migrate every member"
+	case with.unsettled:
+		return "the group does not settle"
+	}
+	return ""
+}
+
+// migrationFix says which timeouts are too short for the group's batches during and after a migration, or returns "".
+func migrationFix(from, to *scenario.Scenario, group string, runs []*metrics.Group) string {
+	var fixes []string
+	for _, f := range remedy.Fleets(from, group) {
+		if slices.ContainsFunc(runs, func(g *metrics.Group) bool { return remedy.ExpiredInBatch(from, f, g) }) {
+			need := remedy.RoundUp(remedy.WithMargin(remedy.FullBatch(from, f)) + f.Plan.Config.HeartbeatInterval)
+			fixes = appendNew(fixes, fmt.Sprintf("First raise %s to %s, or shorten batches: the sessions of classic members expire during a batch.",
+				remedy.SessionKey, metrics.Brief(need)))
+		}
+	}
+	for _, f := range remedy.Fleets(to, group) {
+		if r, slow := remedy.SlowRevocation(to, f); slow {
+			need := remedy.RoundUp(remedy.WithMargin(r.Takes) + f.Plan.Config.HeartbeatInterval)
+			fixes = appendNew(fixes, fmt.Sprintf("First raise %s from %s to %s, or shorten batches (%s): "+
+				"a Java consumer needs up to three polls (%s) to revoke a partition.",
+				remedy.PollKey, metrics.Brief(r.Limit), metrics.Brief(need), remedy.RecordsKey, metrics.Brief(r.Takes.Round(time.Second))))
+		}
+	}
+	return strings.Join(fixes, " ")
 }
 
 // restartOnly returns the group alone, with one rolling restart of each fleet as its only events.
@@ -76,7 +131,8 @@ func (m *MigrationCost) restartOnly(base *scenario.Scenario, group string) *scen
 			m.Assumed = fmt.Sprintf("%d at a time, down for %v, %v apart", e.Batch, assumedDown, assumedGap)
 		}
 		e.At, e.Every, e.Times, e.Until, e.Plan, e.Who = s.Duration, nil, 1, 0, nil, []scenario.Selector{{Kind: scenario.ByFleet, Name: f.Name}}
-		step := e.Down.Quantile(remedy.Usual) + e.Gap + e.MinReady + f.Plan.Boot.Quantile(remedy.Usual) + f.Plan.Processing.Quantile(remedy.Usual) + 10*time.Second
+		batch := min(remedy.FullBatch(base, f), f.Plan.RebalanceTimeout())
+		step := e.Down.Quantile(remedy.Usual) + e.Gap + e.MinReady + f.Plan.Boot.Quantile(remedy.Usual) + batch + 10*time.Second
 		if f.Pod != nil {
 			step += f.Pod.Scheduling.Quantile(remedy.Usual) + time.Minute // for probes and the grace period
 		}
@@ -84,6 +140,7 @@ func (m *MigrationCost) restartOnly(base *scenario.Scenario, group string) *scen
 		if m.Assumed == "" {
 			length = min(length, base.Duration) // so that it costs no more than a run of the scenario
 		}
+		length += settlingBatches * batch
 		quiet := *f
 		quiet.Pauses, quiet.Autoscaler = nil, nil
 		s.Fleets, s.Events, s.Duration = append(s.Fleets, quiet), append(s.Events, e), s.Duration+length+2*time.Minute
@@ -91,11 +148,11 @@ func (m *MigrationCost) restartOnly(base *scenario.Scenario, group string) *scen
 	return &s
 }
 
-// migrationNotes says which settings move from the client to the broker, and what else changes for this group.
-func migrationNotes(from, to *scenario.Scenario, group string) []string {
+// migrationNotes says which settings move from the client to the broker, and what else changes for this group. The
+// command gives the group the timeouts that were simulated.
+func migrationNotes(from, to *scenario.Scenario, group string) (notes, command []string) {
 	c, session := to.ConsumerConfig(group), longestSession(from, group)
 	assignor, _, _ := strings.Cut(c.Assignors, ",")
-	var notes []string
 	for _, f := range remedy.Fleets(from, group) {
 		notes = appendNew(notes, remedy.OptIn(f))
 		// franz-go derives the broker's assignor from its first balancer.
@@ -103,9 +160,25 @@ func migrationNotes(from, to *scenario.Scenario, group string) []string {
 			notes = appendNew(notes, "The "+assignor+" assignor needs "+remedy.RemoteAssignor(f, assignor)+".")
 		}
 	}
-	notes = append(notes, fmt.Sprintf("The group's %s (%s) and %s (%s) and the broker's %s assignor then apply.",
-		remedy.GroupSessionKey, metrics.Brief(c.SessionTimeout),
-		remedy.GroupHeartbeatKey, metrics.Brief(c.HeartbeatInterval), assignor))
+	var changes []scenario.Change
+	var defaults []string
+	timeout := func(key string, value, standard time.Duration) {
+		if value == standard {
+			defaults = append(defaults, fmt.Sprintf("%s (%s)", key, metrics.Brief(value)))
+			return
+		}
+		changes = append(changes, scenario.Change{Key: remedy.Path(remedy.Fleets(to, group)[0], key), Value: durations([]time.Duration{value})[0]})
+		notes = append(notes, fmt.Sprintf("Before the restart, set the group's %s to %s with the command below. The table assumes that value; the broker's default is %s.",
+			key, metrics.Brief(value), metrics.Brief(standard)))
+	}
+	timeout(remedy.GroupSessionKey, c.SessionTimeout, to.Broker.Consumer.SessionTimeout)
+	timeout(remedy.GroupHeartbeatKey, c.HeartbeatInterval, to.Broker.Consumer.HeartbeatInterval)
+	command, _ = remedy.GroupCommand(to, group, changes)
+	if defaults == nil {
+		notes = append(notes, "The broker's "+assignor+" assignor then applies.")
+	} else {
+		notes = append(notes, "The group's "+strings.Join(defaults, " and ")+" and the broker's "+assignor+" assignor then apply.")
+	}
 	const limit = "To keep a %s session timeout, %s.session.timeout.ms on the brokers."
 	if session < to.ConsumerBounds.MinSessionTimeout {
 		notes = append(notes, fmt.Sprintf(limit, metrics.Brief(session), "lower group.consumer.min"))
@@ -123,5 +196,5 @@ func migrationNotes(from, to *scenario.Scenario, group string) []string {
 			notes = appendNew(notes, "Rebalance callbacks must use incremental_assign and incremental_unassign.")
 		}
 	}
-	return notes
+	return notes, command
 }

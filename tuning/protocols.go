@@ -24,9 +24,11 @@ import (
 type ProtocolComparison struct {
 	Skipped   string           // why there is no comparison
 	Rows      []ProtocolResult // eager, cooperative, consumer
-	Baseline  int              // the classic row with the least downtime; the consumer row's differences are from it
+	Baseline  int              // the classic row that the consumer row's differences are from
 	Migration *MigrationCost   // nil unless the group can migrate and has not
 	Notes     []string         // what changes in the configuration
+	Command   []string         // the lines of a shell command that sets the group's timeouts; nil if the broker's apply
+	From      time.Duration    // Rows leave out the time before this, in which members start
 
 	Tuned   bool             // Rows use recommended settings that differ from the current ones
 	Untuned []ProtocolResult // if so, the current settings before and after a migration; nil if not measured
@@ -34,7 +36,7 @@ type ProtocolComparison struct {
 	FreeCallbacks bool // no fleet spends time in its rebalance callbacks
 }
 
-// ProtocolResult holds the means of one protocol, startup excluded.
+// ProtocolResult holds the means of one protocol. Detection covers only the runs that have a dead member, if any do.
 type ProtocolResult struct {
 	Protocol    string
 	Unavailable string        // why it was not simulated
@@ -44,7 +46,8 @@ type ProtocolResult struct {
 
 	Downtime, Detection, HealthyEvictions, Failures MeanEstimate
 
-	downtime []float64 // by run
+	downtime  []float64 // by run
+	unsettled bool      // in some run
 }
 
 const (
@@ -69,10 +72,11 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 		return c
 	}
 	base = s.withBrokerLimits(base)
+	c.From = measuredFrom(base, group)
 	c.FreeCallbacks = !slices.ContainsFunc(remedy.Fleets(base, group), func(f *scenario.Fleet) bool {
 		return f.Plan.OnRevoke.Quantile(0.5)+f.Plan.OnAssign.Quantile(0.5) > 0
 	})
-	for i, protocol := range protocols {
+	for _, protocol := range protocols {
 		row := ProtocolResult{Protocol: protocol}
 		converted, err := convert(base, group, protocol)
 		if err == nil {
@@ -82,6 +86,9 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 			row = ProtocolResult{Protocol: protocol, Dynamic: true}
 			_, err = s.measureProtocol(ctx, &row, converted, runs)
 		}
+		if protocol == wire.ConsumerProtocol {
+			c.Baseline = baseline(c.Rows, &remedy.Fleets(base, group)[0].Plan)
+		}
 		switch {
 		case err != nil:
 			row.Unavailable = firstOf(err)
@@ -90,11 +97,9 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 				row.Downtime.Difference = differAs(metrics.PartitionSeconds, scenario.Aggregation{}, row.downtime, classic)
 			}
 			if !remedy.Fleets(base, group)[0].Plan.Config.ConsumerProtocol {
-				c.Notes = migrationNotes(base, converted, group)
+				c.Notes, c.Command = migrationNotes(base, converted, group)
 				c.Migration = s.migrationCost(ctx)
 			}
-		case i > 0 && (c.Rows[0].downtime == nil || row.Downtime.Mean < c.Rows[0].Downtime.Mean):
-			c.Baseline = i
 		}
 		c.Rows = append(c.Rows, row)
 	}
@@ -105,6 +110,23 @@ func (s *Search) compareProtocols(ctx context.Context) *ProtocolComparison {
 		return nil
 	}
 	return c
+}
+
+// baseline chooses between the eager and the cooperative row. The group's own protocol gives way only to one that has less
+// downtime and does no more harm: evicting members can lower the downtime.
+func baseline(rows []ProtocolResult, now *consumers.Plan) int {
+	const noticeable = 0.25 // per run
+	harms := func(a, b int) bool {
+		return rows[a].HealthyEvictions.Mean-rows[b].HealthyEvictions.Mean >= noticeable || rows[a].Failures.Mean-rows[b].Failures.Mean >= noticeable
+	}
+	own, other := 0, 1
+	if c := &now.Config; c.ConsumerProtocol && harms(0, 1) || !c.ConsumerProtocol && assignors.Cooperative(c.Assignors) {
+		own, other = other, own
+	}
+	if rows[other].downtime != nil && (rows[own].downtime == nil || rows[other].Downtime.Mean < rows[own].Downtime.Mean && !harms(other, own)) {
+		return other
+	}
+	return own
 }
 
 // compareUntuned measures what migrating gains without tuning. Tuning can remove most of that gain.
@@ -265,16 +287,22 @@ func started(s *scenario.Scenario, group string) (at time.Duration) {
 	return at
 }
 
-// measureProtocol fills in a row. It leaves out the whole start of the fleets, including members that join too late
-// to be part of the group's startup.
-func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *scenario.Scenario, n int) ([]*metrics.Group, error) {
-	loaded, from := s.Study.Base, min(started(of, s.group()), of.Duration/2)
-	loaded.Scenario = of
-	for _, e := range of.Events {
+// measuredFrom returns when the comparison begins. It leaves out the whole start of the fleets, including members that join
+// too late to be part of the group's startup.
+func measuredFrom(s *scenario.Scenario, group string) time.Duration {
+	from := min(started(s, group), s.Duration/2)
+	for _, e := range s.Events {
 		if e.Every == nil || e.Every.IsConstant() { // a random series has no particular first fault
 			from = min(from, e.At)
 		}
 	}
+	return from
+}
+
+// measureProtocol fills in a row.
+func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *scenario.Scenario, n int) ([]*metrics.Group, error) {
+	loaded, from := s.Study.Base, measuredFrom(of, s.group())
+	loaded.Scenario = of
 	runs := make([]*metrics.Group, n)
 	var running errgroup.Group
 	running.SetLimit(max(1, s.Parallel))
@@ -292,8 +320,12 @@ func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *s
 	var detection, evictions, failures []float64
 	for _, g := range runs {
 		row.downtime = append(row.downtime, float64((g.Downtime + g.StartupDowntime).Milliseconds()))
+		row.unsettled = row.unsettled || unsettled(g, of.Duration)
 		detection = append(detection, float64(g.Detection.Milliseconds()))
 		evictions, failures = append(evictions, float64(g.HealthyEvictions())), append(failures, float64(len(g.FatalErrors())))
+	}
+	if slices.Max(detection) > 0 { // a run without a dead member has no detection time
+		detection = slices.DeleteFunc(detection, func(ms float64) bool { return ms == 0 })
 	}
 	mean := func(kind metrics.Type, x []float64) MeanEstimate { return estimateAs(kind, scenario.Aggregation{}, x) }
 	row.Session, row.Downtime, row.Detection = longestSession(of, s.group()), mean(metrics.PartitionSeconds, row.downtime), mean(metrics.DurationType, detection)

@@ -2,6 +2,7 @@ package tunereport
 
 import (
 	"io"
+	"strings"
 
 	"simulate/reports/internal/htmlfmt"
 	"simulate/tuning"
@@ -12,6 +13,9 @@ var tuneTemplate = htmlfmt.ParsedPage("tune.gohtml")
 // TuneHTML writes the content of TuneText and the trade-off plot as one self-contained page.
 func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
 	v := newTuneView(&t)
+	if c := v.Protocols; c != nil && len(c.Command) > 0 { // a paragraph keeps no line breaks
+		c.Notes = append(c.Notes, labelled{"Command", []string{strings.ReplaceAll(strings.Join(c.Command, "\n"), "\\\n  ", "")}})
+	}
 	if plot, ok := TunePlot(t); ok && v.Curve != nil {
 		if v.Picture, err = plotInline(&plot); err != nil {
 			return err

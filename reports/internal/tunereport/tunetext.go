@@ -34,6 +34,12 @@ func TuneText(w io.Writer, t tuning.Tune, o textfmt.TextOptions) error {
 		p.Line(c.Title)
 		p.Table(c.Table)
 		writeLabelled(p, c.Notes)
+		if len(c.Command) > 0 {
+			p.Blank()
+		}
+		for _, line := range c.Command {
+			p.Line("  " + line)
+		}
 	}
 	if o.All && v.Curve != nil {
 		v.Details = append(v.Details, *v.Curve)
