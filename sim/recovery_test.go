@@ -41,22 +41,25 @@ func TestConsumingAndSkippingResume(t *testing.T) {
 	}
 }
 
-// The lag peaks just before the first commit after a slow record, so a skip must not begin earlier.
+// The lag peaks just before the first commit after a slow record. After the slowest so far, a skip must not begin earlier.
 func TestSkipQuietWaitsForTheCommitAfterASlowRecord(t *testing.T) {
 	for _, client := range []string{"java", "librdkafka", "franz-go"} {
 		s := skipCase{rate: "20/s", fleet: fmt.Sprintf(`client = %q, per-record = { p50 = "3ms", p99 = "200ms" }`, client)}.load(t, "")
-		s.Duration = 12 * time.Hour
-		var all everything
-		runSkipping(t, *s, true, false, &all)
-		slow, behind := 0, map[string]clock.Time{}
-		for _, e := range all.events {
-			switch {
-			case e.Kind == trace.ProcessingBegan:
-				slow, behind[e.Who] = slow+1, e.At.Add(e.For)
-			case e.Kind == trace.CommitAnswered && e.At >= behind[e.Who]:
-				delete(behind, e.Who)
-			case e.Kind == trace.QuietSkipped && len(behind) > 0:
-				t.Fatalf("%s: a skip begins at %v, but %v have not committed", client, e.At, behind)
+		s.Duration = 4 * time.Hour
+		slow := 0
+		for s.Seed = 1; s.Seed <= 10; s.Seed++ {
+			var all everything
+			runSkipping(t, *s, true, false, &all)
+			slowest, behind := time.Duration(0), map[string]clock.Time{}
+			for _, e := range all.events {
+				switch {
+				case e.Kind == trace.ProcessingBegan && e.For > slowest:
+					slow, slowest, behind[e.Who] = slow+1, e.For, e.At.Add(e.For)
+				case e.Kind == trace.CommitAnswered && e.At >= behind[e.Who]:
+					delete(behind, e.Who)
+				case e.Kind == trace.QuietSkipped && len(behind) > 0:
+					t.Fatalf("%s, seed %d: a skip begins at %v, but %v have not committed", client, s.Seed, e.At, behind)
+				}
 			}
 		}
 		if slow < 10 {

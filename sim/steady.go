@@ -168,20 +168,21 @@ func (w *world) survey() (*survey, bool) {
 		return nil, false
 	}
 	for _, a := range v.consumers {
-		if !a.isMeasured(q.changed) || a.mayPeak(now, q.steady) {
+		peak := q.peaks[a.group.name]
+		if !a.isMeasured(q.changed) || a.mayExceed(peak, now, q.steady) {
 			return nil, false
 		}
 		// Half of the headroom is left for other consumers, and a hundredth of the peak is no difference.
-		peak := q.peaks[a.group.name]
 		a.spare = quiet.Lasting(float64(max(0, peak-a.group.usual)/2+peak/100), a.class.Rate)
 	}
 	return v, true
 }
 
-// mayPeak reports whether the consumer's lag can still rise because of a disturbance. A commit during one leaves records
-// uncommitted, so the peak comes just before the first commit after it.
-func (a *actor) mayPeak(now, steady clock.Time) bool {
-	return a.class.Rate > 0 && a.phases[consumers.CommitTimer].Fired < steady && now < steady.Add(a.class.Cycle)
+// mayExceed reports whether a disturbance of the consumer can still raise its group's lag above peak. A commit during one
+// leaves records uncommitted, so the lag is highest just before the first commit after it.
+func (a *actor) mayExceed(peak int64, now, steady clock.Time) bool {
+	uncommitted := a.class.Rate > 0 && a.phases[consumers.CommitTimer].Fired < steady && now < steady.Add(a.class.Cycle)
+	return uncommitted && a.group.lag+a.group.usual > peak
 }
 
 // isMeasured reports whether the consumer's routine can be extrapolated.
