@@ -137,7 +137,7 @@ func oneStepAssignorChange(v *view) {
 		f := &v.Fleets[i]
 		running[f.Name], next[f.Name] = clientAssignors(&f.Plan), clientAssignors(&f.Plan)
 	}
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		for _, at := range v.fleetsOf(e.Who) {
 			f := &v.Fleets[at]
@@ -308,7 +308,7 @@ func topicRecreatedSmaller(v *view) {
 		count[t.Name] = t.Partitions
 	}
 	deleted := map[string]bool{}
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		switch e.Do {
 		case scenario.DeleteTopic:

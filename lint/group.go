@@ -70,7 +70,7 @@ func (v *view) growths() []growth {
 		f := &v.Fleets[last]
 		all = append(all, growth{g, v.sizeOf(g, size), f.Count, fleetKey(last, "count"), "fleet." + f.Name + ".count"})
 	}
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		if e.Do != scenario.Scale {
 			continue

@@ -63,7 +63,7 @@ func staticSessionBelowRestart(v *view) {
 
 // comesBack returns the number of the event that first starts again just those that an event ends; -1 for none.
 func (v *view) comesBack(end *scenario.Event) int {
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		if e := &v.Events[i]; e.Do == scenario.Start && e.At >= end.At && slices.Equal(e.Who, end.Who) {
 			return i
 		}
@@ -100,7 +100,7 @@ func staticMemberGone(v *view) {
 	for i := range v.Fleets {
 		size[v.Fleets[i].Name] = v.Fleets[i].Count
 	}
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		for _, at := range v.fleetsOf(e.Who) {
 			f := &v.Fleets[at]

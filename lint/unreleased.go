@@ -91,7 +91,7 @@ func (v *view) killedByProbe(path string, f *scenario.Fleet, length time.Duratio
 
 // nextStart returns the first start or scale event that can bring back a killed member under its own ID, or nil.
 func (v *view) nextStart(kill *scenario.Event, f *scenario.Fleet) *scenario.Event {
-	for _, i := range v.inOrder() {
+	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		if e.At < kill.At || e.Do != scenario.Start && e.Do != scenario.Scale {
 			continue

@@ -64,7 +64,7 @@ func newView(s *scenario.Scenario, text []byte) *view {
 			v.most[s.Fleets[i].Name] = max(v.most[s.Fleets[i].Name], a.Max)
 		}
 	}
-	v.changes = slices.DeleteFunc(v.inOrder(), func(i int) bool { return s.Events[i].Plan == nil })
+	v.changes = slices.DeleteFunc(v.EventOrder(), func(i int) bool { return s.Events[i].Plan == nil })
 	return v
 }
 
@@ -282,16 +282,6 @@ func (v *view) hasMember(f *scenario.Fleet, name string) bool {
 // whole reports whether an event acts on all members of a fleet.
 func whole(e *scenario.Event, f *scenario.Fleet) bool {
 	return slices.Contains(e.Who, scenario.Selector{Kind: scenario.ByFleet, Name: f.Name})
-}
-
-// inOrder returns the numbers of the events in the order in which they first happen.
-func (v *view) inOrder() []int {
-	all := make([]int, len(v.Events))
-	for i := range all {
-		all[i] = i
-	}
-	slices.SortStableFunc(all, func(a, b int) int { return cmp.Compare(v.Events[a].At, v.Events[b].At) })
-	return all
 }
 
 // rare is what a duration exceeds once in a thousand times.

@@ -22,7 +22,7 @@ func Fleets(s *scenario.Scenario, group string) []*scenario.Fleet {
 	return fleets
 }
 
-// Runs reports whether a process, such as orders-2, belongs to the fleet.
+// Runs reports whether a consumer, such as orders-1 or orders-1.2, belongs to the fleet.
 func Runs(f *scenario.Fleet, who string) bool {
 	return who[:max(0, strings.LastIndex(who, "-"))] == f.Name
 }

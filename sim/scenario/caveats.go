@@ -70,16 +70,11 @@ func (l *loader) classicRemoteAssignor(t *table, profile *consumers.Profile, inh
 // checkRollbacks reports a return to the classic protocol that keeps the group.remote.assignor of the fleet or of an
 // earlier event.
 func (l *loader) checkRollbacks(s *Scenario) {
-	order := make([]int, len(s.Events))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(s.Events[i].At, s.Events[j].At) })
 	deployed := map[string]string{} // by fleet
 	for _, f := range s.Fleets {
 		deployed[f.Name] = f.Plan.Config.RemoteAssignor
 	}
-	for _, i := range order {
+	for _, i := range s.EventOrder() {
 		e, config := &s.Events[i], indexed("event", i)+".config"
 		if e.Plan == nil {
 			continue

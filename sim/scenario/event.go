@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -199,4 +200,14 @@ func (l *loader) strayKeys(t *table, v *verbSpec) {
 			t.unknown(key, append(v.keys(), "at", "do"))
 		}
 	}
+}
+
+// EventOrder returns the indices of the events in the order in which they first happen.
+func (s *Scenario) EventOrder() []int {
+	all := make([]int, len(s.Events))
+	for i := range all {
+		all[i] = i
+	}
+	slices.SortStableFunc(all, func(a, b int) int { return cmp.Compare(s.Events[a].At, s.Events[b].At) })
+	return all
 }

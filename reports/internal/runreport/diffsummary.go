@@ -61,7 +61,7 @@ func initialDowntime(g *metrics.Group) (sum time.Duration) {
 // trend compares B's downtime with A's.
 func trend(a, b time.Duration) string {
 	switch {
-	case (b - a).Abs() <= max(6*time.Second, a/20):
+	case (b - a).Abs() <= max(noticeableDowntime, a/20):
 		return "about the same"
 	case b < a:
 		return "less"

@@ -14,7 +14,7 @@ import (
 // firstRootCauses is how many root causes are listed without --verbose.
 const firstRootCauses = 5
 
-// noticeableDowntime is a tenth of a partition-minute, the table's precision.
+// noticeableDowntime is a tenth of a partition-minute, the precision of the reports.
 const noticeableDowntime = 6 * time.Second
 
 // rootCause sums up the rebalances that go back to one event.

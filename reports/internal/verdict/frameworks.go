@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/remedy"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -87,7 +88,7 @@ func (g *group) retrying() *Finding {
 	}
 	activity, attempts := "in error-handler retries", ""
 	for _, fleet := range g.fleets {
-		if retries := fleet.Plan.Config.Spring.MaxRetries; inFleet(longest.Who, fleet) {
+		if retries := fleet.Plan.Config.Spring.MaxRetries; remedy.Runs(fleet, longest.Who) {
 			attempts = " (" + metrics.Plural(retries+1, "attempt") + ")"
 			if retries == 0 {
 				activity = "skipping failed records"

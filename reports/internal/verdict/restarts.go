@@ -3,20 +3,15 @@ package verdict
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
+	"simulate/internal/remedy"
 	"simulate/reports/internal/phrase"
 	"simulate/reports/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
-
-// inFleet reports whether a consumer, such as orders-1 or orders-1.2, belongs to a fleet.
-func inFleet(who string, f *scenario.Fleet) bool {
-	return who[:max(0, strings.LastIndexByte(who, '-'))] == f.Name
-}
 
 // scripted returns the group's events of one kind and the consumers that they affected.
 func (g *group) scripted(verb scenario.Verb) (events []metrics.Happening, who []string) {
@@ -43,7 +38,7 @@ func (g *group) earlyProbe() *Finding {
 			continue
 		}
 		level, kills := Warn, "can kill pods"
-		if boot.Quantile(0.01) > latest && !slices.ContainsFunc(g.Joins, func(j metrics.Joins) bool { return inFleet(j.Who, fleet) }) {
+		if boot.Quantile(0.01) > latest && !slices.ContainsFunc(g.Joins, func(j metrics.Joins) bool { return remedy.Runs(fleet, j.Who) }) {
 			level, kills = Bad, "kills each pod"
 		}
 		brief := "liveness probe " + kills + " of " + textfmt.Short(fleet.Name) + " during boot"
@@ -94,7 +89,7 @@ func (g *group) crashLoop() *Finding {
 	if len(members) > 1 {
 		f.Cause = append(f.Cause, "The loop affected "+metrics.Plural(len(members), "consumer")+".")
 	}
-	if slices.ContainsFunc(g.fleets, func(f *scenario.Fleet) bool { return f.Pod != nil && inFleet(worst.Who, f) }) {
+	if slices.ContainsFunc(g.fleets, func(f *scenario.Fleet) bool { return f.Pod != nil && remedy.Runs(f, worst.Who) }) {
 		f.Cause = append(f.Cause, `The scripted event sets its own restart delay ("down") instead of the kubelet's back-off.`)
 	}
 	return f
@@ -105,7 +100,7 @@ func (g *group) newInstanceID(who string, exit metrics.Happening, by clock.Time)
 	deleted := exit.Verb == "" || exit.By == "grace period" // a rollout records no event for each pod
 	rollouts, _ := g.scripted(scenario.Rollout)
 	if !deleted || len(rollouts) == 0 || by < rollouts[0].At ||
-		!slices.ContainsFunc(g.fleets, func(f *scenario.Fleet) bool { return inFleet(who, f) && f.Static && g.report.Input.IsDeployment(f) }) {
+		!slices.ContainsFunc(g.fleets, func(f *scenario.Fleet) bool { return remedy.Runs(f, who) && f.Static && g.report.Input.IsDeployment(f) }) {
 		return ""
 	}
 	return "A Deployment gives each new pod a new group.instance.id; a StatefulSet keeps the ID."
