@@ -71,6 +71,8 @@ var arrows = map[string][]string{
 	"incident/logs/internal/export":    {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp"},
 	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
 
+	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
+
 	"incident/logs": {"internal/progress", "incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
