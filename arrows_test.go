@@ -73,7 +73,7 @@ var arrows = map[string][]string{
 
 	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
 
-	"incident/logs": {"internal/progress", "incident/logs/internal/...", "sim/trace", "sim/wire"},
+	"incident/logs": {"internal/progress", "internal/snapshot", "incident/logs/internal/...", "sim/trace", "sim/wire"},
 	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},

@@ -13,6 +13,7 @@ type (
 	Event         = messages.Event         // what one record says about a group, a member or a coordinator
 	Kind          = messages.Kind          // what happened
 	Library       = messages.Library       // the broker or client library that wrote a record
+	Inference     = messages.Inference     // why a recorded removal counts as a leave or an eviction
 	MemberDetails = messages.MemberDetails // a member as a broker prints it
 )
 

@@ -43,7 +43,7 @@ func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
 		r.Sources = append(r.Sources, s.source)
 		r.waiting = append(r.waiting, s)
 	}
-	if len(r.waiting) == 0 {
+	if r.addCluster(); len(r.waiting) == 0 {
 		wrong = append(wrong, left...)
 	}
 	if len(wrong) > 0 {

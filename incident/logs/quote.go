@@ -33,6 +33,10 @@ func (r *Reader) Quote(places []Place, stdin io.Reader) map[Place]string {
 
 // quoteSource reads the lines of one source, which are sorted.
 func (r *Reader) quoteSource(places []Place, stdin io.Reader, quotes map[Place]string) {
+	if c := r.Sources[places[0].Source].snapshot; c != nil {
+		quoteSnapshot(c, places, quotes)
+		return
+	}
 	path := r.Sources[places[0].Source].Name
 	source := stdin
 	if path != stdinName {

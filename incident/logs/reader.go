@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"simulate/incident/logs/internal/messages"
+	stored "simulate/internal/snapshot"
 )
 
 // Options say how logs are read.
@@ -26,6 +27,8 @@ type Options struct {
 	// FS, if set, replaces the disk. Paths must then name files, which must implement io.Seeker and io.ReaderAt.
 	// It is not meant for Follow.
 	FS fs.FS
+
+	Cluster *stored.Snapshot // a source beside the paths; set by the command line for --bootstrap-server
 }
 
 // Reader reads logs.
@@ -41,6 +44,8 @@ type Reader struct {
 	active  []*stream // that have a next event, or wait for one
 	window  *window
 	covered []*stream // that are at their end, and have stamps
+
+	logged map[string]int32 // the broker log that last told of each group; nil unless a source is a snapshot
 }
 
 // Unparsed is what tells of a group, and was not understood: the first of these lines, and how many there are.
@@ -234,7 +239,7 @@ func (s *Source) warn(err error) {
 func (r *Reader) give(each func(*Event) error) error {
 	source := r.Sources[r.window.events[0].Place.Source]
 	e := r.window.pop()
-	if e == nil {
+	if e == nil || r.coveredByLog(&e.Event) {
 		source.Duplicates++
 		return nil
 	}

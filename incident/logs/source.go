@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"simulate/incident/logs/internal/export"
+	stored "simulate/internal/snapshot"
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/therootcompany/xz"
@@ -48,6 +49,7 @@ type Source struct {
 
 	format   export.Format // nil unless it is a JSON document or a CSV file
 	wrapping wrapping
+	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 }
 
 // PassedOver returns how many events of some sources were not asked for, and the first groups of those that were not,

@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs/internal/export"
 	"simulate/incident/logs/internal/timestamp"
 	"simulate/internal/progress"
+	stored "simulate/internal/snapshot"
 )
 
 // stream is a source that is being read, or waits for it.
@@ -101,6 +102,10 @@ func (s *stream) decode(source io.Reader) (plain io.Reader, err error) {
 
 // detect finds the format of a source. It returns false if the head is too short to settle the date order.
 func (s *stream) detect(head []byte, r *Reader) bool {
+	if stored.Detect(head[:min(len(head), stored.HeadSize)]) {
+		s.survey = survey{earliest: NoTime, snapshot: true}
+		return true
+	}
 	s.source.format = export.Detect(head)
 	if _, table := s.source.format.(*export.CSV); table && r.options.Follow && head[0] == '"' {
 		s.source.format = nil // rows of quoted cells can be read line by line
@@ -115,7 +120,9 @@ func (s *stream) detect(head []byte, r *Reader) bool {
 }
 
 func (s *stream) lookAt(head []byte, r *Reader) {
-	s.looked = true
+	if s.looked = true; s.survey.snapshot {
+		return
+	}
 	if hasSamples(head) {
 		if !r.hasMessages(head) {
 			s.survey, s.source.format = survey{earliest: NoTime, samples: true}, nil
@@ -146,7 +153,10 @@ func tailOf(file io.ReaderAt, size int64) []byte {
 // open begins to read a source.
 func (s *stream) open(ctx context.Context, r *Reader) error {
 	defer func() { s.source.addWarning(s.dateDoubt) }()
-	follow := r.options.Follow && s.source.format == nil
+	if s.source.snapshot != nil {
+		return s.openSnapshot(nil, r)
+	}
+	follow := r.options.Follow && s.source.format == nil && !s.survey.snapshot
 	source, regular, err := s.raw(ctx, follow)
 	if err != nil {
 		return err
@@ -175,6 +185,9 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 	if s.source.format != nil {
 		s.events, err = r.sortedExport(ctx, s, plain)
 		return err
+	}
+	if s.survey.snapshot {
+		return s.openSnapshot(plain, r)
 	}
 	if s.survey.samples {
 		s.events, err = r.samplesOf(s, plain)

@@ -13,6 +13,7 @@ type survey struct {
 	latest      Instant
 	newestFirst bool
 	mixed       bool // not all of its stamps go in one direction
+	snapshot    bool // it is no log, but a snapshot or a dump of __consumer_offsets
 	samples     bool // it is no log, but samples of states
 }
 

@@ -21,6 +21,7 @@ type Event struct {
 	At        timestamp.Instant // NoTime when the record has no stamp
 	Precision time.Duration     // of the stamp: 1 ms of a broker's, 1 s where nothing finer is printed
 	Zoned     bool              // the stamp names a zone, so that At is UTC
+	Recorded  bool              // it comes from __consumer_offsets or a description of the group, not from a log
 	Count     int32             // of partitions: that are assigned, revoked or lost, or are to be; some clients print their number alone
 	Place     envelope.Place
 
@@ -44,6 +45,7 @@ type Event struct {
 	Text         string          // what else it says: the error, the operation, the assignor, a member's state, the raw reason
 	For          time.Duration   // a time that it says: of loading, of a session, by which a limit was exceeded; 0: none
 	Details      *MemberDetails  // of a dumped member; nil when none was
+	Inference    *Inference      // of a recorded removal
 	Partitions   []string        // assigned or revoked, as "topic-0"; of the record's member
 }
 
@@ -60,6 +62,13 @@ func (e *Event) again() {
 	library, broker, partition := e.Library, e.Broker, e.Partition
 	e.Clear()
 	e.Library, e.Broker, e.Partition = library, broker, partition
+}
+
+// Inference is how the kind of a removal was chosen. __consumer_offsets has the same records for a leave and an eviction.
+type Inference struct {
+	Undecided bool          // the event is a leave, but the member may have been evicted
+	Silent    time.Duration // since the member's last commit; 0 if unknown
+	Evidence  string        // a sentence
 }
 
 // MemberDetails is a member as a broker dumps it.
