@@ -30,8 +30,10 @@ func (l *loader) fleet(t *table) Fleet {
 	start.done()
 	f.Plan = l.plan(t, f.Name)
 	f.Assumed, f.FetchMaxWait = t.assumed(keyNames(fleetKeys)), l.javaFetchWait(t)
-	if l.assumedClients[t.path] && !slices.Contains(f.Assumed, "client") {
-		f.Assumed = append(f.Assumed, "client")
+	for _, key := range l.assumedLinks[t.path] {
+		if !slices.Contains(f.Assumed, key) {
+			f.Assumed = append(f.Assumed, key)
+		}
 	}
 	f.Pauses, f.Pod, f.Autoscaler = l.pauses(t), l.pod(t), l.autoscaler(t)
 	if f.Autoscaler != nil && f.Pod == nil {

@@ -42,7 +42,8 @@ type Link struct {
 type LinkedValue struct {
 	// Key is relative to the fleet, as in "count" or "config.session.timeout.ms". Four prefixes lead elsewhere:
 	// "broker.", "brokers.", "rollout." for the fleet's rollout events, and "partitions." before a topic name.
-	// "assumed-client", before "client", says that the client is a guess.
+	// "assumed-client", before "client", says that the client is a guess. The value of "assumed" is another key that
+	// is a guess, such as "config.session.timeout.ms"; it comes before that key's own value.
 	Key    string
 	Value  any // as decoded from TOML
 	Origin Origin
@@ -58,7 +59,7 @@ type links struct {
 	unset        []string          // paths that an override resets to their default
 	linkWarnings []Warning
 
-	assumedClients map[string]bool // by the path of a fleet whose files do not show its client
+	assumedLinks map[string][]string // by the path of a fleet: the keys whose values its files do not show
 }
 
 // linkFleets fills the tree with the linked values that neither the file nor a flag sets. It reports whether all links
@@ -113,7 +114,7 @@ func (l *loader) linkFleet(t *table) {
 	}
 	l.linkWarnings = append(l.linkWarnings, warnings...)
 	if l.origins == nil {
-		l.origins, l.assumedClients = map[string]Origin{}, map[string]bool{}
+		l.origins, l.assumedLinks = map[string]Origin{}, map[string][]string{}
 	}
 	l.origins[at] = Origin{File: link.Paths[0], Line: 1, Column: 1}
 	for _, v := range values {
@@ -128,7 +129,10 @@ func (l *loader) linkFleet(t *table) {
 func (l *loader) linkValue(fleet *table, v LinkedValue) {
 	switch first, rest, _ := strings.Cut(v.Key, "."); first {
 	case "assumed-client":
-		l.assumedClients[fleet.path] = !fleet.has("client")
+		l.linkAssumed(fleet, "client")
+	case assumedKey:
+		key, _ := v.Value.(string)
+		l.linkAssumed(fleet, key)
 	case "brokers":
 		if brokers, _ := l.tree[first].(map[string]any); brokers[rest] == nil {
 			l.fill("", l.tree, v.Key, v)
@@ -156,6 +160,14 @@ func (l *loader) linkValue(fleet *table, v LinkedValue) {
 		}
 	default:
 		l.fill(fleet.path, fleet.values, rivalKey(fleet, v.Key), v)
+	}
+}
+
+// linkAssumed marks a key as a guess, unless the scenario or a flag sets it.
+func (l *loader) linkAssumed(fleet *table, key string) {
+	config, _ := fleet.values["config"].(map[string]any)
+	if setting, _ := strings.CutPrefix(rivalKey(fleet, key), "config."); !fleet.has(key) && config[setting] == nil {
+		l.assumedLinks[fleet.path] = append(l.assumedLinks[fleet.path], key)
 	}
 }
 

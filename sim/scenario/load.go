@@ -68,6 +68,7 @@ type loader struct {
 	logged        map[string]bool // these; nil when the log cannot be read
 
 	classicOnly, consumerOnly []string // keys of the protocol that is not in use
+	streamsProtocol           bool     // a fleet asks for it, and runs the classic protocol instead
 
 	choices map[string]assignorChoice // by the path of a config table
 	caveats []Caveat
@@ -204,6 +205,9 @@ func (l *loader) warnings() (all []Warning) {
 	add("ignored settings (not modelled)", l.ignored)
 	add("used only with group.protocol=consumer", l.consumerOnly)
 	add("used only with group.protocol=classic", l.classicOnly)
+	if l.streamsProtocol {
+		all = append(all, "group.protocol=streams (KIP-1071) is valid but not simulated; results are for the classic protocol")
+	}
 	for _, c := range l.caveats {
 		if w := c.Warning(); w != "" && !slices.Contains(all, w) {
 			all = append(all, w)

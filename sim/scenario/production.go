@@ -46,8 +46,10 @@ func (t *table) perDay() float64 {
 func (t *table) assumed(known []string) (keys []string) {
 	names, paths := t.texts(assumedKey)
 	for i, name := range names {
+		setting, inConfig := strings.CutPrefix(name, "config.")
+		isSetting := inConfig && slices.Contains(known, "config") && (setting == protocolKey || hasSetting(everySetting(), setting))
 		switch {
-		case !slices.Contains(known, name):
+		case !slices.Contains(known, name) && !isSetting:
 			t.l.wrong(paths[i], "%s lists %s, which is not a key of this table%s", assumedKey, quote(name), meantOrAll(name, known, known))
 		case t.l.flags[t.at(name)] == "" && !slices.Contains(keys, name):
 			keys = append(keys, name)

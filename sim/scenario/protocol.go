@@ -18,6 +18,7 @@ import (
 
 const (
 	protocolKey       = "group.protocol"
+	streamsProtocol   = "streams" // KIP-1071
 	remoteAssignorKey = "group.remote.assignor"
 	brokerRegexKey    = "broker-regex"
 	assignorsKey      = "group.consumer.assignors"
@@ -175,14 +176,16 @@ func (l *loader) triesProtocol(t *table, key string) bool {
 // the fleet that an event's table changes.
 func (l *loader) protocol(t *table, client string, c *consumers.Config, fleet assignorChoice) {
 	was, inherited := c.ConsumerProtocol, c.RemoteAssignor
+	profile, _ := consumers.FindProfile(client)
 	if t.has(protocolKey) {
 		name := t.text(protocolKey, wire.ClassicProtocol)
 		c.ConsumerProtocol = strings.EqualFold(name, wire.ConsumerProtocol)
-		if !c.ConsumerProtocol && !strings.EqualFold(name, wire.ClassicProtocol) {
+		if strings.EqualFold(name, streamsProtocol) && profile.Framework == consumers.Streams {
+			l.streamsProtocol = true
+		} else if !c.ConsumerProtocol && !strings.EqualFold(name, wire.ClassicProtocol) {
 			l.wrong(t.at(protocolKey), "group.protocol is %s; write classic or consumer", quote(name))
 		}
 	}
-	profile, _ := consumers.FindProfile(client)
 	if was && profile.ToleratesClassicSettings && !t.has(strategy) && fleet.classic != nil {
 		c.Assignors = slices.Clone(fleet.classic)
 	}

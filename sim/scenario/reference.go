@@ -104,7 +104,7 @@ var fleetKeys = []key{
 	{name: "config-from", form: someTexts, means: "configuration files and manifests to read at every load, relative to the scenario file"},
 	{name: "config-profile", form: someTexts, means: "active profiles for config-from", absent: "those that the files activate"},
 	{name: "config-consumer", form: aText, means: "name or group of the consumer to read, if config-from has several"},
-	{name: assumedKey, form: someTexts, means: "keys of this table whose values are guesses; tune does not rely on them", absent: "none"},
+	{name: assumedKey, form: someTexts, means: "keys of this table, or `config.KEY`, whose values are guesses; tune does not rely on them", absent: "none"},
 	{name: "member-ids", form: idsOfMembers, means: "fixed member IDs for the coordinator to hand out, by member name", absent: "random"},
 }
 
@@ -169,7 +169,7 @@ var demandKeys = []key{
 
 // Keys of [fleet.config] and [event.config] that are no settings of a consumer's machine.
 var (
-	protocol = key{name: "group.protocol", form: matching(`^([Cc][Ll][Aa][Ss][Ss][Ii][Cc]|[Cc][Oo][Nn][Ss][Uu][Mm][Ee][Rr])$`), means: "rebalance protocol: `classic`, or `consumer` (KIP-848)", absent: "`\"classic\"`"}
+	protocol = key{name: "group.protocol", form: matching(`^([Cc][Ll][Aa][Ss][Ss][Ii][Cc]|[Cc][Oo][Nn][Ss][Uu][Mm][Ee][Rr]|[Ss][Tt][Rr][Ee][Aa][Mm][Ss])$`), means: "rebalance protocol: `classic`, or `consumer` (KIP-848); `streams` (KIP-1071) runs as `classic`, with a warning", absent: "`\"classic\"`"}
 
 	groupID    = key{name: "group.id", refused: `group.id cannot be set here; write group = "..." in [[fleet]]`}
 	instanceID = key{name: "group.instance.id", refused: "group.instance.id would be the same for all members; write static = true in [[fleet]], or set it for one member in a start event"}
