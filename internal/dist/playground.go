@@ -17,7 +17,12 @@ func buildPlayground(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := wasm.build(r, engine, filepath.Join(dir, "simulate.wasm"), inliningFlags()...); err != nil {
+	module := filepath.Join(dir, "simulate.wasm")
+	if err := wasm.build(r, engine, module, inliningFlags()...); err != nil {
+		return err
+	}
+	linked, err := os.ReadFile(module)
+	if err != nil {
 		return err
 	}
 	root, err := wasm.goTool("env", "GOROOT")
@@ -29,6 +34,9 @@ func buildPlayground(dir string) error {
 		return err
 	}
 	site := files{}
+	if site["simulate.wasm"], err = mergeDataSegments(linked); err != nil {
+		return err
+	}
 	for _, path := range append(sources, filepath.Join(root, "lib/wasm/wasm_exec.js"), reportFiles+"page.css",
 		"docs/examples/checkout-broker.log", "docs/examples/checkout-consumer.log") {
 		if site[filepath.Base(path)], err = os.ReadFile(path); err != nil {
