@@ -57,7 +57,9 @@ func (f *Fold) Analysis() *Analysis {
 			a.Warnings = append(a.Warnings, fmt.Sprintf("skipped %s that a client logged before it first named its group", metrics.Plural(g.records, "record")))
 			continue
 		}
-		a.Groups = append(a.Groups, g.history(f))
+		history := g.history(f)
+		history.Episodes = f.episodesOf(g)
+		a.Groups = append(a.Groups, history)
 		a.To = max(a.To, a.Groups[len(a.Groups)-1].until())
 	}
 	slices.SortFunc(a.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
@@ -67,9 +69,8 @@ func (f *Fold) Analysis() *Analysis {
 
 // history returns the group as it ended up.
 func (g *group) history(f *Fold) Group {
-	c := &g.course
+	c := g.bestCourse()
 	if !g.brokered() && g.view != nil {
-		c = &g.view.course
 		g.view.wants()
 	}
 	if v := g.view; v != nil {
@@ -196,7 +197,7 @@ func (g *Group) until() logs.Instant {
 func (g *group) watched(f *Fold, c *course) logs.Instant {
 	until := logs.NoTime
 	switch {
-	case !c.rebalancing() && !(c.state == Reconciling && g.epochs.told):
+	case f.continued, !c.rebalancing() && !(c.state == Reconciling && g.epochs.told):
 	case g.brokered():
 		for i := range f.sources {
 			if s := &f.sources[i]; s.writer == g.owner && c.showsEnds() {
@@ -206,6 +207,9 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 	case c.completed > 0: // of some clients no assignment is ever logged
 		for key := range g.view.clients {
 			until = max(until, f.source(key.source).written)
+		}
+		if elapsed(c.last, until) > longestSilentWait {
+			return logs.NoTime
 		}
 	}
 	return until
@@ -298,7 +302,7 @@ func (g *group) asked(c *course) {
 		return
 	}
 	for _, client := range g.view.order {
-		if client.Asked > 1 && client.notices > 1 && repeatsNotice(client.Library) && client.askedTo > c.since && client.askedTo.Sub(client.askedFrom) >= leastAsked {
+		if client.Asked > 1 && client.notices > 1 && !client.behaviour().OneNotice && client.askedTo > c.since && client.askedTo.Sub(client.askedFrom) >= leastAsked {
 			c.stuck.waitedFor([]wire.MemberID{cmp.Or(client.Member, wire.MemberID(client.Name))}, client.asked)
 		}
 	}
@@ -342,6 +346,12 @@ func (g *group) warnings(say func(string, ...any)) {
 	}
 	if g.course.rounds.count > len(g.course.rounds.items) {
 		say("%s: %d rebalances; only the last %d are listed", g.name, g.course.rounds.count, len(g.course.rounds.items))
+	}
+	if n := g.episodes.dropped; n > 0 {
+		say("%s: its %s are not listed; select a shorter time with --since", g.name, metrics.Plural(n, "mildest incident"))
+	}
+	if g.episodes.split && g.episodes.overflow {
+		say("%s: too many records to split its log into incidents; select it with --group", g.name)
 	}
 	if g.view == nil {
 		return

@@ -43,7 +43,9 @@ func (g *group) coordinated(e *logs.Event, at logs.Instant) {
 		g.loaded(e, at)
 	case logs.GroupUnloaded:
 		g.away = true
-		g.causes.moved(e)
+		if g.hasMembers() && c.state != Elsewhere {
+			g.causes.moved(e)
+		}
 		c.knows(e.Generation, at)
 		g.unloaded(at)
 	case logs.StoreFailed:
@@ -59,7 +61,12 @@ func (g *group) preparing(e *logs.Event, at logs.Instant) {
 	if e.Reason == trace.AppendFailed {
 		c.refused(at)
 	}
+	if e.Generation == 0 && c.generation > 0 {
+		c.abandon()
+		g.recreated(at)
+	}
 	from := c.from(e)
+	g.assumed = false
 	known, lost := c.expected(), false
 	switch {
 	case e.Generation != logs.Unknown && known != logs.Unknown && e.Generation > known, c.state == PreparingRebalance && e.Generation == known:
@@ -156,6 +163,7 @@ func (g *group) completing(e *logs.Event, at logs.Instant) {
 	c.become(CompletingRebalance, at)
 	c.generation = e.Generation
 	c.joined++
+	g.assumed = false
 	c.heard(at, logs.Completing)
 	g.counted(e.Members)
 }
@@ -285,6 +293,10 @@ func (g *group) loaded(e *logs.Event, at logs.Instant) {
 		g.joins(e, at, trace.Loaded)
 	}
 	state := g.loadedState(e)
+	g.assumed = len(g.live) == 0 && e.Members == logs.Unknown && e.State != wire.Stable && (g.assumed || c.completed == 0)
+	if r := g.past.replayed; !g.loading && r != nil && e.Members == logs.Unknown && c.completed == 0 && r.High < e.Generation {
+		g.assumed = true // the dumped members belong to earlier generations
+	}
 	if c.state != state {
 		if c.state == Stable || c.state == Empty || c.rebalancing() {
 			c.lose(at)

@@ -285,8 +285,6 @@ func (c *causes) saying(reason string) *leaving {
 	switch {
 	case l.polledLate:
 		l.kind = PollTimeouts
-	case strings.Contains(reason, "unsubscribed"):
-		l.kind = MetadataChanges
 	case strings.Contains(reason, "by an admin"):
 		l.kind = Admin
 	}

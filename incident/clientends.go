@@ -147,6 +147,7 @@ func (v *view) leave(g *group, c *client, e *logs.Event, at logs.Instant, late b
 	case !others: // nobody else tells what the group does now
 		o.end(metrics.Abandoned, at, true)
 		o.become(Unknown, at)
+		v.emptied = true
 	case c.Instance != "": // a static member sends no LeaveGroup
 	case o.state == Stable && c.generation == o.generation:
 		v.begin(e, at)

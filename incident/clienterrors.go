@@ -75,16 +75,6 @@ func reportedByApplication(e *logs.Event) bool {
 	return false
 }
 
-// repeatsNotice reports whether a library logs "the group is rebalancing" on every heartbeat until it rejoins. The others log
-// it once per rebalance.
-func repeatsNotice(l logs.Library) bool {
-	switch l {
-	case logs.KafkaJS, logs.Sarama, logs.KafkaGo, logs.RubyKafka, logs.Brod, logs.FranzGo:
-		return false
-	}
-	return true
-}
-
 // endUnloggedRebalance closes a rebalance when a client's next notice belongs to a later one. Logs filtered to warnings have
 // no line for a successful join, and would otherwise read as one stuck rebalance.
 func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
@@ -93,7 +83,7 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	gap := lateRejoin
-	if isNotice(e) && repeatsNotice(e.Library) {
+	if isNotice(e) && !c.behaviour().OneNotice {
 		gap = time.Minute
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 	"simulate/sim/metrics"
 	"simulate/sim/wire"
 )
@@ -27,6 +28,8 @@ type view struct {
 	stated      string // the last reason that a client gave for rejoining
 	statedAt    logs.Instant
 	joinsLogged bool
+	advanced    logs.Instant // when a client first logged the current generation
+	emptied     bool         // every known member has left since then
 }
 
 // clientKey tells clients apart: processes on several machines may have one client id, but log to files of their own.
@@ -66,6 +69,9 @@ type client struct {
 	askedFrom   logs.Instant  // when it was told so for the first time since it last sent JoinGroup
 	askedTo     logs.Instant  // and for the last time
 	dialed      logs.Instant  // its last failure to connect that was kept as a clue
+	previous    logs.Kind     // of its last record
+	lastJoin    clue          // its last successful join
+	owned       bool          // it has had partitions
 }
 
 // client takes what a client says.
@@ -87,17 +93,29 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	if g == nil {
 		return
 	}
-	g.touch(e)
-	if g.view == nil {
-		g.view = &view{course: newCourse(g.room, g.options), wantsAt: logs.NoTime, clients: map[clientKey]*client{}}
-	}
-	if e.Kind == logs.PollTimeout && g.view.repeats(e, reported) {
+	stackTrace := e.Kind == logs.CommitRefused && e.At == logs.NoTime && s.written != logs.NoTime && g.epochs.found.Clients
+	if stackTrace || e.Kind == logs.PollTimeout && g.clientView().repeats(e, reported) {
+		g.touch(e)
 		return
 	}
-	if e.Kind == logs.CommitRefused && e.At == logs.NoTime && s.written != logs.NoTime && g.epochs.found.Clients {
-		return // the stack trace of the line before
+	f.fromClient(g, e)
+}
+
+func (g *group) clientView() *view {
+	if g.view == nil {
+		g.view = &view{
+			course: newCourse(g.room, g.options), wantsAt: logs.NoTime, advanced: logs.NoTime, clients: map[clientKey]*client{},
+		}
 	}
-	c := g.view.client(e)
+	return g.view
+}
+
+func (c *client) behaviour() clientlib.Behaviour { return clientlib.Of(c.Library, c.Name) }
+
+func (f *Fold) fromClient(g *group, e *logs.Event) {
+	f.note(g, nobody, e)
+	g.touch(e)
+	c := g.clientView().client(e)
 	if c == nil {
 		return
 	}
@@ -108,10 +126,18 @@ func (f *Fold) client(s *source, e *logs.Event) {
 		}
 		return
 	}
+	if startsProcess(c.previous, e.Kind, e.Text, e.Library) {
+		g.view.ends(g, c)
+	}
+	c.previous = e.Kind
 	at := g.view.course.at(e)
 	c.precision = max(c.precision, e.Precision)
 	c.Member, c.Instance = cmp.Or(e.Member, c.Member), cmp.Or(e.Instance, c.Instance)
 	g.clues.fromClient(e, &f.clueRoom)
+	if last := g.clues.client.last(); last != nil && last.joined() && last.place == e.Place {
+		c.lastJoin = *last
+		c.lastJoin.member, c.lastJoin.took, c.lastJoin.generation = c.Member, 0, max(c.generation, e.Generation)
+	}
 	g.told(c, e, at)
 	g.view.course.last = at
 	if g.from != logs.NoTime {
@@ -171,7 +197,8 @@ func (v *view) client(e *logs.Event) *client {
 		v.clients[key] = c
 		v.order = append(v.order, c)
 	}
-	if c != nil && c.Library == logs.NoLibrary {
+	// aiokafka shares most of its messages with kafka-python and old Java clients.
+	if c != nil && (c.Library == logs.NoLibrary || e.Library == logs.Aiokafka) {
 		c.Library = e.Library
 	}
 	return c
@@ -201,6 +228,8 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	case logs.ClientStopped:
 		if unknownMember(logs.ProtocolError(e.Text)) {
 			v.evicted(g, c, e, at)
+		} else if e.Text == "" && e.Library == logs.Java {
+			v.ends(g, c)
 		}
 	case logs.ClientStarted:
 		c.established = false
@@ -425,6 +454,7 @@ func (v *view) answered(c *client, e *logs.Event, at logs.Instant) {
 	if e.Generation < 0 && e.Library == logs.Librdkafka { // it prints -1 when it got no generation
 		return
 	}
+	v.restartedGenerations(c, e.Generation, at)
 	if e.Kind == logs.JoinAnswered || c.join.Answered == logs.NoTime {
 		c.join.Answered = at
 	}
@@ -472,7 +502,11 @@ func (v *view) unwanted(generation int32) {
 // reached makes the rebalance that is going on that of a generation.
 func (v *view) reached(e *logs.Event, at logs.Instant) {
 	o := &v.course
+	if v.emptied && o.generation >= 0 { // an empty group has a generation of its own
+		o.generation++
+	}
 	o.passed(o.generation, e.Generation-1, at)
+	v.advanced, v.emptied = at, false
 	if o.now == nil {
 		o.lose(at)
 		o.begin(at, e, true)
@@ -504,6 +538,7 @@ func (v *view) assignedIn(c *client, e *logs.Event, at logs.Instant) int32 {
 func (v *view) synced(g *group, c *client, e *logs.Event, at logs.Instant) {
 	o := &v.course
 	generation := v.assignedIn(c, e, at)
+	v.restartedGenerations(c, e.Generation, at)
 	c.unlogged()
 	c.join.Synced, c.join.Generation = at, generation
 	if e.Kind == logs.Synced && e.Generation < 0 && e.Text != "" { // it is told that it has none

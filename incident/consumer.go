@@ -45,6 +45,7 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		g.epochs.consumer = true
 		g.course.end(metrics.Abandoned, at, true)
 	}
+	g.assumed = false
 	g.followRevocation(e, at)
 	g.epochs.changed = g.epochs.changed || e.Kind == logs.ConsumerLeft || e.Kind == logs.ConsumerFenced || e.Kind == logs.ConsumerJoined && g.member(e.Member) == nil
 	switch e.Kind {
@@ -61,6 +62,11 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 			g.joins(e, at, trace.NewDynamic)
 		}
 	case logs.EpochBumped:
+		if e.Generation <= 2 && e.Generation < g.epochs.epoch-1 {
+			g.superseded(g.course.last)
+			g.recreated(at)
+			g.epochs.epoch = logs.Unknown
+		}
 		g.epochs.followLoop(e, at)
 		g.bumped(e, at)
 	case logs.TargetComputed:

@@ -3,12 +3,12 @@ package incident
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -292,7 +292,7 @@ func (c *classifier) left(f *Fault, i int) {
 		f.conclude(f.subject()+" left and rejoined right after a broker loaded the group.", FaultCoordinator, FaultDeployment)
 	case firstClue(said, clue.closing) != nil, own != nil && elapsed(f.At, own.end).Abs() < prompt:
 		f.conclude(f.subject()+" left the group and shut down.", FaultDeployment)
-	case f.Client == "sarama", f.Client == "kafkajs", f.Client == "kgo": // these have no poll timeout
+	case f.behaviour().NoPollTimeout:
 		f.conclude(f.subject()+" left the group.", FaultDeployment)
 	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > LateJoin:
 		f.conclude(f.subject()+" left without giving a reason while a rebalance was waiting.", FaultSlow, FaultDeployment)
@@ -355,7 +355,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
 		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
-		if f.Client == "rdkafka" || f.Library == logs.Librdkafka || c.unknownLibrary(f) {
+		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) {
 			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
 		}
 	case reason == leftByItself:
@@ -370,7 +370,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
 		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)
-	case handlerSendsHeartbeats(f.Client):
+	case f.behaviour().HandlerHeartbeats:
 		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
 	case c.together(i):
 		f.conclude("Other members expired at the same time. "+back, FaultNetwork, FaultPause, FaultRestart)
@@ -380,19 +380,14 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	if f.Successor != "" && !c.reasoned && c.static(f.Member) && !slices.Contains(f.Kinds, FaultSlow) && f.Until > f.At {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
-	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || handlerSendsHeartbeats(f.Client)) && !c.static(f.Member)
+	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
 }
 
-func handlerSendsHeartbeats(client string) bool {
-	return client == "kafkajs" || client == "ruby-kafka" || strings.HasPrefix(client, "aiokafka-")
-}
-
-// defaultClientID matches the client IDs that libraries and frameworks generate.
-var defaultClientID = regexp.MustCompile(`^(rdkafka|sarama|kgo|kafkajs|ruby-kafka)$|^(consumer|connect|connector-consumer|aiokafka|kafka-python)-|-StreamThread-|segmentio/kafka-go`)
+func (f *Fault) behaviour() clientlib.Behaviour { return clientlib.Of(f.Library, f.Client) }
 
 // unknownLibrary reports whether no client log, default client ID or join reason narrows down a member's library.
 func (c *classifier) unknownLibrary(f *Fault) bool {
-	return f.Library == logs.NoLibrary && !c.reasoned && !defaultClientID.MatchString(f.Client)
+	return !c.reasoned && f.behaviour().Name == ""
 }
 
 // together reports whether another session expired within a heartbeat interval.

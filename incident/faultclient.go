@@ -15,8 +15,7 @@ const longWait = 10 * time.Second
 
 // silentKinds returns what can stop the heartbeats of a running process.
 func (f *Fault) silentKinds() []FaultKind {
-	switch f.Library {
-	case logs.KafkaJS, logs.Aiokafka, logs.RubyKafka: // heartbeats share a thread with the handler
+	if f.behaviour().HandlerHeartbeats {
 		return []FaultKind{FaultSlow, FaultPause, FaultNetwork}
 	}
 	return []FaultKind{FaultPause, FaultNetwork}

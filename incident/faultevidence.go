@@ -173,6 +173,9 @@ func (g *group) faults(f *Fold) []Fault {
 			byKey[key] = &clientLog{end: f.source(key.source).written}
 			clients = append(clients, byKey[key])
 		}
+		if known := g.view.clients[key]; known != nil && known.Library == logs.Aiokafka {
+			c.library = known.Library
+		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
 	c := classify(g.clues.broker.list(), clients, g.members)

@@ -29,13 +29,14 @@ func GroupFaults(faults []Fault) [][]Fault {
 		groups[i] = append(groups[i], f)
 	}
 	slices.SortStableFunc(groups, func(a, b []Fault) int {
-		return cmp.Or(cmp.Compare(harm(b), harm(a)), cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
+		return cmp.Or(cmp.Compare(Harm(b), Harm(a)), cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
 	})
 	return groups
 }
 
-// harm estimates the consumer-seconds that faults cost. It is negative for waits that a healthy group can have too.
-func harm(faults []Fault) float64 {
+// Harm estimates the consumer-seconds that faults cost. It is negative for waits that a healthy group can have too, and
+// infinite if a consumer stays down.
+func Harm(faults []Fault) float64 {
 	if !slices.ContainsFunc(faults, func(f Fault) bool { return !f.ordinaryWait() }) {
 		return -1
 	}

@@ -32,6 +32,10 @@ type Fold struct {
 	noStamps     int
 	uncovered    []logs.Gap
 	homeless     int // records of coordinators of which nobody knows the group
+
+	episodeRoom int
+	replaying   bool // the events are those of one episode
+	continued   bool // the log goes on after that episode
 }
 
 // source is what is known of one source.
@@ -50,7 +54,7 @@ type shard struct{ writer, partition int32 }
 func NewFold(o Options) *Fold {
 	o = o.withDefaults()
 	return &Fold{
-		options: o, clueRoom: clueRoom, room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
+		options: o, clueRoom: clueRoom, episodeRoom: episodeRoom, room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
 		shards: map[shard][]*group{}, refused: map[shard]logs.Event{}, clientGroups: map[string]*group{}, from: logs.NoTime, to: logs.NoTime,
 	}
 }
@@ -79,11 +83,16 @@ func (f *Fold) Add(e *logs.Event) {
 		f.sampled(e)
 	case e.Kind >= logs.ClientError:
 		f.client(s, e)
-	case e.Kind >= logs.ConsumerJoined, e.Kind < logs.Elected, e.Kind == logs.GroupLoaded, e.Kind == logs.GroupUnloaded, e.Kind == logs.MemberLoaded:
+	case aboutGroup(e.Kind):
 		f.coordinator(s, e)
 	default:
 		f.broker(s, e)
 	}
+}
+
+// aboutGroup reports whether a broker's event is about one group, and not about the broker or an offsets partition.
+func aboutGroup(k logs.Kind) bool {
+	return k >= logs.ConsumerJoined || k < logs.Elected || k == logs.GroupLoaded || k == logs.GroupUnloaded || k == logs.MemberLoaded
 }
 
 // deleted takes that several groups were deleted at once.
@@ -112,6 +121,11 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 		return
 	}
 	f.writers.list[w].group = g
+	f.fromCoordinator(g, w, e)
+}
+
+func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
+	f.note(g, w, e)
 	g.touch(e)
 	if !g.owned(f, w, e) || g.delayedRequest(e) {
 		return
@@ -125,7 +139,7 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 		g.coordinated(e, at)
 	}
 	g.course.last = at
-	if n := g.evictions.count; n != g.burstCount {
+	if n := g.evictions.count; n != g.burstCount && !f.replaying {
 		f.bursts.evicted(g, n-g.burstCount, at)
 		g.burstCount = n
 	}
@@ -192,6 +206,7 @@ func (f *Fold) broker(s *source, e *logs.Event) {
 			f.refused[shard{w, e.Partition}] = logs.Event{At: e.At, Place: e.Place, Text: e.Text}
 		}
 		for _, g := range f.shards[shard{w, e.Partition}] {
+			f.note(g, w, e)
 			g.appendFailed(e)
 		}
 	}
@@ -203,13 +218,16 @@ func (f *Fold) ended(groups []*group, w int32, e *logs.Event) {
 		if g.owner != w || g.course.state == Elsewhere || g.course.last == logs.NoTime {
 			continue
 		}
+		if g.hasMembers() {
+			f.note(g, w, e)
+			g.causes.moved(e)
+		}
 		at := g.course.at(e)
 		if e.Kind == logs.BrokerStarting {
 			g.course.lose(at)
 		}
 		g.away = g.away || e.Partition != logs.Unknown
 		g.unloaded(at)
-		g.causes.moved(e)
 		g.course.last = at
 	}
 }
@@ -276,5 +294,6 @@ func (b *bursts) evicted(g *group, n int, at logs.Instant) {
 	}
 	for _, of := range b.groups {
 		of.causes.burst(b.members, len(b.groups), g.evictions.last().Line)
+		of.episodes.now.burst = burst{b.members, len(b.groups), g.evictions.last().Line}
 	}
 }

@@ -29,6 +29,7 @@ type group struct {
 
 	loads      int
 	away       bool  // its coordinator gave it up, not only stopped
+	assumed    bool  // it was loaded, and no line shows a member
 	loading    bool  // members of it were loaded, it itself not yet
 	before     int32 // its generation when loading began
 	unloadedIn State
@@ -47,6 +48,8 @@ type group struct {
 	samples *sampling // nil while there are none
 	causes  causes
 	clues   clues
+
+	episodes episodes
 }
 
 func newGroup(name string, r *room, o *Options) *group {

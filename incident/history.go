@@ -98,6 +98,8 @@ type Group struct {
 	Errors       []ClientError                  // errors of configuration or code that clients logged
 	Missing      []string                       // what would have to be logged to be sure
 	Samples      *Samples                       // what was seen of it at moments; nil when it was not sampled
+
+	Episodes []Episode // in order of time; nil if no quiet period splits the log
 }
 
 // Share returns which part of the time between the first and the last record the group was in a state.

@@ -73,7 +73,7 @@ func (r *Rebalance) noticed(clients []Client) {
 	for i := range clients {
 		for j := range clients[i].Joins {
 			of := &clients[i].Joins[j]
-			if of.Generation != r.Generation || of.Failed != "" || of.Told == logs.NoTime || of.Told < r.At {
+			if of.Generation != r.Generation || r.Generation == logs.Unknown || of.Failed != "" || of.Told == logs.NoTime || of.Told < r.At {
 				continue
 			}
 			d := of.Told.Sub(r.At)

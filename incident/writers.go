@@ -104,7 +104,9 @@ func (g *group) owned(f *Fold, w int32, e *logs.Event) bool {
 		at := c.at(e)
 		c.end(metrics.Abandoned, at, true)
 		c.generation = c.expected()
-		g.causes.moved(e)
+		if g.hasMembers() {
+			g.causes.moved(e)
+		}
 		h := g.causes.hands()
 		h.from, h.to, h.after = f.writers.list[g.owner].broker, f.writers.list[w].broker, at.Sub(c.last)
 		c.lose(at)

@@ -31,7 +31,8 @@ func (d *diagnoser) unreachable(faults [][]incident.Fault) {
 
 func outage(f *incident.Fault) finding.Explanation {
 	return finding.Explanation{
-		Name: "brokers-unreachable", Cause: "Brokers were down or unreachable. " + f.Evidence, Lines: f.Lines,
+		Name: "brokers-unreachable", Title: "brokers down or unreachable",
+		Cause: "Brokers were down or unreachable. " + f.Evidence, Lines: f.Lines,
 		Fixes: answer.Describe(answer.Client{}, answer.CheckBrokers, answer.ReachBrokers),
 	}
 }

@@ -7,35 +7,17 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/internal/clientlib"
 )
 
 // client is what a group's logs show of its library and configuration.
 type client struct {
 	answer.Client
 	library     logs.Library
+	slowSign    string
 	incremental bool // the group has used the consumer protocol, under which a restart stops no other member
 	evicted     bool // a session has expired
 	static      bool // the group already uses static membership
-}
-
-// slowSigns say what shows slow processing in a library without a poll timeout.
-var slowSigns = map[logs.Library]string{
-	logs.FranzGo:   "slow OnPartitionsRevoked or late AllowRebalance",
-	logs.Sarama:    "a ConsumeClaim that outlasts the rebalance timeout",
-	logs.KafkaGo:   `the broker logs "members who haven't joined"`,
-	logs.KafkaJS:   "a handler that runs longer than sessionTimeout",
-	logs.Aiokafka:  "slow callbacks in asyncio debug mode; batch duration",
-	logs.RubyKafka: "a handler that runs longer than session_timeout",
-	logs.Brod:      `the broker logs "members who haven't joined"`,
-}
-
-// defaultClientIDs identify a library in a broker log.
-var defaultClientIDs = []struct {
-	prefix  string
-	library logs.Library
-}{
-	{"rdkafka-", logs.Librdkafka}, {"sarama-", logs.Sarama}, {"kgo-", logs.FranzGo}, {"kafkajs-", logs.KafkaJS},
-	{"kafka-python-", logs.KafkaPython}, {"aiokafka-", logs.Aiokafka}, {"ruby-kafka-", logs.RubyKafka}, {"connect-", logs.Connect},
 }
 
 // libraryOf returns the library of the client with the most serious fault, or else of any client.
@@ -50,33 +32,39 @@ func libraryOf(g *incident.Group) logs.Library {
 			library = l
 		}
 	}
-	if library != logs.NoLibrary || len(g.Fleet)+len(g.Rebalances) == 0 {
-		return library
-	}
-	for _, known := range defaultClientIDs {
-		if hasMember(g, func(id string) bool { return strings.HasPrefix(id, known.prefix) }) {
-			return known.library
-		}
-	}
-	if hasMember(g, func(id string) bool { return strings.Contains(id, "segmentio/kafka-go") }) {
-		return logs.KafkaGo
-	}
-	return logs.NoLibrary
+	return library
 }
 
-func hasMember(g *incident.Group, matches func(id string) bool) bool {
-	return slices.ContainsFunc(g.Fleet, func(m incident.Member) bool { return matches(string(m.ID)) }) ||
-		slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool { return matches(string(r.Member)) }) ||
-		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return matches(c.Name) })
+// clientIDs lists those of a group's members and clients, with repeats.
+func clientIDs(g *incident.Group) []string {
+	var ids []string
+	for i := range g.Fleet {
+		ids = append(ids, incident.ClientOf(g.Fleet[i].ID))
+	}
+	for i := range g.Rebalances {
+		ids = append(ids, incident.ClientOf(g.Rebalances[i].Member))
+	}
+	for i := range g.Clients {
+		ids = append(ids, g.Clients[i].Name)
+	}
+	return ids
+}
+
+// behaviourOf returns what a group's library does. In a mixed group, any other library or framework outranks plain Java.
+func behaviourOf(g *incident.Group) clientlib.Behaviour {
+	library := libraryOf(g)
+	for _, id := range slices.Compact(clientIDs(g)) {
+		if b := clientlib.Of(library, id); b.Name != "" && b.Name != "java" {
+			return b
+		}
+	}
+	return clientlib.Of(library, "")
 }
 
 // clientOf returns the names for a group's library, without options that the group uses already. Java's are the default.
 func clientOf(g *incident.Group) client {
-	c := client{library: libraryOf(g)}
-	c.Client = answer.ClientNamed(c.library.String())
-	if hasMember(g, func(id string) bool { return strings.Contains(id, "-StreamThread-") }) {
-		c.Client = answer.ClientNamed("streams")
-	}
+	b := behaviourOf(g)
+	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign}
 	for i := range g.Clients {
 		c.static = c.static || g.Clients[i].Instance != ""
 		if strings.Contains(g.Clients[i].Assignor, "cooperative") {

@@ -30,7 +30,12 @@ type diagnoser struct {
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
 func Report(g *incident.Group, o incident.Options) finding.Group {
-	r, c := finding.Group{Findings: Diagnose(g, o)}, clientOf(g)
+	r, c := finding.Group{Incidents: Incidents(g, o)}, clientOf(g)
+	for i, in := range r.Incidents {
+		if i == 0 || in.Findings[0].Verdict.Problem() {
+			r.Findings = append(r.Findings, in.Findings...)
+		}
+	}
 	var errors []finding.Cause
 	for _, cause := range g.Causes {
 		r.Causes = append(r.Causes, finding.Cause{Cause: cause, Name: cause.Kind.String(), Sentence: describe(&cause)})
@@ -48,6 +53,10 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 
 // Diagnose returns the findings for a group, the most important first. There is always at least one.
 func Diagnose(g *incident.Group, o incident.Options) []finding.Finding {
+	return diagnose(g, o).findings
+}
+
+func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := &diagnoser{
 		Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults),
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
@@ -90,7 +99,7 @@ func Diagnose(g *incident.Group, o incident.Options) []finding.Finding {
 		d.remaining()
 	}
 	d.leadWithWorstFault()
-	return d.findings
+	return d
 }
 
 // rank returns the place of a fault among the group's faults by harm, from 1, or 0 if it is not one of them.

@@ -17,18 +17,18 @@ func TestDiagnose(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "log" {
-				return diagnose(t, d.Input)
+				return transcript(t, d.Input)
 			}
 			var out strings.Builder
 			for line := range strings.Lines(d.Input) {
-				out.WriteString(diagnose(t, line))
+				out.WriteString(transcript(t, line))
 			}
 			return out.String()
 		})
 	})
 }
 
-func diagnose(t *testing.T, log string) string {
+func transcript(t *testing.T, log string) string {
 	t.Helper()
 	r, err := logs.Open([]string{logs.Stdin}, strings.NewReader(log+"\n"), logs.Options{})
 	if err != nil {
@@ -49,7 +49,7 @@ func diagnose(t *testing.T, log string) string {
 			if len(f.Candidates) > 0 {
 				cause += "?"
 			}
-			fmt.Fprintf(&out, "%s %s: %q %s [%s]\n", libraryOf(g), f.Verdict, g.Name, f.Summary, cause)
+			fmt.Fprintf(&out, "%s %s: %q %s [%s]\n", behaviourOf(g).Library, f.Verdict, g.Name, f.Summary, cause)
 			if f.Verdict.Problem() && len(f.Fixes)+len(f.Candidates) == 0 {
 				t.Errorf("%s gives no next step for\n%s", f.Verdict, log)
 			}

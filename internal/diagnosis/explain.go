@@ -92,6 +92,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		if f.Callback {
 			title = slowCallback
 		}
+		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
 		return e
 	}
@@ -108,7 +109,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
 			check, fixes = "librdkafka only: MAXPOLL in the client log", answer.Describe(answer.ClientNamed("librdkafka"), answer.ShortenBatches)
 		case kind == incident.FaultSlow:
-			check = cmp.Or(slowSigns[d.client.library], check)
+			check = cmp.Or(d.client.slowSign, check)
 		}
 		offer(&e, title, check, fixes)
 		if last := fixes[len(fixes)-1]; last.ID == answer.RaiseSession && transient(kind) && !exited(f.Kinds[0]) {
@@ -138,6 +139,9 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) finding.Explanat
 		e.Simulated = e.Simulated && (!d.ClientView || len(d.Faults) > 0)
 	}
 	e.Name, e.Cause, e.Lines = c.Kind.String(), describe(c)+".", c.Lines
+	if e.Title == "" && len(e.Candidates) == 0 {
+		e.Title = causeTitles[c.Kind]
+	}
 	return e
 }
 

@@ -159,5 +159,8 @@ func (c *client) explainError(name string, lines []logs.Place) finding.Explanati
 	case logs.GroupDowngraded:
 		ids = slices.Insert(ids, 0, answer.RestartConsumer)
 	}
-	return finding.Explanation{Name: "client-error", Cause: known.cause, Lines: lines, Fixes: c.fixes(ids...), Root: known.root}
+	return finding.Explanation{
+		Name: "client-error", Title: strings.ReplaceAll(name, "-", " "), Cause: known.cause, Lines: lines, Fixes: c.fixes(ids...),
+		Root: known.root,
+	}
 }

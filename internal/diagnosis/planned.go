@@ -33,7 +33,7 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 		return finding.Explanation{}, false
 	}
 	total, worst := d.rebalancingTime()
-	stopped := len(slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return !graceful(&f) }))
+	stopped := len(d.gracefulStops())
 	newcomers := d.cause(incident.NewMembers)
 	var e finding.Explanation
 	switch {
@@ -49,6 +49,10 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 		e = finding.Explanation{Name: newcomers.Kind.String(), Lines: newcomers.Lines, Cause: "a scale-up or a gradual startup: new members joined"}
 	default:
 		return e, false
+	}
+	e.Title = incident.FaultDeployment.Title()
+	if stopped == 0 {
+		e.Title = "scale-up"
 	}
 	e.Cause = "This looks like " + e.Cause + "."
 	if total > 0 {

@@ -2,7 +2,10 @@
 package finding
 
 import (
+	"cmp"
+	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -11,8 +14,43 @@ import (
 
 // Group is the diagnosis of one consumer group.
 type Group struct {
-	Findings []Finding // never empty; the first one is the verdict
-	Causes   []Cause
+	Findings  []Finding  // never empty; the first one is the verdict
+	Incidents []Incident // never empty; the worst first, routine ones last
+	Causes    []Cause
+}
+
+// Incident is one cause of trouble, or one kind of routine event, with its repeats.
+type Incident struct {
+	Group    *incident.Group // the history of the episode with the worst occurrence
+	From, To logs.Instant    // the first and last record of that episode
+	Findings []Finding       // of that occurrence; never empty
+	Title    string          // the cause in a few words, or its candidates
+	Routine  bool
+
+	Count   int            // the episodes in which it occurred
+	Starts  []logs.Instant // of those, in order; incomplete in a very long log
+	Pattern string         // "daily" or "every 1h00m"; "" if there is none
+
+	// The impact of all occurrences.
+	Downtime         time.Duration // partition-time, estimated; 0 if unknown
+	Assumed          bool          // the logs do not show how many partitions a member has, so Downtime counts one
+	HealthyEvictions int
+	MaybeHealthy     int // further evictions, of members that may have been dead
+	Rebalances       int
+
+	Ongoing bool          // it stops consumers until someone acts
+	Harm    time.Duration // consumer-time, by which incidents are ranked
+}
+
+// Compare orders incidents, the worst first. analyze and reproduce rank both incidents and groups by it.
+func Compare(a, b *Incident) int {
+	level := func(i *Incident) int {
+		return slices.Index([]bool{i.Ongoing, i.Findings[0].Verdict.Problem(), !i.Routine, true}, true)
+	}
+	urgency := func(i *Incident) int { return slices.Index(Verdicts(), i.Findings[0].Verdict) }
+	return cmp.Or(
+		cmp.Compare(level(a), level(b)), cmp.Compare(b.Harm, a.Harm), cmp.Compare(urgency(a), urgency(b)),
+		cmp.Compare(b.Rebalances, a.Rebalances))
 }
 
 // Cause is an entry in the full list of a group's causes and client errors.
@@ -68,6 +106,7 @@ type Finding struct {
 // Explanation says why something went wrong and what to do.
 type Explanation struct {
 	Name       string // of the likeliest cause, as an identifier
+	Title      string // the cause in a few words, if the logs decide it
 	Cause      string // full sentences; empty if the logs suggest nothing
 	Lines      []logs.Place
 	Candidates []Candidate // set if the logs cannot decide; the likeliest first

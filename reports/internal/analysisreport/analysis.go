@@ -148,15 +148,11 @@ func (a *Analysis) span(since, until logs.Instant) string {
 // urgent returns the groups with what is wrong first.
 func (a *Analysis) urgent() []*incident.Group {
 	list := make([]*incident.Group, len(a.Groups))
-	urgency := map[*incident.Group]int{}
 	for i := range a.Groups {
 		list[i] = &a.Groups[i]
-		urgency[list[i]] = slices.Index(finding.Verdicts(), a.findings(list[i])[0].Verdict)
 	}
 	slices.SortStableFunc(list, func(x, y *incident.Group) int {
-		return cmp.Or(
-			cmp.Compare(urgency[x], urgency[y]), -cmp.Compare(x.StuckCount, y.StuckCount), -cmp.Compare(anomalyCount(x), anomalyCount(y)),
-			-cmp.Compare(evictedCount(x), evictedCount(y)), -cmp.Compare(x.Count, y.Count))
+		return finding.Compare(&a.diagnosis(x).Incidents[0], &a.diagnosis(y).Incidents[0])
 	})
 	return list
 }
@@ -164,14 +160,6 @@ func (a *Analysis) urgent() []*incident.Group {
 func evictedCount(g *incident.Group) int {
 	sum := 0
 	for _, n := range g.Evicted {
-		sum += n
-	}
-	return sum
-}
-
-func anomalyCount(g *incident.Group) int {
-	sum := 0
-	for _, n := range g.AnomalyCount {
 		sum += n
 	}
 	return sum

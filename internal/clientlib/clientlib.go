@@ -1,0 +1,74 @@
+// Package clientlib is the table of what each client library and framework does, as far as that decides how its logs
+// are read. analyze and reproduce share it.
+package clientlib
+
+import (
+	"regexp"
+
+	"simulate/incident/logs"
+)
+
+// Behaviour describes a library, or a framework on top of one.
+type Behaviour struct {
+	Name    string // as in a scenario's "client" key; "" if the library is unknown
+	Library logs.Library
+
+	StaysOnClose        bool   // it sends no LeaveGroup when it closes
+	UnsubscribesOnClose bool   // its leave reason at shutdown can be that of unsubscribe(), as in Spring's containers
+	HandlerHeartbeats   bool   // heartbeats share a thread with the handler, so a slow handler stops them
+	NoPollTimeout       bool   // it never leaves because the application is slow
+	OneNotice           bool   // it logs "the group is rebalancing" once per rebalance, not on every heartbeat
+	SlowSign            string // what shows slow processing, if no poll timeout does
+
+	clientID *regexp.Regexp // of the client IDs that it generates
+}
+
+const notJoined = `the broker logs "members who haven't joined"`
+
+// table lists frameworks before their library.
+var table = []Behaviour{
+	{Name: "streams", Library: logs.Java, clientID: id(`-StreamThread-`), StaysOnClose: true, UnsubscribesOnClose: true},
+	{Name: "java", Library: logs.Java, clientID: id(`^(consumer|connector-consumer)-`), UnsubscribesOnClose: true},
+	{Name: "connect", Library: logs.Connect, clientID: id(`^connect-`)},
+	{Name: "librdkafka", Library: logs.Librdkafka, clientID: id(`^rdkafka$`)},
+	{
+		Name: "franz-go", Library: logs.FranzGo, clientID: id(`^kgo$`), NoPollTimeout: true, OneNotice: true,
+		SlowSign: "slow OnPartitionsRevoked or late AllowRebalance",
+	},
+	{
+		Name: "sarama", Library: logs.Sarama, clientID: id(`^sarama$`), NoPollTimeout: true, OneNotice: true,
+		SlowSign: "a ConsumeClaim that outlasts the rebalance timeout",
+	},
+	{Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, SlowSign: notJoined},
+	{
+		Name: "kafkajs", Library: logs.KafkaJS, clientID: id(`^kafkajs$`), HandlerHeartbeats: true, NoPollTimeout: true,
+		OneNotice: true, SlowSign: "a handler that runs longer than sessionTimeout",
+	},
+	{Name: "kafka-python", Library: logs.KafkaPython, clientID: id(`^kafka-python-`)},
+	{
+		Name: "aiokafka", Library: logs.Aiokafka, clientID: id(`^aiokafka-`), HandlerHeartbeats: true,
+		SlowSign: "slow callbacks in asyncio debug mode; batch duration",
+	},
+	{
+		Name: "ruby-kafka", Library: logs.RubyKafka, clientID: id(`^ruby-kafka$`), HandlerHeartbeats: true, OneNotice: true,
+		SlowSign: "a handler that runs longer than session_timeout",
+	},
+	{Name: "brod", Library: logs.Brod, clientID: id(`^brod$`), OneNotice: true, SlowSign: notJoined},
+}
+
+func id(pattern string) *regexp.Regexp { return regexp.MustCompile(pattern) }
+
+// Of returns the behaviour of a client. The library that wrote its log outranks its client ID. Either may be unknown.
+func Of(library logs.Library, clientID string) Behaviour {
+	var plain Behaviour
+	for _, b := range table {
+		sameLibrary := b.Library == library
+		if (sameLibrary || library == logs.NoLibrary) && clientID != "" && b.clientID.MatchString(clientID) {
+			return b
+		}
+		if sameLibrary {
+			plain = b
+		}
+	}
+	return plain
+}

@@ -1,0 +1,272 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+// Worst returns the group with the worst incident, and that incident. The group is nil if the logs have none.
+func Worst(a *incident.Analysis, o incident.Options) (*incident.Group, finding.Incident) {
+	var group *incident.Group
+	var worst finding.Incident
+	for i := range a.Groups {
+		if first := Incidents(&a.Groups[i], o)[0]; group == nil || finding.Compare(&first, &worst) < 0 {
+			group, worst = &a.Groups[i], first
+		}
+	}
+	return group, worst
+}
+
+// Incidents returns the incidents of a group, the worst first and routine ones last. There is always at least one.
+func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
+	if g.Episodes == nil {
+		return diagnose(g, o).incidents(true)
+	}
+	var all []finding.Incident
+	for i := range g.Episodes {
+		e := &g.Episodes[i]
+		for _, in := range diagnose(&e.Group, o).incidents(i == len(g.Episodes)-1) {
+			if e.Count > 1 {
+				in.Count, in.Starts = e.Count, e.Starts
+			}
+			all = append(all, in)
+		}
+	}
+	byHarm := func(a, b finding.Incident) int { return finding.Compare(&a, &b) }
+	slices.SortStableFunc(all, byHarm)
+	all = foldRepeats(all)
+	slices.SortStableFunc(all, byHarm)
+	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
+		first.Findings = slices.Clone(first.Findings)
+		first.Findings[0].Summary = healthySummary(g)
+	}
+	return all
+}
+
+// foldRepeats merges the incidents with one cause into the first of them.
+func foldRepeats(all []finding.Incident) []finding.Incident {
+	var folded []finding.Incident
+	for _, in := range all {
+		i := slices.IndexFunc(folded, func(o finding.Incident) bool { return o.Title == in.Title && o.Routine == in.Routine })
+		if i < 0 {
+			empty := finding.Incident{
+				Group: in.Group, From: in.From, To: in.To, Findings: in.Findings, Title: in.Title, Routine: in.Routine,
+				Ongoing: in.Ongoing,
+			}
+			i, folded = len(folded), append(folded, empty)
+		}
+		sum := &folded[i]
+		sum.Count, sum.Starts, sum.Assumed = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.Assumed || in.Assumed
+		sum.Harm += time.Duration(in.Count) * in.Harm
+		sum.Downtime += time.Duration(in.Count) * in.Downtime
+		sum.HealthyEvictions += in.Count * in.HealthyEvictions
+		sum.MaybeHealthy += in.Count * in.MaybeHealthy
+		sum.Rebalances += in.Count * in.Rebalances
+	}
+	for i := range folded {
+		slices.Sort(folded[i].Starts)
+		folded[i].Pattern = pattern(folded[i].Starts)
+	}
+	return folded
+}
+
+// pattern returns the interval of times that follow a schedule, or "". A few may be skipped, such as weekends.
+func pattern(starts []logs.Instant) string {
+	if len(starts) < 3 {
+		return ""
+	}
+	var gaps []time.Duration
+	for i := 1; i < len(starts); i++ {
+		gaps = append(gaps, starts[i].Sub(starts[i-1]))
+	}
+	slices.Sort(gaps)
+	usual := gaps[(len(gaps)-1)/2]
+	tolerance := min(usual/10, 30*time.Minute)
+	regular := slices.DeleteFunc(slices.Clone(gaps), func(d time.Duration) bool { return (d - usual).Abs() > tolerance })
+	switch {
+	case 3*len(regular) < 2*len(gaps):
+		return ""
+	case (usual - 24*time.Hour).Abs() <= tolerance:
+		return "daily"
+	}
+	return "every " + rounded.Duration(usual.Round(time.Minute))
+}
+
+// incidents splits the findings of one episode by their cause. last says that the log ends with the episode.
+func (d *diagnoser) incidents(last bool) []finding.Incident {
+	var all []finding.Incident
+	var faults [][]incident.Fault // of each incident
+	for _, f := range d.findings {
+		title := d.title(&f)
+		i := slices.IndexFunc(all, func(in finding.Incident) bool { return in.Title == title })
+		if i < 0 && len(all) > 0 && !d.ownCause(&f) {
+			i = 0
+		}
+		if i < 0 {
+			i, all, faults = len(all), append(all, d.newIncident(title, f.At)), append(faults, nil)
+		}
+		all[i].Findings = append(all[i].Findings, f)
+		if f.Rank > 0 && !slices.ContainsFunc(faults[i], func(o incident.Fault) bool { return d.rank(&o) == f.Rank }) {
+			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
+		}
+	}
+	first := &all[0]
+	verdict := first.Findings[0].Verdict
+	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
+	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
+		last && verdict == finding.Stuck && d.stillStuck()
+	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.found(finding.Frequent) {
+		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
+		in.Routine, in.Findings = true, []finding.Finding{{
+			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
+			Explanation: finding.Explanation{Name: incident.FaultDeployment.String(), Lines: stops[0].Lines},
+		}}
+		all, faults = append(all, in), append(faults, stops)
+	}
+	d.measure(all, faults)
+	return all
+}
+
+func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident {
+	if at == logs.NoTime {
+		at = d.From
+	}
+	return finding.Incident{Group: d.Group, From: d.From, To: d.To, Title: title, Count: 1, Starts: []logs.Instant{at}}
+}
+
+// ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
+func (d *diagnoser) ownCause(f *finding.Finding) bool {
+	return f.Root || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
+}
+
+// eventful reports whether an episode shows more than a start, a stop or the loading of an idle group.
+func (d *diagnoser) eventful() bool {
+	return d.Count+d.UnseenCount+d.EpochCount+len(d.Errors) > 0 || d.Samples != nil ||
+		slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomCoordinator })
+}
+
+func (d *diagnoser) stillStuck() bool {
+	return slices.ContainsFunc(d.Stuck, func(s incident.Stuck) bool { return s.Open })
+}
+
+func (d *diagnoser) gracefulStops() []incident.Fault {
+	return slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return !graceful(&f) })
+}
+
+// title names the cause of a finding. Findings with one title are one incident.
+func (d *diagnoser) title(f *finding.Finding) string {
+	var titles []string
+	for _, c := range f.Candidates {
+		titles = append(titles, c.Cause)
+	}
+	switch n := len(titles); {
+	case f.Title != "":
+		return f.Title
+	case f.Name == "" && f.Verdict == finding.NoProblem:
+		return "rebalance without delay"
+	case f.Name == "" && !d.eventful():
+		return "no rebalance"
+	case f.Name == "":
+		return "cause not logged"
+	case n > 1:
+		return strings.Join(titles[:n-1], ", ") + " or " + titles[n-1]
+	}
+	return strings.ReplaceAll(f.Name, "-", " ")
+}
+
+// measure estimates the impact of an episode's incidents. A rebalance counts for the incident with the nearest fault.
+func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
+	stopped := make([]time.Duration, len(all))
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		nearest := nearestFault(faults, r.At)
+		all[nearest].Rebalances++
+		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
+			stopped[nearest] += r.For() * time.Duration(max(1, r.Members))
+		}
+	}
+	for i := range d.Epochs {
+		all[nearestFault(faults, d.Epochs[i].At)].Rebalances++
+	}
+	all[0].Rebalances += max(0, d.Count-len(d.Rebalances)) + d.EpochCount - len(d.Epochs)
+	partitions := d.partitionsPerMember()
+	for i := len(all) - 1; i >= 0; i-- {
+		in := &all[i]
+		in.Harm = stopped[i]
+		if seconds := incident.Harm(faults[i]); !math.IsInf(seconds, 1) {
+			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
+		}
+		if d.From != logs.NoTime {
+			in.Downtime, in.Assumed = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
+		}
+		for j := range faults[i] {
+			countEviction(in, &faults[i][j])
+		}
+		if i+1 < len(all) && !all[i+1].Routine {
+			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays
+		}
+	}
+	if first := &all[0]; len(faults[0]) == 0 && len(all) == 1 {
+		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts(), d.evictions()
+	}
+}
+
+// longestHarm keeps sums of absurd timestamps from overflowing.
+const longestHarm = 30 * 24 * time.Hour
+
+func nearestFault(faults [][]incident.Fault, at logs.Instant) int {
+	nearest, least := 0, time.Duration(math.MaxInt64)
+	for i := 0; i < len(faults) && len(faults) > 1; i++ {
+		for j := range faults[i] {
+			f := &faults[i][j]
+			if gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs()); gap < least {
+				nearest, least = i, gap
+			}
+		}
+	}
+	return nearest
+}
+
+func countEviction(in *finding.Incident, f *incident.Fault) {
+	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
+	switch {
+	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
+	case !slices.ContainsFunc(f.Kinds, stopped):
+		in.HealthyEvictions++
+	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
+		in.MaybeHealthy++
+	}
+}
+
+// partitionsPerMember returns the mean size of the clients' largest assignments, or 0 if the logs show none.
+func (d *diagnoser) partitionsPerMember() float64 {
+	sum, clients := 0, 0
+	for i := range d.Clients {
+		most := 0
+		for _, m := range d.Clients[i].Moves {
+			most = max(most, m.Count)
+		}
+		if most > 0 {
+			sum, clients = sum+most, clients+1
+		}
+	}
+	return float64(sum) / float64(max(1, clients))
+}
+
+func healthySummary(g *incident.Group) string {
+	text := "rebalanced " + metrics.Times(max(g.Count, len(g.Rebalances))+g.EpochCount)
+	if g.State == incident.Unknown || g.State == incident.Elsewhere {
+		return text + " without delay"
+	}
+	return fmt.Sprintf("%s and is %s", text, g.State)
+}
