@@ -74,10 +74,11 @@ var arrows = map[string][]string{
 	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
 
 	"incident/logs": {"internal/progress", "internal/snapshot", "incident/logs/internal/...", "sim/trace", "sim/wire"},
-	"incident":      {"internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
+	"incident":      {"internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
-	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/diagnosis/finding", "internal/rounded", "sim/metrics", "sim/trace"},
+	"internal/clientlib":         {"incident/logs"},
+	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/bounded":           {},
 	"internal/progress":          {},
 	"internal/rounded":           {},
@@ -96,7 +97,7 @@ var arrows = map[string][]string{
 	"clientconfig": {"sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/progress", "internal/runner", "sim", "sim/..."},
 
-	"reproduce": {"clientconfig", "internal/answer", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
 		"internal/bounded", "internal/textfmt", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",

@@ -133,6 +133,7 @@ func (g *group) judge(out *Group) {
 	g.explained(out)
 	out.Causes = g.verdict(out)
 	out.Missing = g.lacking(out)
+	g.stored.finish(out)
 }
 
 // byReason copies the counts that are not 0.

@@ -181,6 +181,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c := classify(g.clues.broker.list(), clients, g.members)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
+	all = g.stored.revise(all, c)
 	noteRetired(all, c.clues, g.clues.changes.list())
 	brokerSaw := len(all) > 0
 	for _, l := range clients {

@@ -130,6 +130,7 @@ func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 	if !g.owned(f, w, e) || g.delayedRequest(e) {
 		return
 	}
+	g.stored.note(e, &f.clueRoom)
 	g.clues.fromBroker(e, &f.clueRoom)
 	g.noteChange(e, &f.clueRoom)
 	at := g.course.at(e)

@@ -48,6 +48,7 @@ type group struct {
 	samples *sampling // nil while there are none
 	causes  causes
 	clues   clues
+	stored  stored
 
 	episodes episodes
 }

@@ -96,6 +96,10 @@ func (g *group) owned(f *Fold, w int32, e *logs.Event) bool {
 	if w == g.owner {
 		return true
 	}
+	if g.stored.alternates(e) {
+		g.owns(f, w)
+		return true
+	}
 	if g.owner != nobody && !g.yields(f, w, e) {
 		g.zombies++
 		return false
