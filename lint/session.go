@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -62,10 +63,7 @@ func sessionBelowRequestTimeout(v *view) {
 			continue
 		}
 		fix := v.longerSession(s.plan, "raise the session timeout to "+in(need)+", or lower "+requestTimeout, s.to+sessionTimeout, need)
-		if v.expiresAnyway(s, need) {
-			fix.set = ""
-		}
-		v.report(s.at(sessionTimeout), fix,
+		v.report(s.at(sessionTimeout), fix.withoutSetIf(v.expiresAnyway(s, need)),
 			"detecting a dead coordinator connection takes %s + %s (%s), and reconnecting up to %s more. By then %s (%s) has expired",
 			keyOf(s.plan, heartbeat), requestTimeout, in(noticed), in(c.ReconnectMax), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout))
 	}
@@ -73,17 +71,23 @@ func sessionBelowRequestTimeout(v *view) {
 
 // expiresAnyway reports whether an event outlasts a session timeout, so that raising it only delays the eviction.
 func (v *view) expiresAnyway(s setup, session time.Duration) bool {
+	return v.silentFor(s.fleet, s.plan, session) || s.fleet.Static && v.happensTo(s.fleet, func(e scenario.Event) bool {
+		return slices.Contains([]scenario.Verb{scenario.Stop, scenario.Scale, scenario.Rollout, scenario.Stall}, e.Do)
+	})
+}
+
+// silentFor reports whether a pause or a network drop keeps a member from heartbeating for a whole session timeout.
+func (v *view) silentFor(f *scenario.Fleet, p *consumers.Plan, session time.Duration) bool {
+	return v.happensTo(f, func(e scenario.Event) bool {
+		silences := (e.Do == scenario.Pause || e.Do == scenario.Drop) && e.Broker == 0 && e.CoordinatorOf == ""
+		return silences && rare(e.For)+p.Config.HeartbeatInterval >= session
+	})
+}
+
+// happensTo reports whether a matching event affects a member of a fleet.
+func (v *view) happensTo(f *scenario.Fleet, matches func(scenario.Event) bool) bool {
 	return slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
-		if !slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, s.fleet) }) {
-			return false
-		}
-		switch e.Do {
-		case scenario.Pause, scenario.Drop:
-			return rare(e.For)+s.plan.Config.HeartbeatInterval >= session && e.Broker == 0 && e.CoordinatorOf == ""
-		case scenario.Stop, scenario.Scale, scenario.Rollout, scenario.Stall:
-			return s.fleet.Static
-		}
-		return false
+		return matches(e) && slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, f) })
 	})
 }
 
@@ -104,7 +108,8 @@ func sessionShorterThanOutage(v *view) {
 				need += rare(e.For)
 			}
 			enough := seconds(need) + time.Second
-			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough).onlyIf(v.isolated(e))
+			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
+			fix = fix.onlyIf(v.isolated(e)).withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if cut && f.Plan.Client == "kafka-go" {
 				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
 			}

@@ -226,7 +226,8 @@ func alwaysDynamic(f *scenario.Fleet) bool {
 // staticSet is a --set of static ids; "" where they would not help: a member is away for longer than its session, or
 // the client has none.
 func (v *view) staticSet(f *scenario.Fleet) string {
-	helps := !alwaysDynamic(f) && !v.IsDeployment(f)
+	// A static member whose session expires can fence itself when it returns.
+	helps := !alwaysDynamic(f) && !v.IsDeployment(f) && !v.silentFor(f, &f.Plan, f.Plan.Config.SessionTimeout)
 	v.eachRestart(func(_ int, e *scenario.Event, restarted running) {
 		away := rare(e.Down) + rare(f.Plan.Boot) + f.Plan.Config.HeartbeatInterval
 		helps = helps && (restarted.Name != f.Name || away < f.Plan.Config.SessionTimeout)

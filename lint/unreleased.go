@@ -57,7 +57,9 @@ func (v *view) returnsEarly(path string, f *scenario.Fleet, silent, down time.Du
 	if back > 0 {
 		returns = "returns after " + in(back) + " and "
 	}
-	v.report(path, cure{fix + ", or use dynamic membership", "fleet." + f.Name + ".static=false"},
+	// In a crash loop, each dynamic incarnation would leave a stale member that holds partitions.
+	loops := v.happensTo(f, func(e scenario.Event) bool { return e.Do == scenario.CrashLoop })
+	v.report(path, cure{fix + ", or use dynamic membership", "fleet." + f.Name + ".static=false"}.withoutSetIf(loops),
 		"%sa killed static member of %s %sfails with UNRELEASED_INSTANCE_ID. The old member keeps the ID until its %s session timeout expires",
 		cause, f.Name, returns, in(c.SessionTimeout))
 }

@@ -103,6 +103,14 @@ func (c cure) onlyIf(harmless bool) cure {
 	return c
 }
 
+// withoutSetIf keeps the advice, but drops a --set that would do harm in this scenario.
+func (c cure) withoutSetIf(harmful bool) cure {
+	if harmful {
+		c.set = ""
+	}
+	return c
+}
+
 // report adds a finding at the key of a path.
 func (v *view) report(path string, c cure, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
