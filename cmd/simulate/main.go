@@ -11,7 +11,12 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
+
+	"simulate/check"
+	"simulate/internal/textfmt"
+	"simulate/scenarios"
 )
 
 func main() { os.Exit(run()) }
@@ -29,5 +34,8 @@ func run() int {
 		return exitCodes[ended.verdict]
 	}
 	fmt.Fprintln(t.stderr, err)
+	if strings.HasPrefix(err.Error(), "unknown command") && check.Open(os.Args[1], scenarios.Read).Err == nil {
+		fmt.Fprintln(t.stderr, "To run a scenario, use: simulate run "+textfmt.ShellWord(os.Args[1]))
+	}
 	return 2
 }

@@ -81,6 +81,11 @@ func (c *cast) metric(text string, q *metrics.Query) (d metrics.Definition, prob
 	if aggregation.MatchString(name) {
 		return d, fmt.Sprintf("%s(...) is an aggregation and cannot be nested; write %s(METRIC) OP VALUE", name, name)
 	}
+	if bare, known := metrics.Find(text); known && bare.Subject == metrics.OfGroup && len(c.groups) == 1 {
+		name, arguments, ok = text, c.groups[0], true
+	} else if known {
+		return d, fmt.Sprintf("%s needs a %s; write %[1]s(NAME)", text, subjectWord(bare))
+	}
 	if !ok {
 		return d, fmt.Sprintf("%s is not a metric; write NAME(GROUP), such as rebalances(GROUP)", quote(text))
 	}

@@ -126,9 +126,22 @@ func join(path, key string) string {
 	return path + "." + key
 }
 
+// isFleetKey reports whether a key such as "count" or "pod.grace" is a fleet's, written without the fleet.
+func isFleetKey(key string) bool {
+	first, _, _ := strings.Cut(key, ".")
+	isKafkaKey := first == "group" && key != first
+	return find(fleetKeys, first) != nil && find(scenarioKeys, first) == nil && !isKafkaKey && KindOf(key) == UnknownKey
+}
+
 // target finds the table that a key begins in.
 func (l *loader) target(key string) (path string, table map[string]any, rest, problem string) {
 	array, rest, found := strings.Cut(key, ".")
+	if fleets := elements(l.tree["fleet"]); isFleetKey(key) {
+		if len(fleets) != 1 {
+			return "", nil, "", "name the fleet, as in fleet.NAME." + key
+		}
+		return indexed("fleet", 0), fleets[0], key, ""
+	}
 	if !slices.Contains([]string{"topic", "fleet", "event", "expect"}, array) {
 		return "", l.tree, key, ""
 	}

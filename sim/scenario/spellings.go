@@ -151,7 +151,7 @@ func (t *table) misplaced(key string) (found bool) {
 // as Scenario.Paths does for a parameter.
 func (l *loader) expand(o Override, all []Override) []Override {
 	key := o.key
-	if first, _, _ := strings.Cut(key, "."); find(scenarioKeys, first) != nil {
+	if first, _, _ := strings.Cut(key, "."); find(scenarioKeys, first) != nil || isFleetKey(key) {
 		return []Override{o}
 	}
 	if hasSetting(brokerSettings, key) || hasSetting(consumerBrokerSettings, key) {

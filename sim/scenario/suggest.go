@@ -1,6 +1,18 @@
 package scenario
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
+
+// synonyms maps the words that people try to the names that scenarios use.
+var synonyms = map[string]string{
+	"crash": "kill", "oom": "kill", "sigkill": "kill", "sigterm": "stop", "shutdown": "stop", "gc": "pause", "gc-pause": "pause",
+	"freeze": "pause", "hang": "stall", "block": "stall", "slow": "stall", "network": "drop", "disconnect": "drop",
+	"deploy": "rolling-restart", "deployment": "rolling-restart", "failover": "broker-restart",
+	"replicas": "count", "members": "count", "consumers": "count", "instances": "count", "size": "count",
+	"action": "do", "target": "who", "time": "at", "duration": "for", "library": "client",
+}
 
 // didYouMean returns `; did you mean "x"?` for the known name that is nearest to the wrong one, or "" when
 // none is near.
@@ -24,6 +36,9 @@ func meantOrAll(wrong string, known, all []string) string {
 func nearest(wrong string, known []string) string {
 	best, least := "", len(wrong)+1
 	wrong = strings.ToLower(wrong)
+	if meant := synonyms[wrong]; meant != "" && slices.Contains(known, meant) {
+		return meant
+	}
 	for _, k := range known {
 		limit := min(least-1, max(1, len(k)/3))
 		if d := edits(wrong, strings.ToLower(k), limit); d <= limit {
