@@ -24,13 +24,16 @@ func thresholdsOf(changes []string) (metrics.Thresholds, error) {
 	return thresholds, nil
 }
 
-// thresholdsHelp lists the thresholds that --anomaly changes.
-func thresholdsHelp() string {
+// thresholdsHelp points to the help topic on anomalies.
+func thresholdsHelp() string { return `"simulate help anomalies" lists the thresholds of --anomaly.` }
+
+// newAnomaliesTopic lists the thresholds that --anomaly changes.
+func newAnomaliesTopic() *cobra.Command {
 	var b strings.Builder
-	b.WriteString("Default anomaly thresholds (override with --anomaly):\n")
+	b.WriteString("Default anomaly thresholds (override with --anomaly in run, check and analyze):\n")
 	defaults := metrics.Defaults()
 	for _, t := range defaults.Each() {
 		b.WriteString("\n  " + t.String())
 	}
-	return b.String()
+	return &cobra.Command{Use: "anomalies", Short: "Thresholds that --anomaly changes", Long: b.String()}
 }

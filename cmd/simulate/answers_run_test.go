@@ -145,7 +145,7 @@ func (c *answerCase) worstFaults() ([]drawn.Fault, *runGroup) {
 	return c.Faults, &c.run.Groups[0]
 }
 
-var optionRow = regexp.MustCompile(`(?m)^(current|[A-Z] \S.*?) +(<?[\d,.]+) +([\d,.]+) +([\d,.]+)(?:  +\S.*)?$`)
+var optionRow = regexp.MustCompile(`(?m)^(current|[A-Z]\) \S.*?) +(<?[\d,.]+) +([\d,.]+) +([\d,.]+)(?:  +\S.*)?$`)
 
 // Law 2: every number on the page agrees with the others and with the JSON.
 func (c *answerCase) numbersAgree() {
@@ -178,7 +178,8 @@ func (c *answerCase) numbersAgree() {
 		{`Impact (<?[\d,.]+) partition-minutes`, false, []float64{downtime}},
 		{`(<?[\d,.]+) partition-minutes of downtime`, false, downtimes},
 		{`(\d+) rebalances?, \d+ completed`, !c.Consumer, []float64{g.Rebalances}},
-		{`of downtime; (\d+) rebalance`, false, []float64{g.Rebalances}},
+		{`healthy evictions?; (\d+) rebalance`, true, []float64{g.Rebalances}},
+		{`; (\d+) healthy evictions?; \d+ rebalance`, true, []float64{g.Healthy}},
 		{`Healthy (\d+) eviction`, g.Healthy > 0, healthy},
 		{`(?i)evicted (\d+) times`, false, counts},
 		{`had (\d+) eviction`, false, counts},
@@ -201,7 +202,7 @@ func (c *answerCase) numbersAgree() {
 	}
 	for _, row := range optionRow.FindAllStringSubmatch(c.page, -1) {
 		shows := func(r runResult) bool {
-			return printedAs(r.Downtime/partitionMinute, row[2]) && printedAs(r.Rebalances, row[3]) && printedAs(r.Healthy, row[4])
+			return printedAs(r.Downtime/partitionMinute, row[2]) && printedAs(r.Healthy, row[3]) && printedAs(r.Rebalances, row[4])
 		}
 		if row[1] == "current" && !shows(g.runResult) ||
 			row[1] != "current" && !slices.ContainsFunc(c.options(), func(o runOption) bool { return shows(o.Result) }) {

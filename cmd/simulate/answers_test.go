@@ -70,6 +70,17 @@ func TestAnswersKeepTheLaws(t *testing.T) {
 	}
 }
 
+// A --set of lint has to suit all faults of a scenario, not only the one that its finding is about.
+func TestLintSetsDoNoHarm(t *testing.T) {
+	for _, seed := range []uint64{1000034, 1000074, 1000246, 1000428} {
+		c := &answerCase{Planted: drawn.Plant(seed), t: t, seed: seed, file: filepath.Join(t.TempDir(), "orders.toml")}
+		save(t, c.file, c.Text())
+		if c.lintDoesNoHarm(); c.breaches != nil {
+			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
+		}
+	}
+}
+
 // Each law must notice a wrong answer.
 func TestWrongAnswersBreakTheLaws(t *testing.T) {
 	seed := uint64(1)
@@ -130,7 +141,12 @@ func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) st
 	c.file = filepath.Join(c.dir, "orders.toml")
 	save(t, c.file, c.Text())
 	out := filepath.Join(c.dir, "out")
-	c.page = c.tampered("run.txt", c.must("run", c.file, "--out", out, "--formats", "json"))
+	screen := c.must("run", c.file, "--out", out, "--formats", "json,text")
+	details, err := os.ReadFile(filepath.Join(out, "report.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.page = c.tampered("run.txt", screen+string(details))
 	report, err := os.ReadFile(filepath.Join(out, "report.json"))
 	if err != nil {
 		t.Fatal(err)

@@ -87,7 +87,13 @@ func runDiff(t *terminal, args []string, f *diffFlags) error {
 		}
 	}
 	result := diff.Compare(runs[0].side, runs[1].side)
-	if err := write(t.stdout, result, t.textOptions()); err != nil {
+	options := t.textOptions()
+	if len(args) == 1 && len(f.b.sets) > 0 && f.b.seed == "" { // one option against the current settings
+		changed := f.both
+		changed.sets = slices.Concat(f.both.sets, f.b.sets)
+		options.Next = nextLines(slices.Concat([]string{"run"}, changed.repeated(args[0]), []string{"-o " + pageFor(args[0])})...)
+	}
+	if err := write(t.stdout, result, options); err != nil {
 		return err
 	}
 	return ended(check.Differ(&result))

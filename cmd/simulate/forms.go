@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,6 +46,7 @@ type formFlags struct {
 	rebalance string
 	group     string
 	out       string
+	output    string
 	formats   []string
 	given     func(flag string) bool
 }
@@ -54,6 +56,7 @@ func (f *formFlags) flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.format, "format", "text", "Print the report in `FORMAT`: "+either(runFormNames()))
 	c.Flags().StringVar(&f.rebalance, "rebalance", "", "Draw rebalance `N` as a sequence diagram (with --format mermaid)")
 	c.Flags().StringVar(&f.group, "group", "", "Select the group `NAME` for --rebalance")
+	c.Flags().StringVarP(&f.output, "output", "o", "", "Also write the report to `FILE`, in the format of its extension: .html, .json or .txt")
 	c.Flags().StringVar(&f.out, "out", "", "Also write the report to `DIR` in several formats; DIR must be new, empty or from an earlier run")
 	c.Flags().StringSliceVar(&f.formats, "formats", usualForms(), "Choose the comma-separated `FORMATS` for --out: any --format, or plots")
 }
@@ -102,6 +105,8 @@ func (f *formFlags) check() error {
 		return err
 	}
 	switch n, err := strconv.Atoi(f.rebalance); {
+	case f.output != "" && f.saved().write == nil:
+		return fmt.Errorf("--output %s: unknown extension; use .html, .json or .txt, or redirect the output of --format", f.output)
 	case f.rebalance == "" && f.group != "":
 		return fmt.Errorf("--group %s: requires --rebalance", f.group)
 	case f.rebalance == "":
@@ -170,11 +175,37 @@ func (f *formFlags) drawRebalance(w io.Writer, r reports.Report) error {
 	return reports.MermaidRebalance(w, r, names[0], n)
 }
 
-// all returns the form of --format and those of --out.
+// saved returns the form of --output. It is zero if the extension is unknown.
+func (f *formFlags) saved() runForm {
+	name := map[string]string{".html": "html", ".htm": "html", ".json": "json", ".txt": "text"}[strings.ToLower(filepath.Ext(f.output))]
+	saved, _ := form("--output", name, runFormNames())
+	return saved
+}
+
+// save writes the file of --output.
+func (f *formFlags) save(t *terminal, to *output, r reports.Report) error {
+	if f.output == "" {
+		return nil
+	}
+	if err := f.saved().write(to.buffer, r, reports.TextOptions{All: t.verbose}); err != nil {
+		return to.wrong(err)
+	}
+	if err := to.keep(); err != nil {
+		return err
+	}
+	warn(t, f.output, []string{"written"})
+	return nil
+}
+
+// all returns the forms of --format, --output and --out.
 func (f *formFlags) all() []runForm {
-	all := []runForm{f.chosen()}
+	return append([]runForm{f.chosen(), f.saved()}, f.inFolder()...)
+}
+
+// inFolder returns the forms of --out.
+func (f *formFlags) inFolder() (all []runForm) {
 	if f.out == "" {
-		return all
+		return nil
 	}
 	for _, name := range f.formats {
 		one, _ := form("--formats", name, append(runFormNames(), plotsForm))
@@ -202,7 +233,7 @@ func (f *formFlags) fill(to *folder, r reports.Report, verbose bool) error {
 	if f.out == "" {
 		return nil
 	}
-	for _, one := range f.all()[1:] {
+	for _, one := range f.inFolder() {
 		if one.name == plotsForm {
 			if err := drawPlots(to, r); err != nil {
 				return err

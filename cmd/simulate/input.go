@@ -1,9 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -11,6 +15,7 @@ import (
 
 	"simulate/check"
 	"simulate/internal/runner"
+	"simulate/internal/textfmt"
 	"simulate/scenarios"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -90,7 +95,7 @@ func (in *input) readerOf(t *terminal, source check.Source, others ...scenario.O
 			err = t.guard.references(source, slices.Concat(overrides, more)...)
 		}
 		if err != nil {
-			return check.Loaded{}, err
+			return check.Loaded{}, cmp.Or(notScenario(source), err)
 		}
 		return loaded, in.reseed(loaded.Scenario)
 	}, nil
@@ -104,8 +109,25 @@ func open(t *terminal, name string) check.Source {
 	source := check.Open(name, scenarios.Read)
 	if source.Err == nil {
 		source.Err = t.guard.input(name)
+	} else if _, err := os.Lstat(name); errors.Is(err, fs.ErrNotExist) {
+		if hint := scenario.DidYouMean(name, scenarios.Names()); hint != "" {
+			source.Err = fmt.Errorf("%s: no such file or built-in scenario%s", name, hint)
+		}
 	}
 	return source
+}
+
+// notScenario names the command for a file of another kind. It returns nil for anything that may be a scenario.
+func notScenario(s check.Source) error {
+	name := textfmt.ShellWord(s.Name)
+	switch {
+	case !s.File || s.Err != nil || filepath.Ext(s.Name) == ".toml":
+	case logName.MatchString(s.Name) || mostlyTimestamped(string(s.Text)):
+		return fmt.Errorf("%s is a log, not a scenario; use: simulate analyze %s", s.Name, name)
+	case isConfigurationSource(s):
+		return fmt.Errorf("%s is a client configuration, not a scenario; use: simulate init app.toml --from %s", s.Name, name)
+	}
+	return nil
 }
 
 // overrides reads --set, --jitter and --skip-quiet.

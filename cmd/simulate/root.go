@@ -12,8 +12,8 @@ func newRoot(t *terminal) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "simulate",
 		Short: "Simulate Kafka consumer group rebalances",
-		Long: `Simulate Kafka consumer group rebalances on a virtual clock. Use it to tune
-timeouts, diagnose incidents from logs, and catch regressions in CI.
+		Long: `simulate is a Kafka rebalance simulator. Use it to tune the timeouts of a
+consumer group, diagnose incidents from logs, and catch regressions in CI.
 
 Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 3 simulator error, 130 interrupted.`,
@@ -43,12 +43,10 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 	root.PersistentFlags().BoolP("help", "h", false, "Show help")
 	root.Flags().Bool("version", false, "Print the version and commit")
 	root.SetVersionTemplate("{{.Version}}\n")
-	addGroup(root, "Run a scenario:", newInit(t), newRun(t), newExplain(t), newDescribe(t), newDiff(t), newShow(t))
-	addGroup(root, "Tune timeouts:", newTune(t), newSweep(t), newMerge(t))
-	addGroup(root, "Diagnose an incident:", newAnalyze(t), newReproduce(t))
-	addGroup(root, "Guard in CI:", newCheck(t), newLint(t))
+	addGroup(root, "Main commands:", newInit(t), newRun(t), newTune(t), newAnalyze(t), newReproduce(t), newCheck(t), newLint(t))
+	addGroup(root, "Look closer:", newExplain(t), newDescribe(t), newDiff(t), newShow(t), newSweep(t), newMerge(t))
 	addGroup(root, "Reference:", newScenarios(t), newClients(t), newPresets(t), newSchema(t))
-	root.AddCommand(newMan(t), newVersion(t))
+	root.AddCommand(newMan(t), newVersion(t), newAnomaliesTopic())
 	addCompletion(root)
 	root.SetUsageTemplate(strings.NewReplacer(
 		".LocalFlags.FlagUsages", "wrapped .LocalFlags", ".InheritedFlags.FlagUsages", "wrapped .InheritedFlags",

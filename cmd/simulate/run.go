@@ -37,8 +37,8 @@ func newRun(t *terminal) *cobra.Command {
 		Use:   "run FILE|NAME|-",
 		Short: "Run a scenario and report problems, causes and fixes",
 		Long: `Run one scenario: a file, a built-in scenario (see "simulate scenarios list")
-or standard input. The report starts with the verdict, its cause and a table of
-simulated options. Details of each group and the expectations follow. The exit
+or standard input. The report has the verdict, its cause and a table of
+simulated options. --verbose adds every rebalance and expectation. The exit
 code is 1 if an expectation fails, whatever the verdict on the groups.
 
 If the scenario sets replications = N, the report shows the first run and
@@ -46,6 +46,9 @@ evaluates the expectations in all N. Use --seed to show a single run, or
 --replications for statistics over many.
 
 ` + thresholdsHelp(),
+		Example: `  simulate run slow-poll
+  simulate run orders.toml --set session.timeout.ms=30s
+  simulate run orders.toml -o orders.html`,
 		Args: exactly(1, "scenario"),
 		RunE: func(c *cobra.Command, args []string) error {
 			return runScenario(t, args[0], &f)
@@ -67,7 +70,8 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	loaded, read, err := f.read(t, name)
+	source := open(t, name)
+	loaded, read, err := f.read(t, source)
 	if err != nil {
 		return err
 	}
@@ -94,6 +98,11 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 		return err
 	}
 	defer out.discard()
+	saved, err := startRecord("--output", f.forms.output)
+	if err != nil {
+		return err
+	}
+	defer saved.discard()
 	loaded.Commits = commits
 	warn(t, loaded.Name, loaded.Warnings)
 	report, err := f.run(ctx, loaded, recording)
@@ -104,11 +113,19 @@ func runScenario(t *terminal, name string, f *runFlags) error {
 		return err
 	}
 	broken := f.advise(ctx, t, &report, loaded, read)
-	if err := f.forms.chosen().write(t.stdout, report, t.textOptions()); err != nil {
+	shown, options := report, t.textOptions()
+	if f.forms.chosen().name == "text" {
+		f.compare(ctx, &shown, loaded, source)
+		options.Next = f.next(name, &shown)
+	}
+	if err := f.forms.chosen().write(t.stdout, shown, options); err != nil {
 		return err
 	}
-	if err := f.forms.fill(&out, report, t.verbose); err != nil {
+	if err := cmp.Or(f.forms.save(t, &saved, report), f.forms.fill(&out, report, t.verbose)); err != nil {
 		return err
+	}
+	if f.forms.out != "" {
+		warn(t, f.forms.out, []string{"written"})
 	}
 	return cmp.Or(broken, ended(runner.Of(&report)))
 }
@@ -129,6 +146,8 @@ func (f *runFlags) check() error {
 		single = "--offsets-log"
 	case f.forms.out != "":
 		single = "--out"
+	case f.forms.output != "":
+		single = "--output"
 	case runsFormats[f.forms.format] == nil:
 		single = "--format " + f.forms.format
 	default:
@@ -138,7 +157,7 @@ func (f *runFlags) check() error {
 }
 
 // read reads the scenario as all flags have it, and returns how to read it again.
-func (f *runFlags) read(t *terminal, name string) (runner.Loaded, reader, error) {
+func (f *runFlags) read(t *terminal, source runner.Source) (runner.Loaded, reader, error) {
 	thresholds, err := thresholdsOf(f.anomalies)
 	if err != nil {
 		return runner.Loaded{}, nil, err
@@ -147,7 +166,11 @@ func (f *runFlags) read(t *terminal, name string) (runner.Loaded, reader, error)
 	if err != nil {
 		return runner.Loaded{}, nil, err
 	}
-	loaded, plain, err := f.again(t, name)
+	plain, err := f.readerOf(t, source)
+	if err != nil {
+		return runner.Loaded{}, nil, err
+	}
+	loaded, err := plain()
 	if err != nil {
 		return runner.Loaded{}, nil, err
 	}

@@ -68,3 +68,15 @@ func toSecond(t clock.Time) clock.Time {
 	}
 	return clock.At(t.SinceStart().Round(time.Second))
 }
+
+// StuckBrief says in one clause how long a group was stuck, and what it waited for longest.
+func StuckBrief(s *metrics.Stuck) string {
+	text, blocker := textfmt.Duration(s.For())+" in "+StuckState(s), harm.Blocker(s)
+	i := slices.IndexFunc(s.Blocked, func(b metrics.Blocked) bool { return slices.Contains(b.Chain, blocker) })
+	if i < 0 {
+		return text
+	}
+	t := teller{stay: s, blocked: &s.Blocked[i]}
+	waited, _, _ := strings.Cut(t.waiting([]trace.Link{blocker}), "; ")
+	return text + ", waiting" + strings.TrimPrefix(waited, "waited")
+}

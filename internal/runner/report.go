@@ -44,6 +44,8 @@ type Report struct {
 	Input  *scenario.Scenario // what was run; nil in a report that was built by hand
 	Faults harm.Faults        // what did the harm; nil in a report that was built by hand
 	Limits []string           // the items of NotModelled that bear on this scenario
+
+	Baseline *metrics.Summary // the same incident before its settings were changed; may be nil
 }
 
 // Scenario is what a report says about its input.

@@ -98,4 +98,8 @@ func Columns(s string) int {
 type TextOptions struct {
 	Color bool // colour for verdicts; the words say the same
 	All   bool // every line of long lists, not only the first and the last ones
+
+	// Next is the closing text of a one-screen summary, such as the next command. If it is set and All is not, the
+	// report of a run or a comparison is only that summary.
+	Next string
 }

@@ -102,10 +102,10 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if !a.unformed && !b.unformed {
 		row("Downtime (partition-minutes)", func(t totals) string { return textfmt.PartitionMinutes(t.downtime) })
 	}
+	row("Healthy evictions", func(t totals) string { return strconv.Itoa(t.evicted) })
 	row("Rebalances", func(t totals) string { return strconv.Itoa(t.rebalances) })
 	row("Longest rebalance", func(t totals) string { return textfmt.Duration(t.longest) })
 	row("Times stuck", func(t totals) string { return strconv.Itoa(t.stuck) })
-	row("Healthy consumers evicted", func(t totals) string { return strconv.Itoa(t.evicted) })
 	row("Fatal consumer errors", func(t totals) string { return strconv.Itoa(t.failures) })
 	row("Other consumer errors", func(t totals) string { return strconv.Itoa(t.errors) })
 	if a.members != b.members {
@@ -113,4 +113,21 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	}
 	row("Lag at the end (records)", func(t totals) string { return textfmt.Count(t.lag) })
 	return c
+}
+
+// changed states what a change of settings did to an incident.
+func changed(before, after *metrics.Summary) answer.Finding {
+	a, b := totalsOf(before), totalsOf(after)
+	f := answer.Finding{Level: answer.Warn, Title: "CHANGED", Summary: fmt.Sprintf(
+		"downtime from %s to %s partition-minutes, healthy evictions from %d to %d, rebalances from %d to %d",
+		textfmt.PartitionMinutes(a.downtime), textfmt.PartitionMinutes(b.downtime), a.evicted, b.evicted, a.rebalances, b.rebalances)}
+	if a.unformed || b.unformed {
+		f.Summary = "a group never formed before or after the change, so downtime is not comparable"
+	} else if trend(a.downtime, b.downtime) != "more" && b.evicted <= a.evicted && b.failures <= a.failures {
+		f.Level = answer.Good
+	}
+	if a.failures != b.failures {
+		f.Summary += fmt.Sprintf(", fatal consumer errors from %d to %d", a.failures, b.failures)
+	}
+	return f
 }

@@ -43,8 +43,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	f := &symptoms[0]
 	var besides []string
 	for _, other := range symptoms[1:] {
-		// The impact line has the downtime and the number of rebalances.
-		if other.Title != downtimeTitle && other.Title != frequentTitle || strings.HasSuffix(other.Summary, notRecovered) {
+		// The impact line has the downtime, the healthy evictions and the number of rebalances.
+		if other.Title == evictedTitle {
+			f.Level = max(f.Level, other.Level)
+		} else if other.Title != downtimeTitle && other.Title != frequentTitle || strings.HasSuffix(other.Summary, notRecovered) {
 			f.Level, besides = max(f.Level, other.Level), append(besides, other.Brief)
 		}
 	}

@@ -136,8 +136,8 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	if all := len(harm.Timeouts(g.Group)); all > len(list) {
 		count = fmt.Sprintf("%d evictions, %d of this kind", all, len(list))
 	}
-	f.Title, f.Summary = "HEALTHY CONSUMER EVICTED", g.name+" had "+count
-	f.Brief = metrics.Plural(len(list), "eviction") + " of a healthy consumer"
+	f.Title, f.Summary = evictedTitle, g.name+" had "+count
+	f.Brief = metrics.Plural(len(list), "healthy eviction")
 	if !healthy {
 		f.Title, f.Brief = "CONSUMER LOST", metrics.Plural(len(list), "unresponsive member")+" timed out"
 		f.Summary = metrics.Plural(len(list), "unresponsive member") + " of " + g.name + " timed out"

@@ -22,6 +22,7 @@ import (
 const (
 	downtimeTitle = "DOWNTIME"
 	frequentTitle = "FREQUENT REBALANCES"
+	evictedTitle  = "HEALTHY CONSUMER EVICTED"
 	notRecovered  = " and has not recovered"
 )
 

@@ -22,10 +22,11 @@ import (
 // Of returns the answer for a run.
 func Of(r *runner.Report) answer.Run {
 	a := answer.Run{Alerts: alerts(r)}
+	alerted := slices.ContainsFunc(a.Alerts, func(f answer.Finding) bool { return f.Level != answer.Good })
 	downtime := map[string]int64{}
 	for i := range r.Summary.Groups {
 		g := newGroup(r, &r.Summary.Groups[i])
-		a.Groups, downtime[g.Name] = append(a.Groups, g.answer(len(a.Alerts) > 0)), int64(g.Downtime)
+		a.Groups, downtime[g.Name] = append(a.Groups, g.answer(alerted)), int64(g.Downtime)
 	}
 	fatal := func(g answer.Group) int { return min(1, len(r.Summary.Group(g.Name).FatalErrors())) }
 	slices.SortStableFunc(a.Groups, func(x, y answer.Group) int {
@@ -90,6 +91,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		if b := findings[0].Blame; b != nil && b.Downtime > 0 && b.Downtime < g.Downtime/10*9 {
 			a.Impact += " (" + textfmt.PartitionMinutes(b.Downtime) + " from this cause)"
 		}
+		a.Impact += "; " + metrics.Plural(g.HealthyEvictions(), "healthy eviction")
 		if a.Impact += "; " + metrics.Plural(len(g.Rebalances), "rebalance"); g.Records != nil {
 			a.Impact += "; peak lag " + textfmt.Count(g.Records.MaxLag)
 		}
@@ -215,7 +217,9 @@ func alerts(r *runner.Report) []answer.Finding {
 	case r.Advice != nil && r.Advice.Interrupted:
 		add("INTERRUPTED", "the run is complete, but some options were not simulated")
 	}
-	if n := r.Failed(); n > 0 {
+	if r.Baseline != nil {
+		all = append(all, changed(r.Baseline, &r.Summary))
+	} else if n := r.Failed(); n > 0 {
 		add("FAILED", "%d of %s", n, metrics.Plural(len(r.Expectations), "expectation"))
 	}
 	if r.Input != nil {

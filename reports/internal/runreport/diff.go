@@ -16,12 +16,20 @@ import (
 // Diff writes what two runs have in common and in what they differ, for people, at 80 columns.
 func Diff(w io.Writer, r diff.Result, c answer.Comparison, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
-	writeDiff(&p, &r, c)
+	if o.Next != "" && !o.All {
+		writeComparison(&p, &r, c)
+		p.Blank()
+		p.Line("Details: --verbose.")
+		p.WriteString(o.Next)
+	} else {
+		writeDiff(&p, &r, c)
+	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
 
-func writeDiff(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
+// writeComparison writes the verdict, the key figures and which runs they are from.
+func writeComparison(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
 	if r.Same() {
 		p.Para("", "", p.Good("IDENTICAL")+": A and B have the same events and metrics")
 	} else {
@@ -35,7 +43,10 @@ func writeDiff(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
 	if a, b := r.A.Header.StuckAfter, r.B.Header.StuckAfter; a != b {
 		p.Para("   ", "   ", "Stuck threshold: "+metrics.Duration(a)+" in A, "+metrics.Duration(b)+" in B")
 	}
-	if r.Same() {
+}
+
+func writeDiff(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
+	if writeComparison(p, r, c); r.Same() {
 		return
 	}
 	p.Blank()

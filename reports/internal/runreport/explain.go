@@ -32,7 +32,7 @@ type Chosen struct {
 func Explain(w io.Writer, e runner.Explanation, a answer.Run, whyNot answer.Comparison, chosen Chosen, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
 	if chosen == (Chosen{}) {
-		writeSummaries(&p, &e.Report, a)
+		writeSummaries(&p, &e.Report, a, fullDetail)
 	} else { // the verdict on the whole run may be about another rebalance
 		phrase.WriteHeadlines(&p, a.Alerts...)
 	}

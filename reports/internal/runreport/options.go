@@ -19,14 +19,22 @@ type options struct {
 	Notes   []string
 	Try     string   // "Try A: "; empty if no option helps
 	Command []string // the parts of the command, quoted for a shell
+
+	inNext    bool           // the next command has the changes to try
+	explained []answer.FixID // the options whose notes are shown
 }
 
 // optionsOf lays out the options of a group. Those that remove a fault stand apart, because they are nothing to set.
-func optionsOf(a *runner.GroupAdvice, g *answer.Group) (o options) {
+func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o options) {
+	o.inNext = inNext
 	if a == nil {
 		return o
 	}
 	var useless, removals []string
+	room, hidden := d.options, 0
+	if g.Try >= 0 {
+		room--
+	}
 	for i, option := range a.Options {
 		switch name := textfmt.Clean(option.Name); {
 		case option.Removal && option.Effect == answer.NoGain:
@@ -35,45 +43,61 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group) (o options) {
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
+		case i == g.Try:
+			o.add(a, &option, g, true, true)
+		case room == 0:
+			hidden++
 		default:
-			o.add(a, &option, g, i == g.Try)
+			room--
+			o.add(a, &option, g, false, d.notes)
 		}
 	}
-	if len(useless) > 0 {
+	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
 		o.Notes = append(o.Notes, "No gain from "+textfmt.ListedTo(len(useless), useless)+".")
 	}
-	if o.Notes = append(o.Notes, removals...); a.Untried > 0 {
+	if d.notes {
+		o.Notes = append(o.Notes, removals...)
+	}
+	if hidden > 0 {
+		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(hidden, "more option")+".")
+	}
+	if a.Untried > 0 {
 		o.Notes = append(o.Notes, "Skipped "+metrics.Plural(a.Untried, "option")+" to save time.")
 	}
 	return o
 }
 
 // add adds a row with its notes, and before the first one the head and the current figures.
-func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Group, try bool) {
+func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Group, try, noted bool) {
 	row := func(name string, i runner.Impact, effect answer.Effect) {
 		o.Harmful = append(o.Harmful, effect == answer.Harmful)
 		o.Table.Rows = append(o.Table.Rows, []string{
-			name, textfmt.PartitionMinutes(i.Downtime), strconv.Itoa(i.Rebalances), strconv.Itoa(i.HealthyEvictions), effect.Label(),
+			name, textfmt.PartitionMinutes(i.Downtime), strconv.Itoa(i.HealthyEvictions), strconv.Itoa(i.Rebalances), effect.Label(),
 		})
 	}
 	if len(o.Table.Rows) == 0 {
-		o.Table = textfmt.Table{Head: []string{"Option", "Downtime,\npartition-min", "Rebalances", "Healthy\nevictions", "Effect"}, Align: "lrrrl"}
+		o.Table = textfmt.Table{Head: []string{"Option", "Downtime,\npartition-min", "Healthy\nevictions", "Rebalances", "Effect"}, Align: "lrrrl"}
 		if row("current", a.Current, ""); a.Startup {
 			o.Notes = append(o.Notes, "Downtime includes the startup.")
 		}
 	}
 	letter, notes := string(rune('A'+len(o.Table.Rows)-1)), option.Notes
-	row(letter+" "+textfmt.Clean(option.Name), option.Impact, option.Effect)
+	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
 	if blame := g.Findings[0].Blame; len(option.Faults) > 0 && option.Effect.Gains() && (blame == nil || !slices.Contains(option.Faults, blame.Fault)) {
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
 	}
-	if try {
+	label := letter + ") "
+	switch {
+	case try && o.inNext:
+		label, notes = "Try "+letter+". ", slices.Concat(option.Rollout, notes)
+	case try:
 		o.Try, notes = "Try "+letter+": ", slices.Concat(option.Rollout, notes)
 		for _, change := range option.Changes {
 			o.Command = append(o.Command, "--set", textfmt.ShellWord(textfmt.Clean(change)))
 		}
 	}
-	if len(notes) > 0 {
-		o.Notes = append(o.Notes, letter+": "+textfmt.Clean(strings.Join(notes, " ")))
+	if len(notes) > 0 && noted || try && o.inNext {
+		o.explained = append(o.explained, option.ID)
+		o.Notes = append(o.Notes, label+textfmt.Clean(strings.Join(notes, " ")))
 	}
 }

@@ -14,27 +14,34 @@ import (
 // firstFailures is how many failed expectations the opening of a report lists.
 const firstFailures = 2
 
-// firstFixes is how many fixes the opening of a report lists.
-const firstFixes = 3
-
 // summary is the opening of a report about one group: verdict, cause and options.
 type summary struct {
 	answer.Finding
 	Name, Impact, Also, Fix string
 	Options                 options
+	states                  textfmt.Facts
 }
 
 // summariesOf returns the summaries of all groups, the worst first.
-func summariesOf(r *runner.Report, a answer.Run) []summary {
+func summariesOf(r *runner.Report, a answer.Run) []summary { return fullDetail.summaries(r, a) }
+
+func (d detail) summaries(r *runner.Report, a answer.Run) []summary {
 	var all []summary
-	for _, g := range a.Groups {
+	for n, g := range a.Groups {
 		advice, fixes := r.Advice.Group(g.Name), slices.Clone(g.Findings[0].Fixes)
+		s := summary{Finding: g.Findings[0], Name: g.Name, Impact: g.Impact, Options: optionsOf(advice, &g, d, d.screen && n == 0)}
+		if d.screen {
+			s.states = stateFacts(r, r.Summary.Group(g.Name))
+		}
 		for i := range fixes {
-			if advice != nil && slices.ContainsFunc(advice.Options, func(o runner.Option) bool { return o.ID == fixes[i].ID }) {
+			if slices.Contains(s.Options.explained, fixes[i].ID) {
 				fixes[i].Cost = "" // the option's notes have it
 			}
 		}
-		all = append(all, summary{g.Findings[0], g.Name, g.Impact, g.Also, phrase.FixWords(fixes[:min(firstFixes, len(fixes))]...), optionsOf(advice, &g)})
+		if s.Fix = phrase.FixWords(fixes[:min(d.fixes, len(fixes))]...); d.also {
+			s.Also = g.Also
+		}
+		all = append(all, s)
 	}
 	return all
 }
@@ -42,22 +49,24 @@ func summariesOf(r *runner.Report, a answer.Run) []summary {
 // Facts returns the labelled paragraphs between the headline and the options.
 func (s summary) Facts() textfmt.Facts {
 	var facts textfmt.Facts
-	for _, f := range [][2]string{{"Cause", strings.Join(s.Cause, " ")}, {"Impact", s.Impact}, {"Also", s.Also}, {"Fix", s.Fix}} {
-		if f[1] != "" {
-			facts.Add(f[0], f[1])
-		}
-	}
-	return facts
+	facts.Add("Cause", strings.Join(s.Cause, " "))
+	facts.Add("Impact", s.Impact)
+	facts = append(facts, s.states...)
+	facts.Add("Also", s.Also)
+	facts.Add("Fix", s.Fix)
+	return slices.DeleteFunc(facts, func(f textfmt.Fact) bool { return f.Text == "" })
 }
 
-// writeSummaries writes the first screen of a report.
-func writeSummaries(p *textfmt.Page, r *runner.Report, a answer.Run) {
+// writeSummaries writes the opening of a report.
+func writeSummaries(p *textfmt.Page, r *runner.Report, a answer.Run, d detail) {
 	if len(a.Alerts) > 0 {
 		phrase.WriteHeadlines(p, a.Alerts...)
-		writeFirstFailures(p, r)
+		if r.Baseline == nil {
+			writeFirstFailures(p, r)
+		}
 		p.Blank()
 	}
-	all := summariesOf(r, a)
+	all := d.summaries(r, a)
 	var troubled []string
 	for i := 1; i < len(all); i++ {
 		if all[i].Level == answer.Bad {
@@ -90,7 +99,7 @@ func writeFirstFailures(p *textfmt.Page, r *runner.Report) {
 	}
 	hint := `"simulate check" traces each failure to its cause.`
 	if more := r.Failed() - n; more > 0 {
-		hint = metrics.Plural(more, "other") + " below. " + hint
+		hint = "And " + metrics.Plural(more, "other") + ". " + hint
 	}
 	p.Para("  ", "  ", hint)
 }

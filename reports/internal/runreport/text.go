@@ -17,8 +17,12 @@ import (
 
 // Text writes the report for people, at 80 columns.
 func Text(w io.Writer, r runner.Report, a answer.Run, o textfmt.TextOptions) error {
+	if o.Next != "" && !o.All {
+		_, err := w.Write(cifmt.Unheeded(screen(&r, a, o).Bytes()))
+		return err
+	}
 	p := textfmt.Page{Color: o.Color, All: o.All}
-	writeSummaries(&p, &r, a)
+	writeSummaries(&p, &r, a, fullDetail)
 	writeHeader(&p, &r)
 	for i := range r.Summary.Groups {
 		t := groupText{Page: &p, group: &r.Summary.Groups[i]}
@@ -203,17 +207,20 @@ func timesOf(g *metrics.Group) []textfmt.TimeRow {
 		if !in.Visited {
 			continue
 		}
-		name := s.String()
-		switch s {
-		case wire.NoGroup:
-			name = "no such group"
-		case wire.Dead: // what Kafka shows of a group that nobody coordinates
-			name = "no coordinator"
-		}
 		share := strconv.FormatFloat(100*in.Share, 'f', 1, 64) + "%"
-		rows = append(rows, textfmt.TimeRow{State: name, Total: textfmt.Duration(in.Total), Share: share, Longest: textfmt.Duration(in.Longest)})
+		rows = append(rows, textfmt.TimeRow{State: stateName(s), Total: textfmt.Duration(in.Total), Share: share, Longest: textfmt.Duration(in.Longest)})
 	}
 	return rows
+}
+
+func stateName(s wire.GroupState) string {
+	switch s {
+	case wire.NoGroup:
+		return "no such group"
+	case wire.Dead: // what Kafka shows of a group that nobody coordinates
+		return "no coordinator"
+	}
+	return s.String()
 }
 
 // anomaliesOf has a line for those of one kind and one process; of more than a few lines of a kind the first, unless all
