@@ -63,7 +63,7 @@ func TestIndex(t *testing.T) {
 // TestSourcePaths checks the files and packages that the contributor pages name.
 func TestSourcePaths(t *testing.T) {
 	source := regexp.MustCompile("`([a-z]+/[\\w./-]+)`")
-	for _, page := range []string{"ARCHITECTURE.md", "CONTRIBUTING.md"} {
+	for _, page := range []string{"ARCHITECTURE.md", "CONTRIBUTING.md", "docs/reference/extending.md"} {
 		for _, m := range source.FindAllStringSubmatch(read(t, "../"+page), -1) {
 			if _, err := os.Stat("../" + m[1]); err != nil {
 				t.Errorf("%s names %s, which does not exist", page, m[1])
