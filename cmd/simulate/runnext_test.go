@@ -4,12 +4,15 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
+	"simulate/check"
 	"simulate/internal/testenv"
 	"simulate/scenarios"
+	"simulate/sim/scenario"
 )
 
 // checkScreen requires a summary of at most 28 lines and 80 columns, and returns the arguments of its next command.
@@ -39,10 +42,15 @@ func TestRunFitsOneScreen(t *testing.T) {
 	names := scenarios.Names()
 	for i := 0; i < len(names); i += testenv.Scale(25, 1) {
 		t.Run(names[i], func(t *testing.T) {
-			text, _ := simulate("run", names[i]) // some built-in scenarios fail on purpose
-			if strings.Count(text, "\nStates ") > 1 {
-				return // several groups
+			loaded, err := check.Open(names[i], scenarios.Read).Load()
+			if err != nil {
+				t.Fatal(err)
 			}
+			fleets := loaded.Scenario.Fleets
+			if slices.ContainsFunc(fleets, func(f scenario.Fleet) bool { return f.Plan.Group != fleets[0].Plan.Group }) {
+				return // each group has a summary of its own
+			}
+			text, _ := simulate("run", names[i]) // some built-in scenarios fail on purpose
 			next := checkScreen(t, text)
 			if output, err := simulate(next...); output == "" || err != nil && !strings.HasPrefix(err.Error(), "exit code 1:") {
 				t.Errorf("simulate %v: %v", next, err)

@@ -126,6 +126,16 @@ func CountFailed(all []Expectation) int {
 	return n
 }
 
+// Unevaluated counts the expectations that have no value because the user interrupted the run. Failed includes them.
+func Unevaluated(r *Report) (n int) {
+	for _, e := range r.Expectations {
+		if r.Outcome == Interrupted && !e.Pass && e.Problem != "" {
+			n++
+		}
+	}
+	return n
+}
+
 // Fails reports whether an expectation does not hold, or one hangs on the order of equal instants where that counts.
 func (r *Report) Fails() bool { return r.Failed() > 0 || r.RacesFail && len(r.Races) > 0 }
 

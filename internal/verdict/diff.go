@@ -2,7 +2,9 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"simulate/diff"
@@ -93,7 +95,18 @@ func diffHeadline(r *diff.Result, a, b totals) string {
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
 	a, b := totalsOf(&r.A.Summary), totalsOf(&r.B.Summary)
-	c.Headline = diffHeadline(r, a, b)
+	if c.Headline = diffHeadline(r, a, b); r.A.Name == r.B.Name && len(r.B.Changes) > len(r.A.Changes) {
+		var settings []string
+		for _, change := range r.B.Changes[len(r.A.Changes):] {
+			if _, setting, found := strings.Cut(change, ".config."); found {
+				change = setting
+			}
+			if change = textfmt.Clean(change); !slices.Contains(settings, change) {
+				settings = append(settings, change)
+			}
+		}
+		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
+	}
 	row := func(name string, value func(totals) string) {
 		if inA, inB := value(a), value(b); inA != "0" || inB != "0" {
 			c.Figures = append(c.Figures, []string{name, inA, inB})

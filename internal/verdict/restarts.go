@@ -77,7 +77,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 	first := slices.MinFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
 	who := textfmt.Short(worst)
 	f := &answer.Finding{
-		Level: answer.Warn, Title: "CRASH LOOP", Summary: who + " of " + g.name + " kept crashing", Brief: "repeated crashes of " + who,
+		Level: answer.Warn, Title: "CRASH LOOP", Summary: who + " kept crashing in group " + g.name, Brief: "repeated crashes of " + who,
 		Cause: []string{"From " + at(first.At) + ", " + who + " exited repeatedly without leaving the group."},
 	}
 	if own := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Who != worst }); len(own) > 0 {

@@ -219,7 +219,7 @@ func alerts(r *runner.Report) []answer.Finding {
 	}
 	if r.Baseline != nil {
 		all = append(all, changed(r.Baseline, &r.Summary))
-	} else if n := r.Failed(); n > 0 {
+	} else if n := r.Failed() - runner.Unevaluated(r); n > 0 {
 		add("FAILED", "%d of %s", n, metrics.Plural(len(r.Expectations), "expectation"))
 	}
 	if r.Input != nil {

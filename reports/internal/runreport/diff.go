@@ -19,7 +19,7 @@ func Diff(w io.Writer, r diff.Result, c answer.Comparison, o textfmt.TextOptions
 	if o.Next != "" && !o.All {
 		writeComparison(&p, &r, c)
 		p.Blank()
-		p.Line("Details: --verbose.")
+		p.Line("Add --verbose for details.")
 		p.WriteString(o.Next)
 	} else {
 		writeDiff(&p, &r, c)

@@ -193,7 +193,8 @@ func chainSteps(c *explain.Chain) []htmlfmt.ChainLine {
 		lines = append(lines, htmlfmt.ChainLine{When: "from", What: "the trace does not say"})
 	}
 	steps := c.Since()
-	for _, s := range steps[:len(steps)-1] {
+	byTime := func(a, b *explain.Step) int { return cmp.Compare(a.At, b.At) }
+	for _, s := range slices.SortedStableFunc(slices.Values(steps[:len(steps)-1]), byTime) {
 		if words := StepWords(s); words != "" {
 			lines = append(lines, htmlfmt.ChainLine{When: phrase.Instant(s.At), What: words})
 		}

@@ -88,6 +88,8 @@ func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Gr
 	}
 	label := letter + ") "
 	switch {
+	case try && o.inNext && len(notes)+len(option.Rollout) == 0:
+		label, notes = "Try "+letter+": ", []string{option.Name + "."}
 	case try && o.inNext:
 		label, notes = "Try "+letter+". ", slices.Concat(option.Rollout, notes)
 	case try:
@@ -96,7 +98,7 @@ func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Gr
 			o.Command = append(o.Command, "--set", textfmt.ShellWord(textfmt.Clean(change)))
 		}
 	}
-	if len(notes) > 0 && noted || try && o.inNext {
+	if len(notes) > 0 && noted {
 		o.explained = append(o.explained, option.ID)
 		o.Notes = append(o.Notes, label+textfmt.Clean(strings.Join(notes, " ")))
 	}

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -75,7 +76,7 @@ func stateFacts(r *runner.Report, g *metrics.Group) (facts textfmt.Facts) {
 	longest := slices.MaxFunc(g.Stuck, func(a, b metrics.Stuck) int { return cmp.Compare(a.For(), b.For()) })
 	count := "Once: "
 	if len(g.Stuck) > 1 {
-		count = metrics.Times(len(g.Stuck)) + ", up to "
+		count = textfmt.Capital(metrics.Times(len(g.Stuck))) + ", up to "
 	}
 	facts.Add("Stuck", count+phrase.StuckBrief(&longest))
 	return facts
@@ -99,6 +100,9 @@ func writeFooter(p *textfmt.Page, r *runner.Report) {
 	}
 	if len(r.Expectations) > 0 {
 		text := "Expectations: " + expectationCounts(r.Expectations)
+		if n := runner.Unevaluated(r); n > 0 {
+			text = fmt.Sprintf("Expectations: %d of %d not evaluated", n, len(r.Expectations))
+		}
 		if n := r.Replicated.Planned; n > 1 {
 			text += " in " + metrics.Plural(n, "run") + ", of which this is the first"
 		}
@@ -107,5 +111,5 @@ func writeFooter(p *textfmt.Page, r *runner.Report) {
 		}
 		notes = append(notes, text+".")
 	}
-	p.Para("", "", strings.Join(append(notes, "Details: --verbose."), " "))
+	p.Para("", "", strings.Join(append(notes, "Add --verbose for details."), " "))
 }

@@ -89,7 +89,7 @@ func writeSummaries(p *textfmt.Page, r *runner.Report, a answer.Run, d detail) {
 func writeFirstFailures(p *textfmt.Page, r *runner.Report) {
 	n := 0
 	for _, e := range r.Expectations {
-		if !e.Pass && n < firstFailures {
+		if unevaluated := r.Outcome == runner.Interrupted && e.Problem != ""; !e.Pass && !unevaluated && n < firstFailures {
 			n++
 			p.Para("  ", "    ", textfmt.Clean(e.That)+": "+phrase.GotWords(&e))
 		}
@@ -112,6 +112,14 @@ func (s *summary) writeBody(p *textfmt.Page) {
 	o := &s.Options
 	if len(o.Table.Rows)+len(o.Notes) > 0 {
 		p.Blank()
+	}
+	for _, row := range o.Table.Rows {
+		switch effect := &row[len(row)-1]; *effect {
+		case answer.Helps.Label():
+			*effect = p.Good(*effect)
+		case answer.Harmful.Label():
+			*effect = p.Bad(*effect)
+		}
 	}
 	p.Table(o.Table)
 	if o.Try != "" {
