@@ -71,6 +71,8 @@ var arrows = map[string][]string{
 	"incident/logs/internal/export":    {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp"},
 	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
 
+	"internal/gclog":    {},
+	"internal/measure":  {"clientconfig", "incident", "incident/logs", "internal/gclog", "internal/snapshot", "sim/consumers", "sim/scenario", "sim/wire"},
 	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
 
 	"incident/logs": {"internal/progress", "internal/snapshot", "incident/logs/internal/...", "sim/trace", "sim/wire"},
@@ -95,11 +97,12 @@ var arrows = map[string][]string{
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"clientconfig": {"sim/consumers", "sim/scenario"},
-	"starter":      {"clientconfig", "internal/progress", "internal/runner", "sim", "sim/..."},
+	"starter":      {"clientconfig", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
 
 	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"cmd/simulate": {
+		"internal/gclog", "internal/measure", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},

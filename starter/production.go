@@ -47,8 +47,10 @@ func (d *draft) worker() bool { return d.profile.Name == "connect" }
 func (d *draft) loadRows() (rate, perRecord row) {
 	rate, perRecord = row{"rate", scenario.Literal(d.Rate), "--rate"}, row{"per-record", scenario.Span(d.PerRecord), "--per-record"}
 	capacity := 0.3 * float64(min(d.Members, d.Partitions)) / float64(len(d.Topics))
-	text := cmp.Or(d.Rate, assumedRate)
-	if d.Rate == "" {
+	text := cmp.Or(d.Rate, d.measuredRate(), assumedRate)
+	if d.Rate == "" && d.measuredRate() != "" {
+		rate.value, rate.comment = scenario.Literal(text), "assumed: the mean of the other topics"
+	} else if d.Rate == "" {
 		if d.PerRecord.Seconds() > capacity {
 			text = fmt.Sprintf("%.0f/h", max(1, capacity/d.PerRecord.Hours()))
 		}
@@ -125,24 +127,25 @@ func (d *draft) planProduction() {
 	}
 	daily := estimate{row{"per-day", "1", "assumed"}, true}
 
-	pause, value := d.length("--longest-pause", d.LongestPause, assumedPause)
-	add("The longest process pause, such as a full GC. The session timeout has to outlast it.", "pause", one, pause+45*time.Second, nil, value, daily)
+	pause, keys := d.pause(daily)
+	add("The longest process pause, such as a full GC. The session timeout has to outlast it.", "pause", one, pause+45*time.Second, nil, keys...)
 
 	batch := min(assumedBatch, poll/2)
 	if d.profile.HandlerSilent {
 		batch = min(batch, session/2)
 	}
-	batch, value = d.length("--longest-batch", d.LongestBatch, batch)
+	batch, value := d.length("--longest-batch", d.LongestBatch, batch)
 	add("The slowest batch, such as one that waits for a database.", "stall", one, batch+40*time.Second, nil, value, daily)
 
-	deploys, crashes := d.perDay("--deploys-per-day", d.DeploysPerDay), d.perDay("--crashes-per-day", d.CrashesPerDay)
-	add("A crash. The session timeout has to detect it.", "restart", one, recovery, []row{{"graceful", "false", ""}},
-		estimate{row{"down", `"10s"`, "assumed"}, true}, crashes)
-	rollout, length := d.rollout()
+	deploys := d.measuredPerDay("--deploys-per-day", d.DeploysPerDay, d.Measured.DeploysPerDay)
+	crashes := d.measuredPerDay("--crashes-per-day", d.CrashesPerDay, d.Measured.CrashesPerDay)
+	down, value := d.down(d.Measured.CrashAbsence)
+	add("A crash. The session timeout has to detect it.", "restart", one, down+recovery, []row{{"graceful", "false", ""}}, value, crashes)
+	verb, rollout, length := d.deployment()
 	if d.worker() {
 		recovery += 5 * time.Minute // scheduled.rebalance.max.delay.ms
 	}
-	add("A deployment.", "rollout", scenario.Literal(d.fleet), length+recovery, rollout, deploys)
+	add("A deployment.", verb, scenario.Literal(d.fleet), length+recovery, rollout, deploys)
 	d.duration = at
 }
 

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"simulate/clientconfig"
+	"simulate/internal/measure"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -33,6 +34,8 @@ type Options struct {
 	Shape      string // one of Shapes
 
 	Production
+	Measured measure.Workload // set by the command line; Production overrides it
+
 	Link *scenario.Link // writes config-from instead of the values of Config; paths are relative to File
 }
 
@@ -279,6 +282,9 @@ func (d *draft) size() {
 
 // source names a place in the configuration.
 func (d *draft) source(s clientconfig.Setting) string {
+	if s.Line == 0 && s.Note != "" { // measured
+		return s.Note
+	}
 	place := fmt.Sprintf("%s:%d", scenario.Brief(filepath.Base(cmp.Or(s.File, d.Config.Name))), s.Line)
 	if s.Note != "" {
 		place += ", " + s.Note

@@ -167,7 +167,7 @@ func (d *draft) world() {
 func (d *draft) topics() {
 	for _, topic := range d.Topics {
 		d.rows("[[topic]]", row{"name", scenario.Literal(topic), assumedIf(d.assumed.topics && !d.has("topics"))},
-			d.flagOr(!d.assumed.partitions, "partitions."+topic, row{"partitions", strconv.Itoa(d.Partitions), "assumed"}), d.rate)
+			d.flagOr(!d.assumed.partitions, "partitions."+topic, row{"partitions", strconv.Itoa(d.Partitions), "assumed"}), d.rateOf(topic))
 	}
 }
 

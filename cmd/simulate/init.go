@@ -18,6 +18,7 @@ import (
 
 	"simulate/check"
 	"simulate/clientconfig"
+	"simulate/internal/measure"
 	"simulate/internal/textfmt"
 	"simulate/sim/scenario"
 	"simulate/starter"
@@ -32,6 +33,7 @@ type initFlags struct {
 	batch            string
 	deploys, crashes string
 	options          starter.Options
+	measured         measure.Sources
 }
 
 func newInit(t *terminal) *cobra.Command {
@@ -47,6 +49,10 @@ runs, so "simulate check" notices a regression.
 .NET, kafkajs, Streams, Connect, plain properties), Kubernetes and Compose
 files, server.properties, a logged ConsumerConfig block, and the output of
 kafka-consumer-groups --describe. Addresses and secrets are never copied.
+
+--from also takes measurements: a cluster snapshot for effective settings and
+load, that snapshot or a broker's log for the rates of deployments and crashes,
+and a JVM's GC log for pauses.
 
 The default shape is production with --from or any flag for load or faults, and
 deploy otherwise:
@@ -141,7 +147,7 @@ func (f *initFlags) production() error {
 	} else if o.Rate != "" {
 		wrong = append(wrong, fmt.Errorf("--rate %s: expected whole records per unit of time, such as 200/s, 30/min or 5/h", scenario.Brief(o.Rate)))
 	}
-	if o.Shape == "" && (f.from != nil || o.Production != starter.Production{}) {
+	if o.Shape == "" && (f.from != nil || f.measured.Snapshot != nil || o.Production != starter.Production{}) {
 		o.Shape = starter.ProductionShape
 	}
 	if o.Shape != starter.ProductionShape && f.pause+f.batch+f.deploys+f.crashes != "" {
@@ -187,7 +193,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	if err := cmp.Or(f.check(c, file), f.production()); err != nil {
 		return err
 	}
-	config, err := f.read(t)
+	config, err := f.readMeasured(ctx, t)
 	if err != nil {
 		return err
 	}

@@ -93,6 +93,8 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 	pair := t.pairConfigurations(sources, f)
 	for _, source := range sources {
 		switch {
+		case isSnapshot(source.Name):
+			files = append(files, t.lintSnapshotFile(f, source.Name))
 		case !isConfigurationSource(source):
 			files = append(files, t.lint(source, f.disabled))
 		case pair == nil:

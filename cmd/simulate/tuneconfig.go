@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,8 +22,12 @@ func (f *tuneFlags) describeFleet(c *cobra.Command) {
 
 // source opens a scenario. For an application's configuration, it returns the scenario that init --link would write.
 func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.Source, error) {
-	source := open(t, name)
-	if f.fromConfiguration = isConfigurationSource(source); !f.fromConfiguration {
+	i := &f.fleet
+	source, measured := check.Source{Name: name}, i.measured.Snapshot != nil || isSnapshot(name)
+	if !measured {
+		source = open(t, name)
+	}
+	if f.fromConfiguration = measured || isConfigurationSource(source); !f.fromConfiguration {
 		var given []string
 		f.fleetFlags.VisitAll(func(flag *pflag.Flag) {
 			if flag.Changed {
@@ -35,17 +40,24 @@ func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.So
 		}
 		return source, nil
 	}
-	if f.apply {
+	if f.apply && measured {
+		return source, errors.New("--apply changes only scenario files; use --output, or copy the printed lines into your configuration")
+	} else if f.apply {
 		return source, errors.New("--apply changes only scenario files; copy the printed lines into " + name)
 	}
-	i := &f.fleet
-	i.from, i.link = append([]string{name}, i.from...), true
+	i.link = !measured && !slices.ContainsFunc(i.from, isSnapshot)
+	if i.measured.Snapshot == nil {
+		i.from = append([]string{name}, i.from...)
+	}
 	if err := errors.Join(i.checkSizes(c), i.production()); err != nil {
 		return source, err
 	}
-	config, err := i.read(t)
+	config, err := i.readMeasured(c.Context(), t)
 	if err != nil {
 		return source, err
+	}
+	if !i.link { // a linked scenario warns when it loads
+		t.notify(config.Warnings()...)
 	}
 	i.options.Config = config
 	if err := i.linkTo(name); err != nil {

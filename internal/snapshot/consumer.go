@@ -64,7 +64,7 @@ func (h *History) consumer(partition int32, r *consumerRecord) {
 	}
 	if g.Protocol != wire.ConsumerProtocol && !r.tombstone {
 		g.Protocol, g.ProtocolType, g.Assignor = wire.ConsumerProtocol, "consumer", ""
-		if g.retract(h.at, func(c *Change) bool { return c.Kind == Deleted }) != nil {
+		if h.retract(g, func(c *Change) bool { return c.Kind == Deleted }) != nil {
 			h.add(g, Change{Kind: Converted})
 		}
 	}
@@ -72,12 +72,11 @@ func (h *History) consumer(partition int32, r *consumerRecord) {
 	case r.kind == memberRecord && !r.tombstone:
 		h.described(g, r)
 	case r.kind == memberRecord && m != nil:
-		h.add(g, g.remove(m))
+		h.add(g, g.remove(m, g.latestCommit(func(id string) bool { return id != m.ID })))
 	case r.kind == epochRecord && r.tombstone:
 		h.add(g, Change{Kind: Deleted})
 	case r.tombstone:
 	case r.kind == epochRecord:
-		g.number = r.Epoch
 		h.add(g, Change{Kind: Epoch, Number: r.Epoch})
 	case r.kind == targetRecord:
 		h.add(g, Change{Kind: Target, Number: r.Epoch})
@@ -100,9 +99,9 @@ func (h *History) described(g *groupHistory, r *consumerRecord) {
 		m.Member = now
 		return
 	}
-	g.members[r.member] = &memberHistory{Member: now}
+	g.members[r.member] = &memberHistory{Member: now, lastSeen: h.at}
 	c := Change{Kind: Joined, Member: now}
-	if old := g.retract(h.at, func(c *Change) bool {
+	if old := h.retract(g, func(c *Change) bool {
 		return c.Kind == Removed && now.Instance != "" && c.Member.Instance == now.Instance
 	}); old != nil {
 		c.Kind, c.Previous, c.LastCommitMs = Replaced, old.Member.ID, old.LastCommitMs
@@ -111,7 +110,7 @@ func (h *History) described(g *groupHistory, r *consumerRecord) {
 }
 
 func (h *History) assigned(g *groupHistory, m *memberHistory, r *consumerRecord) {
-	if r.Epoch == awayEpoch {
+	if m.lastSeen = h.at; r.Epoch == awayEpoch { // every change of a member's state answers its heartbeat
 		h.add(g, Change{Kind: Away, Member: m.Member})
 		return
 	}
@@ -123,6 +122,7 @@ func (h *History) assigned(g *groupHistory, m *memberHistory, r *consumerRecord)
 	for i, p := range slices.Concat(r.Assigned, r.Revoking) {
 		if len(m.Topics) == 1 { // commits have had topic IDs only since Kafka 4.1
 			p.Topic = m.Topics[0]
+			g.progressOf(wire.TopicPartition(p))
 		}
 		if owned = append(owned, wire.TopicPartition(p)); i < len(r.Assigned) {
 			c.Partitions = append(c.Partitions, owned[i].String())

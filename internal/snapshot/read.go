@@ -3,33 +3,32 @@ package snapshot
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
-	"strconv"
 
-	"simulate/sim/coordinator"
 	"simulate/sim/offsetslog"
-	"simulate/sim/wire"
 )
 
 var (
 	schemaLine    = regexp.MustCompile(`^\s*\{\s*"schema": ?"(simulate\.(?:snapshot|offsets)/\d+)"`)
-	formatterLine = regexp.MustCompile(`(?m)^\{"key":\{"(type|version)":\d+,"data":\{"group"`)
-	dumpMark      = regexp.MustCompile(`(?m)^\| offset: \d+ \w+Time: \d+ .* key: \{"type":"\d+"`)
-	dumpLine      = regexp.MustCompile(`^\| offset: \d+ \w+Time: (\d+) .*? key: (\{"type".*?\}\})(?: payload: (.*))?`)
+	formatterMark = regexp.MustCompile(`(?m)^\s*\{"key":\{"(type|version)":\d+,"data":\{"group"`)
+	dumpMark      = regexp.MustCompile(`(?m)^\s*\| offset: \d+ \w+Time: \d+ .* key: \{"type":"\d+"`)
+	legacyMark    = regexp.MustCompile(`(?m)^\S+::(GroupMetadata\(groupId=|OffsetAndMetadata\(offset=)|^\| offset: .* key: (group_metadata|offset_commit)::`)
 )
-
-// Detect reports whether a file that begins with head is one that Read takes.
-func Detect(head []byte) bool {
-	return schemaLine.Match(head) || formatterLine.Match(head) || bytes.Contains(head, []byte("| offset: ")) && dumpMark.Match(head)
-}
 
 // HeadSize is how much of a file Detect needs.
 const HeadSize = 16 << 10
+
+// Detect reports whether a file that begins with head is one that Read takes, or refuses by name.
+func Detect(head []byte) bool {
+	head = head[:min(len(head), HeadSize)]
+	has := func(text string) bool { return bytes.Contains(head, []byte(text)) }
+	return has(`"simulate.`) && schemaLine.Match(head) || has(`{"key":`) && formatterMark.Match(head) ||
+		has("| offset: ") && dumpMark.Match(head) || has("::") && legacyMark.Match(head)
+}
 
 // longestLine allows for the first line of a snapshot of a large cluster.
 const longestLine = 256 << 20
@@ -39,31 +38,40 @@ const longestLine = 256 << 20
 func Read(name string, source io.Reader) (*Snapshot, error) {
 	buffer := bufio.NewReaderSize(source, HeadSize)
 	head, _ := buffer.Peek(HeadSize) // a read error recurs below
-	s, h := &Snapshot{Name: name}, NewHistory(func(string) bool { return true })
-	read, schema := h.dumpLine, ""
-	if found := schemaLine.FindSubmatch(head); found != nil {
-		schema = string(found[1])
-	}
-	switch {
-	case schema == Schema:
-		read = func(text []byte) error { return s.line(text, h.line) }
-	case schema == offsetslog.Schema:
-		read = h.offsetsLine
-	case schema != "":
-		return nil, fmt.Errorf("the format %s is newer than this version of simulate; upgrade it", schema)
-	case formatterLine.Match(head):
-		read = h.formatterLine
-	}
 	lines := bufio.NewScanner(buffer)
 	lines.Buffer(nil, longestLine)
-	for h.line = 1; lines.Scan(); h.line++ {
+	h := NewHistory(func(string) bool { return true })
+	switch found := schemaLine.FindSubmatch(head); {
+	case found != nil && string(found[1]) == Schema:
+		return readSnapshot(name, lines)
+	case found != nil && string(found[1]) == offsetslog.Schema:
+		return h.read(name, lines, h.offsetsLine)
+	case found != nil:
+		return nil, fmt.Errorf("the format %s is newer than this version of simulate; upgrade it", found[1])
+	case formatterMark.Match(head):
+		lines.Split(splitRecords)
+		return h.read(name, lines, h.formatterRecord)
+	case dumpMark.Match(head):
+		return h.read(name, lines, (&dump{History: h}).line)
+	case legacyMark.Match(head):
+		return nil, errors.New("this output of an older Kafka tool lacks times or members; " +
+			"use the tools of Kafka 4.0 or later, which also read older clusters, or --bootstrap-server")
+	}
+	return nil, errors.New("the file has no snapshot and no records of __consumer_offsets")
+}
+
+func readSnapshot(name string, lines *bufio.Scanner) (*Snapshot, error) {
+	s := &Snapshot{Name: name}
+	for number := int64(1); lines.Scan(); number++ {
 		if text := bytes.TrimSpace(lines.Bytes()); len(text) > 0 {
-			if err := read(text); err != nil {
-				return nil, fmt.Errorf("line %d is truncated or damaged: %w", h.line, err)
+			if err := s.line(text, number); err != nil {
+				return nil, fmt.Errorf("line %d is truncated or damaged (%w); save the snapshot again", number, err)
 			}
 		}
 	}
-	h.Into(s)
+	if lines.Err() == nil && len(s.Changes) < s.ChangeCount {
+		return nil, fmt.Errorf("the file is truncated: it has %d of %d changes; save the snapshot again", len(s.Changes), s.ChangeCount)
+	}
 	return s, lines.Err()
 }
 
@@ -83,6 +91,31 @@ func (s *Snapshot) line(text []byte, number int64) error {
 	return nil
 }
 
+// read takes records. Dumps are often cut off or mixed with other output, so a damaged record is skipped with a note.
+func (h *History) read(name string, lines *bufio.Scanner, record func([]byte) error) (*Snapshot, error) {
+	s := &Snapshot{Name: name}
+	var damaged, first int64
+	for h.line = 1; lines.Scan(); {
+		token := lines.Bytes()
+		if text := bytes.TrimSpace(token); len(text) > 0 && record(text) != nil {
+			if damaged++; first == 0 {
+				first = h.line
+			}
+		}
+		if !bytes.HasSuffix(token, []byte("}")) || !bytes.HasPrefix(token, recordStart) {
+			h.line++
+		}
+	}
+	if damaged > 0 {
+		s.Note(fmt.Sprintf("skipped truncated or damaged records: %d, the first in line %d", damaged, first))
+	}
+	h.Into(s)
+	if len(s.Groups) == 0 && len(h.groups) > 0 {
+		s.Note("the records have only offset commits; add the groups' records, which GroupMetadataMessageFormatter prints")
+	}
+	return s, lines.Err()
+}
+
 func (h *History) offsetsLine(text []byte) error {
 	var r struct {
 		Partition   int32  `json:"partition"`
@@ -93,127 +126,7 @@ func (h *History) offsetsLine(text []byte) error {
 	}
 	err := json.Unmarshal(text, &r)
 	if err == nil && r.Key != nil {
-		h.Add(r.Partition, r.Offset, r.TimestampMs, r.Key, r.Value)
+		h.Add(r.Partition, r.Offset, max(1, r.TimestampMs), r.Key, r.Value) // a simulated run starts at 0, which means unknown
 	}
 	return err
-}
-
-// printedKey and printedValue are a record as Kafka's tools print it, with the fields of all record types.
-type printedKey struct {
-	Type    *json.Number `json:"type"`
-	Version json.Number  `json:"version"` // the formatters of Kafka 3.9 and 4.0 give the type this name
-	Data    struct {
-		Group, GroupID, MemberID, Topic string
-		Partition                       int32
-	} `json:"data"`
-}
-
-type printedValue struct {
-	Data *struct {
-		ProtocolType, Protocol, Leader         string
-		Generation                             wire.Generation
-		CurrentStateTimestamp, CommitTimestamp int64
-		Members                                []struct {
-			MemberID                         wire.MemberID
-			GroupInstanceID                  wire.InstanceID
-			ClientID, ClientHost             string
-			RebalanceTimeout, SessionTimeout int32
-			Subscription, Assignment         []byte
-		}
-
-		Epoch, AssignmentEpoch, MemberEpoch, RebalanceTimeoutMs int32
-		InstanceID, ClientID, ClientHost, ServerAssignor        string
-		SubscribedTopicNames                                    []string
-		ClassicMemberMetadata                                   *struct{ SessionTimeoutMs int32 }
-		State                                                   int
-		AssignedPartitions, PartitionsPendingRevocation         []printedPartitions
-	} `json:"data"`
-}
-
-type printedPartitions struct {
-	TopicID    string
-	Partitions []int32
-}
-
-func grants(topics []printedPartitions) (all []grant) {
-	for _, t := range topics {
-		for _, p := range t.Partitions {
-			all = append(all, grant{t.TopicID, p})
-		}
-	}
-	return all
-}
-
-// formatterLine reads the output of the console consumer's formatters, which put no line break between records.
-func (h *History) formatterLine(text []byte) error {
-	records := json.NewDecoder(bytes.NewReader(text))
-	for bytes.HasPrefix(bytes.TrimSpace(text[records.InputOffset():]), []byte(`{"key"`)) {
-		var r struct {
-			Key   printedKey   `json:"key"`
-			Value printedValue `json:"value"`
-		}
-		if err := records.Decode(&r); err != nil {
-			return err
-		}
-		if v := r.Value.Data; v != nil {
-			h.at = max(v.CurrentStateTimestamp, v.CommitTimestamp)
-		}
-		h.printed(&r.Key, &r.Value)
-	}
-	return nil
-}
-
-func (h *History) dumpLine(text []byte) error {
-	found := dumpLine.FindSubmatch(text)
-	if found == nil {
-		return nil // a batch, a transaction marker or a heading
-	}
-	var key printedKey
-	var value printedValue
-	err := json.Unmarshal(found[2], &key)
-	if err == nil && bytes.HasPrefix(found[3], []byte("{")) {
-		err = json.Unmarshal(found[3], &value)
-	}
-	if err == nil {
-		h.at, err = strconv.ParseInt(string(found[1]), 10, 64)
-		h.printed(&key, &value)
-	}
-	return err
-}
-
-func (h *History) printed(key *printedKey, value *printedValue) {
-	k, v := &key.Data, value.Data
-	kind, _ := cmp.Or(key.Type, &key.Version).Int64() // 0 is a commit, which changes no membership
-	switch {
-	case kind <= 1:
-		if g := h.group(k.Group, 0); v != nil && k.Group != "" {
-			r := coordinator.OffsetCommitRecord{}
-			r.TopicPartition = wire.TopicPartition{Topic: k.Topic, Partition: k.Partition}
-			g.commit(&r, h.at)
-		}
-	case kind == 2 && v == nil:
-		h.classic(0, &coordinator.GroupMetadataRecord{Group: k.Group, Tombstone: true})
-	case kind == 2:
-		r := coordinator.GroupMetadataRecord{
-			Group: k.Group, ProtocolType: v.ProtocolType, Generation: v.Generation, Protocol: v.Protocol, Leader: wire.MemberID(v.Leader),
-			StateTimestampMs: v.CurrentStateTimestamp,
-		}
-		for _, m := range v.Members {
-			r.Members = append(r.Members, coordinator.MemberRecord{
-				Member: m.MemberID, Instance: m.GroupInstanceID, ClientID: m.ClientID, ClientHost: m.ClientHost,
-				RebalanceTimeoutMs: m.RebalanceTimeout, SessionTimeoutMs: m.SessionTimeout, Subscription: m.Subscription, Assignment: m.Assignment,
-			})
-		}
-		h.classic(0, &r)
-	case kind > assignmentRecord:
-	case v == nil:
-		h.consumer(0, &consumerRecord{kind: int(kind), group: k.GroupID, member: k.MemberID, tombstone: true})
-	default:
-		h.consumer(0, &consumerRecord{
-			kind: int(kind), group: k.GroupID, member: k.MemberID, Epoch: cmp.Or(v.Epoch, v.AssignmentEpoch, v.MemberEpoch), State: v.State,
-			Assigned: grants(v.AssignedPartitions), Revoking: grants(v.PartitionsPendingRevocation), Instance: v.InstanceID,
-			ClientID: v.ClientID, ClientHost: v.ClientHost, Topics: v.SubscribedTopicNames, RebalanceTimeoutMs: v.RebalanceTimeoutMs,
-			Assignor: v.ServerAssignor, Classic: (*classicSession)(v.ClassicMemberMetadata),
-		})
-	}
 }

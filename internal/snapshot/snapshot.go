@@ -26,6 +26,8 @@ type Snapshot struct {
 	Notes   []string          `json:"notes,omitempty"` // what could not be read, and why
 	Changes []Change          `json:"-"`               // in the order of time
 
+	ChangeCount int `json:"change_count,omitempty"` // set by Write, so that Read notices a truncated file
+
 	Name string `json:"-"` // the address or file that it was read from
 
 	// Next, if set, describes the groups again. Whoever follows the cluster calls it about once a second and passes the
@@ -39,6 +41,8 @@ type Topic struct {
 	Partitions int    `json:"partitions"`
 	Records    int64  `json:"records,omitempty"` // appended in the last PeriodMs, which is 0 if the rate is unknown
 	PeriodMs   int64  `json:"period_ms,omitempty"`
+
+	FromCommits bool `json:"from_commits,omitempty"` // the topic was not described; these are the assigned partitions and consumed records
 }
 
 // Group is the latest known state of a group.
@@ -50,6 +54,7 @@ type Group struct {
 	Config        map[string]string `json:"config,omitempty"` // effective, for the consumer protocol
 	Members       []Member          `json:"members,omitempty"`
 	HistoryFromMs int64             `json:"history_from_ms,omitempty"` // Changes are complete from then on
+	HistoryCut    string            `json:"history_cut,omitempty"`     // what became of older records, such as "compacted"
 }
 
 // Member is a member of a group. Only records of __consumer_offsets have its timeouts.
@@ -104,6 +109,8 @@ type Change struct {
 	// Of a removed or replaced member.
 	LastCommitMs     int64 `json:"last_commit_ms,omitempty"`
 	CommitIntervalMs int64 `json:"commit_interval_ms,omitempty"` // the longest of its recent intervals
+	LastSeenMs       int64 `json:"last_seen_ms,omitempty"`       // it last joined or acknowledged an assignment
+	OthersCommitMs   int64 `json:"others_commit_ms,omitempty"`   // the latest commit of a member that stayed
 	RevokingSinceMs  int64 `json:"revoking_since_ms,omitempty"`
 
 	// Of a generation, whose AtMs is the end of the join phase.
@@ -121,6 +128,58 @@ func (s *Snapshot) Group(name string) *Group {
 	return nil
 }
 
+// GroupNames returns the names of the groups.
+func (s *Snapshot) GroupNames() (names []string) {
+	for i := range s.Groups {
+		names = append(names, s.Groups[i].Name)
+	}
+	return names
+}
+
+// Only returns a copy with the changes of one group.
+func (s *Snapshot) Only(group string) *Snapshot {
+	only := *s
+	only.Changes, only.Next = nil, nil
+	for i := range s.Changes {
+		if s.Changes[i].Group == group {
+			only.Changes = append(only.Changes, s.Changes[i])
+		}
+	}
+	return &only
+}
+
+// LastMembers returns the members of a group or, if it is empty, those that left since the last join.
+func (s *Snapshot) LastMembers(g *Group) []Member {
+	if len(g.Members) > 0 {
+		return g.Members
+	}
+	var members []Member
+	for i := len(s.Changes) - 1; i >= 0; i-- {
+		switch c := &s.Changes[i]; {
+		case c.Group != g.Name:
+		case c.Kind == Joined || c.Kind == Replaced:
+			return members
+		case c.Kind == Removed:
+			members = append(members, *c.Member)
+		}
+	}
+	return members
+}
+
+// NotesOf returns the notes of the snapshot, and says where a group's history was cut.
+func (s *Snapshot) NotesOf(group string) []string {
+	notes := slices.Clone(s.Notes)
+	if g := s.Group(group); g != nil && g.HistoryCut != "" {
+		notes = append(notes, group+": "+g.Cut())
+	}
+	return notes
+}
+
+// Cut says where and why the history of a group begins, if it has a HistoryCut.
+func (g *Group) Cut() string {
+	return "the history starts at " + Time(g.HistoryFromMs) + "; older records were " + g.HistoryCut
+}
+
 // Note adds a note unless the snapshot has it.
 func (s *Snapshot) Note(text string) {
 	if !slices.Contains(s.Notes, text) {
@@ -132,7 +191,7 @@ func (s *Snapshot) Note(text string) {
 func (s *Snapshot) Write(w io.Writer) error {
 	buffer := bufio.NewWriter(w)
 	lines := json.NewEncoder(buffer)
-	s.Schema = Schema
+	s.Schema, s.ChangeCount = Schema, len(s.Changes)
 	err := lines.Encode(s)
 	for i := 0; i < len(s.Changes) && err == nil; i++ {
 		err = lines.Encode(&s.Changes[i])
