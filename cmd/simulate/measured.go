@@ -163,7 +163,7 @@ func (t *terminal) lintSnapshot(f *lintFlags, s *snapshot.Snapshot) reports.Lint
 		}
 		checked++
 		for _, found := range one.Findings {
-			found.Text, found.Line = "group "+g.Name+": "+found.Text, 1 // the first line has the groups
+			found.Text, found.Line, found.Column = "group "+g.Name+": "+found.Text, 1, 1 // the first line has the groups
 			result.Findings = append(result.Findings, found)
 		}
 	}
