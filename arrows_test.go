@@ -91,9 +91,9 @@ var arrows = map[string][]string{
 	"internal/remedy": {"internal/answer", "internal/harm", "lint", "sim/..."},
 	"internal/trial":  {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
-	"internal/safety": {"internal/remedy", "sim", "sim/..."},
+	"internal/safety": {"internal/answer", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
-	"tuning": {"internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"internal/answer", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"clientconfig": {"sim/consumers", "sim/scenario"},

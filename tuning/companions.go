@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"simulate/internal/remedy"
-	"simulate/internal/safety"
 	"simulate/sim/scenario"
 )
 
@@ -20,7 +19,7 @@ func knobsOf(params []Param, poll string) knobs {
 	}
 	return knobs{
 		session: index(remedy.SessionKey), heartbeat: index(remedy.HeartbeatKey), poll: index(poll), assignor: index(remedy.AssignorKey),
-		static: index(".static"), records: index(remedy.RecordsKey), request: index(safety.RequestKey),
+		static: index(".static"), records: index(remedy.RecordsKey), request: index(remedy.RequestKey),
 	}
 }
 
@@ -33,8 +32,7 @@ func (s *Search) sessionBounds() (least, most time.Duration) {
 	return base.Broker.MinSessionTimeout, base.Broker.MaxSessionTimeout
 }
 
-// withCompanions adds the settings that a changed configuration needs in order to work and to pass lint: three
-// heartbeats per session, a rebalance timeout that does not expire first, and a request timeout that fits.
+// withCompanions adds the settings that a changed configuration needs (see remedy.Companions).
 func (s *Search) withCompanions(at Point) Point {
 	if !s.automatic || s.present == nil {
 		return at
@@ -51,22 +49,14 @@ func (s *Search) withCompanions(at Point) Point {
 		d, _ := scenario.ParseDuration(p[param])
 		return cmp.Or(d, current)
 	}
-	set := func(param int, d time.Duration) { p[param] = remedy.Span(d) }
-	for _, f := range remedy.Fleets(base, s.group()) {
-		c := &f.Plan.Config
-		if !changed || c.ConsumerProtocol {
-			continue
-		}
-		session := valueOf(k.session, c.SessionTimeout)
-		if 3*valueOf(k.heartbeat, c.HeartbeatInterval) > session && session >= 3*time.Second {
-			set(k.heartbeat, min(3*time.Second, (session/3).Truncate(time.Second)))
-		}
-		if session > c.SessionTimeout && valueOf(k.poll, f.Plan.RebalanceTimeout()) < session {
-			set(k.poll, session)
-		}
-		request, fits := safety.RequestTimeout(base, f, session, valueOf(k.heartbeat, c.HeartbeatInterval))
-		if k.request >= 0 && fits && request < valueOf(k.request, c.RequestTimeout) {
-			set(k.request, request)
+	for _, current := range remedy.Fleets(base, s.group()) {
+		f := *current
+		f.Plan.Config.HeartbeatInterval = valueOf(k.heartbeat, f.Plan.Config.HeartbeatInterval)
+		for _, c := range remedy.Companions(&f, valueOf(k.session, f.Plan.Config.SessionTimeout)) {
+			i := slices.IndexFunc(s.Study.Params, func(p Param) bool { return slices.Contains(p.Paths, c.Key) })
+			if d, _ := scenario.ParseDuration(c.Value); changed && i >= 0 && (i == k.poll && d > valueOf(i, 0) || i != k.poll && d <= valueOf(i, d)) {
+				p[i] = c.Value
+			}
 		}
 	}
 	return p

@@ -115,7 +115,7 @@ func (s *Search) simplified(ctx context.Context, c *candidate) *candidate {
 			continue
 		}
 		with, without := c.cell.Loaded.Scenario, step.to.cell.Loaded.Scenario
-		needed := s.gainOf(ctx, without, with, screeningRuns, false).expected >= safety.LeastGain(without, with).Seconds()/2
+		needed := s.screenedGain(ctx, without, with).Expected >= safety.LeastGain(without, with).Seconds()/2
 		if !needed && s.objection(ctx, c, step.to).reason == "" {
 			return s.simplified(ctx, step.to)
 		}
@@ -128,11 +128,11 @@ type move struct {
 	to    *candidate
 	param int
 	steps int // of round values; each has to pay for itself
-	gain  dailyGain
+	gain  safety.Gain
 	needs float64 // seconds per partition a day
 }
 
-func (m *move) surplus() float64 { return m.gain.expected - m.needs*float64(m.steps) }
+func (m *move) surplus() float64 { return m.gain.Expected - m.needs*float64(m.steps) }
 
 // bestMove returns the safe change that saves the most, or nil if none is worth making. It notes in a what came closest.
 func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[int]bool, a *safety.Assessment) *candidate {
@@ -140,14 +140,14 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(b.surplus(), a.surplus()) })
 	a.TooSmall, a.Undecided = nil, nil
 	for _, m := range moves {
-		robust := m.gain.least >= m.needs
+		robust := m.gain.Least >= m.needs
 		switch {
-		case m.gain.most < m.needs:
+		case m.gain.Most < m.needs:
 			if o := s.option(&m, nil); o.Gain >= 100*time.Millisecond && (a.TooSmall == nil || o.Gain > a.TooSmall.Gain) {
 				a.TooSmall = o
 			}
 			continue
-		case !robust && (a.Undecided != nil || m.gain.expected < m.needs/2):
+		case !robust && (a.Undecided != nil || m.gain.Expected < m.needs/2):
 			continue
 		}
 		o := s.objection(ctx, from, m.to)
@@ -160,7 +160,7 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 				return m.to
 			}
 		}
-		if guess := cmp.Or(o.guess, m.gain.guess); guess != nil && m.gain.most >= m.needs && m.gain.expected >= m.needs/2 && a.Undecided == nil {
+		if guess := cmp.Or(o.guess, m.gain.Guess); guess != nil && m.gain.Most >= m.needs && m.gain.Expected >= m.needs/2 && a.Undecided == nil {
 			a.Undecided = s.option(&m, guess)
 		}
 	}
@@ -172,7 +172,7 @@ func (s *Search) option(m *move, guess *safety.Guess) *safety.Option {
 	if m.param == s.knobs.static {
 		change = map[string]string{"true": "static membership", "false": "dynamic membership"}[m.to.settings[m.param]]
 	}
-	return &safety.Option{Change: change, Gain: seconds(m.gain.expected), Needs: seconds(m.needs), Guess: guess}
+	return &safety.Option{Change: change, Gain: seconds(m.gain.Expected), Needs: seconds(m.needs), Guess: guess}
 }
 
 // screen estimates the gain of each change. A ladder begins with its boldest value, and ends where the gain is too small.
@@ -186,19 +186,19 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 				continue
 			}
 			after := s.tried(to).cell.Loaded.Scenario
-			m := move{to, l.param, len(l.values) - i, s.gainOf(ctx, before, after, screeningRuns, false), safety.LeastGain(before, after).Seconds()}
-			if m.gain.harms {
+			m := move{to, l.param, len(l.values) - i, s.screenedGain(ctx, before, after), safety.LeastGain(before, after).Seconds()}
+			if m.gain.Harms {
 				to.rejected = moreEvictions
 				continue
 			}
-			if moves = append(moves, m); m.gain.most < m.needs {
+			if moves = append(moves, m); m.gain.Most < m.needs {
 				hopeless = append(hopeless, l.param)
 				break
 			}
 		}
 	}
 	for _, param := range hopeless {
-		exhausted[param] = !slices.ContainsFunc(moves, func(m move) bool { return m.param == param && m.gain.most >= m.needs/2 })
+		exhausted[param] = !slices.ContainsFunc(moves, func(m move) bool { return m.param == param && m.gain.Most >= m.needs/2 })
 	}
 	return moves
 }
@@ -300,6 +300,13 @@ func (s *Search) assessProduction(ctx context.Context) {
 	a.Current, a.Chosen = s.faults.Limits(ctx, now, s.group()), s.faults.Limits(ctx, then, s.group())
 	if len(s.silent) > 0 { // a Java consumer sends no heartbeats during a batch that begins in a join
 		a.Current.Batch, a.Chosen.Batch = min(a.Current.Batch, a.Current.Pause), min(a.Chosen.Batch, a.Chosen.Pause)
+	}
+	for i := range min(len(now.Fleets), len(then.Fleets)) {
+		for _, fix := range remedy.Applied(&now.Fleets[i], &then.Fleets[i]) {
+			if !slices.Contains(a.Fixes, fix) {
+				a.Fixes = append(a.Fixes, fix)
+			}
+		}
 	}
 	a.Guesses = safety.Guesses(now, s.group())
 	if s.planned {

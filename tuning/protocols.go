@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/rounded"
 	"simulate/internal/runner"
@@ -192,15 +193,15 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
 	needs := safety.LeastGain(classic, consumer)
-	amount := rounded.Tenths(seconds(math.Abs(g.expected)))
+	amount := rounded.Tenths(seconds(math.Abs(g.Expected)))
 	switch {
 	case worth:
 		return true, "Yes: it has " + amount + " less downtime per partition a day."
-	case g.expected >= needs.Seconds() && g.least < needs.Seconds() && g.guess != nil:
-		return false, "No, until you measure " + g.guess.What + ": as assumed, it has " + amount + " less downtime per partition a day."
-	case g.low <= 0 && g.high >= 0 || math.Abs(g.expected) < 0.05:
+	case g.Expected >= needs.Seconds() && g.Least < needs.Seconds() && g.Guess != nil:
+		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime per partition a day."
+	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
 		return false, "No: it makes no clear difference to the downtime."
-	case g.expected > 0:
+	case g.Expected > 0:
 		return false, "No: it saves " + amount + " per partition a day, and a migration should save " + metrics.Brief(needs) + "."
 	}
 	return false, "No: it has " + amount + " more downtime per partition a day."
@@ -209,9 +210,9 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 // baseline chooses between the eager and the cooperative row. The group's own protocol gives way only to one that has less
 // downtime and does no more harm: evicting members can lower the downtime.
 func baseline(rows []ProtocolResult, now *consumers.Plan) int {
-	const noticeable = 0.25 // per run
 	harms := func(a, b int) bool {
-		return rows[a].HealthyEvictions.Mean-rows[b].HealthyEvictions.Mean >= noticeable || rows[a].Failures.Mean-rows[b].Failures.Mean >= noticeable
+		return impact.Material(rows[b].HealthyEvictions.Mean, rows[a].HealthyEvictions.Mean, impact.HealthyEvictions.Noise) > 0 ||
+			impact.Material(rows[b].Failures.Mean, rows[a].Failures.Mean, impact.Failures.Noise) > 0
 	}
 	own, other := 0, 1
 	if c := &now.Config; c.ConsumerProtocol && harms(0, 1) || !c.ConsumerProtocol && assignors.Cooperative(c.Assignors) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/lint"
@@ -114,7 +115,7 @@ func (s *Search) failsMore(c, base *candidate) bool { return increased(c, base, 
 func increased(c, base *candidate, column int) bool {
 	n := min(len(c.runs), len(base.runs))
 	after, before := average(c.sample(column)[:n]), average(base.sample(column)[:n])
-	return after-before > max(0.05, before/10, 1.5/float64(n))
+	return impact.Material(before, after, max(0.05, 1.5/float64(n))) > 0
 }
 
 // forbids reports whether the limit allows no event at all.

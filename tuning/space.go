@@ -9,7 +9,6 @@ import (
 
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
-	"simulate/internal/safety"
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -97,7 +96,7 @@ func (s *Search) defaultParams() []Param {
 	poll := Param{Key: remedy.Profile(fleets[0]).RebalanceTimeoutKey()}
 	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
 	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
-	records, request := Param{Key: remedy.RecordsKey}, Param{Key: safety.RequestKey}
+	records, request := Param{Key: remedy.RecordsKey}, Param{Key: remedy.RequestKey}
 	var sessions, polls []time.Duration
 	var batchSizes []string
 	cooperative, eager := true, false

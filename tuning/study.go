@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/impact"
 	"simulate/internal/runner"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -127,19 +128,19 @@ type Values []float64
 // Evaluate runs one replication of a cell, numbered from 0. Replication r has the same seed in all cells. The error is
 // that of ctx, an invariant of the simulator that broke, or that the run spins.
 func (c *Cell) Evaluate(ctx context.Context, r int) (Values, error) {
-	values, _, err := c.evaluate(ctx, r)
-	return values, err
+	run, err := c.evaluate(ctx, r)
+	return run.Values, err
 }
 
 // fatalQuery lets a search count fatal errors like a metric. Scenarios cannot name it.
 const fatalQuery = "fatal errors"
 
-func (c *Cell) evaluate(ctx context.Context, r int) (values Values, fatal FatalErrors, err error) {
+func (c *Cell) evaluate(ctx context.Context, r int) (Run, error) {
 	summary, _, err := runner.Summarize(ctx, c.Loaded, r)
 	if err != nil {
-		return nil, fatal, err
+		return Run{}, err
 	}
-	values = make(Values, len(c.queries))
+	values := make(Values, len(c.queries))
 	for i, q := range c.queries {
 		values[i] = math.NaN()
 		if g := summary.Group(q.Subject); g != nil && q.Name == fatalQuery {
@@ -148,12 +149,18 @@ func (c *Cell) evaluate(ctx context.Context, r int) (values Values, fatal FatalE
 			values[i] = number(v)
 		}
 	}
+	run := Run{Values: values, Impact: make(Values, len(impactTypes))}
 	for i := range summary.Groups {
-		if list := summary.Groups[i].FatalErrors(); len(list) > 0 {
-			fatal.add(FatalErrors{len(list), list[0].Name()})
+		g := &summary.Groups[i]
+		if list := g.FatalErrors(); len(list) > 0 {
+			run.Fatal.add(FatalErrors{len(list), list[0].Name()})
 		}
+		x := impact.Of(&summary, g.Name, false)
+		run.Impact[0] += float64(x.Downtime.Milliseconds())
+		run.Impact[1] += float64(x.HealthyEvictions)
+		run.Impact[2] += float64(x.Rebalances)
 	}
-	return values, fatal, nil
+	return run, nil
 }
 
 // number is a value as Values has it.
@@ -189,7 +196,7 @@ func (e *BrokenError) Unwrap() error { return e.Err }
 // Evaluate does jobs, as many at once as parallel says, and calls done with the number and the values of each that was
 // finished, one after the other, in whatever order they end. The error is that of ctx, or a *BrokenError.
 func (s *Study) Evaluate(ctx context.Context, jobs []Job, parallel int, done func(i int, v Values)) error {
-	return s.evaluate(ctx, jobs, parallel, func(r result) { done(r.i, r.values) })
+	return s.evaluate(ctx, jobs, parallel, func(r result) { done(r.i, r.Values) })
 }
 
 func (s *Study) evaluate(ctx context.Context, jobs []Job, parallel int, done func(result)) error {
@@ -202,9 +209,9 @@ func (s *Study) evaluate(ctx context.Context, jobs []Job, parallel int, done fun
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				v, fatal, err := job.Cell.evaluate(ctx, job.Replication)
+				run, err := job.Cell.evaluate(ctx, job.Replication)
 				if err == nil {
-					results <- result{i, v, fatal}
+					results <- result{i, run}
 				} else if ctx.Err() == nil {
 					err = &BrokenError{fmt.Sprintf("%s, replication %d", Label(s.Params, job.Cell.Point), job.Replication+1), err}
 				}
@@ -221,7 +228,6 @@ func (s *Study) evaluate(ctx context.Context, jobs []Job, parallel int, done fun
 }
 
 type result struct {
-	i      int
-	values Values
-	fatal  FatalErrors
+	i int
+	Run
 }

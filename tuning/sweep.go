@@ -16,7 +16,7 @@ type Sweep struct {
 	cells []*Cell    // by point
 	runs  [][]Values // by point and replication; nil: not yet
 
-	fatal map[[2]int]FatalErrors // by point and replication, for the runs that had any
+	whole map[[2]int]Run // by point and replication, with what runs lacks
 }
 
 // batch is how many replications a sweep that stops early adds to a cell at a time.
@@ -45,7 +45,7 @@ func (s *Study) New(o Options) (*Sweep, error) {
 }
 
 func (s *Sweep) noRuns() {
-	s.fatal = map[[2]int]FatalErrors{}
+	s.whole = map[[2]int]Run{}
 	s.runs = make([][]Values, len(s.Plan.Points))
 	for i := range s.runs {
 		s.runs[i] = make([]Values, s.Plan.Replications)
@@ -58,14 +58,14 @@ type Run struct {
 	Replication int    `json:"replication"`
 	Values      Values `json:"values"`
 
-	Fatal FatalErrors `json:"fatal_errors,omitzero"` // older files lack it
+	// Older files lack these.
+	Fatal  FatalErrors `json:"fatal_errors,omitzero"`
+	Impact Values      `json:"impact,omitempty"` // see SweepCell
 }
 
 func (s *Sweep) keep(r Run) {
 	s.runs[r.Cell][r.Replication] = r.Values
-	if r.Fatal.Count > 0 {
-		s.fatal[[2]int{r.Cell, r.Replication}] = r.Fatal
-	}
+	s.whole[[2]int{r.Cell, r.Replication}] = r
 }
 
 // Run does the runs of the shard that there are not yet, as many at once as parallel says, and calls done with each, one
@@ -84,7 +84,7 @@ func (s *Sweep) Run(ctx context.Context, parallel int, done func(Run) error) err
 		}
 		err := s.study.evaluate(ctx, jobs, parallel, func(ended result) {
 			r := due[ended.i]
-			r.Values, r.Fatal = ended.values, ended.fatal
+			r.Values, r.Fatal, r.Impact = ended.Values, ended.Fatal, ended.Impact
 			s.keep(r)
 			if err := done(r); err != nil {
 				stop(err)
@@ -209,11 +209,12 @@ func (s *Sweep) Report() SweepResult {
 			c.Metrics = append(c.Metrics, s.estimate(i, m))
 		}
 		for n := range p.Replications {
-			if fatal, ok := s.fatal[[2]int{i, n}]; ok {
+			if fatal := s.whole[[2]int{i, n}].Fatal; fatal.Count > 0 {
 				c.Fatal.add(fatal)
 				c.FatalRuns++
 			}
 		}
+		c.Impact = s.impact(i)
 		r.Cells = append(r.Cells, c)
 		r.Done += c.Runs
 		r.Planned += s.needed(i)

@@ -45,6 +45,10 @@ type SweepCell struct {
 	Runs    int
 	Metrics []MeanEstimate // by metric
 
+	// Impact holds downtime, healthy evictions and rebalances, summed over all groups, whatever the metrics are. It is nil
+	// without runs, and if some run comes from a state file that lacks them.
+	Impact []MeanEstimate
+
 	Fatal     FatalErrors // of all runs together
 	FatalRuns int         // runs that had any
 }

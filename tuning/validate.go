@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
@@ -16,18 +17,19 @@ var errBudget = errors.New("the budget is spent")
 // freshOffset is the first replication of the validation. No search has this many replications.
 const freshOffset = scenario.MostReplications
 
-// Reasons for which a candidate is not recommended.
+// Reasons for which a candidate is not recommended. Those without an effect of their own are kinds of answer.Harmful and
+// answer.Unreliable, whose names appear in JSON.
 const (
 	failsLimit    = "fails"
 	unproven      = "unproven"
 	noSafer       = "no safer"
-	noGain        = "no gain"
 	unprovenGain  = "gain unproven"
 	moreEvictions = "evicts more"
 	moreFailures  = "fatal errors"
-	noMargin      = "no margin"
 	failsLint     = "fails lint"
 )
+
+var noGain, noMargin = answer.NoGain.Label(), answer.NoMargin.Label()
 
 // choose validates candidates on fresh seeds, best first, until one passes. It sets the outcome.
 func (s *Search) choose(ctx context.Context) error {

@@ -137,3 +137,15 @@ type Comparison struct {
 	Headline string
 	Figures  [][]string // a name, A's value and B's value
 }
+
+// Sweep is the answer for a sweep. A sweep does not test the safety floor, so it compares and recommends nothing.
+type Sweep struct {
+	Effects  []Effect // of each configuration against the baseline; empty for the baseline
+	Lead     int      // the configuration that the headline is about, or -1
+	Trends   []int    // of its downtime, healthy evictions and rebalances: -1, 0 or +1
+	Extremes []Extreme
+	Unsure   bool // some difference has no confidence interval
+}
+
+// Extreme names the configurations with the lowest and the highest value of a metric that the parameters change.
+type Extreme struct{ Metric, Lowest, Highest int }

@@ -1,7 +1,8 @@
-// Package impact judges a change for run, diff and reproduce: it compares the harm of paired runs with and without it.
+// Package impact judges a change for every command: it compares the harm of paired runs with and without it.
 package impact
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -80,27 +81,28 @@ func StartupDowntime(g *metrics.Group) (sum time.Duration) {
 type Measure struct {
 	Value func(Impact) float64
 	Noise float64 // a smaller change in the mean does not count
+	Name  string  // of its metric, for the measures that a sweep stores
 }
 
 // Downtime returns that measure for a group. A second per partition is noise.
 func Downtime(partitions int) Measure {
-	return Measure{func(i Impact) float64 { return i.Downtime.Seconds() }, max(3, float64(partitions))}
+	return Measure{func(i Impact) float64 { return i.Downtime.Seconds() }, max(3, float64(partitions)), "downtime"}
 }
 
-func count(value func(Impact) int) Measure {
-	return Measure{func(i Impact) float64 { return float64(value(i)) }, 0.25}
+func count(name string, value func(Impact) int) Measure {
+	return Measure{func(i Impact) float64 { return float64(value(i)) }, 0.25, name}
 }
 
 // The other measures.
 var (
-	HealthyEvictions = count(func(i Impact) int { return i.HealthyEvictions })
-	Failures         = count(func(i Impact) int { return i.Failures })
-	Stuck            = count(func(i Impact) int { return i.Stuck })
-	Rebalances       = Measure{func(i Impact) float64 { return float64(i.Rebalances) }, 2}
+	HealthyEvictions = count("healthy_evictions", func(i Impact) int { return i.HealthyEvictions })
+	Failures         = count("failures", func(i Impact) int { return i.Failures })
+	Stuck            = count("stuck", func(i Impact) int { return i.Stuck })
+	Rebalances       = Measure{func(i Impact) float64 { return float64(i.Rebalances) }, 2, "rebalances"}
 
-	fenced      = count(func(i Impact) int { return min(1, i.fenced) })
-	longestWait = Measure{func(i Impact) float64 { return i.LongestWait.Seconds() }, 10}
-	stopped     = Measure{func(i Impact) float64 { return i.Stopped.Seconds() }, 3}
+	fenced      = count("fenced", func(i Impact) int { return min(1, i.fenced) })
+	longestWait = Measure{Value: func(i Impact) float64 { return i.LongestWait.Seconds() }, Noise: 10}
+	stopped     = Measure{Value: func(i Impact) float64 { return i.Stopped.Seconds() }, Noise: 3}
 	peakLag     = Measure{Value: func(i Impact) float64 { return float64(i.peakLag) }}
 	Stalls      = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, Noise: 0.5}
 )
@@ -113,8 +115,15 @@ func (m Measure) Mean(runs []Impact) (mean float64) {
 	return mean / float64(len(runs))
 }
 
-// Trend returns -1 or +1 if a measure falls or rises consistently over paired runs, by at least 10% and by more than
-// its noise. Otherwise it returns 0.
+// Material returns -1 or +1 if a mean falls or rises by at least 10% and by at least its noise. Otherwise it returns 0.
+func Material(before, after, noise float64) int {
+	if math.Abs(after-before) < max(noise, before/10) {
+		return 0
+	}
+	return cmp.Compare(after, before)
+}
+
+// Trend returns -1 or +1 if a measure falls or rises materially and consistently over paired runs, or else 0.
 func Trend(before, after []Impact, m Measure) int {
 	n, change := float64(len(after)), m.Mean(after)-m.Mean(before)
 	var ups, downs int
@@ -131,46 +140,56 @@ func Trend(before, after []Impact, m Measure) int {
 	// Student's t for 95%, by its series in the degrees of freedom. A distribution package would bloat the playground.
 	free := n - 1
 	significant := n > 1 && math.Abs(change) > (1.96+2.4/free+3/(free*free))*math.Sqrt(squares/free/n)
-	switch material := max(m.Noise, m.Mean(before)/10); {
-	case change >= material && (downs == 0 || significant):
-		return +1
-	case change <= -material && (ups == 0 && 2*downs > len(after) || significant):
-		return -1
+	direction := Material(m.Mean(before), m.Mean(after), m.Noise)
+	if significant || direction > 0 && downs == 0 || direction < 0 && ups == 0 && 2*downs > len(after) {
+		return direction
 	}
 	return 0
 }
 
+// Shift is what a change does to the mean of a measure.
+type Shift struct {
+	Before, After float64
+	Trend         int
+}
+
 // Judge compares paired runs of a group without and with a change.
 func Judge(before, after []Impact, partitions int) answer.Effect {
-	trend := func(m Measure) int { return Trend(before, after, m) }
-	downtime, evictions, wait := trend(Downtime(partitions)), trend(HealthyEvictions), trend(longestWait)
-	failures, stuck, progress := trend(Failures), trend(Stuck), -trend(Stalls)
+	return Weigh(func(m Measure) Shift { return Shift{m.Mean(before), m.Mean(after), Trend(before, after, m)} }, partitions)
+}
+
+// Weigh is Judge for a caller that has only the statistics of the runs. A measure that it lacks has the zero Shift.
+func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
+	trend := func(m Measure) int { return shift(m).Trend }
+	lag, rebalances, down, stalls := shift(peakLag), shift(Rebalances), shift(Downtime(partitions)), shift(Stalls)
+	downtime, evictions, wait := down.Trend, trend(HealthyEvictions), trend(longestWait)
+	failures, stuck, progress := trend(Failures), trend(Stuck), -stalls.Trend
 	if failures == 0 {
 		failures = trend(fenced)
 	}
 	// Lag that doubles shows harm that downtime misses, such as batches that are never committed.
-	lagDoubles := peakLag.Mean(after) > 2*peakLag.Mean(before)+float64(10*partitions)
+	lagDoubles := lag.After > 2*lag.Before+float64(10*partitions)
 	if lagDoubles && downtime == 0 {
 		downtime = +1
 	}
 	// A wait that is only cut into pieces drops below the stuck threshold, but consumers wait just as long.
-	if trend(stopped) >= 0 && (wait >= 0 || Rebalances.Mean(after) > Rebalances.Mean(before)) {
+	if trend(stopped) >= 0 && (wait >= 0 || rebalances.After > rebalances.Before) {
 		stuck = 0
 	}
-	halvesRebalances := Rebalances.Mean(after) < Rebalances.Mean(before)/2
-	noMoreDowntime := Downtime(0).Mean(after) <= 1.01*Downtime(0).Mean(before)
+	halvesRebalances := rebalances.After < rebalances.Before/2
+	noMoreDowntime := down.After <= 1.01*down.Before
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0:
 		return answer.Harmful
-	case progress > 0 && Stalls.Mean(after) <= 0.5: // a group that makes no progress has little downtime to compare
+	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
 	case downtime > 0 && (failures < 0 || wait <= 0 && (evictions < 0 || halvesRebalances)):
 		return answer.TradeOff
 	case downtime > 0:
 		return answer.Harmful
-	case Stalls.Mean(after) > 0.5:
+	case stalls.After > 0.5:
 		return answer.NoGain
-	case min(downtime, evictions, failures) < 0, min(stuck, trend(Rebalances)) < 0 && noMoreDowntime:
+	case min(downtime, evictions, failures) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime:
 		return answer.Helps
 	}
 	return answer.NoGain

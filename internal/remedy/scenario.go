@@ -1,7 +1,6 @@
 package remedy
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -104,22 +103,8 @@ func Lint(s *scenario.Scenario) []lint.Finding {
 	})
 }
 
-// RequestTimeoutRule is the lint rule that every Java session timeout below 34s meets with the default request timeout.
-const RequestTimeoutRule = "session-below-request-timeout"
-
 // Warning words a finding for a recommendation.
-func Warning(s *scenario.Scenario, f lint.Finding) string {
-	text := strings.TrimSuffix(f.Text, ".") + "."
-	for i := range s.Fleets {
-		c := &s.Fleets[i].Plan.Config
-		room := (c.SessionTimeout - c.HeartbeatInterval - c.ReconnectMax).Truncate(5 * time.Second)
-		if f.Rule.ID == RequestTimeoutRule && room > s.Fleets[i].FetchMaxWait && room < c.RequestTimeout {
-			text = fmt.Sprintf("Replacing a dead connection takes up to %v, longer than this session timeout. Lower request.timeout.ms to %d too.",
-				c.HeartbeatInterval+c.RequestTimeout+c.ReconnectMax, room.Milliseconds())
-		}
-	}
-	return text + " [" + f.Rule.ID + "]"
-}
+func Warning(f lint.Finding) string { return strings.TrimSuffix(f.Text, ".") + ". [" + f.Rule.ID + "]" }
 
 // Introduced returns the findings of after whose rules do not appear in before.
 func Introduced(before, after []lint.Finding) []lint.Finding {

@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -15,6 +16,9 @@ const (
 	longestSession = 5 * time.Minute // that is ever proposed
 	rebalanceKey   = "rebalance.timeout.ms"
 )
+
+// RequestKey is the setting that a short session timeout of a Java consumer needs lowered too.
+const RequestKey = "request.timeout.ms"
 
 // timeout proposes a longer timeout against evictions, or a shorter one to detect failures sooner.
 func (z *sizer) timeout(id answer.FixID) Proposal {
@@ -84,17 +88,46 @@ func (z *sizer) session(d time.Duration) Proposal {
 	return Proposal{Title: "group session timeout " + Span(d), size: d, changes: both(group, bounds)}
 }
 
-// setSession changes a classic fleet's session timeout, and the settings that its client checks against it.
+// setSession changes a classic fleet's session timeout, and the settings that depend on it.
 func setSession(f *scenario.Fleet, d time.Duration) []scenario.Change {
-	c := &f.Plan.Config
+	return append(changeIf(!f.Plan.Config.ConsumerProtocol, Path(f, SessionKey), Span(d)), Companions(f, d)...)
+}
+
+// Companions returns what a classic fleet needs with a session timeout, in order to work and to pass lint: three
+// heartbeats per session, a rebalance timeout that does not expire first, and a request timeout that fits.
+func Companions(f *scenario.Fleet, session time.Duration) []scenario.Change {
+	c := f.Plan.Config
 	if c.ConsumerProtocol {
 		return nil
 	}
+	heartbeat := c.HeartbeatInterval
+	if 3*heartbeat > session && session >= 3*time.Second {
+		heartbeat = min(kafkaDefault, (session / 3).Truncate(time.Second))
+	}
+	request, fits := RequestTimeout(f, session, heartbeat)
 	return slices.Concat(
-		changeIf(true, Path(f, SessionKey), Span(d)),
-		changeIf(c.HeartbeatInterval > d/3, Path(f, HeartbeatKey), Span((d/3).Truncate(time.Second))),
-		changeIf(c.MaxPollInterval > 0 && c.MaxPollInterval < d, Path(f, PollKey), Span(d)),
-		changeIf(outgrowsRebalance(f, d), Path(f, rebalanceKey), Span(d)))
+		changeIf(heartbeat != c.HeartbeatInterval, Path(f, HeartbeatKey), Span(heartbeat)),
+		changeIf(c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout), Path(f, PollKey), Span(session)),
+		changeIf(outgrowsRebalance(f, session), Path(f, rebalanceKey), Span(session)),
+		changeIf(fits && request < c.RequestTimeout, Path(f, RequestKey), Span(request)))
+}
+
+// RequestTimeout returns the request.timeout.ms with which a fleet replaces a dead connection before its session
+// expires. It returns the current value if that will do, and false if no value is safe.
+func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.Duration, bool) {
+	c := &f.Plan.Config
+	room := session - heartbeat - c.ReconnectMax
+	if !Profile(f).OnJava() || room >= c.RequestTimeout {
+		return c.RequestTimeout, true
+	}
+	room = room.Truncate(5 * time.Second)
+	return room, room >= LeastRequestTimeout(f)
+}
+
+// LeastRequestTimeout outlasts a commit (offsets.commit.timeout.ms) and a fetch that the broker holds.
+func LeastRequestTimeout(f *scenario.Fleet) time.Duration {
+	const commit, slack = 5 * time.Second, 5 * time.Second
+	return max(commit, f.FetchMaxWait) + slack
 }
 
 // outgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would
@@ -125,4 +158,28 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		Title: z.Poll.Key + "=" + Span(d), Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
 		changes: both(fleets, overridden),
 	}
+}
+
+// Applied returns the fixes of the catalogue that take a fleet from one configuration to another.
+func Applied(from, to *scenario.Fleet) []answer.Fix {
+	was, will := &from.Plan.Config, &to.Plan.Config
+	var ids []answer.FixID
+	add := func(applies bool, id answer.FixID) {
+		if applies {
+			ids = append(ids, id)
+		}
+	}
+	add(will.SessionTimeout > was.SessionTimeout, answer.RaiseSession)
+	add(will.SessionTimeout < was.SessionTimeout, answer.LowerSession)
+	add(to.Plan.RebalanceTimeout() > from.Plan.RebalanceTimeout(), answer.RaisePoll)
+	add(to.Plan.RebalanceTimeout() < from.Plan.RebalanceTimeout(), answer.LowerPoll)
+	add(will.HeartbeatInterval < was.HeartbeatInterval, answer.LowerHeartbeat)
+	add(will.RequestTimeout < was.RequestTimeout, answer.LowerRequest)
+	add(will.MaxPollRecords < was.MaxPollRecords, answer.FewerRecords)
+	add(assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors), answer.Cooperative)
+	add(to.Static && !from.Static, answer.Static)
+	add(from.Static && !to.Static, answer.Dynamic)
+	client := answer.ClientNamed(to.Plan.Client)
+	client.ConsumerProtocol = will.ConsumerProtocol
+	return answer.Describe(client, ids...)
 }

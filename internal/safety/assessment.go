@@ -1,10 +1,15 @@
 package safety
 
-import "time"
+import (
+	"time"
+
+	"simulate/internal/answer"
+)
 
 // Assessment says how the current and the chosen settings behave in production.
 type Assessment struct {
 	Current, Chosen Limits
+	Fixes           []answer.Fix // that the chosen settings apply
 	Guesses         []Guess
 	ShortRuns       int
 

@@ -1,6 +1,6 @@
-// Package safety decides whether a change of settings is fit for production. It applies faults to a group one at a time,
-// in short runs: the safety floor that every recommendation has to pass, the scenario's own faults, and probes that find
-// the longest fault that the group survives.
+// Package safety makes the paired runs behind every recommendation, and decides whether a change is fit for production.
+// It applies faults to a group one at a time, in short runs: the safety floor, the scenario's own faults, and probes
+// that find the longest fault that the group survives.
 package safety
 
 import (
@@ -18,13 +18,13 @@ type Fault struct {
 	Scenario *scenario.Scenario
 	Group    string
 	From     time.Duration // what happens earlier is startup; 0 for a script that runs as written
+	Startup  bool          // the startup counts as downtime
+	First    int           // the replication of the first run
 }
 
 // Fresh returns the fault with seeds that no search has seen.
 func (f Fault) Fresh() Fault {
-	s := *f.Scenario
-	s.Seed += scenario.MostReplications
-	f.Scenario = &s
+	f.First += scenario.MostReplications
 	return f
 }
 

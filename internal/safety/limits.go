@@ -127,7 +127,7 @@ func (r *Runner) longest(ctx context.Context, s *scenario.Scenario, group string
 	lengths := roundLengths(2*timeout + time.Minute)
 	evicts := func(i, runs int) bool {
 		tested := lengths[i] + max(time.Second, lengths[i]/50)
-		return r.some(ctx, Probe(s, group, kind, tested), runs, func(x Result) bool { return x.Harm+x.Evicted > 0 })
+		return r.some(ctx, Probe(s, group, kind, tested), runs, func(x Result) bool { return x.Harm()+x.Evicted > 0 })
 	}
 	i := sort.Search(len(lengths), func(i int) bool { return evicts(i, 1) }) - 1
 	for i >= 0 && evicts(i, runs) {

@@ -1,6 +1,7 @@
 package safety
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,19 +9,25 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/impact"
+	"simulate/internal/runner"
 	"simulate/sim"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
+	"simulate/sim/scenario"
 )
 
 // Result is what one run of a fault did to its group.
 type Result struct {
-	Downtime time.Duration // partition-time
-	Outage   time.Duration // the time in which at least one partition was not consumed
-	Harm     int           // healthy evictions and fatal errors
-	Evicted  int           // members that the coordinator removed, healthy or not
+	impact.Impact
+	Outage  time.Duration // the time in which at least one partition was not consumed
+	Evicted int           // members that the coordinator removed, healthy or not
+	Fatal   string        // the name of the first fatal error
 }
+
+// Harm counts the healthy evictions and fatal errors.
+func (x Result) Harm() int { return x.HealthyEvictions + x.Failures }
 
 // Runner runs faults and remembers their results. After an error it runs nothing more, and its results mean nothing.
 type Runner struct {
@@ -31,12 +38,28 @@ type Runner struct {
 
 	Err error // that of the context, or a run that broke
 
-	results map[string][]Result
+	results map[Fault][]Result
+	texts   map[string]*scenario.Scenario             // the first scenario with each text
+	same    map[*scenario.Scenario]*scenario.Scenario // that one, for every scenario
+}
+
+// key returns the same value for faults that have the same runs. It formats each scenario once.
+func (r *Runner) key(f Fault) Fault {
+	if r.results == nil {
+		r.results, r.texts, r.same = map[Fault][]Result{}, map[string]*scenario.Scenario{}, map[*scenario.Scenario]*scenario.Scenario{}
+	}
+	if r.same[f.Scenario] == nil {
+		text := f.Scenario.TOML()
+		r.texts[text] = cmp.Or(r.texts[text], f.Scenario)
+		r.same[f.Scenario] = r.texts[text]
+	}
+	f.Name, f.Scenario = "", r.same[f.Scenario]
+	return f
 }
 
 // Sample returns the first n runs of a fault. Run i has the same seed for every fault.
 func (r *Runner) Sample(ctx context.Context, f Fault, n int) []Result {
-	key := fmt.Sprint(f.Group, f.From, f.Scenario.TOML())
+	key := r.key(f)
 	known := len(r.results[key])
 	if known >= n {
 		return r.results[key][:n]
@@ -58,20 +81,17 @@ func (r *Runner) Sample(ctx context.Context, f Fault, n int) []Result {
 		})
 	}
 	_ = running.Wait()
-	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		r.Err = fmt.Errorf("%s: %w", f.Name, errs[i])
-		return results
+	if err := cmp.Or(errs...); err != nil { // the first by seed, not by time
+		r.Err = fmt.Errorf("%s: %w", f.Name, err)
+	} else {
+		r.results[key] = results
 	}
-	if r.results == nil {
-		r.results = map[string][]Result{}
-	}
-	r.results[key] = results
 	return results
 }
 
 // Harms reports whether one of n runs evicts a healthy member or has a fatal error.
 func (r *Runner) Harms(ctx context.Context, f Fault, n int) bool {
-	harms := func(x Result) bool { return x.Harm > 0 }
+	harms := func(x Result) bool { return x.Harm() > 0 }
 	if r.some(ctx, f, n, harms) {
 		return true
 	}
@@ -84,18 +104,18 @@ func (r *Runner) Harms(ctx context.Context, f Fault, n int) bool {
 // Harm sums the healthy evictions and fatal errors of n runs.
 func (r *Runner) Harm(ctx context.Context, f Fault, n int) (sum int) {
 	for _, x := range r.Sample(ctx, f, n) {
-		sum += x.Harm
+		sum += x.Harm()
 	}
 	return sum
 }
 
-// Worse reports whether a fault does more harm after a change than before it. Where it does harm anyway, a tenth more
-// is noise.
+// Worse reports whether a fault does more harm after a change than before it. Where it does harm anyway, the
+// increase has to be material.
 func (r *Runner) Worse(ctx context.Context, before, after Fault, n int) bool {
 	if !r.Harms(ctx, after, n) {
 		return false
 	}
-	return !r.Harms(ctx, before, n) || 10*r.Harm(ctx, after, n) > 11*r.Harm(ctx, before, n)
+	return !r.Harms(ctx, before, n) || impact.Material(float64(r.Harm(ctx, before, n)), float64(r.Harm(ctx, after, n)), 0) > 0
 }
 
 // some reports whether one of n runs matches. It runs growing batches, because most faults that match do so at once.
@@ -109,7 +129,7 @@ func (r *Runner) some(ctx context.Context, f Fault, n int, matches func(Result) 
 
 func run(ctx context.Context, f Fault, replication int) (Result, error) {
 	s := *f.Scenario
-	s.Seed += random.Seed(replication)
+	s.Seed += random.Seed(f.First + replication)
 	fold := metrics.NewFold(s.MetricsOptions())
 	end, err := sim.Run(ctx, &s, fold)
 	switch {
@@ -118,7 +138,7 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 	case end.Outcome == sim.Interrupted:
 		return Result{}, ctx.Err()
 	case end.Outcome == sim.EventLimit:
-		return Result{}, fmt.Errorf("seed %d: the run reached the event limit", s.Seed)
+		return Result{}, fmt.Errorf("seed %d: %w", s.Seed, runner.ErrSpins)
 	}
 	var summary metrics.Summary
 	if f.From > 0 {
@@ -127,7 +147,13 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 		summary = fold.Summary(end.At)
 	}
 	g := summary.Group(f.Group)
-	result := Result{Downtime: g.Downtime, Harm: g.HealthyEvictions() + len(g.FatalErrors()), Evicted: len(g.Evictions)}
+	if g == nil {
+		return Result{}, nil
+	}
+	result := Result{Impact: impact.Of(&summary, f.Group, f.Startup), Evicted: len(g.Evictions)}
+	if fatal := g.FatalErrors(); len(fatal) > 0 {
+		result.Fatal = fatal[0].Name()
+	}
 	for _, o := range fold.Outages(f.Group, end.At) {
 		result.Outage += max(0, o.Until.Sub(max(o.Since, clock.At(f.From))))
 	}

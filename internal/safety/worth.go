@@ -1,6 +1,8 @@
 package safety
 
 import (
+	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -56,4 +58,57 @@ func Shortens(before, after *scenario.Scenario) bool {
 		}
 	}
 	return false
+}
+
+// ScreeningRuns is how many runs of each fault give a first estimate of a change.
+const ScreeningRuns = 4
+
+// Gain is the downtime that a change saves, in seconds per partition a day.
+type Gain struct {
+	Expected    float64
+	Least, Most float64   // if assumed rates are wrong by RateFactor
+	Cautious    []float64 // Least, by run
+	Guess       *Guess    // the assumed rate that matters most
+	Harms       bool      // the runs have more healthy evictions or fatal errors
+}
+
+// Gain compares n paired runs of each fault. A fault whose first runs do not differ is not run further.
+func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, group string, n int, fresh bool) Gain {
+	g, spread := Gain{Cautious: make([]float64, n)}, 0.0
+	partitions, then := float64(Partitions(before, group)), Costs(after, group)
+	alike := func(a, b Result) bool { return a.Downtime == b.Downtime && a.Harm() == b.Harm() }
+	for i, cost := range Costs(before, group) {
+		a, b, first := cost.Fault, then[i].Fault, ScreeningRuns
+		if a.From > 0 { // a single fault
+			first /= 2
+		}
+		if slices.EqualFunc(r.Sample(ctx, a, first), r.Sample(ctx, b, first), alike) {
+			continue
+		}
+		if fresh {
+			a, b = a.Fresh(), b.Fresh()
+		}
+		was, will := r.Sample(ctx, a, n), r.Sample(ctx, b, n)
+		saved := func(run int) float64 {
+			return cost.PerDay * (was[run].Downtime - will[run].Downtime).Seconds() / partitions
+		}
+		mean, worst, best := 0.0, 1.0, 1.0
+		for run := range n {
+			mean += saved(run) / float64(n)
+		}
+		if cost.Guess != nil {
+			if worst, best = 1.0/RateFactor, RateFactor; mean < 0 {
+				worst, best = best, worst
+			}
+			if math.Abs(mean) > spread {
+				spread, g.Guess = math.Abs(mean), cost.Guess
+			}
+		}
+		g.Expected, g.Least, g.Most = g.Expected+mean, g.Least+worst*mean, g.Most+best*mean
+		g.Harms = g.Harms || r.Worse(ctx, a, b, n)
+		for run := range n {
+			g.Cautious[run] += worst * saved(run)
+		}
+	}
+	return g
 }

@@ -3,15 +3,12 @@
 package trial
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
 	"slices"
 	"strings"
-
-	"golang.org/x/sync/errgroup"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
@@ -42,7 +39,7 @@ type Bench struct {
 
 	Runs int // made so far
 
-	jittered, stressed []impact.Impact // of the scenario as it is, made when first needed
+	runner safety.Runner
 }
 
 // Result is a proposal that was simulated.
@@ -56,10 +53,8 @@ type Result struct {
 
 // Baseline returns the jittered runs of the scenario as it is.
 func (b *Bench) Baseline(ctx context.Context) (runs []impact.Impact, err error) {
-	if b.jittered == nil {
-		b.jittered, _, err = b.jitteredRuns(ctx, b.Scenario, b.Jittered)
-	}
-	return b.jittered, err
+	runs, _, err = b.jitteredRuns(ctx, b.Scenario, b.Jittered)
+	return runs, err
 }
 
 // Try simulates the changes of a proposal.
@@ -68,12 +63,13 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		return r, err
 	}
 	var before, after []impact.Impact
-	var runs []metrics.Summary
 	if b.Shown != nil {
-		if runs, err = b.run(ctx, r.Scenario, 0, 1); err != nil {
+		run, _, err := runner.Summarize(ctx, runner.Loaded{Scenario: r.Scenario}, 0)
+		if err != nil {
 			return r, err
 		}
-		r.Shown, r.Impact = &runs[0], impact.Of(&runs[0], b.Group.Name, b.Startup)
+		b.Runs++
+		r.Shown, r.Impact = &run, impact.Of(&run, b.Group.Name, b.Startup)
 		before, after = []impact.Impact{impact.Of(b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
 		if r.Effect = b.judge(before, after); r.Effect == answer.NoGain || p.Removal {
 			return r, nil
@@ -83,16 +79,18 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	if err != nil {
 		return r, err
 	}
-	var more []metrics.Summary
-	if r.Jittered, more, err = b.jitteredRuns(ctx, r.Scenario, b.Jittered); err != nil {
+	var fatal string
+	if r.Jittered, fatal, err = b.jitteredRuns(ctx, r.Scenario, b.Jittered); err != nil {
 		return r, err
 	}
 	before, after = append(before, baseline...), append(after, r.Jittered...)
 	if impact.Failures.Mean(after) > impact.Failures.Mean(before) {
-		r.Fatal = commonestError(b.Group.Name, append(runs, more...))
+		if r.Fatal = fatal; fatal == "" { // only the shown run fails
+			r.Fatal = r.Shown.Group(b.Group.Name).FatalErrors()[0].Name()
+		}
 	}
 	r.Effect = combined(r.Effect, b.judge(before, after))
-	reason, err := b.qualify(ctx, p, &r, after)
+	reason, err := b.qualify(ctx, p, &r, baseline, after)
 	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
 	} else if r.Effect.Gains() {
@@ -117,19 +115,24 @@ func combined(shown, all answer.Effect) answer.Effect {
 }
 
 // qualify withdraws "helps" where the gain rests on something that the scenario does not show, and says why.
-func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, after []impact.Impact) (reason string, err error) {
+func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, baseline, after []impact.Impact) (reason string, err error) {
+	if objection := safety.Objection(b.Scenario, r.Scenario); r.Effect.Gains() && objection != "" {
+		r.Effect = answer.NoMargin
+		return "Unsafe: " + objection + ".", nil
+	}
 	if r.Effect.Gains() && safety.Shortens(b.Scenario, r.Scenario) {
-		floor := safety.Runner{Parallel: runtime.GOMAXPROCS(0)}
-		if fault := floor.BreaksFloor(ctx, b.Scenario, r.Scenario, b.Group.Name); fault != "" || floor.Err != nil {
+		if fault := b.runner.BreaksFloor(ctx, b.Scenario, r.Scenario, b.Group.Name); fault != "" || b.runner.Err != nil {
 			r.Effect = answer.NoMargin
-			return "It evicts healthy members in " + fault + ". The current settings do not.", floor.Err
+			return "It evicts healthy members in " + fault + ". The current settings do not.", b.takeError()
+		}
+	}
+	if r.Effect == answer.Helps && r.Setting {
+		if r.Effect, reason = b.worth(ctx, r, baseline); r.Effect != answer.Helps {
+			return reason, b.takeError()
 		}
 	}
 	switch {
 	case r.Effect != answer.Helps:
-	case r.Setting && b.savesTooLittle(r):
-		r.Effect = answer.NoGain
-		return "The gain is too small for the rollout that it needs.", nil
 	case b.evictsSooner(p.ID) && impact.HealthyEvictions.Mean(after) > 0:
 		r.Effect = answer.TradeOff
 		return "It evicts a healthy consumer sooner.", nil
@@ -140,30 +143,41 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, afte
 		r.Effect = answer.Undecided
 		return p.Undecided, nil
 	case b.Stressed > 0:
-		if b.stressed == nil {
-			if b.stressed, _, err = b.jitteredRuns(ctx, remedy.Stretch(b.Scenario), b.Stressed); err != nil {
-				return "", err
-			}
+		stressed, _, err := b.jitteredRuns(ctx, remedy.Stretch(b.Scenario), b.Stressed)
+		if err != nil {
+			return "", err
 		}
-		if after, _, err = b.jitteredRuns(ctx, remedy.Stretch(r.Scenario), b.Stressed); err == nil && b.judge(b.stressed, after) == answer.Harmful {
+		if after, _, err = b.jitteredRuns(ctx, remedy.Stretch(r.Scenario), b.Stressed); err == nil && b.judge(stressed, after) == answer.Harmful {
 			r.Effect = answer.NoMargin
 			return fmt.Sprintf("Harmful if faults last %v times as long.", remedy.Margin), nil
 		}
+		return "", err
 	}
-	return "", err
+	return "", nil
 }
 
-// savesTooLittle reports whether a change only saves downtime, and less than its rollout is worth. A run counts as a day.
-func (b *Bench) savesTooLittle(r *Result) bool {
+// worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
+func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
+	rated, needs := safety.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
 	for _, m := range []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Stuck, impact.Rebalances} {
-		if impact.Trend(b.jittered, r.Jittered, m) < 0 {
-			return false
+		if impact.Trend(baseline, r.Jittered, m) < 0 {
+			return answer.Helps, ""
 		}
 	}
-	downtime := impact.Downtime(0)
-	saved := (downtime.Mean(b.jittered) - downtime.Mean(r.Jittered)) / float64(max(1, b.Group.Partitions))
-	needs := safety.LeastGain(b.Scenario, r.Scenario)
-	return needs > safety.ForRestart && saved < needs.Seconds() // the judge already asks for a second per partition
+	if !rated {
+		saved := (impact.Downtime(0).Mean(baseline) - impact.Downtime(0).Mean(r.Jittered)) / float64(max(1, b.Group.Partitions))
+		if needs > safety.ForRestart && saved < needs.Seconds() { // the judge already asks for a second per partition
+			return answer.NoGain, "The gain is too small for the rollout that it needs."
+		}
+		return answer.Helps, ""
+	}
+	switch g := b.runner.Gain(ctx, b.Scenario, r.Scenario, b.Group.Name, safety.ScreeningRuns, false); {
+	case g.Expected < needs.Seconds():
+		return answer.NoGain, fmt.Sprintf("At the scenario's rates it saves %.1fs per partition a day. Such a change should save %v.", max(0, g.Expected), needs)
+	case g.Least < needs.Seconds():
+		return answer.Undecided, "Its gain depends on " + g.Guess.What + ", which is assumed."
+	}
+	return answer.Helps, ""
 }
 
 // explain returns what a row of figures does not show about an effect.
@@ -223,7 +237,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		if f.Rule.Severity == lint.Error {
 			return r, ErrUnusable
 		}
-		r.Costs = append(r.Costs, remedy.Warning(r.Scenario, f))
+		r.Costs = append(r.Costs, remedy.Warning(f))
 	}
 	client := strings.HasPrefix(key, "fleet.") && (strings.Contains(key, ".config.") || strings.HasSuffix(key, ".static"))
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")
@@ -267,46 +281,28 @@ func (b *Bench) leavesSlowRevocation(changed *scenario.Scenario) bool {
 	})
 }
 
-// commonestError names the most frequent fatal error of some runs.
-func commonestError(group string, runs []metrics.Summary) (name string) {
-	count := map[string]int{}
-	for i := range runs {
-		for _, f := range cmp.Or(runs[i].Group(group), &metrics.Group{}).FatalErrors() {
-			if count[f.Name()]++; count[f.Name()] > count[name] {
-				name = f.Name()
-			}
+// jitteredRuns returns n runs on the seeds after that of Shown, and the fatal error that most of them begin with.
+func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (impacts []impact.Impact, fatal string, err error) {
+	b.runner.Parallel, b.runner.Charge = runtime.GOMAXPROCS(0), func(f safety.Fault, runs int) error {
+		if f.From == 0 {
+			b.Runs += runs
 		}
+		return ctx.Err()
 	}
-	return name
-}
-
-func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (impacts []impact.Impact, runs []metrics.Summary, err error) {
 	jittered := *s
 	jittered.Jitter, jittered.Duration = new(b.Scenario.JitterOrDefault()), b.Scenario.Duration
-	runs, err = b.run(ctx, &jittered, 1, n)
-	for i := range runs {
-		impacts = append(impacts, impact.Of(&runs[i], b.Group.Name, b.Startup))
+	count := map[string]int{}
+	for _, x := range b.runner.Sample(ctx, safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}, n) {
+		impacts = append(impacts, x.Impact)
+		if count[x.Fatal] += min(1, x.Failures); count[x.Fatal] > count[fatal] {
+			fatal = x.Fatal
+		}
 	}
-	return impacts, runs, err
+	return impacts, fatal, b.takeError()
 }
 
-// run makes n replications in parallel, starting with the given one.
-func (b *Bench) run(ctx context.Context, s *scenario.Scenario, first, n int) ([]metrics.Summary, error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	runs := make([]metrics.Summary, n)
-	var running errgroup.Group
-	running.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range runs {
-		running.Go(func() (err error) {
-			runs[i], _, err = runner.Summarize(ctx, runner.Loaded{Scenario: s}, first+i)
-			return err
-		})
-	}
-	if err := running.Wait(); err != nil {
-		return nil, err
-	}
-	b.Runs += n
-	return runs, nil
+// takeError returns what stopped the runner, and lets it go on with the next proposal.
+func (b *Bench) takeError() (err error) {
+	err, b.runner.Err = b.runner.Err, nil
+	return err
 }

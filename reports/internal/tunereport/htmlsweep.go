@@ -2,6 +2,7 @@ package tunereport
 
 import (
 	"bytes"
+	"errors"
 	"html/template"
 	"io"
 
@@ -29,16 +30,16 @@ type sweepPage struct {
 	Findings             []string
 	Meta                 []textfmt.Fact
 	Params               []string
-	Metrics              []sweptTable
+	Tables               []sweptTable
 	Notes                []string
 }
 
-// sweptTable is one metric.
+// sweptTable is one metric, or the three measures.
 type sweptTable struct {
-	Heading string
-	Picture template.HTML // "" when there is no plot of so many parameters
-	Heads   []string
-	Rows    []sweptRow
+	Heading  string
+	Pictures []template.HTML // none for more than two parameters
+	Heads    []string
+	Rows     []sweptRow
 }
 
 // sweptRow is a cell: where it is, and what it came to.
@@ -49,28 +50,26 @@ func newSweepPage(s *tuning.SweepResult) (*sweepPage, error) {
 		Name: textfmt.Clean(s.Scenario), Question: textfmt.Clean(s.Question), Plan: sweepPlan(s) + ".", Params: cleaned(s.Params), Notes: sweepNotes(s),
 		Meta: []textfmt.Fact{{Name: "", Text: sweepSeeds(s)}, {Name: "Kafka", Text: textfmt.Clean(s.Kafka)}, {Name: "run length", Text: sweepLength(s)}},
 	}
-	p.Verdict, p.Findings = sweepVerdict(s)
-	for m := range s.Metrics {
-		p.Metrics = append(p.Metrics, sweepSweptTable(s, m))
-	}
-	for m, plot := range SweepPlots(*s) {
-		picture, err := plotInline(&plot)
-		if err != nil {
-			return nil, err
+	p.Verdict, p.Findings = sweepVerdict(s, true)
+	add := func(heading string, rows [][]string, plots []plotfmt.Plot) (err error) {
+		t := sweptTable{Heading: textfmt.Clean(heading), Heads: rows[0]}
+		for i, numbers := range rows[1:] {
+			t.Rows = append(t.Rows, sweptRow{cleaned(s.Cells[i].Values), numbers})
 		}
-		p.Metrics[m].Picture = picture
+		t.Pictures, err = plotsInline(plots)
+		p.Tables = append(p.Tables, t)
+		return err
 	}
-	return p, nil
-}
-
-func sweepSweptTable(s *tuning.SweepResult, metric int) sweptTable {
-	c := sweepScaleOf(s, metric)
-	rows := sweepRows(s, metric, &c)
-	t := sweptTable{Heading: textfmt.Clean(sweepHeading(s, metric, &c)), Heads: rows[0]}
-	for i, numbers := range rows[1:] {
-		t.Rows = append(t.Rows, sweptRow{cleaned(s.Cells[i].Values), numbers})
+	var errs []error
+	if lead := impactOf(s); lead != nil {
+		errs = append(errs, add(impactHeading, impactRows(s), SweepPlots(*lead)))
 	}
-	return t
+	plots := SweepPlots(*s)
+	for m := range s.Metrics {
+		c := sweepScaleOf(s, m)
+		errs = append(errs, add(sweepHeading(s, m, &c), sweepRows(s, m, &c), plots[min(m, len(plots)):min(m+1, len(plots))]))
+	}
+	return p, errors.Join(errs...)
 }
 
 func cleaned(texts []string) []string {
@@ -81,12 +80,14 @@ func cleaned(texts []string) []string {
 	return all
 }
 
-// plotInline returns the picture as an element of a page: SVG without the head of a file. It has no ids that another one on
-// the page might have, too.
-func plotInline(p *plotfmt.Plot) (template.HTML, error) {
-	var b bytes.Buffer
-	if err := p.Write(&b, "svg"); err != nil {
-		return "", err
+// plotsInline returns pictures as elements of a page: SVG without the head of a file. They have no ids that could clash.
+func plotsInline(plots []plotfmt.Plot) (pictures []template.HTML, err error) {
+	for _, p := range plots {
+		var b bytes.Buffer
+		if err := p.Write(&b, "svg"); err != nil {
+			return nil, err
+		}
+		pictures = append(pictures, template.HTML(b.Bytes()[bytes.Index(b.Bytes(), []byte("<svg")):]))
 	}
-	return template.HTML(b.Bytes()[bytes.Index(b.Bytes(), []byte("<svg")):]), nil
+	return pictures, nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"simulate/reports/internal/htmlfmt"
+	"simulate/reports/internal/plotfmt"
 	"simulate/tuning"
 )
 
@@ -17,7 +18,7 @@ func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
 		c.Steps = append(c.Steps, labelled{"Command", []string{strings.ReplaceAll(strings.Join(c.Command, "\n"), "\\\n  ", "")}})
 	}
 	if plot, ok := TunePlot(t); ok && v.Curve != nil {
-		if v.Picture, err = plotInline(&plot); err != nil {
+		if v.Picture, err = plotsInline([]plotfmt.Plot{plot}); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	round "simulate/internal/rounded"
 	"simulate/internal/safety"
 	"simulate/internal/textfmt"
@@ -157,14 +158,15 @@ const tableLegend = "Survived means without an eviction; a dynamic member surviv
 	"some partition is not consumed. The safety floor is a network drop, and a restart and a crash of the coordinator's broker."
 
 type productionJSON struct {
-	Current   limitsJSON  `json:"current"`
-	Best      limitsJSON  `json:"best"`
-	Ranges    []rangeJSON `json:"safe_ranges"`
-	Cured     []string    `json:"cured"`
-	Incurable []string    `json:"incurable"`
-	Assumed   []guessJSON `json:"assumed"`
-	Measure   *guessJSON  `json:"measure"`
-	ShortRuns int         `json:"short_runs"`
+	Current   limitsJSON     `json:"current"`
+	Best      limitsJSON     `json:"best"`
+	Fixes     []answer.FixID `json:"fixes"`
+	Ranges    []rangeJSON    `json:"safe_ranges"`
+	Cured     []string       `json:"cured"`
+	Incurable []string       `json:"incurable"`
+	Assumed   []guessJSON    `json:"assumed"`
+	Measure   *guessJSON     `json:"measure"`
+	ShortRuns int            `json:"short_runs"`
 }
 
 type limitsJSON struct {
@@ -212,6 +214,7 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 	j := &productionJSON{
 		Current: limits(&a.Current), Best: limits(&a.Chosen), Cured: notNull(a.Cured), Incurable: notNull(a.Incurable),
 		Assumed: jsonfmt.Each(a.Guesses, guess), ShortRuns: a.ShortRuns,
+		Fixes: jsonfmt.Each(a.Fixes, func(f *answer.Fix) answer.FixID { return f.ID }),
 		Ranges: jsonfmt.Each(a.Ranges, func(r *safety.Range) rangeJSON {
 			return rangeJSON{r.Key, jsonfmt.Millis(r.Lowest), jsonfmt.Millis(r.Highest)}
 		}),

@@ -5,6 +5,7 @@ import (
 	"image/color"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
@@ -30,11 +31,11 @@ func (a *axis) order() []int {
 
 // shades go from little to much.
 func shades() []color.Color {
-	p, err := brewer.GetPalette(brewer.TypeSequential, "YlOrRd", 9)
+	p, err := brewer.GetPalette(brewer.TypeSequential, "Oranges", 9)
 	if err != nil {
 		panic("reports: " + err.Error()) // the palette is one that is there
 	}
-	return p.Colors()[:7] // on darker ones nobody can read a number
+	return p.Colors()[:6] // black figures have too little contrast on darker ones
 }
 
 // noShade is that of a cell without a value.
@@ -44,7 +45,8 @@ var noShade = color.Gray{Y: 225}
 type shading struct {
 	least, most float64
 	shades      []color.Color
-	none        bool // a cell has no value
+	none        bool      // a cell has no value
+	values      []float64 // of the cells
 }
 
 func sweepShading(s *tuning.SweepResult, metric int) shading {
@@ -52,6 +54,7 @@ func sweepShading(s *tuning.SweepResult, metric int) shading {
 	for i := range s.Cells {
 		if e := &s.Cells[i].Metrics[metric]; e.Runs > 0 {
 			h.least, h.most = min(h.least, e.Value), max(h.most, e.Value)
+			h.values = append(h.values, e.Value)
 		} else {
 			h.none = true
 		}
@@ -70,17 +73,15 @@ func (h *shading) of(e *tuning.MeanEstimate) color.Color {
 	return h.shades[min(int(place*float64(len(h.shades))), len(h.shades)-1)]
 }
 
-// key says from which value on each shade is.
+// key gives the values of each shade that is in use.
 func (h *shading) key(c *scale) plotfmt.Key {
 	var k plotfmt.Key
-	for i, shade := range h.shades {
-		if h.least < h.most {
-			from := h.least + (h.most-h.least)*float64(i)/float64(len(h.shades))
-			k = append(k, plotfmt.KeyEntry{Shade: shade, Text: "from " + c.text(from)})
+	for _, shade := range h.shades {
+		values := slices.DeleteFunc(slices.Clone(h.values), func(x float64) bool { return h.of(&tuning.MeanEstimate{Runs: 1, Value: x}) != shade })
+		if len(values) > 0 {
+			ends := slices.Compact([]string{c.text(slices.Min(values)), c.text(slices.Max(values))})
+			k = append(k, plotfmt.KeyEntry{Shade: shade, Text: strings.Join(ends, " to ")})
 		}
-	}
-	if h.least == h.most {
-		k = append(k, plotfmt.KeyEntry{Shade: h.shades[0], Text: c.text(h.least)})
 	}
 	if h.none {
 		k = append(k, plotfmt.KeyEntry{Shade: noShade, Text: "none"})

@@ -12,7 +12,7 @@ import (
 func SweepMarkdown(w io.Writer, s tuning.SweepResult) error {
 	m := cifmt.Markdown{}
 	m.Line("## simulate sweep: " + cifmt.Inert(s.Scenario))
-	v, findings := sweepVerdict(&s)
+	v, findings := sweepVerdict(&s, true)
 	m.Line("")
 	m.Line("**" + v.Word + "**: " + cifmt.Inert(v.Text))
 	for _, text := range findings {
@@ -25,8 +25,12 @@ func SweepMarkdown(w io.Writer, s tuning.SweepResult) error {
 	}
 	m.Line("")
 	m.Line(cifmt.Inert(sweepPlan(&s) + ", " + sweepSeeds(&s) + ", Kafka " + s.Kafka + ", " + sweepLength(&s) + "."))
+	if rows := impactRows(&s); rows != nil {
+		markdownSweptTable(&m, &s, impactHeading, rows)
+	}
 	for i := range s.Metrics {
-		markdownSweptMetric(&m, &s, i)
+		c := sweepScaleOf(&s, i)
+		markdownSweptTable(&m, &s, sweepHeading(&s, i, &c), sweepRows(&s, i, &c))
 	}
 	m.Line("")
 	for _, note := range sweepNotes(&s) {
@@ -36,12 +40,10 @@ func SweepMarkdown(w io.Writer, s tuning.SweepResult) error {
 	return err
 }
 
-func markdownSweptMetric(m *cifmt.Markdown, s *tuning.SweepResult, metric int) {
-	c := sweepScaleOf(s, metric)
+func markdownSweptTable(m *cifmt.Markdown, s *tuning.SweepResult, heading string, rows [][]string) {
 	m.Line("")
-	m.Line("### " + cifmt.Inert(sweepHeading(s, metric, &c)))
+	m.Line("### " + cifmt.Inert(heading))
 	m.Line("")
-	rows := sweepRows(s, metric, &c)
 	heads := make([]string, len(s.Params))
 	for i, key := range s.Params {
 		heads[i] = cifmt.Code(key)
@@ -58,4 +60,6 @@ func markdownSweptMetric(m *cifmt.Markdown, s *tuning.SweepResult, metric int) {
 }
 
 // markdownRow writes a row of a table.
-func markdownRow(m *cifmt.Markdown, cells []string) { m.Line("| " + strings.Join(cells, " | ") + " |") }
+func markdownRow(m *cifmt.Markdown, cells []string) {
+	m.Line("| " + strings.ReplaceAll(strings.Join(cells, " | "), "\n", " ") + " |")
+}

@@ -133,8 +133,11 @@ func sweepLine(s *tuning.SweepResult, p *plot.Plot, metric int, c *scale, x axis
 		}
 		at := func(y float64) plotter.XY { return plotter.XY{X: x.at[i], Y: y / c.per} }
 		values = append(values, at(e.Value))
-		if e.Interval != nil {
-			low, high = append(low, at(e.Interval.Low)), append(plotter.XYs{at(e.Interval.High)}, high...)
+		if i := e.Interval; i != nil {
+			if e.Min == e.Max { // no band around a constant
+				i = &tuning.Interval{Low: e.Value, High: e.Value}
+			}
+			low, high = append(low, at(i.Low)), append(plotter.XYs{at(i.High)}, high...)
 		}
 	}
 	if len(low) > 1 {

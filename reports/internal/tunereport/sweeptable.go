@@ -1,7 +1,10 @@
 package tunereport
 
 import (
+	"cmp"
+	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -41,7 +44,9 @@ func sweepScaleOf(s *tuning.SweepResult, metric int) scale {
 	}
 	c := scale{per: 1, whole: true}
 	switch s.Metrics[metric].Type {
-	case metrics.DurationType, metrics.PartitionSeconds:
+	case metrics.PartitionSeconds:
+		c.unit, c.per, c.whole = "min", 60e3, false
+	case metrics.DurationType:
 		c.whole = false
 		for _, u := range timeUnits {
 			if c.unit, c.per = u.name, u.per; most < u.most {
@@ -91,13 +96,18 @@ func (c *scale) fixed(x float64, decimals int) string {
 	return text
 }
 
-// around writes a value and its interval: "4.20 ± 0.31", or both ends where it lies not in the middle.
+// estimate writes a value with its interval. If all runs agree, it writes only the value (see sweepNotes).
+func (c *scale) estimate(e *tuning.MeanEstimate) string {
+	if e.Min == e.Max && e.Value == e.Min {
+		return c.run(e.Value)
+	}
+	return c.around(e.Value, e.Interval)
+}
+
+// around writes a value and its interval: "4.20 (3.89 to 4.51)".
 func (c *scale) around(x float64, i *tuning.Interval) string {
 	if i == nil || c.text(i.Low) == c.text(i.High) {
 		return c.text(x)
-	}
-	if up, down := i.High-x, x-i.Low; math.Abs(up-down) <= 1e-9*(up+down) {
-		return c.text(x) + " ± " + c.text(up)
 	}
 	return c.text(x) + " (" + c.text(i.Low) + " to " + c.text(i.High) + ")"
 }
@@ -139,7 +149,11 @@ func sweepRows(s *tuning.SweepResult, metric int, c *scale) [][]string {
 			rows = append(rows, []string{"no value", "", "", "", ""})
 			continue
 		}
-		rows = append(rows, []string{c.around(e.Value, e.Interval), c.run(e.P50), c.run(e.P95), c.run(e.Max), c.difference(e.Difference)})
+		difference := c.difference(e.Difference)
+		if base := &s.Cells[s.Base].Metrics[metric]; e.Difference != nil && e.Min == e.Max && base.Min == base.Max {
+			difference = map[bool]string{true: "+"}[e.Value > base.Value] + c.run(e.Difference.Value)
+		}
+		rows = append(rows, []string{c.estimate(e), c.run(e.P50), c.run(e.P95), c.run(e.Max), difference})
 	}
 	return rows
 }
@@ -180,7 +194,7 @@ var designs = map[string]string{"grid": "Grid", "lhs": "Latin hypercube"}
 func sweepNotes(s *tuning.SweepResult) []string {
 	var all []string
 	if s.Replications > 1 {
-		all = append(all, "± and (… to …) are 95% confidence intervals.")
+		all = append(all, "Ranges are 95% confidence intervals."+sweepConstants(s))
 	} else {
 		all = append(all, "One run per configuration cannot separate an effect from randomness. Add --replications 30 --jitter 6s.")
 	}
@@ -188,7 +202,7 @@ func sweepNotes(s *tuning.SweepResult) []string {
 		all = append(all, phrase.SkipQuiet)
 	}
 	if len(s.Cells) > 1 {
-		all = append(all, "Differences are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+". ~ is not statistically significant.")
+		all = append(all, "Effects and differences are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+". ~ is not statistically significant.")
 	}
 	for m := range s.Metrics {
 		for i := range s.Cells {
@@ -202,6 +216,23 @@ func sweepNotes(s *tuning.SweepResult) []string {
 		all = append(all, s.ClientModel)
 	}
 	return cleaned(all)
+}
+
+// sweepConstants explains the values without an interval, if there are any.
+func sweepConstants(s *tuning.SweepResult) string {
+	runs := 0
+	for _, c := range s.Cells {
+		for _, e := range slices.Concat(c.Impact, c.Metrics) {
+			if e.Runs > 1 && e.Min == e.Max {
+				runs = min(e.Runs, cmp.Or(runs, e.Runs))
+			}
+		}
+	}
+	if runs == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" A value without one was the same in all %d runs; up to %.0f%% of further runs could differ.",
+		runs, math.Ceil(100*(1-math.Pow(0.025, 1/float64(runs)))))
 }
 
 // sweepCut says that the sweep was interrupted.

@@ -4,22 +4,33 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"simulate/internal/textfmt"
 	"simulate/tuning"
 )
 
-// SweepText writes a sweep for people, at 80 columns: the verdict, then a table for each metric with a row for each point.
+// SweepText writes a sweep for people, at 80 columns: the verdict, the three measures, then a table for each metric.
+// A one-screen summary leaves out the default metrics.
 func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 	p := &textfmt.Page{Color: o.Color, All: o.All}
-	v, findings := sweepVerdict(&s)
+	lead := impactRows(&s)
+	withMetrics := lead == nil || o.All || !hasDefaultMetrics(&s)
+	v, findings := sweepVerdict(&s, withMetrics)
 	writeVerdict(p, v)
+	if lead != nil {
+		p.Blank()
+		p.Table(sweepTable(&s, lead))
+	}
 	writeLabelled(p, labels(labelled{"Question", []string{s.Question}}, labelled{"Result", findings}))
 	for m := range s.Metrics {
+		if !withMetrics {
+			break
+		}
 		c := sweepScaleOf(&s, m)
 		p.Blank()
 		p.Para("", "", textfmt.Clean(sweepHeading(&s, m, &c)))
-		p.Table(sweepTable(&s, sweepRows(&s, m, &c)))
+		p.Table(narrowed(sweepTable(&s, sweepRows(&s, m, &c))))
 	}
 	plan := fmt.Sprintf("%s: %s, %s, Kafka %s, %s per run.", s.Scenario, sweepPlan(&s), sweepSeeds(&s), s.Kafka, sweepLength(&s))
 	writeLabelled(p, labels(labelled{"Method", append([]string{plan}, sweepNotes(&s)...)}))
@@ -27,7 +38,18 @@ func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 	return err
 }
 
-// sweepTable labels the rows of a metric. Where they are wider than a line, the columns of single runs are left out.
+// hasDefaultMetrics reports whether the metrics are those of tuning.Metrics, which the user did not choose.
+func hasDefaultMetrics(s *tuning.SweepResult) bool {
+	names := []string{"rebalances(", "evictions(", "stopped(", "unassigned("}
+	for i, m := range s.Metrics {
+		if !strings.HasPrefix(m.Text, names[i%len(names)]) {
+			return false
+		}
+	}
+	return len(s.Metrics)%len(names) == 0 && s.Question == ""
+}
+
+// sweepTable labels rows with their configurations.
 func sweepTable(s *tuning.SweepResult, rows [][]string) textfmt.Table {
 	labels := []string{"configuration"}
 	for i := range s.Cells {
@@ -39,6 +61,12 @@ func sweepTable(s *tuning.SweepResult, rows [][]string) textfmt.Table {
 	for i := range rows {
 		rows[i] = slices.Insert(rows[i], 0, textfmt.Clean(labels[i]))
 	}
+	return textfmt.Table{Head: rows[0], Rows: rows[1:], Align: "l", Indent: 2}
+}
+
+// narrowed leaves out the columns of single runs where a metric's table is wider than a line.
+func narrowed(t textfmt.Table) textfmt.Table {
+	rows := append([][]string{t.Head}, t.Rows...)
 	for _, column := range []int{2, 3, 2} { // p50, max, p95
 		if tableWidth(rows) > textfmt.Width {
 			for i := range rows {
@@ -46,7 +74,8 @@ func sweepTable(s *tuning.SweepResult, rows [][]string) textfmt.Table {
 			}
 		}
 	}
-	return textfmt.Table{Head: rows[0], Rows: rows[1:], Align: "l", Indent: 2}
+	t.Head, t.Rows = rows[0], rows[1:]
+	return t
 }
 
 func tableWidth(rows [][]string) int {

@@ -1,44 +1,28 @@
 package tunereport
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
 )
 
-// sweepVerdict says which metrics the parameters change. A sweep has no goal, so it names extremes and recommends nothing.
-func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
-	var changed []string
-	compared := true
+// sweepVerdict words the verdict of a sweep. Its findings name the extremes of the metrics that the report shows.
+func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings []string) {
+	judged := s.Verdict()
 	failing, findings := sweepFailures(s)
-	for m, metric := range s.Metrics {
-		cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c tuning.SweepCell) bool { return c.Metrics[m].Runs == 0 })
-		low, high, differs := 0, 0, false
-		for i := range cells {
-			e := &cells[i].Metrics[m]
-			if e.Value < cells[low].Metrics[m].Value {
-				low = i
-			}
-			if e.Value > cells[high].Metrics[m].Value {
-				high = i
-			}
-			if d := e.Difference; d != nil && math.Abs(d.Value) > negligible(s, m) {
-				differs = differs || d.Interval == nil || d.Interval.Low > 0 || d.Interval.High < 0
-				compared = compared && d.Interval != nil
-			}
-		}
-		c := sweepScaleOf(s, m)
+	for _, x := range judged.Extremes {
+		c := sweepScaleOf(s, x.Metric)
 		at := func(i int) string {
-			return c.text(cells[i].Metrics[m].Value) + " at " + sweepCellLabel(s, &cells[i])
+			return c.text(s.Cells[i].Metrics[x.Metric].Value) + " at " + sweepCellLabel(s, &s.Cells[i])
 		}
-		if differs {
-			changed = append(changed, metric.Text)
-			findings = append(findings, sweepHeading(s, m, &c)+": lowest "+at(low)+"; highest "+at(high)+".")
+		if withMetrics {
+			findings = append(findings, sweepHeading(s, x.Metric, &c)+": lowest "+at(x.Lowest)+"; highest "+at(x.Highest)+".")
 		}
 	}
 	switch {
@@ -48,25 +32,71 @@ func sweepVerdict(s *tuning.SweepResult) (v verdict, findings []string) {
 		v = verdict{"bad", "CONSUMER FAILED", fmt.Sprintf("fatal consumer errors in %d of %s", failing, metrics.Plural(len(s.Cells), "configuration"))}
 	case len(s.Cells) == 1:
 		v = verdict{"warn", "ONE CONFIGURATION", "there is nothing to compare it with"}
-	case len(changed) == 0:
-		v = verdict{"warn", "NO CLEAR EFFECT", "no metric differs significantly from the baseline"}
+	case judged.Lead >= 0 && judged.Effects[judged.Lead] == answer.TradeOff:
+		v = verdict{"warn", "TRADE-OFF", sweepLead(s, &judged)}
+	case judged.Lead >= 0:
+		v = verdict{"good", "EFFECT FOUND", sweepLead(s, &judged)}
+	case len(judged.Extremes) == 0 || !withMetrics:
+		v = verdict{"warn", "NO CLEAR EFFECT", "no configuration is clearly better or worse than the baseline"}
 	default:
-		v = verdict{"good", "EFFECT FOUND", fmt.Sprintf("the configurations differ in %d of %s", len(changed), metrics.Plural(len(s.Metrics), "metric"))}
-		if !compared {
-			v.Level, v.Text = "warn", v.Text+"; differences without an interval may be random"
-		}
+		v = verdict{"good", "EFFECT FOUND", fmt.Sprintf("the configurations differ in %d of %s", len(judged.Extremes), metrics.Plural(len(s.Metrics), "metric"))}
+	}
+	if judged.Unsure && (v.Level == "good" || v.Word == "TRADE-OFF") {
+		v.Level, v.Text = "warn", v.Text+"; differences without an interval may be random"
 	}
 	return v, cleaned(append(findings, s.Warnings()...))
 }
 
-// negligible returns the largest difference in a metric that is no effect. Between protocols, that is 0.1
-// partition-minutes, as in diff: only a classic group has a first SyncGroup, which counts after its startup.
-func negligible(s *tuning.SweepResult, m int) float64 {
-	protocol := func(param string) bool { return strings.HasSuffix(param, "group.protocol") }
-	if s.Metrics[m].Type == metrics.PartitionSeconds && slices.ContainsFunc(s.Params, protocol) {
-		return 6000
+// sweepLead compares one configuration with the baseline.
+func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
+	var better, worse []string
+	for i, trend := range v.Trends {
+		if trend < 0 {
+			better = append(better, []string{"less ", "fewer ", "fewer "}[i]+impactMetrics[i].Text)
+		} else if trend > 0 {
+			worse = append(worse, "more "+impactMetrics[i].Text)
+		}
 	}
-	return 0
+	parts := slices.DeleteFunc([]string{strings.Join(better, " and "), strings.Join(worse, " and ")}, func(text string) bool { return text == "" })
+	return textfmt.Clean(sweepCellLabel(s, &s.Cells[v.Lead]) + " has " + strings.Join(parts, " but ") + " than " + sweepCellLabel(s, &s.Cells[s.Base]))
+}
+
+const impactHeading = "Impact on all groups"
+
+// impactMetrics names the entries of SweepCell.Impact.
+var impactMetrics = []tuning.SweepMetric{
+	{Text: "downtime", Type: metrics.PartitionSeconds}, {Text: "healthy evictions", Type: metrics.CountType}, {Text: "rebalances", Type: metrics.CountType},
+}
+
+// impactOf returns the sweep with the three measures as its metrics, or nil if it lacks them.
+func impactOf(of *tuning.SweepResult) *tuning.SweepResult {
+	s := *of
+	s.Metrics, s.Cells = impactMetrics, slices.Clone(of.Cells)
+	for i := range s.Cells {
+		c := &s.Cells[i]
+		if c.Metrics = c.Impact; c.Impact == nil {
+			return nil
+		}
+	}
+	return &s
+}
+
+// impactRows is the table that leads a report, without the names of the configurations. The first row has the heads.
+func impactRows(of *tuning.SweepResult) [][]string {
+	s := impactOf(of)
+	if s == nil {
+		return nil
+	}
+	rows := [][]string{{"downtime,\npartition-min", "healthy\nevictions", "rebalances", "effect"}}
+	for i, effect := range of.Verdict().Effects {
+		var row []string
+		for m := range s.Metrics {
+			c := sweepScaleOf(s, m)
+			row = append(row, c.estimate(&s.Cells[i].Metrics[m]))
+		}
+		rows = append(rows, append(row, cmp.Or(effect.Label(), "baseline")))
+	}
+	return rows
 }
 
 // sweepFailures counts the configurations with fatal consumer errors, and describes the first few.

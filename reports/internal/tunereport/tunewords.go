@@ -30,7 +30,7 @@ type tuneView struct {
 	Protocols *protocolsView
 	Details   []titledTable
 	Curve     *titledTable
-	Picture   template.HTML
+	Picture   []template.HTML
 	Method    []labelled
 }
 

@@ -1,0 +1,115 @@
+package tuning
+
+import (
+	"math"
+	"slices"
+
+	"simulate/internal/answer"
+	"simulate/internal/impact"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// sweptPartitions sets the noise in a sweep's downtime to 0.1 partition-minutes, as in diff. Only a classic group has a
+// first SyncGroup, which counts after its startup.
+const sweptPartitions = 6
+
+// The measures of SweepCell.Impact, and their types.
+var (
+	impactMeasures = []impact.Measure{impact.Downtime(sweptPartitions), impact.HealthyEvictions, impact.Rebalances}
+	impactTypes    = []metrics.Type{metrics.PartitionSeconds, metrics.CountType, metrics.CountType}
+)
+
+// impact estimates SweepCell.Impact.
+func (s *Sweep) impact(cell int) (all []MeanEstimate) {
+	sample := func(cell, measure int) []float64 {
+		x := slices.Repeat([]float64{math.NaN()}, s.Plan.Replications)
+		for r := range x {
+			if values := s.whole[[2]int{cell, r}].Impact; values != nil {
+				x[r] = values[measure]
+			}
+		}
+		return x
+	}
+	for i, kind := range impactTypes {
+		e := estimateAs(kind, scenario.Aggregation{}, sample(cell, i))
+		if e.Runs == 0 || e.Runs < s.done(cell, s.Plan.Replications) {
+			return nil
+		}
+		if cell != s.Plan.Base {
+			e.Difference = differAs(kind, scenario.Aggregation{}, sample(cell, i), sample(s.Plan.Base, i))
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+// Verdict compares each configuration with the baseline, by the rules that every command uses.
+func (s *SweepResult) Verdict() answer.Sweep {
+	v := answer.Sweep{Effects: make([]answer.Effect, len(s.Cells)), Lead: -1}
+	headlines := []answer.Effect{answer.Helps, answer.TradeOff, answer.Harmful}
+	var lead []float64
+	for i := range s.Cells {
+		c, base := &s.Cells[i], &s.Cells[s.Base]
+		if i == s.Base || c.Impact == nil || base.Impact == nil {
+			continue
+		}
+		shifts, trends := map[string]impact.Shift{}, make([]int, len(impactMeasures))
+		for m, measure := range impactMeasures {
+			shifts[measure.Name] = shiftOf(&c.Impact[m], impactTypes[m], measure.Noise)
+			trends[m] = shifts[measure.Name].Trend
+			v.Unsure = v.Unsure || trends[m] != 0 && c.Impact[m].Difference.Interval == nil
+		}
+		failures := func(c *SweepCell) float64 { return float64(c.Fatal.Count) / float64(c.Runs) }
+		shifts[impact.Failures.Name] = impact.Shift{Trend: impact.Material(failures(base), failures(c), impact.Failures.Noise)}
+		v.Effects[i] = impact.Weigh(func(m impact.Measure) impact.Shift { return shifts[m.Name] }, sweptPartitions)
+		kind := slices.Index(headlines, v.Effects[i])
+		rank := []float64{float64(kind), math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
+		moves := slices.ContainsFunc(trends, func(trend int) bool { return trend != 0 })
+		if kind >= 0 && moves && (lead == nil || slices.Compare(rank, lead) < 0) {
+			v.Lead, v.Trends, lead = i, trends, rank
+		}
+	}
+	for m, metric := range s.Metrics {
+		x, differs := answer.Extreme{Metric: m, Lowest: -1}, false
+		for i := range s.Cells {
+			e := &s.Cells[i].Metrics[m]
+			switch {
+			case e.Runs == 0:
+				continue
+			case x.Lowest < 0:
+				x.Lowest, x.Highest = i, i
+			case e.Value < s.Cells[x.Lowest].Metrics[m].Value:
+				x.Lowest = i
+			case e.Value > s.Cells[x.Highest].Metrics[m].Value:
+				x.Highest = i
+			}
+			if shiftOf(e, metric.Type, map[metrics.Type]float64{metrics.PartitionSeconds: sweptPartitions}[metric.Type]).Trend != 0 {
+				differs, v.Unsure = true, v.Unsure || e.Difference.Interval == nil
+			}
+		}
+		if differs {
+			v.Extremes = append(v.Extremes, x)
+		}
+	}
+	return v
+}
+
+// shiftOf reads a difference from the baseline. It has a trend if it is material and its interval excludes 0.
+func shiftOf(e *MeanEstimate, kind metrics.Type, noise float64) impact.Shift {
+	d := e.Difference
+	if d == nil {
+		return impact.Shift{}
+	}
+	shift := impact.Shift{Before: e.Value - d.Value, After: e.Value}
+	switch {
+	case kind == metrics.PartitionSeconds:
+		shift.Before, shift.After = shift.Before/1000, shift.After/1000
+	case kind == metrics.ShareType && shift.Before > 0.5: // 99% and 98% differ by a factor of two
+		shift.Before, shift.After = 1-shift.Before, 1-shift.After
+	}
+	if !mayBeEqual(d) {
+		shift.Trend = impact.Material(shift.Before, shift.After, noise)
+	}
+	return shift
+}
