@@ -70,6 +70,11 @@ func parseParam(s *scenario.Scenario, text scenario.ParamText) (p Param, problem
 		p.Range, p.Values, problem = parseRange(low, high, p.grain())
 		return p, problem
 	}
+	if low, high, dashed := strings.Cut(values, "-"); dashed {
+		if r, _, _ := parseRange(low, high, p.grain()); r != nil {
+			return p, fmt.Sprintf("write a range with two dots and a number of values, such as %s..%s/6", low, strings.Split(high, "/")[0])
+		}
+	}
 	p.Values = split(values)
 	return p, listProblem(p.Values)
 }

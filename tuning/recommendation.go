@@ -118,7 +118,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	for _, f := range s.findings(then) {
-		r.Warnings = append(r.Warnings, remedy.Warning(f))
+		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })

@@ -113,7 +113,7 @@ func TestRunsOfAnOlderModelResumeOnlyIfUnchanged(t *testing.T) {
 	}
 	path := stateFile(t, "")
 	finish(t, releasedSweep(t, Options{}), path, 1)
-	changed := stateFile(t, regexp.MustCompile(`("replication".*\[)[^,]*`).ReplaceAllString(string(read(t, path, "").Text), "${1}77"))
+	changed := stateFile(t, regexp.MustCompile(`("values":\[)[^,]*`).ReplaceAllString(string(read(t, path, "").Text), "${1}77"))
 	if _, err := corrected().Open(changed); err == nil || !strings.Contains(err.Error(), "simulation model 0, not 1") {
 		t.Errorf("changed results: got %v", err)
 	}

@@ -41,9 +41,10 @@ func newSweep(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "sweep FILE|NAME|-",
 		Short: "Compare a scenario across many configurations",
-		Long: `Run a scenario with every combination of the parameter values. Report each
-metric with its confidence interval and its difference from the baseline. Runs
-are paired: every configuration uses the same seeds.
+		Long: `Run a scenario with every combination of the parameter values. Report the
+downtime, healthy evictions and rebalances of each configuration, and any other
+metric with its difference from the baseline. Runs are paired: every
+configuration uses the same seeds.
 
 Flags override the scenario's [sweep] table. A parameter is KEY=VALUES. KEY is
 a --set key, or a Kafka setting that then applies to all fleets. VALUES is:
@@ -174,6 +175,9 @@ func (f *sweepFlags) options() (o tuning.Options, parallel int, err error) {
 	note(err)
 	if o.Shard.Of > 0 && f.out+f.plots != "" {
 		note(errors.New("--out, --plots: a shard has no report; pass these flags to simulate merge"))
+	}
+	if o.Shard.Of > 0 && f.file != "" {
+		note(errors.New("--output: a shard has no report; pass this flag to simulate merge"))
 	}
 	return o, parallel, errors.Join(wrong...)
 }

@@ -15,10 +15,11 @@ import (
 )
 
 // sweepOutput is where the report of a sweep goes.
-type sweepOutput struct{ format, out, plots string }
+type sweepOutput struct{ format, file, out, plots string }
 
 func (o *sweepOutput) flags(c *cobra.Command) {
 	c.Flags().StringVar(&o.format, "format", "text", "Print the report in `FORMAT`: text, csv, json, markdown or html")
+	c.Flags().StringVarP(&o.file, "output", "o", "", "Also write the report to `FILE`, in the format of its extension")
 	c.Flags().StringVar(&o.out, "out", "", "Write the report in all formats to `DIR`")
 	c.Flags().StringVar(&o.plots, "plots", "", "Write PNG and SVG plots to `DIR` (needs one or two parameters)")
 }
@@ -36,12 +37,23 @@ var sweepFormats = []struct {
 }
 
 func (o *sweepOutput) check() error {
+	known := o.file == ""
+	for _, f := range sweepFormats {
+		known = known || hasExtension(o.file, f.extension)
+	}
+	if !known {
+		return fmt.Errorf("--output %s: unknown extension; use .txt, .csv, .json, .md or .html", o.file)
+	}
 	for _, f := range sweepFormats {
 		if f.name == o.format {
 			return nil
 		}
 	}
 	return fmt.Errorf("--format %s: unknown format; use %s", strings.TrimSpace(o.format), either(sweepForms()))
+}
+
+func hasExtension(file, extension string) bool {
+	return strings.EqualFold(filepath.Ext(file), "."+extension)
 }
 
 // prepare makes the folders, so that one that cannot be made is known before hours of runs and not after them.
@@ -55,21 +67,46 @@ func (o *sweepOutput) prepare() error {
 			wrong = append(wrong, dir.wrong(err))
 		}
 	}
-	return errors.Join(wrong...)
+	return errors.Join(append(wrong, canWrite(o.file))...)
+}
+
+// canWrite finds out early whether the file of --output can be written.
+func canWrite(file string) error {
+	if file == "" {
+		return nil
+	}
+	o, err := startOutput("--output", file)
+	if err == nil {
+		o.discard()
+	}
+	return err
+}
+
+// saveReport writes the file of --output.
+func saveReport(t *terminal, file string, render func(io.Writer) error) error {
+	err := writeRendered("--output", "", file, render)
+	if err == nil {
+		warn(t, file, []string{"written"})
+	}
+	return err
 }
 
 // write writes the report and the files, and returns how the sweep ended.
 func (o *sweepOutput) write(t *terminal, s reports.Sweep) error {
 	for _, f := range sweepFormats {
+		var err error
+		whole := func(w io.Writer) error { return f.write(w, s, reports.TextOptions{}) }
 		if f.name == o.format {
-			if err := f.write(t.stdout, s, t.textOptions()); err != nil {
-				return err
-			}
+			options := t.textOptions()
+			options.Next = "--verbose adds more metrics. \"simulate tune\" also checks that a change is safe.\n"
+			err = f.write(t.stdout, s, options)
 		}
-		if o.out == "" {
-			continue
+		if err == nil && hasExtension(o.file, f.extension) {
+			err = saveReport(t, o.file, whole)
 		}
-		err := writeRendered("--out", o.out, "sweep."+f.extension, func(w io.Writer) error { return f.write(w, s, reports.TextOptions{}) })
+		if err == nil && o.out != "" {
+			err = writeRendered("--out", o.out, "sweep."+f.extension, whole)
+		}
 		if err != nil {
 			return err
 		}

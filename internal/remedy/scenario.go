@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -103,8 +104,19 @@ func Lint(s *scenario.Scenario) []lint.Finding {
 	})
 }
 
-// Warning words a finding for a recommendation.
-func Warning(f lint.Finding) string { return strings.TrimSuffix(f.Text, ".") + ". [" + f.Rule.ID + "]" }
+// Warning words a finding for a recommendation. If the request timeout is too long, it gives the value that fits.
+func Warning(s *scenario.Scenario, f lint.Finding) string {
+	text := strings.TrimSuffix(f.Text, ".") + "."
+	for i := range s.Fleets {
+		c := &s.Fleets[i].Plan.Config
+		request, fits := RequestTimeout(&s.Fleets[i], c.SessionTimeout, c.HeartbeatInterval)
+		if f.Rule.ID == "session-below-request-timeout" && fits && request < c.RequestTimeout {
+			text = fmt.Sprintf("Replacing a dead connection takes up to %v, longer than this session timeout. Lower request.timeout.ms to %d too.",
+				c.HeartbeatInterval+c.RequestTimeout+c.ReconnectMax, request.Milliseconds())
+		}
+	}
+	return text + " [" + f.Rule.ID + "]"
+}
 
 // Introduced returns the findings of after whose rules do not appear in before.
 func Introduced(before, after []lint.Finding) []lint.Finding {

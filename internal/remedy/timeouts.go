@@ -88,9 +88,11 @@ func (z *sizer) session(d time.Duration) Proposal {
 	return Proposal{Title: "group session timeout " + Span(d), size: d, changes: both(group, bounds)}
 }
 
-// setSession changes a classic fleet's session timeout, and the settings that depend on it.
+// setSession changes a classic fleet's session timeout, and the settings that its client checks against it. The request
+// timeout is left to Warning, because the trials in the JSON of run have one change each.
 func setSession(f *scenario.Fleet, d time.Duration) []scenario.Change {
-	return append(changeIf(!f.Plan.Config.ConsumerProtocol, Path(f, SessionKey), Span(d)), Companions(f, d)...)
+	needed := slices.DeleteFunc(Companions(f, d), func(c scenario.Change) bool { return c.Key == Path(f, RequestKey) })
+	return append(changeIf(!f.Plan.Config.ConsumerProtocol, Path(f, SessionKey), Span(d)), needed...)
 }
 
 // Companions returns what a classic fleet needs with a session timeout, in order to work and to pass lint: three

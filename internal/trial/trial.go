@@ -237,7 +237,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		if f.Rule.Severity == lint.Error {
 			return r, ErrUnusable
 		}
-		r.Costs = append(r.Costs, remedy.Warning(f))
+		r.Costs = append(r.Costs, remedy.Warning(r.Scenario, f))
 	}
 	client := strings.HasPrefix(key, "fleet.") && (strings.Contains(key, ".config.") || strings.HasSuffix(key, ".static"))
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")

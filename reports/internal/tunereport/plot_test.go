@@ -35,14 +35,8 @@ func TestColoursAreExplained(t *testing.T) {
 	s.Cells[0].Metrics[0].Runs = 0
 	for _, p := range SweepPlots(s)[:1] {
 		written := textsOf(t, p)
-		var from int
-		for _, text := range written {
-			if strings.HasPrefix(text, "from ") {
-				from++
-			}
-		}
-		if want := len(shades()); from != want {
-			t.Errorf("the key names %d of %d colours: %q", from, want, written)
+		if want := []string{"1.00", "4.00", "9.00", "none"}; !slices.Equal(written[:len(want)], want) {
+			t.Errorf("the key is %q, want %q", written[:len(want)], want)
 		}
 		var b bytes.Buffer
 		if err := p.Write(&b, "svg"); err != nil {

@@ -15,7 +15,7 @@ import (
 func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 	p := &textfmt.Page{Color: o.Color, All: o.All}
 	lead := impactRows(&s)
-	withMetrics := lead == nil || o.All || !hasDefaultMetrics(&s)
+	withMetrics := lead == nil || o.Next == "" || o.All || !hasDefaultMetrics(&s)
 	v, findings := sweepVerdict(&s, withMetrics)
 	writeVerdict(p, v)
 	if lead != nil {
@@ -34,6 +34,10 @@ func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 	}
 	plan := fmt.Sprintf("%s: %s, %s, Kafka %s, %s per run.", s.Scenario, sweepPlan(&s), sweepSeeds(&s), s.Kafka, sweepLength(&s))
 	writeLabelled(p, labels(labelled{"Method", append([]string{plan}, sweepNotes(&s)...)}))
+	if !withMetrics {
+		p.Blank()
+		p.WriteString(o.Next)
+	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
