@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -193,16 +192,19 @@ var designs = map[string]string{"grid": "Grid", "lhs": "Latin hypercube"}
 // sweepNotes says what a reader of the tables has to know besides.
 func sweepNotes(s *tuning.SweepResult) []string {
 	var all []string
-	if s.Replications > 1 {
+	if s.Replications > 1 && len(s.Metrics) > 0 {
 		all = append(all, "Ranges are 95% confidence intervals."+sweepConstants(s))
-	} else {
+	} else if s.Replications <= 1 {
 		all = append(all, "One run per configuration cannot separate an effect from randomness. Add --replications 30 --jitter 6s.")
 	}
 	if s.SkipQuiet {
 		all = append(all, phrase.SkipQuiet)
 	}
 	if len(s.Cells) > 1 {
-		all = append(all, "Effects and differences are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+". ~ is not statistically significant.")
+		all = append(all, "Effects are from paired runs with the baseline, "+sweepCellLabel(s, &s.Cells[s.Base])+".")
+	}
+	if len(s.Cells) > 1 && len(s.Metrics) > 0 {
+		all = append(all, "A difference with ~ is not statistically significant.")
 	}
 	for m := range s.Metrics {
 		for i := range s.Cells {
@@ -222,7 +224,7 @@ func sweepNotes(s *tuning.SweepResult) []string {
 func sweepConstants(s *tuning.SweepResult) string {
 	runs := 0
 	for _, c := range s.Cells {
-		for _, e := range slices.Concat(c.Impact, c.Metrics) {
+		for _, e := range c.Metrics {
 			if e.Runs > 1 && e.Min == e.Max {
 				runs = min(e.Runs, cmp.Or(runs, e.Runs))
 			}

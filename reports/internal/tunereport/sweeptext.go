@@ -23,10 +23,10 @@ func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 		p.Table(sweepTable(&s, lead))
 	}
 	writeLabelled(p, labels(labelled{"Question", []string{s.Question}}, labelled{"Result", findings}))
+	if !withMetrics {
+		s.Metrics = nil
+	}
 	for m := range s.Metrics {
-		if !withMetrics {
-			break
-		}
 		c := sweepScaleOf(&s, m)
 		p.Blank()
 		p.Para("", "", textfmt.Clean(sweepHeading(&s, m, &c)))

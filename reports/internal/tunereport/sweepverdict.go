@@ -87,12 +87,13 @@ func impactRows(of *tuning.SweepResult) [][]string {
 	if s == nil {
 		return nil
 	}
-	rows := [][]string{{"downtime,\npartition-min", "healthy\nevictions", "rebalances", "effect"}}
+	rows := [][]string{{"Downtime,\npartition-min", "Healthy\nevictions", "Rebalances", "Effect"}}
 	for i, effect := range of.Verdict().Effects {
 		var row []string
 		for m := range s.Metrics {
-			c := sweepScaleOf(s, m)
-			row = append(row, c.estimate(&s.Cells[i].Metrics[m]))
+			c, mean := sweepScaleOf(s, m), s.Cells[i].Metrics[m]
+			mean.Interval = nil // the effect allows for it
+			row = append(row, c.estimate(&mean))
 		}
 		rows = append(rows, append(row, cmp.Or(effect.Label(), "baseline")))
 	}
