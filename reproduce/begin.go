@@ -20,6 +20,8 @@ type choices struct {
 	client     string        // of all, by --client
 	partitions int           // of each topic; 0: usualPartitions
 	fetchWait  time.Duration // how long a fetch waits for records; 0: the default
+	batch      time.Duration // how long every batch takes; 0: there are no records
+	stateful   bool          // Streams tasks have state, so they return to their instance after a restart
 	outage     outage
 	seed       int       // decides races; 0: the default
 	plain      bool      // the inferred libraries refused the scenario
@@ -65,6 +67,9 @@ func begin(s *story, c choices) *draft {
 	} else {
 		d.place()
 		d.makeRoom()
+	}
+	if c.batch > 0 {
+		d.useBatches()
 	}
 	d.sort()
 	return d

@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 	"simulate/sim/consumers"
 	"simulate/sim/wire"
 )
@@ -33,7 +34,6 @@ type clientFacts struct {
 	partitions   int // the highest partition number, plus one
 	assigned     int // partitions in its first assignment
 	assignedAt   logs.Instant
-	streams      bool
 	eager        bool
 	holding      bool
 	rejoinedWith bool // it rejoined while it held partitions
@@ -44,7 +44,6 @@ const mostSamples = 200
 
 func (c *clientFacts) add(e *logs.Event) {
 	c.group, c.library = cmp.Or(c.group, e.Group), cmp.Or(c.library, e.Library)
-	c.streams = c.streams || strings.Contains(e.Client, streamThread)
 	if _, known := c.lastBeat[e.Member]; !known && e.Member != "" && len(c.lastBeat) < mostSamples {
 		c.member, c.lastBeat[e.Member] = e.Member, logs.NoTime
 	}
@@ -91,14 +90,14 @@ func (c *clientFacts) add(e *logs.Event) {
 
 // client returns the setting for the library that wrote the log.
 func (c *clientFacts) client() setting {
-	if c.streams {
+	if modelOf(c.library, c.name) == streamsClient.value {
 		return streamsClient
 	}
 	if profile, ok := consumers.FindProfile(c.library.String()); ok {
 		return setting{"client", profile.Name, observed, "this library wrote the client log"}
 	}
-	if c.library == logs.RubyKafka {
-		return setting{"client", "kafkajs", assumed, "ruby-kafka is not modelled; kafkajs also sends heartbeats between messages"}
+	if clientlib.Of(c.library, "").HandlerHeartbeats {
+		return setting{"client", "kafkajs", assumed, c.library.String() + " is not modelled; kafkajs also sends heartbeats between messages"}
 	}
 	return setting{"client", consumers.Newest, assumed, "the library that wrote the log (" + c.library.String() + ") is not modelled"}
 }

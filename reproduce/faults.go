@@ -38,6 +38,9 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
 	}
+	if fleet := d.fleetOf(p); kind == incident.FaultRestart && fleet.streams() && !fleet.leavesOnClose() { // it closes without a LeaveGroup
+		a.do = scenario.Stop
+	}
 	if kind == incident.FaultNetwork { // the log shows when traffic resumed, which includes TCP's retransmission delay
 		a.keys = []pair{{"held", "true"}}
 	}

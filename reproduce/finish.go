@@ -27,6 +27,11 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	}
 	b.WriteByte('\n')
 	b.Write(d.text())
+	if r.Goal != nil {
+		if r.Goal.write(&b); r.Goal.Written {
+			return []byte(b.String()), nil
+		}
+	}
 	expectations, err := d.expectations(b.String())
 	if err != nil {
 		return nil, err
@@ -169,7 +174,8 @@ func (d *draft) doubts() []string {
 		note(d.more > 0, "which topic or subscription changed")
 	}
 	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
-	note(true, fmt.Sprintf("the workload (the scenario has %s, no records and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition")))
+	records := map[bool]string{false: "no records", true: "an endless backlog"}[d.choices.batch > 0]
+	note(true, fmt.Sprintf("the workload (the scenario has %s, %s and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition"), records))
 	note(d.warmUp > 0, "when the existing members joined")
 	return all
 }

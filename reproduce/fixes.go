@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +34,8 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 	s = subject{draft: d, Bench: &fixtrial.Bench{Jittered: fixRuns}}
 	s.Load = func(changes ...scenario.Override) (*scenario.Scenario, error) {
 		loaded, _, err := scenario.Load("reproduced.toml", d.text(), changes...)
-		if err == nil {
+		// Time without consumers would count as downtime, and an endless backlog would add evictions that are not in the log.
+		if err == nil && !d.endsEmpty() && d.choices.batch == 0 {
 			loaded.Duration += longestSession + time.Minute
 		}
 		return loaded, err
@@ -59,27 +59,26 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 	return s, nil
 }
 
-// changes applies a proposal. Closing on exit cannot help a process that the hypothesis takes to have crashed.
-func (s subject) changes(p *remedy.Proposal) []scenario.Change {
-	changes := p.Changes(s.Scenario, s.Group.Name)
-	if p.ID != answer.CloseOnExit {
-		return changes
-	}
-	restarts := false
-	for i, a := range s.draft.events() {
-		if restarts = restarts || a.fault == incident.FaultRestart; a.fault != incident.FaultRestart {
-			changes = slices.DeleteFunc(changes, func(c scenario.Change) bool { return strings.HasPrefix(c.Key, fmt.Sprintf("event.%d.", i+1)) })
-		}
-	}
-	if !restarts {
-		return nil
-	}
-	return changes
+// endsEmpty reports whether all processes have exited by the end of the log.
+func (d *draft) endsEmpty() bool {
+	return !slices.ContainsFunc(d.story.processes, func(p *process) bool {
+		last := p.lives[len(p.lives)-1]
+		return last.end == stays || last.end == refused || transient(d.fate(last))
+	})
 }
 
 // effects maps the judge's effects to those of the report. An undecided fix states its cost in a note.
 var effects = map[answer.Effect]Effect{
 	answer.Helps: Helps, answer.Undecided: Helps, answer.TradeOff: TradeOff, answer.NoGain: NoEffect, answer.Harmful: Harmful,
+	answer.NoMargin: TradeOff, answer.Unreliable: NoEffect,
+}
+
+// standsFor has the faults in logs that a fault of a run can stand for.
+var standsFor = map[answer.Fault][]incident.FaultKind{
+	answer.Crash: {incident.FaultCrash, incident.FaultRestart}, answer.CrashLoop: {incident.FaultRestart},
+	answer.Deployment: {incident.FaultDeployment, incident.FaultRestart}, answer.DuplicateID: {incident.FaultDuplicate},
+	answer.Pause: {incident.FaultPause}, answer.Network: {incident.FaultNetwork}, answer.Coordinator: {incident.FaultCoordinator},
+	answer.SlowBatch: {incident.FaultSlow}, answer.SlowCallback: {incident.FaultSlow},
 }
 
 func (s subject) outcome(runs []impact.Impact, effect answer.Effect) Outcome {
@@ -90,7 +89,7 @@ func (s subject) outcome(runs []impact.Impact, effect answer.Effect) Outcome {
 }
 
 // tryFixes runs every proposal under every surviving hypothesis. The first draft is the one that is written.
-func tryFixes(ctx context.Context, drafts []*draft) (current []Outcome, fixes []Fix, err error) {
+func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Outcome, fixes []Fix, err error) {
 	var subjects []subject
 	var faults []remedy.Subject
 	for _, d := range drafts {
@@ -104,22 +103,30 @@ func tryFixes(ctx context.Context, drafts []*draft) (current []Outcome, fixes []
 		}
 		subjects, faults, current = append(subjects, s), append(faults, s.faults...), append(current, s.outcome(runs, answer.NoGain))
 	}
+	if routine {
+		return current, nil, nil
+	}
+	worst := drafts[0].story.ranked
 	for _, p := range remedy.Propose(faults...) {
-		if p.ID == answer.CloseOnExit { // the hypothesis, not the run, says whether the process was restarted
-			p.Title, p.Removal = remedy.CloseTitle, false
-		}
 		// Logs do not show how long a normal batch takes. Under the consumer protocol, a restart stops no other member.
 		if p.Removal || p.ID == answer.LowerPoll || p.ID == answer.Static && subjects[0].Scenario.UsesConsumerProtocol() {
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current)}
+		fix.minor = len(worst) > 1 && !slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
+			return slices.Contains(standsFor[f], drafts[0].choices.pick(&worst[0][0]))
+		})
 		for i, s := range subjects {
-			changes := s.changes(&p)
+			changes := p.Changes(s.Scenario, s.Group.Name)
 			r, err := s.Try(ctx, &p, changes)
 			if errors.Is(err, fixtrial.ErrUnusable) || errors.Is(err, runner.ErrSpins) {
 				continue
 			} else if err != nil {
 				return nil, nil, err
+			}
+			if r.Effect == answer.NoGain { // the trial takes a run for a whole day's faults, but an incident is not that
+				before, _ := s.Baseline(ctx) // it has run
+				r.Effect = impact.Judge(before, r.Jittered, s.Group.Partitions)
 			}
 			fix.Outcomes[i] = s.outcome(r.Jittered, r.Effect)
 			if fix.Outcomes[i].Set = r.Changes; fix.ID == "" {
@@ -132,6 +139,13 @@ func tryFixes(ctx context.Context, drafts []*draft) (current []Outcome, fixes []
 	}
 	slices.SortStableFunc(fixes, byBenefit)
 	return current, fixes, nil
+}
+
+// sizedBy has the timeouts from which the value of a fix is derived.
+var sizedBy = map[answer.FixID][]string{
+	answer.RaiseSession: {sessionTimeout, groupSession}, answer.LowerSession: {sessionTimeout, groupSession},
+	answer.RaisePoll: {maxPollInterval, rebalanceTimeout}, answer.ShortenBatches: {maxPollInterval, rebalanceTimeout},
+	answer.FewerRecords: {maxPollInterval, remedy.RecordsKey},
 }
 
 func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change) {
@@ -147,6 +161,12 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		f.Config = append(f.Config, strings.Split(line, "\n")...)
 	}
 	f.ID, f.Notes = string(r.ID), slices.Concat(r.Costs, r.Rollout)
+	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
+		f.Notes = slices.Insert(f.Notes, 0, "It needs a session timeout of at least "+remedy.Span(session)+"; keep yours if it is longer.")
+	}
+	if r.Effect == answer.NoMargin {
+		f.Notes = slices.Concat(r.Notes, f.Notes)
+	}
 	note := func(applies bool, text string) {
 		if applies {
 			f.Notes = append(f.Notes, text)
@@ -157,9 +177,14 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	note(r.Kind == runner.SparesMember && has(func(a act) bool { return a.guessed }), "The fault's length is assumed: measure it first.")
 	note(r.ID == answer.ShortenCallback && !callbackSeen, "The logs do not show where the time went. A slow batch also delays the callback, so check both.")
 	note(has(func(a act) bool { return a.do == scenario.BrokerRestart }), "No consumer setting restores consumption while brokers are down.")
-	pollAssumed := slices.ContainsFunc(first.settings, func(s setting) bool { return s.key == maxPollInterval && s.origin == assumed })
-	note(pollAssumed && (r.ID == answer.ShortenBatches || r.ID == answer.RaisePoll),
-		"The logs do not show max.poll.interval.ms, so this value and the downtime rest on a guess. Give yours with --set.")
+	note(first.client.origin == assumed && (r.ID == answer.Static || r.ID == answer.Cooperative), "Check that your client library has this option.")
+	for _, v := range first.settings {
+		if v.origin == assumed && slices.Contains(sizedBy[r.ID], v.key) {
+			if f.Guess = v.key + "=" + v.value; strings.HasSuffix(v.key, ".ms") {
+				f.Guess = v.key + "=" + remedy.Span(v.duration())
+			}
+		}
+	}
 	if r.ID == answer.ShortenBatches && len(s.faults) > 0 {
 		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords, answer.ShortenBatches, answer.RemoveStall) {
 			f.Notes = append(f.Notes, how.Change+".")
@@ -183,8 +208,19 @@ func overall(outcomes []Outcome) Effect {
 	return Depends
 }
 
-// byBenefit orders fixes by effect, then by healthy evictions, then by downtime. Of two that are within about 20 %,
-// the one that changes fewer settings comes first.
+// doubt is the higher, the less a fix can be relied on to end the incident.
+func (f *Fix) doubt() int {
+	switch {
+	case f.ID == string(answer.LowerSession) && f.Guess != "": // the timeout may be short already
+		return 2
+	case f.minor:
+		return 1
+	}
+	return 0
+}
+
+// byBenefit orders fixes by effect, doubt, healthy evictions and downtime. Of two that are within about 20 %, the one
+// that changes fewer settings comes first.
 func byBenefit(a, b Fix) int {
 	order := []Effect{Helps, TradeOff, Depends, NoEffect, Harmful}
 	var evictions float64
@@ -194,7 +230,8 @@ func byBenefit(a, b Fix) int {
 		total += a.Outcomes[i].Downtime + b.Outcomes[i].Downtime
 		downtime += a.Outcomes[i].Downtime - b.Outcomes[i].Downtime
 	}
-	return cmp.Or(slices.Index(order, a.Effect)-slices.Index(order, b.Effect), sign(evictions, 0.01), sign(downtime, total/10), len(a.Config)-len(b.Config))
+	return cmp.Or(slices.Index(order, a.Effect)-slices.Index(order, b.Effect), a.doubt()-b.doubt(),
+		sign(evictions, 0.01), sign(downtime, total/10), len(a.Config)-len(b.Config))
 }
 
 // sign returns the sign of a difference, or 0 if it is within a tolerance.
@@ -209,8 +246,9 @@ func sign[N float64 | time.Duration](difference, tolerance N) int {
 func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{Effect: Depends, Outcomes: r.Current[hypothesis : hypothesis+1]}, -1
 	for i, f := range r.Fixes {
-		if alone := (Fix{Config: f.Config, Effect: f.Outcomes[hypothesis].Effect, Outcomes: f.Outcomes[hypothesis : hypothesis+1]}); byBenefit(alone, best) < 0 {
-			best, found = alone, i
+		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
+		if byBenefit(f, best) < 0 {
+			best, found = f, i
 		}
 	}
 	return found

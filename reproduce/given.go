@@ -48,7 +48,7 @@ func (s *Set) written() (string, error) {
 }
 
 // flag is how the user gave a setting.
-func (s *setting) flag() string {
+func (s setting) flag() string {
 	return "--set " + scenario.Brief(s.key+"="+strings.Trim(s.value, `"`))
 }
 

@@ -25,6 +25,10 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	if h.minorLeaves && f.Symptom == incident.SymptomLeft {
 		return f.Kinds[0]
 	}
+	// The doubt about members that returned says nothing about one that did not.
+	if f.Kinds[0] == incident.FaultCrash && slices.Contains(h.rivals, h.kind) && !slices.Contains(h.rivals, incident.FaultCrash) {
+		return incident.FaultCrash
+	}
 	if slices.Contains(f.Kinds, h.kind) {
 		return h.kind
 	}
@@ -55,21 +59,23 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 		silenced := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra)
 		unlikely := slices.Contains(f.Also, extra) && (o.Assume != "" || f.Symptom != incident.SymptomLeft)
 		if (silenced || unlikely) && !slices.Contains(f.Kinds, extra) {
-			// For such a library a slow handler has the effect of a pause, so that is the candidate to drop.
+			// For such a library a slow handler has the effect of a pause, so that candidate needs no run of its own.
 			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultPause })
+			if f.Also = nil; len(others) < len(f.Kinds) {
+				f.Also = []incident.FaultKind{incident.FaultPause}
+			}
 			f.Kinds = append([]incident.FaultKind{extra}, others...)
-			f.Also = nil
 		}
 	}
 	return all
 }
 
 // hypotheses returns one hypothesis for each candidate of the most serious undecided fault.
-func hypotheses(faults []incident.Fault, assume incident.FaultKind, consumer bool) ([]hypothesis, error) {
+func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, consumer bool) ([]hypothesis, error) {
 	// No leave from a consumer group has a reason. That doubt must not displace a member's real fault.
-	minorLeaves := consumer && slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomLateJoin })
+	minorLeaves := consumer && slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
 	var kinds, possible []incident.FaultKind
-	for _, same := range incident.GroupFaults(faults) {
+	for _, same := range ranked {
 		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && (!minorLeaves || same[0].Symptom != incident.SymptomLeft) {
 			kinds = same[0].Kinds
 		}
@@ -110,9 +116,9 @@ func kindList(kinds []incident.FaultKind) string {
 }
 
 // kinds returns the faults that a hypothesis stands for, the most serious first.
-func (h hypothesis) kinds(faults []incident.Fault) []incident.FaultKind {
+func (h hypothesis) kinds(ranked [][]incident.Fault) []incident.FaultKind {
 	var all []incident.FaultKind
-	for _, same := range incident.GroupFaults(faults) {
+	for _, same := range ranked {
 		all = union(all, h.pick(&same[0]))
 	}
 	return all
@@ -166,6 +172,8 @@ func (t *trial) verdict() Verdict {
 		return Approximated
 	case t.score.removals == 0 && t.score.miscount == 0 && t.score.waits == 0 && t.missingEpochs == 0:
 		return Reproduced
+	case t.draft.story.routine && t.score.miscount <= 1+t.rebalances.Logged/2: // races decide which joins share a rebalance
+		return Approximated
 	case t.score.miscount >= t.rebalances.Logged:
 		return NotReproduced
 	}

@@ -365,7 +365,7 @@ func hasSharedRecordings() bool {
 		func(dir, name string) bool { return filepath.Base(dir) == name })
 }
 
-// TestLive measures reproduce on the recordings below LIVE_DIR. docs/reproduce.md explains the figures.
+// TestLive measures reproduce on the recordings below LIVE_DIR. docs/fidelity.md explains the figures.
 func TestLive(t *testing.T) {
 	if os.Getenv("LIVE_DIR") == "" {
 		t.Skip("LIVE_DIR is not set")
@@ -433,10 +433,10 @@ func TestRoundTrips(t *testing.T) {
 			continue
 		}
 		g := &log.Analysis.Groups[0]
-		if _, err := log.usable(g); err != nil || g.Count > 40 {
+		if log.usable(g) != nil || g.Count > 40 {
 			continue
 		}
-		r := must(From(context.Background(), log, Options{Group: g.Name, skipFixes: true}))
+		r := must(From(context.Background(), log, Options{Group: g.Name, Incident: WholeLog, skipFixes: true}))
 		if f.add(figure, sameRebalances(g, r)) {
 			continue
 		}

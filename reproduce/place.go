@@ -233,12 +233,15 @@ func (f *fleet) duration(key string) time.Duration {
 	if f.consumer && (key == sessionTimeout || key == heartbeatInterval) {
 		key = "consumer." + key
 	}
-	for _, s := range f.settings {
-		if s.key == key {
-			return s.duration()
-		}
+	return f.setting(key).duration()
+}
+
+// setting returns a setting of a fleet, or the zero setting.
+func (f *fleet) setting(key string) setting {
+	if i := slices.IndexFunc(f.settings, func(s setting) bool { return s.key == key }); i >= 0 {
+		return f.settings[i]
 	}
-	return 0
+	return setting{}
 }
 
 func (f *fleet) heartbeat() time.Duration {

@@ -30,6 +30,7 @@ type Log struct {
 	clients   []*clientFacts
 	writers   map[writer]*clientFacts
 	cut       map[string]bool // groups of which there is more than was kept
+	from      logs.Instant    // of the earlier events, only the latest are kept
 }
 
 // Read reads a source to its end. What it read is returned beside an error.
@@ -41,7 +42,7 @@ func Read(ctx context.Context, source incident.Source) (*Log, error) {
 }
 
 func newLog() *Log {
-	return &Log{consumers: map[string]*consumerLog{}, events: map[string][]logs.Event{}, cut: map[string]bool{}, writers: map[writer]*clientFacts{}}
+	return &Log{from: logs.NoTime, consumers: map[string]*consumerLog{}, events: map[string][]logs.Event{}, cut: map[string]bool{}, writers: map[writer]*clientFacts{}}
 }
 
 // eventsOf returns the events of one group, and nothing of what they come to.
@@ -72,13 +73,16 @@ func (l *Log) keep(e *logs.Event) {
 	if e.Kind == logs.ClientError && e.Client == "" && (e.Text == logs.ConnectFailed || e.Text == logs.BrokersDown) {
 		return // a producer may have written it
 	}
-	if e.Kind >= logs.ClientError && e.Kind != logs.GroupObserved {
+	early := e.At != logs.NoTime && e.At < l.from
+	if e.Kind >= logs.ClientError && e.Kind != logs.GroupObserved && !early {
 		l.keepClient(e)
 	}
 	if e.At == logs.NoTime || e.Kind >= logs.ClientError || e.Group == "" && e.Kind < logs.Elected {
 		return
 	}
-	if len(l.events[e.Group]) >= mostEvents {
+	if kept := l.events[e.Group]; early && len(kept) >= mostEvents {
+		l.events[e.Group] = slices.Delete(kept, 0, mostEvents/2)
+	} else if l.from == logs.NoTime && len(kept) >= mostEvents {
 		l.cut[e.Group] = true
 		return
 	}
@@ -100,7 +104,7 @@ func (l *Log) keep(e *logs.Event) {
 	l.events[e.Group] = append(l.events[e.Group], c)
 }
 
-// group returns the group of that name, or the only one. The error says what to do when there is none, or several.
+// group returns the group of that name, or else the one with the worst incident.
 func (l *Log) group(name string) (*incident.Group, error) {
 	groups := l.Analysis.Groups
 	switch {
@@ -109,13 +113,14 @@ func (l *Log) group(name string) (*incident.Group, error) {
 		if i < 0 {
 			return nil, fmt.Errorf("--group %s: the logs have no such group%s", scenario.Brief(name), among(groups))
 		}
-		return l.usable(&groups[i])
+		return &groups[i], nil
 	case len(groups) == 0:
 		return nil, errors.New(`not reproduced: the logs mention no consumer group; "simulate analyze --show-unparsed" shows what was read`)
-	case l.OnlyGroup() == nil:
-		return nil, fmt.Errorf("the logs have %d groups; choose one with --group%s", len(groups), among(groups))
+	case l.OnlyGroup() != nil:
+		return l.OnlyGroup(), nil
 	}
-	return l.usable(l.OnlyGroup())
+	worst, _ := diagnosis.Worst(l.Analysis, incident.Options{})
+	return worst, nil
 }
 
 // mostNamed is how many groups an error names.
@@ -136,43 +141,51 @@ func among(groups []incident.Group) string {
 }
 
 // usable says what a group lacks for a scenario.
-func (l *Log) usable(g *incident.Group) (*incident.Group, error) {
+func (l *Log) usable(g *incident.Group) error {
 	name := scenario.Brief(g.Name)
 	if f := diagnosis.Blocker(g); f != nil && (!hasTimeline(g) || g.ClientView && g.UsedConsumerProtocol() || g.From == logs.NoTime) && !needsSketch(g) {
-		return nil, fmt.Errorf("not reproduced: group %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
+		return fmt.Errorf("not reproduced: group %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
 	case g.ClientView && g.UsedConsumerProtocol() && !needsSketch(g):
-		return nil, fmt.Errorf("not reproduced: the client logs of group %s show no fault; add the coordinator's log for its epochs", name)
+		return fmt.Errorf("not reproduced: the client logs of group %s show no fault; add the coordinator's log for its epochs", name)
 	case g.From == logs.NoTime && !needsSketch(g):
-		return nil, fmt.Errorf("not reproduced: the lines of group %s have no timestamps and show no fault", name)
-	case l.cut[g.Name]:
-		return nil, fmt.Errorf("not reproduced: group %s has more than %d events; select the incident with --since", name, mostEvents)
+		return fmt.Errorf("not reproduced: the lines of group %s have no timestamps and show no fault", name)
+	case l.cut[g.Name] && g.To >= l.events[g.Name][mostEvents-1].At:
+		return fmt.Errorf("not reproduced: group %s has more than %d events; pass the logs as files, or select the incident with --since %q",
+			name, mostEvents, stamp(g.From))
 	case g.To.Sub(g.From) > mostTime || g.To.Sub(g.From) < 0:
-		return nil, fmt.Errorf("not reproduced: the logs of group %s cover more than %d days; select the incident with --since", name, mostTime/(24*time.Hour))
+		return fmt.Errorf("not reproduced: the logs of group %s cover more than %d days; select the incident with --since", name, mostTime/(24*time.Hour))
 	case (!hasTimeline(g) || !g.ClientView && len(l.events[g.Name]) == 0) && !needsSketch(g):
-		return nil, fmt.Errorf("not reproduced: the logs show no fault and no rebalance of group %s; add broker or client logs at INFO level", name)
+		return fmt.Errorf("not reproduced: the logs show no fault and no rebalance of group %s; add broker or client logs at INFO level", name)
 	}
-	return g, nil
+	return nil
 }
 
-// of returns the events of a group and of the brokers that may have coordinated it, in order.
-func (l *Log) of(g *incident.Group) []logs.Event {
+// events returns those of the group and of the brokers that may have coordinated it, in order, and the group's earlier ones.
+func (x *selected) events() (all, earlier []logs.Event) {
+	g := x.group
 	if g.ClientView {
-		return imagined(g)
+		return imagined(g), nil
 	}
-	all := slices.Clone(l.events[g.Name])
-	if len(all) == 0 {
-		return nil
+	until, brokersUntil := g.To, g.To.Add(longestSession)
+	if idle := x.idleFrom(); idle != logs.NoTime {
+		until, brokersUntil = idle, idle
 	}
-	first := all[0].At
-	for _, e := range l.events[""] {
-		if e.At >= first {
+	for _, e := range x.log.events[g.Name] {
+		if e.At < g.From {
+			earlier = append(earlier, e)
+		} else if e.At <= until {
 			all = append(all, e)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b logs.Event) int { return int(a.At.Sub(b.At)) })
-	return all
+	for _, e := range x.log.events[""] {
+		if len(all) > 0 && e.At >= all[0].At && e.At <= brokersUntil {
+			all = append(all, e)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b logs.Event) int { return cmp.Compare(a.At, b.At) })
+	return all, earlier
 }
 
 func (l *Log) keepClient(e *logs.Event) {
@@ -187,7 +200,8 @@ func (l *Log) keepClient(e *logs.Event) {
 }
 
 // story returns the story of a group under a hypothesis.
-func (l *Log) story(g *incident.Group, faults []incident.Fault, c *choices) *story {
+func (x *selected) story(faults []incident.Fault, c *choices) *story {
+	l, g := x.log, x.group
 	clients := slices.DeleteFunc(slices.Clone(l.clients), func(c *clientFacts) bool {
 		return c.group != g.Name && (c.group != "" || len(l.Analysis.Groups) > 1)
 	})
@@ -195,13 +209,15 @@ func (l *Log) story(g *incident.Group, faults []incident.Fault, c *choices) *sto
 	if needsSketch(g) {
 		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer())
 	} else {
-		s = tell(g.Name, l.of(g), clients, faults, c.hypothesis)
+		events, earlier := x.events()
+		s = tell(g.Name, events, earlier, clients, faults, c.hypothesis)
 		if logged := l.consumers[g.Name]; logged != nil {
 			s.debug, s.assignor, s.partitions, s.slowest = logged.debug, logged.assignor, len(logged.partitions), g.Reconciliation.Slowest
 			s.length = max(s.length, since(s.start, cmp.Or(s.slowest.Until, s.start)))
 		}
 	}
-	s.vague, s.clients = g.ClientView, clients
+	s.ranked = x.ranked(s.faults)
+	s.vague, s.clients, s.routine = g.ClientView, clients, diagnosis.Planned(g)
 	return s
 }
 

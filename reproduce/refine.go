@@ -126,6 +126,7 @@ func (s *search) run(c choices) {
 		if s.story.followsUps() || assignors.Cooperative(s.best.draft.fleets[0].profile().Config.Assignors) { // cooperative was a guess
 			vary(s, c, []string{eager}, func(c *choices, v string) { c.assignors = v })
 		}
+		vary(s, c, []bool{true}, func(c *choices, v bool) { c.stateful = v })
 		vary(s, c, []time.Duration{time.Second / 2}, func(c *choices, v time.Duration) { c.fetchWait = v })
 		for _, o := range []outage{gracefulOutage, longOutage, shortOutage} {
 			vary(s, c, libraries, func(c *choices, v string) { c.silent, c.outage = v, o })
@@ -136,6 +137,7 @@ func (s *search) run(c choices) {
 		vary(s, c, []int{2, 3, 4, 5}, func(c *choices, v int) { c.seed = v })
 		s.addRejoins()
 	}
+	s.tryBatches()
 	s.simplify()
 }
 

@@ -34,7 +34,7 @@ const DefaultBudget = 600
 
 // Options say what is known besides the logs.
 type Options struct {
-	Group  string // "": the only one
+	Group  string // "": the one with the worst incident
 	Client string // a profile, of all members; "": as the log tells
 	Set    []Set
 	Budget int    // 0: DefaultBudget
@@ -42,6 +42,12 @@ type Options struct {
 
 	Assume  incident.FaultKind     // the fault to take where the logs leave several; "": try each
 	Configs []*clientconfig.Config // of the consumers; later ones override earlier ones, and Set overrides all
+
+	Incident   int  // its number in the report of analyze, or WholeLog; 0: the worst
+	ExpectGoal bool // expect Reproduction.Goal, if there is one, instead of the incident
+
+	// Reread opens the logs again. Without it, an incident must lie within the first 2,000 events of its group.
+	Reread func() (incident.Source, error)
 
 	skipFixes bool // for measurements that need only the scenario
 }
@@ -53,21 +59,24 @@ type Set struct{ Key, Value string }
 type Result struct {
 	Text   []byte
 	Report Reproduction
+	Logged *incident.Group // the history that the scenario repeats
+	Origin logs.Instant    // the time in the logs at which the run begins; logs.NoTime without timestamps
 }
 
 // From makes a scenario of what a log says of a group. When ctx ends it, the result is the best so far, labelled as such, or the
 // error that of ctx. Other errors say what the log lacks, or which option is wrong.
 func From(ctx context.Context, log *Log, o Options) (*Result, error) {
-	g, err := log.group(o.Group)
+	x, err := log.choose(ctx, &o)
 	if err != nil {
 		return nil, err
 	}
+	g := x.group
 	c, err := o.choices()
 	if err != nil {
 		return nil, err
 	}
 	faults := candidateFaults(g, &o, &c)
-	all, err := hypotheses(faults, o.Assume, g.UsedConsumerProtocol())
+	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol())
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +86,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	for i, h := range all {
 		left := len(all) - i
 		c.hypothesis = h
-		s := &search{ctx: ctx, story: log.story(g, faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}
+		s := &search{ctx: ctx, story: x.story(faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}
 		if err := c.checkProtocol(s.story); err != nil {
 			return nil, err
 		}
@@ -97,15 +106,31 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	r := chosen.report(g, o)
 	drafts := r.weigh(all, searches, chosen)
 	r.noteBlocker(g)
-	if r.Verdict != NotReproduced && (r.Blocker == nil || !r.Blocker.Simulated) && !o.skipFixes {
-		if r.Current, r.Fixes, err = tryFixes(ctx, drafts); err != nil && ctx.Err() == nil {
+	r.Selection = x.Selection
+	if worst := chosen.story.ranked; len(worst) > 0 && worst[0][0].Symptom <= incident.SymptomRemoved && x.idleFrom() != logs.NoTime {
+		r.Deserted = !slices.ContainsFunc(worst[0], func(f incident.Fault) bool { return f.Until != logs.NoTime && f.Until < x.idleFrom() })
+	}
+	if r.Verdict != NotReproduced && !r.Deserted && (r.Blocker == nil || !r.Blocker.Simulated) && !o.skipFixes {
+		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
 	}
-	chosen.best.extend(ctx)
+	d := chosen.best.draft
+	if o.ExpectGoal { // a longer timeout must not pass because the run ends first
+		d.duration = d.longer() - d.warmUp
+	} else {
+		chosen.best.extend(ctx)
+	}
+	if r.Goal = d.goal(ctx, &r); r.Goal != nil {
+		r.Goal.Written = o.ExpectGoal
+	}
 	r.Ended = chosen.ended()
-	text, err := chosen.best.draft.finished(&r)
-	return &Result{Text: text, Report: r}, err
+	result := &Result{Report: r, Logged: g, Origin: d.story.start}
+	if result.Origin != logs.NoTime {
+		result.Origin = result.Origin.Add(-d.warmUp)
+	}
+	result.Text, err = d.finished(&r)
+	return result, err
 }
 
 // choose returns the likeliest hypothesis among those with the best verdict.
@@ -124,7 +149,7 @@ func (r *Reproduction) weigh(all []hypothesis, searches []*search, chosen *searc
 	drafts := []*draft{chosen.best.draft}
 	for i, s := range searches {
 		r.Runs += s.runs
-		h := Hypothesis{Fault: all[i].kind, Faults: all[i].kinds(s.story.faults), Fits: s.best.survives(chosen.best)}
+		h := Hypothesis{Fault: all[i].kind, Faults: all[i].kinds(s.story.ranked), Fits: s.best.survives(chosen.best)}
 		if h.Fits {
 			h.Assumes = s.best.draft.settingsUnlike(chosen.best.draft)
 		}
@@ -206,12 +231,13 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
 		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel, Protocol: s.story.protocol(), EpochsOnly: s.story.epochsOnly(),
+		Routine: s.story.routine && o.Assume == "", Batch: t.draft.choices.batch,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
 	slowRevoke := slices.ContainsFunc(t.draft.acts, func(a act) bool { return a.do == scenario.SlowRevoke })
-	for _, same := range incident.GroupFaults(s.story.faults) {
+	for _, same := range s.story.ranked {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && diagnosis.Planned(g) {
+		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && s.story.routine {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
 		r.Causes = append(r.Causes, Cause{

@@ -147,7 +147,7 @@ func TestFirstPhase(t *testing.T) {
 // TestLives holds which member ids are taken for one process.
 func TestLives(t *testing.T) {
 	log := fixture(t, "orders.log")
-	s := tell("orders", log.of(&log.Analysis.Groups[0]), nil, nil, hypothesis{})
+	s := tell("orders", log.events["orders"], nil, nil, nil, hypothesis{})
 	var ends []ending
 	for _, p := range s.processes {
 		for _, l := range p.lives {
@@ -215,7 +215,7 @@ func TestTooLong(t *testing.T) {
 		"more than 2000 events": many.String(),
 		"more than 7 days":      fmt.Sprintf(line, 4, 1) + fmt.Sprintf(line, 12, 2),
 	} {
-		if _, err := From(context.Background(), readText(t, text), Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := From(context.Background(), readText(t, text), Options{Incident: WholeLog}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -31,6 +31,12 @@ type Reproduction struct {
 	Current    []Outcome          // without a fix, for each hypothesis that fits
 	Fixes      []Fix              // the best first
 	Blocker    *Blocker           // nil if there is none
+	Routine    bool               // the logs show only deployments and scaling, which need no fix
+	Deserted   bool               // the incident took the group's last member, and none returned, so no fix is tested
+	Selection  Selection
+	Batch      time.Duration // how long each batch takes in the scenario; 0 if it has no records
+	Goal       *Goal         // nil if no fix helps
+	Next       []string      // arguments of the command to run next, quoted for a shell; the caller sets them
 
 	Protocol    Protocol // of the members; unless it is Classic, Rebalances also counts epoch bumps
 	EpochsOnly  bool     // the coordinator's log does not show how long a consumer group was Reconciling
@@ -65,7 +71,7 @@ type Verdict string
 // The verdicts.
 const (
 	Reproduced       Verdict = "reproduced"   // the same rebalances and removals, and a similar longest join phase
-	Approximated     Verdict = "approximated" // the same symptom; the logs have no broker timeline to compare
+	Approximated     Verdict = "approximated" // the same symptom; the logs have no broker timeline, or a routine change
 	PartlyReproduced Verdict = "partly-reproduced"
 	NotReproduced    Verdict = "not-reproduced"
 )
@@ -111,6 +117,9 @@ type Fix struct {
 	Outcomes []Outcome // in the order of Reproduction.Current
 	Config   []string  // lines in the client's own syntax
 	Notes    []string  // costs, rollout steps and lint warnings
+	Guess    string    // the assumed setting, as key=value, on which the fix's value rests; ""
+
+	minor bool // it does not address the most harmful fault
 }
 
 // Outcome is the mean of several runs under one hypothesis.

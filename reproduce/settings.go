@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/sim/assignors"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
@@ -41,7 +42,7 @@ func (d *draft) configure(f *fleet) {
 		}
 	}
 	infer := func(s setting) {
-		if s.value != "" && !slices.ContainsFunc(f.settings, func(known setting) bool { return known.key == s.key }) {
+		if s.value != "" && f.setting(s.key).key == "" {
 			f.settings = append(f.settings, s)
 		}
 	}
@@ -63,9 +64,24 @@ func (d *draft) configure(f *fleet) {
 		infer(beats)
 	}
 	infer(d.assignor(f, &facts))
+	if f.leavesOnClose() {
+		infer(setting{"leave-group-on-close", "true", derived, "members leave when they shut down"})
+	}
+	if d.choices.stateful && f.streams() {
+		infer(setting{"restore-time", `"1ms"`, assumed, "tasks return to a restarted instance, as those with state do"})
+	}
 	if d.choices.fetchWait > 0 && profile.Has(fetchMaxWait) && !profile.OnJava() {
 		infer(setting{fetchMaxWait, millis(d.choices.fetchWait), assumed, "stands in for a steady flow of records"})
 	}
+}
+
+func (f *fleet) streams() bool { return f.profile().Framework == consumers.Streams }
+
+// leavesOnClose reports whether a Streams application sends the LeaveGroup that Streams omits by default.
+func (f *fleet) leavesOnClose() bool {
+	return f.streams() && slices.ContainsFunc(allLives(f.members), func(l *life) bool {
+		return l.end == left && l.fault != nil && l.fault.Kinds[0] == incident.FaultDeployment
+	})
 }
 
 const fitsBest = "fits the log best"
@@ -76,7 +92,7 @@ func ofBroker(key string) bool {
 }
 
 // duration returns the value of a setting that is one.
-func (s *setting) duration() time.Duration {
+func (s setting) duration() time.Duration {
 	text := strings.Trim(s.value, `"`)
 	if ms, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return time.Duration(ms) * time.Millisecond

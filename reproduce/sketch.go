@@ -174,7 +174,7 @@ func (d *draft) compareSketch(events []logs.Event, revocation time.Duration) *co
 			c.rebalances.Simulated++
 		}
 	}
-	worst := &incident.GroupFaults(d.story.faults)[0][0]
+	worst := &d.story.ranked[0][0]
 	shown := run.after(-1, logs.MemberFailed, logs.MemberLeft, logs.NotRejoined, logs.StaticReplaced, logs.ConsumerLeft, logs.ConsumerFenced, logs.Fenced) >= 0
 	switch {
 	case d.choices.pick(worst) == incident.FaultCoordinator:

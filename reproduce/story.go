@@ -22,11 +22,13 @@ type story struct {
 	brokers   []int32    // the node ids that logged, in the order of appearance
 	clients   []*clientFacts
 	faults    []incident.Fault
-	sketch    bool // there are faults but no events; see sketch.go
-	counted   int  // rebalances in the log of a sketch
-	reasons   bool // rebalances have reasons, as those of brokers since 2.1
-	counts    bool // generations have numbers of members, as those of brokers since 2.8
-	vague     bool // only clients logged: neither reasons nor numbers of members are known
+	ranked    [][]incident.Fault // the same in groups, the incident's own first
+	sketch    bool               // there are faults but no events; see sketch.go
+	counted   int                // rebalances in the log of a sketch
+	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
+	counts    bool               // generations have numbers of members, as those of brokers since 2.8
+	routine   bool               // graceful deployments and scaling explain the whole log
+	vague     bool               // only clients logged: neither reasons nor numbers of members are known
 
 	consumer   bool                // it is a consumer group (KIP-848), at least for a time
 	debug      bool                // its log shows the state of each member
@@ -78,7 +80,7 @@ type process struct {
 }
 
 // tell orders what a log says of a group.
-func tell(group string, events []logs.Event, clients []*clientFacts, faults []incident.Fault, h hypothesis) *story {
+func tell(group string, events, earlier []logs.Event, clients []*clientFacts, faults []incident.Fault, h hypothesis) *story {
 	s := &story{group: group, clients: clients, faults: faults}
 	if len(events) == 0 {
 		return s
@@ -94,17 +96,20 @@ func tell(group string, events []logs.Event, clients []*clientFacts, faults []in
 		s.reasons = s.reasons || e.Kind == logs.Preparing && e.Reason != trace.NoReason
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
-	s.populate()
+	s.populate(s.inherit(earlier), len(earlier) > 0)
 	s.attachFaults()
 	s.giveProcesses(h)
 	return s
 }
 
 // populate adds the members that nothing but their number tells of: those that were there before the log began.
-func (s *story) populate() {
+// If the earlier log was read, known has those that it names.
+func (s *story) populate(known []*life, read bool) {
 	first := s.after(-1, logs.Completing, logs.AssignmentReceived)
 	if s.consumer && (first < 0 || slices.ContainsFunc(s.events[:first], func(e logs.Event) bool { return ofConsumerGroup(&e) })) {
-		s.populateConsumers()
+		if s.lives = append(s.lives, known...); !read {
+			s.populateConsumers()
+		}
 		return
 	}
 	n, counted := 1, first >= 0 && s.events[first].Members > 0
@@ -118,9 +123,10 @@ func (s *story) populate() {
 			n--
 		}
 	}
-	for range max(n, 0) {
-		s.lives = append(s.lives, &life{until: -1})
+	for len(known) < n {
+		known = append(known, &life{until: -1})
 	}
+	s.lives = append(s.lives, known[:max(n, 0)]...)
 }
 
 // outlived reports whether the group still had members when a life had ended.

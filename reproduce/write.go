@@ -105,6 +105,9 @@ func (d *draft) text() []byte {
 	}
 	for n := range d.topics {
 		line("\n[[topic]]\nname       = %s\npartitions = %d", quoted(fmt.Sprintf("topic-%d", n+1)), d.partitions())
+		if d.choices.batch > 0 {
+			line("backlog    = %d  # assumed: the consumers never catch up", backlog)
+		}
 	}
 	for _, f := range d.fleets {
 		d.writeFleet(&b, f)
@@ -145,6 +148,9 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	}
 	if drain := d.story.drain(); drain > 0 && (profile.OnJava() || profile.Name == "franz-go") {
 		line("on-revoke = %s  # assumed: members rejoin this long after losing partitions", span(drain))
+	}
+	if d.choices.batch > 0 {
+		d.writeBatches(b, f)
 	}
 	if f.static {
 		line("static = true")

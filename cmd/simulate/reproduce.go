@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,6 +18,7 @@ import (
 	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/reports"
 	"simulate/reproduce"
 	"simulate/sim/scenario"
@@ -31,7 +34,10 @@ type reproduceFlags struct {
 	budget string
 	format string
 	out    string
+	expect string
+	number string
 
+	command  []string // as it was typed
 	warnings []string // about the input
 }
 
@@ -40,8 +46,8 @@ func newReproduce(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "reproduce [LOG...]",
 		Short: "Build a scenario that reproduces an incident from logs",
-		Long: `Reproduce reads the broker and client logs of a consumer group, identifies the
-fault, and writes a scenario with that fault. It then tests fixes on the
+		Long: `Reproduce reads broker and client logs, takes the worst incident of the worst
+group, and writes a scenario with its faults. It then tests fixes on the
 scenario and ranks them. If the logs allow several faults, it tests each fix
 under each of them.
 
@@ -53,13 +59,15 @@ The scenario goes to standard output and the report to standard error. With
 --output, the scenario goes to the file and the report to standard output.`,
 		Example: `  simulate reproduce server.log app-*.log -o incident.toml
   simulate reproduce server.log --group orders --assume pause -o incident.toml
-  simulate reproduce app.log --from application.yml -o incident.toml`,
+  simulate reproduce app.log --from application.yml -o incident.toml
+  simulate reproduce server.log --incident 2 --expect goal -o regression.toml`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			paths, err := f.paths(t, c, args)
 			if err != nil {
 				return err
 			}
+			f.command = typedAgain(c, paths)
 			return f.reproduce(t, paths)
 		},
 	}
@@ -70,6 +78,8 @@ The scenario goes to standard output and the report to standard error. With
 	flags.StringVar(&f.client, "client", "", "Use the client library `NAME` (see \"simulate clients\")")
 	flags.StringArrayVar(&f.sets, "set", nil, "Use a known setting `KEY=VALUE`, such as session.timeout.ms=30000 (repeatable)")
 	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("Use at most `N` runs to fit the log (default %d)", reproduce.DefaultBudget))
+	flags.StringVar(&f.number, "incident", "", "Rebuild incident `N` of \"simulate analyze\", or all (default: the worst)")
+	flags.StringVar(&f.expect, "expect", "incident", "Make the scenario expect `WHAT`: the incident, or the goal, which fails until the fix is applied")
 	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text or json")
 	flags.StringVarP(&f.out, "output", "o", "", "Write the scenario to `FILE`")
 	return c
@@ -98,12 +108,16 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 		return err
 	}
 	result, err := reproduce.From(ctx, log, o)
+	if err == nil && o.ExpectGoal && result.Report.Goal == nil {
+		f.warnings = append(f.warnings, "no tested fix helps, so there is no goal; the scenario expects the incident")
+	}
 	switch {
 	case errors.Is(err, context.Canceled):
 		return ended(check.Interrupted)
 	case err != nil:
 		return fmt.Errorf("%w%s", err, strings.TrimSuffix("\n"+f.warned(t), "\n"))
 	}
+	result.Report.Next = f.next(&result.Report)
 	if err := f.write(t, result); err != nil {
 		return err
 	}
@@ -137,7 +151,19 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 			warnings = append(warnings, scenario.Brief(s.Name)+": "+s.Warning)
 		}
 	}
-	if group := log.OnlyGroup(); group != nil {
+	if f.command != nil || slices.Equal(paths, []string{logs.Stdin}) && len(stdin.kept) < mostHeard {
+		o.Reread = func() (incident.Source, error) {
+			again := *t
+			again.stdin = bytes.NewReader(stdin.kept)
+			reader, _, err := f.open(ctx, &again, paths)
+			return reader, err
+		}
+	}
+	group := log.OnlyGroup()
+	if group == nil {
+		group, _ = diagnosis.Worst(log.Analysis, incident.Options{})
+	}
+	if group != nil {
 		config, err := f.loggedConfig(reader.Sources, stdin.kept, group.Name)
 		if err != nil {
 			warnings = append(warnings, "the logged consumer settings are not used: "+err.Error())
@@ -185,10 +211,18 @@ func sinceWhen(since string) string {
 
 // options reads the flags that are not about the logs.
 func (f *reproduceFlags) options() (reproduce.Options, error) {
-	o := reproduce.Options{Client: f.client, File: f.out, Assume: incident.FaultKind(f.assume)}
+	o := reproduce.Options{Client: f.client, File: f.out, Assume: incident.FaultKind(f.assume), ExpectGoal: f.expect == "goal"}
 	wrong := []error{wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &o.Budget)}
 	if reproductionFormats[f.format] == nil {
 		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text or json", scenario.Brief(f.format)))
+	}
+	if f.number == "all" {
+		o.Incident = reproduce.WholeLog
+	} else {
+		wrong = append(wrong, wholeNumber("--incident", f.number, 1, math.MaxInt32, &o.Incident))
+	}
+	if f.expect != "incident" && f.expect != "goal" {
+		wrong = append(wrong, fmt.Errorf("--expect %s: use incident or goal", scenario.Brief(f.expect)))
 	}
 	if f.out != "" && filepath.Ext(f.out) != ".toml" {
 		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml", scenario.Brief(f.out)))

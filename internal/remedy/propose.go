@@ -247,30 +247,38 @@ func leaveOnClose(f *scenario.Fleet) []scenario.Change {
 	return changeIf(LeaveKey(f) != "", Path(f, LeaveKey(f)), "true")
 }
 
-// CloseTitle is the title of answer.CloseOnExit for a process that is restarted.
-const CloseTitle = "close the consumer on exit"
-
 func (z *sizer) closeOnExit() Proposal {
-	graceful := eachEvent(func(e *scenario.Event) (key, value string) {
-		switch {
-		case e.Do == scenario.Kill && z.fleet.Pod == nil: // a stop would remove the pod, but a killed one restarts
-			return "do", string(scenario.Stop)
-		case (e.Do == scenario.Restart || e.Do == scenario.RollingRestart) && !e.Graceful:
-			return "graceful", "true"
-		}
-		return "", ""
-	})
-	p := Proposal{Title: CloseTitle, Cost: "This cannot help after an OOM kill."}
+	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill.", size: 1}
+	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
+		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true}
+	}
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+		graceful := eachEvent(func(e *scenario.Event) (key, value string) {
+			switch {
+			case e.Do == scenario.Kill && z.fleet.Pod == nil && (p.Removal || startsAgain(s, e)): // a stop would remove a pod
+				return "do", string(scenario.Stop)
+			case (e.Do == scenario.Restart || e.Do == scenario.RollingRestart) && !e.Graceful:
+				return "graceful", "true"
+			}
+			return "", ""
+		})
 		if graceful(s, fleets) == nil {
 			return nil
 		}
 		return both(graceful, eachFleet(leaveOnClose))(s, fleets)
 	}
-	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
-		p.Title, p.Cost, p.Removal = "with a graceful shutdown instead of the crash", "", true
-	}
 	return p
+}
+
+// startsAgain reports whether a later event may start a process that an event has ended.
+func startsAgain(s *scenario.Scenario, ended *scenario.Event) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Start && e.At >= ended.At && slices.ContainsFunc(e.Who, func(started scenario.Selector) bool {
+			return slices.ContainsFunc(ended.Who, func(who scenario.Selector) bool {
+				return who == started || who.Kind != scenario.ByMember || started.Kind != scenario.ByMember
+			})
+		})
+	})
 }
 
 // static proposes static membership, with a session timeout that outlasts a restart.

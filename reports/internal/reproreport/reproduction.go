@@ -1,11 +1,12 @@
 package reproreport
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,36 +17,69 @@ import (
 	"simulate/sim/metrics"
 )
 
-// Without --verbose, lists are cut to these lengths.
-const (
-	mostCauses    = 2
-	mostRemaining = 3
-)
+// room is how many entries each list of the report may have, and how many characters a cause.
+type room struct{ causes, characters, fixes, notes, differences int }
 
-// ReproductionText writes the verdict, the cause and the fixes, at 80 columns.
+// screen is the number of lines that the default report should fit in.
+const screen = 26
+
+// rooms are tried in order until the report fits the screen.
+var rooms = []room{{2, 400, 5, 4, 3}, {1, 400, 4, 3, 1}, {1, 300, 3, 2, 0}, {1, 300, 3, 1, 0}, {1, 200, 2, 0, 0}, {1, 130, 1, 0, 0}}
+
+var unlimited = room{math.MaxInt, 400, math.MaxInt, math.MaxInt, math.MaxInt}
+
+// page is a report that is being written.
+type page struct {
+	textfmt.Page
+	room
+	r *reproduce.Reproduction
+}
+
+// ReproductionText writes the verdict, the cause and the fixes, on one screen of 80 columns.
 func ReproductionText(w io.Writer, r reproduce.Reproduction) error { return Text(w, r, false) }
 
-// Text is ReproductionText, with all settings and differences if verbose is set.
+// Text is ReproductionText, with all fixes, settings and differences if verbose is set.
 func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
-	p := &textfmt.Page{}
-	p.All = verbose
-	p.Para("", "  ", headline(&r))
-	p.Blank()
-	if r.Blocker != nil {
-		blocker(p, r.Blocker)
-	}
-	if r.Blocker == nil || len(r.Current) > 0 {
-		causes(p, &r)
-		fixes(p, &r)
-		p.Blank()
-	}
-	basis(p, &r)
+	tried := rooms
 	if verbose {
-		details(p, &r)
+		tried = []room{unlimited}
+	}
+	var p *page
+	for _, room := range tried {
+		p = &page{Page: textfmt.Page{All: verbose}, room: room, r: &r}
+		if p.write(); bytes.Count(p.Bytes(), []byte("\n")) <= screen {
+			break
+		}
 	}
 	_, err := w.Write(p.Bytes())
 	return err
 }
+
+func (p *page) write() {
+	r := p.r
+	p.Para("", "  ", headline(r))
+	p.Blank()
+	if r.Blocker != nil {
+		p.blocker(r.Blocker)
+	}
+	if r.Blocker == nil || len(r.Current) > 0 {
+		p.cause()
+		p.fix()
+		p.Blank()
+	}
+	p.selection()
+	p.assumed()
+	p.match()
+	p.scenario()
+	if p.All {
+		p.details()
+	}
+	if len(r.Next) > 0 {
+		p.Command("Next: simulate ", r.Next...)
+	}
+}
+
+func first[T any](n int, all []T) []T { return all[:min(n, len(all))] }
 
 func titles(c *reproduce.Cause) string {
 	kinds := c.Faults
@@ -92,6 +126,9 @@ func headline(r *reproduce.Reproduction) string {
 			what = r.Causes[0].Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
+	if r.Routine {
+		what += " (routine, no fault)"
+	}
 	if r.Blocker != nil {
 		what = group + " " + r.Blocker.Summary
 	}
@@ -104,313 +141,116 @@ func headline(r *reproduce.Reproduction) string {
 	}[verdict(r)] + what
 }
 
-func blocker(p *textfmt.Page, b *reproduce.Blocker) {
-	cause := textfmt.Shorten(b.Cause, 400)
-	if !b.Simulated {
+// sentences returns as many whole sentences of a text as there is room for, and at least one.
+func (p *page) sentences(text string) string {
+	for len(text) > p.characters && strings.Contains(text, ". ") {
+		text = text[:strings.LastIndex(text, ". ")+1]
+	}
+	return textfmt.Shorten(text, unlimited.characters)
+}
+
+func (p *page) blocker(b *reproduce.Blocker) {
+	cause, fix := p.sentences(b.Cause), b.Fix
+	if b.Simulated {
+		fix += " No consumer timeout restores consumption."
+	} else {
 		cause += " The reproduce command does not rebuild this fault."
 	}
 	p.Labelled("Cause", cause)
-	if b.Simulated {
-		p.Labelled("Fix", b.Fix+" No consumer timeout restores consumption.")
-	} else {
-		p.Labelled("Fix", b.Fix)
-	}
+	p.Labelled("Fix", fix)
 	p.Blank()
 }
 
-func mayBeHandler(r *reproduce.Reproduction) bool {
-	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
-}
-
-func causes(p *textfmt.Page, r *reproduce.Reproduction) {
+func (p *page) cause() {
+	r := p.r
 	var texts []string
-	for i, c := range r.Causes {
-		if i == mostCauses && !p.All {
-			texts[i-1] += fmt.Sprintf(" --verbose lists %d more.", len(r.Causes)-i)
-			break
+	for _, c := range first(p.causes, r.Causes) {
+		text := p.sentences(c.Evidence)
+		if len(texts) > 0 && len(c.Faults) > 0 {
+			text = textfmt.Capital(titles(&c)) + ": " + text
 		}
-		text := textfmt.Shorten(c.Evidence, 400)
 		if c.Count > 1 {
 			text += fmt.Sprintf(" The logs have %d such events.", c.Count)
 		}
 		texts = append(texts, text)
 	}
-	if texts == nil && r.EpochsOnly {
-		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, or in the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager."}
-	} else if texts == nil {
-		texts = []string{`The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace. ` +
-			`"simulate analyze" gives the reason of each rebalance.`}
+	var others []string
+	for _, c := range r.Causes[len(texts):] {
+		if title := titles(&c); title != "" && !slices.Contains(others, title) {
+			others = append(others, title)
+		}
+	}
+	switch {
+	case len(others) > 0:
+		texts = append(texts, textfmt.Shorten("Also: "+strings.Join(others, "; ")+".", p.characters))
+	case texts == nil && r.EpochsOnly:
+		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, " +
+			"or in the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager."}
+	case texts == nil:
+		texts = []string{"The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace."}
 	}
 	p.Labelled("Cause", texts...)
-	if slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == incident.DetailDowngraded }) {
+	if hasDetail(r, incident.DetailDowngraded) {
 		for _, fix := range answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration) {
 			p.Labelled("First", fix.Change+".")
 		}
 	}
-	if len(r.Hypotheses) < 2 {
-		return
-	}
-	t := textfmt.Table{Head: []string{"--assume", "The logs cannot decide. Look for:"}, Align: "ll"}
-	for _, h := range r.Hypotheses {
-		check := h.Fault.Check()
-		if h.Fault == incident.FaultPause && mayBeHandler(r) {
-			check = incident.SlowHandlerCheck
-		}
-		if !h.Fits {
-			check += " (did not reproduce the log)"
-		}
-		t.Rows = append(t.Rows, []string{string(h.Fault), check})
-	}
-	if len(r.Causes) > 0 {
-		for _, k := range r.Causes[0].Untested {
-			t.Rows = append(t.Rows, []string{string(k), k.Check() + " (not tested)"})
-		}
-	}
-	p.Blank()
-	p.Table(t)
-	if mayBeHandler(r) {
-		p.Line("A slow handler acts like a pause in those libraries. Name yours with --client.")
-	}
 }
 
-func mean(x float64) string { return strings.TrimSuffix(strconv.FormatFloat(x, 'f', 1, 64), ".0") }
+func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
+	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
+}
 
-func letter(i int) string { return string(rune('A' + i)) }
+// selection says which part of the logs was rebuilt, if there was a choice.
+func (p *page) selection() {
+	s, text := p.r.Selection, ""
+	if s.Groups > 1 {
+		text = fmt.Sprintf("The worst of %d groups (--group). ", s.Groups)
+	}
+	if s.Incidents > 1 && (s.Partial || s.Incident > 1) {
+		text += fmt.Sprintf("Incident %d of %d (--incident). ", s.Incident, s.Incidents)
+	}
+	if s.Truncated {
+		text += "Only its beginning is rebuilt. "
+	}
+	if from, _, _ := strings.Cut(p.r.From, "."); (text != "" || s.Partial) && from != "unknown" {
+		text += "The incident starts at " + from + "."
+	}
+	p.Labelled("Scope", strings.TrimSpace(text))
+}
 
-func effect(f *reproduce.Fix, current []reproduce.Outcome) string {
-	for i, o := range f.Outcomes {
-		if now := current[i]; f.Effect == reproduce.Helps && o.HealthyEvictions < now.HealthyEvictions && o.Downtime > now.Downtime {
-			return "helps, but\nmore downtime"
+// assumed names the client settings that no log line or flag states.
+func (p *page) assumed() {
+	var assumed, derived []string
+	for _, s := range p.r.Settings {
+		text := s.Key + "=" + textfmt.Short(strings.Trim(s.Value, `["]`))
+		if d, err := time.ParseDuration(s.Value + "ms"); err == nil && strings.HasSuffix(s.Key, ".ms") {
+			text = s.Key + "=" + metrics.Duration(d)
 		}
-	}
-	switch {
-	case f.Effect == reproduce.Harmful:
-		return "HARMFUL"
-	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
-		return "CAN HARM"
-	case f.Effect == reproduce.NoEffect:
-		return "no effect"
-	}
-	return string(f.Effect)
-}
-
-func fixTable(r *reproduce.Reproduction) textfmt.Table {
-	t := textfmt.Table{Head: []string{"Fix", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
-	several := len(r.Current) > 1
-	if several {
-		t.Head = t.Head[:1]
-		for _, o := range r.Current {
-			name, _, _ := strings.Cut(string(o.Fault), "-")
-			t.Head = append(t.Head, "If "+name)
-		}
-	}
-	t.Align, t.Head = "l"+strings.Repeat("r", len(t.Head)-1)+"l", append(t.Head, "Effect")
-	add := func(title string, outcomes []reproduce.Outcome, effect string) {
-		row := []string{title}
-		for _, o := range outcomes {
-			if downtime := textfmt.PartitionMinutes(o.Downtime); several {
-				row = append(row, downtime+" / "+mean(o.HealthyEvictions))
-			} else {
-				row = append(row, downtime, mean(o.HealthyEvictions), mean(o.Rebalances))
-			}
-		}
-		t.Rows = append(t.Rows, append(row, effect))
-	}
-	add("current", r.Current, "")
-	for i := range r.Fixes {
-		add(letter(i)+" "+r.Fixes[i].Title, r.Fixes[i].Outcomes, effect(&r.Fixes[i], r.Current))
-	}
-	return t
-}
-
-func fixes(p *textfmt.Page, r *reproduce.Reproduction) {
-	p.Blank()
-	if mayBeDeletedTopic(r) {
-		p.Labelled("Check", `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow processing. Instead, `+
-			answer.Clause(clientOf(r), answer.SubscribeByName)+".")
-		p.Blank()
-	}
-	switch {
-	case len(r.Current) == 0:
-		p.Labelled("Fix", "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set.")
-		return
-	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
-		p.Labelled("Fix", `The logs show no fault that a consumer timeout would fix. "simulate analyze" suggests other fixes.`)
-		return
-	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
-		p.Labelled("Fix", "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe().")
-		return
-	case len(r.Fixes) == 0 && len(r.Hypotheses) == 1 &&
-		slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{incident.FaultDeployment}):
-		p.Labelled("Fix", "A planned restart needs no fix. If it was not planned, check for crash loops and autoscaling.")
-		return
-	case len(r.Fixes) == 0:
-		p.Labelled("Fix", "None of the known fixes applies to this incident and client.")
-		return
-	}
-	p.Table(fixTable(r))
-	if len(r.Current) > 1 {
-		p.Line("Each cell: downtime in partition-minutes / evictions of healthy members.")
-	} else if len(r.Hypotheses) > 1 {
-		p.Line("The table assumes " + r.Hypotheses[0].Fault.Title() + ".")
-	}
-	brokerChanges(p, r)
-	p.Blank()
-	best := &r.Fixes[0]
-	switch best.Effect {
-	case reproduce.Helps, reproduce.TradeOff:
-		if len(r.Current) == 1 || best.Effect == reproduce.Helps {
-			if repair := repairOf(r, 0); best.Effect == reproduce.TradeOff && repair != "" {
-				p.Labelled("Fix", "To avoid both the eviction and the downtime, "+repair+".")
-			}
-			advice(p, r, 0)
-			break
-		}
-		fallthrough
-	case reproduce.Depends:
-		lines := []string{"No fix helps in every case. Find the fault, then rerun with --assume."}
-		for n, o := range r.Current {
-			if text := bestUnder(r, n); text != "" {
-				lines = append(lines, fmt.Sprintf("If %s: %s.", o.Fault, text))
-			}
-		}
-		p.Labelled("Fix", lines...)
-	default:
-		text := "No tested change helps with this incident."
-		if repair := repairOf(r, 0); len(r.Current) == 1 && repair != "" {
-			text += " Instead, " + repair + "."
-		}
-		p.Labelled("Fix", text)
-	}
-}
-
-// brokerChanges names the broker settings that the fixes depend on.
-func brokerChanges(p *textfmt.Page, r *reproduce.Reproduction) {
-	for i, f := range r.Fixes {
-		for _, set := range f.Outcomes[0].Set {
-			if setting, ok := strings.CutPrefix(set, "broker."); ok {
-				p.Para("", "  ", letter(i)+" also needs "+setting+" on the brokers.")
-			}
-		}
-	}
-}
-
-// repairs remove the faults that a timeout can only tolerate.
-var repairs = map[incident.FaultKind]answer.FixID{
-	incident.FaultPause: answer.RemovePause, incident.FaultNetwork: answer.RepairNetwork, incident.FaultSlow: answer.ShortenBatches,
-}
-
-// repairOf returns the repair under one hypothesis as part of a sentence, or "".
-func repairOf(r *reproduce.Reproduction, hypothesis int) string {
-	id, known := repairs[r.Current[hypothesis].Fault]
-	if !known {
-		return ""
-	}
-	text := answer.Clause(clientOf(r), id)
-	if id == answer.ShortenBatches && mayBeDeletedTopic(r) {
-		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
-	}
-	return text
-}
-
-// clientOf returns the names of the library, unless that is only assumed.
-func clientOf(r *reproduce.Reproduction) answer.Client {
-	for _, s := range r.Settings {
-		if s.Key == "client" && s.Origin != "assumed" {
-			return answer.ClientNamed(s.Value)
-		}
-	}
-	return answer.ClientNamed("")
-}
-
-// mayBeDeletedTopic reports whether the logs also allow a cause that the scenario does not have.
-func mayBeDeletedTopic(r *reproduce.Reproduction) bool {
-	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == incident.DetailTopicChange })
-}
-
-// bestUnder says what to do under one hypothesis, or returns "".
-func bestUnder(r *reproduce.Reproduction, hypothesis int) string {
-	i, repair := r.BestFix(hypothesis), repairOf(r, hypothesis)
-	switch {
-	case i < 0:
-		return repair
-	case r.Fixes[i].Outcomes[hypothesis].Effect == reproduce.Helps:
-		return letter(i)
-	case repair == "":
-		return letter(i) + " (trade-off)"
-	}
-	return repair + ", or " + letter(i) + " (trade-off)"
-}
-
-func advice(p *textfmt.Page, r *reproduce.Reproduction, i int) {
-	f := &r.Fixes[i]
-	label := "Try " + letter(i)
-	if f.Effect != reproduce.Helps {
-		label = "Option " + letter(i)
-	}
-	lines := f.Config
-	if len(lines) == 0 {
-		lines = []string{textfmt.Capital(f.Title) + "."}
-	}
-	p.Labelled(label, lines...)
-	notes := f.Notes
-	if o, now := f.Outcomes[0], r.Current[0]; o.HealthyEvictions < now.HealthyEvictions && o.Downtime > now.Downtime {
-		notes = append([]string{"The member stays in the group, so its partitions wait for it."}, notes...)
-	} else if o.Effect == reproduce.TradeOff {
-		notes = append([]string{"Partitions wait for each restart. This pays off only if your rebalances are expensive."}, notes...)
-	}
-	p.Labelled("", textfmt.Clean(strings.Join(notes, " ")))
-	if set := f.Outcomes[0].Set; p.All && len(set) > 0 {
-		parts := []string{"simulate run", textfmt.ShellWord(cmp.Or(r.Scenario, "FILE"))}
-		for _, s := range set {
-			parts = append(parts, "--set "+textfmt.ShellWord(s))
-		}
-		p.Command("", parts...)
-	}
-}
-
-// basis says what the result rests on.
-func basis(p *textfmt.Page, r *reproduce.Reproduction) {
-	var assumed []string
-	for _, s := range r.Settings {
-		if text := s.Key + "=" + textfmt.Short(strings.Trim(s.Value, `["]`)); s.Origin == "assumed" && s.Fleet != "" && !slices.Contains(assumed, text) {
+		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
+		switch {
+		case s.Fleet == "" || !decides && p.notes < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
+		case s.Origin == "assumed":
 			assumed = append(assumed, text)
+		case s.Origin == "derived" && decides:
+			derived = append(derived, text)
 		}
 	}
-	if assumed != nil {
-		p.Labelled("Assumed", strings.Join(assumed, ", ")+", no load."+otherAssumptions(r)+" Give your settings with --from, --set or --client.")
+	if assumed == nil && derived == nil {
+		return
 	}
-	match := []string{fmt.Sprintf("%s: %d logged, %d simulated.", r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated)}
-	switch {
-	case r.Verdict == reproduce.Approximated:
-		match[0] = "The run shows the same symptom. The rest of the group is assumed; add the coordinator's log to check it."
-	case r.ClientView:
-		match[0] += " Client logs do not show their reasons."
-	case verdict(r) == reproduce.Reproduced:
-		match[0] += " Reasons and evictions match."
-	case len(r.Fixes) > 0:
-		match[0] += " The run differs from the log, so treat the fixes as estimates."
+	load := "no load."
+	if p.r.Batch > 0 {
+		load = "a backlog that makes each batch take " + textfmt.Duration(p.r.Batch) + "."
 	}
-	if r.EpochsOnly {
-		match[0] += " Time in Reconciling is not compared: the coordinator logs it only at DEBUG level."
+	text := strings.Join(append(assumed, load), ", ") + otherAssumptions(p.r)
+	if derived != nil {
+		text += " Inferred: " + strings.Join(derived, ", ") + "."
 	}
-	if r.Ended == reproduce.SearchSpent {
-		match[0] += " A larger --budget may find a better fit."
+	if assumed == nil {
+		text = textfmt.Capital(text)
 	}
-	for i := range r.Remaining {
-		if p.All || i < mostRemaining && verdict(r) != reproduce.Reproduced {
-			match = append(match, difference(&r.Remaining[i]))
-		}
-	}
-	p.Labelled("Match", match...)
-	text := cmp.Or(textfmt.Clean(r.Scenario), "standard output")
-	if len(r.Hypotheses) > 1 {
-		text += " (assumes " + string(r.Hypotheses[0].Fault) + ")"
-	}
-	if !p.All {
-		text += ". Use --verbose for details."
-	}
-	p.Labelled("Scenario", text, r.ClientModel)
+	p.Labelled("Assumed", text+" Give yours with --from, --set or --client.")
 }
 
 // otherAssumptions lists the settings that the other columns of the fix table rest on.
@@ -429,6 +269,36 @@ func otherAssumptions(r *reproduce.Reproduction) string {
 	return text
 }
 
+func (p *page) match() {
+	r := p.r
+	text := fmt.Sprintf("%s: %d logged, %d simulated.", r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated)
+	switch {
+	case r.Verdict == reproduce.Approximated && r.Routine:
+		text += " Timing decides which restarts share a rebalance."
+	case r.Verdict == reproduce.Approximated:
+		text = "The same symptom, in an assumed group. Add the coordinator's log."
+	case r.ClientView:
+		text += " Client logs do not show reasons."
+	case verdict(r) == reproduce.Reproduced:
+		text += " Reasons and evictions match."
+	case len(r.Fixes) > 0:
+		text += " The run differs from the log, so treat the fixes as estimates."
+	}
+	if r.EpochsOnly && p.All {
+		text += " Time in Reconciling is not compared: the coordinator logs it only at DEBUG level."
+	}
+	if r.Ended == reproduce.SearchSpent {
+		text += " A larger --budget may find a better fit."
+	}
+	match := []string{text}
+	if p.All || verdict(r) == reproduce.PartlyReproduced || verdict(r) == reproduce.NotReproduced {
+		for _, d := range first(p.differences, r.Remaining) {
+			match = append(match, difference(&d))
+		}
+	}
+	p.Labelled("Match", match...)
+}
+
 func difference(d *reproduce.Remaining) string {
 	at := metrics.Duration(d.At.Truncate(time.Millisecond))
 	switch {
@@ -440,13 +310,32 @@ func difference(d *reproduce.Remaining) string {
 	return fmt.Sprintf("%s: the log has %s, the run %s.", at, textfmt.Clean(d.Logged), textfmt.Clean(d.Simulated))
 }
 
-func details(p *textfmt.Page, r *reproduce.Reproduction) {
+func (p *page) scenario() {
+	r := p.r
+	text := cmp.Or(textfmt.Clean(r.Scenario), "standard output")
+	if len(r.Hypotheses) > 1 {
+		text += " (assumes " + string(r.Hypotheses[0].Fault) + ")"
+	}
+	switch {
+	case r.Goal != nil && r.Goal.Written:
+		text += " expects " + textfmt.Clean(r.Goal.That) + ", so check fails until it has the fix."
+	case r.Goal != nil:
+		text += ". --expect goal makes it a regression test."
+	case !p.All:
+		text += ". Use --verbose for details."
+	}
+	p.Labelled("Scenario", text)
+}
+
+func (p *page) details() {
+	r := p.r
+	p.Labelled("", r.ClientModel)
 	p.Labelled("Log", r.From+" to "+r.To)
 	p.Labelled("Search", metrics.Plural(r.Runs, "run")+" of "+metrics.Plural(r.Members, "consumer"))
 	for i, f := range r.Fixes {
 		if f.Effect == reproduce.Depends || i > 0 && (f.Effect == reproduce.Helps || f.Effect == reproduce.TradeOff) {
 			p.Blank()
-			advice(p, r, i)
+			p.advice(i)
 		}
 	}
 	p.Blank()
@@ -462,4 +351,5 @@ func details(p *textfmt.Page, r *reproduce.Reproduction) {
 	for _, d := range r.Doubts {
 		p.Para("  - ", "    ", textfmt.Clean(d))
 	}
+	p.Blank()
 }

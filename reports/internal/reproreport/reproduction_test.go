@@ -49,7 +49,7 @@ func reproductionOf(group string) reproduce.Reproduction {
 		Rebalances: reproduce.Repeated{Logged: 4, Simulated: 3, Matched: 2}, Stays: reproduce.Repeated{Logged: 11, Simulated: 9, Matched: 7}, Within: time.Second, Furthest: 12 * time.Second, Members: 1,
 		Settings: []reproduce.Inferred{{Fleet: group, Key: "session.timeout.ms", Value: "45000", Origin: "given", Why: "by --set"}},
 	}
-	for i := range mostRemaining + 2 {
+	for i := range 5 {
 		at := time.Duration(i) * time.Second
 		r.Remaining = append(r.Remaining, []reproduce.Remaining{
 			{At: at, Logged: "a rebalance (left)", Simulated: ""}, {At: at, Logged: "", Simulated: "the leader's assignment"}, {At: at, Logged: "a join phase with 3 members after 2s", Simulated: "after 14s"},

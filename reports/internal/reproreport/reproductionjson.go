@@ -32,10 +32,11 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		Hypotheses: jsonfmt.Each(r.Hypotheses, func(h *reproduce.Hypothesis) hypothesisJSON {
 			return hypothesisJSON{h.Fault, h.Faults, h.Fits, h.Fault.Check(), h.Assumes}
 		}),
-		Blocker: (*blockerJSON)(r.Blocker), Protocol: r.Protocol,
+		Blocker: (*blockerJSON)(r.Blocker), Protocol: r.Protocol, Goal: (*goalJSON)(r.Goal),
+		Incident: r.Selection.Incident, Incidents: r.Selection.Incidents, Truncated: r.Selection.Truncated, Routine: r.Routine,
 		Current: jsonfmt.Each(r.Current, newOutcome),
 		Fixes: jsonfmt.Each(r.Fixes, func(f *reproduce.Fix) fixJSON {
-			return fixJSON{f.ID, f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself)}
+			return fixJSON{f.ID, f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself), f.Guess}
 		}),
 	})
 }
@@ -75,6 +76,17 @@ type reproductionJSON struct {
 	Fixes      []fixJSON          `json:"fixes"`
 	Blocker    *blockerJSON       `json:"blocker,omitempty"`
 	Protocol   reproduce.Protocol `json:"protocol,omitempty"`
+	Goal       *goalJSON          `json:"goal,omitempty"`
+	Incident   int                `json:"incident,omitempty"`
+	Incidents  int                `json:"incidents,omitempty"`
+	Truncated  bool               `json:"truncated,omitempty"`
+	Routine    bool               `json:"routine,omitempty"`
+}
+
+type goalJSON struct {
+	That    string   `json:"that"`
+	Set     []string `json:"set"`
+	Written bool     `json:"written"`
 }
 
 type blockerJSON struct {
@@ -127,6 +139,7 @@ type fixJSON struct {
 	Outcomes []outcomeJSON    `json:"outcomes"`
 	Config   []string         `json:"config"`
 	Notes    []string         `json:"notes"`
+	Guess    string           `json:"guess,omitempty"`
 }
 
 type outcomeJSON struct {
