@@ -153,9 +153,7 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 	}
 	if f.command != nil || slices.Equal(paths, []string{logs.Stdin}) && len(stdin.kept) < mostHeard {
 		o.Reread = func() (incident.Source, error) {
-			again := *t
-			again.stdin = bytes.NewReader(stdin.kept)
-			reader, _, err := f.open(ctx, &again, paths)
+			reader, _, err := f.open(ctx, &terminal{stdin: bytes.NewReader(stdin.kept)}, paths)
 			return reader, err
 		}
 	}

@@ -274,7 +274,7 @@ func (p *page) match() {
 	text := fmt.Sprintf("%s: %d logged, %d simulated.", r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated)
 	switch {
 	case r.Verdict == reproduce.Approximated && r.Routine:
-		text += " Timing decides which restarts share a rebalance."
+		text += " Timing changes this count."
 	case r.Verdict == reproduce.Approximated:
 		text = "The same symptom, in an assumed group. Add the coordinator's log."
 	case r.ClientView:
