@@ -1,0 +1,86 @@
+package picture
+
+import (
+	"encoding/json"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"simulate/sim/clock"
+	"simulate/timeline"
+)
+
+// maxEncoded is how many bytes the segments of all pictures of a page may take.
+const maxEncoded = 3_000_000
+
+// encoded is a picture as timeline.js reads it.
+type encoded struct {
+	Picture
+	Unit   float64 `json:"unit"` // of the segments, in seconds
+	Styles []Style `json:"styles"`
+}
+
+// Encode returns pictures as a JSON array. Segments lose resolution, down from a millisecond, until they fit.
+func Encode(pictures []Picture) (json.RawMessage, error) {
+	all := make([]encoded, len(pictures))
+	for i, p := range pictures {
+		p.Lanes, p.Unconsumed = slices.Clone(p.Lanes), slices.Clone(p.Unconsumed)
+		for j := range p.Unconsumed {
+			p.Unconsumed[j][1] = math.Round(p.Unconsumed[j][1]*1000) / 1000
+		}
+		all[i] = encoded{Picture: p, Styles: Styles}
+	}
+	for unit := time.Millisecond; !fit(all, unit) && unit < 24*time.Hour; {
+		unit *= 4
+	}
+	return json.Marshal(all)
+}
+
+// fit encodes all segments at a resolution, and reports whether they fit.
+func fit(all []encoded, unit time.Duration) bool {
+	size := 0
+	for i := range all {
+		p := &all[i]
+		p.Unit, p.State.Encoded = unit.Seconds(), encodeSegments(p.State.Segments, unit)
+		size += len(p.State.Encoded)
+		for j := range p.Lanes {
+			p.Lanes[j].Encoded = encodeSegments(p.Lanes[j].Segments, unit)
+			if size += len(p.Lanes[j].Encoded); size > maxEncoded {
+				return false
+			}
+		}
+	}
+	return size <= maxEncoded
+}
+
+// encodeSegments writes each segment as the letter of its state and its length in units. A dot and its count follow
+// if that differs from the last count in that state. Numbers are in base 36.
+func encodeSegments(lane []timeline.Segment, unit time.Duration) string {
+	var b strings.Builder
+	var counts [Silent + 1]int
+	for _, s := range Coarse(lane, unit) {
+		b.WriteString(StyleOf(s.State).Letter)
+		b.WriteString(strconv.FormatInt(int64((s.Until-s.Since+clock.Time(unit)-1)/clock.Time(unit)), 36))
+		if counts[s.State] != s.Count {
+			counts[s.State] = s.Count
+			b.WriteString("." + strconv.FormatInt(int64(s.Count), 36))
+		}
+	}
+	return b.String()
+}
+
+// Coarse is timeline.Coarse with the precedence of Styles.
+func Coarse(lane []timeline.Segment, unit time.Duration) []timeline.Segment {
+	last := len(Styles) - 1
+	ranked := slices.Clone(lane)
+	for i := range ranked {
+		ranked[i].State = timeline.State(last - Rank(ranked[i].State))
+	}
+	ranked = timeline.Coarse(ranked, unit)
+	for i := range ranked {
+		ranked[i].State = Styles[last-int(ranked[i].State)].State
+	}
+	return ranked
+}
