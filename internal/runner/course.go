@@ -2,6 +2,7 @@ package runner
 
 import (
 	"simulate/explain"
+	"simulate/internal/picture"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/timeline"
@@ -12,7 +13,7 @@ type Shows uint8
 
 // What it can have, one or several.
 const (
-	Lanes   Shows = 1 << iota // the Timeline and the Curves
+	Lanes   Shows = 1 << iota // the Timeline, the Curves and the Pictures
 	Stories                   // the Events, the Chains and the Names: every event is kept
 	Clients                   // those of Java consumers: the run takes every step
 	Causes                    // the Chains alone
@@ -22,6 +23,7 @@ const (
 type Course struct {
 	fold    *metrics.Fold
 	lanes   *timeline.Fold
+	notes   *picture.Fold
 	events  *trace.Memory    // nil without Stories
 	clients *metrics.Clients // nil without Clients
 	causes  *explain.Fold    // nil without Stories or Causes
@@ -31,7 +33,8 @@ type Course struct {
 // NewCourse returns a Course that has seen nothing.
 func NewCourse(l Loaded, s Shows) *Course {
 	c := &Course{fold: l.fold(), lanes: timeline.NewFold()}
-	c.sinks = trace.Tee{c.fold, c.lanes}
+	c.notes = picture.NewFold(c.fold, l.Scenario)
+	c.sinks = trace.Tee{c.fold, c.lanes, c.notes}
 	if s&(Stories|Causes) != 0 {
 		c.causes = explain.NewFold(c.fold)
 		c.sinks = append(c.sinks, c.causes)
@@ -63,6 +66,7 @@ func (c *Course) IgnoresRoutine() bool { return c.sinks.IgnoresRoutine() }
 // Tell adds the course to the report of the run.
 func (c *Course) Tell(r *Report) {
 	r.Timeline, r.Curves = c.lanes.Timeline(r.At), c.fold.Curves(r.At)
+	r.Pictures = c.notes.Pictures(r.Timeline, r.Summary, r.Curves)
 	if c.events != nil {
 		r.Events = c.events.Events
 		r.Names = c.fold.NamesIn(r.Events)

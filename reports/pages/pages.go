@@ -3,10 +3,12 @@
 package pages
 
 import (
+	"encoding/json"
 	"io"
 
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/picture"
 	"simulate/internal/runner"
 	"simulate/internal/verdict"
 	"simulate/reports/internal/analysisreport"
@@ -24,6 +26,14 @@ func (a *Analysis) Places(whole bool) []logs.Place { return new(diagnosed(*a)).P
 // CompactHTML writes a finished run as a page for a narrow frame: verdict, timeline, cause, then collapsed details.
 func CompactHTML(w io.Writer, r runner.Report) error {
 	return runreport.CompactHTML(w, r, verdict.Of(&r))
+}
+
+// Pictures returns the picture of each group of a run, with the most downtime first, as a JSON array for timeline.js.
+func Pictures(r runner.Report) (json.RawMessage, error) { return picture.Encode(runner.Pictures(&r)) }
+
+// AnalysisPictures is Pictures for logs, with the most urgent group first.
+func AnalysisPictures(a Analysis) (json.RawMessage, error) {
+	return picture.Encode(analysisreport.Pictures(diagnosed(a)))
 }
 
 // AnalysisHTML is reports.AnalysisHTML.

@@ -2,17 +2,16 @@ package htmlfmt
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"html/template"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"simulate/internal/textfmt"
-	"simulate/sim/clock"
-	"simulate/timeline"
 )
 
 // ChainLine is a line of a chain: an instant, or what it tells of besides, and what happened.
@@ -25,7 +24,7 @@ var htmlFiles embed.FS
 func ParsedPage(name string) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
 		return template.Must(template.New(name).Funcs(template.FuncMap{
-			"style":  func() template.CSS { return template.CSS(File("page.css")) },
+			"style":  func() template.CSS { return template.CSS(File("page.css") + File("picture.css")) },
 			"script": func() template.JS { return template.JS(File("timeline.js")) },
 		}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+name))
 	})
@@ -55,12 +54,9 @@ func WritePage(w io.Writer, t *template.Template, page any) error {
 type Group struct {
 	ID, Verdict      string
 	Exists           bool
-	Drawn            bool // there is something to draw: members that did not reach the broker, at least
-	Drawing          Drawing
 	Rebalances       string // how many
 	Chains           []Chain
 	Untold           int // how many of them have no chain
-	Open             bool
 	Stuck            []Stay
 	StuckAfter       string
 	Times            []textfmt.TimeRow
@@ -69,8 +65,25 @@ type Group struct {
 
 // Chain is a rebalance and how it came about.
 type Chain struct {
-	ID, Title, Took string
-	Lines           []ChainLine
+	ID, Title, Took, Blocker string
+	Length                   time.Duration
+	Stuck                    bool
+	Lines                    []ChainLine
+}
+
+// firstChains is how many rebalances a page lists before it collapses the rest.
+const firstChains = 8
+
+// Longest returns the rebalances that a page lists first, and Shorter the rest, each with the longest first.
+func (g Group) Longest() []Chain { return g.byLength()[:min(firstChains, len(g.Chains))] }
+
+// Shorter returns the rebalances that Longest leaves out.
+func (g Group) Shorter() []Chain { return g.byLength()[min(firstChains, len(g.Chains)):] }
+
+func (g Group) byLength() []Chain {
+	chains := slices.Clone(g.Chains)
+	slices.SortStableFunc(chains, func(a, b Chain) int { return cmp.Compare(b.Length, a.Length) })
+	return chains
 }
 
 // Stay is a stuck stay.
@@ -85,19 +98,3 @@ func Flowing(write func(*textfmt.Page)) string {
 	write(&p)
 	return strings.Join(strings.Fields(p.String()), " ")
 }
-
-// LaneOf returns the lanes of a group; none when nothing of it was recorded.
-func LaneOf(t *timeline.Timeline, group string) *timeline.Group {
-	if i := groupIndex(t, group); i >= 0 {
-		return &t.Groups[i]
-	}
-	return &timeline.Group{Name: group}
-}
-
-// Drawn writes a length of a drawing: seconds, since Chromium draws nothing beyond 2^25 units, and a day has more
-// milliseconds than that.
-func Drawn(d time.Duration) string {
-	return strconv.FormatFloat(d.Round(time.Microsecond).Seconds(), 'f', -1, 64)
-}
-
-func DrawnAt(t clock.Time) string { return Drawn(t.SinceStart()) }

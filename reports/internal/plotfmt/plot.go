@@ -20,6 +20,8 @@ type Plot struct {
 	Name string // for a file, without extension
 	Plot *plot.Plot
 	Key  Key
+
+	size vg.Point // of a picture that brings its own margins; zero for a chart
 }
 
 // Measures of a picture.
@@ -45,14 +47,18 @@ func NewPlot(title string) *plot.Plot {
 
 // Write writes the picture as "png" or "svg". The same report gives the same bytes.
 func (p *Plot) Write(w io.Writer, format string) error {
-	to, err := draw.NewFormattedCanvas(PlotWidth, PlotHeight, format)
+	size, margin := vg.Point{X: PlotWidth, Y: PlotHeight}, plotMargin
+	if p.size.X > 0 {
+		size, margin = p.size, 0
+	}
+	to, err := draw.NewFormattedCanvas(size.X, size.Y, format)
 	if err != nil {
 		return err
 	}
 	page := draw.New(to)
 	page.SetColor(color.White)
 	page.Fill(page.Rectangle.Path())
-	inner := draw.Crop(page, plotMargin, -plotMargin, plotMargin, -plotMargin)
+	inner := draw.Crop(page, margin, -margin, margin, -margin)
 	p.Plot.Draw(draw.Crop(inner, 0, 0, p.Key.draw(inner, p.Plot.X.Tick.Label), 0))
 	_, err = to.WriteTo(w)
 	return err

@@ -2,12 +2,14 @@ package runreport
 
 import (
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
 	"simulate/explain"
 	"simulate/internal/answer"
 	"simulate/internal/phrase"
+	"simulate/internal/picture"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/htmlfmt"
@@ -16,8 +18,7 @@ import (
 
 var htmlTemplate = htmlfmt.ParsedPage("run.gohtml")
 
-// HTML writes the report as one page that needs nothing else: a timeline above, the numbers of Text below. It can be
-// read without its script, which adds zooming and the story of a rebalance beside the timeline. The Report needs its
+// HTML writes the report as one self-contained page: the verdict and the picture, then the details. The Report needs its
 // course, which check.Course adds.
 func HTML(w io.Writer, r runner.Report, a answer.Run) error {
 	return htmlfmt.WritePage(w, htmlTemplate(), newHTMLPage(&r, a))
@@ -33,7 +34,7 @@ type htmlPage struct {
 	Description  string
 	Meta         []textfmt.Fact
 	Alerts       []answer.Finding
-	Summaries    []summary
+	Summaries    []htmlSummary
 	Expectations []htmlExpectation
 	Held         string
 	Failed       bool // an expectation, so that they are shown at once
@@ -41,7 +42,23 @@ type htmlPage struct {
 	Warnings     []string
 	Limits       []string
 	NotModelled  []string
-	Lanes        *htmlfmt.Data // of the members that the page only draws when it is asked to; nil when it draws all
+
+	htmlfmt.Figures
+}
+
+// htmlSummary is the opening about one group.
+type htmlSummary struct {
+	summary
+	Tiles  textfmt.Facts
+	Figure *htmlfmt.Figure
+	Rows   []htmlOption
+}
+
+// htmlOption is a row of the table of options.
+type htmlOption struct {
+	Name, Class string
+	Share       string // of the highest downtime
+	Cells       textfmt.Facts
 }
 
 type htmlExpectation struct {
@@ -55,7 +72,7 @@ func newHTMLPage(r *runner.Report, a answer.Run) *htmlPage {
 	p := &htmlPage{
 		Name: textfmt.Clean(r.Scenario.Name), About: htmlfmt.Flowing(func(p *textfmt.Page) { writeNotes(p, &notes) }),
 		Description: textfmt.Clean(r.Scenario.Description),
-		Alerts:      a.Alerts, Summaries: summariesOf(r, a), Limits: r.Limits,
+		Alerts:      a.Alerts, Limits: r.Limits,
 		Meta: []textfmt.Fact{
 			{Name: "seed", Text: strconv.FormatUint(r.Scenario.Seed, 10)},
 			{Name: "Kafka", Text: textfmt.Clean(r.Scenario.Kafka)},
@@ -69,11 +86,20 @@ func newHTMLPage(r *runner.Report, a answer.Run) *htmlPage {
 		e := &r.Expectations[i]
 		p.Expectations = append(p.Expectations, htmlExpectation{e.Pass, textfmt.Clean(e.That), strings.TrimPrefix(phrase.GotWords(e), "got ")})
 	}
-	if htmlfmt.Crowded(&r.Timeline) {
-		p.Lanes = htmlfmt.NewData(&r.Timeline)
+	pictures := map[string]*picture.Picture{}
+	for _, drawn := range runner.Pictures(r) {
+		drawn.Rebalances = slices.Clone(drawn.Rebalances)
+		pictures[drawn.Group] = &drawn
 	}
 	for i := range r.Summary.Groups {
-		p.Groups = append(p.Groups, newHTMLGroup(r, i, p.Lanes != nil))
+		p.Groups = append(p.Groups, newHTMLGroup(r, i, pictures[textfmt.Clean(r.Summary.Groups[i].Name)]))
+	}
+	for _, s := range summariesOf(r, a) {
+		h := htmlSummary{summary: s, Tiles: tilesOf(r.Summary.Group(s.Name)), Rows: htmlOptions(&s.Options)}
+		if drawn := pictures[textfmt.Clean(s.Name)]; drawn != nil {
+			h.Figure = p.Add(*drawn)
+		}
+		p.Summaries = append(p.Summaries, h)
 	}
 	for _, w := range phrase.AllWarnings(r) {
 		p.Warnings = append(p.Warnings, textfmt.Clean(w))
@@ -82,7 +108,44 @@ func newHTMLPage(r *runner.Report, a answer.Run) *htmlPage {
 	return p
 }
 
-func newHTMLGroup(r *runner.Report, i int, crowded bool) htmlfmt.Group {
+// tilesOf returns the three measures of a group, or none if it never formed.
+func tilesOf(g *metrics.Group) textfmt.Facts {
+	if g == nil || !g.Assigned {
+		return nil
+	}
+	return textfmt.Facts{
+		{Name: "Downtime, partition-min", Text: textfmt.PartitionMinutes(g.Downtime)},
+		{Name: "Healthy evictions", Text: strconv.Itoa(g.HealthyEvictions())},
+		{Name: "Rebalances", Text: strconv.Itoa(len(g.Rebalances))},
+	}
+}
+
+// htmlOptions adds a bar to each option, and highlights the one to try.
+func htmlOptions(o *options) []htmlOption {
+	downtime := func(row []string) float64 {
+		minutes, _ := strconv.ParseFloat(strings.ReplaceAll(row[1], ",", ""), 64) // "<0.1" gets no bar
+		return minutes
+	}
+	highest := 0.1
+	for _, row := range o.Table.Rows {
+		highest = max(highest, downtime(row))
+	}
+	rows := make([]htmlOption, len(o.Table.Rows))
+	for i, row := range o.Table.Rows {
+		rows[i] = htmlOption{Name: row[0], Share: strconv.FormatFloat(downtime(row)/highest, 'f', 2, 64)}
+		for j := 1; j < len(row); j++ {
+			rows[i].Cells.Add(strings.ReplaceAll(o.Table.Head[j], "\n", " "), row[j])
+		}
+		if letter := string(rune('A' + i - 1)); strings.HasPrefix(o.Try, "Try "+letter) {
+			rows[i].Class = "best"
+		} else if o.Harmful[i] {
+			rows[i].Class = "fail"
+		}
+	}
+	return rows
+}
+
+func newHTMLGroup(r *runner.Report, i int, drawn *picture.Picture) htmlfmt.Group {
 	g := &r.Summary.Groups[i]
 	text := groupText{group: g}
 	h := htmlfmt.Group{
@@ -98,8 +161,9 @@ func newHTMLGroup(r *runner.Report, i int, crowded bool) htmlfmt.Group {
 	for n := range g.Stuck {
 		h.Stuck = append(h.Stuck, newHTMLStay(h.ID, g, n))
 	}
-	h.Drawing = newHTMLDrawing(r, g, &h, crowded)
-	h.Drawn = h.Exists || len(h.Drawing.Lanes) > 1 || len(h.Drawing.Fleets) > 0
+	if drawn != nil {
+		htmlfmt.LinkChains(h.Chains, drawn)
+	}
 	return h
 }
 
@@ -114,31 +178,16 @@ func htmlGroupChains(h *htmlfmt.Group, r *runner.Report, g *metrics.Group) {
 			h.Untold = len(of.Chains) - len(h.Chains)
 		}
 	}
-	h.Open = len(h.Chains) <= textfmt.FirstLines
 }
 
 func newHTMLChain(group string, of *explain.Group, n int) htmlfmt.Chain {
 	c := &of.Chains[n]
 	return htmlfmt.Chain{
 		ID: group + "-rebalance-" + strconv.Itoa(c.Number), Title: chainTitle(c), Took: metrics.Brief(c.Rebalance.For()),
-		Lines: explained{group: of}.lines(c),
+		Length: c.Rebalance.For(), Lines: explained{group: of}.lines(c),
 	}
 }
 
 func newHTMLStay(group string, g *metrics.Group, n int) htmlfmt.Stay {
 	return htmlfmt.Stay{ID: group + "-stuck-" + strconv.Itoa(n+1), Lines: phrase.StuckLines(g.Name, &g.Stuck[n])}
-}
-
-func newHTMLDrawing(r *runner.Report, g *metrics.Group, h *htmlfmt.Group, crowded bool) htmlfmt.Drawing {
-	d := htmlfmt.DrawLanes(&r.Timeline, g.Name, crowded, phrase.Instant)
-	d.Whole, d.Ticks = "whole run", htmlfmt.Ticks(r.Timeline.End, metrics.Duration)
-	for i := range h.Chains {
-		b := &g.Rebalances[i]
-		d.Rebalances = append(d.Rebalances, htmlfmt.Mark{ID: h.Chains[i].ID, Since: htmlfmt.DrawnAt(b.At), Until: htmlfmt.DrawnAt(b.Until), Label: strconv.Itoa(i + 1), Title: h.Chains[i].Title})
-	}
-	for i := range g.Stuck {
-		s := &g.Stuck[i]
-		d.Stuck = append(d.Stuck, htmlfmt.Mark{ID: h.Stuck[i].ID, Since: htmlfmt.DrawnAt(s.Since), Until: htmlfmt.DrawnAt(s.Until), Label: "stuck", Title: h.Stuck[i].Lines[0]})
-	}
-	return d
 }

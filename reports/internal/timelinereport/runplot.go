@@ -1,6 +1,7 @@
 package timelinereport
 
 import (
+	"fmt"
 	"image/color"
 	"slices"
 
@@ -15,10 +16,9 @@ import (
 	"simulate/reports/internal/plotfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
-	"simulate/timeline"
 )
 
-// RunPlots draws the states of the groups, how long rebalances took, the partitions without a consumer and, where there
+// RunPlots draws the picture of the groups, how long rebalances took, the partitions without a consumer and, where there
 // is load, the lag, each over time. Of many groups the first ones are drawn, and titles say so.
 func RunPlots(r runner.Report) []plotfmt.Plot {
 	unassigned := func(c *metrics.Curves) []metrics.Level { return stepped(c.Unassigned, r.At) }
@@ -85,55 +85,17 @@ func namesOf[G any](groups []G, name func(*G) string) []string {
 
 func seconds(t clock.Time) float64 { return t.SinceStart().Seconds() }
 
-// bandColours are those of states.
-var bandColours = map[timeline.State]color.RGBA{
-	timeline.PreparingRebalance:  {213, 94, 0, 255},
-	timeline.Reconciling:         {204, 121, 167, 255},
-	timeline.CompletingRebalance: {230, 159, 0, 255},
-	timeline.Stable:              {0, 158, 115, 255},
-	timeline.Empty:               {190, 190, 190, 255},
-	timeline.NoCoordinator:       {0, 0, 0, 255},
-}
-
-// statePlot draws a band for each group, in the colours of its states.
+// statePlot draws the pictures of the groups with the most downtime, on the eventful part of the first.
 func statePlot(r *runner.Report) plotfmt.Plot {
-	groups := r.Timeline.Groups
-	p := overTime(r, "States", "", namesOf(groups, func(g *timeline.Group) string { return g.Name }))
-	groups = groups[:min(len(groups), plotfmt.MostLines)]
-	seen := map[timeline.State]bool{}
-	names := make([]string, len(groups))
-	for i := range groups {
-		row := len(groups) - 1 - i // the first is on top
-		names[row] = textfmt.Short(groups[i].Name)
-		for _, s := range groups[i].States {
-			if shade, shown := bandColours[s.State]; shown {
-				seen[s.State] = true
-				p.Add(band(seconds(s.Since), seconds(s.Until), float64(row), shade))
-			}
+	all := runner.Pictures(r)
+	drawn := all[:min(len(all), plotfmt.MostLines)]
+	for i := range drawn {
+		drawn[i].Title = textfmt.Short(r.Scenario.Name) + ", group " + textfmt.Short(drawn[i].Group) + phrase.CutShort(r)
+		if len(drawn) < len(all) {
+			drawn[i].Title += fmt.Sprintf(" (%d of %d groups)", i+1, len(all))
 		}
 	}
-	p.NominalY(names...)
-	p.Y.Min, p.Y.Max = -0.6, float64(len(groups))-0.4
-	p.X.Min, p.X.Max = 0, seconds(r.At)
-	var states plotfmt.Key
-	for s := timeline.PreparingRebalance; s < timeline.NumStates; s++ {
-		if seen[s] {
-			states = append(states, plotfmt.KeyEntry{Shade: bandColours[s], Text: s.String()})
-		}
-	}
-	return plotfmt.Plot{Name: "states", Plot: p, Key: states}
-}
-
-// band is a bar in a row, from one instant to another. One that is thinner than a line is drawn as a line.
-func band(since, until, row float64, shade color.Color) plot.Plotter {
-	const half = 0.3
-	bar, err := plotter.NewPolygon(plotter.XYs{{X: since, Y: row - half}, {X: until, Y: row - half}, {X: until, Y: row + half}, {X: since, Y: row + half}})
-	if err != nil {
-		panic("reports: " + err.Error()) // four finite places make a bar
-	}
-	bar.Color = shade
-	bar.LineStyle.Width, bar.LineStyle.Color = vg.Points(0.5), shade
-	return bar
+	return plotfmt.Picture("states", drawn)
 }
 
 // rebalancePlot draws a stem for each rebalance, at its begin, as high as it was long.
