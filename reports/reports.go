@@ -168,6 +168,12 @@ func Diff(w io.Writer, r diff.Result, o TextOptions) error {
 	return runreport.Diff(w, r, verdict.Diff(&r), o)
 }
 
+// DiffHTML writes two runs as one self-contained page, with their pictures stacked on one time axis. Their scenarios add
+// the timers that did not expire; that of a recorded trace is nil.
+func DiffHTML(w io.Writer, r diff.Result, a, b *scenario.Scenario) error {
+	return runreport.DiffHTML(w, r, verdict.Diff(&r), a, b)
+}
+
 // DiffSchema is the id of the form that DiffJSON writes; Schema("diff") describes it.
 const DiffSchema = runreport.DiffSchema
 
@@ -195,8 +201,7 @@ func Explain(w io.Writer, e Explanation, chosen Chosen, o TextOptions) error {
 	return runreport.Explain(w, e, a, whyNot, chosen, o)
 }
 
-// HTML writes the report as one page that needs nothing else: a timeline above, the numbers of Text below. It can be
-// read without its script, which adds zooming and the story of a rebalance beside the timeline. The Report needs its
+// HTML writes the report as one self-contained page: the verdict and the picture, then the details. The Report needs its
 // course, which check.Course adds.
 func HTML(w io.Writer, r Report) error { return runreport.HTML(w, r, verdict.Of(&r)) }
 
@@ -360,7 +365,7 @@ const ReproductionSchema = reproreport.ReproductionSchema
 // ReproductionJSON writes it for programs, in the form of ReproductionSchema, followed by a line break.
 func ReproductionJSON(w io.Writer, r Reproduction) error { return reproreport.ReproductionJSON(w, r) }
 
-// RunPlots draws the states of the groups, how long rebalances took, the partitions without a consumer and, where there
+// RunPlots draws the picture of the groups, how long rebalances took, the partitions without a consumer and, where there
 // is load, the lag, each over time. Of many groups the first ones are drawn, and titles say so.
 func RunPlots(r Report) []Plot { return timelinereport.RunPlots(r) }
 

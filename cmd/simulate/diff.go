@@ -36,7 +36,8 @@ changed by --set-b and --seed-b.
 The exit code is 0 if the runs are identical and 1 if they differ.`,
 		Example: `  simulate diff yesterday.jsonl today.jsonl
   simulate diff gc-pause-long \
-    --set-b fleet.order-processor.config.session.timeout.ms=80s`,
+    --set-b fleet.order-processor.config.session.timeout.ms=80s
+  simulate diff before.toml after.toml --format html > comparison.html`,
 		Args: f.arguments,
 		RunE: func(c *cobra.Command, args []string) error {
 			return runDiff(t, args, &f)
@@ -45,7 +46,7 @@ The exit code is 0 if the runs are identical and 1 if they differ.`,
 	f.both.flags(c)
 	c.Flags().StringVar(&f.b.seed, "seed-b", "", "Use random seed `N` in run B only")
 	c.Flags().StringArrayVar(&f.b.sets, "set-b", nil, "Override `KEY=VALUE` in run B only (repeatable)")
-	c.Flags().StringVar(&f.format, "format", "text", "Print the result in `FORMAT`: text or json")
+	c.Flags().StringVar(&f.format, "format", "text", "Print the result in `FORMAT`: text, json or html")
 	return c
 }
 
@@ -65,12 +66,12 @@ func (f *diffFlags) arguments(c *cobra.Command, args []string) error {
 }
 
 func runDiff(t *terminal, args []string, f *diffFlags) error {
-	write, err := diffFormatOf(f.format)
+	var runs [2]*compared
+	write, err := diffFormatOf(f.format, &runs)
 	if err != nil {
 		return err
 	}
-	runs, err := f.load(t, args)
-	if err != nil {
+	if runs, err = f.load(t, args); err != nil {
 		return err
 	}
 	ctx, stop := t.working(2)
@@ -185,12 +186,17 @@ func (r *compared) simulate(ctx context.Context) (err error) {
 	return err
 }
 
-func diffFormatOf(name string) (func(io.Writer, diff.Result, reports.TextOptions) error, error) {
+// diffFormatOf returns the renderer of a format, which reads the runs only when it is called.
+func diffFormatOf(name string, runs *[2]*compared) (func(io.Writer, diff.Result, reports.TextOptions) error, error) {
 	switch name {
 	case "text":
 		return reports.Diff, nil
 	case "json":
 		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffJSON(w, r) }, nil
+	case "html":
+		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error {
+			return reports.DiffHTML(w, r, runs[0].loaded.Scenario, runs[1].loaded.Scenario)
+		}, nil
 	}
-	return nil, fmt.Errorf("--format %s: unknown format; use text or json", strings.TrimSpace(name))
+	return nil, fmt.Errorf("--format %s: unknown format; use text, json or html", strings.TrimSpace(name))
 }

@@ -73,7 +73,7 @@ type member struct {
 	id           wire.MemberID
 	who          string
 	process      *process
-	earlier      *member // with the same ID
+	earlier      *member    // with the same ID
 	since, until clock.Time // until is Never while it counts
 	stale        clock.Time // Never while a process is behind it
 	notes        Lane       // of the time in which it is stale

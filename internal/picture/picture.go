@@ -62,7 +62,9 @@ func (s Span) Overlap(other Span) float64 {
 func Seconds(t clock.Time) float64 { return math.Round(t.SinceStart().Seconds()*1000) / 1000 }
 
 // Time is the inverse of Seconds.
-func Time(seconds float64) clock.Time { return clock.Time(math.Round(seconds*1000)) * clock.Time(time.Millisecond) }
+func Time(seconds float64) clock.Time {
+	return clock.Time(math.Round(seconds*1000)) * clock.Time(time.Millisecond)
+}
 
 // Lane is a consumer, the stale members that it left behind, or the group itself.
 type Lane struct {
@@ -139,12 +141,13 @@ const (
 // Rebalance is one rebalance of the group.
 type Rebalance struct {
 	Span
-	Number  int    `json:"number"`
-	Stuck   bool   `json:"stuck,omitempty"`
-	Label   string `json:"label"`
-	Blocker string `json:"blocker,omitempty"` // the member that it waited for longest
-	Story   string `json:"story,omitempty"`   // the ID of the page's element that tells more
-	Startup bool   `json:"-"`
+	Number   int     `json:"number"`
+	Stuck    bool    `json:"stuck,omitempty"`
+	StuckFor float64 `json:"stuckFor,omitempty"`
+	Label    string  `json:"label"`
+	Blocker  string  `json:"blocker,omitempty"` // the member that it waited for longest
+	Story    string  `json:"story,omitempty"`   // the ID of the page's element that tells more
+	Startup  bool    `json:"-"`
 }
 
 var triggers = map[trace.Reason]string{
@@ -218,7 +221,8 @@ func (p *Picture) rebalancesIn(s Span) (indexes []int) {
 // MarkStuck marks the rebalances that overlap a stuck period.
 func (p *Picture) MarkStuck(s Span) {
 	for _, i := range p.rebalancesIn(s) {
-		p.Rebalances[i].Stuck = true
+		r := &p.Rebalances[i]
+		r.Stuck, r.StuckFor = true, Seconds(Time(r.StuckFor+r.Overlap(s)))
 	}
 }
 
@@ -228,4 +232,33 @@ func (l *Lane) Title() string {
 		return l.Name + " (stale)"
 	}
 	return l.Name
+}
+
+// End returns the time at which the lane's last segment ends.
+func (l *Lane) End() clock.Time {
+	if len(l.Segments) == 0 {
+		return 0
+	}
+	return l.Segments[len(l.Segments)-1].Until
+}
+
+// Extend continues the lane in a state until a time.
+func (l *Lane) Extend(until clock.Time, state timeline.State) {
+	l.Segments = timeline.Extend(l.Segments, timeline.Segment{Since: l.End(), Until: until, State: state})
+}
+
+// Paint replaces the states of a period for which replaces is true.
+func (l *Lane) Paint(since, until clock.Time, state timeline.State, replaces func(timeline.State) bool) {
+	var painted []timeline.Segment
+	for _, s := range l.Segments {
+		if s.Until <= since || until <= s.Since || until <= since || !replaces(s.State) {
+			painted = timeline.Extend(painted, s)
+			continue
+		}
+		before, during, after := s, s, s
+		before.Until, after.Since = since, until
+		during.Since, during.Until, during.State = max(s.Since, since), min(s.Until, until), state
+		painted = timeline.Extend(timeline.Extend(timeline.Extend(painted, before), during), after)
+	}
+	l.Segments = painted
 }

@@ -111,24 +111,11 @@ func (d *drawing) addStaleLanes(name string, members []*member) {
 	}
 }
 
-// End returns the time at which the lane's last segment ends.
-func (l *Lane) End() clock.Time {
-	if len(l.Segments) == 0 {
-		return 0
-	}
-	return l.Segments[len(l.Segments)-1].Until
-}
-
-// Extend continues the lane in a state until a time.
-func (l *Lane) Extend(until clock.Time, state timeline.State) {
-	l.Segments = timeline.Extend(l.Segments, timeline.Segment{Since: l.End(), Until: until, State: state})
-}
-
 func (d *drawing) addRebalances(g *metrics.Group) {
 	for i := range g.Rebalances {
 		r := &g.Rebalances[i]
 		drawn := NewRebalance(i+1, NewSpan(r.At, r.Until), textfmt.Short(r.Who), r.Reason)
-		drawn.Startup = i == 0 && r.From == wire.Empty
+		drawn.Startup = i == 0 && r.From == wire.Empty || len(g.Transitions) > 0 && r.At.Sub(g.Transitions[0].At) < consumerWait
 		d.Rebalances = append(d.Rebalances, drawn)
 	}
 	for i := range g.Stuck {
@@ -187,10 +174,17 @@ func (d *drawing) staleDuring(id wire.MemberID, s Span) (*member, int) {
 	return nil, 0
 }
 
-// addThreat adds a timer that did not expire, if it came close or the fault did harm.
+// millisecond is the rounding error of a Span.
+const millisecond = clock.Time(time.Millisecond)
+
+// addThreat adds a timer that did not expire, if it came close or the fault did harm. It also marks a harmful batch.
 func (d *drawing) addThreat(lane *Lane, t threat) {
 	length, limit := t.Length(), t.limit.Seconds()
 	blocks := slices.ContainsFunc(lane.Blocks, func(b Block) bool { return b.Overlap(t.Span) >= consumerWait.Seconds() })
+	expired := slices.ContainsFunc(lane.Timers, func(e Timer) bool { return e.Expired && e.Overlap(t.Span) >= min(e.Length(), length)/2 })
+	if t.routine && (blocks || expired) {
+		lane.Paint(Time(t.Since)-millisecond, Time(t.Until)+millisecond, SlowBatch, func(s timeline.State) bool { return s == timeline.Processing })
+	}
 	matters := blocks || length >= limit/2 || !t.routine && length >= min(consumerWait.Seconds(), limit/4)
 	if matters && min(t.Until, d.Picture.End)-t.Since < limit && !lane.hasTimerIn(t.Span) {
 		lane.Timers = append(lane.Timers, d.unexpired(t.timer, t.limit, t.Span, t.Since+limit))

@@ -4,8 +4,9 @@ import "simulate/timeline"
 
 // States that only pictures have.
 const (
-	Stale  = timeline.NumStates + iota // a member that the coordinator still counts, without a process behind it
-	Silent                             // a member that did not respond, for a reason that the logs do not give
+	Stale     = timeline.NumStates + iota // a member that the coordinator still counts, without a process behind it
+	SlowBatch                             // a batch that exceeded a timeout or blocked a rebalance
+	Silent                                // a member that did not respond, for a reason that the logs do not give
 )
 
 // Style says how to draw and name a state.
@@ -40,6 +41,7 @@ var Styles = lettered([]Style{
 	{State: timeline.NoCoordinator, Colour: "unreachable", Label: "no coordinator", Fault: true},
 	{State: timeline.InCallback, Colour: "callback", Label: "in a callback", Short: "callback", Fault: true},
 	{State: timeline.Unreachable, Colour: "unreachable", Label: "unreachable", Fault: true},
+	{State: SlowBatch, Colour: "batch", Label: "in a slow batch", Short: "slow batch", Fault: true},
 	{State: timeline.Stalled, Colour: "stalled", Label: "stalled", Fault: true},
 	{State: timeline.Paused, Colour: "paused", Label: "paused", Fault: true},
 	{State: Silent, Colour: "stale", Label: "not responding", Short: "silent", Fault: true},

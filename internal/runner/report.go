@@ -5,6 +5,7 @@ import (
 
 	"simulate/explain"
 	"simulate/internal/harm"
+	"simulate/internal/picture"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -37,6 +38,7 @@ type Report struct {
 	Events   []trace.Event
 	Chains   []explain.Group // why the groups rebalanced
 	Timeline timeline.Timeline
+	Pictures []picture.Picture        // of the groups of the Summary
 	Curves   []metrics.Curves         // of the groups, sorted by name
 	Clients  []*metrics.ClientCurves  // of the Java consumers
 	Names    map[wire.MemberID]string // the processes behind members; "" for one without

@@ -324,14 +324,5 @@ func (d *drawing) addFault(f *incident.Fault) {
 
 // paint replaces the state of a lane in a period. A stale lane keeps its states.
 func paint(lane *picture.Lane, since, until clock.Time, state timeline.State) {
-	if lane.Stale || since >= until {
-		return
-	}
-	old := lane.Segments
-	lane.Segments = nil
-	for _, s := range old {
-		lane.Extend(min(s.Until, since), s.State)
-		lane.Extend(min(s.Until, until), state)
-		lane.Extend(s.Until, s.State)
-	}
+	lane.Paint(since, until, state, func(timeline.State) bool { return !lane.Stale })
 }

@@ -13,13 +13,13 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/picture"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/reporttest"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
-	"simulate/timeline"
 )
 
 // loggedAt is an instant of the hand-made logs, so long after their first record.
@@ -318,24 +318,23 @@ func analysisPageOf(t *testing.T, a Analysis) string {
 	if err := AnalysisHTML(&b, a); err != nil {
 		t.Fatal(err)
 	}
-	return reporttest.Without(t, b.String(), "page.css", "timeline.js")
+	return reporttest.WithoutShared(t, b.String())
 }
 
 // TestAnalysisLanes holds that lanes have no gap, whatever spans and members there are.
 func TestAnalysisLanes(t *testing.T) {
 	for name, a := range analysed() {
-		lines := a.timeline(a.urgent())
-		for _, g := range lines.Groups {
-			for _, l := range append([]timeline.Lane{{Who: g.Name, Segments: g.States}}, g.Members...) {
+		for _, p := range Pictures(a) {
+			for _, l := range append(p.Lanes, p.State) {
 				at := clock.Time(0)
 				for _, s := range l.Segments {
 					if s.Since != at || s.Until <= s.Since {
-						t.Errorf("%s: %s: a segment from %v to %v follows %v", name, l.Who, s.Since, s.Until, at)
+						t.Errorf("%s: %s: a segment from %v to %v follows %v", name, l.Name, s.Since, s.Until, at)
 					}
 					at = s.Until
 				}
-				if at != lines.End {
-					t.Errorf("%s: %s ends at %v, not %v", name, l.Who, at, lines.End)
+				if picture.Seconds(at) != p.End {
+					t.Errorf("%s: %s ends at %v, not %v", name, l.Name, at, p.End)
 				}
 			}
 		}
@@ -407,8 +406,8 @@ func TestAnalysisDrawsSome(t *testing.T) {
 	}
 	g.FleetCount = len(g.Fleet)
 	drawn := 0
-	for _, of := range a.timeline(a.urgent()).Groups {
-		drawn += len(of.Members)
+	for _, of := range Pictures(a) {
+		drawn += len(of.Lanes)
 	}
 	if drawn > mostLanes {
 		t.Errorf("%d members are drawn", drawn)

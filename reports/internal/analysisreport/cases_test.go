@@ -120,12 +120,12 @@ func TestStuckIsUnknownWithoutTimestamps(t *testing.T) {
 func TestDeadMemberIsNotJoining(t *testing.T) {
 	a := loadCase(t, "killed-and-restarted")
 	joining := map[string]bool{}
-	for _, lane := range a.timeline(a.urgent()).Groups[0].Members {
+	for _, lane := range Pictures(a)[0].Lanes {
 		for _, s := range lane.Segments {
-			joining[lane.Who] = joining[lane.Who] || s.State == timeline.Joining
+			joining[lane.Title()] = joining[lane.Title()] || s.State == timeline.Joining
 		}
 	}
-	if got, want := fmt.Sprint(joining), "map[mailer-app-d7f20e07:false mailer-app-ee544eeb:true]"; got != want {
+	if got, want := fmt.Sprint(joining), "map[mailer-app:true mailer-app (stale):false]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

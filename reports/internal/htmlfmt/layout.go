@@ -18,7 +18,7 @@ import (
 const (
 	sheetWidth          = 1000
 	margin              = 12.0
-	plotLeft, plotRight = 170.0, sheetWidth - margin
+	plotLeft, plotRight = 180.0, sheetWidth - margin
 	barHeight           = 20.0
 	timerHeight         = 8.0
 	lineHeight          = 15.0
@@ -34,7 +34,7 @@ type layout struct {
 	window  picture.Span
 	measure func(text string, bold bool) float64
 	top     float64      // of the current picture
-	states  map[int]bool // that were drawn, by rank
+	states  map[int]bool // that were drawn wide enough to see, by rank
 }
 
 // Lay draws the focus of the first picture for each picture. Measure returns the width of a text of 12 pixels.
@@ -172,7 +172,7 @@ func (l *layout) unconsumed(p *picture.Picture) {
 			}
 		}
 	}
-	total := "run total: " + textfmt.PartitionMinutes(picture.Time(p.Downtime).SinceStart()) + " partition-min"
+	total := "total: " + textfmt.PartitionMinutes(picture.Time(p.Downtime).SinceStart()) + " partition-min"
 	y := l.chart("Unconsumed partitions", total, "blocker", "downtime", steps, scale)
 	if largest[1] >= 0.5 {
 		l.value(fmt.Sprintf("%.0f of %d", largest[1], p.Partitions), "blocker", y(largest[1]), func(float64) float64 { return l.x(largest[0]) + 5 })
@@ -201,7 +201,7 @@ func (l *layout) lag(p *picture.Picture) {
 		}
 	}
 	top := l.Height
-	y := l.chart("Lag", "records", "lag", "backlog", points, peak[1])
+	y := l.chart("Lag", "records", "lag", "backlog", points, 1.45*peak[1]) // with room for its label
 	for _, s := range p.LagUnknown {
 		if from, to := l.x(s.Since)+1, l.x(s.Until)-1; from < to {
 			l.fill("unknown", box(from, top, to-from, chartHeight))
@@ -283,7 +283,8 @@ func (l *layout) bar(lane *picture.Lane, timed bool) {
 			to = max(to, from+1)
 		}
 		if span.Overlap(l.window) > 0 && to >= max(from, reached[rank])+0.5 && picture.Styles[rank].Colour != "" {
-			outlines[rank], reached[rank], l.states[rank] = append(outlines[rank], box(from, l.Height, to-from, barHeight)), to, true
+			outlines[rank], reached[rank] = append(outlines[rank], box(from, l.Height, to-from, barHeight)), to
+			l.states[rank] = l.states[rank] || to-from > 1.5
 			if to-from > 40 {
 				wide = append(wide, s)
 			}
@@ -358,7 +359,7 @@ func (l *layout) rebalances(all []picture.Rebalance) {
 		number := "#" + strconv.Itoa(r.Number)
 		texts := []string{r.Label, number}
 		if r.Stuck {
-			stuck := "stuck for " + about(r.Length())
+			stuck := "stuck for " + about(r.StuckFor)
 			colour, texts = "blocker", []string{r.Label + "; " + stuck, number + " " + stuck, number}
 		}
 		l.fill(colour, box(x, l.Height+2, max(2, l.x(r.Until)-x), 2))

@@ -3,9 +3,8 @@ package plotfmt
 import (
 	"image/color"
 
-	"golang.org/x/image/font"
 	"gonum.org/v1/plot"
-	plotfont "gonum.org/v1/plot/font"
+	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -23,12 +22,12 @@ func Picture(name string, pictures []picture.Picture) Plot {
 	return Plot{Name: name, Plot: p, size: vg.Point{X: vg.Length(sheet.Width), Y: vg.Length(sheet.Height)}}
 }
 
-func face(bold bool, scale vg.Length) plotfont.Face {
-	f := plotfont.Font{Typeface: plot.DefaultFont.Typeface, Variant: "Sans"}
+func face(bold bool, scale vg.Length) font.Face {
+	f := font.Font{Typeface: plot.DefaultFont.Typeface, Variant: "Sans"}
 	if bold {
-		f.Weight = font.WeightBold
+		f.Weight = 3 // bold
 	}
-	return plotfont.DefaultCache.Lookup(f, 12*scale)
+	return font.DefaultCache.Lookup(f, 12*scale)
 }
 
 // sheetPlotter paints a sheet as large as the canvas allows.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -66,6 +67,14 @@ func Without(t *testing.T, page string, files ...string) string {
 		page = strings.Replace(page, htmlfmt.File(name), "/* "+name+" */", 1)
 	}
 	return page
+}
+
+// WithoutShared returns a page without its style, its script, the table of states and the still drawings, which the SVG
+// files of the plots cover.
+func WithoutShared(t *testing.T, page string) string {
+	t.Helper()
+	page = regexp.MustCompile(`(?s)<noscript>.*?</noscript>|,"styles":\[.*?\]`).ReplaceAllString(page, "")
+	return Without(t, page, "page.css", "picture.css", "timeline.js")
 }
 
 // KeepsSchema holds that what write writes is what a schema promises, and not a key more.

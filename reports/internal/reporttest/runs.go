@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/explain"
+	"simulate/internal/picture"
 	"simulate/internal/runner"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -53,13 +54,17 @@ func (h *HandMade) Report() runner.Report {
 		Topics:     map[string]int{Topic: Twelve},
 		Fleets:     []metrics.Fleet{h.Fleet},
 	})
+	notes := picture.NewFold(fold, nil)
 	for _, e := range h.Events {
 		fold.Record(e)
+		e.Group = h.Group
+		notes.Record(e)
 	}
 	title := h.Title
 	if title == "" {
 		title = h.Name
 	}
+	lanes, summary, curves := h.lanes(), fold.Detailed(clock.At(h.End)), fold.Curves(clock.At(h.End))
 	return runner.Report{
 		Scenario: runner.Scenario{
 			Name: title, Description: "Made by hand for " + h.Name + ".", Seed: 7, Kafka: "4",
@@ -68,14 +73,15 @@ func (h *HandMade) Report() runner.Report {
 		Outcome:      h.Outcome,
 		At:           clock.At(h.End),
 		Digest:       "5e1f09c2d4b7a803",
-		Summary:      fold.Detailed(clock.At(h.End)),
+		Summary:      summary,
 		Expectations: h.expectation,
 		Warnings:     h.warnings,
 		NotModelled:  []string{"disks, CPU and threads of the broker", "transactions"},
 		Events:       h.Events,
 		Chains:       explain.Explain(h.Events, fold),
-		Timeline:     h.lanes(),
-		Curves:       fold.Curves(clock.At(h.End)),
+		Timeline:     lanes,
+		Pictures:     notes.Pictures(lanes, summary, curves),
+		Curves:       curves,
 		Clients:      h.clients(),
 		Names:        fold.NamesIn(h.Events),
 	}

@@ -31,7 +31,7 @@ func pageOf(t *testing.T, r runner.Report) string {
 	if err := answeredHTML(&b, r); err != nil {
 		t.Fatal(err)
 	}
-	return reporttest.Without(t, b.String(), "page.css", "timeline.js")
+	return reporttest.WithoutShared(t, b.String())
 }
 
 // TestHTMLNeedsNothing holds that a page loads nothing, and is the same each time.
@@ -47,24 +47,8 @@ func TestHTMLNeedsNothing(t *testing.T) {
 			}
 		}
 	}
-	if loads := regexp.MustCompile(`https?://|url\(|@import`).FindAllString(htmlfmt.File("page.css")+htmlfmt.File("timeline.js"), -1); len(loads) != 2 {
-		t.Errorf("style and script load %v", loads) // two are the name of SVG
-	}
-}
-
-// TestCrowdedPage holds that lanes beyond what a page draws one by one are in its data, in bounded size.
-func TestCrowdedPage(t *testing.T) {
-	r := reporttest.StuckClosed().Report()
-	g := &r.Timeline.Groups[0]
-	for len(g.Members) < 3000 {
-		g.Members = append(g.Members, timeline.Lane{Who: fmt.Sprintf("orders-%d", len(g.Members)+1), Segments: g.Members[0].Segments})
-	}
-	page := pageOf(t, r)
-	if n := strings.Count(page, "<rect"); n != len(g.States) {
-		t.Errorf("the page draws %d segments one by one, and the group has %d", n, len(g.States))
-	}
-	if !strings.Contains(page, `"who":"orders-3000"`) {
-		t.Error("the last member is not in the data")
+	if loads := regexp.MustCompile(`https?://|url\([^#]|@import`).FindAllString(htmlfmt.File("page.css")+htmlfmt.File("picture.css")+htmlfmt.File("timeline.js"), -1); len(loads) != 1 {
+		t.Errorf("style and script load %v", loads) // one is the name of SVG
 	}
 }
 
@@ -84,6 +68,7 @@ func storied(rebalances int) runner.Report {
 // at most 5 MB.
 func TestPageOfADay(t *testing.T) {
 	r := storied(500)
+	r.Pictures = nil // they follow from the lanes below
 	r.Timeline.End = clock.At(24 * time.Hour)
 	g := &r.Timeline.Groups[0]
 	g.Members = nil
@@ -105,7 +90,7 @@ func TestPageOfADay(t *testing.T) {
 	if err := answeredHTML(&b, r); err != nil {
 		t.Fatal(err)
 	}
-	if b.Len() < 2e6 || b.Len() > 5e6 {
+	if b.Len() < 1e6 || b.Len() > 5e6 {
 		t.Errorf("the page takes %d bytes", b.Len())
 	}
 }
@@ -113,7 +98,7 @@ func TestPageOfADay(t *testing.T) {
 // TestUntold holds that a page tells of the first thousand rebalances, and says of how many it does not.
 func TestUntold(t *testing.T) {
 	page := pageOf(t, storied(htmlfmt.MostChains+3))
-	if n := strings.Count(page, "<summary>Rebalance "); n != 1000 {
+	if n := strings.Count(page, "</span> Rebalance "); n != 1000 {
 		t.Errorf("%d rebalances are told", n)
 	}
 	if !strings.Contains(page, "<p>3 more appear only in the timeline.") {

@@ -10,7 +10,6 @@ import (
 	"simulate/internal/phrase"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
-	"simulate/reports/internal/htmlfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -115,8 +114,12 @@ func sequenceOf(r *runner.Report, g *metrics.Group, index int) []message {
 		next = g.Rebalances[index+1].At
 	}
 	s := sequence{group: g, names: r.Names, of: map[string]bool{}, native: map[string]bool{}}
-	for _, lane := range htmlfmt.LaneOf(&r.Timeline, g.Name).Members {
-		s.of[lane.Who] = true
+	for _, lanes := range r.Timeline.Groups {
+		for _, lane := range lanes.Members {
+			if lanes.Name == g.Name {
+				s.of[lane.Who] = true
+			}
+		}
 	}
 	for _, e := range r.Events {
 		if e.Kind == trace.ProcessStarted {

@@ -1,6 +1,6 @@
 "use strict";
 // Draws the pictures of internal/picture as SVG, with zooming, a time cursor and tooltips. Times are in seconds.
-// picturefmt lays out the same rows for images, and for pages without JavaScript.
+// layout.go lays out the same rows for images, and for pages without JavaScript.
 (() => {
 	const maxLanes = 14; // with more, those without trouble in the window are stacked in one row
 	const narrow = 600; // below this width, names stand above their rows
@@ -113,7 +113,7 @@
 			this.root = shape(null, "g", { "font-size": 12 });
 			this.grid = shape(this.root, "g");
 			const names = view.pictures.flatMap((p) => (p.lanes ?? []).map((lane) => this.measure(this.nameOf(lane), true)));
-			this.left = this.narrow ? 1 : Math.min(Math.max(140, ...names.map((w) => w + 16)), width / 4);
+			this.left = this.narrow ? 1 : Math.max(this.measure("Unconsumed partitions") + 20, Math.min(names.reduce((a, b) => Math.max(a, b + 16), 0), width / 4));
 			this.right = width - 2;
 			this.axis();
 			for (const picture of view.pictures) this.picture(picture);
@@ -180,18 +180,18 @@
 				this.rows.push({ top, tip: () => [picture.title] });
 				this.y = top + 32;
 			}
-			const top = this.y, all = this.view.pictures;
+			const top = this.y;
 			this.guides = [];
 			if (picture.unconsumed) {
 				const minutes = (picture.downtime ?? 0) / 60, total = `${minutes < 1000 ? minutes.toFixed(1) : number(minutes)} partition-min`;
-				this.chart(picture, { key: "unconsumed", name: "Unconsumed partitions", note: "run total: " + total, stroke: "blocker", fill: "downtime", steps: true });
+				this.chart(picture, { key: "unconsumed", name: "Unconsumed partitions", note: "total: " + total, stroke: "blocker", fill: "downtime", steps: true });
 			}
 			if (picture.lag) this.chart(picture, { key: "lag", name: "Lag", note: "records", stroke: "lag", fill: "backlog" });
-			this.group(picture, all.indexOf(picture));
+			this.group(picture, this.view.pictures.indexOf(picture));
 			const { shown, rest } = this.chooseLanes(picture);
 			for (const lane of shown) this.member(picture, lane);
 			if (rest.length) this.stack(picture, rest, shown.length > 0);
-			if (this.guides.length <= 12) {
+			if (this.guides.length <= (this.narrow ? 1 : 12)) {
 				for (const [x, y] of this.guides) shape(this.root, "path", { d: `M${x} ${top}V${y}`, stroke: colour("timer"), "stroke-dasharray": "2 3", opacity: 0.7 });
 			}
 		}
@@ -213,7 +213,7 @@
 				return [[this.from, valueAt(this.from, p[key])], ...this.points(p[key]).filter(([at]) => at > this.from && at < end), [end, valueAt(end, p[key])]];
 			};
 			const highest = (points) => points.reduce((a, b) => (b[1] > a[1] ? b : a), [0, 0]);
-			const scale = Math.max(1, ...this.view.pictures.map((p) => Math.max(highest(inWindow(p))[1], steps ? p.partitions ?? 0 : 0)));
+			const scale = Math.max(1, ...this.view.pictures.map((p) => Math.max(highest(inWindow(p))[1] * (steps ? 1 : 1.45), steps ? p.partitions ?? 0 : 0)));
 			const of = steps && picture.partitions ? ` of ${number(picture.partitions)}` : "";
 			const row = this.row("chart " + key, name, note, {}, (at) => [`${name}: ${steps ? "" : "about "}${number(valueAt(at))}${of}`]);
 			const base = this.y + chartHeight, y = (value) => (base - value / scale * (chartHeight - 2)).toFixed(1), points = inWindow(picture);
@@ -268,7 +268,7 @@
 			for (const r of rebalances.sort((a, b) => length(b) - length(a)).slice(0, 400)) {
 				const x = this.x(r.since), width = Math.max(2, this.x(r.until) - x), target = shape(row, "g", { class: "rebalance" + (r.stuck ? " stuck" : "") });
 				Object.assign(target, { rebalance: r, pictureIndex: index });
-				const fill = r === this.view.selected ? "lag" : r.stuck ? "blocker" : "muted", took = about(length(r));
+				const fill = r === this.view.selected ? "lag" : r.stuck ? "blocker" : "muted", took = about(r.stuckFor ?? 0);
 				shape(target, "path", { d: box(x - 3, top, width + 6, barHeight + 8), fill: "transparent" });
 				shape(target, "path", { d: box(x, this.y + 2, width, 2), fill: colour(fill) });
 				const next = picture.rebalances[firstIndex(picture.rebalances, (other) => other.since > r.since)];
@@ -306,17 +306,15 @@
 			const row = this.row("lane member" + (lane.stale ? " stale" : ""), this.nameOf(lane), "", style, (at) => this.describe(picture, lane, at)), top = this.y;
 			this.bar(row, picture, lane, this.legend.Members);
 			this.notes(row, lane, top);
-			this.y += 6;
+			this.y += this.narrow && this.y > top + barHeight ? 10 : 6;
 		}
 
 		fill(style) { return style.colour === "down" ? `url(#${this.view.hatch})` : colour(style.colour); }
 
-		paint(row, picture, outlines, legend) {
+		paint(row, picture, outlines) {
 			outlines.forEach((outline, rank) => {
 				const style = picture.styles[rank];
-				if (!style.colour) return;
-				legend.add(rank);
-				shape(row, "path", { class: "segments", d: outline.join(""), fill: this.fill(style) });
+				if (style.colour) shape(row, "path", { class: "segments", d: outline.join(""), fill: this.fill(style) });
 			});
 		}
 
@@ -327,27 +325,29 @@
 				const x = this.x(s.since), until = Math.max(this.x(s.until), x + (picture.styles[s.rank].routine ? 0.1 : 1));
 				if (until < reached[s.rank] + 0.5) continue; // that pixel has this colour already
 				reached[s.rank] = until;
+				if (until - x > 1.5) legend.add(s.rank);
 				(outlines[s.rank] ??= []).push(box(x, this.y, until - x, barHeight));
 			}
-			this.paint(row, picture, outlines, legend);
+			this.paint(row, picture, outlines);
 			const line = new Line(this, row, this.y + 14), inside = (x, until, places) => (w) => (w + 10 <= until - x ? places(w) : []);
 			const blocks = this.visible(lane.blocks).map((b) => ({ ...b, x: this.x(b.since), end: this.x(b.until) }));
-			const counts = new Set();
+			const obstacles = [...blocks.flatMap((b) => [b.x, b.end]), ...this.visible(lane.marks).map((m) => this.x(m.at))];
+			let labelledCount;
 			for (const s of segments.filter((s) => this.x(s.until) - this.x(s.since) > 20)) {
 				const style = picture.styles[s.rank], x = this.x(s.since), end = this.x(s.until), pad = lane.marks?.some((m) => Math.abs(this.x(m.at) - x) < 7) ? 10 : 5;
 				let texts = [style.label, style.short];
 				if (style.fault && !lane.stale && !picture.clock) texts = [`${style.label} for ${about(s.until - s.since)}`, ...texts];
-				if (style.label === "consuming") texts = counts.has(s.count) ? [] : [plural(s.count, "partition")];
+				if (style.label === "consuming") texts = s.count === labelledCount ? [] : [plural(s.count, "partition")];
 				else if (style.colour === "processing" && s.until - s.since < 20 || !style.colour) continue;
-				const fill = style.fault ? "on-fault" : style.routine ? "muted" : "text";
+				const fill = style.fault ? "on-fault" : style.routine && style.colour !== "processing" ? "muted" : "text";
 				const block = blocks.find((b) => Math.min(b.end, end) - Math.max(b.x, x) > (b.end - b.x) / 2);
 				if (block && !block.labelled) {
 					const from = Math.max(block.x, x), to = Math.min(block.end, end);
 					block.labelled = line.put([block.label, block.short, "blocks"], inside(from, to, (w) => [(from + to - w) / 2]), { fill: style.fault ? fill : "blocker", bold: true });
 				}
-				const clear = (w) => (at) => !blocks.some((b) => [b.x, b.end].some((edge) => edge > at - 2 && edge < at + w + 2));
+				const clear = (w) => (at) => !obstacles.some((edge) => edge > at - 2 && edge < at + w + 6);
 				const placed = line.put(texts, inside(x + pad - 5, end, (w) => [x + pad, end - w - 9].filter(clear(w))), { fill });
-				if (placed && style.label === "consuming") counts.clear(), counts.add(s.count);
+				if (placed && style.label === "consuming") labelledCount = s.count;
 			}
 			for (const b of blocks) {
 				this.legend.marks.add("block");
@@ -425,10 +425,11 @@
 				let y = this.y;
 				for (const [rank, n] of column(k)) {
 					(outlines[rank] ??= []).push(box(this.left + k * width, y, (next - k) * width + 0.3, height * n / lanes.length));
+					if (next - k > 1) this.legend.Members.add(rank);
 					y += height * n / lanes.length;
 				}
 			}
-			this.paint(row, picture, outlines, this.legend.Members);
+			this.paint(row, picture, outlines);
 			this.y += height + 6;
 		}
 	}
@@ -447,10 +448,10 @@
 			this.more = Object.assign(button("expand", "", "Show or stack the members"), { className: "more" });
 			[this.legend, this.tip] = [html("div", "legend"), Object.assign(html("div", "tip"), { hidden: true })];
 			element.classList.add("picture");
-			element.replaceChildren(html("div", "tools", this.overview,
+			element.replaceChildren(html("div", "tools", this.overview, html("div", "buttons",
 				button("out", "−", "Zoom out (-)"), button("in", "+", "Zoom in (+)"), button("focus", "Incident", "Show the eventful part (i)"),
 				button("whole", "All", "Show everything (0)"), button("previous", "‹ #", "Previous rebalance (p)"), button("next", "# ›", "Next rebalance (n)"),
-			), this.svg, this.more, this.legend, this.tip);
+			)), this.svg, this.more, this.legend, this.tip);
 			this.svg.addEventListener("wheel", (e) => this.wheel(e), { passive: false });
 			this.svg.addEventListener("pointerdown", (e) => this.drag(e));
 			this.svg.addEventListener("pointermove", (e) => this.hover(e));
@@ -484,8 +485,13 @@
 		// focus is the eventful part of the first picture that has one, widened by those of the others that overlap it.
 		focus() {
 			const eventful = this.pictures.filter((p) => p.focus[0] > 0 || p.focus[1] < p.end).map((p) => p.focus);
-			if (!eventful.length) return [0, this.end];
-			return eventful.reduce((a, b) => (b[0] < a[1] && a[0] < b[1] ? [Math.min(a[0], b[0]), Math.max(a[1], b[1])] : a));
+			const union = (a, b) => (b[0] < a[1] && a[0] < b[1] ? [Math.min(a[0], b[0]), Math.max(a[1], b[1])] : a);
+			const [from, to] = eventful.length ? eventful.reduce(union) : [0, this.end];
+			if (this.element.clientWidth >= narrow) return [from, to];
+			// A phone has room for about three timers in a row.
+			const repeated = (this.pictures[0].lanes ?? []).map((lane) => (lane.timers ?? []).filter((t) => t.expired && t.since >= from && t.until <= to))
+				.find((timers) => timers.length > 3);
+			return [from, repeated ? repeated[2].until + (repeated[2].until - repeated[2].since) / 4 : to];
 		}
 
 		// when writes a time: since the start of a run, or on the clock of a log.
@@ -529,7 +535,7 @@
 				return html("span", "", icon, label);
 			};
 			const states = ["Group", "Members"].filter((kind) => sheet.legend[kind].size).map((kind) => html("div", "", html("b", "", kind),
-				...[...sheet.legend[kind]].sort((a, b) => a - b).map((rank) => this.pictures[0].styles[rank])
+				...[...sheet.legend[kind]].sort((a, b) => a - b).map((rank) => this.pictures[0].styles[rank]).filter((style) => style.colour)
 					.map((style) => entry(style.label, (icon) => shape(icon, "rect", { width: 18, height: 12, rx: 2, fill: sheet.fill(style) })))));
 			const symbols = {
 				timer: ["timer running out", (icon) => [["M0 2h18v8H0z", "timer-track"], ["M0 2l18 8H0z", "timer"]].map(([d, fill]) => shape(icon, "path", { d, fill: colour(fill) }))],
