@@ -47,18 +47,18 @@ var arrows = map[string][]string{
 	"check":     {"internal/progress", "diff", "explain", "internal/runner", "sim/..."},
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
-	"internal/runner":                 {"clientconfig", "internal/answer", "internal/bounded", "internal/harm", "internal/impact", "internal/progress", "diff", "explain", "sim", "sim/...", "timeline"},
+	"internal/runner":                 {"internal/picture", "clientconfig", "internal/answer", "internal/bounded", "internal/harm", "internal/impact", "internal/progress", "diff", "explain", "sim", "sim/...", "timeline"},
 	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "internal/diagnosis", "reports/pages", "internal/answer", "internal/textfmt", "internal/verdict", "reports/internal/...", "reproduce", "sim/...", "tuning"},
-	"reports/internal/analysisreport": renderer("incident", "incident/logs", "internal/diagnosis/finding", "timeline"),
+	"reports/internal/analysisreport": renderer("internal/picture/logged", "incident", "incident/logs", "internal/diagnosis/finding", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
 	"reports/internal/cifmt":          {"internal/textfmt"},
-	"reports/internal/htmlfmt":        {"internal/textfmt", "sim/...", "timeline"},
+	"reports/internal/htmlfmt":        {"internal/picture", "internal/textfmt", "sim/...", "timeline"},
 	"reports/internal/jsonfmt":        {"reports/internal/cifmt", "sim/..."},
 	"reports/internal/lintreport":     renderer("lint"),
 	"internal/phrase":                 {"internal/answer", "internal/harm", "internal/runner", "internal/textfmt", "sim/..."},
-	"reports/internal/plotfmt":        {"reports/internal/htmlfmt", "sim/..."},
-	"reports/internal/reporttest":     {"explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
-	"reports/internal/reproreport":    renderer("incident", "reproduce"),
+	"reports/internal/plotfmt":        {"internal/picture", "reports/internal/htmlfmt", "sim/..."},
+	"reports/internal/reporttest":     {"internal/picture", "explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
+	"reports/internal/reproreport":    renderer("internal/picture/logged", "internal/runner", "incident", "reproduce"),
 	"reports/internal/runreport":      renderer("internal/harm", "diff", "explain", "internal/runner"),
 	"internal/textfmt":                {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
@@ -91,6 +91,9 @@ var arrows = map[string][]string{
 	"internal/remedy": {"internal/answer", "internal/harm", "lint", "sim/..."},
 	"internal/trial":  {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
+	"internal/picture":        {"internal/textfmt", "sim/...", "timeline"},
+	"internal/picture/logged": {"incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
+
 	"internal/safety": {"internal/answer", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
 	"tuning": {"internal/answer", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
@@ -110,7 +113,7 @@ var arrows = map[string][]string{
 	"cmd/playground": {
 		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/progress", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
 	},
-	"reports/pages": {"internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
+	"reports/pages": {"internal/picture", "internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
 
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
@@ -128,7 +131,7 @@ func renderer(results ...string) []string {
 	for _, shared := range []string{"cifmt", "htmlfmt", "jsonfmt", "plotfmt"} {
 		results = append(results, "reports/internal/"+shared)
 	}
-	return append(results, "internal/answer", "internal/phrase", "internal/textfmt", "sim/...")
+	return append(results, "internal/answer", "internal/picture", "internal/phrase", "internal/textfmt", "sim/...")
 }
 
 var belowClients = []string{"sim/assignors", "sim/clock", "sim/internal/partitions", "sim/random", "sim/records", "sim/trace", "sim/wire"}

@@ -24,8 +24,11 @@ func run(t *testing.T, name string, sets ...string) runner.Report {
 	text, _ := scenarios.Read(name)
 	var overrides []scenario.Override
 	for _, set := range sets {
-		key, value, _ := strings.Cut(set, "=")
-		overrides = append(overrides, scenario.Override{Key: key, Value: value})
+		override, err := scenario.ParseOverride(set)
+		if err != nil {
+			t.Fatal(err)
+		}
+		overrides = append(overrides, override)
 	}
 	l, err := runner.Source{Name: name, Text: text}.Load(overrides...)
 	if err != nil {
@@ -122,7 +125,7 @@ func disagreements(r *runner.Report, group int) (problems []string) {
 		problems = append(problems, fmt.Sprintf("the area is %.2f and the downtime %v", area, g.Downtime))
 	}
 	has := func(who string, test func(picture.Lane) bool) bool {
-		return slices.ContainsFunc(p.Lanes, func(l picture.Lane) bool { return (l.Name == who || who == "") && test(l) })
+		return slices.ContainsFunc(p.Lanes, func(l picture.Lane) bool { return (l.Name == who || l.Name == "unknown client") && test(l) })
 	}
 	for _, e := range harm.Timeouts(g) {
 		at := picture.Seconds(e.At)

@@ -61,7 +61,11 @@ func (d *drawing) addLanes(g *timeline.Group) {
 	stale := map[string][]*member{}
 	for _, m := range d.of.all {
 		if m.stale < d.end && min(m.until, d.end).Sub(m.stale) > inFlight {
-			stale[m.who] = append(stale[m.who], m)
+			who := m.who
+			if m.process == nil {
+				who = ""
+			}
+			stale[who] = append(stale[who], m)
 		}
 	}
 	for _, lane := range g.Members {
@@ -70,7 +74,7 @@ func (d *drawing) addLanes(g *timeline.Group) {
 		d.laneOf[lane.Who], d.Lanes = len(d.Lanes), append(d.Lanes, notes)
 		d.addStaleLanes(notes.Name, stale[lane.Who])
 	}
-	d.addStaleLanes("unknown", stale[""])
+	d.addStaleLanes("unknown client", stale[""])
 }
 
 // rejoining tells members that keep their partitions during a rebalance from those that wait without any.
