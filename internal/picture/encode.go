@@ -55,18 +55,22 @@ func fit(all []encoded, unit time.Duration) bool {
 	return size <= maxEncoded
 }
 
-// encodeSegments writes each segment as the letter of its state and its length in units. A dot and its count follow
-// if that differs from the last count in that state. Numbers are in base 36.
+// encodeSegments writes each segment as the letter of its state and its length in units. A dot and its count, or a
+// colon and its epoch, follow if that differs from the last count in that state. Numbers are in base 36.
 func encodeSegments(lane []timeline.Segment, unit time.Duration) string {
 	var b strings.Builder
-	var counts [Silent + 1]int
+	var last [Silent + 1]timeline.Segment
 	for _, s := range Coarse(lane, unit) {
 		b.WriteString(StyleOf(s.State).Letter)
 		b.WriteString(strconv.FormatInt(int64((s.Until-s.Since+clock.Time(unit)-1)/clock.Time(unit)), 36))
-		if counts[s.State] != s.Count {
-			counts[s.State] = s.Count
-			b.WriteString("." + strconv.FormatInt(int64(s.Count), 36))
+		if before := last[s.State]; before.Count != s.Count || before.Epoch != s.Epoch {
+			separator := "."
+			if s.Epoch {
+				separator = ":"
+			}
+			b.WriteString(separator + strconv.FormatInt(int64(s.Count), 36))
 		}
+		last[s.State] = s
 	}
 	return b.String()
 }

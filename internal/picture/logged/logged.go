@@ -84,7 +84,10 @@ func (d *drawing) states() []timeline.Segment {
 		lane.Extend(d.at(s.Since, 0), timeline.Unknown)
 		segment := timeline.Segment{Since: lane.End(), Until: d.at(s.Until, d.end), State: groupStates[s.State]}
 		if s.State != incident.Unknown {
+			reached := func(e incident.Epoch) bool { return e.Epoch == s.Generation && e.At <= s.Since }
 			segment.Count = max(0, int(s.Generation))
+			segment.Epoch = s.State == incident.Reconciling || d.history.Consumer && d.history.Count == 0 ||
+				s.State != incident.PreparingRebalance && slices.ContainsFunc(d.history.Epochs, reached)
 		}
 		lane.Segments = timeline.Extend(lane.Segments, segment)
 	}

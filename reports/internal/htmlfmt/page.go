@@ -24,8 +24,9 @@ var htmlFiles embed.FS
 func ParsedPage(name string) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
 		return template.Must(template.New(name).Funcs(template.FuncMap{
-			"style":  func() template.CSS { return template.CSS(File("page.css") + File("picture.css")) },
-			"script": func() template.JS { return template.JS(File("timeline.js")) },
+			"style":        func() template.CSS { return template.CSS(File("page.css")) },
+			"pictureStyle": func() template.CSS { return template.CSS(File("picture.css")) },
+			"script":       func() template.JS { return template.JS(File("timeline.js")) },
 		}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+name))
 	})
 }

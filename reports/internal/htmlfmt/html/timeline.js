@@ -46,11 +46,11 @@
 		if (!decodedLanes.has(lane)) {
 			const ranks = Object.fromEntries(picture.styles.map((style, rank) => [style.letter, rank])), counts = {}, segments = [];
 			let units = 0;
-			for (const [, letter, length, count] of lane.segments.matchAll(/([A-Z])([0-9a-z]+)(?:\.([0-9a-z]+))?/g)) {
-				if (count) counts[letter] = parseInt(count, 36);
+			for (const [, letter, length, separator, count] of lane.segments.matchAll(/([A-Z])([0-9a-z]+)(?:([.:])([0-9a-z]+))?/g)) {
+				if (count) counts[letter] = { count: parseInt(count, 36), epoch: separator === ":" };
 				const since = units * picture.unit;
 				units += parseInt(length, 36);
-				segments.push({ since, until: Math.min(units * picture.unit, picture.end), rank: ranks[letter], count: counts[letter] ?? 0 });
+				segments.push({ since, until: Math.min(units * picture.unit, picture.end), rank: ranks[letter], ...counts[letter] });
 			}
 			decodedLanes.set(lane, segments);
 		}
@@ -248,7 +248,7 @@
 			const segments = segmentsOf(picture, lane), s = segments[firstIndex(segments, (s) => s.until > at)], lines = [];
 			const period = (s) => `${this.view.when(s.since)} to ${this.view.when(s.until)} (${brief(s.until - s.since)})`;
 			if (s) {
-				const count = !s.count ? "" : lane === picture.state ? `, generation or epoch ${s.count}` : `, owns ${plural(s.count, "partition")}`;
+				const count = !s.count ? "" : lane === picture.state ? `, ${s.epoch ? "epoch" : "generation"} ${s.count}` : `, owns ${plural(s.count, "partition")}`;
 				lines.push(`${this.nameOf(lane)}: ${picture.styles[s.rank].label}${count}`, period(s));
 			}
 			for (const b of lane.blocks?.filter(covers) ?? []) lines.push(`${b.label} for ${about(b.until - b.since)}`);
@@ -337,7 +337,7 @@
 				const style = picture.styles[s.rank], x = this.x(s.since), end = this.x(s.until), pad = lane.marks?.some((m) => Math.abs(this.x(m.at) - x) < 7) ? 10 : 5;
 				let texts = [style.label, style.short];
 				if (style.fault && !lane.stale && !picture.clock) texts = [`${style.label} for ${about(s.until - s.since)}`, ...texts];
-				if (style.label === "consuming") texts = s.count === labelledCount ? [] : [plural(s.count, "partition")];
+				if (style.label === "consuming") texts = s.count === labelledCount ? [] : [plural(s.count ?? 0, "partition")];
 				else if (style.colour === "processing" && s.until - s.since < 20 || !style.colour) continue;
 				const fill = style.fault ? "on-fault" : style.routine && style.colour !== "processing" ? "muted" : "text";
 				const block = blocks.find((b) => Math.min(b.end, end) - Math.max(b.x, x) > (b.end - b.x) / 2);
