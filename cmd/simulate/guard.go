@@ -29,7 +29,7 @@ type target struct {
 }
 
 // outputFlags name a file to write, in every command that has them.
-var outputFlags = []string{"output", "trace", "offsets-log", "junit", "github-summary", "state"}
+var outputFlags = []string{"output", "trace", "offsets-log", "junit", "github-summary", "state", "save"}
 
 func flagValue(c *cobra.Command, name string) string {
 	value, _ := c.Flags().GetString(name) // empty if the command has no such flag

@@ -23,6 +23,7 @@ type logInput struct {
 	zone      string
 	dateOrder string
 	follow    bool
+	cluster   clusterFlags
 }
 
 func (in *logInput) flags(c *cobra.Command) {
@@ -30,15 +31,16 @@ func (in *logInput) flags(c *cobra.Command) {
 	c.Flags().StringVar(&in.since, "since", "", "Skip records before `TIME`: \"2026-03-04 09:15\", or\na duration before the last record, such as 30m")
 	c.Flags().StringVar(&in.zone, "tz", "", "Use `ZONE`, such as Europe/Berlin, for the report\nand for timestamps without a time zone")
 	c.Flags().StringVar(&in.dateOrder, "date-order", "", "Read dates such as 3/4/2026 in `ORDER`: dmy, mdy\nor ymd (default: detect)")
+	in.cluster.add(c, " --group orders")
 }
 
 // paths are the logs that the arguments name; without one, standard input when something is piped into it.
 func (in *logInput) paths(t *terminal, c *cobra.Command, args []string) ([]string, error) {
-	if len(args) > 0 {
+	if len(args) > 0 || in.cluster.given() {
 		return args, nil
 	}
 	if file, ok := t.stdin.(*os.File); ok && isTerminal(file) {
-		return nil, wrongUse(c, "specify a log: a file, a directory, a pattern such as 'server.log*', or - for standard input")
+		return nil, wrongUse(c, "specify a log: a file, a directory, a pattern such as 'server.log*', - for standard input, or --bootstrap-server")
 	}
 	return []string{logs.Stdin}, nil
 }
@@ -48,6 +50,14 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 	o, before, err := in.options()
 	if err != nil {
 		return nil, nil, err
+	}
+	if in.cluster.given() {
+		if err := in.cluster.addSource(ctx, t, &o); err != nil {
+			return nil, nil, err
+		}
+		if before > 0 { // a live cluster's last record is now
+			o.Since, before = logs.Instant(time.Now().Add(-before).UnixNano()), 0
+		}
 	}
 	progress.From(ctx).Begin("opening logs", 0)
 	stdin := &heard{source: t.stdin}

@@ -28,7 +28,6 @@ type Client struct {
 	kafka     *kgo.Client
 	seeds     []string
 	tls, sasl bool
-	timeout   time.Duration    // of one request
 	brokers   map[int32]string // their addresses; nil until a broker has answered
 }
 
@@ -59,7 +58,7 @@ func Connect(servers, config string) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--bootstrap-server: %w", err)
 	}
-	return &Client{kafka: kafka, seeds: seeds, tls: secure != nil, sasl: mechanism != nil, timeout: requestTimeout}, nil
+	return &Client{kafka: kafka, seeds: seeds, tls: secure != nil, sasl: mechanism != nil}, nil
 }
 
 // parseServers does not quote its input in an error, because a URL can hold a password.
@@ -103,7 +102,7 @@ const anyBroker = -1
 
 // ask sends a request to a broker. Its error is a *failure, or that of ctx.
 func ask[Response kmsg.Response](ctx context.Context, c *Client, broker int32, request kmsg.Request) (Response, error) {
-	limited, cancel := context.WithTimeout(ctx, c.timeout)
+	limited, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	type answer struct {
 		response kmsg.Response
@@ -125,7 +124,9 @@ func ask[Response kmsg.Response](ctx context.Context, c *Client, broker int32, r
 	select {
 	case a = <-answers:
 	case <-limited.Done():
-		a.err = limited.Err()
+	}
+	if deadline, _ := limited.Deadline(); time.Now().After(deadline) { // hides the error of the library's last attempt
+		a.err = context.DeadlineExceeded
 	}
 	response, _ := a.response.(Response)
 	if a.err == nil || ctx.Err() != nil {

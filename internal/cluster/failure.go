@@ -76,7 +76,7 @@ func (c *Client) explain(err error) string {
 	case isDialError(err):
 		return "unreachable; " + check
 	case timedOut:
-		return "no answer within " + c.timeout.String() + "; the broker is stalled or unreachable"
+		return "no answer within " + requestTimeout.String() + "; the broker is stalled or unreachable"
 	case closed && bootstrapped:
 		return "the broker closed the connection; it may have stopped"
 	case closed && c.tls && c.sasl:

@@ -4,6 +4,7 @@ package cluster
 
 import (
 	"bytes"
+	"embed"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +17,9 @@ import (
 
 	"simulate/internal/snapshot"
 )
+
+//go:embed testdata
+var sources embed.FS
 
 // patience bounds each wait for a JVM. Only a failing test waits that long.
 const patience = 3 * time.Minute
@@ -31,8 +35,11 @@ type kafka struct {
 
 func startKafka(t *testing.T, libs, dir string) *kafka {
 	k := &kafka{t: t, dir: dir, internal: freeAddress(t), secure: freeAddress(t), apps: map[string]*exec.Cmd{}}
-	k.classpath = dir + ":" + must(filepath.Abs("testdata")) + ":" + libs + "/*"
-	k.tool("javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", k.classpath, "-d", dir, "testdata/Fixture.java")
+	if err := os.CopyFS(dir, sources); err != nil {
+		t.Fatal(err)
+	}
+	k.classpath = k.path("testdata") + ":" + libs + "/*"
+	k.tool("javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", k.classpath, k.path("testdata/Fixture.java"))
 
 	server := newIdentity()
 	ca, truststore := k.write("ca.pem", server.certificatePEM()), k.path("truststore.jks")
@@ -82,7 +89,7 @@ func (k *kafka) start(name string, args ...string) *exec.Cmd {
 		"-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xverify:none", "-Duser.timezone=UTC",
 		"-cp", k.classpath, "Fixture",
 	}, args...)...)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Dir, cmd.Stdout, cmd.Stderr = k.dir, log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // if the test is killed, the kernel hangs up on a paused process
 	must(cmd.StdinPipe())
 	if err := cmd.Start(); err != nil {
@@ -141,6 +148,13 @@ const requestLogPrefix = "Completed request:"
 func (k *kafka) serverLog() string {
 	lines := slices.Collect(strings.Lines(string(must(os.ReadFile(k.path("broker.log"))))))
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, requestLogPrefix) }), "")
+}
+
+func (k *kafka) startApps() {
+	for _, name := range []string{"app-1", "app-2", "app-3"} {
+		k.startApp(name)
+	}
+	k.settle(3)
 }
 
 // injectFaults restarts app-1, kills and restarts app-2, and pauses app-3 for longer than its session timeout.

@@ -61,4 +61,6 @@ func toPEM(kind string, der []byte) string {
 
 func (i identity) certificatePEM() string { return toPEM("CERTIFICATE", i.certificate.Raw) }
 
-func (i identity) keyPEM() string { return toPEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(i.key))) }
+func (i identity) keyPEM() string {
+	return toPEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(i.key)))
+}

@@ -3,28 +3,29 @@
 package cluster
 
 import (
-	"bytes"
+	"flag"
 	"os"
 	"testing"
+	"time"
 )
 
-func TestKafka(t *testing.T) {
-	k := startKafka(t, os.Getenv("KAFKA_LIBS"), "/tmp/real/run")
-	for _, name := range []string{"app-1", "app-2", "app-3"} {
-		k.startApp(name)
+var (
+	libs  = flag.String("libs", "", "run TestKafka with the Kafka jars in this `directory`; see .ci/steps/cluster")
+	serve = flag.String("serve", "", "run TestServe in this new `directory`")
+)
+
+// TestServe keeps the cluster of TestKafka running, for trying commands by hand.
+func TestServe(t *testing.T) {
+	if *libs == "" || *serve == "" {
+		t.Skip("needs -libs and -serve")
 	}
-	k.settle(3)
+	k := startKafka(t, *libs, *serve)
+	k.startApps()
 	k.injectFaults()
-	for _, user := range []string{"reader", "viewer", "guest"} {
-		c := must(Connect(k.secure, k.path(user+".properties")))
-		s, err := c.Read(t.Context(), Options{})
-		if err != nil {
-			t.Error(user, err)
-			continue
-		}
-		var b bytes.Buffer
-		s.Write(&b)
-		writeFile(t, "/tmp/real/"+user+".jsonl", b.String())
+	k.write("server.log", k.serverLog())
+	running := k.write("running", "plaintext="+k.internal+"\nsasl_ssl="+k.secure+"\n")
+	t.Logf("remove %s to stop", running)
+	for _, err := os.Stat(running); err == nil; _, err = os.Stat(running) {
+		time.Sleep(time.Second)
 	}
-	writeFile(t, "/tmp/real/server.log", k.serverLog())
 }

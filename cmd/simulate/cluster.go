@@ -1,0 +1,139 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"simulate/check"
+	"simulate/incident/logs"
+	"simulate/internal/cluster"
+	"simulate/internal/snapshot"
+	"simulate/sim/scenario"
+)
+
+// clusterFlags make a command read a live cluster. The command handles the result as it handles a snapshot file.
+type clusterFlags struct {
+	server, config   string
+	save, maxRecords string
+
+	command  *cobra.Command
+	client   *cluster.Client
+	followed *snapshot.Snapshot // grows until the command ends
+}
+
+// add adds the flags to a command whose RunE is set. example is the rest of a command line for the help.
+func (f *clusterFlags) add(c *cobra.Command, example string) {
+	flags := c.Flags()
+	flags.StringVar(&f.server, "bootstrap-server", "", "Read the cluster at `HOST:PORT`; see docs/measure.md")
+	flags.StringVar(&f.config, "command-config", "", "Connect with the TLS and SASL settings in `FILE`")
+	flags.StringVar(&f.save, "save", "", "Save what was read from the cluster to `FILE`")
+	flags.StringVar(&f.maxRecords, "max-records", "",
+		fmt.Sprintf("Read at most `N` records of __consumer_offsets (default %d)", cluster.DefaultMaxRecords))
+	if flags.Lookup("since") == nil {
+		flags.String("since", "", "Skip the cluster's history before `TIME`: \"2026-03-04 09:15\" (UTC), or a duration such as 48h")
+		flags.Lookup("since").Annotations = map[string][]string{"cluster": nil}
+	}
+	c.Example += "\n  simulate " + c.Name() + " --bootstrap-server localhost:9092" + example
+	run := c.RunE
+	f.command, c.RunE = c, func(c *cobra.Command, args []string) error {
+		if err := f.check(); err != nil {
+			return err
+		}
+		err := run(c, args)
+		if f.client != nil {
+			f.client.Close()
+		}
+		if f.followed != nil {
+			return cmp.Or(f.write(f.followed), err)
+		}
+		return err
+	}
+}
+
+// given reports whether the command reads a cluster.
+func (f *clusterFlags) given() bool { return f.command.Flags().Changed("bootstrap-server") }
+
+func (f *clusterFlags) check() error {
+	flags := f.command.Flags()
+	names := []string{"command-config", "save", "max-records"}
+	if _, onlyForCluster := flags.Lookup("since").Annotations["cluster"]; onlyForCluster {
+		names = append(names, "since")
+	}
+	for _, name := range names {
+		if flags.Changed(name) && !f.given() {
+			return wrongUse(f.command, "--"+name+" needs --bootstrap-server")
+		}
+	}
+	return nil
+}
+
+// options reads the flags. A duration in --since counts back from now.
+func (f *clusterFlags) options(groups []string, location *time.Location) (cluster.Options, error) {
+	o := cluster.Options{Groups: groups}
+	wrong := wholeNumber("--max-records", f.maxRecords, 1, math.MaxInt32, &o.MaxRecords)
+	since := flagValue(f.command, "since")
+	if since == "" {
+		return o, wrong
+	}
+	if before, err := scenario.ParseDuration(since); err == nil {
+		o.Since = time.Now().Add(-before)
+		return o, wrong
+	}
+	at, err := sinceInstant(since, location)
+	if o.Since = time.Unix(0, int64(at)); err == nil && o.Since.After(time.Now()) {
+		err = fmt.Errorf("--since %s: this time is in the future; check the time zone", scenario.Brief(since))
+	}
+	return o, errors.Join(wrong, err)
+}
+
+// read reads the groups that match the patterns, and saves them if that is wanted.
+func (f *clusterFlags) read(ctx context.Context, t *terminal, groups []string, location *time.Location) (*snapshot.Snapshot, error) {
+	o, err := f.options(groups, location)
+	if err = cmp.Or(err, t.guard.input(f.config)); err != nil {
+		return nil, err
+	}
+	out, err := startRecord("--save", f.save) // a bad path must not cost a long read
+	if err != nil {
+		return nil, err
+	}
+	out.discard()
+	if f.client, err = cluster.Connect(f.server, f.config); err != nil {
+		return nil, err
+	}
+	s, err := f.client.Read(ctx, o)
+	if ctx.Err() != nil {
+		return nil, ended(check.Interrupted)
+	} else if err != nil {
+		return nil, err
+	}
+	return s, f.write(s)
+}
+
+// addSource makes the cluster a source beside the logs.
+func (f *clusterFlags) addSource(ctx context.Context, t *terminal, o *logs.Options) (err error) {
+	if o.Cluster, err = f.read(ctx, t, o.Groups, o.Location); err != nil || !o.Follow {
+		return err
+	}
+	t.notify("Watching " + o.Cluster.Name + ". Press Ctrl-C for the report.")
+	f.followed = o.Cluster
+	f.followed.Next = f.client.Sampler(o.Groups, func(err error) { t.notify("warning: " + err.Error() + " (retrying)") })
+	return nil
+}
+
+func (f *clusterFlags) write(s *snapshot.Snapshot) error {
+	out, err := startOutput("--save", f.save)
+	if err != nil || f.save == "" {
+		return err
+	}
+	defer out.discard()
+	if err := s.Write(out.buffer); err != nil {
+		return out.wrong(err)
+	}
+	return out.keep()
+}
