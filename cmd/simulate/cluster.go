@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,6 +23,7 @@ import (
 type clusterFlags struct {
 	server, config   string
 	save, maxRecords string
+	dependents       []string // the flags that need --bootstrap-server
 
 	command  *cobra.Command
 	client   *cluster.Client
@@ -35,10 +38,7 @@ func (f *clusterFlags) add(c *cobra.Command, example string) {
 	flags.StringVar(&f.save, "save", "", "Save what was read from the cluster to `FILE`")
 	flags.StringVar(&f.maxRecords, "max-records", "",
 		fmt.Sprintf("Read at most `N` records of __consumer_offsets (default %d)", cluster.DefaultMaxRecords))
-	if flags.Lookup("since") == nil {
-		flags.String("since", "", "Skip the cluster's history before `TIME`: \"2026-03-04 09:15\" (UTC), or a duration such as 48h")
-		flags.Lookup("since").Annotations = map[string][]string{"cluster": nil}
-	}
+	f.dependents = append(f.dependents, "command-config", "save", "max-records")
 	c.Example += "\n  simulate " + c.Name() + " --bootstrap-server localhost:9092" + example
 	run := c.RunE
 	f.command, c.RunE = c, func(c *cobra.Command, args []string) error {
@@ -60,13 +60,8 @@ func (f *clusterFlags) add(c *cobra.Command, example string) {
 func (f *clusterFlags) given() bool { return f.command.Flags().Changed("bootstrap-server") }
 
 func (f *clusterFlags) check() error {
-	flags := f.command.Flags()
-	names := []string{"command-config", "save", "max-records"}
-	if _, onlyForCluster := flags.Lookup("since").Annotations["cluster"]; onlyForCluster {
-		names = append(names, "since")
-	}
-	for _, name := range names {
-		if flags.Changed(name) && !f.given() {
+	for _, name := range f.dependents {
+		if f.command.Flags().Changed(name) && !f.given() {
 			return wrongUse(f.command, "--"+name+" needs --bootstrap-server")
 		}
 	}
@@ -113,6 +108,75 @@ func (f *clusterFlags) read(ctx context.Context, t *terminal, groups []string, l
 		return nil, err
 	}
 	return s, f.write(s)
+}
+
+// readGroups is read for a command that reads no logs.
+func (f *clusterFlags) readGroups(t *terminal, groups ...string) (*snapshot.Snapshot, error) {
+	ctx, stop := t.working(0)
+	defer stop()
+	return f.read(ctx, t, slices.DeleteFunc(groups, func(name string) bool { return name == "" }), nil)
+}
+
+// addBefore is add for a command that reads no logs, and whose arguments a cluster makes optional. With
+// --bootstrap-server, prepare runs before the command and returns its arguments.
+func (f *clusterFlags) addBefore(c *cobra.Command, example string, prepare func(args []string) ([]string, error)) {
+	validate, run := c.Args, c.RunE
+	c.Args = func(c *cobra.Command, args []string) error {
+		if f.given() && len(args) == 0 {
+			return nil
+		}
+		return validate(c, args)
+	}
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		if f.given() {
+			if args, err = prepare(args); err != nil {
+				return err
+			}
+		}
+		return run(c, args)
+	}
+	f.add(c, example)
+}
+
+func (f *clusterFlags) addSince(c *cobra.Command) {
+	c.Flags().String("since", "", "Skip the cluster's history before `TIME`: \"2026-03-04 09:15\" (UTC), or a duration such as 48h")
+	f.dependents = append(f.dependents, "since")
+}
+
+func (f *initFlags) addCluster(t *terminal, c *cobra.Command) {
+	var live clusterFlags
+	live.addBefore(c, " --group orders", func(args []string) (_ []string, err error) {
+		if err := f.check(c, cmp.Or(strings.Join(args, ""), "-")); err != nil {
+			return nil, err
+		}
+		f.measured.Snapshot, err = live.readGroups(t, f.options.Group)
+		return args, err
+	})
+	live.addSince(c)
+}
+
+func (f *tuneFlags) addCluster(t *terminal, c *cobra.Command) {
+	var live clusterFlags
+	live.addBefore(c, " --group orders", func(args []string) (_ []string, err error) {
+		if len(args) > 0 && !isConfiguration(args[0]) {
+			return nil, wrongUse(c, "--bootstrap-server takes the place of a scenario; give only one of them")
+		}
+		f.fleet.from = append(args, f.fleet.from...)
+		if f.fleet.measured.Snapshot, err = live.readGroups(t, f.fleet.options.Group); err != nil {
+			return nil, err
+		}
+		return []string{f.fleet.measured.Snapshot.Name}, nil
+	})
+	live.addSince(c)
+}
+
+func (f *lintFlags) addCluster(t *terminal, c *cobra.Command) {
+	live := clusterFlags{dependents: []string{"group"}}
+	groups := c.Flags().StringArray("group", nil, "Check only the cluster's `GROUP`, by name or pattern (repeatable)")
+	live.addBefore(c, "", func(args []string) (_ []string, err error) {
+		f.cluster, err = live.readGroups(t, *groups...)
+		return args, err
+	})
 }
 
 // addSource makes the cluster a source beside the logs.

@@ -70,6 +70,7 @@ Exit code 1: the search is inconclusive, or the constraints are infeasible.`,
 		RunE: func(c *cobra.Command, args []string) error { return f.tune(t, c, args[0]) },
 	}
 	f.add(c)
+	f.addCluster(t, c)
 	return c
 }
 

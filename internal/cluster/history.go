@@ -82,8 +82,8 @@ func lacksTimeouts(g snapshot.Group) bool {
 func dropBefore(s *snapshot.Snapshot, sinceMs int64) {
 	s.Changes = slices.DeleteFunc(s.Changes, func(c snapshot.Change) bool { return c.AtMs < sinceMs })
 	for i, g := range s.Groups {
-		if g.HistoryFromMs != 0 {
-			s.Groups[i].HistoryFromMs = max(g.HistoryFromMs, sinceMs)
+		if g.HistoryFromMs != 0 && g.HistoryFromMs < sinceMs {
+			s.Groups[i].HistoryFromMs, s.Groups[i].HistoryCut = sinceMs, "left out by --since"
 		}
 	}
 }

@@ -1,0 +1,77 @@
+//go:build unix
+
+package cluster
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+var binaryFlag = flag.String("simulate", "", "use this `binary` instead of building one")
+
+// simulate is the path of the command.
+type simulate string
+
+func buildSimulate(t testing.TB) simulate {
+	if *binaryFlag != "" {
+		return simulate(*binaryFlag)
+	}
+	path := filepath.Join(t.TempDir(), "simulate")
+	if out, err := exec.Command("go", "build", "-o", path, "simulate/cmd/simulate").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return simulate(path)
+}
+
+type result struct {
+	stdout, stderr string
+	took           time.Duration
+	peakMiB        float64
+}
+
+// run runs the command, which must end with an exit code and print no secret.
+func (s simulate) run(t testing.TB, code int, args ...string) result {
+	t.Helper()
+	var stdout, stderr bytes.Buffer
+	cmd, start := exec.Command(string(s), args...), time.Now()
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	err := cmd.Run()
+	if all := stdout.String() + stderr.String(); cmd.ProcessState.ExitCode() != code || strings.Contains(all, secret) {
+		t.Fatalf("simulate %q: got %v, want exit code %d and no secret:\n%s", args, err, code, all)
+	}
+	peak := float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1024
+	if runtime.GOOS == "darwin" { // in bytes
+		peak /= 1024
+	}
+	return result{stdout.String(), stderr.String(), time.Since(start), peak}
+}
+
+// BenchmarkAnalyze measures the whole command on 500 groups with one and ten million records. The times include the
+// fake broker's work.
+func BenchmarkAnalyze(b *testing.B) {
+	const groups = 500
+	command := buildSimulate(b)
+	analyze := func(records int) result {
+		f := fake{groups: groups, seconds: records / groups}
+		r := command.run(b, 0, "analyze", "--bootstrap-server", f.start(b), "--max-records", fmt.Sprint(records))
+		if !strings.Contains(r.stdout, fmt.Sprint(groups, " groups")) || strings.Contains(r.stdout, "--max-records") {
+			b.Fatalf("not everything was read:\n%s", r.stdout)
+		}
+		return r
+	}
+	for b.Loop() {
+		small, large := analyze(1_000_000), analyze(10_000_000)
+		b.ReportMetric(small.took.Seconds(), "s/1M")
+		b.ReportMetric(small.peakMiB, "MiB/1M")
+		b.ReportMetric(large.peakMiB, "MiB/10M")
+		b.ReportMetric(large.took.Seconds()/small.took.Seconds(), "times-10M/1M")
+	}
+}
