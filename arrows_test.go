@@ -104,8 +104,10 @@ var arrows = map[string][]string{
 
 	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
+	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
+
 	"cmd/simulate": {
-		"internal/diagnosis", "internal/gclog", "internal/measure", "internal/snapshot",
+		"internal/cluster", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},

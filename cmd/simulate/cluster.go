@@ -170,15 +170,6 @@ func (f *tuneFlags) addCluster(t *terminal, c *cobra.Command) {
 	live.addSince(c)
 }
 
-func (f *lintFlags) addCluster(t *terminal, c *cobra.Command) {
-	live := clusterFlags{dependents: []string{"group"}}
-	groups := c.Flags().StringArray("group", nil, "Check only the cluster's `GROUP`, by name or pattern (repeatable)")
-	live.addBefore(c, "", func(args []string) (_ []string, err error) {
-		f.cluster, err = live.readGroups(t, *groups...)
-		return args, err
-	})
-}
-
 // addSource makes the cluster a source beside the logs.
 func (f *clusterFlags) addSource(ctx context.Context, t *terminal, o *logs.Options) (err error) {
 	if o.Cluster, err = f.read(ctx, t, o.Groups, o.Location); err != nil || !o.Follow {
