@@ -7,10 +7,14 @@ import (
 )
 
 // ReadAll reads the configuration of each consumer in the files, as ReadFiles would with its name in Options.Consumer.
-// It parses the files once, and need not list the keys of other consumers in Config.Left. An error ends the sequence.
+// It parses the files once, and need not list the keys of other consumers in Config.Left. An error ends the sequence,
+// unless it concerns only one service of a directory.
 func ReadAll(files []File, o Options) iter.Seq2[*Config, error] {
 	return func(yield func(*Config, error) bool) {
-		o.Consumer = ""
+		if o.Consumer = ""; slices.ContainsFunc(files, File.isDirectory) {
+			yieldDirectory(files, o, yield)
+			return
+		}
 		m, application, err := parseFiles(files, o)
 		if err != nil {
 			yield(nil, err)

@@ -6,6 +6,9 @@
 // maps the keys to Kafka's (frameworks.go), and the application's own keys are matched by name (names.go). Then one
 // consumer is selected (consumers.go) and its values are converted (take.go).
 //
+// A directory is split into services and their files (directory.go). Settings in source code join the configuration
+// when its placeholders are resolved (code.go), and the build decides the client (libraries.go).
+//
 // A key that looks like a group setting is either taken or listed in Config.Left. The values of other keys are never
 // kept, so no password can reach a scenario.
 //
@@ -57,10 +60,20 @@ type Config struct {
 	Consumers     []string // selectors of all consumers in the files, if there are several
 	Workload      string   // the selected Kubernetes workload or Compose service, or ""
 
+	// Assumed lists the settings that bear on the group and whose values the files do not show. Note says why.
+	Assumed []Setting
+
+	CodeRead bool     // source code that defines the consumer was read
+	Service  string   // of a directory: the selector of this consumer
+	Files    []string // of a directory: the files that were used
+
 	SharedInstanceID bool // several replicas have the same group.instance.id
 
 	Left  []Left   // what is not taken over, in the order of the file
 	Notes []string // what else there is to know, one line each
+
+	selector string // the name of the consumer among those of the files
+	declared bool   // by a framework or by code, not only by the application's own keys
 }
 
 // Setting is a value and where it came from.

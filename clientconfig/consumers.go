@@ -24,7 +24,8 @@ type candidate struct {
 	name, group string
 	squashed    string // the name, as it is compared
 	at          entry
-	declared    bool // by a framework, not by the application's own keys
+	declared    bool          // by a framework, not by the application's own keys
+	code        *codeConsumer // the first place in code that defines it, or nil
 }
 
 const (
@@ -77,17 +78,20 @@ var (
 
 // candidates lists the consumers that the entries configure.
 func (m *merger) candidates(entries []entry) (all []candidate) {
-	excluded := map[string]bool{}
+	excluded, disabled := map[string]bool{}, map[string]bool{}
 	for _, e := range entries {
 		if e.key == transportKey && e.left == nil && e.scope != "" {
 			excluded[e.scope] = otherTransport.MatchString(e.value)
+		} else if e.key == enabledKey && e.left == nil {
+			disabled[e.scope] = strings.EqualFold(e.value, "false")
 		}
 	}
 	for _, e := range entries {
-		isGroup, declared := e.key == groupKey || e.key == applicationKey, e.rule != &ownRule
+		isGroup, declared := (e.key == groupKey || e.key == applicationKey) && !e.isUnknown(), e.rule != &ownRule
 		output := strings.HasPrefix(e.rule.prefix, stream) && !inputSuffix.MatchString(e.scope) && (outputBinding.MatchString(e.scope) ||
 			(e.key == topicsKey || e.key == transportKey) && !inputBinding.MatchString(e.scope) && m.marks&streamsBinder == 0)
-		if e.left != nil || e.rule == &factRule || excluded[e.scope] || output || !isGroup && (!declared || e.scope == "") || len(all) == maxCandidates {
+		unused := e.left != nil || e.rule == &factRule || excluded[e.scope] || disabled[e.scope] || output
+		if unused || !isGroup && (!declared || e.scope == "") || len(all) == maxCandidates {
 			continue
 		}
 		name := cmp.Or(e.scope, defaultName)
@@ -99,11 +103,13 @@ func (m *merger) candidates(entries []entry) (all []candidate) {
 		if c := &all[i]; isGroup && (c.group == "" || overrides(&e, &c.at)) {
 			c.group, c.at = strings.TrimSpace(e.value), e
 		}
-		all[i].declared = all[i].declared || declared
+		all[i].declared, all[i].code = all[i].declared || declared, cmp.Or(all[i].code, e.code)
 	}
 	// Beside channels or bindings, the unnamed settings are only their defaults.
 	if slices.ContainsFunc(all, func(c candidate) bool { return c.declared && c.name != defaultName && !isolated(c.name) }) {
-		all = slices.DeleteFunc(all, func(c candidate) bool { return c.name == defaultName && c.at.rule.reach != defaultOnly })
+		all = slices.DeleteFunc(all, func(c candidate) bool {
+			return c.name == defaultName && c.code == nil && c.at.rule.reach != defaultOnly
+		})
 	}
 	return all
 }
@@ -114,6 +120,8 @@ func isolated(scope string) bool { return scope == streamsScope || scope == sink
 func (c *candidate) owns(e *entry) bool {
 	switch {
 	case squash(cmp.Or(e.scope, defaultName)) == c.squashed:
+		return true
+	case e.scope == "" && c.code != nil && c.code.listener && e.rule.reach == defaultOnly:
 		return true
 	case e.scope != "":
 		return e.rule == &ownRule && strings.HasPrefix(c.name, e.scope+".")
@@ -136,7 +144,9 @@ func (m *merger) preferred(all []candidate) int {
 		return first
 	}
 	name := defaultName
-	if strings.HasPrefix(m.Client, "streams") {
+	if m.code != nil { // no listener is more important than another
+		return -1
+	} else if strings.HasPrefix(m.Client, "streams") {
 		name = streamsScope
 	} else if m.marks&connector != 0 {
 		name = sinkScope
@@ -146,6 +156,7 @@ func (m *merger) preferred(all []candidate) int {
 
 // selectConsumer marks the entries of all other consumers, and adds what the framework implies.
 func (m *merger) selectConsumer(entries []entry, all []candidate) ([]entry, error) {
+	entries, all = m.joinChannels(entries, all)
 	chosen := candidate{name: defaultName, squashed: defaultName}
 	if len(all) > 0 {
 		i, err := m.choose(all, m.preferred(all))
@@ -157,6 +168,9 @@ func (m *merger) selectConsumer(entries []entry, all []candidate) ([]entry, erro
 	for i := 0; i < len(all) && len(all) > 1; i++ {
 		m.config.Consumers = append(m.config.Consumers, all[i].name)
 	}
+	m.selected, m.config.selector, m.config.declared = chosen.code, chosen.name, chosen.declared
+	m.noteOtherMembers(chosen, all)
+	entries = slices.DeleteFunc(entries, func(e entry) bool { return e.inCode() && !chosen.owns(&e) })
 	binder := last(entries, func(e *entry) bool { return e.key == transportKey && chosen.owns(e) })
 	for i := range entries {
 		e := &entries[i]
@@ -182,8 +196,78 @@ func (m *merger) selectConsumer(entries []entry, all []candidate) ([]entry, erro
 			e.note = assumedNote
 		}
 	}
+	m.leaveIneffective(entries, chosen)
 	entries = append(entries, m.implied(entries, chosen)...)
-	return slices.DeleteFunc(entries, func(e entry) bool { return e.key == nameKey || e.key == transportKey }), nil
+	return slices.DeleteFunc(entries, func(e entry) bool {
+		return slices.Contains([]string{nameKey, transportKey, enabledKey, consumerKey}, e.key)
+	}), nil
+}
+
+// isChannel reports whether a candidate is a channel of Quarkus or a binding of Spring Cloud Stream.
+func (c *candidate) isChannel() bool {
+	prefix := c.at.rule.prefix
+	return c.name != defaultName && c.at.rule.client != "streams" && (strings.HasPrefix(prefix, "mp.messaging.") || strings.HasPrefix(prefix, stream))
+}
+
+// joinChannels makes one consumer of the channels of a group, if the selector names that group or there is no other.
+func (m *merger) joinChannels(entries []entry, all []candidate) ([]entry, []candidate) {
+	group := cmp.Or(m.Consumer, m.Group)
+	if m.Consumer == "" && len(all) > 0 && !slices.ContainsFunc(all, func(c candidate) bool { return c.group != all[0].group }) {
+		group = all[0].group
+	}
+	channels := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !c.isChannel() || c.group != group })
+	isName := slices.ContainsFunc(all, func(c candidate) bool { return m.Consumer != "" && c.squashed == squash(m.Consumer) })
+	if group == "" || len(channels) < 2 || isName {
+		return entries, all
+	}
+	var members [][]entry
+	for _, c := range channels {
+		isOwn := func(e entry) bool { return squash(e.scope) == c.squashed && e.left == nil }
+		own := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !isOwn(e) })
+		if winner(own, topicsKey) == nil && c.at.rule.framework == "quarkus" {
+			topic := c.at
+			topic.key, topic.value = topicsKey, c.name
+			own = append(own, topic)
+		}
+		if len(own) > 0 {
+			members, entries = append(members, own), slices.DeleteFunc(entries, isOwn)
+		}
+	}
+	inherited := last(entries, func(e *entry) bool { return e.key == concurrency && channels[0].owns(e) })
+	entries = append(entries, joinMembers(group, members, inherited)...)
+	return entries, m.candidates(entries)
+}
+
+// noteOtherMembers warns if the selected channel is only a part of its group.
+func (m *merger) noteOtherMembers(chosen candidate, all []candidate) {
+	for _, c := range all {
+		if c.name != chosen.name && c.group == chosen.group && c.group != "" && c.isChannel() && chosen.isChannel() && m.service.directory == "" {
+			m.note(&c.at, "%s is in the same group and is left out; to include it, give the group to %s", scenario.Quote(c.name), m.option("consumer"))
+		}
+	}
+}
+
+// leaveIneffective sets aside keys that apply to the consumer by their place, but that its framework ignores.
+func (m *merger) leaveIneffective(entries []entry, c candidate) {
+	if c.code != nil {
+		leaveBootProperties(entries, c.code)
+	}
+	ofBinder := func(e *entry) bool { return strings.HasPrefix(e.rule.prefix, stream) }
+	tasks := last(entries, func(e *entry) bool { return e.key == countKey && e.scope == sinkScope })
+	anonymous := c.declared && c.isChannel() && ofBinder(&c.at) && m.marks&streamsBinder == 0 &&
+		last(entries, func(e *entry) bool { return e.key == groupKey && ofBinder(e) }) == nil
+	if anonymous {
+		m.note(&c.at, "binding %s has no group, so each process joins a random group of its own and reads every record", scenario.Quote(c.name))
+	}
+	for i := range entries {
+		switch e := &entries[i]; {
+		case e.left != nil:
+		case anonymous && e.key == groupKey && e.rule.framework == "spring":
+			e.left = &Left{Reason: NotModelled, Why: "the binder ignores it; set the binding's group"}
+		case tasks != nil && e.key == countKey && e.rule == &factRule:
+			e.left = &Left{Reason: NotModelled, Why: "tasks.max is the number of consumers; each is simulated as a process of its own"}
+		}
+	}
 }
 
 // last returns the last entry that applies and matches, or nil.
@@ -200,6 +284,15 @@ func last(entries []entry, match func(*entry) bool) *entry {
 const nameKey = "name"
 
 var applicationNames = []string{"springapplicationname", "quarkusapplicationname", "micronautapplicationname", "name"}
+
+// frameworkDefaults are the consumer settings that a framework changes. Sources: SmallRye's ReactiveKafkaConsumer,
+// Alpakka's reference.conf, Connect's Worker.baseConsumerConfigs and the Kafka source of Vector.
+var frameworkDefaults = map[string][][2]string{
+	"quarkus": {{"enable.auto.commit", "false"}, {"reconnect.backoff.max.ms", "10000"}},
+	"alpakka": {{"enable.auto.commit", "false"}},
+	sinkScope: {{"enable.auto.commit", "false"}, {resetKey, "earliest"}},
+	"vector":  {{"session.timeout.ms", "10000"}},
+}
 
 // implied returns the defaults that a framework derives from names.
 func (m *merger) implied(entries []entry, c candidate) (all []entry) {
@@ -228,6 +321,15 @@ func (m *merger) implied(entries []entry, c candidate) (all []entry) {
 	}
 	if strings.HasPrefix(c.at.rule.prefix, "mp.messaging.incoming") {
 		add(c.at, topicsKey, c.name, "the channel's name")
+	}
+	owner := c.at.rule.framework
+	if c.name == sinkScope {
+		owner = sinkScope
+	}
+	for _, d := range frameworkDefaults[owner] {
+		if c.at.rule.client != "streams" {
+			all = append(all, withDefault(slices.Clip(entries), c.at, d[0], d[1], "the framework's default")[len(entries):]...)
+		}
 	}
 	return all
 }

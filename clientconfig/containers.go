@@ -88,7 +88,7 @@ func (m *merger) noteContainer(w *workload) {
 func (m *merger) checkInstanceID(e *entry) {
 	c := m.config
 	if c.Static == nil || e == nil || e.defaulted || hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
-		e.rule == &ownRule && !e.env || e.file.format == Logged || e.file.format == ToolOutput {
+		e.rule == &ownRule && !e.env || e.doubt != "" || e.file.format == Logged || e.file.format == ToolOutput {
 		return
 	}
 	if slices.ContainsFunc(c.Deployment, func(s Setting) bool {

@@ -21,6 +21,7 @@ const (
 	standaloneWorker
 	connector
 	streamsBinder
+	vector
 	kafkaFile // a file whose top-level keys are about Kafka
 )
 
@@ -32,6 +33,7 @@ var markers = map[marks]*regexp.Regexp{
 	connectWorker:    regexp.MustCompile(`(config|status)storagetopic$`),
 	standaloneWorker: regexp.MustCompile(`offsetstoragefilefilename$`),
 	connector:        regexp.MustCompile(`connectorclass$`),
+	vector:           regexp.MustCompile(`^sources.+bootstrapservers$`),
 	streamsBinder:    regexp.MustCompile(`^springcloudstreamkafkastreams`),
 }
 
@@ -131,6 +133,9 @@ var springRules = []rule{
 // transportKey is the binder or connector of a channel, which need not be Kafka.
 const transportKey = "transport"
 
+// enabledKey switches a channel off.
+const enabledKey = "enabled"
+
 var (
 	applicationID = map[string]string{"applicationid": applicationKey}
 	binding       = map[string]string{"destination": topicsKey, "group": groupKey, "consumer.concurrency": concurrency, "binder": transportKey}
@@ -141,7 +146,7 @@ var quarkusRules = []rule{
 	{prefix: "mp.messaging.incoming.NAME.", weight: 3},
 	{prefix: "mp.messaging.incoming.NAME.", weight: 3, rest: noEffect, names: map[string]string{
 		"topic": topicsKey, "topics": topicsKey, "concurrency": concurrency, "partitions": concurrency,
-		"polltimeout": pollTimeout, "connector": transportKey,
+		"polltimeout": pollTimeout, "connector": transportKey, "enabled": enabledKey,
 	}},
 	{prefix: "mp.messaging.outgoing.", names: noNames, rest: ofProducer},
 	{prefix: "mp.messaging.connector.smallrye-kafka.", weight: 2, rest: unknown},
@@ -161,7 +166,18 @@ var micronautRules = []rule{
 
 var alpakkaRules = []rule{
 	{prefix: "(?:akka|pekko).kafka.consumer.kafka-clients.", rest: unknown},
+	{prefix: "(?:akka|pekko).kafka.consumer.stop-timeout$", names: noNames,
+		rest: &Left{Reason: NotModelled, Why: "a stopping consumer keeps its partitions this long; keep it below the pod's grace period"}},
 	{prefix: "(?:akka|pekko).kafka.", names: noNames, rest: noEffect},
+}
+
+var vectorRules = []rule{
+	{prefix: "sources.NAME.librdkafka-options.", when: vector, weight: 1, rest: unknown},
+	{prefix: "sources.NAME.", when: vector, rest: noEffect, names: map[string]string{
+		"groupid": groupKey, "topics": topicsKey, "sessiontimeoutms": "session.timeout.ms", "autooffsetreset": resetKey,
+		"commitintervalms": "auto.commit.interval.ms", "sockettimeoutms": "socket.timeout.ms",
+	}},
+	{prefix: "sinks.", when: vector, names: noNames, rest: ofProducer},
 }
 
 var connectRules = []rule{
@@ -186,7 +202,8 @@ var plainRules = []rule{
 // rules are tried in order.
 var rules = slices.Concat(
 	compile("spring", "spring", springRules), compile("quarkus", "java", quarkusRules), compile("micronaut", "java", micronautRules),
-	compile("alpakka", "java", alpakkaRules), compile("connect", "java", connectRules), compile(plainKeys, "", plainRules),
+	compile("alpakka", "java", alpakkaRules), compile("vector", "librdkafka", vectorRules),
+	compile("connect", "java", connectRules), compile(plainKeys, "", plainRules),
 )
 
 func compile(framework, client string, table []rule) []rule {
@@ -325,7 +342,7 @@ func leaveGroupSettings(entries []entry) {
 func classifyOne(e *entry, found marks, sections map[string]bool) {
 	name := binderEnvironment.ReplaceAllString(e.dotted(), "")
 	// A framework does not pass on top-level keys, and neither does the environment.
-	plain := !e.env && e.file.format != JavaScript && (found&(springApp|quarkusApp|micronautApp) == 0 ||
+	plain := !e.env && (found&(springApp|quarkusApp|micronautApp) == 0 ||
 		e.file.format == Properties && !strings.HasPrefix(filepath.Base(e.file.name), "application"))
 	for i := range rules {
 		if r := &rules[i]; found&r.when == r.when && (plain || r.framework != plainKeys) && r.apply(e, name) {
@@ -355,18 +372,18 @@ func clientOf(entries []entry, found marks) string {
 	shown := map[string]bool{"spring": found&springApp != 0}
 	hasGroup := slices.ContainsFunc(entries, func(e entry) bool { return e.key == groupKey && e.left == nil })
 	for _, e := range entries {
-		if e.left != nil || e.rule == &factRule {
+		if e.left != nil || e.rule == &factRule || e.inCode() && e.key != applicationKey {
 			continue
 		}
 		shown[e.rule.client] = true
-		json, script := e.file.format == JSON || e.file.format == Librdkafka, e.file.format == JavaScript
+		json := e.file.format == JSON || e.file.format == Librdkafka
 		switch {
 		case e.key == applicationKey && !hasGroup, e.key == threadsKey:
 			shown["streams"] = true
 		case e.rule.client != "" || e.key == topicsKey:
-		case (json || script) && kafkajsNames.MatchString(e.spelled):
+		case json && kafkajsNames.MatchString(e.spelled):
 			shown["kafkajs"] = true
-		case (json || e.env) && pascalCase.MatchString(e.spelled), (json || script) && strings.HasSuffix(e.spelled, e.key), renamed[e.key] != "" && json:
+		case (json || e.env) && pascalCase.MatchString(e.spelled), json && strings.HasSuffix(e.spelled, e.key), renamed[e.key] != "" && json:
 			shown["librdkafka"] = true
 		case e.file.format == HOCON, e.file.format == Properties:
 			shown["java"] = true

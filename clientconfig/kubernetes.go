@@ -194,6 +194,8 @@ func (m *merger) readObjects() (entries []entry) {
 			}
 		case "Kafka": // this and the next are Strimzi's
 			entries = append(entries, brokerEntries(o.under("spec.kafka.config."))...)
+		case "KafkaConnector":
+			m.addConnector(o)
 		case "KafkaTopic":
 			entries = append(entries, facts(o.object, [][2]string{{"spec.partitions", "partitions." + cmp.Or(o.get("spec.topicName").value, o.name)}})...)
 		default:
@@ -206,6 +208,21 @@ func (m *merger) readObjects() (entries []entry) {
 		}
 	}
 	return entries
+}
+
+// addConnector reads a sink connector of Strimzi as the properties that Connect gets.
+func (m *merger) addConnector(o manifest) {
+	settings := joinLists(o.under("spec.config."))
+	for _, field := range [][2]string{{"metadata.name", "name"}, {"spec.class", "connector.class"}, {"spec.tasksMax", "tasks.max"}} {
+		if e := o.get(field[0]); e.file != nil {
+			e.spelled = field[1]
+			settings = append(settings, e)
+		}
+	}
+	if o.get("spec.config.topics").file != nil || o.get("spec.config.topics.regex").file != nil || strings.Contains(o.get("spec.class").value, "Sink") {
+		w := m.workloadNamed(cmp.Or(o.name, o.kind), o.object[0])
+		w.entries = append(w.entries, settings...)
+	}
 }
 
 func (m *merger) addContainers(o manifest) {

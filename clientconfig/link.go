@@ -95,6 +95,9 @@ func (c *Config) Values() []scenario.LinkedValue {
 		all = append(all, scenario.LinkedValue{Key: "assumed-client", Value: true})
 	}
 	all = append(all, scenario.LinkedValue{Key: "client", Value: c.Client})
+	for _, s := range c.Assumed {
+		all = append(all, scenario.LinkedValue{Key: "assumed", Value: "config." + s.Key})
+	}
 	for _, s := range c.ScenarioSettings() {
 		all = append(all, scenario.LinkedValue{Key: s.Key, Value: s.Value, Origin: s.Origin()})
 	}
@@ -103,12 +106,19 @@ func (c *Config) Values() []scenario.LinkedValue {
 
 // Warnings names each key that may matter and is not taken, with its line, and then gives the notes.
 func (c *Config) Warnings() (all []string) {
+	said := map[[2]string]bool{}
 	for _, l := range c.Left {
 		if l.Reason == OfBroker {
 			l.Why = "it is a broker setting"
 		}
-		if l.Why != "" && l.Reason != Overridden {
-			all = append(all, fmt.Sprintf("%s: %s is not used: %s", scenario.Origin{File: cmp.Or(l.File, c.Name), Line: l.Line}, l.Key, l.Why))
+		// A directory lists its other consumers, and one line is enough for the file of an inactive profile.
+		repeats := c.Service != "" && l.Reason == NotSelected && (said[[2]string{l.File, l.Why}] || strings.HasSuffix(l.Why, "-consumer"))
+		said[[2]string{l.File, l.Why}] = true
+		switch at := (scenario.Origin{File: cmp.Or(l.File, c.Name), Line: l.Line}); {
+		case l.Why == unknownInCode:
+			all = append(all, fmt.Sprintf("%s: %s is %s", at, l.Key, l.Why))
+		case l.Why != "" && l.Reason != Overridden && !repeats:
+			all = append(all, fmt.Sprintf("%s: %s is not used: %s", at, l.Key, l.Why))
 		}
 	}
 	return append(all, c.Notes...)
@@ -157,6 +167,10 @@ func readLink(link scenario.Link, open scenario.Files) (*Config, error) {
 	var files []File
 	var failed error
 	for _, path := range link.Paths { // all are opened, so that the write guard sees them
+		if f := (File{Name: path}); f.isDirectory() {
+			files = append(files, f)
+			continue
+		}
 		text, err := open(path)
 		files, failed = append(files, File{Name: path, Text: text}), cmp.Or(failed, err)
 	}

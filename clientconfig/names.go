@@ -18,6 +18,7 @@ const (
 	assignorKey    = "partition.assignment.strategy"
 	resetKey       = "auto.offset.reset"
 	topicsKey      = "topics"
+	patternKey     = "pattern"
 	countKey       = "count"
 	membersKey     = "members"
 	threadsKey     = "num.stream.threads"
@@ -133,6 +134,7 @@ var (
 	otherSystem  = regexp.MustCompile(`zookeeper|^zk|servlet|^serversession|^springsession|eureka|nacos|dubbo|rabbit|rocketmq|pulsar|redis|datasource|hikari|^logging|^management`)
 	otherKafka   = regexp.MustCompile(`produc(er|e$)|publish|outgoing|outbound|admin(client)?$|(restore|global)consumer`)
 	consumedName = regexp.MustCompile(`consum|input|source|subscri|inbound|incoming|listen`)
+	topicPattern = regexp.MustCompile(`topics?(pattern|regexp?)$`)
 	writtenName  = regexp.MustCompile(`dlq|dlt|dead|retry|error|output|storage|history|out$|sink$|target|dest`)
 )
 
@@ -174,13 +176,13 @@ func matchByName(e *entry, name string, sections map[string]bool) {
 	whole, before := squash(name), squash(prefix)
 	kafka := aboutKafka.MatchString(whole) || sections[parentOf(name)] || sections[prefix] || key == topicsKey && consumedName.MatchString(before)
 	if !kafka && key != "" && prefix == "" && e.file.marks&kafkaFile != 0 {
-		if kafka = true; e.file.format != JavaScript {
-			e.note = assumedNote
-		}
+		kafka, e.note = true, assumedNote
 	}
 	other := otherSystem.FindStringIndex(whole)
 	switch {
 	case other != nil && !strings.Contains(whole[other[1]:], "kafka"):
+	case kafka && topicPattern.MatchString(whole):
+		e.rule, e.key, e.scope = &ownRule, patternKey, scopeOf(parentOf(name))
 	case key == "" || !kafka:
 		if groupLike.MatchString(whole) && (kafka || key != "") || kafka && threadLike.MatchString(whole) && !otherKafka.MatchString(whole) {
 			e.rule, e.left = &ownRule, &Left{Reason: Unknown, Setting: key, Why: "it looks like a group setting, but its meaning is unknown"}

@@ -2,6 +2,7 @@ package clientconfig
 
 import (
 	"bytes"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,7 +14,8 @@ type placeholders struct {
 	left   int                 // replacements that may still be made
 	open   []*entry            // being resolved, so that X=${X:-1} does not find itself
 
-	defaulted bool // the current value uses a default
+	defaulted  bool // the current value uses a default
+	springDash bool // that default has the syntax of a shell, which Spring reads differently
 }
 
 // Bounds on the work for one value: placeholders may stand in what others stand for.
@@ -45,7 +47,7 @@ func newPlaceholders(entries []entry) *placeholders {
 	p := &placeholders{values: map[string][]*entry{}}
 	for _, env := range []bool{false, true} {
 		for i := range entries {
-			if e := &entries[i]; e.env == env && e.inactive == "" {
+			if e := &entries[i]; e.env == env && e.inactive == "" && !e.inCode() {
 				name := squash(e.spelled)
 				p.values[name] = append(p.values[name], e)
 			}
@@ -56,7 +58,7 @@ func newPlaceholders(entries []entry) *placeholders {
 
 // resolve replaces the placeholders of a value, if all of them are known.
 func (p *placeholders) resolve(e *entry) {
-	if !strings.Contains(e.value, "${") {
+	if p.springDash = false; !strings.Contains(e.value, "${") {
 		return
 	}
 	p.left, p.open, p.defaulted = mostReplacements, []*entry{e}, false
@@ -64,7 +66,17 @@ func (p *placeholders) resolve(e *entry) {
 	if !ok {
 		return
 	}
+	bound := strings.HasPrefix(e.value, "${"+byName)
 	e.value, e.note, e.indirect, e.defaulted = value, "from a placeholder", true, p.defaulted
+	if e.inCode() && from != nil {
+		how := "read by "
+		if bound {
+			how = "matched by name with "
+		}
+		e.spelled, e.note = from.spelled, how+filepath.Base(e.place())
+	} else if e.inCode() {
+		e.note = "the default in the code"
+	}
 	if from != nil { // the line to edit
 		e.file, e.offset, e.line = from.file, from.offset, from.line
 	}
@@ -105,10 +117,15 @@ func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 	if p.left--; p.left < 0 || provider || isSecret(name) {
 		return "", nil, false
 	}
+	if field, isField := strings.CutPrefix(name, byName); isField && p.open[0].inCode() {
+		if name, ok = p.matchingKey(field); !ok {
+			return "", nil, false
+		}
+	}
 	candidates := p.values[squash(name)]
 	candidates = candidates[max(0, len(candidates)-mostReplacements):]
 	for _, e := range candidates {
-		e.referenced = e.referenced || squash(name) != squash(p.open[0].spelled)
+		e.referenced = e.referenced || p.open[0].inCode() || squash(name) != squash(p.open[0].spelled)
 	}
 	for _, e := range slices.Backward(candidates) {
 		if slices.Contains(p.open, e) {
@@ -128,6 +145,10 @@ func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 		return "", nil, false
 	}
 	p.defaulted = true
+	if r := p.open[0].rule; r != nil && r.framework == "spring" && !p.open[len(p.open)-1].env && strings.HasPrefix(otherwise, "-") {
+		p.springDash = true
+		return p.text(otherwise)
+	}
 	return p.text(strings.Trim(strings.TrimPrefix(otherwise, "-"), " `"))
 }
 

@@ -1,6 +1,7 @@
 package clientconfig
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -94,7 +95,7 @@ func (m *merger) activeProfiles(entries []entry) []string {
 	if len(active) == 0 {
 		active = list("spring.profiles.active", "quarkus.profile", "micronaut.environments", "DOTNET_ENVIRONMENT", "ASPNETCORE_ENVIRONMENT", "spring.profiles.default")
 	}
-	if len(active) == 0 {
+	if m.activated = len(active) > 0; !m.activated {
 		active = []string{"default", "Production"} // of Spring and .NET
 		if slices.ContainsFunc(entries, func(e entry) bool { return markers[quarkusApp].MatchString(squash(e.spelled)) }) {
 			active = []string{"prod"}
@@ -169,17 +170,19 @@ func (m *merger) applyProfiles(entries []entry, kubernetes bool) []entry {
 	if kubernetes {
 		active = append(active, onKubernetes)
 	}
+	hasBase := slices.ContainsFunc(m.readers, func(r *reader) bool { return r.profile == "" && profileFile.MatchString(filepath.Base(r.name)) })
 	reasons := map[string]string{"": ""}
 	for i := range entries {
 		e := &entries[i]
+		if hasBase && m.activated && e.profile == "" { // otherwise naming a profile's file activates it
+			e.profile = e.file.profile
+		}
 		if _, known := reasons[e.profile]; !known {
 			if reasons[e.profile] = ""; !matches(e.profile, active) {
 				reasons[e.profile] = "profile " + scenario.Quote(e.profile) + " is not active; select it with " + m.option("profile")
 			}
 		}
-		if e.inactive == "" {
-			e.inactive = reasons[e.profile]
-		}
+		e.inactive = cmp.Or(e.inactive, reasons[e.profile])
 	}
 	slices.SortStableFunc(entries, func(a, b entry) int { return a.file.layer - b.file.layer })
 	return entries

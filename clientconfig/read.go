@@ -2,9 +2,9 @@ package clientconfig
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,7 +12,7 @@ import (
 	"simulate/sim/scenario"
 )
 
-// File is one input of ReadFiles.
+// File is one input of ReadFiles. A directory has no text.
 type File struct {
 	Name   string
 	Text   []byte
@@ -29,23 +29,37 @@ type Options struct {
 
 	// Open reads the files of active profiles, such as application-prod.yml. If it is nil, only the given files count.
 	Open func(path string) ([]byte, error)
+
+	service service
+}
+
+// service is what a directory shows of one of its services, beside its configuration files.
+type service struct {
+	code      []*codeConsumer
+	libraries []library
+	workload  string            // the one that runs it, among those of its manifests; "" keeps all
+	profiles  map[string]string // has a key for each file that was found, with the profile that it needs
+	directory string
 }
 
 // merger combines the entries of all files into one Config.
 type merger struct {
 	Options
-	config   *Config
-	readers  []*reader
-	objects  []manifest
-	expanded int // bytes read through references to ConfigMaps
-	services []*workload
-	shared   []entry             // of the manifests, for every workload
-	unparsed map[*reader][]entry // caches unparsedIn
-	seen     map[string]bool     // file:line of the group settings that were parsed
-	secrets  []string
-	marks    marks
-	invalid  []scenario.LinkedValue
-	mistakes []scenario.Mistake
+	config    *Config
+	readers   []*reader
+	objects   []manifest
+	code      []*codeConsumer
+	selected  *codeConsumer // the first one of the selected consumer, or nil
+	activated bool          // a flag or a file names the active profiles
+	expanded  int           // bytes read through references to ConfigMaps
+	services  []*workload
+	shared    []entry             // of the manifests, for every workload
+	unparsed  map[*reader][]entry // caches unparsedIn
+	seen      map[string]bool     // file:line of the group settings that were parsed
+	secrets   []string
+	marks     marks
+	invalid   []scenario.LinkedValue
+	mistakes  []scenario.Mistake
 }
 
 func newMerger(first File, o Options) *merger {
@@ -56,6 +70,9 @@ func newMerger(first File, o Options) *merger {
 // ReadFiles reads the configuration of one consumer. Later files override earlier ones, but a framework's own precedence
 // comes first. The error is a *scenario.Errors, or an *Ambiguous that wraps one.
 func ReadFiles(files []File, o Options) (*Config, error) {
+	if slices.ContainsFunc(files, File.isDirectory) {
+		return readDirectory(files, o)
+	}
 	m, entries, err := parseFiles(files, o)
 	if err != nil {
 		return nil, err
@@ -76,7 +93,10 @@ func parseFiles(files []File, o Options) (*merger, []entry, error) {
 	for i, f := range basesFirst(files) {
 		entries = append(entries, m.parse(f, i)...)
 	}
-	if m.config.Format = m.readers[0].format; len(entries) == 0 && m.err() != nil {
+	if m.code = o.service.code; m.code == nil {
+		m.code = namedCode(m.readers)
+	}
+	if m.config.Format = m.readers[0].format; len(entries)+len(m.code) == 0 && m.err() != nil {
 		return nil, nil, m.err()
 	}
 	return m, entries, m.readWorkloads(entries)
@@ -90,7 +110,10 @@ func (m *merger) deploy(application []entry) ([]entry, error) {
 	}
 	entries := m.applyProfiles(slices.Concat(application, m.shared, deployed), kubernetes)
 	m.marks = classify(entries)
-	return m.resolve(entries), nil
+	if entries = m.resolve(append(entries, m.codeEntries()...)); m.code != nil {
+		entries = m.scopeCode(entries)
+	}
+	return entries, nil
 }
 
 // consumer returns the configuration of the selected candidate.
@@ -108,21 +131,23 @@ func (m *merger) consumer(entries []entry, all []candidate) (*Config, error) {
 
 // parse returns the application's entries in a file. It keeps manifests, logs and tool output for later steps.
 func (m *merger) parse(f File, layer int) (all []entry) {
-	if f.Format == "" {
+	if isSource(f.Name) && f.Format != JavaScript {
+		f.Format = sourceFormat
+	} else if f.Format == "" {
 		f.Format = Detect(f.Name, f.Text)
 	}
 	r := &reader{name: f.Name, format: f.Format, layer: layer}
-	m.readers = append(m.readers, r)
-	if !r.decode(f.Text) || r.format == Logged || r.format == ToolOutput || m.foreign(r) {
-		return nil
+	if found := profileFile.FindStringSubmatch(filepath.Base(f.Name)); found != nil {
+		r.profile = found[2]
 	}
-	if r.format == JavaScript {
-		r.marks = kafkaFile
+	m.readers = append(m.readers, r)
+	if !r.decode(f.Text) || r.format == Logged || r.format == ToolOutput || r.isCode() || m.foreign(r) {
+		return nil
 	}
 	for _, document := range r.documents(f.Name) {
 		if m.see(document); !m.addManifest(document) {
-			document = joinLists(m.foldVariables(document))
-			markProfiles(document, "")
+			document = slices.Concat(joinLists(m.foldVariables(document)), m.chartFacts(r, document))
+			markProfiles(document, m.service.profiles[f.Name])
 			all = append(all, document...)
 		}
 	}
@@ -131,6 +156,8 @@ func (m *merger) parse(f File, layer int) (all []entry) {
 	}
 	return all
 }
+
+func (r *reader) isCode() bool { return r.format == sourceFormat || r.format == JavaScript }
 
 // embedded parses a file that is the value of an entry.
 func (m *merger) embedded(host entry, name string) (all []entry) {
@@ -182,7 +209,7 @@ var lineComment = regexp.MustCompile(`(^|\s)(#|//).*|^\s*([!;*]|/\*).*`)
 // reportUnparsed lists group settings that no parser saw as a key, such as those inside a script.
 func (m *merger) reportUnparsed() {
 	for _, r := range m.readers {
-		if r.host != nil || r.format == Logged || r.format == ToolOutput {
+		if r.host != nil || r.isCode() || r.format == Logged || r.format == ToolOutput {
 			continue
 		}
 		if _, known := m.unparsed[r]; !known {
@@ -223,6 +250,9 @@ func (m *merger) resolve(entries []entry) []entry {
 		// In Kafka's own properties, ${a:b} names a config provider, not a default.
 		if e.key != "" && e.inactive == "" && (e.rule.framework != plainKeys || e.file.format != Properties || strings.Contains(e.value, "${env:")) {
 			p.resolve(e)
+			if p.springDash {
+				m.note(e, "in Spring, the default in ${NAME:-value} starts with the minus sign; write ${NAME:value}")
+			}
 		}
 		switch {
 		case e.key == "":
@@ -240,12 +270,9 @@ func (m *merger) resolve(entries []entry) []entry {
 // finish converts the entries of the selected consumer, and checks them as its client would.
 func (m *merger) finish(entries []entry) (*Config, error) {
 	c := m.config
-	c.Client = cmp.Or(m.Client, clientOf(entries, m.marks))
-	if c.ClientAssumed = c.Client == ""; c.ClientAssumed {
-		c.Client = "java"
-	}
-	if !m.take(entries) && m.err() == nil {
-		m.mistakes = append(m.mistakes, scenario.Mistake{Text: "the file has no Kafka consumer properties" + m.others()})
+	entries = m.chooseClient(entries)
+	if c.CodeRead = m.selected != nil; !m.take(entries) && !c.CodeRead && m.err() == nil {
+		m.mistakes = append(m.mistakes, scenario.Mistake{Text: noProperties + m.others()})
 	}
 	if c.Group == nil && len(c.ScenarioSettings()) == 0 {
 		m.note(nil, "%s: no group settings are used, so the client's defaults apply", scenario.Brief(c.Name))
@@ -256,6 +283,11 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 	}
 	return c, nil
 }
+
+const noProperties = "the file has no Kafka consumer properties"
+
+// ErrNoConsumer is wrapped by the error for a directory without a consumer.
+var ErrNoConsumer = errors.New("no Kafka consumer found in this directory")
 
 // others says whose keys the files have instead.
 func (m *merger) others() string {
@@ -300,8 +332,8 @@ func (m *merger) note(at *entry, format string, args ...any) {
 }
 
 // option names a flag of init, or the scenario key that stands for it.
-func (m *merger) option(name string) string {
-	if m.Linked {
+func (o *Options) option(name string) string {
+	if o.Linked {
 		return "config-" + name
 	}
 	return "--" + name

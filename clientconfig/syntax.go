@@ -14,6 +14,7 @@ type reader struct {
 	name     string
 	format   Format
 	layer    int    // position among the files
+	profile  string // that the file's name ties it to
 	host     *entry // the value that holds an embedded file
 	text     []byte // UTF-8
 	lines    *scenario.Lines
@@ -45,6 +46,10 @@ type entry struct {
 	layer int
 	note  string
 	left  *Left
+
+	code   *codeConsumer // set for a setting in source code
+	doubt  string        // why the value is only a guess
+	remark string        // a warning to give if the value is used
 }
 
 // optional reports whether the value is HOCON's ${?NAME}, which has no effect unless NAME is set.
@@ -135,8 +140,6 @@ func (r *reader) documents(name string) (all [][]entry) {
 		all = append(all, r.hocon())
 	case f == Env:
 		all = append(all, r.assignments())
-	case f == JavaScript:
-		all = append(all, r.objectLiterals())
 	default:
 		from := 0
 		for _, at := range append(divider.FindAllIndex(r.text, -1), []int{len(r.text), len(r.text)}) {
@@ -171,36 +174,6 @@ func (r *reader) assignments() (all []entry) {
 		} else {
 			all = append(all, entry{spelled: below(section, part("$2")), value: part("$3$4$5"), offset: at[4]})
 		}
-	}
-	return all
-}
-
-const jsString = `"[^"\n]*"|'[^'\n]*'|` + "`[^`]*`"
-
-var (
-	jsToken   = regexp.MustCompile(`//.*|/\*(?s:.*?)(?:\*/|\z)|(\w+|` + jsString + `)[ \t]*:\s*((?:` + jsString + `|\[[^\[\]{]*\]|[^,{}\n/])*)|` + jsString)
-	jsLiteral = regexp.MustCompile(`^(?:process\.env\.(\w+)\s*(?:\|\||\?\?)\s*)?([\d_]+|true|false|` + jsString + `|\[(?:` + jsString + `|[\s,])*\])$`)
-	jsType    = regexp.MustCompile(`^(string|number|boolean|any)\b|^$`)
-)
-
-// objectLiterals reads the "name: value" pairs of JavaScript. It runs no code, so a computed value stays unknown.
-func (r *reader) objectLiterals() (all []entry) {
-	for _, at := range jsToken.FindAllSubmatchIndex(r.text, -1) {
-		if at[2] < 0 || jsType.Match(r.text[at[4]:at[5]]) {
-			continue
-		}
-		e := entry{spelled: strings.Trim(string(r.text[at[2]:at[3]]), `"'`), value: unknownValue, offset: at[2]}
-		rest := string(r.text[at[5]:min(at[5]+2, len(r.text))])
-		divided := strings.HasPrefix(rest, "/") && rest != "//" && rest != "/*"
-		if m := jsLiteral.FindStringSubmatch(strings.TrimSpace(string(r.text[at[4]:at[5]]))); m != nil && !divided {
-			if e.value = strings.Trim(m[2], "\"'`"); e.value == m[2] && m[2][0] != '[' {
-				e.value = strings.ReplaceAll(e.value, "_", "")
-			}
-			if m[1] != "" {
-				e.value = "${" + m[1] + ":" + e.value + "}"
-			}
-		}
-		all = append(all, e)
 	}
 	return all
 }

@@ -47,9 +47,19 @@ func overrides(e, earlier *entry) bool {
 		}
 		return r
 	}
+	ofOneListener := func(e *entry) bool { return e.rule == &ownRule && e.scope != "" && e.note != assumedNote }
+	observed := func(e *entry) bool { return e.file.format == Logged || e.file.format == ToolOutput }
 	switch own := e.rule == &ownRule; {
 	case e.rule.framework == earlier.rule.framework:
 		return slices.Compare(rank(e), rank(earlier)) >= 0
+	case e.inCode() != earlier.inCode() && !observed(e) && !observed(earlier):
+		return e.inCode()
+	case e.inCode() != earlier.inCode():
+		return observed(e)
+	case ofOneListener(e) && earlier.scope == "" && earlier.rule.framework == "spring":
+		return true
+	case ofOneListener(earlier) && e.scope == "" && e.rule.framework == "spring":
+		return false
 	case own && earlier.rule.framework != plainKeys:
 		return false
 	case earlier.rule == &ownRule && e.rule.framework != plainKeys:
@@ -68,11 +78,12 @@ func (m *merger) take(entries []entry) (relevant bool) {
 		m.recogniseService(e)
 		if e.left == nil {
 			m.translate(e)
+			m.checkBootVersion(e)
 		}
 		if w := winners[e.key]; e.left == nil && (w == nil || overrides(e, w)) {
 			winners[e.key] = e
 		}
-		if e.left == nil && e.rule.client != "" {
+		if e.left == nil && (e.rule.client != "" || e.inCode() && framework == "") {
 			framework = e.rule.framework
 		}
 	}
@@ -83,14 +94,19 @@ func (m *merger) take(entries []entry) (relevant bool) {
 				continue
 			}
 			e.left = &Left{Reason: Overridden, Why: "by " + w.place()}
-			certain := e.file.format != JavaScript && (e.rule != &ownRule && w.rule != &ownRule || squash(e.spelled) == squash(w.spelled))
-			if !certain && e.value != w.value {
+			certain := !w.inCode() && (e.rule != &ownRule && w.rule != &ownRule || squash(e.spelled) == squash(w.spelled))
+			intended := w.inCode() && (w.rule == &listenerRule || slices.Contains([]string{groupKey, topicsKey, concurrency}, e.key))
+			if !certain && !intended && e.value != w.value {
 				e.left = &Left{Reason: NotModelled, Why: "the value at " + w.place() + " is used instead"}
+			}
+			if e.inCode() && e.rule == w.rule && e.value != w.value {
+				m.assume(w, "the code sets it in several places")
 			}
 		}
 		if e.left == nil {
 			e.left = m.one(e)
 		}
+		m.noteDoubts(e, winners[e.key])
 		if e.left != nil {
 			m.leave(*e, *e.left)
 		} else if e.rule == &ownRule && (framework != "" || e.note == assumedNote || e.key == topicsKey && !consumedName.MatchString(squash(e.spelled))) {
@@ -105,12 +121,33 @@ func (m *merger) take(entries []entry) (relevant bool) {
 	return relevant
 }
 
+// noteDoubts records what is unknown or uncertain about an entry. w decides its setting, and may be nil.
+func (m *merger) noteDoubts(e, w *entry) {
+	observed := w != nil && w.file.format == Logged
+	switch {
+	case e.left != nil && e.left.Reason == Placeholder && !e.optional() && !observed:
+		m.assume(e, e.left.Why)
+	case e.left != nil && e == w && e.left.Reason == NotModelled:
+		m.assume(e, e.left.Why)
+	case e.left != nil:
+	case e.doubt != "":
+		m.assume(e, e.doubt)
+		m.note(e, "%s is assumed: %s", e.key, e.doubt)
+	case e.remark != "":
+		m.note(e, "%s", e.remark)
+	}
+}
+
 // translate gives an entry the key that it has for the selected client.
 func (m *merger) translate(e *entry) {
 	e.value = strings.TrimSpace(e.value) // as Kafka's ConfigDef reads it
 	client := m.config.Client
 	streams := strings.HasPrefix(client, "streams")
 	switch {
+	case e.isUnknown() && e.key != instanceKey:
+		e.left = &Left{Reason: Placeholder, Why: unknownInCode}
+	case e.key == patternKey:
+		e.left = &Left{Reason: NotModelled, Why: "copy it to the fleet's pattern, and list the matching topics"}
 	case streams && e.key == applicationKey:
 		e.key, e.rule = groupKey, &rule{framework: e.rule.framework, weight: e.rule.weight + len(rules)} // above any group.id
 	case streams && e.key == concurrency:
@@ -138,6 +175,8 @@ func (m *merger) leave(e entry, left Left) {
 	left.Key, left.File, left.Line = e.spelled, e.file.name, e.lineNumber()
 	left.Setting = cmp.Or(left.Setting, e.key)
 	switch {
+	case e.inCode():
+		left.Key = e.key
 	case left.Setting != "" || groupLike.MatchString(squash(e.spelled)):
 		left.Key = strings.Trim(strconv.Quote(e.spelled), `"`)
 	case !looksLikeKey.MatchString(e.spelled) || left.Reason == Unknown && !strings.Contains(e.spelled, "."):
@@ -174,7 +213,7 @@ func (m *merger) one(e *entry) *Left {
 	always := slices.Contains([]string{groupKey, "group.protocol", "group.remote.assignor", concurrency, threadsKey, pollTimeout}, e.key)
 	profile, _ := consumers.FindProfile(c.Client)
 	switch {
-	case (e.value == "" || e.value == "null") && (kinds[e.key] == scenario.TextKey || e.rule == &ownRule || e.rule.names != nil):
+	case (e.value == "" || e.value == "null") && (kinds[e.key] == scenario.TextKey || e.rule == &ownRule || e.inCode() || e.rule.names != nil):
 		return &Left{Reason: NotModelled, Why: "its value is empty"}
 	case e.key == instanceKey && !profile.AlwaysDynamic:
 		c.Static = s
@@ -195,6 +234,9 @@ func (m *merger) one(e *entry) *Left {
 	}
 	var problem string
 	if s.Value, problem = m.convert(e); problem != "" {
+		if e.inCode() { // the text may be anything, so it is not quoted
+			return &Left{Reason: Placeholder, Why: unknownInCode}
+		}
 		if e.rule == &ownRule || deployment || e.key == assignorKey || strings.HasPrefix(e.value, "by_duration") {
 			return &Left{Reason: NotModelled, Why: problem}
 		}
@@ -345,13 +387,15 @@ func (m *merger) millis(e *entry) (ms int64, problem string) {
 	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
-	case e.rule.names != nil:
+	case e.inCode() && err == nil && (n >= 100 || !e.indirect):
+		return n, ""
+	case e.rule.names != nil, e.inCode() && strings.HasPrefix(text, "PT"):
 		if d, ok := springDuration(text); ok {
 			return d.Milliseconds(), ""
 		}
-	case e.rule != &ownRule && err == nil:
+	case e.rule != &ownRule && !e.inCode() && err == nil:
 		return n, ""
-	case e.rule != &ownRule:
+	case e.rule != &ownRule && !e.inCode():
 		problem = "Kafka takes a whole number of milliseconds, such as 45000"
 		if strings.Contains(text, "#") {
 			problem += "; put the comment on its own line"

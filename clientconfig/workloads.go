@@ -2,6 +2,7 @@ package clientconfig
 
 import (
 	"bytes"
+	"cmp"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -21,6 +22,8 @@ type workload struct {
 	sidecar    bool
 	container  string
 	image      string
+	build      string // the context of a Compose service's build
+	compose    bool
 	tied       bool // another container is as likely to run the application
 	role       role
 }
@@ -98,6 +101,10 @@ func (m *merger) addManifest(o object) bool {
 	for _, name := range names {
 		service := o.under("services." + name + ".")
 		w := m.workloadNamed(name, service[0])
+		w.compose, w.image = true, cmp.Or(service.get("image").value, w.image)
+		if context := cmp.Or(service.get("build").value, service.get("build.context").value); context != "" {
+			w.build = filepath.Join(context, filepath.Dir(service.get("build.dockerfile").value))
+		}
 		w.entries = append(w.entries, m.environment(service)...)
 		w.facts = append(w.facts, facts(service, [][2]string{{"scale", countKey}, {"deploy.replicas", countKey}})...)
 		w.missing = append(w.missing, service.under("env_file")...)
@@ -123,6 +130,7 @@ var (
 	variableKey = regexp.MustCompile(`^((?:.*\.)?(?:env|envs|environment|extraEnv|extraEnvs|extraEnvVars|envVars))(\[\d+\])?(?:\.(.+))?$`)
 	argumentKey = regexp.MustCompile(`(?:^|\.)(args|command|entrypoint)(\[\d+\])?$|_(OPTS|OPTIONS|ARGS)$`)
 	argument    = regexp.MustCompile(`(?:^|\s)(?:-D|--|--consumer-property\s+)([\w.\[\]-]+)=["']?([^\s"']+)`)
+	spacedFlag  = regexp.MustCompile(`(^|\s)(--[\w.-]+)[ \t]+([^\s=-][^\s=]*)(\s|$)`)
 	reference   = regexp.MustCompile(`\$\((\w+)\)`)
 )
 
@@ -130,6 +138,10 @@ var (
 func (m *merger) foldVariables(o object) (all []entry) {
 	for i := 0; i < len(o); i++ {
 		e := o[i]
+		if isFlag := strings.HasPrefix(e.value, "--") && !strings.ContainsAny(e.value, "= "); isFlag && i+1 < len(o) &&
+			listElement.MatchString(e.spelled) && listElement.MatchString(o[i+1].spelled) && argumentKey.MatchString(e.spelled) {
+			e.value += " " + o[i+1].value
+		}
 		switch found := variableKey.FindStringSubmatch(e.spelled); {
 		case found == nil || binderEnvironment.MatchString(e.spelled) || found[2]+found[3] == "":
 		case found[2] == "":
@@ -178,10 +190,10 @@ func (m *merger) nested(e entry) (all []entry) {
 	if e.spelled == "SPRING_APPLICATION_JSON" && strings.HasPrefix(strings.TrimSpace(e.value), "{") {
 		all = m.embedded(e, "application.json")
 	} else if argumentKey.MatchString(e.spelled) {
-		for _, found := range argument.FindAllStringSubmatch(e.value, mostMistakes) {
+		for _, found := range argument.FindAllStringSubmatch(joinFlags(e.value), mostMistakes) {
 			inner := e
 			inner.spelled, inner.value = below("", found[1]), found[2]
-			inner.offset += max(0, bytes.Index(e.file.text[e.offset:min(len(e.file.text), e.offset+2*len(e.value)+longestKey)], []byte(found[1]+"=")))
+			inner.offset += max(0, bytes.Index(e.file.text[e.offset:min(len(e.file.text), e.offset+2*len(e.value)+longestKey)], []byte(found[1])))
 			all = append(all, inner)
 		}
 	}
@@ -189,6 +201,11 @@ func (m *merger) nested(e entry) (all []entry) {
 		all[i].env, all[i].argument = true, true
 	}
 	return all
+}
+
+// joinFlags rewrites "--name value" as "--name=value". Adjacent matches share a space, so it takes two passes.
+func joinFlags(command string) string {
+	return spacedFlag.ReplaceAllString(spacedFlag.ReplaceAllString(command, "$1$2=$3$4"), "$1$2=$3$4")
 }
 
 // readWorkloads reads the manifests, and finds the role of each workload. The entries of brokers are shared.
@@ -202,6 +219,10 @@ func (m *merger) readWorkloads(application []entry) error {
 	}
 	selector, _, _ := strings.Cut(m.Consumer, "/")
 	m.nameContainers(application, selector)
+	if name := m.service.workload; name != "" { // the others, and a broker for development, are not this service's
+		m.services = slices.DeleteFunc(m.services, func(w *workload) bool { return w.name != name })
+		m.shared = slices.DeleteFunc(m.shared, func(e entry) bool { return e.inactive != "" && e.value != unknownValue })
+	}
 	for _, w := range m.services {
 		w.squashed = squash(w.name)
 		switch {
@@ -209,7 +230,7 @@ func (m *merger) readWorkloads(application []entry) error {
 			w.role, m.shared = brokerRole, append(m.shared, brokerEntries(w.entries)...)
 		case w.consumes():
 			w.role = consumerRole
-		case !w.sidecar && (w.kubernetes || len(w.facts) > 0 || w.configures(application)):
+		case !w.sidecar && (w.kubernetes || m.service.workload != "" || len(w.facts) > 0 || w.configures(application)):
 			w.role = applicationRole
 		}
 	}
@@ -254,7 +275,10 @@ func (m *merger) selectWorkload() (entries []entry, kubernetes bool, err error) 
 			m.note(&e, "%s is not read; if it has consumer settings, add its file to %s", scenario.Quote(e.value), m.option("from"))
 		}
 	}
-	return slices.Concat(w.entries, w.facts), w.kubernetes, nil
+	if w.compose && len(w.facts) == 0 && !m.Linked && m.service.directory == "" { // a repository's Compose file is for development
+		entries = append(entries, newFact(w.at, countKey, "1", "Compose's default"))
+	}
+	return slices.Concat(entries, w.entries, w.facts), w.kubernetes, nil
 }
 
 // consumes reports whether the workload has group settings of its own, and notes its group.
@@ -265,7 +289,7 @@ func (w *workload) consumes() (found bool) {
 		if e.key == groupKey || e.key == applicationKey {
 			w.group, w.at = e.value, e
 		}
-		found = found || e.rule != nil && groupLike.MatchString(squash(e.spelled)) || e.key == concurrency || w.group != ""
+		found = found || e.rule != nil && groupLike.MatchString(squash(e.spelled)) || e.key == concurrency || e.scope == sinkScope || w.group != ""
 	}
 	return found
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -88,15 +87,4 @@ func (s *Service) version(text string) string {
 		}
 	}
 	return ""
-}
-
-// Before reports whether the version is known and older than major.minor.
-func (l Library) Before(major, minor int) bool {
-	parts := strings.Split(l.Version, ".")
-	if len(parts) < 2 {
-		return false
-	}
-	a, _ := strconv.Atoi(parts[0])
-	b, _ := strconv.Atoi(parts[1])
-	return a < major || a == major && b < minor
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"simulate/internal/sourcecode"
+	"simulate/sim/scenario"
 )
 
 // Limits on what is read of one directory.
@@ -111,6 +112,9 @@ func (w *walker) read(path string) []byte {
 		return nil
 	}
 	w.bytes += len(text)
+	if text, _ = scenario.DecodeText(text); !bytes.Contains(text, []byte("\n")) {
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
 	return text
 }
 

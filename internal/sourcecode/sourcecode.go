@@ -95,6 +95,9 @@ func Consumers(files []File) []Consumer {
 		sites = slices.DeleteFunc(sites, func(s site) bool { return !standsAlone(s) })
 	}
 	all := append(listeners, constructed(sites)...)
+	for i := len(listeners); i < len(all); i++ {
+		all[i].OwnConsumerFactory = all[i].Client == "java" && !usesBootProperties(units)
+	}
 	return all[:min(len(all), maxConsumers)]
 }
 
@@ -122,11 +125,7 @@ func (p *program) listeners(units []*unit, sites []site) (all []Consumer) {
 			factories[name] = reachable(calls, name)
 		}
 	}
-	mentions := func(name string) bool {
-		return slices.ContainsFunc(units, func(u *unit) bool { return u.names[name] != nil })
-	}
-	ownFactory := mentions("DefaultKafkaConsumerFactory") && !mentions("buildConsumerProperties") && !mentions("buildProperties") &&
-		!mentions("getConfigurationProperties") && !mentions("getProperties")
+	ownFactory := mentions(units, "DefaultKafkaConsumerFactory") && !usesBootProperties(units)
 	for _, u := range units {
 		for _, i := range u.names["KafkaListener"] {
 			if !u.isListener(i) || len(all) == maxConsumers {
@@ -138,7 +137,7 @@ func (p *program) listeners(units []*unit, sites []site) (all []Consumer) {
 				c.Client = "java"
 			}
 			c.OwnConsumerFactory = ownFactory && factories[factory] != nil
-			c.OwnContainerFactory = factories[factory] != nil && !mentions("ConcurrentKafkaListenerContainerFactoryConfigurer")
+			c.OwnContainerFactory = factories[factory] != nil && !mentions(units, "ConcurrentKafkaListenerContainerFactoryConfigurer")
 			for _, s := range sites {
 				function, elsewhere := s.in.at(s.in.at(s.token).function).text, false
 				for _, reached := range factories {
@@ -159,6 +158,16 @@ func (p *program) listeners(units []*unit, sites []site) (all []Consumer) {
 		}
 	}
 	return all
+}
+
+func mentions(units []*unit, names ...string) bool {
+	return slices.ContainsFunc(units, func(u *unit) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return u.names[name] != nil })
+	})
+}
+
+func usesBootProperties(units []*unit) bool {
+	return mentions(units, "buildConsumerProperties", "buildProperties", "getConfigurationProperties", "getProperties")
 }
 
 // callGraph maps each function to the names in it, its return type included.
@@ -194,7 +203,7 @@ func reachable(calls map[string]map[string]bool, from string) map[string]bool {
 // isConditional reports whether a literal is set under a condition that does not hold for the whole consumer.
 func (s site) isConditional(consumerBranch int) bool {
 	branch := s.in.at(s.token).branch
-	return branch >= 0 && branch != consumerBranch && !strings.Contains(s.Value, "$")
+	return branch >= 0 && branch != consumerBranch && (!strings.Contains(s.Value, "$") || s.Key == "group.instance.id")
 }
 
 func isGroup(s Setting) bool { return s.Key == groupKey || s.Key == applicationKey }
