@@ -251,6 +251,9 @@ func (m *merger) noteOtherMembers(chosen candidate, all []candidate) {
 func (m *merger) leaveIneffective(entries []entry, c candidate) {
 	if c.code != nil {
 		leaveBootProperties(entries, c.code)
+		if c.code.listener && c.code.ownConsumerFactory {
+			m.note(&c.code.at, "this listener's consumer factory does not use Spring Boot's properties, so add new settings in the code")
+		}
 	}
 	ofBinder := func(e *entry) bool { return strings.HasPrefix(e.rule.prefix, stream) }
 	tasks := last(entries, func(e *entry) bool { return e.key == countKey && e.scope == sinkScope })

@@ -126,7 +126,7 @@ func noConsumer(root string, p *project.Project, o Options) error {
 	}
 	const mostHints = 5
 	hints = append(hints[:min(len(hints), mostHints)], `Name the file with the settings, or give the "ConsumerConfig values:" block of a log.`)
-	return fmt.Errorf("%s: %w\n  %s", root, ErrNoConsumer, strings.Join(hints, "\n  "))
+	return fmt.Errorf("%s: %w in this directory\n  %s", root, ErrNoConsumer, strings.Join(hints, "\n  "))
 }
 
 func (a *application) options(o Options) Options {
@@ -139,7 +139,7 @@ func (a *application) consumers(o Options) (all []found) {
 	o.Group = ""
 	for c, err := range ReadAll(a.files, a.options(o)) {
 		if err != nil {
-			if a.service.code != nil || !strings.Contains(err.Error(), noProperties) {
+			if !errors.Is(err, ErrNoConsumer) {
 				all = append(all, found{application: a, err: err})
 			}
 			continue

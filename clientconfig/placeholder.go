@@ -73,7 +73,7 @@ func (p *placeholders) resolve(e *entry) {
 		if bound {
 			how = "matched by name with "
 		}
-		e.spelled, e.note = from.spelled, how+filepath.Base(e.place())
+		e.spelled, e.written, e.note = from.spelled, from.value, how+filepath.Base(e.place())
 	} else if e.inCode() {
 		e.note = "the default in the code"
 	}

@@ -272,7 +272,8 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 	c := m.config
 	entries = m.chooseClient(entries)
 	if c.CodeRead = m.selected != nil; !m.take(entries) && !c.CodeRead && m.err() == nil {
-		m.mistakes = append(m.mistakes, scenario.Mistake{Text: noProperties + m.others()})
+		m.mistakes = append(m.mistakes, scenario.Mistake{Text: "the file has no Kafka consumer properties" + m.others()})
+		return nil, unrelated{m.err()}
 	}
 	if c.Group == nil && len(c.ScenarioSettings()) == 0 {
 		m.note(nil, "%s: no group settings are used, so the client's defaults apply", scenario.Brief(c.Name))
@@ -284,10 +285,13 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 	return c, nil
 }
 
-const noProperties = "the file has no Kafka consumer properties"
+// ErrNoConsumer matches the error for files or a directory without a consumer.
+var ErrNoConsumer = errors.New("no Kafka consumer found")
 
-// ErrNoConsumer is wrapped by the error for a directory without a consumer.
-var ErrNoConsumer = errors.New("no Kafka consumer found in this directory")
+// unrelated is an error that also matches ErrNoConsumer.
+type unrelated struct{ error }
+
+func (u unrelated) Unwrap() []error { return []error{u.error, ErrNoConsumer} }
 
 // others says whose keys the files have instead.
 func (m *merger) others() string {

@@ -47,9 +47,10 @@ type entry struct {
 	note  string
 	left  *Left
 
-	code   *codeConsumer // set for a setting in source code
-	doubt  string        // why the value is only a guess
-	remark string        // a warning to give if the value is used
+	code    *codeConsumer // set for a setting in source code
+	written string        // the text that the code reads, if its value has another unit
+	doubt   string        // why the value is only a guess
+	remark  string        // a warning to give if the value is used
 }
 
 // optional reports whether the value is HOCON's ${?NAME}, which has no effect unless NAME is set.

@@ -246,6 +246,9 @@ func (m *merger) one(e *entry) *Left {
 	}
 	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey {
 		s.Spelled, s.Text = e.spelled, e.value
+		if strings.HasPrefix(e.value, e.written) { // it may have a placeholder of its own
+			s.Text = cmp.Or(e.written, e.value)
+		}
 	}
 	switch {
 	case e.key == groupKey:

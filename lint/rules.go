@@ -447,6 +447,14 @@ var clusterRules = []Rule{
 
 var runRules = []Rule{
 	{
+		ID: "setting-unknown", Severity: Warning,
+		Summary: "the value of a group setting cannot be read",
+		Why:     "The files set it to a value that only the running program knows. Other findings assume a value, so they can be wrong.",
+		Instead: "Add the file that has the value, give its placeholder a default, or set it in a scenario's [fleet.config].",
+		Sources: []string{"docs/configuration.md"},
+		check:   settingUnknown,
+	},
+	{
 		ID: "no-expectation", Severity: Note,
 		Summary: "the scenario has no expectations",
 		Why:     "simulate check always passes for this file.",

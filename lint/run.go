@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/sim/metrics"
@@ -13,6 +14,16 @@ func noExpectation(v *view) {
 	if len(v.Expectations) == 0 {
 		v.report("", cure{instead: "add an [[expect]] table, such as rebalances(" + v.groups[0].name + ") <= 3"},
 			"the scenario has no expectations, so simulate check always passes")
+	}
+}
+
+func settingUnknown(v *view) {
+	for i, f := range v.Fleets {
+		for _, key := range f.Assumed {
+			if setting, ok := strings.CutPrefix(key, "config."); ok {
+				v.report(fleetKey(i, "assumed"), cure{instead: "set its real value in [fleet.config]"}, "%s of %s is assumed", setting, f.Name)
+			}
+		}
 	}
 }
 

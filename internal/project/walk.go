@@ -46,6 +46,12 @@ func IsDirectory(path string) bool {
 	return err == nil && info.IsDir()
 }
 
+// HasBuild reports whether a directory, or one directly below it, has a build file.
+func HasBuild(directory string) bool {
+	paths, _ := doublestar.Glob(os.DirFS(directory), "{*,*/*}", doublestar.WithNoFollow())
+	return slices.ContainsFunc(paths, func(path string) bool { return buildFile.MatchString(filepath.Base(path)) })
+}
+
 // walker collects files in lexical order. It follows no symbolic link.
 type walker struct {
 	files        []File
