@@ -9,9 +9,9 @@ import (
 func TestMisreadInputs(t *testing.T) {
 	const group = "spring.kafka.consumer.group-id=orders\n"
 	for _, c := range []struct{ name, text, want string }{
-		{"Config.kt", `ConsumerConfig.GROUP_ID_CONFIG to "orders",`, "this is source code"},
-		{"Config.java", `props.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 21000);`, "this is source code"},
-		{"consumer.py", `"group.id": "orders",`, "this is source code"},
+		{"Config.kt", `ConsumerConfig.GROUP_ID_CONFIG to "orders",`, "group = orders"},
+		{"Config.java", `props.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 21000);`, "session.timeout.ms = 21000"},
+		{"consumer.py", `Consumer({"group.id": "orders"})`, "source for librdkafka"},
 		{"logstash.conf", "input {\n  kafka {\n    group_id => \"orders\"\n  }\n}\n", "Logstash"},
 		{"template.yaml", "apiVersion: template.openshift.io/v1\nkind: Template\n", "oc process"},
 		{"kustomization.yaml", "replicas: [{name: orders, count: 8}]\n", "kubectl kustomize"},

@@ -24,6 +24,8 @@ const (
 	longestValue     = 1000
 )
 
+const springDash = "in Spring, the default in ${NAME:-value} starts with the minus sign; write ${NAME:value}"
+
 // unknownValue marks text that is filled in at build or deployment time.
 const unknownValue = "$~"
 

@@ -251,7 +251,7 @@ func (m *merger) resolve(entries []entry) []entry {
 		if e.key != "" && e.inactive == "" && (e.rule.framework != plainKeys || e.file.format != Properties || strings.Contains(e.value, "${env:")) {
 			p.resolve(e)
 			if p.springDash {
-				m.note(e, "in Spring, the default in ${NAME:-value} starts with the minus sign; write ${NAME:value}")
+				e.remark = springDash
 			}
 		}
 		switch {

@@ -390,6 +390,8 @@ func (m *merger) millis(e *entry) (ms int64, problem string) {
 	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
+	case e.remark == springDash:
+		return 0, springDash
 	case e.inCode() && err == nil && (n >= 100 || !e.indirect):
 		return n, ""
 	case e.rule.names != nil, e.inCode() && strings.HasPrefix(text, "PT"):

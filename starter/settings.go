@@ -19,7 +19,9 @@ func (d *draft) settings() {
 	}
 	var all []row
 	for _, s := range d.defaults() {
-		if d.Config.Name != "" && d.Config.Format != clientconfig.Logged { // only a log has the effective values
+		if d.Config.CodeRead {
+			s.Note += "; not set in the code that was read"
+		} else if d.Config.Name != "" && d.Config.Format != clientconfig.Logged { // only a log has the effective values
 			s.Note += ", unless your code sets it"
 		}
 		all = append(all, d.given("config."+s.Key, row{s.Key, literal(s.Value), d.defaultNote(s.Key, s.Note)}))
@@ -34,6 +36,11 @@ func (d *draft) settings() {
 
 // defaultNote returns note, unless the files have a value for the setting that could not be used.
 func (d *draft) defaultNote(key, note string) string {
+	for _, s := range d.Config.Assumed {
+		if s.Key == key && d.Config.CodeRead {
+			return "assumed: " + d.source(s)
+		}
+	}
 	for _, l := range d.Config.Left {
 		if l.Setting == key && l.Reason != clientconfig.Overridden {
 			return "assumed: the value at " + d.source(clientconfig.Setting{File: l.File, Line: l.Line}) + " is not used"

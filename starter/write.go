@@ -236,6 +236,11 @@ func (d *draft) assumedOfFleet() (keys []string) {
 	if d.Client == "" && (d.Config.ClientAssumed || d.Config.Client == "") {
 		keys = append(keys, "client")
 	}
+	for _, s := range d.Config.Assumed {
+		if d.Link == nil { // a link reports them at each load
+			keys = append(keys, "config."+s.Key)
+		}
+	}
 	if !d.loaded() {
 		return append(keys, "processing")
 	}

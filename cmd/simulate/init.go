@@ -19,6 +19,7 @@ import (
 	"simulate/check"
 	"simulate/clientconfig"
 	"simulate/internal/measure"
+	"simulate/internal/project"
 	"simulate/internal/textfmt"
 	"simulate/sim/scenario"
 	"simulate/starter"
@@ -45,10 +46,10 @@ func newInit(t *terminal) *cobra.Command {
 value and mark every guess as "assumed". The expectations come from its own
 runs, so "simulate check" notices a regression.
 
---from reads application configuration (Spring, Quarkus, Micronaut, Alpakka,
-.NET, kafkajs, Streams, Connect, plain properties), Kubernetes and Compose
-files, server.properties, a logged ConsumerConfig block, and the output of
-kafka-consumer-groups --describe. Addresses and secrets are never copied.
+--from reads a repository's directory, or single files: source code, application
+configuration, Kubernetes and Compose files, server.properties, a logged
+ConsumerConfig block, and the output of kafka-consumer-groups --describe.
+Addresses and secrets are never copied.
 
 --from also takes measurements: a cluster snapshot for effective settings and
 load, that snapshot or a broker's log for the rates of deployments and crashes,
@@ -58,7 +59,8 @@ The default shape is production with --from or any flag for load or faults, and
 deploy otherwise:
 
 ` + shapes(),
-		Example: `  simulate init orders.toml --from application.yml --from deployment.yaml --link
+		Example: `  simulate init orders.toml --from . --link
+  simulate init orders.toml --from application.yml --from deployment.yaml
   simulate init orders.toml --rate 200/s --per-record 5ms --longest-pause 12s
   simulate init --group billing --members 20 --shape gc-pause`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -94,7 +96,7 @@ func (f *initFlags) add(c *cobra.Command) {
 // describe adds the flags that describe a fleet, which tune has too.
 func (f *initFlags) describe(flags *pflag.FlagSet) {
 	o := &f.options
-	flags.StringArrayVar(&f.from, "from", nil, "Read configuration from `FILE`, or - for standard input (repeatable; later files override)")
+	flags.StringArrayVar(&f.from, "from", nil, "Read configuration from the file or directory `PATH`, or - for standard input (repeatable; later files override)")
 	flags.StringSliceVar(&f.profiles, "profile", nil, "Activate profile `NAME` (repeatable)")
 	flags.StringVar(&f.consumer, "consumer", "", "Select the consumer with this `NAME` or group")
 	flags.StringVar(&o.Group, "group", "", "Use `NAME` as the group ID")
@@ -214,7 +216,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 		return err
 	}
 	if config != nil {
-		t.notify(config.Warnings()...)
+		t.notify(append(describeRead(config), config.Warnings()...)...)
 	}
 	t.notify(result.Caveats...)
 	if result.Warning != "" {
@@ -235,6 +237,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 		next = "tune"
 	}
 	t.notify("Wrote " + file + ". Next: simulate " + next + " " + textfmt.ShellWord(file))
+	t.notify(codeNotRead(config)...)
 	if len(result.Guesses) > 0 {
 		t.notify("Results depend on these guesses. Pass your own values, or edit the file:\n  " + strings.Join(result.Guesses, "\n  "))
 	}
@@ -293,7 +296,9 @@ func (f *initFlags) read(t *terminal) (*clientconfig.Config, error) {
 func (t *terminal) configuration(file string) (name string, text []byte, err error) {
 	from := output{flag: "--from", path: file}
 	name, source := "stdin", t.stdin
-	if file != "-" {
+	if project.IsDirectory(file) && file != "-" {
+		return file, nil, nil
+	} else if file != "-" {
 		opened, err := os.Open(file)
 		if err != nil {
 			return "", nil, from.wrong(err)

@@ -13,7 +13,6 @@ import (
 	"simulate/clientconfig"
 	"simulate/lint"
 	"simulate/reports"
-	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
 
@@ -32,15 +31,16 @@ func newLint(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "lint PATH...",
 		Short: "Find risky or invalid settings without a run",
-		Long: `Find risky or invalid settings without running the scenario. PATH is a file, a
-directory of *.toml files, a glob, or the name of a built-in scenario. It can
-also be a client configuration, such as application.yml. The exit code
-is 1 if any finding is an error.
+		Long: `Find risky or invalid settings without running the scenario. PATH is a
+repository's directory, a configuration or source file, a scenario, a directory
+of scenarios, a glob, or the name of a built-in scenario. The exit code is 1 if
+any finding is an error.
 
 To suppress a finding, put "# lint:ignore RULE reason" on or above its line.
 With GITHUB_ACTIONS=true, findings are also written to standard error as
 annotations.`,
-		Example: `  simulate lint ops/scenarios
+		Example: `  simulate lint .
+  simulate lint ops/scenarios
   simulate lint src/main/resources/application.yml --profile prod
   simulate lint --explain heartbeat-near-session`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -85,8 +85,8 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 	if err != nil {
 		return err
 	}
-	var files []reports.Linted
-	sources := check.Find(paths, scenarios.Read)
+	files, sources := t.findLinted(paths, f)
+	repositories := slices.Clone(files)
 	for _, source := range sources {
 		t.names.add(source.Name)
 	}
@@ -96,7 +96,7 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 		case isSnapshot(source.Name):
 			files = append(files, t.lintSnapshotFile(f, source.Name))
 		case !isConfigurationSource(source):
-			files = append(files, t.lint(source, f.disabled))
+			files = append(files, withoutRepeats(t.lint(source, f.disabled), repositories))
 		case pair == nil:
 			files = append(files, t.lintConfiguration(f, clientconfig.File{Name: source.Name, Text: source.Text}))
 		case source.Name == pair[0].Name:

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"simulate/check"
 	"simulate/clientconfig"
+	"simulate/internal/sourcecode"
 	"simulate/lint"
 	"simulate/reports"
 	"simulate/sim/scenario"
@@ -16,10 +18,11 @@ import (
 )
 
 // configExtensions mark the files that are a client's configuration, not a scenario.
-var configExtensions = []string{".yml", ".yaml", ".properties", ".json", ".conf", ".config", ".env", ".hocon", ".ini", ".js", ".ts"}
+var configExtensions = []string{".yml", ".yaml", ".properties", ".json", ".conf", ".config", ".env", ".hocon", ".ini"}
 
 func isConfiguration(path string) bool {
-	return slices.Contains(configExtensions, strings.ToLower(filepath.Ext(path))) || strings.HasPrefix(filepath.Base(path), ".env")
+	return slices.Contains(configExtensions, strings.ToLower(filepath.Ext(path))) || sourcecode.Is(path) ||
+		strings.HasPrefix(filepath.Base(path), ".env")
 }
 
 func isConfigurationSource(s check.Source) bool {
@@ -61,13 +64,26 @@ func (t *terminal) pairConfigurations(sources []check.Source, f *lintFlags) []cl
 
 // lintConfiguration checks every consumer of the merged files.
 func (t *terminal) lintConfiguration(f *lintFlags, files ...clientconfig.File) reports.Linted {
+	return t.reported(t.readLinted(f, files...))
+}
+
+// reported prints why a result is incomplete, if it is.
+func (t *terminal) reported(result reports.Linted) reports.Linted {
+	if result.Err != nil {
+		_, _ = fmt.Fprintln(t.stderr, result.Err)
+	}
+	return result
+}
+
+func (t *terminal) readLinted(f *lintFlags, files ...clientconfig.File) reports.Linted {
 	result := reports.Linted{File: files[0].Name, IsPath: true}
 	var warnings []string
 	for c, err := range clientconfig.ReadAll(files, clientconfig.Options{Profiles: f.profiles, Open: clientconfig.ReadFile}) {
-		if result.Err = err; err != nil {
-			break
+		if err != nil { // a directory's other services are still checked
+			result.Err = errors.Join(result.Err, err)
+			continue
 		}
-		for _, w := range c.Warnings() {
+		for _, w := range slices.Concat(describeRead(c), c.Warnings(), codeNotRead(c)) {
 			if strings.Contains(w, clientconfig.SharedInstanceIDText) { // reported as a finding
 				continue
 			}
@@ -76,14 +92,9 @@ func (t *terminal) lintConfiguration(f *lintFlags, files ...clientconfig.File) r
 				warnings = append(warnings, w)
 			}
 		}
-		if result.Err = addFindings(&result, c, f.disabled); result.Err != nil {
-			break
-		}
+		result.Err = errors.Join(result.Err, addFindings(&result, c, f.disabled))
 	}
 	t.notify(warnings...)
-	if result.Err != nil {
-		_, _ = fmt.Fprintln(t.stderr, result.Err)
-	}
 	return result
 }
 
@@ -97,7 +108,15 @@ func addFindings(result *reports.Linted, c *clientconfig.Config, disabled []stri
 		return err
 	}
 	var findings []lint.Finding
-	skipped := append([]string{"same-instant-start"}, disabled...)
+	skipped := append([]string{"same-instant-start", "setting-unknown"}, disabled...)
+	if rule, ok := lint.Find("setting-unknown"); ok && !slices.Contains(disabled, rule.ID) {
+		for _, s := range c.Assumed {
+			findings = append(findings, lint.Finding{
+				Rule: rule, File: s.File, Line: s.Line, Column: s.Column, Text: s.Key + " is assumed: " + s.Note,
+				Instead: "check it in a scenario that has the real value; simulate init --from writes one",
+			})
+		}
+	}
 	if c.SharedInstanceID {
 		skipped = append(skipped, "static-id-changes") // a literal ID never changes
 		if rule, ok := lint.Find("instance-id-taken"); ok && !slices.Contains(disabled, rule.ID) {

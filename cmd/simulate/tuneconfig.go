@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -10,6 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"simulate/check"
+	"simulate/internal/project"
+	"simulate/scenarios"
 	"simulate/starter"
 )
 
@@ -24,10 +27,13 @@ func (f *tuneFlags) describeFleet(c *cobra.Command) {
 func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.Source, error) {
 	i := &f.fleet
 	source, measured := check.Source{Name: name}, i.measured.Snapshot != nil || isSnapshot(name)
-	if !measured {
+	isDirectory := project.IsDirectory(name) && !slices.Contains(scenarios.Names(), name)
+	if isDirectory { // the scenario stands in the directory, and links it
+		source = check.Source{Name: filepath.Join(name, "scenario"), File: true}
+	} else if !measured {
 		source = open(t, name)
 	}
-	if f.fromConfiguration = measured || isConfigurationSource(source); !f.fromConfiguration {
+	if f.fromConfiguration = measured || isDirectory || isConfigurationSource(source); !f.fromConfiguration {
 		var given []string
 		f.fleetFlags.VisitAll(func(flag *pflag.Flag) {
 			if flag.Changed {
@@ -56,11 +62,12 @@ func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.So
 	if err != nil {
 		return source, err
 	}
+	t.notify(append(describeRead(config), codeNotRead(config)...)...)
 	if !i.link { // a linked scenario warns when it loads
 		t.notify(config.Warnings()...)
 	}
 	i.options.Config = config
-	if err := i.linkTo(name); err != nil {
+	if err := i.linkTo(source.Name); err != nil {
 		return source, err
 	}
 	result, err := starter.Draft(i.options)
