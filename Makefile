@@ -33,6 +33,8 @@ fuzz:
 	go test ./sim/scenario -run '^$$' -fuzz FuzzLoad -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	go test ./sim/scenario -run '^$$' -fuzz FuzzExpectation -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	go test ./starter -run '^$$' -fuzz FuzzEveryFormat -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
+	go test ./clientconfig -run '^$$' -fuzz FuzzSource -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
+	go test ./clientconfig -run '^$$' -fuzz FuzzDirectory -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	go test ./lint -run '^$$' -fuzz FuzzCheck -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	go test ./tuning -run '^$$' -fuzz FuzzMerge -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	go test ./tuning -run '^$$' -fuzz FuzzParam -fuzztime $(FUZZTIME) -fuzzminimizetime 100x

@@ -117,7 +117,7 @@ func (m *merger) checkBootVersion(e *entry) {
 	switch boot := m.library("spring-boot"); {
 	case boot.before(3, 5):
 		e.left = &Left{Reason: NotModelled, Why: "Spring Boot " + scenario.Brief(boot.version) + " ignores it; " + instead}
-	case boot.version == "":
+	case boot.version == "" && !m.Linked: // init has said it
 		e.remark = "Spring Boot before 3.5 ignores max-poll-interval; for those versions, " + instead
 	}
 }

@@ -94,7 +94,7 @@ func (p *placeholders) text(text string) (value string, from *entry, ok bool) {
 		before, rest, found := strings.Cut(text, "${")
 		b.WriteString(before)
 		if !found {
-			if b.String() != value {
+			if withUnit := p.open[0].inCode() && len(before) == 1 && b.String() == value+before; b.String() != value && !withUnit {
 				from = nil
 			}
 			return b.String(), from, !hasPlaceholder(b.String())

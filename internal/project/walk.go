@@ -97,9 +97,7 @@ func (w *walker) walk(directory string, rules []ignoreRule) error {
 		case !e.Type().IsRegular():
 			w.notes = append(w.notes, path+" is not read: it is a link or a special file")
 		default:
-			if text := w.read(path); text != nil {
-				w.files = append(w.files, File{Path: path, Text: text})
-			}
+			w.files = append(w.files, File{Path: path, Text: w.read(path)})
 		}
 	}
 	return nil

@@ -44,6 +44,7 @@ func (p *program) sites(u *unit) (all []site) {
 			if key = u.mentionAt(i); key != "" {
 				mentions = append(mentions, site{u.setting(i, key), u, i})
 			}
+		case u.is(from, "None", "null", "undefined", "nil"):
 		case u.concernsConsumer(i, key):
 			all = append(all, p.site(u, i, key, from))
 		}

@@ -127,6 +127,9 @@ func (u *unit) markFunctions() {
 		}
 		if current < 0 && u.declaresFunction(i, first) {
 			current, indent = i, u.tokens[first].column
+			for j := i - 1; j >= first && !u.is(j, "{", "}", ";", ")"); j-- { // the return type
+				u.tokens[j].function = i
+			}
 		}
 		u.tokens[i].function = current
 	}
