@@ -230,7 +230,7 @@ var (
 	sampleFile   = regexp.MustCompile(`(?i)(^|[._-])(example|sample|template|dist)s?([._-]|$)`)
 	environment  = regexp.MustCompile(`(?i)(?:^|[._-])(dev|development|local|test|docker|qa|uat|stage|staging)(?:[._-]|$)`)
 	production   = regexp.MustCompile(`(?i)(^|[/._-])(prod|production|prd|live)([/._-]|$)`)
-	otherTool    = regexp.MustCompile(`\[\[fleet\]\]|(?m)^fleet *=|^(asyncapi|openapi):|"panels":|connector\.class|config\.storage\.topic|broker\.id|log\.dirs`)
+	otherTool    = regexp.MustCompile(`\[\[fleet\]\]|log4j\.|simpleLogger\.|(?m)^fleet *=|^(asyncapi|openapi):|"panels":|connector\.class|config\.storage\.topic|broker\.id|log\.dirs`)
 )
 
 // applicationsOf returns the services that may have a consumer.
