@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -170,20 +171,12 @@ func (r *historyReader) readFrom(ctx context.Context, p *span, offset, limit int
 // fetch returns the records from an offset on, and the next offset. It follows the partition to a new leader.
 func (c *Client) fetch(ctx context.Context, p *span, offset int64) ([]*kgo.Record, int64, error) {
 	for attempt := 0; ; attempt++ {
-		one := kmsg.NewFetchRequestTopicPartition()
-		one.Partition, one.FetchOffset, one.PartitionMaxBytes = p.index, offset, fetchBytes
-		request := kmsg.NewPtrFetchRequest()
-		request.MaxBytes, request.SessionEpoch = fetchBytes, -1 // no fetch session
-		request.Topics = []kmsg.FetchRequestTopic{{Topic: offsetsTopic, Partitions: []kmsg.FetchRequestTopicPartition{one}}}
-		response, err := ask[*kmsg.FetchResponse](ctx, c, p.leader, request)
+		fetched, err := c.fetchFromLeader(ctx, p, offset)
 		if err != nil {
 			return nil, 0, err
 		}
-		if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != 1 {
-			return nil, 0, cmp.Or(kerr.ErrorForCode(response.ErrorCode), errors.New("the broker's answer has no records"))
-		}
 		options := kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: offset, Topic: offsetsTopic, Partition: p.index}
-		got, next := kgo.ProcessFetchPartition(options, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+		got, next := kgo.ProcessFetchPartition(options, fetched, kgo.DefaultDecompressor(), nil)
 		if !kerr.IsRetriable(got.Err) || attempt == retries || sleep(ctx, retryBackoff) != nil {
 			return got.Records, next, got.Err
 		}
@@ -195,6 +188,29 @@ func (c *Client) fetch(ctx context.Context, p *span, offset int64) ([]*kgo.Recor
 			if moved.Partition == p.index && c.brokers[moved.Leader] != "" {
 				p.leader = moved.Leader
 			}
+		}
+	}
+}
+
+// fetchFromLeader waits while a quota is exceeded, which the broker signals with an empty answer.
+func (c *Client) fetchFromLeader(ctx context.Context, p *span, offset int64) (*kmsg.FetchResponseTopicPartition, error) {
+	one := kmsg.NewFetchRequestTopicPartition()
+	one.Partition, one.FetchOffset, one.PartitionMaxBytes = p.index, offset, fetchBytes
+	request := kmsg.NewPtrFetchRequest()
+	request.MaxBytes, request.SessionEpoch = fetchBytes, -1 // no fetch session
+	request.Topics = []kmsg.FetchRequestTopic{{Topic: offsetsTopic, Partitions: []kmsg.FetchRequestTopicPartition{one}}}
+	for {
+		response, err := ask[*kmsg.FetchResponse](ctx, c, p.leader, request)
+		if err == nil {
+			err = sleep(ctx, time.Duration(response.ThrottleMillis)*time.Millisecond)
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case len(response.Topics) == 1 && len(response.Topics[0].Partitions) == 1:
+			return &response.Topics[0].Partitions[0], nil
+		case response.ThrottleMillis <= 0:
+			return nil, cmp.Or(kerr.ErrorForCode(response.ErrorCode), errors.New("the broker's answer has no records"))
 		}
 	}
 }

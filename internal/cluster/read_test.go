@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"net/netip"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,12 +102,45 @@ func TestReadWithoutTheOffsetsTopic(t *testing.T) {
 	}
 }
 
-func TestReadRetriesAfterALeaderChange(t *testing.T) {
+// Each of two brokers coordinates one group. The offsets topic moves from the first to the second at the first fetch.
+func TestReadFromTwoBrokers(t *testing.T) {
 	t.Parallel()
-	var moved atomic.Bool
+	var leader atomic.Int32
+	var ports [2]atomic.Int32
+	address := ""
+	for id := range int32(2) {
+		f := fake{groups: 2, seconds: 100, edit: func(_ kmsg.Request, response kmsg.Response) bool {
+			switch r := response.(type) {
+			case *kmsg.MetadataResponse:
+				r.Brokers = []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: ports[0].Load()}, {NodeID: 1, Host: "127.0.0.1", Port: ports[1].Load()}}
+				for _, topic := range r.Topics {
+					for i := range topic.Partitions {
+						topic.Partitions[i].Leader = leader.Load()
+					}
+				}
+			case *kmsg.ListGroupsResponse:
+				r.Groups = r.Groups[id : id+1]
+			case *kmsg.FetchResponse:
+				if leader.Store(1); id == 0 {
+					r.Topics[0].Partitions[0].ErrorCode = kerr.NotLeaderForPartition.Code
+				}
+			}
+			return true
+		}}
+		address = f.start(t)
+		ports[id].Store(int32(netip.MustParseAddrPort(address).Port()))
+	}
+	s := must(read(t, address, "", Options{}))
+	if len(generations(s, "group-0")) != 1 || len(generations(s, "group-1")) != 1 {
+		t.Errorf("got %+v", s)
+	}
+}
+
+func TestReadUnderAQuota(t *testing.T) {
+	var fetches atomic.Int32
 	f := fake{groups: 1, seconds: 100, edit: func(_ kmsg.Request, response kmsg.Response) bool {
-		if fetched, ok := response.(*kmsg.FetchResponse); ok && !moved.Swap(true) {
-			fetched.Topics[0].Partitions[0].ErrorCode = kerr.NotLeaderForPartition.Code
+		if fetched, ok := response.(*kmsg.FetchResponse); ok && fetches.Add(1) <= 2*retries {
+			fetched.Topics, fetched.ThrottleMillis = nil, 1
 		}
 		return true
 	}}
