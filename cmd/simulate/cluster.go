@@ -158,16 +158,24 @@ func (f *initFlags) addCluster(t *terminal, c *cobra.Command) {
 func (f *tuneFlags) addCluster(t *terminal, c *cobra.Command) {
 	var live clusterFlags
 	live.addBefore(c, " --group orders", func(args []string) (_ []string, err error) {
-		if len(args) > 0 && !isConfiguration(args[0]) {
-			return nil, wrongUse(c, "--bootstrap-server takes the place of a scenario; give only one of them")
+		if len(args) > 0 {
+			return nil, wrongUse(c, "--bootstrap-server takes the place of FILE; add configuration files with --from")
 		}
-		f.fleet.from = append(args, f.fleet.from...)
 		if f.fleet.measured.Snapshot, err = live.readGroups(t, f.fleet.options.Group); err != nil {
 			return nil, err
 		}
 		return []string{f.fleet.measured.Snapshot.Name}, nil
 	})
 	live.addSince(c)
+}
+
+func (f *lintFlags) addCluster(t *terminal, c *cobra.Command) {
+	live := clusterFlags{dependents: []string{"group"}}
+	groups := c.Flags().StringArray("group", nil, "Check only the cluster's `GROUP`, by name or pattern (repeatable)")
+	live.addBefore(c, "", func(args []string) (_ []string, err error) {
+		f.cluster, err = live.readGroups(t, *groups...)
+		return args, err
+	})
 }
 
 // addSource makes the cluster a source beside the logs.

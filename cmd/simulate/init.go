@@ -81,6 +81,7 @@ deploy otherwise:
 		},
 	}
 	f.add(c)
+	f.addCluster(t, c)
 	return c
 }
 

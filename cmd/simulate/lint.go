@@ -11,6 +11,7 @@ import (
 
 	"simulate/check"
 	"simulate/clientconfig"
+	"simulate/internal/snapshot"
 	"simulate/lint"
 	"simulate/reports"
 	"simulate/sim/scenario"
@@ -24,6 +25,7 @@ type lintFlags struct {
 	strict   bool
 	list     bool
 	explain  string
+	cluster  *snapshot.Snapshot
 }
 
 func newLint(t *terminal) *cobra.Command {
@@ -62,6 +64,7 @@ annotations.`,
 	c.Flags().BoolVar(&f.strict, "strict", false, "Treat warnings as errors")
 	c.Flags().BoolVar(&f.list, "list", false, "List all rules")
 	c.Flags().StringVar(&f.explain, "explain", "", "Explain `RULE`")
+	f.addCluster(t, c)
 	return c
 }
 
@@ -87,6 +90,9 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 	}
 	files, sources := t.findLinted(paths, f)
 	repositories := slices.Clone(files)
+	if f.cluster != nil {
+		files = append(files, t.lintSnapshot(f, f.cluster))
+	}
 	for _, source := range sources {
 		t.names.add(source.Name)
 	}
