@@ -107,21 +107,23 @@ var arrows = map[string][]string{
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 
 	"cmd/simulate": {
-		"internal/cluster", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/snapshot",
+		"internal/cluster", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/site", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},
 
 	"cmd/playground": {
+		"advice", "internal/answer", "internal/measure", "internal/phrase", "internal/site", "internal/snapshot", "internal/textfmt", "internal/verdict", "timeline",
 		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/progress", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
 	},
-	"reports/pages": {"internal/picture", "internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
+	"reports/pages": {"internal/picture", "internal/textfmt", "internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
 
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
 	"internal/align":                 {},
 	"internal/lab":                   {"incident/logs", "internal/fidelity", "sim", "sim/..."},
 	"internal/dist":                  {},
+	"internal/site":                  {},
 	"internal/filelock":              {},
 	"internal/testenv":               {},
 	"internal/fidelity":              {"internal/align", "sim", "sim/..."},

@@ -62,6 +62,9 @@ func (r *reader) run(command string) (output string) {
 }
 
 func (r *reader) succeed(command string) {
+	if strings.HasPrefix(command, "simulate playground") { // it runs until Ctrl-C; TestArchivePlayground starts it
+		command = strings.Replace(command, "playground", "playground --help", 1)
+	}
 	if output := r.run(command); r.code != 0 {
 		r.t.Errorf("%s: exit code %d\n%s", command, r.code, output)
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
 
@@ -17,6 +16,7 @@ type request struct {
 	Op    string
 	Name  string // of a built-in scenario
 	Text  string // a scenario or a client configuration
+	Base  string // the scenario to compare with
 	Fleet int
 	Edits []edit
 
@@ -66,19 +66,22 @@ func handle(message string, contents [][]byte, progress func(share float64)) str
 
 func (q *request) dispatch(progress func(float64)) (any, error) {
 	switch q.Op {
+	case "lessons":
+		return lessons, nil
 	case "examples":
-		return scenarios.Names(), nil
+		return builtIns()
 	case "example":
-		if text, ok := scenarios.Read(q.Name); ok {
-			return string(text), nil
-		}
-		return nil, fmt.Errorf("no built-in scenario is called %s; pick one from the list", scenario.Brief(q.Name))
+		return readBuiltIn(q.Name)
 	case "import":
-		return importConfig(q.Text)
+		return importConfig(q.Text, q.Group)
 	case "edit":
 		return applyEdits(q.Text, q.Fleet, q.Edits)
 	case "run":
 		return run(q.Text, progress)
+	case "changes":
+		return changes(q.Base, q.Text)
+	case "options":
+		return options(q.Text, progress)
 	case "analyze":
 		return q.analyze()
 	case "reproduce":

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -54,8 +55,9 @@ func (q *request) openLogs() (*logs.Reader, *time.Location, error) {
 }
 
 type analysisResult struct {
-	HTML   string   `json:"html"`
-	Groups []string `json:"groups"`
+	Groups   json.RawMessage `json:"groups"`
+	Pictures json.RawMessage `json:"pictures"`
+	Report   string          `json:"report"`
 }
 
 func (q *request) analyze() (*analysisResult, error) {
@@ -71,18 +73,15 @@ func (q *request) analyze() (*analysisResult, error) {
 	fold.Read(reader)
 	a := pages.Analysis{Analysis: fold.Analysis(), Sources: reader.Sources, Location: location, StuckAfter: o.StuckAfter}
 	a.Quotes = reader.Quote(a.Places(true), strings.NewReader(""))
-	var page strings.Builder
-	if err := pages.AnalysisHTML(&page, a); err != nil {
+	var r analysisResult
+	if r.Groups, r.Report, err = pages.AnalysisView(a); err != nil {
 		return nil, err
 	}
-	if page.Len() > maxPageBytes {
-		return nil, tooLarge(maxPageBytes>>20, "MiB of report")
+	if len(r.Report) > maxReportBytes {
+		r.Report = r.Report[:strings.LastIndexByte(r.Report[:maxReportBytes], '\n')+1] + "The rest is too long for the browser. Use simulate analyze."
 	}
-	r := &analysisResult{HTML: page.String(), Groups: []string{}}
-	for _, g := range a.Groups {
-		r.Groups = append(r.Groups, g.Name)
-	}
-	return r, nil
+	r.Pictures, err = pages.AnalysisPictures(a)
+	return &r, err
 }
 
 // generated is a scenario made from logs or a configuration. The first paragraph of Report is its headline.

@@ -1,24 +1,23 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
-	"simulate/clientconfig"
 	"simulate/internal/remedy"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
-	"simulate/starter"
 )
 
-// edit sets a control's key, or adds a fault.
+// edit sets a control's key, applies an option, or adds a fault.
 type edit struct {
 	Key, Value     string
+	Changes        []string // KEY=VALUE, as --set takes them
 	Fault, At, For string
 }
 
@@ -57,7 +56,7 @@ func applyEdits(text string, fleet int, edits []edit) (*editResult, error) {
 	for _, f := range s.Fleets {
 		r.Fleets = append(r.Fleets, f.Name)
 	}
-	r.Controls, r.FaultAt = controls(&s.Fleets[r.Fleet]), quietTime(s)
+	r.Controls, r.FaultAt = controls(s, &s.Fleets[r.Fleet]), quietTime(s)
 	return r, nil
 }
 
@@ -92,6 +91,10 @@ func (e *editor) apply(change edit) error {
 	switch {
 	case change.Fault != "":
 		return e.addFault(change)
+	case len(change.Changes) > 0:
+		return e.applyOption(change.Changes)
+	case key == rateKey:
+		return e.setRate(change.Value)
 	case key == "client":
 		return e.switchClient(change.Value)
 	case key == "count" && e.fleet.StartEvery >= e.scenario.Duration:
@@ -109,10 +112,43 @@ func (e *editor) apply(change edit) error {
 	return e.set(change.Key, change.Value)
 }
 
+// applyOption makes changes to any part of the scenario. Those of a fleet follow the rules of its controls.
+func (e *editor) applyOption(changes []string) error {
+	for _, change := range changes {
+		key, value, _ := strings.Cut(change, "=")
+		var err error
+		i := slices.IndexFunc(e.scenario.Fleets, func(f scenario.Fleet) bool { return strings.HasPrefix(key, "fleet."+f.Name+".") })
+		if i < 0 {
+			err = e.setPath(key, value)
+		} else {
+			e.fleet, e.index = &e.scenario.Fleets[i], i
+			err = e.apply(edit{Key: strings.TrimPrefix(key, "fleet."+e.fleet.Name+"."), Value: value})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *editor) setRate(rate string) error {
+	i := firstTopic(e.scenario, e.fleet)
+	switch {
+	case i < 0:
+		return errors.New("this fleet subscribes to no topic by name; set rate in the TOML")
+	case rate == "":
+		e.text, _ = scenario.WithoutKey(e.text, fmt.Sprintf("topic[%d].rate", i))
+		return nil
+	}
+	return e.setPath("topic."+e.scenario.Topics[i].Name+".rate", rate)
+}
+
 func (e *editor) ownName(key string) string { return remedy.Profile(e.fleet).OwnName(key) }
 
-func (e *editor) set(key, value string) (err error) {
-	e.text, err = scenario.WithChanges(fileName, e.text, []scenario.Change{{Key: "fleet." + e.fleet.Name + "." + key, Value: value}})
+func (e *editor) set(key, value string) error { return e.setPath("fleet."+e.fleet.Name+"."+key, value) }
+
+func (e *editor) setPath(path, value string) (err error) {
+	e.text, err = scenario.WithChanges(fileName, e.text, []scenario.Change{{Key: path, Value: value}})
 	return err
 }
 
@@ -166,9 +202,13 @@ func (e *editor) addFault(f edit) error {
 	e.faultEnd = at + length
 	add("at", f.At)
 	switch f.Fault {
-	case "pause":
-		add("do", "pause")
+	case "pause", "stall", "drop":
+		add("do", f.Fault)
 		add("for", f.For)
+	case "scale-up":
+		who, e.faultEnd = e.fleet.Name, at
+		add("do", "scale")
+		keys = append(keys, scenario.Change{Key: "to", Value: strconv.Itoa(sizeAt(e.scenario, e.fleet, at) + 1)})
 	case "crash":
 		add("do", "restart")
 		keys = append(keys, scenario.Change{Key: "graceful", Value: "false"})
@@ -181,29 +221,20 @@ func (e *editor) addFault(f edit) error {
 		add("gap", gap.String())
 		e.faultEnd += time.Duration(e.fleet.Count-1) * (length + gap)
 	default:
-		return fmt.Errorf("unknown fault %q; use pause, crash or deployment", f.Fault)
+		return fmt.Errorf("unknown fault %q; use pause, stall, drop, crash, deployment or scale-up", f.Fault)
 	}
 	add("who", who)
 	e.text, e.note = scenario.WithEvent(e.text, keys...), fmt.Sprintf("Added a %s of %s at %s.", f.Fault, who, f.At)
 	return nil
 }
 
-// importConfig turns a client configuration into a scenario, as simulate init --from does. A scenario stays as it is.
-func importConfig(text string) (*generated, error) {
-	if strings.TrimSpace(text) == "" {
-		return nil, errors.New("the configuration is empty; paste one first")
+// sizeAt returns the size of a fleet after the scripted scaling up to a time.
+func sizeAt(s *scenario.Scenario, f *scenario.Fleet, at time.Duration) int {
+	size, since := f.Count, time.Duration(0)
+	for _, e := range s.Events {
+		if e.Do == scenario.Scale && e.Who[0].Name == f.Name && since <= e.At && e.At <= at {
+			size, since = e.To, e.At
+		}
 	}
-	if _, err := load(text); err == nil || strings.Contains(text, "[[fleet]]") {
-		return &generated{Text: text}, err
-	}
-	config, err := clientconfig.ReadFiles([]clientconfig.File{{Name: "configuration", Text: []byte(text)}}, clientconfig.Options{})
-	if err != nil {
-		return nil, err
-	}
-	// The production shape, which init defaults to, is too long to redraw at every change.
-	written, err := starter.Write(context.Background(), starter.Options{Config: config, File: fileName, Shape: "deploy"})
-	warnings := config.Warnings()
-	report := fmt.Sprintf("Imported with %s. Check the assumed values in the TOML.\n\nThe scenario is a deployment with your settings.\n%s",
-		metrics.Plural(len(warnings), "warning"), strings.Join(warnings, "\n"))
-	return &generated{string(written), report}, err
+	return size
 }

@@ -57,11 +57,11 @@ func TestSlidersOfEveryClient(t *testing.T) {
 }
 
 func TestSettingUnderTheClientsOwnName(t *testing.T) {
-	for e, want := range map[edit]string{
+	for e, want := range map[*edit]string{
 		{Key: "client", Value: "java"}:                     "17000",
 		{Key: "config.session.timeout.ms", Value: "20000"}: "20000",
 	} {
-		if got := change(t, inline, e).Controls["session"].Value; got != want {
+		if got := change(t, inline, *e).Controls["session"].Value; got != want {
 			t.Errorf("%v: the session timeout is %s, want %s", e, got, want)
 		}
 	}
@@ -84,13 +84,13 @@ func TestProtocolSwitch(t *testing.T) {
 }
 
 func TestRefusedEditKeepsTheText(t *testing.T) {
-	for e, want := range map[edit]string{
+	for e, want := range map[*edit]string{
 		{Key: "config.heartbeat.interval.ms", Value: "30000"}: "17s",
 		{Key: "config.group.protocol", Value: "consumer"}:     "consumer",
 		{Key: "count", Value: "1"}:                            "f-2",
 		{Fault: "pause", For: "soon"}:                         "soon",
 	} {
-		if r := must(applyEdits(inline, 0, []edit{e})); r.Text != inline || r.Note != "" || !strings.Contains(r.Refused, want) {
+		if r := must(applyEdits(inline, 0, []edit{*e})); r.Text != inline || r.Note != "" || !strings.Contains(r.Refused, want) {
 			t.Errorf("%v: refused %q, note %q, text:\n%s", e, r.Refused, r.Note, r.Text)
 		}
 	}
@@ -98,10 +98,13 @@ func TestRefusedEditKeepsTheText(t *testing.T) {
 
 func TestFaults(t *testing.T) {
 	// A member leaves and returns, which makes two rebalances. The example has 13 without the fault.
-	for fault, want := range map[string][2]float64{"pause": {15, 1}, "crash": {15, 0}, "deployment": {25, 0}} {
+	for fault, want := range map[string][2]float64{
+		"pause": {15, 1}, "crash": {15, 0}, "deployment": {25, 0},
+		"stall": {13, 0}, "drop": {15, 1}, "scale-up": {14, 0},
+	} {
 		text := strings.Replace(example("rolling-restart"), `"20m"`, `"40m"`, 1)
 		f := must(run(change(t, text, edit{Fault: fault, For: "60s"}).Text, func(float64) {})).Figures
-		if got := [2]float64{f[1].Value, f[3].Value}; got != want {
+		if got := [2]float64{f[2].Value, f[1].Value}; got != want {
 			t.Errorf("%s: %v rebalances and healthy evictions, want %v", fault, got, want)
 		}
 	}
@@ -145,7 +148,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestImport(t *testing.T) {
-	if report := must(importConfig("group.id=a\nsesion.timeout.ms=9000")).Report; !strings.Contains(report, "sesion.timeout.ms") {
+	if report := must(importConfig("group.id=a\nsesion.timeout.ms=9000", "")).Report; !strings.Contains(report, "sesion.timeout.ms") {
 		t.Errorf("a misspelled key is not reported: %s", report)
 	}
 	for _, config := range []string{
@@ -154,10 +157,20 @@ func TestImport(t *testing.T) {
 		"spring:\n  kafka:\n    consumer:\n      group-id: billing\n      properties:\n        session.timeout.ms: 17000\n",
 		inline,
 	} {
-		text := must(importConfig(config)).Text
+		text := must(importConfig(config, "")).Text
 		if change(t, text).Controls["session"].Value != "17000" || strings.Contains(text, "hunter2") {
 			t.Errorf("%s\nbecame\n%s", config, text)
 		}
+	}
+}
+
+func TestImportSnapshot(t *testing.T) {
+	cluster := string(must(os.ReadFile("../../internal/snapshot/testdata/version1.jsonl")))
+	if _, err := importConfig(cluster, "missing"); err == nil || !strings.Contains(err.Error(), "missing") {
+		t.Errorf("an unknown group: got %v", err)
+	}
+	if text := must(importConfig(cluster, "billing")).Text; !strings.Contains(text, "measured") || len(must(load(text)).Scenario.Fleets) != 1 {
+		t.Errorf("got\n%s", text)
 	}
 }
 
@@ -174,7 +187,8 @@ func TestLogsInMemory(t *testing.T) {
 		{Name: "private.log", data: reversed.Bytes()},
 		{Name: "private.log", data: must(os.ReadFile("../../docs/examples/checkout-consumer.log"))},
 	}}
-	page := must(q.analyze()).HTML
+	analysis := must(q.analyze())
+	page := string(analysis.Groups) + analysis.Report
 	for _, want := range []string{"Process pause", "has failed, removing it", "2-private.log"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the analysis lacks %q", want)
@@ -187,7 +201,7 @@ func TestLogsInMemory(t *testing.T) {
 	if strings.Contains(text, "private") || strings.Contains(text, "#") {
 		t.Error("the scenario cites the logs")
 	}
-	if evictions := must(run(text, func(float64) {})).Figures[3]; evictions.Value != 1 {
+	if evictions := must(run(text, func(float64) {})).Figures[1]; evictions.Value != 1 {
 		t.Errorf("got %v, want 1", evictions)
 	}
 }

@@ -43,7 +43,7 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 	root.PersistentFlags().BoolP("help", "h", false, "Show help")
 	root.Flags().Bool("version", false, "Print the version and commit")
 	root.SetVersionTemplate("{{.Version}}\n")
-	addGroup(root, "Main commands:", newInit(t), newRun(t), newTune(t), newAnalyze(t), newReproduce(t), newCheck(t), newLint(t))
+	addGroup(root, "Main commands:", newInit(t), newRun(t), newTune(t), newAnalyze(t), newReproduce(t), newCheck(t), newLint(t), newPlayground(t))
 	addGroup(root, "Look closer:", newExplain(t), newDescribe(t), newDiff(t), newShow(t), newSweep(t), newMerge(t))
 	addGroup(root, "Reference:", newScenarios(t), newClients(t), newPresets(t), newSchema(t))
 	root.AddCommand(newMan(t), newVersion(t), newAnomaliesTopic())

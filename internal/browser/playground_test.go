@@ -60,10 +60,10 @@ func openPlayground(t testing.TB, fragment string, before ...chromedp.Action) pl
 	return p
 }
 
-// js evaluates an expression and awaits it. $ finds an element, and report the document in a frame.
+// js evaluates an expression and awaits it. $ finds an element.
 func (p playground) js(format string, args ...any) string {
 	p.Helper()
-	const helpers = `const $ = (s) => document.querySelector(s), report = (s) => $(s + " iframe")?.contentDocument;`
+	const helpers = `const $ = (s) => document.querySelector(s);`
 	var got string
 	code := fmt.Sprintf(format, args...)
 	p.does(code, chromedp.Evaluate("(async () => {"+helpers+"return String(await ("+code+"))})()", &got,
@@ -87,7 +87,7 @@ func (p playground) settle() {
 
 func (p playground) shows(selector, text string) {
 	p.Helper()
-	p.until(`(report(%q)?.querySelector("main") ?? $(%[1]q)).textContent.includes(%q)`, selector, text)
+	p.until(`$(%q).textContent.includes(%q)`, selector, text)
 }
 
 func (p playground) is(expression, want string) {
@@ -100,6 +100,13 @@ func (p playground) is(expression, want string) {
 func (p playground) set(selector, value string) {
 	p.Helper()
 	p.js(`$(%q).value = %q, ["input", "change"].map((e) => $(%[1]q).dispatchEvent(new Event(e, {bubbles: true})))`, selector, value)
+	p.settle()
+}
+
+// example opens a built-in scenario by its link.
+func (p playground) example(name string) {
+	p.Helper()
+	p.js(`new Promise((done) => { addEventListener("hashchange", done); location.hash = "example=%s&new"; })`, name)
 	p.settle()
 }
 
@@ -134,6 +141,7 @@ func linkTo(text string) string {
 
 const (
 	shownDigest = `$("#whatif").dataset.digest`
+	baseDigest  = `$("#whatif").dataset.baseline`
 	shownTOML   = `$("#toml").value`
 	smallFleet  = `duration = "10m"
 topic = [{ name = "t", partitions = 6 }]
@@ -144,17 +152,61 @@ count = 3
 `
 )
 
+func TestPlaygroundLesson(t *testing.T) {
+	p := openPlayground(t, "", chromedp.EmulateViewport(1400, 900))
+	p.shows("#verdict", "STUCK REBALANCE")
+	p.is(`$("#changed").hidden`, "true")
+	p.shows("#states .active", "PreparingRebalance")
+	p.shows("#owners .blocker", "invoice-writer-2")
+	p.counts("#owners .unowned .partition", 8)
+	p.shows("#timers", "max.poll.interval.ms: 2m00s left")
+	p.screenshot("playground")
+
+	p.press("#step-forward", kb.Enter)
+	p.shows("#events .latest", "invoice-writer-2 has not polled within max.poll.interval.ms")
+	p.shows("#timers", "expired")
+	p.press("#step-back", kb.Enter)
+	p.shows("#events .latest", "sends a join request")
+	p.set("#cursor", "595")
+	p.press("#play", kb.Enter)
+	p.shows("#states .active", "Stable")
+	p.press("#play", kb.Enter)
+	p.shows("#play", "Play")
+
+	p.press("#try", kb.Enter)
+	p.shows("#changes", "→ cooperative-sticky")
+	p.shows("#lesson", "the healthy consumers keep their partitions")
+	p.counts("#figures div:first-child .ok", 1)
+	p.set("#cursor", "480")
+	p.counts("#owners .unowned", 0)
+	p.screenshot("compared")
+	p.set("#side", "before")
+	p.counts("#owners .unowned .partition", 8)
+
+	// An option gives the downtime of its row. The incident's expectations then fail, which is no alert.
+	p.press("#restore", kb.Enter)
+	p.until(`$("#advice").dataset.state == "ready"`)
+	p.shows("#options .recommended", "cooperative-sticky")
+	const option = "#options tbody tr:nth-child(2) "
+	downtime := p.js(`$(%q).textContent`, option+"td:nth-child(2)")
+	p.press(option+"button", kb.Enter)
+	p.shows("#changes", "max.poll.interval.ms 5m → 1m")
+	p.shows("#figures div:first-child", "→ "+downtime)
+	p.shows("#expectations", "FAIL")
+	p.counts("#alerts p", 0)
+
+	p.press("#browse", kb.Enter)
+	p.shows("#catalog-status", "scenarios")
+	p.set("#search", "KEDA stall")
+	p.press("#matches button", kb.Enter)
+	p.shows("#about", "KEDA")
+	p.example("kip-848/slow-poll")
+	p.shows("#states .active", "Reconciling")
+}
+
 func TestPlaygroundWhatIf(t *testing.T) {
 	downloads := t.TempDir()
-	p := openPlayground(t, "#example=slow-poll", browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(downloads))
-	p.shows("#current", "STUCK REBALANCE")
-	p.set("#poll", "6")
-	p.shows("label[for=poll] + b", "1m30s")
-	p.counts("#figures div:first-child .ok", 1)
-	p.screenshot("playground")
-	p.js(`report("#current").querySelector(".mark").click()`)
-	p.is(`report("#current").querySelector(".panel").hidden`, "false")
-
+	p := openPlayground(t, "", browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(downloads))
 	p.set("#example", "rolling-restart")
 	first := p.js(shownDigest)
 	last := first
@@ -164,8 +216,7 @@ func TestPlaygroundWhatIf(t *testing.T) {
 		if now == last || !strings.Contains(p.js(shownTOML), text) {
 			t.Errorf("%s had no effect: %s", text, p.js(`$("#status p").textContent`))
 		}
-		p.shows("#current", now)
-		p.shows("#baseline", first)
+		p.is(baseDigest, first)
 		last = now
 	}
 	for _, step := range [][3]string{
@@ -176,6 +227,11 @@ func TestPlaygroundWhatIf(t *testing.T) {
 		{"#add-pause", kb.Enter, `do = "pause"`},
 		{"#add-crash", kb.Enter, "graceful = false"},
 		{"#add-deployment", kb.Enter, `gap = "30s"`},
+		{"#add-stall", kb.Enter, `do = "stall"`},
+		{"#add-drop", kb.Enter, `do = "drop"`},
+		{"#add-scale-up", kb.Enter, "to = 8"},
+		{"#rate", kb.ArrowRight, `rate = "1/s"`},
+		{"#per-record", kb.ArrowRight, `per-record = "1ms"`},
 	} {
 		p.press(step[0], step[1])
 		changed(step[2])
@@ -212,10 +268,10 @@ func TestPlaygroundWhatIf(t *testing.T) {
 	p.do(chromedp.Navigate("about:blank"), chromedp.Navigate(link))
 	p.settle()
 	p.is(shownTOML, text)
-	p.shows("#current", last)
-	p.shows("#baseline", first)
+	p.is(shownDigest, last)
+	p.is(baseDigest, first)
 	p.press("#pin", kb.Enter)
-	p.shows("#baseline", last)
+	p.is(baseDigest, last)
 
 	p.set("#toml", strings.Replace(smallFleet, "count", "cuont", 1))
 	p.shows("#problems", "Line 6")
@@ -230,7 +286,7 @@ func TestPlaygroundWhatIf(t *testing.T) {
 	p.set("#config", "group.id=billing\nsession.timeout.ms=17000")
 	p.screenshot("import")
 	p.press("#import-run", kb.Enter)
-	p.shows("#current", "billing")
+	p.shows("#verdict", "billing")
 	p.shows("label[for=session] + b", "17s")
 }
 
@@ -245,7 +301,7 @@ func TestPlaygroundDigests(t *testing.T) {
 		"slow-poll", "rolling-restart", "rolling-restart-cooperative", "gc-pause-long", "network-drop",
 		"broker-restart", "crash-loop", "rollout-deployment", "autoscaler-lag", "streams-bounce",
 	} {
-		p.set("#example", name)
+		p.example(name)
 		report := must(exec.Command(program, "run", name, "--no-verify", "--format", "json").Output())
 		if digest := p.js(shownDigest); len(digest) != 16 || !bytes.Contains(report, []byte(strconv.Quote(digest))) {
 			t.Errorf("%s: the command does not report the browser's digest %s", name, digest)
@@ -258,7 +314,7 @@ func TestPlaygroundDiagnose(t *testing.T) {
 	p.js(`(async () => {
 		const dataTransfer = new DataTransfer();
 		dataTransfer.items.add(new File([await (await fetch("checkout-broker.log")).blob()], "private.log"));
-		report("#current").body.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true}));
+		document.body.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true}));
 	})()`)
 	p.shows("#analysis", "private.log:4")
 	p.set("#logs", string(must(os.ReadFile("../../docs/examples/checkout-consumer.log"))))
@@ -267,7 +323,7 @@ func TestPlaygroundDiagnose(t *testing.T) {
 	p.until(`!$("#reproduce-row").hidden`)
 	p.screenshot("diagnose")
 	p.press("#reproduce", kb.Enter)
-	p.shows("#baseline", "checkout")
+	p.shows("#verdict", "checkout")
 	p.press("#session", kb.ArrowRight+kb.ArrowRight)
 	p.shows("#figures", "Healthy evictions1 → 0")
 	p.screenshot("reproduced")
@@ -289,9 +345,9 @@ func TestPlaygroundMarkup(t *testing.T) {
 		for _, s := range selectors {
 			p.shows(s, "<img")
 		}
-		p.is(`[window, ...Array.from(frames)].some((w) => w.document.images.length)`, "false")
+		p.is(`document.images.length`, "0")
 	}
-	staysText("#name", "#description", "#current", "#baseline", "#status")
+	staysText("#about", "#verdict", "#shown-group")
 	p.js(`location.hash = "example=<img src=x>"`)
 	staysText("#problems", "#status")
 
@@ -300,7 +356,7 @@ func TestPlaygroundMarkup(t *testing.T) {
 	must(0, os.WriteFile(path, log, 0o644))
 	p.press("#show-diagnose", kb.Enter)
 	p.do(chromedp.SetUploadFiles("#files", []string{path}, chromedp.ByQuery))
-	staysText("#file-list", "#analysis", "#group", "#log-status")
+	staysText("#file-list", "#analysis", "#group", "#findings")
 	p.press("#reproduce", kb.Enter)
 	staysText("#origin")
 }
@@ -325,23 +381,30 @@ func TestPlaygroundLimits(t *testing.T) {
 	p.click("#retry")
 	p.until(`$("#status.busy progress")?.value > 0`)
 	p.set("#example", "slow-poll")
-	p.shows("#current", "STUCK REBALANCE")
+	p.shows("#verdict", "STUCK REBALANCE")
 }
 
 func TestPlaygroundOnADarkPhone(t *testing.T) {
 	dark := emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}})
-	p := openPlayground(t, "", chromedp.EmulateViewport(360, 1600, chromedp.EmulateMobile), dark)
+	p := openPlayground(t, "", chromedp.EmulateViewport(360, 780, chromedp.EmulateMobile), dark)
 	fits := func(name string) {
 		t.Helper()
-		p.until(`Array.from(frames).every((w) => w.document.documentElement.offsetHeight <= w.innerHeight || !w.innerWidth)`)
 		p.screenshot(name)
-		p.is(`[window, ...Array.from(frames)].filter((w) => w.innerWidth && w.document.documentElement.scrollWidth > Math.min(w.innerWidth, 360)).length`, "0")
+		p.is(`document.documentElement.scrollWidth <= 360`, "true")
 	}
+	p.until(`$("#advice").dataset.state == "ready"`)
 	fits("phone")
-	p.is(`[document, report("#current")].map((d) => getComputedStyle(d.body).backgroundColor)`, "rgb(20, 24, 30),rgb(20, 24, 30)")
+	p.is(`getComputedStyle(document.body).backgroundColor`, "rgb(20, 24, 30)")
+	p.is(`$("#picture").getBoundingClientRect().top + 200 < $("#controls").getBoundingClientRect().top`, "true")
+	// The figures and the changed run stay between the top of the screen and the open drawer.
+	p.click("#drawer")
+	p.press("#poll", kb.ArrowLeft)
+	p.is(`Math.round($("#outcome").getBoundingClientRect().top)`, "0")
+	p.is(`Math.abs($("#controls").getBoundingClientRect().top - $("#picture .plot-area").getBoundingClientRect().bottom) < 30`, "true")
+	fits("phone-drawer")
 	p.click("#show-diagnose")
 	p.click("#sample")
-	p.shows("#log-status", "EVICTION")
+	p.shows("#findings", "EVICTION")
 	fits("phone-diagnose")
 }
 

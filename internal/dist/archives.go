@@ -13,6 +13,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -65,6 +66,13 @@ func buildArchives(dir, list string) (err error) {
 	if err != nil {
 		return err
 	}
+	site, err := playground(r, temp)
+	if err != nil {
+		return err
+	}
+	for name, data := range site {
+		shared["playground/"+name] = data
+	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -98,11 +106,10 @@ func documentation(r release, temp string) (files, error) {
 	if err := host.build(r, command, program); err != nil {
 		return nil, err
 	}
-	readme, err := os.ReadFile("README.md")
+	all, err := sourceFiles(os.DirFS("."), "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "docs", "scenarios")
 	if err != nil {
 		return nil, err
 	}
-	all := files{"README.md": readme}
 	for shell, name := range map[string]string{"bash": "simulate.bash", "zsh": "_simulate", "fish": "simulate.fish", "powershell": "simulate.ps1"} {
 		if all["completions/"+name], err = exec.Command(program, "completion", shell).Output(); err != nil {
 			return nil, fmt.Errorf("simulate completion %s: %w", shell, err)
@@ -120,13 +127,35 @@ func documentation(r release, temp string) (files, error) {
 	return all, err
 }
 
+// sourceFiles returns the files below some paths of the repository, so that the README's links and examples work in
+// an archive. It leaves out the Go code of these directories, but not that of examples.
+func sourceFiles(repository fs.FS, roots ...string) (files, error) {
+	all := files{}
+	for _, root := range roots {
+		err := fs.WalkDir(repository, root, func(name string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+			case entry.IsDir() && entry.Name() == "testdata":
+				err = fs.SkipDir
+			case !entry.IsDir() && (path.Ext(name) != ".go" || path.Dir(name) != root):
+				all[name], err = fs.ReadFile(repository, name)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
 // pack returns the name and the bytes of an archive, which unpacks into one directory of the same name.
 func pack(r release, p platform, contents files) (string, []byte, error) {
 	base := fmt.Sprintf("simulate_%s_%s_%s", strings.TrimPrefix(r.version, "v"), p.os, p.arch)
 	var entries []entry
-	for _, path := range slices.Sorted(maps.Keys(contents)) {
-		e := entry{base + "/" + path, 0o644, contents[path]}
-		if path == p.program() {
+	for _, name := range slices.Sorted(maps.Keys(contents)) {
+		e := entry{base + "/" + name, 0o644, contents[name]}
+		if name == p.program() {
 			e.mode = 0o755
 		}
 		entries = append(entries, e)

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"crypto/sha256"
-	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,50 +9,14 @@ import (
 
 // buildPlayground writes the static site.
 func buildPlayground(dir string) error {
-	const engine, reportFiles = "./cmd/playground", "reports/internal/htmlfmt/html/"
-	wasm := platform{"js", "wasm"}
 	r, err := currentRelease()
 	if err != nil {
 		return err
 	}
-	module := filepath.Join(dir, "simulate.wasm")
-	if err := wasm.build(r, engine, module, inliningFlags()...); err != nil {
-		return err
-	}
-	linked, err := os.ReadFile(module)
+	site, err := playground(r, dir)
 	if err != nil {
 		return err
 	}
-	root, err := wasm.goTool("env", "GOROOT")
-	if err != nil {
-		return err
-	}
-	sources, err := filepath.Glob(engine + "/site/*")
-	if err != nil {
-		return err
-	}
-	site := files{}
-	if site["simulate.wasm"], err = mergeDataSegments(linked); err != nil {
-		return err
-	}
-	for _, path := range append(sources, filepath.Join(root, "lib/wasm/wasm_exec.js"), reportFiles+"page.css",
-		"docs/examples/checkout-broker.log", "docs/examples/checkout-consumer.log") {
-		if site[filepath.Base(path)], err = os.ReadFile(path); err != nil {
-			return err
-		}
-	}
-	delete(site, "types.d.ts")
-	if site[noticesFile], err = notices(wasm, engine); err != nil {
-		return err
-	}
-	script, err := os.ReadFile(reportFiles + "timeline.js")
-	if err != nil {
-		return err
-	}
-	// A browser normalises line endings before it hashes an inline script.
-	hash := sha256.Sum256([]byte(strings.ReplaceAll(string(script), "\r\n", "\n")))
-	placeholders := strings.NewReplacer("@TIMELINE@", base64.StdEncoding.EncodeToString(hash[:]), "@VERSION@", r.version)
-	site["index.html"] = []byte(placeholders.Replace(string(site["index.html"])))
 	for name, data := range site {
 		if err := os.WriteFile(filepath.Join(dir, name), data, 0o644); err != nil {
 			return err
@@ -62,6 +24,42 @@ func buildPlayground(dir string) error {
 	}
 	fmt.Println(dir)
 	return nil
+}
+
+// playground returns the files of the site. It links the engine in dir.
+func playground(r release, dir string) (files, error) {
+	const engine, reportFiles = "./cmd/playground", "reports/internal/htmlfmt/html/"
+	wasm := platform{"js", "wasm"}
+	module := filepath.Join(dir, "simulate.wasm")
+	if err := wasm.build(r, engine, module, inliningFlags()...); err != nil {
+		return nil, err
+	}
+	root, err := wasm.goTool("env", "GOROOT")
+	if err != nil {
+		return nil, err
+	}
+	sources, err := filepath.Glob(engine + "/site/*")
+	if err != nil {
+		return nil, err
+	}
+	site := files{}
+	for _, path := range append(sources, module, filepath.Join(root, "lib/wasm/wasm_exec.js"),
+		reportFiles+"page.css", reportFiles+"picture.css", reportFiles+"timeline.js",
+		"docs/examples/checkout-broker.log", "docs/examples/checkout-consumer.log") {
+		if site[filepath.Base(path)], err = os.ReadFile(path); err != nil {
+			return nil, err
+		}
+	}
+	delete(site, "types.d.ts")
+	site["index.html"] = []byte(strings.ReplaceAll(string(site["index.html"]), "@VERSION@", r.version))
+	if site["simulate.wasm"], err = mergeDataSegments(site["simulate.wasm"]); err != nil {
+		return nil, err
+	}
+	if site["manual.html"], err = manual("docs/playground.md", "docs/rebalances.md", "docs/install.md"); err != nil {
+		return nil, err
+	}
+	site[noticesFile], err = notices(wasm, engine)
+	return site, err
 }
 
 // inliningFlags limit inlining to the simulation's inner loop. Elsewhere it mainly adds to the download.

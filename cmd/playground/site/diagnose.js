@@ -1,5 +1,5 @@
 // The Diagnose view. Logs go to the worker and nowhere else.
-import { element, find, on, showReport, showView } from "./dom.js";
+import { button, element, factRows, fillOrHide, find, on, row, showView, table } from "./dom.js";
 import { Engine } from "./engine.js";
 import { openScenario } from "./whatif.js";
 
@@ -14,6 +14,10 @@ const analysis = find("#analysis", HTMLElement);
 /** @type {File[]} */
 let files = [];
 let typingTimer = 0;
+/** @type {Analysis | undefined} */
+let shown;
+/** @type {PictureView | undefined} */
+let picture;
 
 /** @returns {Logs} */
 function logs() {
@@ -29,30 +33,46 @@ async function analyze() {
 	engine.cancel();
 	engine.say("");
 	next.hidden = true;
-	analysis.replaceChildren();
+	analysis.hidden = true;
 	try {
 		const input = logs();
 		if (input.files.length === 0) return engine.say("Paste log lines or choose files.");
-		const { html, groups } = await engine.call("analyze", input);
-		engine.say(showReport("#analysis", "Analysis of the logs", html));
-		group.replaceChildren(...groups.map((name) => new Option(name, name)));
+		shown = await engine.call("analyze", input);
+		const { groups, report } = shown;
+		group.replaceChildren(...groups.map(({ name, label }) => new Option(label, name)));
 		next.hidden = groups.length === 0;
+		analysis.hidden = false;
+		find("#log-report pre", HTMLElement).textContent = report;
+		find("#log-report", HTMLDetailsElement).open = groups.length === 0;
+		showGroup();
+		engine.say(groups.length ? "" : "The logs mention no consumer group.");
 	} catch (error) {
 		engine.report(error);
 	}
+}
+
+function showGroup() {
+	const found = shown?.groups[group.selectedIndex];
+	fillOrHide("#findings", found ? [
+		element("p", `verdict ${found.level}`, found.headline),
+		element("table", "facts", ...factRows(found.facts)),
+	] : []);
+	fillOrHide("#log-fixes", (found?.tables ?? []).map(({ head, rows }) => table(head, rows.map((cells) => row("", cells)))));
+	picture?.destroy();
+	const drawn = shown?.pictures?.find((p) => p.group === found?.label);
+	picture = drawn && simulatePicture.draw(find("#log-picture", HTMLElement), [drawn], {});
 }
 
 /** @param {File[]} list */
 function setFiles(list) {
 	files = list;
 	find("#file-list", HTMLElement).replaceChildren(...files.map((file) => {
-		const button = element("button", "", `${file.name} ×`);
-		button.setAttribute("aria-label", `Remove ${file.name}`);
-		button.addEventListener("click", () => {
+		const remove = button("", `${file.name} ×`, () => {
 			setFiles(files.filter((other) => other !== file));
 			find("#choose", HTMLElement).focus();
 		});
-		return button;
+		remove.setAttribute("aria-label", `Remove ${file.name}`);
+		return remove;
 	}));
 	void analyze();
 }
@@ -63,6 +83,7 @@ function addFiles(added) {
 }
 
 on("#analyze", "click", analyze);
+on("#group", "change", showGroup);
 on("#zone", "change", analyze);
 on("#date-order", "change", analyze);
 on("#choose", "click", () => picker.click());

@@ -1,4 +1,4 @@
-// DOM helpers. Only showReport parses HTML, and only the engine's; everything else is set as text.
+// DOM helpers. Nothing parses HTML, so names from scenarios and logs stay text.
 
 /**
  * @template {Element} T
@@ -40,39 +40,49 @@ export function showView(view) {
 }
 
 /**
- * Shows a report in a frame that fits its height.
+ * Fills an element, and hides it if there is nothing to show.
  * @param {string} selector
- * @param {string} title
- * @param {string} html
- * @returns {string} the report's first verdict
+ * @param {(Node | string)[]} children
  */
-export function showReport(selector, title, html) {
-	const container = find(selector, HTMLElement);
-	const frame = container.querySelector("iframe") ?? container.appendChild(Object.assign(document.createElement("iframe"), { title }));
-	const page = frame.contentDocument;
-	if (!page?.defaultView) return "";
-	// Rewriting the document avoids a navigation and its flicker. It also removes the old report's listeners.
-	page.open();
-	page.write(html);
-	page.close();
-	const root = page.documentElement;
-	const observer = new page.defaultView.ResizeObserver(() => {
-		if (root.isConnected) frame.style.height = `${root.offsetHeight + 1}px`;
-		else observer.disconnect();
-	});
-	observer.observe(root);
-	// The frame has the playground's address, so a link to #id could load the playground in it.
-	page.addEventListener("click", (event) => {
-		const link = /** @type {Element} */ (event.target).closest("a");
-		if (!link || event.defaultPrevented) return;
-		event.preventDefault();
-		page.getElementById(link.hash.slice(1))?.scrollIntoView();
-	});
-	for (const type of /** @type {const} */ (["dragover", "drop"])) {
-		page.addEventListener(type, (event) => {
-			event.preventDefault();
-			dispatchEvent(new DragEvent(type, { dataTransfer: event.dataTransfer }));
-		});
-	}
-	return page.querySelector(".verdict")?.textContent ?? "";
+export function fillOrHide(selector, children) {
+	const found = find(selector, HTMLElement);
+	found.replaceChildren(...children);
+	found.hidden = children.length === 0;
+}
+
+/**
+ * @param {string} className
+ * @param {string} label
+ * @param {() => unknown} action
+ */
+export function button(className, label, action) {
+	const created = element("button", className, label);
+	created.addEventListener("click", action);
+	return created;
+}
+
+/**
+ * Returns a table row for each fact that has a text.
+ * @param {[name: string, text: string][]} facts
+ */
+export function factRows(facts) {
+	return facts.filter(([, text]) => text).map(([name, text]) => element("tr", "", element("th", "", name), element("td", "", text)));
+}
+
+/**
+ * Returns a table whose cells know their heading, so that a phone can stack them.
+ * @param {string[]} head
+ * @param {HTMLElement[]} rows
+ */
+export function table(head, rows) {
+	for (const { children } of rows) head.forEach((name, i) => children[i]?.setAttribute("data-label", name));
+	return element("table", "stacks", element("thead", "", element("tr", "", ...head.map((name) => element("th", "", name)))), element("tbody", "", ...rows));
+}
+
+/**
+ * @param {string} className
+ * @param {(Node | string)[]} cells
+ */
+export function row(className, cells) {
+	return element("tr", className, ...cells.map((cell) => element("td", "", cell)));
 }

@@ -1,5 +1,5 @@
 // The TOML editor: a text area with line numbers and errors.
-import { element, find } from "./dom.js";
+import { button, element, find } from "./dom.js";
 import { describe } from "./engine.js";
 import { maxLines } from "./link.js";
 
@@ -16,11 +16,8 @@ export function annotate(problems) {
 	gutter.replaceChildren(...Array.from({ length: count }, (_, i) =>
 		problems.some((p) => p.line === i + 1) ? element("mark", "", `${i + 1}\n`) : `${i + 1}\n`));
 	gutter.normalize();
-	find("#problems", HTMLElement).replaceChildren(...problems.map((problem) => {
-		const button = element("button", "", describe(problem));
-		button.addEventListener("click", () => jumpTo(problem));
-		return element("li", "", button);
-	}));
+	find("#problems", HTMLElement).replaceChildren(...problems.map((problem) =>
+		element("li", "", button("", describe(problem), () => jumpTo(problem)))));
 	editor.setAttribute("aria-invalid", String(problems.length > 0));
 	if (problems.length) find("#source", HTMLDetailsElement).open = true;
 }

@@ -34,7 +34,8 @@ export class Engine {
 	#abort;
 
 	/** @param {string} selector of the status bar */
-	constructor(selector) {
+	constructor(selector, busyText = "Working…") {
+		this.busyText = busyText;
 		this.bar = find(selector, HTMLElement);
 		this.message = find(`${selector} p`, HTMLElement);
 		this.progress = find(`${selector} progress`, HTMLProgressElement);
@@ -73,7 +74,7 @@ export class Engine {
 		const started = performance.now();
 		this.progress.removeAttribute("value");
 		const ticker = setInterval(() => {
-			if (!this.bar.classList.contains("busy")) this.say("Working…");
+			if (!this.bar.classList.contains("busy")) this.say(this.busyText);
 			this.bar.classList.add("busy");
 			if (performance.now() - started > timeLimitSeconds * 1000) {
 				this.cancel(new Error(`Stopped after ${timeLimitSeconds}s. Reduce the input, or use the simulate command.`));

@@ -1,4 +1,5 @@
 // Starts the page, and connects its views and the configuration dialog.
+import "./catalog.js";
 import "./diagnose.js";
 import { find, on, showView } from "./dom.js";
 import { Engine } from "./engine.js";
@@ -14,7 +15,8 @@ on("#import-close", "click", () => dialog.close());
 on("#import", "close", () => importer.cancel());
 on("#import-run", "click", async () => {
 	try {
-		const imported = await importer.call("import", { text: find("#config", HTMLTextAreaElement).value });
+		const group = find("#import-group", HTMLInputElement).value.trim();
+		const imported = await importer.call("import", { text: find("#config", HTMLTextAreaElement).value, group });
 		dialog.close();
 		find("#source", HTMLDetailsElement).open = true; // its comments say what was assumed or left out
 		await openScenario(async () => imported);

@@ -1,9 +1,12 @@
 // The What if view. The editor's text is the scenario; controls ask the engine to edit it.
-import { fleet, onEdit, showControls } from "./controls.js";
-import { element, find, on, showReport, showView } from "./dom.js";
+import { fleet, keepInSight, onEdit, showControls } from "./controls.js";
+import { find, on, showView } from "./dom.js";
 import { annotate, editor } from "./editor.js";
 import { Engine, Refusal } from "./engine.js";
 import { decode, encode } from "./link.js";
+import { cancelOptions, showOptions } from "./options.js";
+import { rewind } from "./replay.js";
+import { shownGroup, showResults } from "./results.js";
 
 const engine = new Engine("#status");
 const view = find("#whatif", HTMLElement);
@@ -20,6 +23,10 @@ let pinned = "";
 let confidential = false;
 /** @type {string[]} */
 const undo = [];
+/** @type {Lesson[]} */
+let lessons = [];
+/** The built-in scenario that was opened: its name, its TOML, and the TOML with its lesson's suggestion. */
+let builtIn = { name: "", text: "", tried: "" };
 
 // Work for the next pass of update.
 /** @type {Edit[]} */
@@ -32,6 +39,7 @@ let lastKey = "", typingTimer = 0, linkTimer = 0, supersedeTimer = 0;
 /** Brings the page up to date. Changes that arrive meanwhile are handled together in one more pass. */
 async function update() {
 	dirty = true;
+	cancelOptions();
 	if (view.dataset.state === "busy") {
 		// Waiting for a short run is faster than starting another worker.
 		supersedeTimer ||= setInterval(() => { if (simulating) engine.cancel(); }, 700);
@@ -55,11 +63,15 @@ async function update() {
 	find("#pin", HTMLButtonElement).disabled = failed;
 	find("#undo", HTMLButtonElement).disabled = undo.length === 0;
 	clearTimeout(linkTimer);
+	if (!failed && current) showOptions(current.text, current.run.groups, shownGroup, apply);
 	if (!failed && !confidential) linkTimer = setTimeout(writeLink, 400);
 }
 
 async function refresh() {
-	if (examples.length < 2) listExamples(await engine.call("examples", {}));
+	if (lessons.length === 0) {
+		lessons = await engine.call("lessons", {});
+		examples.prepend(...lessons.map(({ symptom, name }) => new Option(symptom, name)));
+	}
 	const open = opening;
 	opening = undefined;
 	await open?.();
@@ -73,7 +85,6 @@ async function refresh() {
 	if (!dirty) showControls(edited);
 
 	const result = await resultOf(text);
-	const verdict = showReport("#current", "Current run", result.run.html);
 	const same = current?.run.digest === result.run.digest && current.text !== text && sent.length > 0;
 	current = result;
 	pinned ||= text;
@@ -85,10 +96,40 @@ async function refresh() {
 			pinned = text;
 			return result;
 		});
-		showReport("#baseline", "Baseline run", baseline.run.html);
 	}
-	showSummary(result.run, baseline.run);
-	engine.say(failure || `${edited.note} ${same ? "No effect on this run." : ""} ${verdict}`, Boolean(failure));
+	const changes = baseline.text === text ? [] : await engine.call("changes", { base: baseline.text, text });
+	const compared = changes.length > 0 || baseline.run.digest !== result.run.digest;
+	if (before === builtIn.text && sent.length === 1 && sent[0]?.changes === lesson()?.changes) builtIn.tried = text;
+	showLesson(text);
+	showResults(result, compared ? baseline.run : undefined, changes);
+	keepInSight();
+	view.dataset.digest = result.run.digest;
+	view.dataset.baseline = baseline.run.digest;
+	engine.say(failure || `${edited.note} ${same ? "No effect on this run." : ""}`.trim(), Boolean(failure));
+}
+
+function lesson() {
+	return lessons.find(({ name }) => name === builtIn.name);
+}
+
+/**
+ * A lesson describes two runs: the unchanged one, and the one with its suggestion.
+ * @param {string} text
+ */
+function showLesson(text) {
+	const { look = "", result = "", try: suggestion = "" } = lesson() ?? {};
+	const words = text === builtIn.text ? look : text === builtIn.tried ? result : "";
+	find("#lesson", HTMLElement).hidden = !words;
+	find("#lesson p", HTMLElement).textContent = words;
+	Object.assign(find("#try", HTMLElement), { textContent: suggestion, hidden: text !== builtIn.text });
+}
+
+/** @param {string[]} changes */
+async function apply(changes) {
+	edits.push({ changes });
+	await update();
+	find("#results", HTMLElement).scrollIntoView();
+	find("#restore", HTMLElement).focus({ preventScroll: true }); // the button that was pressed is gone
 }
 
 /** @param {string} text */
@@ -113,33 +154,6 @@ function setText(text, key = "") {
 }
 
 /**
- * @param {Run} run
- * @param {Run} base
- */
-function showSummary(run, base) {
-	view.dataset.digest = run.digest;
-	find("#name", HTMLElement).textContent = run.name;
-	find("#description", HTMLElement).textContent = run.description;
-	find("#figures", HTMLElement).replaceChildren(...run.figures.map(({ label, value }, i) => {
-		const old = base.figures[i]?.value ?? value;
-		const change = old === value ? [] : [element("span", "old", `${old} → `)];
-		const trend = value < old ? "ok" : value > old ? "fail" : "";
-		return element("div", "", element("dt", "", label), element("dd", trend, ...change, String(value)));
-	}));
-}
-
-/** @param {string[]} names */
-function listExamples(names) {
-	/** @type {HTMLOptGroupElement | undefined} */
-	let group;
-	for (const name of names) {
-		const parts = name.split("/"), label = parts.at(-2) ?? "common";
-		if (group?.label !== label) group = examples.appendChild(Object.assign(document.createElement("optgroup"), { label }));
-		group.append(new Option(parts.at(-1), name));
-	}
-}
-
-/**
  * Replaces the scenario and its baseline.
  * @param {() => Promise<{text: string, base?: string, example?: string, report?: string}>} source
  */
@@ -150,7 +164,10 @@ export function openScenario(source) {
 		const { text, base = "", example = "", report = "" } = await source();
 		setText(text);
 		pinned = base;
-		examples.value = example;
+		builtIn = { name: example, text: example && text, tried: "" };
+		examples.value = lesson() ? example : "";
+		find("#about", HTMLDetailsElement).open = Boolean(example) && !lesson();
+		rewind();
 		fleet.selectedIndex = 0;
 		confidential ||= Boolean(report);
 		if (confidential) history.replaceState(null, "", location.pathname);
@@ -163,20 +180,24 @@ export function openScenario(source) {
 	return update();
 }
 
-/** @param {string} name */
-function openExample(name) {
-	return openScenario(async () => ({ text: await engine.call("example", { name }), example: name }));
+/** @param {string | null} name null opens the first lesson */
+export function openExample(name) {
+	return openScenario(async () => {
+		const example = name ?? lessons[0]?.name ?? "";
+		return { text: await engine.call("example", { name: example }), example };
+	});
 }
 
 export function openLink() {
 	const link = new URLSearchParams(location.hash.slice(1));
 	const scenario = link.get("scenario"), base = link.get("baseline");
-	if (scenario === null) return openExample(link.get("example") ?? "rolling-restart");
+	if (scenario === null) return openExample(link.get("example"));
 	return openScenario(async () => ({ text: await decode(scenario), base: base ? await decode(base) : "" }));
 }
 
 async function writeLink() {
-	const link = new URLSearchParams({ scenario: await encode(editor.value) });
+	const unchanged = editor.value === builtIn.text && pinned === builtIn.text;
+	const link = new URLSearchParams(unchanged ? { example: builtIn.name } : { scenario: await encode(editor.value) });
 	if (pinned && pinned !== editor.value) link.set("baseline", await encode(pinned));
 	history.replaceState(null, "", `#${link}`);
 	find("#link", HTMLInputElement).value = location.href;
@@ -188,6 +209,8 @@ onEdit((edit) => {
 	void update();
 });
 on("#example", "change", () => openExample(examples.value));
+on("#try", "click", () => apply(lesson()?.changes ?? []));
+on("#shown-group", "change", () => { rewind(); return update(); });
 on("#fleet", "change", () => { lastKey = ""; return update(); });
 on("#retry", "click", () => editor.value ? update() : openLink());
 on("#pin", "click", () => { pinned = lastKey = ""; return update(); });
