@@ -112,7 +112,9 @@ func (g *group) history(f *Fold) Group {
 		clear(out.AnomalyCount[:])
 	}
 	g.rebalances(c, &out)
-	g.epoch(&out)
+	if g.brokered() {
+		g.epoch(&out)
+	}
 	out.Reconciliation = g.reconciliation()
 	if out.Consumer {
 		out.Members = len(g.live)
@@ -128,10 +130,10 @@ func (g *group) history(f *Fold) Group {
 func (g *group) judge(out *Group) {
 	out.Period = out.period()
 	if g.view != nil {
-		out.Errors = g.view.errors
+		out.Errors, out.Refusals = g.view.errors, g.view.refusals
 	}
 	g.explained(out)
-	out.Causes = g.verdict(out)
+	out.Causes = g.likelyCauses(out)
 	out.Missing = g.lacking(out)
 	g.stored.finish(out)
 }

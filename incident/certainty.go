@@ -7,28 +7,6 @@ import (
 	"simulate/sim/trace"
 )
 
-// unconfirmed reports whether a cause is inferred rather than logged.
-func (g *group) unconfirmed(kind CauseKind, out *Group) bool {
-	c := &g.causes
-	t := &c.tallies[kind]
-	switch kind {
-	case SessionTimeouts:
-		return len(c.silent) == 0 && g.lostSessions() == 0
-	case PollTimeouts:
-		return !slices.ContainsFunc(out.Leaves, func(l Leave) bool { return l.PollTimeout }) &&
-			!slices.ContainsFunc(out.Clients, func(c Client) bool { return c.PollTimeouts > 0 }) && c.hinted.count+c.fiveMinutes > 0
-	case SlowRejoin:
-		return c.notRejoined+c.missedJoin.count == 0 && !slices.ContainsFunc(out.Stuck, func(s Stuck) bool { return len(s.Missing) > 0 })
-	case Restarts:
-		return c.replaced == 0 && c.wait.stale
-	case MetadataChanges:
-		return t.signs == 0 && c.unsaid >= t.rebalances
-	case CoordinatorMoved:
-		return t.signs == 0 && g.onlyDisconnected() || c.handover != nil && c.handover.lookups > 0 && c.handover.lookups == t.signs
-	}
-	return false
-}
-
 // onlyDisconnected reports whether lost connections are all that ties rebalances to the coordinator. A client also
 // disconnects when its own request times out.
 func (g *group) onlyDisconnected() bool {

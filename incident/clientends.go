@@ -197,10 +197,16 @@ func (g *group) lostCoordinator(c *client, e *logs.Event, at logs.Instant) {
 
 // foundCoordinator takes the broker that a client was told is its coordinator.
 func (g *group) foundCoordinator(c *client, e *logs.Event, at logs.Instant) {
-	if e.Library == logs.Sarama && c.GaveUp > 0 && c.CoordinatorLost == 0 && !g.brokered() && !slices.Contains(c.Coordinators, e.Broker) { // which says only so that it lost it
-		g.causes.hands().lookups++
-		g.causes.tallies[CoordinatorMoved].sign(e.Place)
+	// sarama looks the coordinator up before each session, and logs neither a lost one nor its JoinGroup.
+	if last := c.parts.moves.last(); e.Library == logs.Sarama && last != nil && !last.Assigned() && !g.brokered() {
+		if c.CoordinatorLost == 0 && len(c.Coordinators) > 0 && !slices.Contains(c.Coordinators, e.Broker) {
+			g.causes.hands().lookups++
+			g.causes.tallies[CoordinatorMoved].sign(e.Place)
+		}
+		g.view.sent(g, c, e, at)
 	}
+	neverSeen := c.found == logs.NoTime && c.CoordinatorLost+c.Evicted+c.GaveUp+c.Asked == 0
+	c.starting = c.starting || c.generation == logs.Unknown && (neverSeen || c.standing.left && !c.standing.polledLate)
 	c.CoordinatorFound++
 	c.found = at
 	if c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {

@@ -16,6 +16,70 @@ type ClientError struct {
 	Lines []logs.Place
 }
 
+// Names of a ClientError that several lines show together.
+const (
+	EmptyAssignment = "empty-assignment"  // the leader assigned no partition to any member
+	MemberIDExpired = "member-id-expired" // a new consumer polled too late to join with the ID that it was given
+	SyncRejected    = "sync-rejected"     // SyncGroup failed repeatedly with an unexpected error
+)
+
+// shortestSession is the default of the brokers' group.min.session.timeout.ms.
+const shortestSession = 6 * time.Second
+
+// reinterpret corrects an error that reads like an eviction, but is none in the client's situation.
+func (c *client) reinterpret(e *logs.Event) *logs.Event {
+	joining := c.join.Sent != logs.NoTime && c.join.Answered == logs.NoTime
+	switch {
+	case (clue{text: e.Text}).askedForID():
+		c.lateID = joining && !c.established && elapsed(c.join.Sent, e.At) >= shortestSession
+	case c.lateID && (e.Kind == logs.JoinFailed || e.Kind == logs.RejoinRequested) && unknownMember(e.Text):
+		corrected := *e
+		corrected.Kind, corrected.Text = logs.ClientError, MemberIDExpired
+		return &corrected
+	case e.Kind == logs.CommitRefused && e.ClientReason == "" && unknownMember(e.Text) && e.Library == logs.Java &&
+		joining && c.established && c.standing == standing{}:
+		corrected := *e // a member has no generation to commit with while it rejoins
+		corrected.Text = "REBALANCE_IN_PROGRESS"
+		return &corrected
+	}
+	return e
+}
+
+// noteAssignment finds a group in which no member gets a partition, and takes that back when one does.
+func (g *group) noteAssignment(c *client, e *logs.Event) {
+	switch {
+	case e.Library == logs.Connect: // its workers get connectors
+	case e.Kind == logs.LeaderElected && e.Count == 0:
+		g.addError(EmptyAssignment, e.Place)
+	case e.Kind == logs.LeaderElected, e.Kind == logs.JoinAnswered:
+		c.alone = e.Members == 1
+	case isAssignment(e.Kind) && e.Count > 0:
+		c.owned, c.syncErrors = true, 0
+		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic)
+	case e.Kind == logs.PartitionsAssigned && e.Count == 0 && c.alone && !c.owned && e.Library != logs.Java:
+		g.addError(EmptyAssignment, e.Place)
+	case e.Kind == logs.Synced:
+		c.syncErrors = 0
+	}
+}
+
+func (v *view) forgetErrors(names ...string) {
+	v.errors = slices.DeleteFunc(v.errors, func(e ClientError) bool { return slices.Contains(names, e.Name) })
+}
+
+// reconciles follows the state of a Java member of the consumer protocol.
+func (v *view) reconciles(c *client, e *logs.Event, at logs.Instant) {
+	state, known := map[string]State{"JOINING": Reconciling, "RECONCILING": Reconciling, "STABLE": Stable}[e.Text]
+	if o := &v.course; known && e.Library == logs.Java && !o.rebalancing() {
+		if e.Generation > 0 {
+			c.generation, o.generation = e.Generation, max(o.generation, e.Generation)
+		}
+		if state != o.state {
+			o.become(state, at)
+		}
+	}
+}
+
 // noteError records the errors that are a cause in themselves, whichever request returned them.
 func (g *group) noteError(c *client, e *logs.Event) {
 	name := e.Text
@@ -34,7 +98,15 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	default:
 		return
 	}
+	unexpected := e.Kind == logs.SyncFailed && logs.ProtocolError(name) == "" && mentions(name, "unknown", "unexpected", "too large")
 	switch {
+	case unexpected:
+		if c.syncErrors++; c.syncErrors > 1 {
+			g.view.forgetErrors(logs.UnknownError)
+			g.addError(SyncRejected, e.Place)
+		} else {
+			g.addError(logs.UnknownError, e.Place)
+		}
 	case name == logs.RevokeCommitFailed: // harmless unless it took long; see stuckCommit
 	case name == logs.GroupFull:
 		g.causes.tallies[OverCapacity].sign(e.Place)

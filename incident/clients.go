@@ -25,11 +25,14 @@ type view struct {
 	polled      [16]wire.MemberID // who left last because max.poll.interval.ms ran out
 	next        int
 	errors      []ClientError
+	refusals    []logs.Place
 	stated      string // the last reason that a client gave for rejoining
 	statedAt    logs.Instant
 	joinsLogged bool
 	advanced    logs.Instant // when a client first logged the current generation
-	emptied     bool         // every known member has left since then
+	started     CauseKind    // of the rebalance that a starting client is about to begin; NumCauseKinds
+	causes      *causes
+	emptied     bool // every known member has left since then
 }
 
 // clientKey tells clients apart: processes on several machines may have one client id, but log to files of their own.
@@ -72,6 +75,10 @@ type client struct {
 	previous    logs.Kind     // of its last record
 	lastJoin    clue          // its last successful join
 	owned       bool          // it has had partitions
+	starting    bool          // it is a new process that has not joined yet
+	alone       bool          // it leads a generation without other members
+	lateID      bool          // it read the answer with its member ID only after the shortest session timeout
+	syncErrors  int           // consecutive SyncGroup requests that failed with an unexpected error
 }
 
 // client takes what a client says.
@@ -104,7 +111,8 @@ func (f *Fold) client(s *source, e *logs.Event) {
 func (g *group) clientView() *view {
 	if g.view == nil {
 		g.view = &view{
-			course: newCourse(g.room, g.options), wantsAt: logs.NoTime, advanced: logs.NoTime, clients: map[clientKey]*client{},
+			course: newCourse(g.room, g.options), wantsAt: logs.NoTime, advanced: logs.NoTime,
+			started: NumCauseKinds, causes: &g.causes, clients: map[clientKey]*client{},
 		}
 	}
 	return g.view
@@ -130,6 +138,7 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 		g.view.ends(g, c)
 	}
 	c.previous = e.Kind
+	e = c.reinterpret(e)
 	at := g.view.course.at(e)
 	c.precision = max(c.precision, e.Precision)
 	c.Member, c.Instance = cmp.Or(e.Member, c.Member), cmp.Or(e.Instance, c.Instance)
@@ -218,6 +227,7 @@ func newClient(name string) *client {
 func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	v := g.view
 	g.noteError(c, e)
+	g.noteAssignment(c, e)
 	g.epochs.found.Clients = g.epochs.found.Clients || ofConsumerProtocol(e)
 	if e.Details != nil && len(e.Details.Protocols) > 0 {
 		c.Assignor = e.Details.Protocols[0]
@@ -263,7 +273,9 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	case logs.HeartbeatEvicted:
 		v.evicted(g, c, e, at)
 	case logs.CommitRefused:
-		c.CommitsRefused++
+		if c.CommitsRefused++; len(v.refusals) < maxLines {
+			v.refusals = append(v.refusals, e.Place)
+		}
 		if unknownMember(e.Text) {
 			v.evicted(g, c, e, at)
 		}
@@ -281,6 +293,7 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 		c.partitions(g, e, at)
 		v.lostPartitions(g, c, e, at)
 	case logs.JoinStateChanged:
+		v.reconciles(c, e, at)
 		if unassigns[e.Text] {
 			said := c.parts.unassigning(e)
 			c.givesUp(g, &said, at)
@@ -319,6 +332,9 @@ func (v *view) failed(g *group, c *client, e *logs.Event, at logs.Instant) {
 // asked takes that a client was told of a rebalance, or wants one.
 func (v *view) asked(g *group, c *client, e *logs.Event, at logs.Instant) {
 	switch {
+	case strings.Contains(e.Text, "leaving the group") && c.behaviour().StaysOnClose && !c.standing.left:
+		v.ends(g, c) // Java logs this line even if it sends no request
+		return
 	case strings.Contains(e.Text, "leaving the group"):
 		v.leave(g, c, e, at, false)
 		return
@@ -407,8 +423,14 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	o := &v.course
 	behind := c.generation != logs.Unknown && c.generation < o.generation
 	near := o.state != Unknown && at.Sub(o.since) <= max(slack, e.Precision)
+	if g.epochs.found.Clients && e.Library == logs.Java && !v.joinsLogged { // the consumer protocol has no join phase
+		return
+	}
 	if o.state == PreparingRebalance || behind && (near || e.Kind == logs.HeartbeatRebalances) {
 		return
+	}
+	if c.starting && v.wantsAt == logs.NoTime {
+		v.started = g.startedFor(c, at)
 	}
 	if e.Kind == logs.JoinSent { // that of a static member is answered, and nothing else happens
 		if v.wantsAt == logs.NoTime {
@@ -423,7 +445,7 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	case g.brokered():
 	case c.standing.removal != nil:
 		c.standing.removal.rebalances++
-	case r.ClientReason != "":
+	case r.ClientReason != "" && !c.starting:
 		if kind := g.causes.rejoinedFor(r); (kind != Enforced || enforced(r.ClientReason, e.Library)) && !isNotice(e) {
 			g.causes.count(kind, r)
 		}
@@ -446,6 +468,10 @@ func (v *view) begin(e *logs.Event, at logs.Instant) {
 	}
 	o.count++
 	o.watch.began(at, e.Place)
+	if v.started != NumCauseKinds {
+		v.causes.count(v.started, r)
+		v.started = NumCauseKinds
+	}
 }
 
 // answered takes the first sign of a new generation: the answer to JoinGroup, or the leader's assignment.
@@ -495,7 +521,7 @@ func (v *view) wants() {
 // unwanted forgets a JoinGroup that was answered with the generation that the group has.
 func (v *view) unwanted(generation int32) {
 	if generation == v.course.generation && generation >= 0 {
-		v.wantsAt = logs.NoTime
+		v.wantsAt, v.started = logs.NoTime, NumCauseKinds
 	}
 }
 

@@ -65,7 +65,9 @@ func classify(all []clue, clients []*clientLog, members int) *classifier {
 		case logs.EmptyGroup:
 			c.completed, empty = i, true
 		case logs.GroupLoaded:
-			c.loaded = i
+			if c.loaded = i; empty {
+				continue
+			}
 			f := c.fault(i, SymptomCoordinator)
 			f.conclude("A broker loaded the group, so the coordinator moved or restarted.", FaultCoordinator)
 			c.faults = append(c.faults, f)
@@ -284,8 +286,16 @@ func (c *classifier) left(f *Fault, i int) {
 	}
 	switch {
 	case PolledLate(reason), firstClue(said, clue.pollTimeout) != nil:
+		if !PolledLate(reason) {
+			f.Decisive = firstClue(said, clue.pollTimeout).place
+		}
 		f.Symptom = SymptomPollTimeout
 		f.conclude(f.subject()+" left the group because max.poll.interval.ms expired.", FaultSlow)
+	case strings.Contains(reason, "unsubscribed") && own != nil && c.logOf[f.Successor] == own && len(own.runs()) == 1:
+		f.Detail = DetailUnsubscribed
+		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)
+	case strings.Contains(reason, "unsubscribed") && clientlib.Of(logs.Java, f.Client).UnsubscribesOnClose:
+		f.conclude(f.subject()+" unsubscribed and left the group, as frameworks do when they shut down.", FaultDeployment)
 	case reason != "":
 		f.conclude(fmt.Sprintf("%s left the group with the reason %q.", f.subject(), reason), FaultDeployment)
 	case c.justLoaded(f) && f.Successor != "":
@@ -318,12 +328,18 @@ func (c *classifier) evicted(f *Fault, i int) {
 	next := c.logOf[f.Successor]
 	switch {
 	case timeout != nil && elapsed(f.At, timeout.at) < prompt:
-		f.Lines = append(f.Lines, timeout.place)
+		f.Lines, f.Decisive = append(f.Lines, timeout.place), timeout.place
 		f.conclude("Its log shows that max.poll.interval.ms had expired.", FaultSlow)
 	case closed != nil && closed.at < f.At && c.static(f.Member):
-		f.Since = closed.at
+		f.Since, f.Decisive = closed.at, closed.place
 		f.conclude("It had shut down gracefully, but static members send no LeaveGroup.", FaultDeployment)
+	case closed != nil && closed.at < f.At && f.Successor == "" && f.behaviour().StaysOnClose:
+		f.Since, f.Decisive, f.Detail = closed.at, closed.place, DetailStays
+		f.conclude("It had shut down gracefully, but Streams sends no LeaveGroup by default.", FaultDeployment)
 	case started >= 0 && (alive < 0 || started < alive || next != own), alive < 0 && own != nil && next != nil && next != own:
+		if started >= 0 {
+			f.Decisive = said[started].place
+		}
 		f.conclude("It sent no LeaveGroup, and the client logs show a new process in its place.", FaultRestart)
 	case c.justLoaded(f) && f.Successor != "":
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
@@ -335,9 +351,17 @@ func (c *classifier) evicted(f *Fault, i int) {
 			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
 		}
 	case own != nil && f.Successor == "" && own.end < f.At && slices.ContainsFunc(c.clients, func(l *clientLog) bool { return l.end >= f.At }):
-		f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
+		c.logEnded(f)
 	default:
 		c.unwitnessed(f, i)
+	}
+}
+
+// logEnded explains the eviction of a member whose log ends before it. Only a long silence rules out a pause.
+func (c *classifier) logEnded(f *Fault) {
+	f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
+	if !slices.ContainsFunc(c.clients, func(l *clientLog) bool { return elapsed(f.At, l.end) > rolloutStep }) {
+		f.Also = []FaultKind{FaultPause}
 	}
 }
 
@@ -358,7 +382,11 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) {
 			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
 		}
+		if c.unknownLibrary(f) { // several processes may share the client ID
+			f.Also = []FaultKind{FaultPause}
+		}
 	case reason == leftByItself:
+		f.Decisive = c.clues[c.added[f.Successor]].place
 		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
 	case strings.HasPrefix(reason, "beginning to manage"):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
@@ -366,7 +394,12 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
 	case f.Symptom == SymptomNotRejoined:
 		f.conclude(back, FaultSlow, FaultPause, FaultNetwork)
+	case f.Successor == "" && f.behaviour().StaysOnClose:
+		f.Detail, f.Also = DetailStays, []FaultKind{FaultPause}
+		f.conclude("It did not return in this log. It is a Streams thread, which sends no LeaveGroup when it closes.",
+			FaultDeployment, FaultCrash, FaultNetwork)
 	case f.Successor == "":
+		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
 		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)

@@ -29,7 +29,7 @@ func (f *Fault) busy(said []clue, until logs.Instant) bool {
 	}
 	revoked := firstClue(said, ofKind(logs.PartitionsRevoked))
 	f.Callback = f.Library == logs.Java && revoked != nil && elapsed(revoked.at, until) >= prompt
-	f.Lines = append(f.Lines, told.place)
+	f.Lines, f.Decisive = append(f.Lines, told.place), told.place
 	text := f.subject() + " knew of the rebalance for " + roughly(elapsed(told.at, until)) + " without rejoining."
 	if f.Callback {
 		text += " It was revoking its partitions."
@@ -67,7 +67,7 @@ func (f *Fault) survived(said []clue) {
 		f.conclude("The process survived, and these lines show no connection error.", kinds...)
 		return
 	}
-	f.Lines = append(f.Lines, noticed.place)
+	f.Lines, f.Decisive = append(f.Lines, noticed.place), noticed.place
 	late, outage := elapsed(f.At, noticed.at), elapsed(noticed.at, recovered)
 	timer := noticed.sessionTimer() || noticed.pollTimeout()
 	blocked := slices.DeleteFunc(f.silentKinds(), func(k FaultKind) bool { return k == FaultNetwork })
@@ -76,11 +76,16 @@ func (f *Fault) survived(said []clue) {
 	}
 	switch {
 	case timer && late >= prompt && outage < prompt:
+		if noticed.sessionTimer() {
+			f.Overdue = late
+		}
 		f.conclude("Its own timer fired "+roughly(late)+" late, and the same process then rejoined.", blocked...)
 	case timer && noticed.took > time.Minute && noticed.library == logs.KafkaPython:
 		f.conclude("Its log was silent for "+roughly(noticed.took)+" before that.", FaultPause, FaultSlow, FaultNetwork)
 	case outage >= prompt:
 		f.conclude("It kept running but could not reach the coordinator for another "+roughly(outage)+".", FaultNetwork)
+	case recovered == logs.NoTime && slices.ContainsFunc(said, clue.closing):
+		f.conclude("It shut down before it rejoined.", f.silentKinds()...)
 	case recovered == logs.NoTime || noticed.at == logs.NoTime:
 		f.conclude("The log does not show when it recovered.", FaultNetwork, FaultPause)
 	default:

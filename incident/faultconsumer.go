@@ -284,7 +284,7 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	k.comeback(f, i)
 	own, said := k.testimony(f)
 	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && elapsed(f.At, timeout.at) < prompt {
-		f.For, f.Lines = max(0, elapsed(timeout.at, f.At)), append(f.Lines, timeout.place)
+		f.For, f.Lines, f.Decisive = max(0, elapsed(timeout.at, f.At)), append(f.Lines, timeout.place), timeout.place
 		f.conclude("It had stopped its heartbeats when max.poll.interval.ms expired.", FaultSlow)
 		return
 	}
@@ -297,6 +297,9 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	case f.Successor == f.Member:
 		f.conclude("It rejoined with the same member ID, so the process survived. A librdkafka consumer also expires if it stops polling.",
 			FaultPause, FaultNetwork, FaultSlow)
+	case f.Successor != "" && own == nil && f.Library == logs.NoLibrary && f.Until >= f.At:
+		f.conclude("Its instance ID returned with a new member ID. franz-go also takes one if the process survives.",
+			FaultRestart, FaultPause, FaultNetwork)
 	case f.Successor != "" && (own != nil || f.Library != logs.FranzGo):
 		f.conclude("It had not left, and a new process took its place.", FaultRestart)
 	default:
@@ -313,7 +316,7 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 	case logEnds && replaced:
 		f.conclude("Its log ends before that, and a new process joined.", FaultRestart, FaultCrash)
 	case logEnds:
-		f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
+		k.logEnded(f)
 	case replaced && f.Library == logs.FranzGo && f.Until >= f.At:
 		f.conclude("A new member joined later. franz-go also takes a new member ID if the process survives.", FaultPause, FaultNetwork, FaultRestart)
 	case replaced:

@@ -148,6 +148,8 @@ type clientLog struct {
 	clues []clue
 	end   logs.Instant // of the source, whatever its last line says
 
+	of      *client
+	pauses  []clue // that the application logged
 	aligned bool
 }
 
@@ -170,11 +172,12 @@ func (g *group) faults(f *Fold) []Fault {
 	for _, c := range g.clues.client.list() {
 		key := clientKey{c.name, c.place.Source}
 		if byKey[key] == nil {
-			byKey[key] = &clientLog{end: f.source(key.source).written}
+			s := f.source(key.source)
+			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: s.pauses.list()}
 			clients = append(clients, byKey[key])
 		}
-		if known := g.view.clients[key]; known != nil && known.Library == logs.Aiokafka {
-			c.library = known.Library
+		if byKey[key].of.Library == logs.Aiokafka {
+			c.library = logs.Aiokafka
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
@@ -184,7 +187,14 @@ func (g *group) faults(f *Fold) []Fault {
 	all = g.stored.revise(all, c)
 	noteRetired(all, c.clues, g.clues.changes.list())
 	brokerSaw := len(all) > 0
+	var runs []*run
 	for _, l := range clients {
+		runs = append(runs, l.runs()...)
+	}
+	if !g.brokered() {
+		all = append(all, unannounced(runs)...)
+	}
+	for _, l := range runs {
 		for _, fault := range l.faults() {
 			// A broker that logged no symptom outranks what clients infer about other members and about the coordinator.
 			// At INFO level, it logs nothing about a slow revocation.
@@ -196,6 +206,7 @@ func (g *group) faults(f *Fold) []Fault {
 	}
 	all = withoutBystanders(all)
 	for i := range all {
+		all[i].notePause(clients)
 		if !all[i].UsesConsumerProtocol() {
 			all[i].others = max(1, g.members-1)
 		}
@@ -239,6 +250,9 @@ func (l *clientLog) shift(offset time.Duration) {
 		if c := &l.clues[i]; c.at != logs.NoTime {
 			c.at = c.at.Add(-offset)
 		}
+	}
+	for i := range l.pauses {
+		l.pauses[i].at = l.pauses[i].at.Add(-offset)
 	}
 	l.end = l.end.Add(-offset)
 }

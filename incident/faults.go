@@ -79,6 +79,7 @@ const (
 	DetailUnsubscribed             // the application unsubscribed and kept running
 	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
+	DetailStays                    // the framework sends no LeaveGroup when it closes
 )
 
 // Title returns the name of a kind of fault under this circumstance.
@@ -88,6 +89,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "scale-down or shutdown"
 	case k == FaultDeployment && d == DetailRenamed:
 		return "deployment with new instance IDs"
+	case k == FaultDeployment && d == DetailStays:
+		return "shutdown without LeaveGroup"
 	case d == DetailUnsubscribed:
 		return "unsubscribe() call"
 	case d == DetailCommit:
@@ -106,6 +109,7 @@ type Fault struct {
 	Detail   FaultDetail
 	Evidence string // in full sentences
 	Lines    []logs.Place
+	Decisive logs.Place // the line that rules the other candidates out; zero if that is the first line, or none
 
 	Member    wire.MemberID // "" if the logs do not name it
 	Successor wire.MemberID // the member ID with which the consumer returned, if any
@@ -117,10 +121,11 @@ type Fault struct {
 	Outage    bool          // the client could not connect: brokers were down or unreachable
 	Handler   bool          // the library is unknown, so FaultPause also stands for a slow handler that stops heartbeats
 
-	Since logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
-	At    logs.Instant  // when the symptom appeared; logs.NoTime without timestamps
-	Until logs.Instant  // when the member recovered; logs.NoTime if not logged
-	For   time.Duration // how long the member is known to have been silent; 0 if unknown
+	Since   logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
+	At      logs.Instant  // when the symptom appeared; logs.NoTime without timestamps
+	Until   logs.Instant  // when the member recovered; logs.NoTime if not logged
+	For     time.Duration // how long the member is known to have been silent; 0 if unknown
+	Overdue time.Duration // by how much a pause outlasted the session timeout; 0 if unknown
 
 	blocked time.Duration // how long a rebalance had waited when the member was removed
 	others  int           // the members that wait in a rebalance

@@ -45,6 +45,7 @@ type source struct {
 	group    *group       // that its clients' last record with a group was about; nil
 	client   string       // the last client that it named
 	nameless bool         // its clients have records that name no group
+	pauses   kept[clue]
 }
 
 // shard is a partition of the offsets topic at a broker.
@@ -65,8 +66,12 @@ func (f *Fold) Add(e *logs.Event) {
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {
 		return
 	}
-	f.records++
 	s := f.source(e.Place.Source)
+	if e.Kind == logs.ProcessPaused {
+		s.pauses.add(clue{at: e.At, took: e.For, place: e.Place}, &f.room)
+		return
+	}
+	f.records++
 	s.written = max(s.written, e.At)
 	switch {
 	case e.At == logs.NoTime:

@@ -96,6 +96,7 @@ type Group struct {
 	Causes       []Cause                        // likely causes, the likeliest first
 	Faults       []Fault                        // the latest symptoms with their candidate faults, in order of time
 	Errors       []ClientError                  // errors of configuration or code that clients logged
+	Refusals     []logs.Place                   // the first commits that were rejected
 	Missing      []string                       // what would have to be logged to be sure
 	Samples      *Samples                       // what was seen of it at moments; nil when it was not sampled
 

@@ -32,7 +32,7 @@ func (c *course) abandon() {
 
 func (v *view) abandon() {
 	v.course.abandon()
-	v.wantsAt = logs.NoTime
+	v.wantsAt, v.started = logs.NoTime, NumCauseKinds
 }
 
 func (v *view) forgetWait(g *group, c *client) {
@@ -70,7 +70,7 @@ func (v *view) ends(g *group, c *client) {
 	v.forgetWait(g, c)
 	v.attribute(g, c)
 	c.generation, c.established, c.evicted, c.found = logs.Unknown, false, false, logs.NoTime
-	c.standing = standing{left: c.standing.left}
+	c.standing, c.starting = standing{left: c.standing.left}, c.previous == logs.ClientStarted
 	if wasActive && !v.hasOthers(c) {
 		v.abandon()
 	}
@@ -101,6 +101,22 @@ func (v *view) restartedGenerations(c *client, generation int32, at logs.Instant
 			other.generation = logs.Unknown
 		}
 	}
+}
+
+// startedFor returns the cause of the rebalance with which a new process joins, or NumCauseKinds if a broker logs it.
+func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
+	left := func(o *client) bool {
+		return o.Name == c.Name && o.left != logs.NoTime && at.Sub(o.left) <= restartWithin
+	}
+	switch {
+	case g.brokered():
+		return NumCauseKinds
+	case slices.ContainsFunc(g.view.order, left):
+		return Restarts
+	case g.view.hasOthers(c) && g.view.course.completed > 0:
+		return NewMembers
+	}
+	return Startup
 }
 
 // identity returns a client with only what outlasts a quiet period.

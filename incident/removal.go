@@ -80,7 +80,7 @@ func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
 // rejoined starts a new membership.
 func (v *view) rejoined(g *group, c *client) {
 	v.attribute(g, c)
-	c.standing, c.evicted, c.notified = standing{}, false, logs.NoTime
+	c.standing, c.evicted, c.notified, c.starting, c.lateID = standing{}, false, logs.NoTime, false, false
 }
 
 // attribute counts a client's pending removal under the cause that its log supports.
@@ -153,7 +153,6 @@ func (w *joinWait) observe(c *client) {
 		return
 	}
 	if took := end.Sub(j.Sent); took >= slowJoin && took > w.took {
-		const longestUsualSession = 2 * time.Minute // a longer wait points to the rebalance timeout
 		stale := !c.established && j.Leads && took < longestUsualSession
 		*w = joinWait{took, cmp.Or(ClientOf(c.Member), c.Name), stale, j.Line}
 	}

@@ -15,51 +15,6 @@ import (
 	"simulate/sim/wire"
 )
 
-// verdict lists what is likely behind the rebalances of a group: what explains most of them first, and what is normal last.
-func (g *group) verdict(out *Group) []Cause {
-	c := &g.causes
-	g.weigh(out)
-	var list []Cause
-	for kind := range NumCauseKinds {
-		t := &c.tallies[kind]
-		if t.rebalances+t.signs+t.stays == 0 {
-			continue
-		}
-		text, member := g.sentence(kind, out)
-		if text == "" {
-			continue
-		}
-		list = append(list, Cause{
-			Kind: kind, Rebalances: t.rebalances, Member: member, Text: text, Lines: slices.Clone(t.lines), Reason: t.reason,
-			Possible: g.unconfirmed(kind, out), NoLeave: kind == Restarts && c.noLeave(),
-			Refused: kind == DuplicateInstance && g.refusedInstance(out), Disconnected: kind == CoordinatorMoved && g.onlyDisconnected(),
-		})
-	}
-	slices.SortStableFunc(list, func(a, b Cause) int {
-		return cmp.Or(cmp.Compare(g.rank(&a), g.rank(&b)), cmp.Compare(g.weight(&b), g.weight(&a)))
-	})
-	return list
-}
-
-// rank puts what is normal behind what is not: once in a while topics change, too, and clients look for their coordinator anew.
-func (g *group) rank(c *Cause) int {
-	switch {
-	case c.Kind == Startup, c.Kind == Shutdown:
-		return 3
-	case c.NoLeave:
-		return 0
-	case c.Refused && g.epochs.found.OwnerExpired: // it follows from the session timeout
-		return 1
-	case c.Kind == DuplicateInstance, c.Kind == NoCommonAssignor: // the errors that follow are symptoms
-		return -1
-	case c.Possible && c.Kind != MetadataChanges && (c.Kind != CoordinatorMoved || c.Disconnected) && g.causes.tallies[c.Kind].stays == 0:
-		return 1
-	case c.Kind == NewMembers, c.Kind == Departures, c.Kind == Restarts && c.Rebalances == 0, c.Kind == MetadataChanges && c.Rebalances < 2, c.Kind == CoordinatorMoved && c.Rebalances == 0 && (g.stayed() || c.Possible):
-		return 2
-	}
-	return 0
-}
-
 // stayed reports whether the brokers that logged say nothing of another coordinator, whatever clients say.
 func (g *group) stayed() bool { return g.brokered() && g.loads == 0 && g.causes.moves == 0 }
 
@@ -124,85 +79,6 @@ func (g *Group) leavesExplained() bool {
 // saidWhy reports whether some member said why it left.
 func (g *group) saidWhy() bool {
 	return slices.ContainsFunc(g.departures.items, func(l Leave) bool { return l.ClientReason != "" })
-}
-
-// sentence says what speaks for a cause, "" when too little does.
-func (g *group) sentence(kind CauseKind, out *Group) (string, wire.MemberID) {
-	c := &g.causes
-	t := &c.tallies[kind]
-	switch kind {
-	case SessionTimeouts:
-		return g.silentSentence()
-	case PollTimeouts:
-		return g.pollSentence(t)
-	case LeaderLoop:
-		return c.loopSentence(out)
-	case Restarts:
-		return restartSentence(c, out), ""
-	case SlowRejoin:
-		return c.slowSentence(out), ""
-	case BrokerPause:
-		text := fmt.Sprintf("%d sessions expired within one second", c.largest)
-		if c.groupsAtOnce > 1 {
-			text += fmt.Sprintf(", in %d groups", c.groupsAtOnce)
-		}
-		return text + " (the consumers were killed together, or a shared host, the network or the broker failed)", ""
-	case CoordinatorMoved:
-		return c.movedSentence(g, out), ""
-	case StoreErrors:
-		text := fmt.Sprintf("the coordinator failed %s to write the group to __consumer_offsets", metrics.Times(max(t.signs, t.rebalances)))
-		if len(c.errors) > 0 {
-			text += " (" + strings.Join(c.errors, ", ") + ")"
-		}
-		return text, ""
-	}
-	return g.plainSentence(kind, t, out), ""
-}
-
-// plainSentence says what speaks for a cause of which a number is all there is to say.
-func (g *group) plainSentence(kind CauseKind, t *tally, out *Group) string {
-	c, n := &g.causes, metrics.Times(max(1, t.rebalances))
-	switch kind {
-	case Departures:
-		if out.Consumer { // its member IDs have no client ID to match a replacement by
-			return metrics.Plural(max(t.signs, t.rebalances), "member") + " left"
-		}
-		return fmt.Sprintf("%s left, and the logs show no replacement with the same client ID within a minute", metrics.Plural(max(t.signs, t.rebalances), "member"))
-	case NewMembers:
-		return c.newSentence(t, out)
-	case MetadataChanges:
-		if g.unconfirmed(kind, out) {
-			return fmt.Sprintf("a member rejoined %s without giving a reason (a changed topic or subscription, or the second round of a cooperative rebalance)", n)
-		}
-		return fmt.Sprintf("a member rejoined %s because a topic, subscription or configuration changed%s", n, stated(t.reason))
-	case DuplicateInstance:
-		if g.refusedInstance(out) {
-			code := ""
-			if c.refused {
-				code = " with " + logs.InstanceUnreleased
-			}
-			return fmt.Sprintf("a new member was refused%s because another member still had its group.instance.id%s; logged %s",
-				code, instances(c.fencedIDs), metrics.Times(t.signs))
-		}
-		return fmt.Sprintf("a member was fenced because another consumer joined with the same group.instance.id%s; logged %s", instances(c.fencedIDs), metrics.Times(max(t.signs, t.rebalances)))
-	case NeverSynced:
-		return c.unsyncedSentence(t, out)
-	case NoCommonAssignor:
-		return fmt.Sprintf("%s rejected for having no assignor in common with the group (INCONSISTENT_GROUP_PROTOCOL)", were(t.signs, "client"))
-	case Enforced:
-		return fmt.Sprintf("a consumer requested a rebalance %s%s", n, stated(t.reason))
-	case OverCapacity:
-		return "more consumers tried to join than the broker allows"
-	case Admin:
-		return fmt.Sprintf("an administrator removed members or deleted the group %s", metrics.Times(max(t.signs, t.rebalances)))
-	case Migration:
-		return cmp.Or(migrating(out), "the group was converted between the classic and consumer protocols")
-	case Startup:
-		return startSentence(out)
-	case Shutdown:
-		return fmt.Sprintf("the group is empty after %s shut down gracefully", metrics.Plural(out.LeaveCount, "member"))
-	}
-	return ""
 }
 
 // silentSentence names the client whose session expired most often.

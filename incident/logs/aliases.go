@@ -156,7 +156,12 @@ const (
 	ConsumerCrashed        = messages.ConsumerCrashed
 	ConnectFailed          = messages.ConnectFailed
 	BrokersDown            = messages.BrokersDown
+	MissingTopic           = messages.MissingTopic
+	UnknownError           = messages.UnknownError
 )
+
+// ProcessPaused is an application's report that its whole process did not run for a time. It is about no group.
+const ProcessPaused = messages.ProcessPaused
 
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.
 const SlowPollHint = messages.SlowPollHint

@@ -4,6 +4,7 @@ package clientlib
 
 import (
 	"regexp"
+	"time"
 
 	"simulate/incident/logs"
 )
@@ -13,12 +14,13 @@ type Behaviour struct {
 	Name    string // as in a scenario's "client" key; "" if the library is unknown
 	Library logs.Library
 
-	StaysOnClose        bool   // it sends no LeaveGroup when it closes
-	UnsubscribesOnClose bool   // its leave reason at shutdown can be that of unsubscribe(), as in Spring's containers
-	HandlerHeartbeats   bool   // heartbeats share a thread with the handler, so a slow handler stops them
-	NoPollTimeout       bool   // it never leaves because the application is slow
-	OneNotice           bool   // it logs "the group is rebalancing" once per rebalance, not on every heartbeat
-	SlowSign            string // what shows slow processing, if no poll timeout does
+	StaysOnClose        bool          // it sends no LeaveGroup when it closes
+	UnsubscribesOnClose bool          // it may call unsubscribe() at shutdown, as Spring's containers do, so that reason shows no change
+	HandlerHeartbeats   bool          // heartbeats share a thread with the handler, so a slow handler stops them
+	NoPollTimeout       bool          // it never leaves because the application is slow
+	OneNotice           bool          // it logs "the group is rebalancing" once per rebalance, not on every heartbeat
+	Rejoin              time.Duration // how long a healthy member can take to rejoin, if that is more than a heartbeat interval
+	SlowSign            string        // what shows slow processing, if no poll timeout does
 
 	clientID *regexp.Regexp // of the client IDs that it generates
 }
@@ -39,7 +41,10 @@ var table = []Behaviour{
 		Name: "sarama", Library: logs.Sarama, clientID: id(`^sarama$`), NoPollTimeout: true, OneNotice: true,
 		SlowSign: "a ConsumeClaim that outlasts the rebalance timeout",
 	},
-	{Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, SlowSign: notJoined},
+	{
+		Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, Rejoin: 10 * time.Second,
+		SlowSign: notJoined,
+	},
 	{
 		Name: "kafkajs", Library: logs.KafkaJS, clientID: id(`^kafkajs$`), HandlerHeartbeats: true, NoPollTimeout: true,
 		OneNotice: true, SlowSign: "a handler that runs longer than sessionTimeout",

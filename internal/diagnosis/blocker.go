@@ -20,13 +20,15 @@ func Blocker(g *incident.Group) *finding.Finding {
 	return nil
 }
 
-// unreachable adds a finding if one of the faults is a failure to connect.
-func (d *diagnoser) unreachable(faults [][]incident.Fault) {
-	for _, same := range faults {
+func (d *diagnoser) unreachable() findings {
+	for i, same := range d.faults {
 		if f := &same[0]; f.Outage {
-			d.addAt(f.At, finding.Unreachable, "has a consumer that could not connect", outage(f))
+			e := outage(f)
+			e.Rank = i + 1
+			return foundAt(f.At, finding.Unreachable, "has a consumer that could not connect", e)
 		}
 	}
+	return nil
 }
 
 func outage(f *incident.Fault) finding.Explanation {

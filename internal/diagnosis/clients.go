@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -15,6 +16,7 @@ type client struct {
 	answer.Client
 	library     logs.Library
 	slowSign    string
+	rejoin      time.Duration
 	incremental bool // the group has used the consumer protocol, under which a restart stops no other member
 	evicted     bool // a session has expired
 	static      bool // the group already uses static membership
@@ -64,7 +66,7 @@ func behaviourOf(g *incident.Group) clientlib.Behaviour {
 // clientOf returns the names for a group's library, without options that the group uses already. Java's are the default.
 func clientOf(g *incident.Group) client {
 	b := behaviourOf(g)
-	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign}
+	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign, rejoin: b.Rejoin}
 	for i := range g.Clients {
 		c.static = c.static || g.Clients[i].Instance != ""
 		if strings.Contains(g.Clients[i].Assignor, "cooperative") {

@@ -13,23 +13,28 @@ import (
 	"simulate/sim/trace"
 )
 
-// consumerProtocol finds the urgent problems that only groups of the consumer protocol (KIP-848) have.
-func (d *diagnoser) consumerProtocol() {
-	r := &d.Reconciliation
-	if r.Slowest.For() > d.stuckAfter {
-		d.revocation(finding.Stuck)
+// The rules in this file are about groups of the consumer protocol (KIP-848).
+
+// reconcilingClients reports whether only members' logs are there. They reconcile one by one, so their lines do not add
+// up to rebalances.
+func (d *diagnoser) reconcilingClients() bool { return d.ClientView && d.Reconciliation.Clients }
+
+func (d *diagnoser) upgradeRefused() findings {
+	if lines := d.Reconciliation.Refused; lines != nil {
+		return found(finding.CannotJoin, rejected, d.client.explainError(logs.UpgradeRefused, lines))
 	}
-	if r.Refused != nil {
-		d.add(finding.CannotJoin, "rejected a consumer", d.client.explainError(logs.UpgradeRefused, r.Refused))
-	}
+	return nil
+}
+
+func (d *diagnoser) instanceInUse() findings {
 	c := d.cause(incident.DuplicateInstance)
 	if c == nil || !d.UsedConsumerProtocol() {
-		return
+		return nil
 	}
 	static := d.client.Client
 	static.Instance = cmp.Or(static.Instance, answer.ClientNamed("").Instance)
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true, Cause: "Another member still had its group.instance.id."}
-	if r.OwnerExpired {
+	if d.Reconciliation.OwnerExpired {
 		e.Name = incident.FaultRestart.String()
 		e.Cause += " That member's session then expired, so its process had probably been killed."
 		e.Fixes = answer.Describe(static, answer.RetryUnreleased, answer.CloseOnExit, answer.FindCrash)
@@ -37,17 +42,30 @@ func (d *diagnoser) consumerProtocol() {
 		offer(&e, "restart after a crash", "the old member's session expires", answer.Describe(static, answer.RetryUnreleased))
 		offer(&e, incident.FaultDuplicate.Title(), "both processes keep running", answer.Describe(static, answer.UniqueInstance))
 	}
-	d.add(finding.Fenced, "refused a static member whose instance ID was in use", e)
+	return found(finding.Fenced, "refused a static member whose instance ID was in use", e)
 }
 
-// slowRevocation finds a revocation that is below the stuck threshold, but longer than a few short polls.
-func (d *diagnoser) slowRevocation() {
-	r := &d.Reconciliation.Slowest
-	reported := r.EndedBy == trace.NotRejoinedInTime && d.found(finding.PollTimeout, finding.Eviction)
-	if r.For() >= incident.SlowRevocation && !d.found(finding.Stuck) && !reported {
-		d.revocation(finding.Slow)
+func (d *diagnoser) stuckRevocation() findings {
+	if d.Reconciliation.Slowest.For() > d.stuckAfter {
+		return d.revocation(finding.Stuck)
 	}
-	// Without the coordinator's DEBUG log, only the member's own log shows the wait.
+	return nil
+}
+
+// slowRevocation finds a revocation that is longer than a few short polls.
+func (d *diagnoser) slowRevocation() findings {
+	if d.Reconciliation.Slowest.For() >= incident.SlowRevocation {
+		return d.revocation(finding.Slow)
+	}
+	return nil
+}
+
+func (d *diagnoser) revocationEvicted() bool {
+	return d.Reconciliation.Slowest.EndedBy == trace.NotRejoinedInTime && d.evictions()+d.pollTimeouts() > 0
+}
+
+// slowAssignment finds a slow revocation in the member's own log, which is all there is without the coordinator's DEBUG log.
+func (d *diagnoser) slowAssignment() findings {
 	var worst *incident.Fault
 	took := func(f *incident.Fault) time.Duration { return f.Until.Sub(f.At) }
 	for i := range d.Faults {
@@ -55,20 +73,21 @@ func (d *diagnoser) slowRevocation() {
 			worst = f
 		}
 	}
-	if worst != nil && !d.found(finding.Stuck, finding.Slow) {
-		verdict := finding.Slow
-		if took(worst) > d.stuckAfter {
-			verdict = finding.Stuck
-		}
-		d.addAt(worst.At, verdict, "waited "+rounded.Duration(took(worst))+" for a member to apply its assignment", d.fromFault(worst, true))
+	if worst == nil || d.Reconciliation.Slowest.For() >= incident.SlowRevocation {
+		return nil
 	}
+	verdict := finding.Slow
+	if took(worst) > d.stuckAfter {
+		verdict = finding.Stuck
+	}
+	return foundAt(worst.At, verdict, "waited "+rounded.Duration(took(worst))+" for a member to apply its assignment", d.fromFault(worst, true))
 }
 
 func (d *diagnoser) slowToApply(f *incident.Fault) bool {
 	return d.Reconciliation.Clients && f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Member != "" && incident.ClientOf(f.Member) == string(f.Member)
 }
 
-func (d *diagnoser) revocation(v finding.Verdict) {
+func (d *diagnoser) revocation(v finding.Verdict) findings {
 	r := &d.Reconciliation.Slowest
 	f := incident.Fault{
 		Symptom: incident.SymptomLateJoin, Kinds: []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
@@ -96,38 +115,17 @@ func (d *diagnoser) revocation(v finding.Verdict) {
 		}
 	}
 	f.Evidence = who + f.Evidence
-	d.addAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
+	return foundAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
 }
 
 // returned finds a poll timeout in a broker log, where a leave has no reason under this protocol.
-func (d *diagnoser) returned() {
-	if lines := d.Reconciliation.Returned; lines != nil && d.fault(incident.SymptomPollTimeout) != nil {
-		e := d.fromCause(&incident.Cause{Kind: incident.PollTimeouts, Lines: lines}, false)
-		e.Cause = "A member left and rejoined with the same ID, so it was not restarted. It exceeded max.poll.interval.ms, or the application unsubscribed."
-		d.add(finding.PollTimeout, "lost a member that stopped polling or unsubscribed", e)
+func (d *diagnoser) returned() findings {
+	lines, f := d.Reconciliation.Returned, d.fault(incident.SymptomPollTimeout)
+	if lines == nil || f == nil {
+		return nil
 	}
-}
-
-// consumerDoubt says why the logs cannot clear a consumer group, or returns "".
-func (d *diagnoser) consumerDoubt() string {
-	if longest := d.Longest[incident.Reconciling]; longest > d.stuckAfter {
-		return "was in Reconciling for " + rounded.Duration(longest) + ", and the log shows no slow revocation"
-	}
-	return ""
-}
-
-// reviseForConsumerProtocol corrects the findings that assume a classic group.
-func (d *diagnoser) reviseForConsumerProtocol() {
-	if d.ClientView && d.Reconciliation.Clients { // members reconcile one by one, so their lines do not add up to rebalances
-		d.findings = slices.DeleteFunc(d.findings, func(f finding.Finding) bool { return f.Verdict == finding.Frequent || f.Verdict == finding.Slow })
-		d.slowRevocation()
-		if len(d.findings) == 0 {
-			d.add(finding.Inconclusive, "uses the consumer protocol; its rebalances can be judged only from the coordinator's DEBUG log", finding.Explanation{})
-		}
-	}
-	for i := range d.findings {
-		if f := &d.findings[i]; d.Consumer && f.Name == incident.SessionTimeouts.String() {
-			f.Cause += " A static or librdkafka member also expires if it stops polling."
-		}
-	}
+	e := d.fromCause(&incident.Cause{Kind: incident.PollTimeouts, Lines: lines}, false)
+	e.Cause = "A member left and rejoined with the same ID, so it was not restarted. It exceeded max.poll.interval.ms, or the application unsubscribed."
+	e.Rank = d.rank(f)
+	return foundAt(f.At, finding.PollTimeout, "lost a member that stopped polling or unsubscribed", e)
 }

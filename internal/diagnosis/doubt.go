@@ -4,91 +4,145 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
 
-// remaining gives the verdict when no major problem shows. It is NoProblem only if the logs could have shown one.
-func (d *diagnoser) remaining() {
-	e := finding.Explanation{}
-	if c := d.mainCause(); c != nil && c.Kind == incident.Startup {
-		e = d.fromCause(c, false)
-	} else if c != nil {
-		e = d.trigger()
+// The rules in this file apply if no major problem shows. The verdict is NoProblem only if the logs could have shown one.
+
+// usualCause explains the rebalances of a group without a major problem.
+func (d *diagnoser) usualCause() finding.Explanation {
+	switch c := d.mainCause(); {
+	case d.planned != nil:
+		return *d.planned
+	case c == nil:
+		return finding.Explanation{}
+	case c.Kind == incident.Startup:
+		return d.fromCause(c, false)
 	}
-	if d.planned != nil {
-		e = *d.planned
+	return d.trigger()
+}
+
+func (d *diagnoser) commitRejected() findings {
+	if !slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.CommitsRefused > 0 }) {
+		return nil
 	}
-	if slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.CommitsRefused > 0 }) {
-		d.add(finding.CommitRejected, "rejected an offset commit during a rebalance", d.rejectedCommit(e))
-		return
+	trigger := d.usualCause()
+	return found(finding.CommitRejected, "rejected an offset commit during a rebalance", finding.Explanation{
+		Name: trigger.Name, Title: "commit during a rebalance", Lines: slices.Concat(d.Refusals, trigger.Lines),
+		Cause: strings.TrimSpace("The group rebalanced before the commit, so some records may be processed twice. " + trigger.Cause),
+		Fixes: d.client.fixes(answer.CommitOnRevoke),
+	})
+}
+
+func (d *diagnoser) lateAssignment() findings {
+	if d.AnomalyCount[metrics.LongCompleting] == 0 {
+		return nil
 	}
-	if d.AnomalyCount[metrics.LongCompleting] > 0 {
-		late := &incident.Cause{Kind: incident.NeverSynced, Possible: true, Text: "the leader's assignment came late or not at all"}
-		d.add(finding.Slow, "waited "+rounded.Duration(d.Longest[incident.CompletingRebalance])+" in CompletingRebalance", d.fromCause(late, true))
-		return
+	late := &incident.Cause{Kind: incident.NeverSynced, Possible: true, Text: "the leader's assignment came late or not at all"}
+	return found(finding.Slow, "waited "+rounded.Duration(d.Longest[incident.CompletingRebalance])+" in CompletingRebalance", d.fromCause(late, true))
+}
+
+func (d *diagnoser) staticReplaced() findings {
+	if d.AnomalyCount[metrics.FlappingMember] == 0 || !d.client.static || len(d.Clients) > 0 {
+		return nil
 	}
-	if d.AnomalyCount[metrics.FlappingMember] > 0 && d.client.static && len(d.Clients) == 0 {
-		kinds := []incident.FaultKind{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
-		d.add(finding.Anomaly, "has a static member that is replaced again and again", d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false))
-		return
-	}
+	e, kinds := d.usualCause(), []incident.FaultKind{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
+	e = d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false)
+	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
+}
+
+func (d *diagnoser) anomaly() findings {
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
 		expected := d.planned != nil && (kind == metrics.Storm || kind == metrics.GenerationLoop || kind == metrics.LeaderChurn)
-		if n > 0 && kind != metrics.Frequent && !expected {
-			d.add(finding.Anomaly, "exceeds the threshold for "+kind.String(), e)
-			return
+		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected {
+			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}
 	}
-	if doubt := d.doubt(); doubt != "" {
-		switch {
-		case d.seenReconciling() && (e.Cause == "" || d.Samples.Awaited != nil):
-			e = d.awaited()
-		case e.Cause != "", d.UsedConsumerProtocol():
-		case d.State == incident.CompletingRebalance:
-			e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
-			e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
-		case d.Count+d.UnseenCount > 0, d.Samples != nil && d.Samples.Rebalances > 0:
-			e = d.unknownTrigger()
+	return nil
+}
+
+// idle reports whether a broker's log shows that the group had no members, and nothing happened.
+func (d *diagnoser) idle() bool {
+	return !d.ClientView && d.Samples == nil && d.Count+d.EpochCount+len(d.Rebalances) == 0 && d.endsEmpty()
+}
+
+// endsEmpty reports whether the group had no members when its state was last known.
+func (d *diagnoser) endsEmpty() bool {
+	for _, s := range slices.Backward(d.Spans) {
+		if s.State != incident.Unknown && s.State != incident.Elsewhere {
+			return s.State == incident.Empty || s.State == incident.Dead
 		}
-		d.add(finding.Inconclusive, doubt, e)
-		return
 	}
-	if doubt := d.consumerDoubt(); doubt != "" {
-		d.add(finding.Inconclusive, doubt, finding.Explanation{})
-		return
+	return false
+}
+
+func (d *diagnoser) incomplete() findings {
+	doubt, e := d.doubt(), d.usualCause()
+	switch {
+	case doubt == "":
+		return nil
+	case d.seenReconciling() && (e.Cause == "" || d.Samples.Awaited != nil):
+		e = d.awaited()
+	case d.reconcilingClients():
+		e = finding.Explanation{}
+	case e.Cause != "", d.UsedConsumerProtocol():
+	case d.State == incident.CompletingRebalance:
+		e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
+		e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
+	case d.Count+d.UnseenCount > 0, d.Samples != nil && d.Samples.Rebalances > 0:
+		e = d.unknownTrigger()
 	}
+	return found(finding.Inconclusive, doubt, e)
+}
+
+func (d *diagnoser) unexplainedLeave() findings {
 	f := d.fault(incident.SymptomLeft, incident.SymptomReplaced)
-	if f != nil && slices.Contains(f.Kinds, incident.FaultSlow) && (d.cause(incident.Shutdown) == nil || d.LeaveCount < 2) {
-		d.add(finding.Inconclusive, "has a member that left, and the log does not say why", d.fromFault(f, false))
-		return
+	if f == nil || !slices.Contains(f.Kinds, incident.FaultSlow) || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
+		return nil
 	}
-	if d.State == incident.Unknown && d.Consumer {
-		d.add(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", *cmp.Or(d.planned, &finding.Explanation{}))
-		return
+	return found(finding.Inconclusive, "has a member that left, and the log does not say why", d.fromFault(f, false))
+}
+
+func (d *diagnoser) unknownState() findings {
+	switch {
+	case d.State != incident.Unknown && d.State != incident.Elsewhere, d.endsEmpty(), d.ClientView && d.LeaveCount > 0:
+		return nil
+	case d.Consumer:
+		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", *cmp.Or(d.planned, &finding.Explanation{}))
 	}
-	if d.State == incident.Unknown || d.State == incident.Elsewhere {
-		d.add(finding.Inconclusive, "shows no problem, but its final state is unknown", finding.Explanation{})
-		return
+	return found(finding.Inconclusive, "shows no problem, but its final state is unknown", finding.Explanation{})
+}
+
+func (d *diagnoser) unexplainedRebalances() findings {
+	if !d.ClientView || d.reconcilingClients() || d.unexplained() <= 0 {
+		return nil
 	}
-	if d.ClientView && d.unexplained() > 0 {
-		d.add(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
-		return
+	return found(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
+}
+
+func (d *diagnoser) healthy() findings {
+	e := d.usualCause()
+	if f := d.fault(incident.SymptomLeft); f != nil && f.Detail == incident.DetailUnsubscribed && d.LeaveCount == 1 {
+		e.Title, e.Cause = f.Detail.Title(f.Kinds[0]), f.Evidence
 	}
-	if f != nil && f.Detail == incident.DetailUnsubscribed && d.LeaveCount == 1 {
-		e.Cause = f.Evidence
+	if d.planned == nil {
+		e.Candidates = nil
 	}
-	e.Candidates = nil
 	if e.Name != incident.MetadataChanges.String() && e.Name != incident.Enforced.String() {
 		e.Fixes, e.Simulated = nil, false
 	}
-	summary := fmt.Sprintf("rebalanced %s and is %s", metrics.Times(max(d.Count, len(d.Rebalances))+d.EpochCount), d.State)
-	d.add(finding.NoProblem, summary, e)
+	if d.idle() {
+		e.Title = "no members"
+	}
+	return found(finding.NoProblem, healthySummary(d.Group), e)
 }
 
 // doubt says why the logs cannot clear the group, or returns "".
@@ -108,12 +162,17 @@ func (d *diagnoser) doubt() string {
 		return "has no members in any sample"
 	case s != nil && d.SpanCount == 0:
 		return "was not rebalancing in any sample; the time between samples is unknown"
+	case d.reconcilingClients() && !slices.ContainsFunc(d.Spans, func(s incident.Span) bool { return s.State == incident.Reconciling }):
+		return "uses the consumer protocol; its rebalances can be judged only from the coordinator's DEBUG log"
 	case d.From == logs.NoTime:
 		return "has no timestamps, so durations are unknown"
 	case d.State == incident.PreparingRebalance, d.State == incident.CompletingRebalance, d.State == incident.Reconciling:
 		return "began a rebalance, and the log does not show its end"
 	case slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.HeartbeatsFailed > 0 }):
 		return "has a consumer with failed heartbeats, but no eviction is logged"
+	case d.Longest[incident.Reconciling] > d.stuckAfter:
+		return "was in Reconciling for " + rounded.Duration(d.Longest[incident.Reconciling]) + ", and the log shows no slow revocation"
+	case d.reconcilingClients():
 	case d.UnseenCount > 0, slices.ContainsFunc(d.Rebalances, untimed):
 		return "had rebalances that the log does not cover completely"
 	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed):

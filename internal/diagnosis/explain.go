@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
 )
 
 const slowCallback = "slow revoke callback"
@@ -74,6 +77,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if f.Outage {
 		return outage(f)
 	}
+	if f.Decisive != (logs.Place{}) {
+		e.Lines = append([]logs.Place{f.Decisive}, slices.DeleteFunc(slices.Clone(f.Lines), func(p logs.Place) bool { return p == f.Decisive })...)
+	}
 	detail := f.Detail
 	switch detail {
 	case incident.DetailDowngraded:
@@ -87,13 +93,15 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	// Only the member's own log tells a slow callback from a slow batch.
 	mayBeCallback := blocking && f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultSlow && !f.Callback &&
 		(f.Library == logs.NoLibrary || len(d.Clients) == 0)
-	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback {
+	mayReturn := f.Kinds[0] == incident.FaultCrash && len(f.Also) > 0 // the logs end too soon
+	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback && !mayReturn {
 		title := detail.Title(f.Kinds[0])
 		if f.Callback {
 			title = slowCallback
 		}
 		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
+		sizePause(&e, f)
 		return e
 	}
 	if detail == incident.DetailDowngraded {
@@ -103,6 +111,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		title, check, fixes := detail.Title(kind), kind.Check(), d.fixesFor(f, kind, blocking)
 		switch {
+		case kind == incident.FaultRestart && f.Symptom == incident.SymptomExpired && f.Successor == "":
+			title, check = "shutdown without LeaveGroup", incident.FaultDeployment.Check()
 		case kind == incident.FaultPause && f.Handler:
 			title, check = "pause or slow handler", incident.SlowHandlerCheck
 			fixes[0].Change += ", or the handler"
@@ -124,6 +134,25 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	return e
 }
 
+// sizePause adds the length of a pause, and a session timeout that would outlast it.
+func sizePause(e *finding.Explanation, f *incident.Fault) {
+	const defaultSession, step = 45 * time.Second, 30 * time.Second
+	if f.Overdue == 0 || f.Kinds[0] != incident.FaultPause {
+		return
+	}
+	if f.Since != logs.NoTime && f.At.Sub(f.Since) < defaultSession {
+		e.Cause += " The pause lasted at most " + rounded.Duration(f.At.Sub(f.Since)+f.Overdue) + "."
+		return
+	}
+	pause := (defaultSession + f.Overdue).Round(time.Second)
+	e.Cause += " With the default 45s session timeout, the pause lasted about " + rounded.Duration(pause) + "."
+	for i := range e.Fixes {
+		if value := (2 * pause).Round(step); e.Fixes[i].ID == answer.RaiseSession && value <= 5*time.Minute {
+			e.Fixes[i].Change += ", such as to " + metrics.Duration(value)
+		}
+	}
+}
+
 func exited(k incident.FaultKind) bool { return k == incident.FaultCrash || k == incident.FaultRestart }
 func transient(k incident.FaultKind) bool {
 	return k == incident.FaultPause || k == incident.FaultNetwork
@@ -139,6 +168,9 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) finding.Explanat
 		e.Simulated = e.Simulated && (!d.ClientView || len(d.Faults) > 0)
 	}
 	e.Name, e.Cause, e.Lines = c.Kind.String(), describe(c)+".", c.Lines
+	if d.Consumer && c.Kind == incident.SessionTimeouts {
+		e.Cause += " A static or librdkafka member also expires if it stops polling."
+	}
 	if e.Title == "" && len(e.Candidates) == 0 {
 		e.Title = causeTitles[c.Kind]
 	}
@@ -187,14 +219,5 @@ func (d *diagnoser) unknownTrigger() finding.Explanation {
 			{Cause: "crash, pause or network loss", Check: `reason "heartbeat expiration"`},
 			{Cause: "topic or subscription change", Check: `reason "Updating metadata" or "re-joining"`},
 		},
-	}
-}
-
-func (d *diagnoser) rejectedCommit(trigger finding.Explanation) finding.Explanation {
-	return finding.Explanation{
-		Name:  trigger.Name,
-		Cause: strings.TrimSpace("The group rebalanced before the commit, so some records may be processed twice. " + trigger.Cause),
-		Lines: slices.Clone(trigger.Lines),
-		Fixes: d.client.fixes(answer.CommitOnRevoke),
 	}
 }

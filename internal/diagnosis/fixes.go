@@ -41,6 +41,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			first = append(first, answer.ShortenBatches)
 		}
 	case incident.FaultDeployment:
+		if f.Detail == incident.DetailStays {
+			return c.fixes(answer.CloseOnExit)
+		}
 		x.Fault, x.Renamed, x.Returned = answer.Deployment, f.Detail == incident.DetailRenamed, f.Detail != incident.DetailRetired
 		x.Static = c.static || x.Renamed || !x.Returned
 		if !x.Returned { // the candidates' table shows only the first fix
@@ -108,59 +111,4 @@ func (c *client) causeAdvice(cause *incident.Cause) (e finding.Explanation) {
 		offer(&e, incident.FaultNetwork.Title(), incident.FaultNetwork.Check(), c.fixes(answer.RepairNetwork))
 	}
 	return e
-}
-
-// knownError describes an incident.ClientError.
-type knownError struct {
-	root           bool // a cause in itself, and not often the result of an eviction
-	summary, cause string
-	fix            answer.FixID
-}
-
-const rejected, unapplied = "rejected a consumer", "has a consumer that cannot apply its assignment"
-
-var knownErrors = map[string]knownError{
-	logs.AssignUnderCooperative: {true, unapplied, "The application calls assign() under a cooperative assignor.", answer.AssignIncrementally},
-	logs.IncrementalUnderEager:  {true, unapplied, "The application calls incremental_assign() under an eager assignor.", answer.AssignEagerly},
-	logs.InvalidSessionTimeout: {true, rejected,
-		"The session timeout is outside the range that the broker allows (INVALID_SESSION_TIMEOUT).", answer.SessionInBounds},
-	logs.GroupUnauthorized: {true, rejected,
-		"The consumer is not authorized to use this group (GROUP_AUTHORIZATION_FAILED).", answer.GrantRead},
-	logs.UpgradeRefused: {true, rejected,
-		"The coordinator refused to convert the classic group to the consumer protocol (GROUP_ID_NOT_FOUND).", answer.AllowMigration},
-	logs.GroupDowngraded: {false, "has a consumer that failed with GROUP_ID_NOT_FOUND",
-		"The group had returned to the classic protocol.", answer.FinishMigration},
-	logs.MissingSourceTopic: {true, "cannot assign its tasks",
-		"A source topic of the Streams application does not exist.", answer.CreateSources},
-	logs.AssignorFailed: {true, "cannot assign its partitions", "The assignor failed on the group leader.", answer.SameVersion},
-	logs.SubscriptionsDiffer: {true, "has members with different subscriptions",
-		"A consumer was assigned topics that it does not subscribe to, and ignores them.", answer.SeparateGroups},
-	logs.JoinTimedOut: {false, "has a consumer whose JoinGroup timed out",
-		"The client gave up before the coordinator answered. Either the rebalance outlasted the request timeout, or the connection failed.",
-		answer.RaiseRequest},
-	logs.CallbackFailed: {false, "has a consumer whose rebalance callback failed",
-		"The application's rebalance listener threw an exception.", answer.FixError},
-}
-
-func describeError(name string) knownError {
-	if known, ok := knownErrors[name]; ok {
-		return known
-	}
-	return knownError{false, "has a consumer that stopped on an error", "An unhandled error stopped the consumer.", answer.FixError}
-}
-
-// explainError returns the cause and the fixes of an error that a client logged.
-func (c *client) explainError(name string, lines []logs.Place) finding.Explanation {
-	known := describeError(name)
-	ids := []answer.FixID{known.fix}
-	switch name {
-	case logs.JoinTimedOut: // not every client has a request timeout
-		ids = append(ids, answer.FindLate)
-	case logs.GroupDowngraded:
-		ids = slices.Insert(ids, 0, answer.RestartConsumer)
-	}
-	return finding.Explanation{
-		Name: "client-error", Title: strings.ReplaceAll(name, "-", " "), Cause: known.cause, Lines: lines, Fixes: c.fixes(ids...),
-		Root: known.root,
-	}
 }

@@ -22,10 +22,24 @@ const (
 	loopPeriod     = 15 * time.Minute
 )
 
-func (d *diagnoser) frequent() {
-	if d.From == logs.NoTime || d.planned != nil {
-		return
+// rebalancesExplained reports whether the number of rebalances is no finding: they are planned, or cannot be counted.
+func (d *diagnoser) rebalancesExplained() bool {
+	return d.From == logs.NoTime || d.planned != nil || d.reconcilingClients() || d.epochLoop() != nil
+}
+
+// dominantRebalances is frequent, if far more rebalances have one cause than lost members explain.
+func (d *diagnoser) dominantRebalances() findings {
+	c := d.mainCause()
+	if c == nil || c.Rebalances <= 2*(d.evictions()+d.pollTimeouts()+1) || c.Kind == incident.CoordinatorMoved {
+		return nil
 	}
+	if c.Kind == incident.Restarts && d.evictions()+d.pollTimeouts() > 0 && !d.replacedTwice() {
+		return nil // a deployment does not outrank a lost member
+	}
+	return d.frequent()
+}
+
+func (d *diagnoser) frequent() findings {
 	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
 	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
 	switch counts := &d.AnomalyCount; {
@@ -35,7 +49,7 @@ func (d *diagnoser) frequent() {
 	case n-d.expectedRebalances() >= 2 && d.Generation >= highGeneration && span < time.Minute, d.cause(incident.LeaderLoop) != nil:
 		summary += fmt.Sprintf(" and is at generation %d", d.Generation)
 	default:
-		return
+		return nil
 	}
 	var burst incident.Anomaly
 	for _, a := range d.Anomalies {
@@ -48,7 +62,7 @@ func (d *diagnoser) frequent() {
 		at = burst.Since
 		summary += fmt.Sprintf(", %d of them within %s", burst.Count, rounded.Duration(took))
 	}
-	d.addAt(at, finding.Frequent, summary, d.trigger())
+	return foundAt(at, finding.Frequent, summary, d.trigger())
 }
 
 // expectedRebalances counts those that a healthy group has too: its first, and the second round of a cooperative one.
@@ -65,6 +79,9 @@ func (d *diagnoser) expectedRebalances() int {
 // unexplained counts the rebalances that no cause accounts for.
 func (d *diagnoser) unexplained() int {
 	n := d.Count - d.expectedRebalances()
+	if d.cause(incident.Startup) != nil && len(d.Rebalances) > 0 && d.Rebalances[0].IsStartup() {
+		n++ // it is both expected and explained
+	}
 	for i := range d.Causes {
 		n -= d.Causes[i].Rebalances
 	}
@@ -90,10 +107,11 @@ func (d *diagnoser) trigger() finding.Explanation {
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.
-func (d *diagnoser) sampled() {
+func (d *diagnoser) sampled() findings {
 	if d.Samples == nil {
-		return
+		return nil
 	}
+	var all findings
 	if longest := d.Samples.Longest; longest > d.stuckAfter {
 		const text = "samples cannot tell one long rebalance from many short ones, or which member is late"
 		e := d.fromCause(&incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: text}, true)
@@ -102,20 +120,22 @@ func (d *diagnoser) sampled() {
 			e.Name = incident.SlowRejoin.String()
 			e.Cause += " Samples cannot tell one long rebalance from many short ones."
 		}
-		d.add(finding.Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), e)
+		all = found(finding.Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), e)
 	}
 	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); n >= loopCount && span > 0 && span < time.Duration(n)*loopPeriod {
-		d.add(finding.Frequent, fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span)), d.unknownTrigger())
+		summary := fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span))
+		all = append(all, found(finding.Frequent, summary, d.unknownTrigger())...)
 	}
+	return all
 }
 
 // epochLoop finds a consumer group that keeps bumping its epoch while its members stay.
-func (d *diagnoser) epochLoop() {
+func (d *diagnoser) epochLoop() findings {
 	l := &d.Reconciliation.Loop
 	span := l.Until.Sub(l.Since)
 	// One change of the subscription costs a bump for each member.
 	if l.Count < loopCount+min(len(d.Fleet), highGeneration) || span < 30*time.Second {
-		return
+		return nil
 	}
 	e := finding.Explanation{Name: incident.MetadataChanges.String(), Lines: []logs.Place{l.Line}}
 	e.Cause = "The epoch rose about every " + rounded.Duration(span/time.Duration(l.Count-1)) + " without a logged join or leave."
@@ -126,14 +146,13 @@ func (d *diagnoser) epochLoop() {
 		offer(&e, "changing topics", "topics or partitions are created or deleted", d.client.fixes(answer.StableTopics))
 	}
 	offer(&e, "changing subscription", "the application keeps calling subscribe()", d.client.fixes(answer.SubscribeOnce))
-	d.findings = slices.DeleteFunc(d.findings, func(f finding.Finding) bool { return f.Verdict == finding.Frequent })
-	d.addAt(l.Since, finding.Frequent, fmt.Sprintf("bumped its epoch %s in %s", metrics.Times(l.Count), rounded.Duration(span)), e)
+	return foundAt(l.Since, finding.Frequent, fmt.Sprintf("bumped its epoch %s in %s", metrics.Times(l.Count), rounded.Duration(span)), e)
 }
 
 // churn finds a consumer group in which short-lived members follow each other. A deployment replaces each member only once.
-func (d *diagnoser) churn() {
-	if !d.Consumer || len(d.findings) > 0 {
-		return
+func (d *diagnoser) churn() findings {
+	if !d.Consumer {
+		return nil
 	}
 	short := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
 		return m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) > loopPeriod || m.Instance != ""
@@ -146,6 +165,8 @@ func (d *diagnoser) churn() {
 		}
 	}
 	if n >= loopCount && last.Sub(short[0].Joined) < time.Duration(n)*loopPeriod {
-		d.add(finding.Frequent, fmt.Sprintf("had %d short-lived members in %s", len(short), rounded.Duration(last.Sub(short[0].Joined))), d.trigger())
+		summary := fmt.Sprintf("had %d short-lived members in %s", len(short), rounded.Duration(last.Sub(short[0].Joined)))
+		return found(finding.Frequent, summary, d.trigger())
 	}
+	return nil
 }

@@ -125,7 +125,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.found(finding.Frequent) {
+	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
@@ -265,6 +265,12 @@ func (d *diagnoser) partitionsPerMember() float64 {
 
 func healthySummary(g *incident.Group) string {
 	text := "rebalanced " + metrics.Times(max(g.Count, len(g.Rebalances))+g.EpochCount)
+	switch none := g.Count+len(g.Rebalances)+g.EpochCount == 0; {
+	case none && g.ClientView:
+		return "has consumers that applied each assignment without delay"
+	case none:
+		return "had no members"
+	}
 	if g.State == incident.Unknown || g.State == incident.Elsewhere {
 		return text + " without delay"
 	}

@@ -13,14 +13,16 @@ import (
 )
 
 const (
-	noticeableJoin = 7 * time.Second // healthy kafkajs and kafka-go consumers take 5 to 6 s to rejoin
 	cheapChange    = 2 * time.Minute // spent rebalancing in one deployment or scale-up
 	betweenChanges = 5 * time.Minute
 )
 
+// noticeableJoin returns the shortest join phase that a healthy group does not have. kafkajs takes up to 6s to rejoin.
+func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d.client.rejoin) }
+
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
 func Planned(g *incident.Group) bool {
-	_, planned := (&diagnoser{Group: g, faults: incident.GroupFaults(g.Faults)}).plannedChange()
+	_, planned := (&diagnoser{Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults)}).plannedChange()
 	return planned
 }
 
@@ -58,6 +60,12 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 	if total > 0 {
 		e.Cause += fmt.Sprintf(" The rebalances took %s in total.", rounded.Duration(total))
 	}
+	if f := d.fault(incident.SymptomReplaced); f != nil && d.LeaveCount == 0 && len(d.Clients) == 0 && !d.Consumer {
+		e.Candidates = []finding.Candidate{ // a static member also gets a new ID after a poll timeout
+			{Cause: incident.FaultDeployment.Title(), Check: incident.FaultDeployment.Check()},
+			{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()},
+		}
+	}
 	e.Cause += " If it was planned, it needs no fix."
 	return e, true
 }
@@ -71,7 +79,7 @@ func graceful(f *incident.Fault) bool {
 func (d *diagnoser) onlyGraceful() bool {
 	for i := range d.Faults {
 		f := &d.Faults[i]
-		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < noticeableJoin
+		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
 		if !graceful(f) && !shortWait {
 			return false
 		}

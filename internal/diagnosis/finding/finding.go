@@ -70,6 +70,7 @@ const (
 	CannotJoin      Verdict = "cannot-join"
 	BrokerError     Verdict = "broker-error"
 	ClientError     Verdict = "client-error"
+	NoPartitions    Verdict = "no-partitions"
 	PollTimeout     Verdict = "poll-timeout"
 	Eviction        Verdict = "eviction"
 	Frequent        Verdict = "frequent-rebalances"
@@ -84,8 +85,8 @@ const (
 // Verdicts lists all verdicts, the most urgent first.
 func Verdicts() []Verdict {
 	return []Verdict{
-		Unreachable, Stuck, Fenced, CannotJoin, BrokerError, ClientError, PollTimeout, Eviction, Frequent, Slow, CoordinatorLost, CommitRejected, Anomaly,
-		Inconclusive, NoProblem,
+		Unreachable, Stuck, Fenced, CannotJoin, BrokerError, ClientError, NoPartitions, PollTimeout, Eviction, Frequent, Slow,
+		CoordinatorLost, CommitRejected, Anomaly, Inconclusive, NoProblem,
 	}
 }
 

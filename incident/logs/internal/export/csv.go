@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -68,8 +69,18 @@ func isData(cell string) bool {
 	return stamped || strings.Count(cell, " ") > 5
 }
 
+var (
+	endsWithSeconds  = regexp.MustCompile(`:\d\d:\d\d$`)
+	beginsWithMillis = regexp.MustCompile(`^\d{3}[\] ]`)
+)
+
 // isRow tells a row from a log line that happens to contain the separator.
 func (c *CSV) isRow(cells []string) bool {
+	for i := 1; i < len(cells) && c.comma == ','; i++ {
+		if endsWithSeconds.MatchString(cells[i-1]) && beginsWithMillis.MatchString(cells[i]) {
+			return false // the comma is that of "11:00:00,140"
+		}
+	}
 	at := slices.IndexFunc(cells, isTime)
 	if at < 0 || len(cells) < 2 || slices.ContainsFunc(cells, func(cell string) bool { return strings.HasPrefix(cell, " ") }) {
 		return false

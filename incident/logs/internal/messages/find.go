@@ -110,6 +110,9 @@ func (f *Finder) Find(r *envelope.Record, e *Event) (at int, ok bool) {
 		if at, ok = f.search(r, e); !ok && f.squeeze(r) {
 			at, ok = f.search(r, e)
 		}
+		if !ok && at < 0 {
+			at, ok = f.unknownError(r, e)
+		}
 	}
 	if ok && e.Kind == NoKind {
 		return -1, false

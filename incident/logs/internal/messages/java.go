@@ -110,6 +110,9 @@ func leaderPlan(m *message, e *Event) bool {
 	if len(e.List) > 0 {
 		e.Members = int32(len(e.List))
 	}
+	if n := len(e.List); n > 0 && bytes.Count(m.after, []byte("=Assignment(partitions=[]")) == n && bytes.Contains(m.after, []byte(")}")) {
+		e.Count = 0
+	}
 	return true
 }
 

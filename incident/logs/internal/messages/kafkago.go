@@ -1,11 +1,14 @@
 package messages
 
+import "bytes"
+
 // kafkaGo are the messages of segmentio/kafka-go.
 func kafkaGo() []template {
 	return by(KafkaGo,
 		says(ClientStarted, "entering loop for consumer group, {group}"),
 		says(JoinAnswered, "joined group {group} as member {member} in generation {generation}"),
 		says(LeaderElected, "selected as leader for group, {group}"),
+		says(LeaderElected, "Syncing {members} assignments for generation {generation} as member {member}"),
 		says(Synced, "sync group finished for group, {group}"),
 		says(PartitionsAssigned, "subscribed to topics and partitions: ", goAssignment),
 		says(PartitionsRevoked, "stopped heartbeat for group {group}", saying("the generation is over")),
@@ -19,5 +22,8 @@ func kafkaGo() []template {
 
 func goAssignment(m *message, e *Event) bool {
 	e.Partitions = structPartitions(e.Partitions, m.after, m.names)
+	if bytes.HasPrefix(m.after, []byte("map[]")) {
+		e.Count = 0
+	}
 	return true
 }

@@ -97,6 +97,9 @@ const (
 // constants beside it). It precedes the other kinds of clients, because NumKinds keeps its released value.
 const ClientError = CoordinatorFound - 1
 
+// ProcessPaused is an application's report that its whole process did not run: For. It is about no group.
+const ProcessPaused = Elected - 1
+
 // Eager is the Text of PartitionsRevoked when a client says that it gives up all that it has before it joins, as eager
 // assignors want it.
 const Eager = "eager"
@@ -150,6 +153,7 @@ var kinds = [NumKinds]string{
 	ConsumerFenced:      "consumer-fenced",
 	Migrated:            "migrated",
 	ClientError:         "client-error",
+	ProcessPaused:       "process-paused",
 	CoordinatorFound:    "coordinator-found",
 	CoordinatorLost:     "coordinator-lost",
 	RejoinRequested:     "rejoin-requested",

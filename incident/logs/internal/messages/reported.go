@@ -23,6 +23,8 @@ const (
 	ConsumerCrashed        = "consumer-crashed"
 	ConnectFailed          = "connect-failed" // to one broker
 	BrokersDown            = "all-brokers-down"
+	MissingTopic           = "missing-topic"
+	UnknownError           = "unrecognised-error"
 )
 
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop. Clients print that text for any
@@ -34,6 +36,9 @@ func reportedErrors() []template {
 	const exceptions = "kafka.common.errors."
 	return slices.Concat(
 		connectionErrors(),
+		by(Java, java(ClientError, "=UNKNOWN_TOPIC_OR_PARTITION", inGroup, saying(MissingTopic)),
+			java(SyncFailed, "Unexpected error from SyncGroup: {text}", unlessFenced)),
+		by(Librdkafka, rdkafka(ClientError, "Subscribed topic not available: {any}Unknown topic", saying(MissingTopic))),
 		// rd_kafka_err2str, which the bindings for Python, Go, .NET, Ruby, Node, Rust and PHP all print.
 		errorTexts(Librdkafka,
 			"Broker: Unknown member", "Broker: Specified group generation id is not valid", "Broker: Group rebalance in progress",
@@ -66,10 +71,11 @@ func reportedErrors() []template {
 	)
 }
 
+func inGroup(_ *message, e *Event) bool { return e.Group != "" }
+
 // connectionErrors are failed attempts to connect to a broker.
 func connectionErrors() []template {
 	one, all := saying(ConnectFailed), saying(BrokersDown)
-	inGroup := func(_ *message, e *Event) bool { return e.Group != "" }
 	consumer := func(m *message, _ *Event) bool { return !containsAny(m.before, "#producer-", "%7|") }
 	return slices.Concat(
 		by(Java, java(ClientError, " could not be established. ", inGroup, one),

@@ -1,0 +1,204 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/wire"
+)
+
+// run is the part of a client log that one process wrote.
+type run struct {
+	clientLog
+	last       bool // no later process wrote to the same source
+	member     wire.MemberID
+	generation int32
+	joined     int // the index of its last join; -1
+}
+
+// runs splits a client log where a new process starts.
+func (l *clientLog) runs() []*run {
+	var all []*run
+	for i, c := range l.clues {
+		next := l.clues[i+1 : min(i+3, len(l.clues))]
+		starts := c.kind == logs.ClientStarted && (startsProcess(logs.NoKind, c.kind, c.text, c.library) ||
+			slices.ContainsFunc(next, func(n clue) bool { return startsProcess(c.kind, n.kind, n.text, n.library) }))
+		if i == 0 || starts {
+			all = append(all, &run{clientLog: clientLog{of: l.of, pauses: l.pauses}, generation: logs.Unknown, joined: -1})
+		}
+		r := all[len(all)-1]
+		if c.joined() {
+			r.joined = len(r.clues)
+		}
+		r.clues, r.end = l.clues[i-len(r.clues):i+1], c.at
+		r.member, r.generation = cmp.Or(c.member, r.member), max(r.generation, c.generation)
+	}
+	all[len(all)-1].last, all[len(all)-1].end = true, l.end
+	return all
+}
+
+// unannounced finds the members whose process ended without LeaveGroup, from client logs alone.
+func unannounced(runs []*run) []Fault {
+	const mostRuns = 2_000 // they are compared in pairs
+	runs = runs[max(0, len(runs)-mostRuns):]
+	var all []Fault
+	for _, r := range runs {
+		if r.joined < 0 || r.end == logs.NoTime || r.member == "" {
+			continue
+		}
+		tail := r.clues[r.joined:]
+		if firstClue(tail, func(c clue) bool {
+			return c.kind == logs.LeaveSent || c.kind == logs.ClientFenced || c.pollTimeout() || c.rejected() || c.sessionTimer()
+		}) != nil {
+			continue
+		}
+		if f := r.ended(runs); f.Kinds != nil {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// ended explains the end of a process that was a member and logged no LeaveGroup.
+func (r *run) ended(runs []*run) Fault {
+	last := r.clues[len(r.clues)-1]
+	f := Fault{
+		Symptom: SymptomExpired, Member: r.member, Client: cmp.Or(last.name, ClientOf(r.member)), Library: last.library,
+		Protocol: wire.ClassicProtocol, Since: last.at, Until: logs.NoTime, Lines: []logs.Place{last.place},
+	}
+	after := r.outlivedAt(runs)
+	if firstClue(r.clues, func(c clue) bool { return c.consumer }) != nil {
+		f.Protocol, after = wire.ConsumerProtocol, r.takenOver(runs)
+	}
+	next, closed := r.successor(runs), firstClue(r.clues[r.joined:], clue.closing)
+	var back clue
+	var waited time.Duration
+	if next != nil {
+		back = *firstClue(next.clues, clue.joined)
+		f.Successor, f.Until, waited = next.firstMember(), next.clues[0].at, next.firstWait()
+	}
+	f.At = cmp.Or(known(after), known(back.at))
+	static := r.of.Instance != ""
+	switch expired := back.generation > r.generation+1 && r.generation >= 0; {
+	case static && closed != nil && next != nil && expired:
+		f.For, f.Decisive = elapsed(closed.at, f.At), closed.place
+		f.conclude(f.subject()+" shut down without leaving, as static members do. It was away for "+
+			roughly(elapsed(closed.at, f.Until))+", longer than its session timeout.", FaultDeployment)
+	case static && next != nil && !expired:
+		f.Symptom, f.At = SymptomReplaced, last.at
+		f.conclude(f.subject()+" restarted with the same group.instance.id.", FaultDeployment)
+		if closed == nil {
+			f.conclude("Its log shows no shutdown.", FaultRestart, FaultDeployment)
+		}
+	case next != nil && waited >= slowJoin && waited <= longestUsualSession && back.generation != 1 && after >= back.at.Add(-prompt):
+		f.blocked, f.Decisive, f.Lines = waited, back.place, append(f.Lines, back.place)
+		f.conclude(f.subject()+" ended without LeaveGroup, and a new process with its client ID waited "+roughly(waited)+
+			" for the old member's session to expire.", FaultRestart)
+	case after == logs.NoTime || f.Library != logs.Java: // other libraries do not log every leave
+	case closed != nil && f.behaviour().StaysOnClose && next != nil:
+		f.Decisive = closed.place
+		f.conclude(f.subject()+" shut down without LeaveGroup, as Streams does by default, and then started again.", FaultRestart)
+	case closed != nil:
+	case next != nil && (after < f.Until || f.UsesConsumerProtocol()):
+		f.Symptom = SymptomRemoved
+		f.conclude("The log of "+f.subject()+" ends without LeaveGroup, and a new process followed.", FaultRestart, FaultDeployment)
+	case next == nil:
+		f.Symptom = SymptomRemoved
+		f.conclude("The log of "+f.subject()+" ends without LeaveGroup, and the group went on without it. The file may be incomplete.",
+			FaultCrash, FaultPause, FaultDeployment)
+	}
+	return f
+}
+
+// longestUsualSession bounds a wait for a stale member. A longer one points to the rebalance timeout.
+const longestUsualSession = 2 * time.Minute
+
+// outlivedAt returns when another process joined a generation that this one missed, or NoTime.
+func (r *run) outlivedAt(runs []*run) logs.Instant {
+	first := logs.NoTime
+	for _, o := range runs {
+		if o.end <= r.end {
+			continue
+		}
+		c := firstClue(o.between(r.end, logs.NoTime), func(c clue) bool { return c.joined() && c.generation > r.generation })
+		if c != nil && (first == logs.NoTime || c.at < first) {
+			first = c.at
+		}
+	}
+	return first
+}
+
+// takenOver returns when another member got a partition of this one, or NoTime. Under the consumer protocol, a member
+// logs nothing about the epochs that leave its assignment unchanged.
+func (r *run) takenOver(runs []*run) logs.Instant {
+	first := logs.NoTime
+	held := func(partition string) bool { return slices.Contains(r.of.parts.held, partition) }
+	for _, o := range runs {
+		if !r.last || !o.last || o == r {
+			continue
+		}
+		for _, m := range o.of.parts.moves.list() {
+			named := m.New
+			if len(named) == 0 {
+				named = o.of.parts.held
+			}
+			if m.Assigned() && m.Count > 0 && m.At > r.end && slices.ContainsFunc(named, held) && (first == logs.NoTime || m.At < first) {
+				first = m.At
+			}
+		}
+	}
+	return first
+}
+
+// successor returns the next process with the same client ID that joined, or nil.
+func (r *run) successor(runs []*run) *run {
+	var next *run
+	for _, o := range runs {
+		start := o.clues[0]
+		isNew := start.kind == logs.ClientStarted || start.kind == logs.CoordinatorFound
+		if o != r && o.joined >= 0 && isNew && start.name == r.clues[0].name && start.at >= r.end && (next == nil || start.at < next.clues[0].at) {
+			next = o
+		}
+	}
+	return next
+}
+
+func (r *run) firstMember() wire.MemberID {
+	if c := firstClue(r.clues, func(c clue) bool { return c.member != "" }); c != nil {
+		return c.member
+	}
+	return ""
+}
+
+// firstWait returns how long the first successful JoinGroup of a process took.
+func (r *run) firstWait() time.Duration {
+	end := slices.IndexFunc(r.clues, clue.joined)
+	for _, c := range slices.Backward(r.clues[:end]) {
+		if c.kind == logs.JoinSent {
+			return elapsed(c.at, r.clues[end].at)
+		}
+	}
+	return r.clues[end].took
+}
+
+// notePause decides a lost membership if the application logged that its whole process was paused at the time.
+func (f *Fault) notePause(clients []*clientLog) {
+	if f.Symptom < SymptomPollTimeout || f.Symptom > SymptomRemoved || f.At == logs.NoTime {
+		return
+	}
+	for _, l := range clients {
+		pause := firstClue(l.pauses, func(p clue) bool {
+			return p.took >= slowJoin && f.At >= p.at.Add(-p.took-longWait) && f.At <= p.at.Add(longWait)
+		})
+		own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
+		if pause != nil && firstClue(l.clues, own) != nil {
+			f.Decisive, f.Lines, f.Also, f.Outage, f.Handler = pause.place, append(f.Lines, pause.place), nil, false, false
+			f.Evidence = ""
+			f.conclude(f.subject()+" lost its membership. The application logged that its process or host was suspended for up to "+
+				roughly(pause.took)+" at that time.", FaultPause)
+			return
+		}
+	}
+}

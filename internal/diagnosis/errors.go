@@ -1,0 +1,174 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+)
+
+// knownError describes an incident.ClientError.
+type knownError struct {
+	verdict        finding.Verdict
+	root           bool // a cause in itself, and not often the result of an eviction
+	summary, cause string
+	fixes          []answer.FixID
+}
+
+const (
+	rejected     = "rejected a consumer"
+	unapplied    = "has a consumer that cannot apply its assignment"
+	noPartitions = "has a consumer that gets no partitions"
+)
+
+func rootError(summary, cause string, fixes ...answer.FixID) knownError {
+	return knownError{finding.ClientError, true, summary, cause, fixes}
+}
+
+func laterError(summary, cause string, fixes ...answer.FixID) knownError {
+	return knownError{finding.ClientError, false, summary, cause, fixes}
+}
+
+func (e knownError) as(v finding.Verdict) knownError {
+	e.verdict = v
+	return e
+}
+
+var knownErrors = map[string]knownError{
+	logs.AssignUnderCooperative: rootError(unapplied,
+		"The application calls assign() under a cooperative assignor.", answer.AssignIncrementally),
+	logs.IncrementalUnderEager: rootError(unapplied,
+		"The application calls incremental_assign() under an eager assignor.", answer.AssignEagerly),
+	logs.InvalidSessionTimeout: rootError(rejected,
+		"The session timeout is outside the range that the broker allows (INVALID_SESSION_TIMEOUT).", answer.SessionInBounds),
+	logs.GroupUnauthorized: rootError(rejected,
+		"The consumer is not authorized to use this group (GROUP_AUTHORIZATION_FAILED).", answer.GrantRead),
+	logs.UpgradeRefused: rootError(rejected,
+		"The coordinator refused to convert the classic group to the consumer protocol (GROUP_ID_NOT_FOUND).", answer.AllowMigration),
+	logs.MissingSourceTopic: rootError("cannot assign its tasks",
+		"A source topic of the Streams application does not exist.", answer.CreateSources),
+	logs.AssignorFailed: rootError("cannot assign its partitions", "The assignor failed on the group leader.", answer.SameVersion),
+	logs.SubscriptionsDiffer: rootError("has members with different subscriptions",
+		"A consumer was assigned topics that it does not subscribe to, and ignores them.", answer.SeparateGroups),
+	logs.MissingTopic: laterError("subscribes to a topic that does not exist",
+		"A broker reported an unknown topic, and the log shows no partitions assigned after that.",
+		answer.CreateTopics).as(finding.NoPartitions),
+	incident.EmptyAssignment: laterError("joined, but consumes nothing",
+		"The group leader assigned no partition to any member. The subscribed topic probably did not exist when it joined.",
+		answer.CreateTopics).as(finding.NoPartitions),
+	incident.MemberIDExpired: rootError("has a consumer that never became a member",
+		"The consumer polls too rarely to complete its join. The member ID that it is given expires after the session timeout, "+
+			"before its next poll.", answer.PollToJoin, answer.OutlastPolls).as(finding.CannotJoin),
+	incident.SyncRejected: rootError("cannot complete a rebalance",
+		"SyncGroup keeps failing with a server error, and the consumer rejoins each time. Usually the coordinator cannot store "+
+			"the assignment, because it is too large for __consumer_offsets.",
+		answer.ReadBrokerError, answer.LargerRecords).as(finding.BrokerError),
+	logs.GroupDowngraded: laterError("has a consumer that failed with GROUP_ID_NOT_FOUND",
+		"The group had returned to the classic protocol.", answer.RestartConsumer, answer.FinishMigration),
+	logs.JoinTimedOut: laterError("has a consumer whose JoinGroup timed out",
+		"The client gave up before the coordinator answered. Either the rebalance outlasted the request timeout, or the connection failed.",
+		answer.RaiseRequest, answer.FindLate), // not every client has a request timeout
+	logs.CallbackFailed: laterError("has a consumer whose rebalance callback failed",
+		"The application's rebalance listener threw an exception.", answer.FixError),
+	logs.UnknownError: laterError("has a consumer that logged an unrecognised error",
+		"A consumer logged an error that simulate cannot classify.").as(finding.Inconclusive),
+}
+
+func describeError(name string) knownError {
+	if known, ok := knownErrors[name]; ok {
+		return known
+	}
+	return laterError("has a consumer that stopped on an error", "An unhandled error stopped the consumer.", answer.FixError)
+}
+
+// explainError returns the cause and the fixes of an error that a client logged.
+func (c *client) explainError(name string, lines []logs.Place) finding.Explanation {
+	known := describeError(name)
+	return finding.Explanation{
+		Name: "client-error", Title: strings.ReplaceAll(name, "-", " "), Cause: known.cause, Lines: lines,
+		Fixes: c.fixes(known.fixes...), Root: known.root,
+	}
+}
+
+func (d *diagnoser) errors(wanted func(knownError) bool) findings {
+	var all findings
+	for _, logged := range d.Errors {
+		if known := describeError(logged.Name); wanted(known) {
+			all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
+		}
+	}
+	return all
+}
+
+func (d *diagnoser) rootErrors() findings {
+	return d.errors(func(e knownError) bool { return e.root })
+}
+
+func (d *diagnoser) otherErrors() findings {
+	return d.errors(func(e knownError) bool { return !e.root && e.verdict.Problem() })
+}
+
+func (d *diagnoser) unknownError() findings {
+	return d.errors(func(e knownError) bool { return !e.verdict.Problem() })
+}
+
+func (d *diagnoser) logged(clientError string) bool {
+	return slices.ContainsFunc(d.Errors, func(e incident.ClientError) bool { return e.Name == clientError })
+}
+
+func (d *diagnoser) neverJoined() bool { return d.logged(incident.MemberIDExpired) }
+
+func (d *diagnoser) duplicateInstance() findings {
+	const summary = "has two consumers with one group.instance.id"
+	f, c := d.fault(incident.SymptomFenced), d.cause(incident.DuplicateInstance)
+	switch {
+	case c == nil && f == nil:
+		return nil
+	case c == nil:
+		return found(finding.Fenced, summary, d.fromFault(f, false))
+	}
+	e := d.fromCause(c, false)
+	if f != nil {
+		e.Rank = d.rank(f)
+	}
+	return found(finding.Fenced, summary, e)
+}
+
+func (d *diagnoser) joinRejected() findings {
+	if c := d.cause(incident.NoCommonAssignor, incident.OverCapacity); c != nil {
+		return found(finding.CannotJoin, rejected, d.fromCause(c, false))
+	}
+	return nil
+}
+
+func (d *diagnoser) storeFailed() findings {
+	if c := d.cause(incident.StoreErrors); c != nil {
+		return found(finding.BrokerError, "could not be stored by its coordinator", d.fromCause(c, false))
+	}
+	return nil
+}
+
+// idleConsumer finds eager consumers that joined and were never given a partition.
+func (d *diagnoser) idleConsumer() findings {
+	var lines []logs.Place
+	for i := range d.Clients {
+		c := &d.Clients[i]
+		incremental := c.Assignor == "stream" || strings.Contains(c.Assignor, "cooperative") || c.Library == logs.Connect
+		if incremental || slices.ContainsFunc(c.Moves, func(m incident.PartitionMove) bool { return m.Count != 0 }) {
+			return nil
+		}
+		if n := len(c.Joins); n > 0 && len(c.Moves) > 0 && c.Moves[len(c.Moves)-1].Assigned() {
+			lines = append(lines, c.Joins[n-1].Line)
+		}
+	}
+	if lines == nil || d.UsedConsumerProtocol() {
+		return nil
+	}
+	e := finding.Explanation{Title: "empty assignment", Cause: "It joined and received an empty assignment.", Lines: lines}
+	offer(&e, "more consumers than partitions", "other members own all partitions", d.client.fixes(answer.KeepSpare))
+	offer(&e, "missing topic", "kafka-topics.sh --describe does not find it", d.client.fixes(answer.CreateTopics))
+	return found(finding.Inconclusive, noPartitions, e)
+}
