@@ -70,7 +70,7 @@ func (v *view) forgetErrors(names ...string) {
 // reconciles follows the state of a Java member of the consumer protocol.
 func (v *view) reconciles(c *client, e *logs.Event, at logs.Instant) {
 	state, known := map[string]State{"JOINING": Reconciling, "RECONCILING": Reconciling, "STABLE": Stable}[e.Text]
-	if o := &v.course; known && e.Library == logs.Java && !o.rebalancing() {
+	if o := &v.course; known && e.Library == logs.Java && !o.rebalancing() && !v.joinsLogged {
 		if e.Generation > 0 {
 			c.generation, o.generation = e.Generation, max(o.generation, e.Generation)
 		}
@@ -83,6 +83,9 @@ func (v *view) reconciles(c *client, e *logs.Event, at logs.Instant) {
 // noteError records the errors that are a cause in themselves, whichever request returned them.
 func (g *group) noteError(c *client, e *logs.Event) {
 	name := e.Text
+	if g.view.echoes(c, e) {
+		return
+	}
 	switch e.Kind {
 	case logs.ClientError, logs.JoinFailed, logs.SyncFailed, logs.HeartbeatFailed, logs.CommitRefused, logs.PartitionsLost:
 	case logs.ClientStopped:
@@ -122,6 +125,27 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	case e.Kind == logs.ClientStopped && !unknownMember(name):
 		g.addError(logs.ConsumerCrashed, e.Place)
 	}
+}
+
+// echoes reports whether an unrecognised error only accompanies a known one, which a client logs in several lines.
+func (v *view) echoes(c *client, e *logs.Event) bool {
+	near := func(at logs.Instant) bool { return at != 0 && elapsed(at, e.At) <= time.Second }
+	switch e.Kind {
+	case logs.ClientError, logs.ClientFenced, logs.JoinFailed, logs.HeartbeatEvicted, logs.CommitRefused, logs.PollTimeout:
+	default:
+		return false
+	}
+	if e.Text == logs.UnknownError {
+		if !near(c.failed) && v.firstUnknown == 0 {
+			v.firstUnknown = e.At
+		}
+		return near(c.failed)
+	}
+	if c.failed = e.At; near(v.firstUnknown) {
+		v.firstUnknown = 0
+		v.forgetErrors(logs.UnknownError)
+	}
+	return false
 }
 
 func (g *group) addError(name string, line logs.Place) {

@@ -17,22 +17,23 @@ const mostClients = 1024
 
 // view is a group as its clients tell of it, merged by generation.
 type view struct {
-	course      course
-	wanted      logs.Event   // the first JoinGroup of which nobody knows yet whether it makes the group rebalance
-	wantsAt     logs.Instant // when it was sent; NoTime: there is none
-	clients     map[clientKey]*client
-	order       []*client
-	polled      [16]wire.MemberID // who left last because max.poll.interval.ms ran out
-	next        int
-	errors      []ClientError
-	refusals    []logs.Place
-	stated      string // the last reason that a client gave for rejoining
-	statedAt    logs.Instant
-	joinsLogged bool
-	advanced    logs.Instant // when a client first logged the current generation
-	started     CauseKind    // of the rebalance that a starting client is about to begin; NumCauseKinds
-	causes      *causes
-	emptied     bool // every known member has left since then
+	course       course
+	wanted       logs.Event   // the first JoinGroup of which nobody knows yet whether it makes the group rebalance
+	wantsAt      logs.Instant // when it was sent; NoTime: there is none
+	clients      map[clientKey]*client
+	order        []*client
+	polled       [16]wire.MemberID // who left last because max.poll.interval.ms ran out
+	next         int
+	errors       []ClientError
+	firstUnknown logs.Instant // of the errors that no rule classifies; 0
+	refusals     []logs.Place
+	stated       string // the last reason that a client gave for rejoining
+	statedAt     logs.Instant
+	joinsLogged  bool
+	advanced     logs.Instant // when a client first logged the current generation
+	started      CauseKind    // of the rebalance that a starting client is about to begin; NumCauseKinds
+	causes       *causes
+	emptied      bool // every known member has left since then
 }
 
 // clientKey tells clients apart: processes on several machines may have one client id, but log to files of their own.
@@ -72,6 +73,7 @@ type client struct {
 	askedFrom   logs.Instant  // when it was told so for the first time since it last sent JoinGroup
 	askedTo     logs.Instant  // and for the last time
 	dialed      logs.Instant  // its last failure to connect that was kept as a clue
+	failed      logs.Instant  // its last known error; 0
 	previous    logs.Kind     // of its last record
 	lastJoin    clue          // its last successful join
 	owned       bool          // it has had partitions

@@ -25,6 +25,11 @@ func (l *clientLog) runs() []*run {
 		next := l.clues[i+1 : min(i+3, len(l.clues))]
 		starts := c.kind == logs.ClientStarted && (startsProcess(logs.NoKind, c.kind, c.text, c.library) ||
 			slices.ContainsFunc(next, func(n clue) bool { return startsProcess(c.kind, n.kind, n.text, n.library) }))
+		if c.kind == logs.MemberIDChanged && len(next) > 0 { // librdkafka makes its ID up before it logs its version
+			starts = next[0].kind == logs.ClientStarted
+		} else if i > 0 && l.clues[i-1].kind == logs.MemberIDChanged {
+			starts = false
+		}
 		if i == 0 || starts {
 			all = append(all, &run{clientLog: clientLog{of: l.of, pauses: l.pauses}, generation: logs.Unknown, joined: -1})
 		}

@@ -242,9 +242,6 @@ func (g *group) lacking(out *Group) []string {
 	if out.ClientView {
 		list = append(list, "the coordinator's server.log, for rebalance reasons and the other members")
 	}
-	if out.headless() {
-		list = append(list, "earlier lines: the group already existed when the log starts")
-	}
 	if out.UnseenCount > 0 {
 		list = append(list, unseenSentence(out))
 	}
@@ -259,6 +256,9 @@ func (g *group) lacking(out *Group) []string {
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")
+	}
+	if out.headless() {
+		list = append(list, "earlier lines: the group already existed when the log starts")
 	}
 	if out.Consumer && !g.epochs.told {
 		list = append(list, "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, for the epoch of each member")

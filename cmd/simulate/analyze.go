@@ -32,10 +32,11 @@ func newAnalyze(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "analyze [LOG...]",
 		Short: "Diagnose rebalance problems from broker and client logs",
-		Long: `Analyze reads broker and client logs and reports, for each consumer group, what
-went wrong, the likely cause and the fixes. A few client lines are enough to
-start. If the logs cannot decide between causes, it lists them and says which
-log line or metric would decide.
+		Long: `Analyze reads broker and client logs and reports the worst incident: what went
+wrong, the likely cause and the fixes. Other incidents and groups follow in
+brief; --verbose shows them all. A few client lines are enough to start. If the
+logs cannot decide between causes, it lists them and says which log line or
+metric would decide.
 
 LOG is a file (plain or compressed), a directory, a pattern such as
 'server.log*', or - for standard input. It reads Kafka 0.10 to 4.x, Redpanda,
@@ -102,6 +103,11 @@ func analyze(t *terminal, paths []string, f *analyzeFlags) error {
 	a.Cut = ctx.Err() != nil
 	if err := f.write(t, &out, a); err != nil {
 		return err
+	}
+	if f.format == "text" && f.out == "" && !a.Cut {
+		if _, err := io.WriteString(t.stdout, f.next(paths, a.Analysis, o, t.verbose)); err != nil {
+			return err
+		}
 	}
 	if a.Cut {
 		return ended(check.Interrupted)

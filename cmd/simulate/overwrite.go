@@ -35,8 +35,8 @@ func unchanged(flag, path string, text []byte) error {
 }
 
 var (
-	// ownOutput matches the beginning of our JSON, traces, HTML and JUnit files, and the end of a text analysis.
-	ownOutput = regexp.MustCompile(`^\{\s*"schema": ?"simulate\.|^<\?xml|^<!(?i:doctype html)|\nInput\n  - `)
+	// ownOutput matches the beginning of our JSON, traces, HTML and JUnit files, and a text analysis.
+	ownOutput = regexp.MustCompile(`^\{\s*"schema": ?"simulate\.|^<\?xml|^<!(?i:doctype html)|\nInput\n  - |^[A-Z][A-Z ]+: (?s:.*)\n(Cause|Impact|Collect) +[^ ]|^NO PROBLEM FOUND: `)
 	logName   = regexp.MustCompile(`(?i)\.log([.-][\d._-]+)?$|\.(gz|zst|xz|bz2)$`)
 	logTime   = regexp.MustCompile(`\d\d:\d\d:\d\d|\b\d{10}(\d{3})?\b`)
 )

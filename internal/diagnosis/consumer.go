@@ -103,9 +103,10 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 	case trace.NotRejoinedInTime:
 		f.Evidence += " Its rebalance timeout then expired."
 	}
-	who := "Member " + string(r.Member)
+	who, rank := "Member "+string(r.Member), 0
 	if i := slices.IndexFunc(d.Faults, func(o incident.Fault) bool { return o.Member == r.Member && o.At >= r.Since }); i >= 0 {
 		own := &d.Faults[i]
+		rank = d.rank(own)
 		f.Kinds, f.Callback, f.Detail, f.Protocol, f.Library = own.Kinds, own.Callback, own.Detail, own.Protocol, own.Library
 		if own.Client != "" && own.Client != string(r.Member) {
 			who = own.Client
@@ -115,7 +116,9 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 		}
 	}
 	f.Evidence = who + f.Evidence
-	return foundAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", d.fromFault(&f, true))
+	e := d.fromFault(&f, true)
+	e.Rank = rank
+	return foundAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", e)
 }
 
 // returned finds a poll timeout in a broker log, where a leave has no reason under this protocol.

@@ -33,7 +33,8 @@ func (d *diagnoser) dominantRebalances() findings {
 	if c == nil || c.Rebalances <= 2*(d.evictions()+d.pollTimeouts()+1) || c.Kind == incident.CoordinatorMoved {
 		return nil
 	}
-	if c.Kind == incident.Restarts && d.evictions()+d.pollTimeouts() > 0 && !d.replacedTwice() {
+	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomRemoved })
+	if (c.Kind == incident.Restarts || c.Kind == incident.NewMembers || c.Kind == incident.Departures) && lostMember && !d.replacedTwice() {
 		return nil // a deployment does not outrank a lost member
 	}
 	return d.frequent()
@@ -95,6 +96,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.unknownTrigger()
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
+	case c.Kind == incident.NewMembers && d.ClientView && d.restartedUnannounced() != nil:
+		return d.fromFault(d.restartedUnannounced(), false)
 	case c.Kind == incident.Restarts || c.Kind == incident.Departures:
 		e := d.fromCause(c, false)
 		if f := d.fault(incident.SymptomLeft, incident.SymptomReplaced); f != nil && len(f.Kinds) > 1 && !c.NoLeave {
@@ -104,6 +107,15 @@ func (d *diagnoser) trigger() finding.Explanation {
 	default:
 		return d.fromCause(c, false)
 	}
+}
+
+func (d *diagnoser) restartedUnannounced() *incident.Fault {
+	for _, same := range d.faults {
+		if slices.Equal(same[0].Kinds, []incident.FaultKind{incident.FaultRestart}) {
+			return &same[0]
+		}
+	}
+	return nil
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.

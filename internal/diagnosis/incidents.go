@@ -49,6 +49,9 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
 		first.Findings = slices.Clone(first.Findings)
 		first.Findings[0].Summary = healthySummary(g)
+		if len(all) > 1 { // the list of routine events says more than the cause of one
+			first.Findings[0].Cause = ""
+		}
 	}
 	return all
 }
@@ -66,7 +69,8 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 			i, folded = len(folded), append(folded, empty)
 		}
 		sum := &folded[i]
-		sum.Count, sum.Starts, sum.Assumed = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.Assumed || in.Assumed
+		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
+		sum.DefaultTimeouts = sum.DefaultTimeouts || in.DefaultTimeouts
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
@@ -97,7 +101,7 @@ func pattern(starts []logs.Instant) string {
 	case 3*len(regular) < 2*len(gaps):
 		return ""
 	case (usual - 24*time.Hour).Abs() <= tolerance:
-		return "daily"
+		return finding.Daily
 	}
 	return "every " + rounded.Duration(usual.Round(time.Minute))
 }
@@ -189,14 +193,19 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	stopped := make([]time.Duration, len(all))
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
-		nearest := nearestFault(faults, r.At)
+		nearest, gap := nearestFault(faults, r.At)
+		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
+			continue
+		}
 		all[nearest].Rebalances++
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
 			stopped[nearest] += r.For() * time.Duration(max(1, r.Members))
 		}
 	}
 	for i := range d.Epochs {
-		all[nearestFault(faults, d.Epochs[i].At)].Rebalances++
+		if nearest, gap := nearestFault(faults, d.Epochs[i].At); gap <= aftermath {
+			all[nearest].Rebalances++
+		}
 	}
 	all[0].Rebalances += max(0, d.Count-len(d.Rebalances)) + d.EpochCount - len(d.Epochs)
 	partitions := d.partitionsPerMember()
@@ -207,10 +216,12 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
 		}
 		if d.From != logs.NoTime {
-			in.Downtime, in.Assumed = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
+			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
 		for j := range faults[i] {
-			countEviction(in, &faults[i][j])
+			f := &faults[i][j]
+			countEviction(in, f)
+			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
 		}
 		if i+1 < len(all) && !all[i+1].Routine {
 			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays
@@ -224,9 +235,16 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 // longestHarm keeps sums of absurd timestamps from overflowing.
 const longestHarm = 30 * 24 * time.Hour
 
-func nearestFault(faults [][]incident.Fault, at logs.Instant) int {
+// aftermath is how long after a fault, or the member's return, a rebalance still counts as its result.
+const aftermath = 30 * time.Second
+
+func isFrequent(f finding.Finding) bool { return f.Verdict == finding.Frequent }
+
+// nearestFault returns the incident with the fault nearest to a time, and the distance. A first incident without a
+// fault takes all that is near no other.
+func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duration) {
 	nearest, least := 0, time.Duration(math.MaxInt64)
-	for i := 0; i < len(faults) && len(faults) > 1; i++ {
+	for i := range faults {
 		for j := range faults[i] {
 			f := &faults[i][j]
 			if gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs()); gap < least {
@@ -234,7 +252,10 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) int {
 			}
 		}
 	}
-	return nearest
+	if len(faults[0]) == 0 && least > aftermath {
+		return 0, 0
+	}
+	return nearest, least
 }
 
 func countEviction(in *finding.Incident, f *incident.Fault) {

@@ -43,12 +43,12 @@ func unwitnessed(f *incident.Fault) bool {
 
 // pollTimeoutsExplainEvictions reports whether each evicted member had stopped polling, and could not leave in time.
 func (d *diagnoser) pollTimeoutsExplainEvictions() bool {
-	late, f := d.cause(incident.PollTimeouts), d.fault(incident.SymptomPollTimeout)
-	if late == nil || late.Possible || f == nil || d.evictions() > d.pollTimeouts() {
+	late := d.cause(incident.PollTimeouts)
+	if late == nil || late.Possible || !slices.ContainsFunc(d.faults, onlySlow) || d.evictions() > d.pollTimeouts() {
 		return false
 	}
 	return !slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
-		return removal(&o) && !slices.Equal(o.Kinds, []incident.FaultKind{incident.FaultSlow})
+		return removal(&o) && !unwitnessed(&o) && !slices.Equal(o.Kinds, []incident.FaultKind{incident.FaultSlow})
 	})
 }
 
@@ -66,7 +66,9 @@ func (d *diagnoser) pollTimeout() findings {
 	} else if f != nil {
 		e.Rank = d.rank(f)
 	} else if slow := slices.IndexFunc(d.faults, onlySlow); slow >= 0 { // a static member expires instead of leaving
-		e.Rank = slow + 1
+		if e.Rank = slow + 1; d.faults[slow][0].Callback {
+			e = d.fromFault(&d.faults[slow][0], false)
+		}
 	}
 	var ids []string
 	last := logs.NoTime
@@ -127,7 +129,8 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 	var all findings
 	for _, same := range d.faults {
 		f := &same[0]
-		ownWait := f.Symptom == incident.SymptomLateJoin && !f.Peer && len(f.Kinds) == 1 && f.Until.Sub(f.At) >= d.noticeableJoin()
+		ownWait := f.Symptom == incident.SymptomLateJoin && !f.Peer && len(f.Kinds) == 1 &&
+			f.Until != logs.NoTime && f.Until.Sub(f.At) >= d.noticeableJoin()
 		isNew := !slices.ContainsFunc(named, func(kinds []incident.FaultKind) bool { return slices.Equal(kinds, f.Kinds) })
 		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && (removal(f) || ownWait || f.Symptom == incident.SymptomPollTimeout)) {
 			all, named = append(all, d.faultFinding(same)...), append(named, f.Kinds)

@@ -28,9 +28,9 @@ func Planned(g *incident.Group) bool {
 
 // plannedChange describes the change behind a group's rebalances, if Planned.
 func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
-	// Client logs do not show the other members, and a short excerpt may be part of a loop.
+	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	excerpt := d.Generation >= highGeneration && d.To.Sub(d.From) < time.Minute
-	incomplete := d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || excerpt
+	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || excerpt
 	if incomplete || len(d.Stuck) > 0 || d.evictions() > 0 || !d.onlyGraceful() || d.replacedTwice() {
 		return finding.Explanation{}, false
 	}
@@ -111,7 +111,7 @@ func (d *diagnoser) replacedTwice() bool {
 			continue
 		}
 		stops = append(stops, f.At)
-		if f.Symptom == incident.SymptomReplaced { // brokers do not always log the new member ID
+		if f.Symptom == incident.SymptomReplaced || d.ClientView { // the new member ID is not always logged
 			if at, again := last[f.Client]; again && f.At.Sub(at) < loopPeriod {
 				return true
 			}
@@ -132,6 +132,9 @@ func (d *diagnoser) grew() bool {
 	seen := map[string]bool{}
 	for i := range d.Fleet {
 		seen[incident.ClientOf(d.Fleet[i].ID)] = true
+	}
+	if d.ClientView {
+		return len(d.Clients) >= d.Count-d.expectedRebalances()
 	}
 	return len(seen) == len(d.Fleet) && len(seen) > 0
 }

@@ -29,11 +29,12 @@ type Incident struct {
 
 	Count   int            // the episodes in which it occurred
 	Starts  []logs.Instant // of those, in order; incomplete in a very long log
-	Pattern string         // "daily" or "every 1h00m"; "" if there is none
+	Pattern string         // Daily, or such as "every 1h00m"; "" if there is none
 
 	// The impact of all occurrences.
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
-	Assumed          bool          // the logs do not show how many partitions a member has, so Downtime counts one
+	OnePartition bool          // the logs do not show how many partitions a member has, so Downtime counts one
+	DefaultTimeouts bool // Downtime rests on timeouts that the logs do not show
 	HealthyEvictions int
 	MaybeHealthy     int // further evictions, of members that may have been dead
 	Rebalances       int
@@ -41,6 +42,9 @@ type Incident struct {
 	Ongoing bool          // it stops consumers until someone acts
 	Harm    time.Duration // consumer-time, by which incidents are ranked
 }
+
+// Daily is the Pattern of an incident that repeats at one time of day.
+const Daily = "daily"
 
 // Compare orders incidents, the worst first. analyze and reproduce rank both incidents and groups by it.
 func Compare(a, b *Incident) int {

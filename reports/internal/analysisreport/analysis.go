@@ -40,8 +40,10 @@ func (a *Analysis) Places(whole bool) []logs.Place {
 	var list []logs.Place
 	for i := range a.Groups {
 		g := &a.Groups[i]
-		for _, f := range a.findings(g) {
-			list = append(list, f.Lines...)
+		for _, in := range a.diagnosis(g).Incidents {
+			for _, f := range in.Findings {
+				list = append(list, f.Lines...)
+			}
 		}
 		for j := range g.Causes {
 			list = append(list, g.Causes[j].Lines...)

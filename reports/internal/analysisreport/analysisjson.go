@@ -69,6 +69,7 @@ type logSourceJSON struct {
 type analysedGroupJSON struct {
 	Group              string                         `json:"group"`
 	Findings           []findingJSON                  `json:"findings"`
+	Incidents          []incidentJSON                 `json:"incidents"`
 	Protocol           string                         `json:"protocol"`
 	View               string                         `json:"view"`
 	Brokers            []int32                        `json:"brokers"`
@@ -328,7 +329,7 @@ func (a *Analysis) groupJSON(g *incident.Group) analysedGroupJSON {
 		Leaves: jsonfmt.Each(g.Leaves, a.leaveJSON), LeaveCount: g.LeaveCount, PendingExpired: g.PendingExpired,
 		Fleet: jsonfmt.Each(g.Fleet, a.memberJSON), FleetCount: g.FleetCount, Clients: jsonfmt.Each(g.Clients, a.clientJSON),
 		Stuck: jsonfmt.Each(g.Stuck, a.stayJSON), StuckCount: g.StuckCount, Anomalies: jsonfmt.Each(g.Anomalies, a.anomalyJSON),
-		Findings: a.findingsJSON(g),
+		Findings: a.findingsJSON(g, a.findings(g)), Incidents: a.incidentsJSON(g),
 		Causes: jsonfmt.Each(a.causesOf(g), func(c *finding.Cause) causeJSON {
 			return causeJSON{c.Name, !c.Possible, c.Rebalances, jsonfmt.Given(string(c.Member)), c.Sentence, jsonfmt.Each(c.Lines, a.lineJSON)}
 		}),
@@ -337,7 +338,7 @@ func (a *Analysis) groupJSON(g *incident.Group) analysedGroupJSON {
 	if r := g.Replayed; r != nil {
 		j.Loaded = &loadedJSON{r.Members, r.Low, r.High}
 	}
-	if g.Consumer {
+	if g.Consumer || g.ClientView && g.Reconciliation.Clients {
 		j.Protocol = "consumer"
 	}
 	if g.ClientView {

@@ -17,55 +17,54 @@ import (
 	"simulate/sim/trace"
 )
 
-// Of how many groups and how many rebalances a text tells, unless all are wanted.
-const (
-	mostRows       = 20 // of the overview
-	mostTold       = 5  // groups with a section of their own
-	lastRebalances = 8
-)
-
-// AnalysisText writes the report at 80 columns: verdict, cause and fixes of the worst group first, then the detail.
+// AnalysisText writes the report at 80 columns: the worst incident on one screen, or with o.All every group in full.
 func AnalysisText(w io.Writer, a Analysis, o textfmt.TextOptions) error {
 	p := &textfmt.Page{Color: o.Color, All: o.All}
 	t := analysisText{Page: p, stuckAfter: metrics.Duration(a.StuckAfter), a: &a, quoted: map[logs.Place]bool{}}
 	groups := a.urgent()
+	if len(groups) > 0 && !o.All {
+		t.screen(groups)
+	} else {
+		t.full(groups)
+	}
+	t.unparsed()
+	_, err := w.Write(p.Bytes())
+	return err
+}
+
+func (t *analysisText) full(groups []*incident.Group) {
 	if len(groups) == 0 {
-		a.notes(p)
+		t.a.notes(t.Page)
 	}
 	for i, g := range groups {
-		s := a.summary(g)
 		if i > 0 {
 			t.Blank()
 		}
-		if i > 0 && !o.All && (i == mostTold || !s.Verdict.Problem()) {
-			t.Para("", "  ", metrics.Plural(len(groups)-i, "more group")+" not shown in detail. Use --group NAME or --verbose.")
-			break
-		}
-		t.verdictLine(&s)
-		if i == 0 {
-			if len(groups) > 1 {
-				t.Line(a.problemCount(groups) + " (table below)")
-			}
-			a.notes(p)
-		}
-		t.advice(&s)
+		t.answer(groups, i, everything)
+		t.incidentCauses(g)
 		if i == 0 && len(groups) > 1 {
 			t.overview(groups)
 		}
 		t.g = g
 		t.group()
 	}
-	if o.All || len(groups) == 0 {
-		t.moves()
+	t.moves()
+	t.List("Input", append([]string{t.a.headline()}, t.a.inputNotes()...))
+}
+
+// incidentCauses writes the cause and the fixes of each incident after the worst.
+func (t *analysisText) incidentCauses(g *incident.Group) {
+	for i, in := range t.a.diagnosis(g).Incidents {
+		if f := &in.Findings[0]; i > 0 && !in.Routine {
+			t.Blank()
+			t.Para("", "  ", "Incident "+strconv.Itoa(i+1)+": "+t.a.dated(g, f))
+			t.Labelled("Cause", shortIDs(f.Cause))
+			if len(f.Lines) > 0 {
+				t.Labelled("Evidence", t.a.quoted(f.Lines[0]))
+			}
+			t.fixes(f, unlimited)
+		}
 	}
-	p.List("Input", append([]string{a.headline()}, a.inputNotes()...))
-	t.unparsed()
-	if !o.All && len(groups) > 0 {
-		t.Blank()
-		t.Line("--verbose adds log lines, members, clients and coordinator events.")
-	}
-	_, err := w.Write(p.Bytes())
-	return err
 }
 
 // analysisText writes what logs say of one group after the other.
@@ -79,12 +78,8 @@ type analysisText struct {
 
 // overview has a line for each group.
 func (t *analysisText) overview(groups []*incident.Group) {
-	shown := groups
-	if !t.All {
-		shown = groups[:min(len(groups), mostRows)]
-	}
 	table := textfmt.Table{Head: []string{"Group", "Verdict", "Rebalances", "Evicted", "Stuck", "Stable"}, Align: "ll"}
-	for _, g := range shown {
+	for _, g := range groups {
 		table.Rows = append(table.Rows, []string{
 			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Verdict.Label()), strconv.Itoa(g.Count),
 			strconv.Itoa(evictedCount(g)), stuckCount(g), stableShare(g),
@@ -92,9 +87,6 @@ func (t *analysisText) overview(groups []*incident.Group) {
 	}
 	t.Blank()
 	t.Table(table)
-	if more := len(groups) - len(shown); more > 0 {
-		t.Line("... and " + metrics.Plural(more, "more group"))
-	}
 }
 
 // stuckCount is "?" for a group of which no rebalance could be timed.
@@ -152,7 +144,7 @@ func (t *analysisText) group() {
 	t.Blank()
 	t.Para("", "", t.a.verdict(t.g))
 	if onlySampled(t.g) {
-		t.Facts(t.a.memberFacts(t.g, t.All))
+		t.Facts(t.a.memberFacts(t.g, true))
 		t.missing()
 		return
 	}
@@ -160,7 +152,7 @@ func (t *analysisText) group() {
 	t.rebalances()
 	t.epochs()
 	t.times()
-	t.Facts(t.a.memberFacts(t.g, t.All))
+	t.Facts(t.a.memberFacts(t.g, true))
 	t.stays()
 	t.anomalies()
 	t.missing()
@@ -176,11 +168,8 @@ func (t *analysisText) causes() {
 	}
 }
 
-// quotes writes the log lines behind a statement, with --verbose.
+// quotes writes the log lines behind a statement.
 func (t *analysisText) quotes(margin string, lines []logs.Place) {
-	if !t.All {
-		return
-	}
 	for _, place := range lines {
 		t.quote(margin, place)
 	}
@@ -235,10 +224,10 @@ func (t *analysisText) rebalances() {
 	if len(g.Rebalances) == 0 {
 		return
 	}
-	if shown := len(g.Rebalances) - t.skipped(); shown < g.Count {
+	if shown := len(g.Rebalances); shown < g.Count {
 		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.Count-shown, "earlier one")+" omitted")
 	}
-	t.table(t.a.rebalanceRows(g, t.skipped()))
+	t.table(t.a.rebalanceRows(g, 0))
 }
 
 // epochs has a line for each of the last epochs of the consumer protocol.
@@ -252,24 +241,12 @@ func (t *analysisText) epochs() {
 		note = "members learn of each with their heartbeats, every 5s by default"
 	}
 	t.Para("  ", "    ", metrics.Plural(g.EpochCount, "epoch")+": "+note)
-	first := 0
-	if !t.All {
-		first = max(0, len(g.Epochs)-lastRebalances)
-	}
-	if shown := len(g.Epochs) - first; shown < g.EpochCount {
+	if shown := len(g.Epochs); shown < g.EpochCount {
 		t.Para("    ", "    ", "the last "+strconv.Itoa(shown)+"; "+metrics.Plural(g.EpochCount-shown, "earlier one")+" omitted")
 	}
-	for i := first; i < len(g.Epochs); i++ {
+	for i := range g.Epochs {
 		t.Para("    "+t.a.when(g.Epochs[i].At)+" ", "      ", epochSaid(g, &g.Epochs[i]))
 	}
-}
-
-// skipped is how many of the rebalances that are kept the table leaves out.
-func (t *analysisText) skipped() int {
-	if t.All {
-		return 0
-	}
-	return max(0, len(t.g.Rebalances)-lastRebalances)
 }
 
 func (t *analysisText) times() {
@@ -317,7 +294,7 @@ func (t *analysisText) stays() {
 
 func (t *analysisText) anomalies() {
 	name := "Anomalies"
-	for _, line := range t.a.anomalyLines(t.g, t.All) {
+	for _, line := range t.a.anomalyLines(t.g, true) {
 		t.Fact(name, line)
 		name = ""
 	}

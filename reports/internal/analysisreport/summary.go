@@ -23,6 +23,7 @@ type summary struct {
 	Candidates textfmt.Table
 	Fixes      textfmt.Table
 	Also       []string
+	Collect    string // the logs that would make the verdict more certain
 	Next       string
 }
 
@@ -47,11 +48,7 @@ func (a *Analysis) findings(g *incident.Group) []finding.Finding { return a.diag
 func (a *Analysis) summary(g *incident.Group) summary {
 	findings := a.findings(g)
 	f := &findings[0]
-	s := summary{Verdict: f.Verdict, Headline: headline(g, f), Cause: shortIDs(f.Cause), Evidence: f.Lines}
-	if f.At != logs.NoTime {
-		second, _, _ := strings.Cut(a.when(f.At), ".")
-		s.Headline += " (" + second + ")"
-	}
+	s := summary{Verdict: f.Verdict, Headline: a.dated(g, f), Cause: shortIDs(f.Cause), Evidence: f.Lines}
 	s.Candidates = textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}
 	for _, c := range f.Candidates {
 		s.Candidates.Rows = append(s.Candidates.Rows, []string{c.Cause, c.Check})
@@ -64,17 +61,28 @@ func (a *Analysis) summary(g *incident.Group) summary {
 		}
 		s.Also = append(s.Also, text+".")
 	}
-	switch {
-	case f.Simulated && f.Verdict.Problem():
-		s.Next = `Run "simulate reproduce" on the same logs to test fixes.`
+	switch missing := a.diagnosis(g).Incidents[0].Group.Missing; {
 	case g.ClientView && f.Verdict == finding.NoProblem:
-		s.Next = "These logs show only their own consumers. Add the coordinator's server.log to check the whole group."
-	case len(g.Missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0):
-		s.Next = "Collect " + textfmt.Clean(g.Missing[0]) + "."
+		s.Collect = "The coordinator's server.log: these logs show only their own consumers."
+	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0):
+		s.Collect = textfmt.Capital(textfmt.Clean(missing[0])) + "."
 	case f.Verdict == finding.Inconclusive:
-		s.Next = "Collect a longer part of the coordinator's log, and the consumers' logs."
+		s.Collect = "A longer part of the coordinator's log, and the consumers' logs."
+	}
+	if f.Simulated && f.Verdict.Problem() {
+		s.Next = `Run "simulate reproduce" on the same logs to test fixes.`
+	} else if s.Collect != "" {
+		s.Next = "Collect " + strings.ToLower(s.Collect[:1]) + s.Collect[1:]
 	}
 	return s
+}
+
+// dated returns the headline of a finding with its time.
+func (a *Analysis) dated(g *incident.Group, f *finding.Finding) string {
+	if f.At == logs.NoTime {
+		return headline(g, f)
+	}
+	return headline(g, f) + " (" + a.second(f.At) + ")"
 }
 
 // fixTable lists fixes by the candidate that they assume, or else with their costs.
@@ -125,7 +133,7 @@ func (a *Analysis) cautions() []string {
 		}
 	}
 	if len(list) > 1 {
-		list = []string{fmt.Sprintf("%s (and %d more under Input)", list[0], len(list)-1)}
+		list = []string{fmt.Sprintf("%s (and %d more with --verbose)", list[0], len(list)-1)}
 	}
 	return list
 }
@@ -150,33 +158,13 @@ func (t *analysisText) verdictLine(s *summary) {
 	t.Para("", "  ", label+": "+s.Headline)
 }
 
-// advice writes the cause, one line of evidence and the fixes.
-func (t *analysisText) advice(s *summary) {
-	if s.Cause != "" {
-		t.Blank()
-		t.Labelled("Cause", s.Cause)
-	}
-	if len(s.Evidence) > 0 && s.Verdict != finding.NoProblem {
-		line := s.Evidence[0]
-		t.Labelled("Evidence", excerpt(t.a.place(line), spoken(t.a.Quotes[line])))
-	}
-	for _, table := range []textfmt.Table{s.Candidates, s.Fixes} {
-		if len(table.Rows) > 0 {
-			t.Blank()
-			t.Table(numbered(table))
-		}
-	}
-	if len(s.Also) > 0 || s.Next != "" {
-		t.Blank()
-		t.Labelled("Also", s.Also...)
-		t.Labelled("Next", s.Next)
-	}
-}
-
-// excerpt shortens a quoted line. Brokers put the reason last, so the text before it is dropped first.
+// excerpt shortens a quoted line. Kafka puts the reason last, so the text before it is dropped first.
 func excerpt(place, quote string) string {
 	const twoLines, threeLines = 125, 190
 	whole := strings.TrimSpace(place + "  " + quote)
+	if at := strings.LastIndex(quote, " due to "); at > 0 && truncated(whole, twoLines) != whole && !strings.Contains(quote, "reason: ") {
+		return truncated(strings.TrimSpace(place+"  …"+quote[at:]), twoLines)
+	}
 	if at := strings.Index(quote, "reason: "); at > 0 && truncated(whole, twoLines) != whole {
 		at = strings.LastIndexByte(quote[:at], '(')
 		if at > 0 {
@@ -185,18 +173,6 @@ func excerpt(place, quote string) string {
 		return truncated(strings.TrimSpace(place+"  "+quote), threeLines)
 	}
 	return truncated(whole, twoLines)
-}
-
-// numbered marks where each fix begins, because its cells wrap.
-func numbered(table textfmt.Table) textfmt.Table {
-	if table.Head[0] != "Fix" || len(table.Rows) < 2 {
-		return table
-	}
-	out := textfmt.Table{Head: append([]string{""}, table.Head...), Align: "l" + table.Align}
-	for i, row := range table.Rows {
-		out.Rows = append(out.Rows, append([]string{fmt.Sprint(i + 1)}, row...))
-	}
-	return out
 }
 
 type findingJSON struct {
@@ -222,8 +198,8 @@ type fixJSON struct {
 	Effect string       `json:"effect"`
 }
 
-func (a *Analysis) findingsJSON(g *incident.Group) []findingJSON {
-	return jsonfmt.Each(a.findings(g), func(f *finding.Finding) findingJSON {
+func (a *Analysis) findingsJSON(g *incident.Group, findings []finding.Finding) []findingJSON {
+	return jsonfmt.Each(findings, func(f *finding.Finding) findingJSON {
 		return findingJSON{
 			Verdict: f.Verdict, Summary: headline(g, f), At: a.stamp(f.At), Cause: jsonfmt.Given(f.Name), Sentence: jsonfmt.Given(shortIDs(f.Cause)),
 			Candidates: jsonfmt.Each(f.Candidates, func(c *finding.Candidate) candidateJSON { return candidateJSON(*c) }),

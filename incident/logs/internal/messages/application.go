@@ -38,6 +38,9 @@ func (f *Finder) unknownError(r *envelope.Record, e *Event) (at int, ok bool) {
 		return -1, false
 	}
 	at = messageAfter(r.Text, context)
+	if bytes.HasPrefix(r.Text[at:], []byte("LeaveGroup request ")) { // the member is gone either way
+		return -1, false
+	}
 	e.Clear()
 	f.message = message{before: r.Text[:at], names: f.names}
 	javaContext(&f.message, e)

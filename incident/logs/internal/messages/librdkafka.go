@@ -17,7 +17,7 @@ func librdkafka() []template {
 		rdkafka(JoinAnswered, "JoinGroup response: GenerationId {generation}, ", rdkafkaJoined),
 		rdkafka(LeaderElected, "I am elected leader for group \"{group}\" with {members} member(s)"),
 		rdkafka(Synced, "SyncGroup response: Success ("),
-		rdkafka(SyncFailed, "Group \"{group}\": synchronization failed: ", afterColon, beforeRejoin, unlessFenced),
+		rdkafka(SyncFailed, "Group \"{group}\": synchronization failed: ", syncError, unlessFenced),
 		rdkafka(RejoinRequested, "Group \"{group}\" is rebalancing ", partitionsGiven, afterColon, statedReason),
 		rdkafka(RejoinRequested, "Group \"{group}\" initiating rebalance ", afterColon, statedReason),
 		rdkafka(RejoinRequested, "Group \"{group}\": Rejoining group ", afterColon, statedReason),
@@ -140,10 +140,11 @@ func partitionsGiven(m *message, e *Event) bool {
 	return true
 }
 
-func beforeRejoin(m *message, e *Event) bool {
-	why, _ := cutEnd([]byte(e.Text), ": rejoining")
-	e.Text = m.names.Text(why)
-	return true
+// syncError reads "Broker: Unknown member: rejoining". Not every error has the prefix.
+func syncError(m *message, e *Event) bool {
+	why, ok := cut(m.text, "synchronization failed: ", ": rejoining")
+	e.Text = m.names.Text(withoutTail(why))
+	return ok || len(why) > 0
 }
 
 // delegated reads what made the application be called, behind the name of a queue.

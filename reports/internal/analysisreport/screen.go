@@ -1,0 +1,299 @@
+package analysisreport
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/textfmt"
+	"simulate/reports/internal/jsonfmt"
+	"simulate/sim/metrics"
+)
+
+// screenLines leaves room on one screen for the command that follows the report.
+const screenLines = 24
+
+// detail says how many items of each list a report shows.
+type detail struct{ fixes, incidents, groups, remarks, cause int }
+
+const unlimited = 1 << 20
+
+var (
+	everything = detail{unlimited, unlimited, unlimited, unlimited, unlimited}
+	// screenDetails are tried in order until the report fits.
+	screenDetails = []detail{{5, 5, 8, 2, 600}, {3, 3, 5, 1, 400}, {2, 3, 4, 0, 400}, {1, 3, 3, 0, 280}, {0, 2, 2, 0, 200}, {0, 1, 1, 0, 130}}
+)
+
+// screen writes the worst incident of the worst group, and lists the others.
+func (t *analysisText) screen(groups []*incident.Group) {
+	for _, d := range screenDetails {
+		t.Reset()
+		t.answer(groups, 0, d)
+		t.otherGroups(groups[1:], d.groups)
+		if bytes.Count(t.Bytes(), []byte("\n")) <= screenLines {
+			return
+		}
+	}
+}
+
+// answer writes the verdict of a group with its cause, impact and fixes, and then its other incidents.
+func (t *analysisText) answer(groups []*incident.Group, i int, d detail) {
+	g := groups[i]
+	s, incidents := t.a.summary(g), t.a.diagnosis(g).Incidents
+	t.verdictLine(&s)
+	if i == 0 {
+		if len(groups) > 1 {
+			t.Line(t.a.problemCount(groups))
+		}
+		t.a.notes(t.Page)
+	}
+	worst := &incidents[0]
+	t.section(func() {
+		t.Labelled("Cause", truncated(s.Cause, d.cause))
+		if len(s.Evidence) > 0 && s.Verdict != finding.NoProblem {
+			t.Labelled("Evidence", t.a.quoted(s.Evidence[0]))
+		}
+		if line, ok := t.a.unknownError(g); ok && (len(s.Evidence) == 0 || line != s.Evidence[0]) {
+			t.Labelled("Caution", "An unrecognised error may point to another cause: "+t.a.quoted(line))
+		}
+		if onlySampled(g) {
+			t.Labelled("Samples", t.a.verdict(g))
+		} else if s.Verdict.Problem() {
+			t.Labelled("Impact", impact(worst)...)
+		}
+		if worst.Count > 1 && !worst.Routine {
+			t.Labelled("Repeats", t.a.repeats(worst))
+		}
+	})
+	t.section(func() { t.fixes(&worst.Findings[0], d.fixes) })
+	t.section(func() { t.otherIncidents(incidents, d.incidents) })
+	t.section(func() {
+		t.Labelled("Also", limited(t.a.symptoms(worst), d.remarks)...)
+		t.Labelled("Routine", t.a.routine(incidents, d.incidents+1))
+		t.Labelled("Collect", s.Collect)
+		if !t.All {
+			t.Labelled("Warning", limited(t.a.warnings(), min(1, d.remarks))...)
+		}
+	})
+}
+
+// section puts a blank line before what a function writes, if it writes anything.
+func (t *analysisText) section(write func()) {
+	t.Blank()
+	before := t.Len()
+	if write(); t.Len() == before {
+		t.Truncate(before - 1)
+	}
+}
+
+func limited[T any](list []T, most int) []T { return list[:min(most, len(list))] }
+
+func (a *Analysis) quoted(line logs.Place) string {
+	return excerpt(a.place(line), spoken(a.Quotes[line]))
+}
+
+func (a *Analysis) unknownError(g *incident.Group) (logs.Place, bool) {
+	for _, e := range a.diagnosis(g).Incidents[0].Group.Errors {
+		if e.Name == logs.UnknownError {
+			return e.Lines[0], true
+		}
+	}
+	return logs.Place{}, false
+}
+
+func (a *Analysis) warnings() []string {
+	var list []string
+	for _, w := range a.Warnings {
+		list = append(list, truncated(textfmt.Capital(textfmt.Clean(w)), 130)+".")
+	}
+	return list
+}
+
+// symptoms lists the further findings of an incident.
+func (a *Analysis) symptoms(in *finding.Incident) []string {
+	var list []string
+	for _, f := range in.Findings[1:] {
+		if f.Verdict.Problem() {
+			list = append(list, "The group "+f.Summary+".")
+		}
+	}
+	return list
+}
+
+// fixes writes the fixes of a known cause, or else each candidate with what would confirm it and its fix.
+func (t *analysisText) fixes(f *finding.Finding, most int) {
+	if len(f.Candidates) == 0 {
+		var texts []string
+		for _, fix := range limited(f.Fixes, max(1, most)) {
+			texts = append(texts, strings.TrimSuffix(fix.Change+". "+fix.Cost, ". ")+".")
+		}
+		for i, text := range texts {
+			label := "Fix"
+			if len(texts) > 1 {
+				label += " " + strconv.Itoa(i+1)
+			}
+			t.Labelled(label, text)
+		}
+		return
+	}
+	table := textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}
+	for i, c := range f.Candidates {
+		cell := c.Check
+		for j, fix := range slices.DeleteFunc(slices.Clone(f.Fixes), func(x answer.Fix) bool { return x.If != c.Cause }) {
+			if i < most && j == 0 || most >= len(f.Fixes) {
+				cell += "\nFix: " + strings.Replace(fix.Change, "Fix the ", "Repair the ", 1) + "."
+			}
+		}
+		table.Rows = append(table.Rows, []string{c.Cause, cell})
+	}
+	t.Table(table)
+	for _, fix := range f.Fixes {
+		if !slices.ContainsFunc(f.Candidates, func(c finding.Candidate) bool { return c.Cause == fix.If }) {
+			t.Labelled("Fix", fix.Change+".")
+		}
+	}
+}
+
+// impact returns the three measures, and what the estimate of the downtime assumes.
+func impact(in *finding.Incident) []string {
+	downtime, note := "unknown", ""
+	if in.Downtime > 0 {
+		downtime, note = textfmt.PartitionMinutes(in.Downtime)+" partition-minutes", "The downtime is an estimate"
+		var assumed []string
+		if in.DefaultTimeouts {
+			assumed = append(assumed, "default timeouts")
+		}
+		if in.OnePartition {
+			assumed = append(assumed, "1 partition per member")
+		}
+		if assumed != nil {
+			note = "The downtime assumes " + strings.Join(assumed, " and ")
+		}
+		note += "."
+	}
+	return []string{fmt.Sprintf("Downtime %s, healthy evictions %s, rebalances %d", downtime, healthyEvictions(in), in.Rebalances), note}
+}
+
+func healthyEvictions(in *finding.Incident) string {
+	if in.MaybeHealthy > 0 {
+		return fmt.Sprintf("%d-%d", in.HealthyEvictions, in.HealthyEvictions+in.MaybeHealthy)
+	}
+	return strconv.Itoa(in.HealthyEvictions)
+}
+
+// second writes an instant without its fraction.
+func (a *Analysis) second(at logs.Instant) string {
+	text, _, _ := strings.Cut(a.when(at), ".")
+	return text
+}
+
+// often writes "14 times, daily at 02:00".
+func (a *Analysis) often(in *finding.Incident) string {
+	switch text := metrics.Times(in.Count); in.Pattern {
+	case "":
+		return text
+	case finding.Daily:
+		return text + ", daily at " + a.time(in.Starts[len(in.Starts)/2]).Format("15:04")
+	default:
+		return text + ", " + in.Pattern
+	}
+}
+
+func (a *Analysis) repeats(in *finding.Incident) string {
+	return textfmt.Capital(a.often(in)) + ", since " + a.second(in.Starts[0]) + ". The worst is shown; the impact is the sum."
+}
+
+func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
+	others := slices.DeleteFunc(slices.Clone(incidents[1:]), func(in finding.Incident) bool { return in.Routine })
+	if len(others) == 0 {
+		return
+	}
+	table := textfmt.Table{Head: []string{"", "Other incidents", "When", "Downtime", "Healthy evictions"}, Align: "lllrr"}
+	for i := range limited(others, most) {
+		in := &others[i]
+		when, downtime := t.a.often(in), noTime
+		if in.Count == 1 {
+			when = t.a.second(in.Starts[0])
+		}
+		if in.Downtime > 0 {
+			downtime = textfmt.PartitionMinutes(in.Downtime)
+		}
+		table.Rows = append(table.Rows, []string{strconv.Itoa(i + 2), textfmt.Clean(in.Title), when, downtime, healthyEvictions(in)})
+	}
+	t.Table(table)
+	if more := len(others) - most; more > 0 {
+		t.Line("... and " + strconv.Itoa(more) + " more (--verbose)")
+	}
+}
+
+// routine lists what needs no fix, unless that is only the verdict again.
+func (a *Analysis) routine(incidents []finding.Incident, most int) string {
+	var list []string
+	for i := range incidents {
+		switch in := &incidents[i]; {
+		case !in.Routine || len(incidents) == 1 && in.Count == 1:
+		case in.Count > 1:
+			list = append(list, in.Title+" ("+a.often(in)+")")
+		default:
+			list = append(list, in.Title+" ("+a.second(in.Starts[0])+")")
+		}
+	}
+	if len(list) == 0 {
+		return ""
+	}
+	if more := len(list) - most; more > 0 {
+		list = append(list[:most], strconv.Itoa(more)+" more")
+	}
+	return textfmt.Capital(textfmt.Clean(strings.Join(list, "; "))) + "."
+}
+
+// otherGroups has a line for each further group, as far as there is room. Those with a problem come first.
+func (t *analysisText) otherGroups(groups []*incident.Group, most int) {
+	if len(groups) == 0 {
+		return
+	}
+	table := textfmt.Table{Head: []string{"Other groups", "Verdict", "Cause"}, Align: "lll"}
+	for _, g := range limited(groups, most) {
+		worst := &t.a.diagnosis(g).Incidents[0]
+		table.Rows = append(table.Rows, []string{
+			textfmt.Shorten(groupName(g), 24), strings.ToLower(worst.Findings[0].Verdict.Label()), truncated(textfmt.Clean(worst.Title), 33),
+		})
+	}
+	t.Blank()
+	t.Table(table)
+	if more := len(groups) - most; more > 0 {
+		t.Line("... and " + metrics.Plural(more, "more group") + " (--verbose, or --group NAME)")
+	}
+}
+
+type incidentJSON struct {
+	Cause            string          `json:"cause"`
+	Routine          bool            `json:"routine"`
+	From             *string         `json:"from"`
+	To               *string         `json:"to"`
+	Count            int             `json:"count"`
+	Starts           []*string       `json:"starts"`
+	DowntimeMs       *jsonfmt.Millis `json:"estimated_downtime_ms"`
+	HealthyEvictions int             `json:"healthy_evictions"`
+	MaybeHealthy     int             `json:"undecided_evictions"`
+	Rebalances       int             `json:"rebalances"`
+	Findings         []findingJSON   `json:"findings"`
+}
+
+func (a *Analysis) incidentsJSON(g *incident.Group) []incidentJSON {
+	return jsonfmt.Each(a.diagnosis(g).Incidents, func(in *finding.Incident) incidentJSON {
+		return incidentJSON{
+			Cause: in.Title, Routine: in.Routine, From: a.stamp(in.From), To: a.stamp(in.To), Count: in.Count,
+			Starts:     jsonfmt.Each(in.Starts, func(at *logs.Instant) *string { return a.stamp(*at) }),
+			DowntimeMs: measured(in.Downtime.Round(time.Millisecond), in.Downtime > 0), HealthyEvictions: in.HealthyEvictions, MaybeHealthy: in.MaybeHealthy,
+			Rebalances: in.Rebalances, Findings: a.findingsJSON(g, in.Findings),
+		}
+	})
+}
