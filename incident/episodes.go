@@ -330,5 +330,7 @@ func (f *Fold) replay(name string, e *episode) Group {
 		}
 	}
 	g.causes.burst(e.burst.members, e.burst.groups, e.burst.line)
-	return g.history(f)
+	history := g.history(f)
+	history.Isolated = true
+	return history
 }

@@ -158,7 +158,7 @@ var samples = []sample{
 		orders: Unknown -1; franz-go fenced 1; duplicate-instance
 	`},
 	{"58-client-sarama-1.20-coordinator-move", `
-		orders: Unknown -1; sarama partitions-revoked 3 found 1 [1]; coordinator-moved
+		orders: PreparingRebalance -1; -1>-1 open; sarama join -1 partitions-revoked 3 found 1 [1]
 	`},
 	{"59-client-sarama-cluster-notcoordinator-loop", `
 		orders: PreparingRebalance -1; -1>-1 open; sarama join -1 failed NOT_COORDINATOR asked 1 found 2 [146];

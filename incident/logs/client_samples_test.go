@@ -48,7 +48,7 @@ var sampleEvents = map[string]string{
 		"7 partitions-revoked [1]; 8 join-sent; 9 leader-elected",
 	"64-": "1 heartbeat-evicted UNKNOWN_MEMBER_ID; 2 join-sent; 3 join-failed UNKNOWN_MEMBER_ID; 4 join-sent; 5 join-answered; 6 leader-elected; " +
 		"7 partitions-assigned [6]",
-	"65-": "2 client-started; 4 join-answered 1; 5 leader-elected",
+	"65-": "2 client-started; 4 join-answered 1; 5 leader-elected; 11 leader-elected 1",
 	"67-": "8 commit-refused UNKNOWN_MEMBER_ID; 7 commit-refused UNKNOWN_MEMBER_ID; 6 commit-refused UNKNOWN_MEMBER_ID; " +
 		"5 commit-refused UNKNOWN_MEMBER_ID; 4 synced 372; 3 synced 372; 2 synced generation -1; 1 synced generation -1",
 	"68-": "1 join-failed 18 UNKNOWN_MEMBER_ID; 5 synced 19 [1]; 10 rejoin-requested 18 UNKNOWN_MEMBER_ID; 12 leader-elected 20; " +

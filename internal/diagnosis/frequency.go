@@ -47,7 +47,7 @@ func (d *diagnoser) frequent() findings {
 	case counts[metrics.Frequent] > 0 && n-d.expectedRebalances() >= d.thresholds.FrequentCount:
 	case counts[metrics.Storm]+counts[metrics.GenerationLoop] > 0:
 	case n-d.expectedRebalances() >= loopCount && span < time.Duration(n)*loopPeriod:
-	case n-d.expectedRebalances() >= 2 && d.Generation >= highGeneration && span < time.Minute, d.cause(incident.LeaderLoop) != nil:
+	case n-d.expectedRebalances() >= 2 && d.excerpt(), d.cause(incident.LeaderLoop) != nil:
 		summary += fmt.Sprintf(" and is at generation %d", d.Generation)
 	default:
 		return nil

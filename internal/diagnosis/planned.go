@@ -29,8 +29,7 @@ func Planned(g *incident.Group) bool {
 // plannedChange describes the change behind a group's rebalances, if Planned.
 func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
-	excerpt := d.Generation >= highGeneration && d.To.Sub(d.From) < time.Minute
-	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || excerpt
+	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
 	if incomplete || len(d.Stuck) > 0 || d.evictions() > 0 || !d.onlyGraceful() || d.replacedTwice() {
 		return finding.Explanation{}, false
 	}
@@ -68,6 +67,11 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 	}
 	e.Cause += " If it was planned, it needs no fix."
 	return e, true
+}
+
+// excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
+func (d *diagnoser) excerpt() bool {
+	return d.Generation >= highGeneration && d.To.Sub(d.From) < time.Minute && !d.Isolated
 }
 
 func graceful(f *incident.Fault) bool {

@@ -235,8 +235,13 @@ func bareAnalysis() Analysis {
 func TestAnalysisText(t *testing.T) {
 	for name, a := range analysed() {
 		var b bytes.Buffer
-		if err := AnalysisText(&b, a, textfmt.TextOptions{}); err != nil {
-			t.Fatal(err)
+		for _, verbose := range []bool{false, true} {
+			if verbose {
+				b.WriteString("\n--- with --verbose ---\n")
+			}
+			if err := AnalysisText(&b, a, textfmt.TextOptions{All: verbose}); err != nil {
+				t.Fatal(err)
+			}
 		}
 		reporttest.CompareGolden(t, "testdata/"+name+".text", b.String())
 	}

@@ -22,7 +22,7 @@ func TestClaims(t *testing.T) {
 		{cases + "sync-disconnect.log", "Lost connection:", "lost its coordinator"},
 	} {
 		var b strings.Builder
-		if err := AnalysisText(&b, analysisOf(t, []string{c.file}), textfmt.TextOptions{}); err != nil {
+		if err := AnalysisText(&b, analysisOf(t, []string{c.file}), textfmt.TextOptions{All: true}); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.Join(strings.Fields(b.String()), " "); strings.Count(got, c.want) != 1 || strings.Contains(got, c.wrong) {
