@@ -211,7 +211,7 @@ func TestFollow(t *testing.T) {
 	}
 	lines := strings.SplitAfter(string(text), "\n")
 	write(t, file, lines[:14])
-	c := exec.Command(build(t, runtime.GOARCH), "analyze", file, "--follow")
+	c := exec.Command(build(t, runtime.GOARCH), "analyze", file, "--follow", "--verbose")
 	stdout, err := c.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

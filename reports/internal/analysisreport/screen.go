@@ -79,7 +79,7 @@ func (t *analysisText) answer(groups []*incident.Group, i int, d detail) {
 		t.Labelled("Routine", t.a.routine(incidents, d.incidents+1))
 		t.Labelled("Collect", s.Collect)
 		if !t.All {
-			t.Labelled("Warning", limited(t.a.warnings(), min(1, d.remarks))...)
+			t.Labelled("Warning", limited(t.a.warnings(), max(1, d.remarks))...)
 		}
 	})
 }
@@ -108,10 +108,21 @@ func (a *Analysis) unknownError(g *incident.Group) (logs.Place, bool) {
 	return logs.Place{}, false
 }
 
+// warnings lists what was wrong with the input.
 func (a *Analysis) warnings() []string {
 	var list []string
-	for _, w := range a.Warnings {
-		list = append(list, truncated(textfmt.Capital(textfmt.Clean(w)), 130)+".")
+	var unparsed int64
+	for _, s := range a.Sources {
+		if unparsed += s.Unparsed; s.Back > farBack {
+			list = append(list, fmt.Sprintf("%s: timestamps go back by %s at line %d", textfmt.Short(s.Name), timed(s.Back), s.BackAt))
+		}
+	}
+	list = append(list, a.Warnings...)
+	if unparsed > 0 && len(a.Unparsed) == 0 {
+		list = append(list, metrics.Plural(int(unparsed), "line")+" from a coordinator not recognised; --show-unparsed lists them")
+	}
+	for i := range list {
+		list[i] = truncated(textfmt.Clean(list[i]), 130)
 	}
 	return list
 }
