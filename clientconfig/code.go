@@ -138,8 +138,9 @@ func joinMembers(scope string, members [][]entry, inherited *entry) (all []entry
 			case e.key == concurrency && len(members) > 1 && !hasPlaceholder(e.value), same >= 0 && e.key != "":
 			default:
 				differs := func(other []entry) bool {
+					onlyNamesGroup := other[0].inCode() && !other[0].code.listener && len(other[0].code.settings) == 1
 					w := winner(other, e.key)
-					return w == nil || w.value != e.value
+					return !onlyNamesGroup && (w == nil || w.value != e.value)
 				}
 				if bearsOnGroup(e.key) && len(members) > 1 && slices.ContainsFunc(members, differs) {
 					e.doubt = "other members of the group have another value"

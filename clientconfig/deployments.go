@@ -109,7 +109,7 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 	}
 	a.deployWith(p, *best)
 	for _, d := range all {
-		if d.workload != best.workload && d.kubernetes == best.kubernetes && d.resemblance(s.Name, s.Directory, only) > 0 {
+		if d.workload != best.workload && d.kubernetes == best.kubernetes && d.resemblance(s.Name, s.Directory, only && d.kubernetes) > 0 {
 			a.notes = append(a.notes, fmt.Sprintf("workload %s of %s is used, not %s of %s; to use another, add its file to %s",
 				scenario.Quote(best.name), scenario.Brief(best.file.Name), scenario.Quote(d.name), scenario.Brief(d.file.Name), o.option("from")))
 			break

@@ -225,12 +225,12 @@ func chooseFound(all []found, o Options) (found, error) {
 
 var (
 	// settingsFile matches the names of files that applications load.
-	settingsFile = regexp.MustCompile(`(?i)^(application|bootstrap|appsettings|reference)\b|^\.env|\.env$`)
-	ownFile      = regexp.MustCompile(`(?i)conf|setting|kafka|consumer|resources/[^/]+$|\.(properties|ini)$`)
-	sampleFile   = regexp.MustCompile(`(?i)(^|[._-])(example|sample|template|dist)s?([._-]|$)`)
-	environment  = regexp.MustCompile(`(?i)(?:^|[._-])(dev|development|local|test|docker|qa|uat|stage|staging)(?:[._-]|$)`)
-	production   = regexp.MustCompile(`(?i)(^|[/._-])(prod|production|prd|live)([/._-]|$)`)
-	otherTool    = regexp.MustCompile(`\[\[fleet\]\]|log4j\.|simpleLogger\.|(?m)^fleet *=|^(asyncapi|openapi):|"panels":|connector\.class|config\.storage\.topic|broker\.id|log\.dirs`)
+	settingsFile      = regexp.MustCompile(`(?i)^(application|bootstrap|appsettings|reference)\b|^\.env|\.env$`)
+	settingsDirectory = regexp.MustCompile(`(?i)^(resources|conf|configs?|configuration|settings|envs?)$`)
+	ownFile           = regexp.MustCompile(`(?i)conf|setting|kafka|consumer|resources/[^/]+$|\.(properties|ini)$`)
+	sampleFile        = regexp.MustCompile(`(?i)(^|[._-])(example|sample|template|dist|launchSettings)s?([._-]|$)`)
+	production        = regexp.MustCompile(`(?i)(^|[/._-])(prod|production|prd|live)([/._-]|$)`)
+	otherTool         = regexp.MustCompile(`\[\[fleet\]\]|log4j\.|simpleLogger\.|(?m)^fleet *=|^(asyncapi|openapi):|"panels":|connector\.class|config\.storage\.topic|broker\.id|log\.dirs`)
 )
 
 // applicationsOf returns the services that may have a consumer.
@@ -289,6 +289,12 @@ func parses(f File) bool {
 	return m.err() == nil
 }
 
+// isLoadedFrom reports whether a service would find a file such as application.yml or .env in a directory.
+func isLoadedFrom(directory string, s *project.Service) bool {
+	return directory == s.Directory || len(s.Sources) == 0 || settingsDirectory.MatchString(filepath.Base(directory)) ||
+		slices.ContainsFunc(s.Sources, func(f project.File) bool { return filepath.Dir(f.Path) == directory })
+}
+
 // addConfiguration adds the files that a service loads. Those for production come last, and those of another
 // environment count only with that profile.
 func (a *application) addConfiguration(s *project.Service, o Options) {
@@ -296,12 +302,12 @@ func (a *application) addConfiguration(s *project.Service, o Options) {
 	for _, f := range filesOf(s.Configuration) {
 		name := filepath.Base(f.Name)
 		relative, _ := filepath.Rel(s.Directory, f.Name)
-		loaded, hasSettings := settingsFile.MatchString(name), settingInText.Match(f.Text)
+		loaded, hasSettings := settingsFile.MatchString(name) && isLoadedFrom(filepath.Dir(f.Name), s), settingInText.Match(f.Text)
 		if !loaded && (len(s.Sources) == 0 || !hasSettings && !aboutKafka.Match([]byte(strings.ToLower(string(f.Text)))) || otherTool.Match(f.Text)) {
 			continue
 		}
 		isOwn := ownFile.MatchString(filepath.ToSlash(relative)) || environment.MatchString(name) || production.MatchString(name)
-		if sampleFile.MatchString(name) || !loaded && (!isOwn || !parses(f)) {
+		if sampleFile.MatchString(name) || !loaded && (!isOwn || settingsFile.MatchString(name) || !parses(f)) {
 			if hasSettings {
 				a.notes = append(a.notes, fmt.Sprintf("%s is not read; if the application loads it, add it to %s", scenario.Brief(f.Name), o.option("from")))
 			}
@@ -311,6 +317,8 @@ func (a *application) addConfiguration(s *project.Service, o Options) {
 			a.profiles[f.Name] = found[2]
 		} else if found := environment.FindStringSubmatch(name); found != nil {
 			a.profiles[f.Name] = found[1]
+		} else if variant, ok := strings.CutPrefix(name, ".env."); ok && !production.MatchString(name) {
+			a.profiles[f.Name] = variant
 		}
 		if a.profiles[f.Name] != "" || production.MatchString(name) {
 			last = append(last, f)

@@ -84,6 +84,9 @@ func (m *merger) activeProfiles(entries []entry) []string {
 			if found := p.values[squash(name)]; found != nil {
 				e := found[len(found)-1]
 				if p.resolve(e); !hasPlaceholder(e.value) {
+					if m.service.directory != "" && environment.MatchString(e.value) && len(names) > 1 {
+						m.note(e, "profile %s is active, so production may differ; select another with %s", scenario.Quote(e.value), m.option("profile"))
+					}
 					return splitList(e.value[:min(len(e.value), longestKey)])
 				}
 				m.note(e, "the active profile is set elsewhere; select it with %s", m.option("profile"))
@@ -107,6 +110,9 @@ func (m *merger) activeProfiles(entries []entry) []string {
 	}
 	return all
 }
+
+// environment matches the name of an environment that is not production.
+var environment = regexp.MustCompile(`(?i)(?:^|[._-])(dev|development|local|test|docker|qa|uat|stage|staging)(?:[._-]|$)`)
 
 var profileFile = regexp.MustCompile(`^(application|appsettings)(?:[-.]([\w-]+))?\.(ya?ml|properties|json)$`)
 

@@ -275,7 +275,7 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 		m.mistakes = append(m.mistakes, scenario.Mistake{Text: "the file has no Kafka consumer properties" + m.others()})
 		return nil, unrelated{m.err()}
 	}
-	if c.Group == nil && len(c.ScenarioSettings()) == 0 {
+	if c.Group == nil && len(c.ScenarioSettings()) == 0 && !c.CodeRead {
 		m.note(nil, "%s: no group settings are used, so the client's defaults apply", scenario.Brief(c.Name))
 	}
 	m.mistakes = append(m.mistakes, scenario.CheckLinked(c.Client, append(c.Values(), m.invalid...))...)

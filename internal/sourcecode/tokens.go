@@ -172,7 +172,8 @@ func (u *unit) expressionEnd(from int) int {
 	const longest = 200
 	i := from
 	for n := 0; n < longest && i < len(u.tokens) && !u.is(i, ",", ";", ")", "]", "}"); n++ {
-		continued := u.is(i, ".", "+", "*", "/", "?", ":", "|") || u.is(i-1, ".", "+", "*", "/", "?", ":", "|") || u.is(u.at(i).parent, "(")
+		continued := u.is(i, ".", "+", "*", "/", "?", ":", "|") || u.is(i-1, ".", "+", "*", "/", "?", ":", "|") ||
+			u.is(u.at(i).parent, "(") && !u.is(u.at(i).parent-1, "const", "var")
 		if i > from && u.at(i).line != u.at(i-1).line && !continued {
 			break
 		}

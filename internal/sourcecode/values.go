@@ -25,7 +25,7 @@ var (
 	// conversion matches a function that leaves its first argument's value as it is.
 	conversion = regexp.MustCompile(`^(int|int32|int64|str|String|Number|parseInt|time\.Duration|Convert\.ToInt32|Optional\.of|Some|` +
 		`(String|Integer|Long|Boolean|int|bool|Number)\.(valueOf|toString|[pP]arse\w*))$`)
-	sameValue       = regexp.MustCompile(`^([tT]oString|toInt|toLong|intValue|toMillis|Milliseconds|TotalMilliseconds|inWholeMilliseconds|asJava|split|Split|trim|strip)$`)
+	sameValue       = regexp.MustCompile(`^([tT]oString|toInt|toLong|intValue|toMillis|Milliseconds|TotalMilliseconds|inWholeMilliseconds|inMilliseconds|asJava|split|Split|trim|strip)$`)
 	collection      = regexp.MustCompile(`^(listOf|setOf|arrayOf|List|Set|Seq|(\w+\.)*(asList|singleton|singletonList|(List|Set)\.of))$`)
 	duration        = regexp.MustCompile(`^(?:Duration\.of|TimeSpan\.From|time\.)(Milli|Second|Minute|Hour)`)
 	timeUnit        = regexp.MustCompile(`(?i)^(?:TimeUnit\.)?(milli|second|minute|hour)(?:second)?s?(?:\.toMillis)?$`)
@@ -284,8 +284,8 @@ func (e *evaluator) variable(u *unit, i int, path []string) string {
 		if injected := u.injected(name); injected != "" {
 			return injected
 		}
-		if bare && slices.ContainsFunc(u.names[name], func(j int) bool { return u.isParameter(j) && u.at(j).function == u.at(i).function }) {
-			return Unknown
+		if f := u.at(i).function; bare && f >= 0 && u.parameterIndex(f, name) >= 0 {
+			return e.parameter(u, f, name)
 		}
 		found := slices.DeleteFunc(u.assignments(name), func(j int) bool {
 			inOtherFunction := u.at(j).function >= 0 && u.at(j).function != u.at(i).function
