@@ -99,7 +99,10 @@ var arrows = map[string][]string{
 	"tuning": {"internal/answer", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
-	"clientconfig": {"sim/consumers", "sim/scenario"},
+	"internal/sourcecode": {},
+	"internal/project":    {"internal/sourcecode", "sim/scenario"},
+
+	"clientconfig": {"internal/project", "internal/sourcecode", "internal/textfmt", "sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
 
 	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
@@ -107,6 +110,7 @@ var arrows = map[string][]string{
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 
 	"cmd/simulate": {
+		"internal/project", "internal/sourcecode",
 		"internal/cluster", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/site", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
