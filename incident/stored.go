@@ -13,6 +13,7 @@ import (
 // inferred, and a fault must say so.
 type stored struct {
 	latest   bool // the group's latest event came from records
+	recorded bool // some event did
 	logged   bool // a broker's log told of the group too
 	removals kept[inferredRemoval]
 }
@@ -20,7 +21,8 @@ type stored struct {
 type inferredRemoval struct {
 	logs.Inference
 	removalKey
-	client string
+	recorded bool // no log has it
+	client   string
 }
 
 type removalKey struct {
@@ -32,71 +34,104 @@ type removalKey struct {
 func (s *stored) alternates(e *logs.Event) bool { return e.Recorded || s.latest }
 
 func (s *stored) note(e *logs.Event, r *room) {
-	if s.latest, s.logged = e.Recorded, s.logged || !e.Recorded; e.Inference == nil {
+	s.latest, s.recorded, s.logged = e.Recorded, s.recorded || e.Recorded, s.logged || !e.Recorded
+	if e.Inference == nil {
 		return
 	}
-	one := inferredRemoval{Inference: *e.Inference, removalKey: removalKey{e.Member, e.At}}
+	one := inferredRemoval{Inference: *e.Inference, removalKey: removalKey{e.Member, e.At}, recorded: e.Recorded}
 	if e.Details != nil {
 		one.client = e.Details.ClientID
 	}
 	s.removals.add(one, r)
 }
 
-// revise limits the faults that rest on an inferred removal to what the records show.
-func (s *stored) revise(all []Fault, _ *classifier) []Fault {
+// revise limits the faults that rest on records to what these show, and adds their evidence to logged faults.
+func (s *stored) revise(all []Fault, c *classifier) []Fault {
 	removals := map[removalKey]inferredRemoval{}
 	for _, r := range s.removals.list() {
 		removals[r.removalKey] = r
 	}
 	for i := range all {
-		if r, ok := removals[removalKey{all[i].Member, all[i].At}]; ok {
-			r.revise(&all[i])
+		f := &all[i]
+		if r, ok := removals[removalKey{f.Member, f.At}]; ok {
+			r.revise(f, c.logOf[f.Member] != nil)
+		} else if s.recorded && !s.logged && f.Symptom == SymptomLateJoin && !f.UsesConsumerProtocol() {
+			f.Evidence += " The wait is estimated from a gap in the members' commits."
 		}
 	}
 	return all
 }
 
-func (r *inferredRemoval) revise(f *Fault) {
+var ofRecords = strings.NewReplacer("This log does", "The records do", "this log", "the records", "The broker logs", "The records show")
+
+func (r *inferredRemoval) revise(f *Fault, witnessed bool) {
 	if f.Client == string(f.Member) && r.client != "" { // member IDs of the consumer protocol hold no client ID
 		f.Evidence, f.Client = strings.Replace(f.Evidence, f.Client, r.client, 1), r.client
 	}
-	f.Evidence = strings.NewReplacer("This log does", "The records do", "this log", "the records").Replace(f.Evidence)
-	survived := f.Successor == f.Member
-	witnessed := len(f.Kinds) == 1 && (strings.Contains(f.Evidence, "log") || strings.Contains(f.Evidence, "shut down"))
+	if f.Symptom == SymptomExpired && r.Silent > 0 {
+		f.For, f.Since = cmp.Or(f.For, r.Silent), max(f.Since, f.At.Add(-r.Silent))
+	}
+	decided := witnessed && len(f.Kinds) == 1 // by the client's log
+	if r.recorded && !decided {
+		f.Evidence = ofRecords.Replace(f.Evidence)
+		r.hedge(f)
+	}
+	if !r.recorded && f.Symptom == SymptomLeft && len(f.Kinds) == 1 {
+		return // the log says it all
+	}
+	f.Evidence = strings.TrimSpace(f.Evidence + " " + strings.TrimSpace(r.Evidence))
+}
+
+// hedge rewords a fault whose symptom is inferred, and restores the candidates that only a broker's log rules out.
+func (r *inferredRemoval) hedge(f *Fault) {
+	survived, returned := f.Successor == f.Member, f.Successor != ""
 	switch {
-	case witnessed: // a client's log decided
+	case r.Evidence == "": // a static member's temporary leave is recorded as such
 	case r.Undecided:
-		f.Evidence, f.Also = f.subject()+" left the group or was evicted; Kafka stores the same records for both.", nil
-		f.Symptom, f.Kinds = SymptomLeft, []FaultKind{FaultDeployment, FaultCrash, FaultPause}
+		f.Evidence, f.Detail = f.subject()+" left the group or was evicted; __consumer_offsets does not say which.", NoDetail
+		f.Symptom, f.Kinds, f.Also = SymptomLeft, []FaultKind{FaultDeployment, FaultCrash, FaultSlow}, []FaultKind{FaultPause, FaultNetwork}
 		if survived {
-			f.Symptom, f.Kinds = SymptomRemoved, []FaultKind{FaultPause, FaultNetwork, FaultSlow}
+			f.Kinds, f.Also = []FaultKind{FaultPause, FaultSlow, FaultNetwork}, nil
 			f.Evidence += " It rejoined with the same member ID, so the process survived."
-		} else if f.Successor != "" {
+		} else if returned {
 			f.Kinds[1] = FaultRestart
 		}
-	case f.Symptom == SymptomLeft && !survived: // it had just committed, so it had not stopped polling
-		f.Evidence, f.Kinds, f.Also = f.subject()+" left the group.", []FaultKind{FaultDeployment}, nil
+	case f.Symptom == SymptomLeft && !survived: // a consumer that commits within a batch can still exceed max.poll.interval.ms
+		f.Evidence, f.Kinds, f.Also = f.subject()+" left the group.", []FaultKind{FaultDeployment}, []FaultKind{FaultSlow}
 	case f.Symptom == SymptomPollTimeout && !survived:
-		f.Evidence = f.subject() + " stopped committing and left the group."
+		f.Evidence = f.subject() + " was removed, probably because max.poll.interval.ms expired."
 	case f.Symptom == SymptomExpired:
-		f.For = cmp.Or(f.For, r.Silent)
-		f.Since = max(f.Since, f.At.Add(-r.Silent))
-		sameGeneration := f.Successor != "" && !survived && elapsed(f.At, f.Until) < LateJoin
-		if sameGeneration && f.Protocol == wire.ClassicProtocol && len(f.Kinds) > 1 && f.Kinds[0] == FaultPause {
+		f.Evidence = strings.Replace(f.Evidence, "was evicted when", "was removed, probably because", 1)
+		if slices.Equal(f.Kinds, []FaultKind{FaultRestart}) && !f.UsesConsumerProtocol() { // the time of the join is an estimate
+			f.Evidence = f.subject() + " was removed, probably because its session expired. The same client ID joined in that rebalance."
 			f.Kinds = []FaultKind{FaultRestart, FaultPause, FaultNetwork}
 		}
 	}
-	f.Evidence += " " + r.Evidence
 }
 
-// finish replaces the logs to collect for a group that only records tell of.
+// finish marks the causes that rest on inferred removals, and replaces the logs to collect for a group that has none.
 func (s *stored) finish(g *Group) {
-	if !s.latest || s.logged {
+	if !s.recorded {
 		return
 	}
-	list := []string{"the coordinator's server.log, for the start and reason of each rebalance, which __consumer_offsets does not store"}
-	if len(g.Clients) == 0 && slices.ContainsFunc(g.Faults, func(f Fault) bool { return len(f.Kinds) > 1 }) {
-		list = slices.Insert(list, 0, "the removed consumers' logs, to tell a crash from a pause or network loss")
+	undecided := slices.ContainsFunc(s.removals.list(), func(r inferredRemoval) bool { return r.Undecided })
+	for i := range g.Causes {
+		switch c := &g.Causes[i]; c.Kind {
+		case Restarts, Departures:
+			c.Possible = c.Possible || undecided
+		case SessionTimeouts, PollTimeouts, SlowRejoin:
+			c.Possible = c.Possible || !s.logged && len(g.Clients) == 0
+		default:
+		}
 	}
-	g.Missing = list
+	if s.logged {
+		return
+	}
+	g.Missing = []string{"the coordinator's server.log: without it, the start and reason of each rebalance are estimated from commit times"}
+	if g.Consumer {
+		g.Missing = []string{"the coordinator's server.log: without it, why a member was removed is inferred from commit times"}
+	}
+	if len(g.Clients) == 0 && slices.ContainsFunc(g.Faults, func(f Fault) bool { return len(f.Kinds) > 1 }) {
+		g.Missing = append(g.Missing, "the removed consumers' logs, to tell a crash from a pause or network loss")
+	}
 }

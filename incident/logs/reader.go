@@ -45,7 +45,7 @@ type Reader struct {
 	window  *window
 	covered []*stream // that are at their end, and have stamps
 
-	logged map[string]int32 // the broker log that last told of each group; nil unless a source is a snapshot
+	overlap *overlap // nil unless a source is a snapshot
 }
 
 // Unparsed is what tells of a group, and was not understood: the first of these lines, and how many there are.
@@ -239,7 +239,7 @@ func (s *Source) warn(err error) {
 func (r *Reader) give(each func(*Event) error) error {
 	source := r.Sources[r.window.events[0].Place.Source]
 	e := r.window.pop()
-	if e == nil || r.coveredByLog(&e.Event) {
+	if e == nil || r.repeats(&e.Event) {
 		source.Duplicates++
 		return nil
 	}

@@ -102,7 +102,7 @@ func (s *stream) decode(source io.Reader) (plain io.Reader, err error) {
 
 // detect finds the format of a source. It returns false if the head is too short to settle the date order.
 func (s *stream) detect(head []byte, r *Reader) bool {
-	if stored.Detect(head[:min(len(head), stored.HeadSize)]) {
+	if stored.Detect(head) {
 		s.survey = survey{earliest: NoTime, snapshot: true}
 		return true
 	}
@@ -154,7 +154,7 @@ func tailOf(file io.ReaderAt, size int64) []byte {
 func (s *stream) open(ctx context.Context, r *Reader) error {
 	defer func() { s.source.addWarning(s.dateDoubt) }()
 	if s.source.snapshot != nil {
-		return s.openSnapshot(nil, r)
+		return s.openSnapshot(ctx, nil, r)
 	}
 	follow := r.options.Follow && s.source.format == nil && !s.survey.snapshot
 	source, regular, err := s.raw(ctx, follow)
@@ -187,7 +187,7 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 		return err
 	}
 	if s.survey.snapshot {
-		return s.openSnapshot(plain, r)
+		return s.openSnapshot(ctx, plain, r)
 	}
 	if s.survey.samples {
 		s.events, err = r.samplesOf(s, plain)

@@ -15,10 +15,10 @@ type Exit uint8
 // The exits.
 const (
 	Undecided Exit = iota
-	Left
-	Expired           // its session expired
-	Stalled           // it was silent for its whole max.poll.interval.ms
-	RevocationExpired // it did not revoke its partitions within the rebalance timeout
+	Left           // it was active too recently for any timeout
+	Expired        // its session expired
+	Stalled        // it was silent for its whole max.poll.interval.ms
+	Blocked        // it did not rejoin, or did not revoke its partitions, within the rebalance timeout
 )
 
 // The settings of a consumer group (KIP-848) that Group.Config has.
@@ -27,51 +27,96 @@ const (
 	HeartbeatKey = "consumer.heartbeat.interval.ms"
 )
 
+// Kafka's defaults for those settings.
+const (
+	usualSessionMs   = 45_000
+	usualHeartbeatMs = 5000
+)
+
 // slackMs allows for request latency and a busy coordinator.
 const slackMs = 1000
 
-// Exit returns how the member of a change was removed, and the evidence as a sentence. The group may be nil.
-func (c *Change) Exit(g *Group) (Exit, string) {
-	silent, poll := c.AtMs-c.LastCommitMs, int64(c.Member.RebalanceTimeoutMs)
-	session, earliest, delay := c.timers(g)
-	when := fmt.Sprintf("Its last commit was %s before its removal", seconds(silent))
-	limit := "the session timeout is " + seconds(session)
-	latest := c.CommitIntervalMs + delay + slackMs // by which the silence can exceed a timeout
-	regular := c.CommitIntervalMs > 0 && c.CommitIntervalMs+delay < earliest
-	switch {
-	case c.Observed:
-		return Undecided, "It was missing from the next sample of the group."
-	case c.RevokingSinceMs > 0 && poll > 0 && c.AtMs-c.RevokingSinceMs >= poll-slackMs:
-		return RevocationExpired, "It had been told to revoke partitions " + seconds(c.AtMs-c.RevokingSinceMs) + " earlier."
-	case c.LastCommitMs == 0:
-		return Undecided, "No commit shows when it was last active."
-	case session == 0:
-		return Undecided, when + ", but the group's session timeout is unknown."
-	case silent < earliest && (poll == 0 || silent < poll-slackMs):
-		return Left, when + ", and " + limit + ", so it was not evicted."
-	case regular && silent >= earliest && silent <= session+latest:
-		return Expired, when + "; " + limit + "."
-	case c.CommitIntervalMs > 0 && poll > 0 && silent >= poll-slackMs && silent <= poll+latest:
-		return Stalled, when + "; max.poll.interval.ms is " + seconds(poll) + "."
-	case regular && c.Member.Instance != "" && silent > session:
-		return Expired, when + "; " + limit + "."
-	}
-	return Undecided, when + ", which fits both a leave and an eviction."
+// Circumstances are what other changes say about a removal.
+type Circumstances struct {
+	Group    *Group // may be nil
+	Away     bool   // the static member had left temporarily
+	WaitedMs int64  // by the other members of a classic group, in the join phase that removed this member
+	Alone    bool   // that join phase removed no other member
 }
 
-// timers returns a member's session timeout, the shortest silence after which it can expire, and how long its removal
-// can take to appear in the records.
-func (c *Change) timers(g *Group) (session, earliest, delay int64) {
-	session = int64(c.Member.SessionTimeoutMs)
-	if c.Protocol == wire.ClassicProtocol { // a commit resets the session, and the record follows the join phase
-		return session, session - sameCommitMs, heartbeatMs
+// timers are the limits of a member's silence.
+type timers struct {
+	session   int64
+	earliest  int64 // the shortest silence after which the session can expire
+	late      int64 // by how much the silence can exceed a timeout before the removal is recorded
+	defaulted bool  // the session timeout is unknown, so Kafka's default stands in
+}
+
+func (c *Change) timers(g *Group) timers {
+	t := timers{session: int64(c.Member.SessionTimeoutMs), late: c.CommitIntervalMs + slackMs}
+	heartbeat := min(heartbeatMs, t.session/3)
+	if c.Protocol == wire.ClassicProtocol { // the record follows the join phase
+		t.earliest, t.late = t.session-heartbeat, t.late+heartbeatMs
+		return t
 	}
-	heartbeat := int64(heartbeatMs)
-	if g != nil && !c.Member.Classic {
-		session, _ = strconv.ParseInt(g.Config[SessionKey], 10, 32) // 0 if unknown
-		heartbeat, _ = strconv.ParseInt(g.Config[HeartbeatKey], 10, 32)
+	if !c.Member.Classic {
+		config := cmp.Or(g, &Group{}).Config
+		t.session, _ = strconv.ParseInt(config[SessionKey], 10, 32) // 0 if unknown
+		heartbeat, _ = strconv.ParseInt(config[HeartbeatKey], 10, 32)
+		t.session, heartbeat, t.defaulted = cmp.Or(t.session, usualSessionMs), cmp.Or(heartbeat, usualHeartbeatMs), t.session == 0
 	}
-	return session, session - cmp.Or(heartbeat, heartbeatMs) - slackMs, 0
+	t.earliest = t.session - heartbeat - slackMs
+	return t
+}
+
+// Exit returns how the member of a change was removed, and the evidence in sentences.
+func (c *Change) Exit(in Circumstances) (Exit, string) {
+	t, poll := c.timers(in.Group), int64(c.Member.RebalanceTimeoutMs)
+	silent, unseen := c.AtMs-c.LastCommitMs, c.AtMs-max(c.LastCommitMs, c.LastSeenMs)
+	lasted := func(from, timeout int64) bool {
+		return c.CommitIntervalMs > 0 && silent >= from && silent <= timeout+t.late
+	}
+	// If the whole group fell silent and no rebalance explains that, the topic may have had no traffic.
+	idle := c.OthersCommitMs > 0 && c.OthersCommitMs < c.LastCommitMs+c.CommitIntervalMs && in.WaitedMs == 0
+	expired := !idle && lasted(t.earliest, t.session) && t.late < t.earliest+slackMs
+	stalled := !idle && poll > 0 && lasted(poll-slackMs, poll)
+	tooSoon := unseen < t.earliest && (poll == 0 || unseen < poll-slackMs) && (!t.defaulted || unseen <= t.late)
+	waitedOut := poll > 0 && in.WaitedMs >= poll-heartbeatMs-slackMs
+	limit := " The session timeout is " + seconds(t.session) + "."
+	if t.defaulted {
+		limit = " The default session timeout is " + seconds(t.session) + "."
+	}
+	switch {
+	case in.Away:
+		return Expired, ""
+	case c.RevokingSinceMs > 0 && poll > 0 && c.AtMs-c.RevokingSinceMs >= poll-slackMs && c.AtMs-c.RevokingSinceMs <= poll+slackMs && !expired:
+		return Blocked, "It had been told to revoke partitions " + seconds(c.AtMs-c.RevokingSinceMs) + " earlier."
+	case c.Observed && c.Member.Instance == "":
+		return Undecided, "It was missing from the next sample of the group."
+	case !c.Observed && tooSoon && !waitedOut:
+		return Left, "It was active " + seconds(unseen) + " earlier, too recently for a timeout."
+	case c.Member.Instance != "":
+		return Expired, c.Silence() + " Static members do not normally leave."
+	case expired && !stalled:
+		return Expired, c.Silence() + limit
+	case stalled && !expired:
+		return Stalled, c.Silence() + " Its rebalance timeout (max.poll.interval.ms) is " + seconds(poll) + "."
+	case waitedOut && in.Alone && poll > t.session+t.late:
+		return Blocked, "The other members had waited " + seconds(in.WaitedMs) + ", and the rebalance timeout is " + seconds(poll) + "."
+	}
+	return Undecided, c.Silence()
+}
+
+// Silence says how long a removed member had not committed, and whether it fell silent before the others.
+func (c *Change) Silence() string {
+	if c.LastCommitMs == 0 {
+		return "No commit shows when it was last active."
+	}
+	text := "Its last commit was " + seconds(c.AtMs-c.LastCommitMs) + " earlier"
+	if longer := c.OthersCommitMs - c.LastCommitMs; longer > c.CommitIntervalMs+slackMs {
+		text += "; other members committed for " + seconds(longer) + " more"
+	}
+	return text + "."
 }
 
 func seconds(ms int64) string {

@@ -5,6 +5,7 @@ package snapshot
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -33,6 +34,8 @@ type Snapshot struct {
 	// Next, if set, describes the groups again. Whoever follows the cluster calls it about once a second and passes the
 	// result to Observe. It returns nil and no error to skip a sample.
 	Next func(context.Context) (*Snapshot, error) `json:"-"`
+
+	sampled map[string]Change // the latest sample of each group, once Observe has been called
 }
 
 // Topic is a topic that a group subscribes to.
@@ -122,6 +125,10 @@ type Change struct {
 
 // Group returns the group of that name, or nil.
 func (s *Snapshot) Group(name string) *Group {
+	if i, ok := slices.BinarySearchFunc(s.Groups, name, func(g Group, name string) int { return cmp.Compare(g.Name, name) }); ok {
+		return &s.Groups[i]
+	}
+	// The groups are not sorted while they are being collected.
 	if i := slices.IndexFunc(s.Groups, func(g Group) bool { return g.Name == name }); i >= 0 {
 		return &s.Groups[i]
 	}
