@@ -16,6 +16,14 @@ type stored struct {
 	recorded bool // some event did
 	logged   bool // a broker's log told of the group too
 	removals kept[inferredRemoval]
+	joins    kept[recordedJoin]
+}
+
+// recordedJoin is a join of a consumer group. Unlike the broker's log, its record has the client ID.
+type recordedJoin struct {
+	removalKey
+	client string
+	place  logs.Place
 }
 
 type inferredRemoval struct {
@@ -35,6 +43,9 @@ func (s *stored) alternates(e *logs.Event) bool { return e.Recorded || s.latest 
 
 func (s *stored) note(e *logs.Event, r *room) {
 	s.latest, s.recorded, s.logged = e.Recorded, s.recorded || e.Recorded, s.logged || !e.Recorded
+	if e.Kind == logs.ConsumerJoined && e.Details != nil && e.Instance == "" {
+		s.joins.add(recordedJoin{removalKey{e.Member, e.At}, e.Details.ClientID, e.Place}, r)
+	}
 	if e.Inference == nil {
 		return
 	}
@@ -51,15 +62,46 @@ func (s *stored) revise(all []Fault, c *classifier) []Fault {
 	for _, r := range s.removals.list() {
 		removals[r.removalKey] = r
 	}
+	newcomers := s.newcomers()
 	for i := range all {
 		f := &all[i]
 		if r, ok := removals[removalKey{f.Member, f.At}]; ok {
+			if r.recorded && f.Successor != f.Member && c.logOf[f.Member] == nil {
+				newcomers[r.client] = r.succeed(f, newcomers[r.client])
+			}
 			r.revise(f, c.logOf[f.Member] != nil)
 		} else if s.recorded && !s.logged && f.Symptom == SymptomLateJoin && !f.UsesConsumerProtocol() {
 			f.Evidence += " The wait is estimated from a gap in the members' commits."
 		}
 	}
 	return all
+}
+
+// newcomers returns the first join of each member ID, by client ID.
+func (s *stored) newcomers() map[string][]recordedJoin {
+	byClient, seen := map[string][]recordedJoin{}, map[wire.MemberID]bool{}
+	for _, join := range s.joins.list() {
+		if !seen[join.member] {
+			byClient[join.client], seen[join.member] = append(byClient[join.client], join), true
+		}
+	}
+	return byClient
+}
+
+// succeed takes the first new member with the same client ID for the replacement of a removed one, and returns the later joins.
+func (r *inferredRemoval) succeed(f *Fault, joins []recordedJoin) []recordedJoin {
+	for len(joins) > 0 && (joins[0].at < f.At.Add(-r.Silent) || joins[0].member == f.Member) {
+		joins = joins[1:]
+	}
+	if len(joins) == 0 || elapsed(f.At, joins[0].at) > rolloutStep {
+		return joins
+	}
+	f.Successor, f.Until, f.Lines = joins[0].member, joins[0].at, append(f.Lines[:1:1], joins[0].place)
+	if f.Symptom == SymptomExpired && f.Library != logs.FranzGo { // franz-go also takes a new member ID if the process survives
+		f.Evidence, f.Also = f.subject()+" was evicted when its session expired.", []FaultKind{FaultPause, FaultNetwork}
+		f.conclude("Its client ID returned with a new member ID, as a new process does.", FaultRestart, FaultCrash)
+	}
+	return joins[1:]
 }
 
 var ofRecords = strings.NewReplacer("This log does", "The records do", "this log", "the records", "The broker logs", "The records show")
@@ -102,7 +144,7 @@ func (r *inferredRemoval) hedge(f *Fault) {
 		f.Evidence = f.subject() + " was removed, probably because max.poll.interval.ms expired."
 	case f.Symptom == SymptomExpired:
 		f.Evidence = strings.Replace(f.Evidence, "was evicted when", "was removed, probably because", 1)
-		if slices.Equal(f.Kinds, []FaultKind{FaultRestart}) && !f.UsesConsumerProtocol() { // the time of the join is an estimate
+		if f.Kinds[0] == FaultRestart && f.Until <= f.At && !f.UsesConsumerProtocol() { // the time of the join is an estimate
 			f.Evidence = f.subject() + " was removed, probably because its session expired. The same client ID joined in that rebalance."
 			f.Kinds = []FaultKind{FaultRestart, FaultPause, FaultNetwork}
 		}
@@ -127,7 +169,8 @@ func (s *stored) finish(g *Group) {
 	if s.logged {
 		return
 	}
-	g.Missing = []string{"the coordinator's server.log: without it, the start and reason of each rebalance are estimated from commit times"}
+	g.Missing = []string{"the coordinator's server.log: without it, the start and reason of each rebalance are estimated from commit times, " +
+		"and one that never completed is not seen"}
 	if g.Consumer {
 		g.Missing = []string{"the coordinator's server.log: without it, why a member was removed is inferred from commit times"}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident/logs/internal/timestamp"
@@ -84,8 +85,8 @@ func quoteSnapshot(s *stored.Snapshot, places []Place, quotes map[Place]string) 
 	for i := range s.Changes {
 		c := &s.Changes[i]
 		at, ok := slices.BinarySearchFunc(places, lineOf(c, i), func(p Place, line int64) int { return cmp.Compare(p.Line, line) })
-		if ok && quotes[places[at]] == "" {
-			quotes[places[at]] = stored.Time(c.AtMs) + " " + c.Describe()
+		if ok && len(quotes[places[at]]) < maxText { // one record can have several changes
+			quotes[places[at]] = strings.TrimPrefix(quotes[places[at]]+". "+c.Describe(), ". ")
 		}
 	}
 }

@@ -237,7 +237,7 @@ func (t *translator) generation(g *translated, c placed) {
 			removed++
 		}
 	}
-	in := stored.Circumstances{WaitedMs: end - start, Alone: removed == 1}
+	in := stored.Circumstances{WaitedMs: end - start, Alone: removed == 1, Joined: removed < len(g.pending)}
 	for _, p := range g.pending {
 		e, exit := t.membership(g, p, in)
 		at := end

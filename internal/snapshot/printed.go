@@ -79,8 +79,8 @@ func grants(topics []printedPartitions) (all []grant) {
 
 var recordStart = []byte(`{"key":{`)
 
-// splitRecords is a bufio.SplitFunc for the console consumer's formatters, which put no line break between records. A token
-// keeps its line break.
+// splitRecords is a bufio.SplitFunc for the console consumer's formatters, which put no line break between records. Each
+// record counts as a line.
 func splitRecords(data []byte, atEOF bool) (int, []byte, error) {
 	end := len(data)
 	if i := bytes.Index(data[min(1, end):], recordStart); i >= 0 {

@@ -95,15 +95,11 @@ func (s *Snapshot) line(text []byte, number int64) error {
 func (h *History) read(name string, lines *bufio.Scanner, record func([]byte) error) (*Snapshot, error) {
 	s := &Snapshot{Name: name}
 	var damaged, first int64
-	for h.line = 1; lines.Scan(); {
-		token := lines.Bytes()
-		if text := bytes.TrimSpace(token); len(text) > 0 && record(text) != nil {
+	for h.line = 1; lines.Scan(); h.line++ {
+		if text := bytes.TrimSpace(lines.Bytes()); len(text) > 0 && record(text) != nil {
 			if damaged++; first == 0 {
 				first = h.line
 			}
-		}
-		if !bytes.HasSuffix(token, []byte("}")) || !bytes.HasPrefix(token, recordStart) {
-			h.line++
 		}
 	}
 	if damaged > 0 {

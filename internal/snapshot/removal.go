@@ -41,6 +41,7 @@ type Circumstances struct {
 	Group    *Group // may be nil
 	Away     bool   // the static member had left temporarily
 	WaitedMs int64  // by the other members of a classic group, in the join phase that removed this member
+	Joined   bool   // it admitted a new member, whose wait no commit shows
 	Alone    bool   // that join phase removed no other member
 }
 
@@ -78,10 +79,14 @@ func (c *Change) Exit(in Circumstances) (Exit, string) {
 	}
 	// If the whole group fell silent and no rebalance explains that, the topic may have had no traffic.
 	idle := c.OthersCommitMs > 0 && c.OthersCommitMs < c.LastCommitMs+c.CommitIntervalMs && in.WaitedMs == 0
-	expired := !idle && lasted(t.earliest, t.session) && t.late < t.earliest+slackMs
-	stalled := !idle && poll > 0 && lasted(poll-slackMs, poll)
+	// A leave explains a silence of one commit interval and a join phase, but not that the others kept committing meanwhile.
+	silentFirst := c.OthersCommitMs-heartbeatMs > c.LastCommitMs+c.CommitIntervalMs+slackMs
+	fitsSession, fitsPoll := lasted(t.earliest, t.session), poll > 0 && lasted(poll-slackMs, poll)
+	conclusive := func(timeout int64) bool { return !idle && (silentFirst || t.late < timeout+slackMs) }
+	expired, stalled := fitsSession && conclusive(t.earliest), fitsPoll && !fitsSession && conclusive(poll-slackMs)
 	tooSoon := unseen < t.earliest && (poll == 0 || unseen < poll-slackMs) && (!t.defaulted || unseen <= t.late)
 	waitedOut := poll > 0 && in.WaitedMs >= poll-heartbeatMs-slackMs
+	mayHaveWaited := in.Joined && c.AtMs-max(c.LastSeenMs, c.OthersCommitMs) >= poll-slackMs
 	limit := " The session timeout is " + seconds(t.session) + "."
 	if t.defaulted {
 		limit = " The default session timeout is " + seconds(t.session) + "."
@@ -93,14 +98,16 @@ func (c *Change) Exit(in Circumstances) (Exit, string) {
 		return Blocked, "It had been told to revoke partitions " + seconds(c.AtMs-c.RevokingSinceMs) + " earlier."
 	case c.Observed && c.Member.Instance == "":
 		return Undecided, "It was missing from the next sample of the group."
-	case !c.Observed && tooSoon && !waitedOut:
-		return Left, "It was active " + seconds(unseen) + " earlier, too recently for a timeout."
+	case !c.Observed && tooSoon && !waitedOut && !mayHaveWaited:
+		return Left, "It was active " + seconds(unseen) + " earlier, too recently for its session to expire."
 	case c.Member.Instance != "":
 		return Expired, c.Silence() + " Static members do not normally leave."
-	case expired && !stalled:
+	case expired && !fitsPoll:
 		return Expired, c.Silence() + limit
-	case stalled && !expired:
+	case stalled:
 		return Stalled, c.Silence() + " Its rebalance timeout (max.poll.interval.ms) is " + seconds(poll) + "."
+	case expired: // either timeout fits
+		return Undecided, c.Silence() + " That fits both its session timeout and max.poll.interval.ms."
 	case waitedOut && in.Alone && poll > t.session+t.late:
 		return Blocked, "The other members had waited " + seconds(in.WaitedMs) + ", and the rebalance timeout is " + seconds(poll) + "."
 	}
