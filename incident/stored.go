@@ -49,7 +49,7 @@ func (s *stored) note(e *logs.Event, r *room) {
 	if e.Inference == nil {
 		return
 	}
-	one := inferredRemoval{Inference: *e.Inference, removalKey: removalKey{e.Member, e.At}, recorded: e.Recorded}
+	one := inferredRemoval{Inference: *e.Inference, removalKey: removalKey{cmp.Or(e.Other, e.Member), e.At}, recorded: e.Recorded}
 	if e.Details != nil {
 		one.client = e.Details.ClientID
 	}
@@ -110,7 +110,7 @@ func (r *inferredRemoval) revise(f *Fault, witnessed bool) {
 	if f.Client == string(f.Member) && r.client != "" { // member IDs of the consumer protocol hold no client ID
 		f.Evidence, f.Client = strings.Replace(f.Evidence, f.Client, r.client, 1), r.client
 	}
-	if f.Symptom == SymptomExpired && r.Silent > 0 {
+	if (f.Symptom == SymptomExpired || f.Symptom == SymptomReplaced) && r.Silent > 0 {
 		f.For, f.Since = cmp.Or(f.For, r.Silent), max(f.Since, f.At.Add(-r.Silent))
 	}
 	decided := witnessed && len(f.Kinds) == 1 // by the client's log

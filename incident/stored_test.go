@@ -20,7 +20,6 @@ import (
 	"simulate/scenarios"
 	"simulate/sim"
 	"simulate/sim/coordinator"
-	"simulate/sim/metrics"
 	"simulate/sim/offsetslog"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -91,7 +90,7 @@ func analyzeBoth(t *testing.T, log []byte, cluster *snapshot.Snapshot) []inciden
 // completed lists the generations that got an assignment, and the epochs.
 func completed(g *incident.Group) (all []string) {
 	for i := range g.Rebalances {
-		if r := &g.Rebalances[i]; r.Assigned != logs.NoTime && r.Generation > 0 && r.Ended == metrics.Completed {
+		if r := &g.Rebalances[i]; r.Assigned != logs.NoTime && r.Generation > 0 && (r.Rare == nil || r.Rare.Unstored == "") {
 			all = append(all, fmt.Sprintf("generation %d of %d", r.Generation, r.Members))
 		}
 	}

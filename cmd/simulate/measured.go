@@ -143,6 +143,9 @@ func (t *terminal) lintSnapshotFile(f *lintFlags, path string) reports.Linted {
 		return reports.Linted{File: path, IsPath: true, Err: err}
 	}
 	result := t.lintSnapshot(f, s)
+	for i := range result.Findings {
+		result.Findings[i].Line, result.Findings[i].Column = 1, 1 // the first line has the groups
+	}
 	result.IsPath = true
 	return result
 }
@@ -151,6 +154,7 @@ func (t *terminal) lintSnapshotFile(f *lintFlags, path string) reports.Linted {
 func (t *terminal) lintSnapshot(f *lintFlags, s *snapshot.Snapshot) reports.Linted {
 	result, checked := reports.Linted{File: s.Name}, 0
 	t.notify(s.Notes...)
+	t.notify("Brokers never learn other client settings, such as heartbeat.interval.ms and request.timeout.ms, so their defaults are assumed.")
 	for i := range s.Groups {
 		g, one := &s.Groups[i], reports.Linted{}
 		config, err := measure.Settings(s, g, measure.Request{})
@@ -163,7 +167,7 @@ func (t *terminal) lintSnapshot(f *lintFlags, s *snapshot.Snapshot) reports.Lint
 		}
 		checked++
 		for _, found := range one.Findings {
-			found.Text, found.Line, found.Column = "group "+g.Name+": "+found.Text, 1, 1 // the first line has the groups
+			found.Text = "group " + g.Name + ": " + found.Text
 			result.Findings = append(result.Findings, found)
 		}
 	}

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -34,6 +35,7 @@ type removal struct {
 }
 
 const (
+	noSource       = math.MinInt32
 	mostCovered    = 100_000 // groups
 	mostCompared   = 100     // generations of a group
 	clockTolerance = 2 * time.Second
@@ -114,32 +116,35 @@ func (o *overlap) cover(s *stored.Snapshot, index int32, shift time.Duration) {
 	}
 }
 
-// zone returns how far the clock of the logs is ahead of UTC, as far as a generation that both have shows it.
-func (o *overlap) zone(s *stored.Snapshot) time.Duration {
-	var found time.Duration
+// align returns how far the clock of the logs is ahead of UTC, as far as a generation that both have shows it. A record
+// can be older than its line, so the logs' coverage is extended to the records of their generations.
+func (o *overlap) align(s *stored.Snapshot) (shift time.Duration) {
+	found := false
 	for i := range s.Changes {
 		c := &s.Changes[i]
 		logged := o.groups[c.Group]
 		if logged == nil || c.Kind != stored.Generation && c.Kind != stored.Epoch {
 			continue
 		}
-		if at, ok := logged.generations[c.Number]; ok {
-			offset := at.Sub(Instant(millis(c.AtMs)))
-			if zone := offset.Round(zoneStep); zone.Abs() <= widestZone && (offset-zone).Abs() <= clockTolerance {
-				if found = zone; zone == 0 {
-					break
-				}
-			}
+		recorded := Instant(millis(c.AtMs))
+		at, ok := logged.generations[c.Number]
+		zone := at.Sub(recorded).Round(zoneStep)
+		if !ok || zone.Abs() > widestZone || (at.Sub(recorded)-zone).Abs() > clockTolerance || found && zone != shift {
+			continue
+		}
+		shift, found = zone, true
+		if recorded = recorded.Add(shift); !o.covers(c.Group, recorded) {
+			logged.periods = append(logged.periods, period{noSource, recorded, recorded})
 		}
 	}
-	return found
+	return shift
 }
 
 // covers reports whether another source tells what happened to a group at a time.
 func (o *overlap) covers(group string, at Instant) bool {
-	const lag = 250 * time.Millisecond // between a record and its line
+	const lag = 250 * time.Millisecond // of a record after its line
 	c := o.groups[group]
-	return c != nil && slices.ContainsFunc(c.periods, func(p period) bool { return at >= p.from.Add(-lag) && at <= p.to.Add(lag) })
+	return c != nil && slices.ContainsFunc(c.periods, func(p period) bool { return at >= p.from && at <= p.to.Add(lag) })
 }
 
 // repeats adds the records' evidence to a logged removal, and reports whether an event from records repeats a log that

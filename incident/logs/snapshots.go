@@ -43,6 +43,7 @@ func (s *stream) openSnapshot(ctx context.Context, plain io.Reader, r *Reader) (
 	t := newTranslator(c, s.index, r.overlap)
 	t.start()
 	t.translate(c.Changes, 0)
+	t.finish()
 	r.overlap.cover(c, s.index, t.shift)
 	if t.shift != 0 {
 		s.source.addWarning(fmt.Sprintf("the logs' clock is %s from UTC, so the records' times were shifted to it", t.shift))

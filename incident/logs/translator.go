@@ -38,7 +38,7 @@ type placed struct {
 }
 
 func newTranslator(s *stored.Snapshot, source int32, o *overlap) *translator {
-	t := &translator{snapshot: s, source: source, overlap: o, shift: o.zone(s), groups: map[string]*translated{}}
+	t := &translator{snapshot: s, source: source, overlap: o, shift: o.align(s), groups: map[string]*translated{}}
 	for i := range s.Groups {
 		t.group(s.Groups[i].Name).settings = s.Groups[i]
 	}
@@ -56,34 +56,48 @@ func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecon
 
 func (t *translator) instant(ms int64) Instant { return Instant(millis(ms)).Add(t.shift) }
 
-// start adds the members that consumer groups had before their history. Otherwise a group would seem empty once the
-// members that joined later have left.
+// start adds the state and the members that groups had before their first change. Otherwise a quiet group would have no
+// history, and a consumer group would seem empty once the members that joined later have left.
 func (t *translator) start() {
-	first, protocols := t.snapshot.FirstMembers(), map[string]string{}
+	first, earliest := t.snapshot.FirstMembers(), map[string]*stored.Change{}
 	for i := range slices.Backward(t.snapshot.Changes) {
-		protocols[t.snapshot.Changes[i].Group] = t.snapshot.Changes[i].Protocol
+		earliest[t.snapshot.Changes[i].Group] = &t.snapshot.Changes[i]
 	}
 	for i := range t.snapshot.Groups {
 		g := &t.snapshot.Groups[i]
-		fromMs := g.HistoryFromMs
+		fromMs, c := g.HistoryFromMs, cmp.Or(earliest[g.Name], &stored.Change{Protocol: g.Protocol, AtMs: t.snapshot.TakenMs})
 		if t.snapshot.Next != nil {
 			fromMs = cmp.Or(fromMs, t.snapshot.TakenMs)
 		}
-		if t.group(g.Name).lastMs = fromMs; fromMs == 0 || t.overlap.covers(g.Name, t.instant(fromMs)) {
+		if t.group(g.Name).lastMs = fromMs; fromMs == 0 || len(first[g.Name]) == 0 || t.overlap.covers(g.Name, t.instant(fromMs)) {
 			continue
 		}
-		header := placed{&stored.Change{Group: g.Name}, Place{Source: t.source, Line: 1}}
-		if _, changed := protocols[g.Name]; !changed && len(g.Members) > 0 { // a dump has no sample
-			e := t.event(GroupObserved, header, t.snapshot.TakenMs)
-			e.State, e.Members = wire.Stable, int32(len(g.Members))
-		}
-		if cmp.Or(protocols[g.Name], g.Protocol) != wire.ConsumerProtocol {
-			continue
+		header := t.header(g)
+		if stable := c.State == wire.Stable.String(); fromMs < c.AtMs || c.Kind == stored.Sampled && stable {
+			t.event(noChange, header, fromMs).State = wire.Stable
 		}
 		for _, m := range first[g.Name] {
-			header.Member = &m
-			e := t.event(MemberReconciled, header, fromMs)
-			e.Generation, e.Text = 0, wire.MemberStable.String()
+			if header.Member = &m; c.Protocol == wire.ConsumerProtocol {
+				e := t.event(MemberReconciled, header, fromMs)
+				e.Generation, e.Text = 0, wire.MemberStable.String()
+			}
+		}
+	}
+}
+
+// noChange is the kind of an event that only shows that the history of a group covers a time.
+const noChange = NoKind
+
+func (t *translator) header(g *stored.Group) placed {
+	return placed{&stored.Change{Group: g.Name}, Place{Source: t.source, Line: 1}}
+}
+
+// finish extends the history of the groups that have members to the time of the snapshot.
+func (t *translator) finish() {
+	for i := range t.snapshot.Groups {
+		g := &t.snapshot.Groups[i]
+		if g.HistoryFromMs > 0 && len(g.Members) > 0 && !t.overlap.covers(g.Name, t.instant(t.snapshot.TakenMs)) {
+			t.event(noChange, t.header(g), t.snapshot.TakenMs)
 		}
 	}
 }
@@ -176,6 +190,9 @@ func (t *translator) membership(g *translated, c placed, in stored.Circumstances
 	e := t.event(ConsumerJoined, c, c.AtMs)
 	in.Group, in.Away = &g.settings, g.away[c.Member.ID]
 	delete(g.away, cmp.Or(c.Previous, c.Member.ID))
+	if c.Kind == stored.Replaced && classic && c.CommitIntervalMs > 0 {
+		e.Inference = &Inference{Silent: millis(c.AtMs - c.LastCommitMs), Evidence: c.Silence()}
+	}
 	switch {
 	case c.Kind == stored.Removed:
 		exit, evidence := c.Exit(in)

@@ -48,6 +48,7 @@ var (
 	stopped      = regexp.MustCompile(`application threads were stopped: ` + number + ` seconds`)
 	java8Start   = regexp.MustCompile(`(?:^|[\s:])\[(?:Full ?)?GC(?: ?\(| ?\[| ?--| ?\d| pause| remark| cleanup)`)
 	java8End     = regexp.MustCompile(`, ` + number + ` secs\]`)
+	concurrent   = regexp.MustCompile(`\[GC concurrent-[^\]]*\]`)
 	header       = regexp.MustCompile(`\[gc[\w, ]*\] Using |(?m)^CommandLine flags: .*-XX:\+PrintGC`)
 
 	uptime = regexp.MustCompile(`\[` + number + `s\]|\[(\d{1,13})ms\]|(?:^|\s)(\d{1,9}[.,]\d{3}): `)
@@ -91,7 +92,9 @@ type reader struct {
 	period                  time.Duration
 	now                     time.Duration // the latest timestamp
 	stamped, dated          bool
-	open                    bool // a Java 8 collection has begun, and its total is on a later line
+
+	open         bool          // a Java 8 collection has begun
+	start, total time.Duration // of that collection
 }
 
 // Read reads a log. It returns an error if the log has no pauses.
@@ -107,6 +110,7 @@ func Read(source io.Reader) (Pauses, error) {
 			return Pauses{}, err
 		}
 	}
+	r.close()
 	r.collections.flush()
 	r.safepoints.flush()
 	// Safepoints include the collections, unless they were logged for only a part of the time.
@@ -130,17 +134,24 @@ func (r *reader) line(line []byte) {
 	case has("were stopped"):
 		r.endOfPause(&r.safepoints, line, stopped, time.Second)
 	case has("GC") && java8Start.Match(line):
+		r.close()
 		r.stamp(line)
-		r.open = true
+		r.open, r.start = true, r.now
 		fallthrough
-	case r.open:
-		// Parts of a collection have their own times. The total comes last.
-		if all := java8End.FindAllSubmatch(line, -1); all != nil {
-			length := duration(all[len(all)-1][1], time.Second)
-			r.collections.add(length, r.now+length, r.stamped)
-			r.open = false
+	case r.open && has(" secs]"):
+		// Parts of a collection have their own times, which can span lines. The total is the longest.
+		for _, found := range java8End.FindAllSubmatch(concurrent.ReplaceAll(line, nil), -1) {
+			r.total = max(r.total, duration(found[1], time.Second))
 		}
 	}
+}
+
+// close ends a Java 8 collection.
+func (r *reader) close() {
+	if r.total > 0 {
+		r.collections.add(r.total, r.start+r.total, r.stamped)
+	}
+	r.total = 0
 }
 
 func (r *reader) endOfPause(s *series, line []byte, pattern *regexp.Regexp, unit time.Duration) {

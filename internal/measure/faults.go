@@ -76,6 +76,8 @@ type departure struct {
 	stopped logs.Instant // as early as is known
 }
 
+func (d departure) returned() bool { return d.Successor != "" || d.Symptom == incident.SymptomReplaced }
+
 func (d departure) mayBe(kinds ...incident.FaultKind) bool {
 	return slices.ContainsFunc(kinds, func(k incident.FaultKind) bool { return slices.Contains(d.Kinds, k) })
 }
@@ -156,16 +158,20 @@ func rollouts(series []departure, g *incident.Group, members int) (all [][]depar
 		return nil
 	}
 	from, to := series[0].stopped.Add(-rolloutStep), series[len(series)-1].At.Add(rolloutStep)
-	joined, successors := 0, map[string]bool{}
+	joined, returned, originals := 0, 0, 0 // originals did not join during the series
 	for _, m := range g.Fleet {
 		joined += count(m.Joined > from && m.Joined < to)
 	}
-	originals := 0 // members that did not join during the series
+	seen := map[string]bool{}
 	for _, d := range series {
-		originals += count(!successors[string(d.Member)])
-		successors[string(d.Successor)] = true
+		who := string(d.Member)
+		if d.Symptom == incident.SymptomReplaced { // its new member ID is not always known
+			who = d.Client
+		}
+		originals, returned = originals+count(!seen[who]), returned+count(d.returned())
+		seen[who], seen[string(d.Successor)] = true, true
 	}
-	if 2*originals <= members || 2*max(joined, len(successors)-count(successors[""])) <= members {
+	if 2*originals <= members || 2*max(joined, returned) <= members {
 		return nil
 	}
 	rounds := max(1, (len(series)+members/2)/members)
@@ -182,7 +188,7 @@ func absence(all []departure) *Value[time.Duration] {
 	var lengths []time.Duration
 	for _, d := range all {
 		startKnown := d.For > 0 || d.Symptom == incident.SymptomLeft
-		if startKnown && d.Successor != "" && d.Until > d.stopped {
+		if startKnown && d.returned() && d.Until > d.stopped {
 			lengths = append(lengths, d.Until.Sub(d.stopped))
 		}
 	}

@@ -114,7 +114,11 @@ func (s *Sources) measureGroup(ctx context.Context, r Request, w *Workload) (con
 		config = loggedSettings(h.Group, s.Logs[0], r)
 	}
 	if h.Group != nil || h.period > 0 {
-		w.addFaults(h, membersOf(config), concurrencyOf(config))
+		members := membersOf(config)
+		if group == nil && h.Group != nil { // the log's count is a lower bound
+			members = max(members, h.Members)
+		}
+		w.addFaults(h, members, concurrencyOf(config))
 	}
 	return config, nil
 }

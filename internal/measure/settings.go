@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -99,15 +100,31 @@ func Settings(s *snapshot.Snapshot, g *snapshot.Group, r Request) (*clientconfig
 	}
 	if poll := o.common(members, "rebalance timeouts", func(m snapshot.Member) int32 { return m.RebalanceTimeoutMs }); poll > 0 {
 		o.set(o.profile.RebalanceTimeoutKey(), poll)
+	} else {
+		o.note("the members' timeouts could not be read, so they are assumed")
 	}
+	o.brokerLimits(s.Broker, g.Protocol == wire.ConsumerProtocol)
+	return o.Config, nil
+}
+
+// migrationDefaults are Kafka's defaults for the broker settings that decide how a classic group can migrate.
+var migrationDefaults = map[string]int64{
+	"group.consumer.session.timeout.ms": 45_000, "group.consumer.min.session.timeout.ms": 45_000, "group.consumer.max.session.timeout.ms": 60_000,
+	"group.consumer.heartbeat.interval.ms": 5000, "group.consumer.min.heartbeat.interval.ms": 5000, "group.consumer.max.heartbeat.interval.ms": 15_000,
+}
+
+// brokerLimits takes the broker's settings for the group's protocol. A classic group also gets unusual ones for a migration.
+func (o *overlay) brokerLimits(broker map[string]string, consumerGroup bool) {
 	kinds := scenario.SettingKinds()
-	for _, key := range slices.Sorted(maps.Keys(s.Broker)) {
-		n, err := strconv.ParseInt(s.Broker[key], 10, 32)
-		if kind := kinds["broker."+key]; err == nil && (kind == scenario.MillisKey || kind == scenario.NumberKey) {
+	for _, key := range slices.Sorted(maps.Keys(broker)) {
+		n, err := strconv.ParseInt(broker[key], 10, 32)
+		numeric := err == nil && (kinds["broker."+key] == scenario.MillisKey || kinds["broker."+key] == scenario.NumberKey)
+		usual, migrates := migrationDefaults[key]
+		applies := consumerGroup || !strings.HasPrefix(key, "group.consumer.") || migrates && n != usual
+		if numeric && applies && n != math.MaxInt32 { // which means no limit
 			o.deploy("broker."+key, n)
 		}
 	}
-	return o.Config, nil
 }
 
 // defaultIDs match the client IDs that libraries generate.
