@@ -1,6 +1,7 @@
 package tuning
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -17,25 +18,39 @@ const (
 	longestForBatch  = 5 * time.Minute // for a client that sends no heartbeats during a batch
 )
 
-// cure changes the settings until no check evicts a healthy member. It also returns the checks that it cured, and
-// those that no reasonable setting passes.
-func (s *Search) cure(ctx context.Context, c *candidate) (_ *candidate, cured, incurable []string) {
-	for i, check := range s.checks(c) {
-		if !s.faults.Harms(ctx, check.Fault, check.Runs) {
+// cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so. It notes in a
+// what it cured, and what no reasonable setting passes.
+func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *candidate {
+	checks := s.checks(c)
+	harms := func(check safety.Check) bool { return s.faults.Harms(ctx, check.Fault, check.Runs) }
+	mild, guess := safety.Milder(c.cell.Loaded.Scenario, s.group())
+	milder := func(i int) safety.Check { return safety.Checks(mild, s.group())[i] }
+	var doubted []int
+	for i, check := range checks {
+		if !harms(check) {
 			continue
 		}
-		if now := s.checks(c)[i]; s.faults.Harms(ctx, now.Fault, now.Runs) {
+		if !check.Floor && guess != nil && !harms(milder(i)) {
+			doubted = append(doubted, i)
+			continue
+		}
+		if harms(s.checks(c)[i]) {
 			if next := s.cureCheck(ctx, c, i); next != nil && s.objection(ctx, c, next).reason == "" {
 				c = next
 			}
 		}
-		if now := s.checks(c)[i]; s.faults.Harms(ctx, now.Fault, now.Runs) {
-			incurable = appendNew(incurable, now.Name)
+		if now := s.checks(c)[i]; harms(now) {
+			a.Incurable = appendNew(a.Incurable, now.Name)
 		} else {
-			cured = appendNew(cured, check.Name)
+			a.Cured = appendNew(a.Cured, check.Name)
 		}
 	}
-	return c, cured, incurable
+	for _, i := range doubted {
+		if check := s.checks(c)[i]; a.Doubt == nil && harms(check) {
+			a.Doubt = &safety.Doubt{Fault: check.Name, Guess: cmp.Or(check.Guess, guess)}
+		}
+	}
+	return c
 }
 
 // cureCheck finds what the most lenient settings achieve, then moves each back as far as that result holds. It returns

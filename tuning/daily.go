@@ -34,16 +34,9 @@ func cautious(g safety.Gain) *Interval {
 // daily returns the expected downtime of the current and the chosen settings.
 func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safety.Daily {
 	const runs = 10
-	of := func(settings *scenario.Scenario) time.Duration {
-		var sum float64
-		for _, cost := range safety.Costs(settings, s.group()) {
-			for _, r := range s.faults.Sample(ctx, cost.Fresh(), runs) {
-				sum += cost.PerDay * r.Downtime.Seconds() / runs
-			}
-		}
-		return seconds(sum / float64(safety.Partitions(settings, s.group())))
-	}
-	d := &safety.Daily{Current: of(now), Chosen: of(then)}
+	d := &safety.Daily{}
+	d.Current, _ = s.perDay(ctx, now, runs)
+	d.Chosen, _ = s.perDay(ctx, then, runs)
 	for _, e := range now.Events {
 		if e.PerDay > 0 {
 			d.Rated++
@@ -52,6 +45,18 @@ func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safet
 		}
 	}
 	return d
+}
+
+// perDay returns the expected downtime per partition, and the healthy evictions, of a day.
+func (s *Search) perDay(ctx context.Context, of *scenario.Scenario, runs int) (downtime time.Duration, evictions float64) {
+	var sum float64
+	for _, cost := range safety.Costs(of, s.group()) {
+		for _, r := range s.faults.Sample(ctx, cost.Fresh(), runs) {
+			sum += cost.PerDay * r.Downtime.Seconds() / float64(runs)
+			evictions += cost.PerDay * float64(r.HealthyEvictions) / float64(runs)
+		}
+	}
+	return seconds(sum / float64(safety.Partitions(of, s.group()))), evictions
 }
 
 func seconds(x float64) time.Duration {

@@ -159,7 +159,10 @@ func failures(t *testing.T, of *scenario.Scenario, enough int, events ...scenari
 	t.Helper()
 	s := *of
 	s.Seed, s.Brokers, s.SkipQuiet, s.Jitter = 7_000_000, 3, new(false), new(10*time.Second)
-	s.Events = slices.Clone(events)
+	s.Events, s.Fleets = slices.Clone(events), slices.Clone(s.Fleets)
+	if events[0].Do == scenario.Restart { // the limit is on the whole absence
+		s.Fleets[0].Plan.Boot = random.Distribution{}
+	}
 	for i := range s.Events {
 		s.Events[i].At += 50 * time.Second
 	}

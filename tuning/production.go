@@ -88,8 +88,7 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
-	cured, a.Cured, a.Incurable = s.cure(ctx, s.present)
-	cured = s.tried(s.simplified(ctx, cured))
+	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.present, a)))
 	best = cured
 	exhausted := map[int]bool{}
 	for range s.Study.Params { // enough rounds to change every setting

@@ -92,7 +92,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	case !limited && increased(best.fresh(), s.present.fresh(), s.column(healthyEvictions)):
 		r.Warnings = append(r.Warnings, "These settings evict more healthy members than the current ones.")
 	case s.planned:
-		r.Margin.Evicts = evictions >= 0.5
+		r.Margin.Evicts = evictions >= 0.5 && r.Production.Doubt == nil
 	case evictions >= 0.5 && s.guard.session:
 		r.Margin.Evicts = true
 		r.Warnings = append(r.Warnings, fmt.Sprintf("Healthy members are still evicted (%.1f per run). To rule that out, add "+
@@ -122,7 +122,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })
-	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && !limited && len(remedy.Fleets(then, s.group())) == 1 {
+	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
 }

@@ -27,6 +27,7 @@ type Search struct {
 	Progress     func(runs, budget int) // is called whenever a run has ended; nil: nobody asks
 
 	CompareProtocols bool // spend some of the remaining budget on Tune.Protocols
+	ProfileTimeouts  bool // add the runs that reports.TunePlots draws, outside the budget
 
 	race      *race
 	report    Tune
@@ -97,6 +98,9 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 	}
 	if a := s.report.Production; a != nil {
 		a.ShortRuns = s.shortRuns
+		if s.ProfileTimeouts && !s.report.Cut {
+			a.Profiles = s.profiles(ctx)
+		}
 	}
 	return s.report, s.report.Changes, nil
 }

@@ -45,6 +45,14 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
 		return origin.File, []string{origin.Key + separator + valueLike(origin.Text, current, f, name, c.Value)}
 	}
+	if origin.Key != "" && remedy.Profile(f).OnJava() { // source code, which overrides the configuration
+		return origin.String(), []string{name + "=" + valueLike("", 0, f, name, c.Value)}
+	} else if origin.Key != "" {
+		return origin.String(), usual.Lines
+	}
+	if group, _ := now.LinkedAt("fleet." + f.Name + ".group"); !hasExtension(origin.File) && group.File != "" { // a directory
+		origin.File = group.File
+	}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
 		sibling, _ := now.LinkedAt(remedy.Path(f, key))
 		if sibling.Key == "" || name == c.Key || !remedy.Profile(f).OnJava() {
@@ -55,12 +63,15 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		switch separator := separatorOf(sibling); {
 		case kafkaName && passThrough.MatchString(prefix) && separator != "":
 			return sibling.File, []string{prefix + name + separator + value}
+		case separator == "": // source code may set one key and leave the others to the configuration
 		case strings.HasPrefix(f.Plan.Client, "spring") && !strings.HasPrefix(strings.ToLower(sibling.Key), "spring"):
 			return "the code that creates the consumer (" + sibling.File + " has no key for this)", []string{name + "=" + value}
 		}
 	}
 	return remedy.InFile(origin.File, usual.Where, usual.Lines)
 }
+
+func hasExtension(path string) bool { return len(filepath.Ext(path)) > 1 }
 
 // separatorOf returns what stands between a key and its value in a file, or "" if it is not a file of keys and values.
 func separatorOf(o scenario.Origin) string {

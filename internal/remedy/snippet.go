@@ -173,8 +173,8 @@ func Rollout(from, to *scenario.Fleet) []string {
 	case was && !will:
 		step = "Full stop: stop every consumer, then start them with the new settings. A running group cannot safely return to an eager assignor."
 	case was != will && shared:
-		step = fmt.Sprintf("Eager to cooperative takes two rolling restarts: list both assignors, then remove %s. "+
-			"Skip the first if every consumer already lists both.", before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
+		step = fmt.Sprintf("One rolling restart, because the consumers already list %s beside %s.",
+			Cooperative, before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
 	case !shared && len(before) > 0 && len(after) > 0:
 		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s.", after[0], before[0])
 	}

@@ -12,6 +12,7 @@ type Assessment struct {
 	Fixes           []answer.Fix // that the chosen settings apply
 	Guesses         []Guess
 	ShortRuns       int
+	Profiles        []Profile // on request
 
 	// Only a search without a goal or parameters sets the rest.
 
@@ -19,6 +20,7 @@ type Assessment struct {
 	Ranges    []Range  // with the other chosen settings
 	Cured     []string // faults that evict healthy members only with the current settings
 	Incurable []string // faults that do so with every reasonable setting
+	Doubt     *Doubt   // the first eviction that only a guess causes
 	TooSmall  *Option  // the largest gain that is not worth a change
 	Undecided *Option  // the largest gain that depends on a guess
 }
@@ -43,4 +45,26 @@ type Option struct {
 	Gain   time.Duration // per partition a day, with the values as assumed
 	Needs  time.Duration // the gain that would make it worth its rollout
 	Guess  *Guess        // the measurement that would decide it
+}
+
+// Doubt is a fault that evicts healthy members at its assumed length, but not at a third of it.
+type Doubt struct {
+	Fault string
+	Guess *Guess
+}
+
+// Profile shows what one timeout decides, with the other chosen settings.
+type Profile struct {
+	Key             string
+	Current, Chosen time.Duration
+	Points          []Point // in ascending order
+}
+
+// Point is the result of one value of a timeout.
+type Point struct {
+	Value     time.Duration
+	Downtime  time.Duration // per partition a day
+	Evictions float64       // of healthy members, a day
+	InFloor   float64       // the healthy evictions of the floor's worst fault
+	Unsafe    bool
 }

@@ -1,10 +1,13 @@
 package safety
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"simulate/internal/remedy"
+	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
@@ -15,6 +18,9 @@ type Guess struct {
 	How   string // to measure it
 	Set   string // where the result goes
 }
+
+// IsSetting reports whether the guess is a setting that the application sets to an unknown value.
+func (g *Guess) IsSetting() bool { return strings.HasPrefix(g.Set, "--set ") }
 
 func rateGuess(e *scenario.Event) *Guess {
 	if !slices.Contains(e.Assumed, "per-day") {
@@ -68,6 +74,12 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 		if slices.Contains(f.Assumed, "client") {
 			add(&Guess{"the client", f.Plan.Client, "look up the library that the application uses", "--client"})
 		}
+		for _, assumed := range f.Assumed {
+			if key, isSetting := strings.CutPrefix(assumed, "config."); isSetting {
+				value := strings.Join(s.Settings([]string{remedy.Path(f, key)}), "")
+				add(&Guess{key, value, "read it in the ConsumerConfig block of the application's log", "--set " + key})
+			}
+		}
 		add(batchGuess(f))
 	}
 	for _, e := range s.Events {
@@ -79,4 +91,28 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 		}
 	}
 	return all
+}
+
+// Milder returns the scenario with its assumed pauses and batches shortened by LengthFactor. What harms the group even
+// then does not depend on those guesses. It also returns the first of them, or nil if there is none.
+func Milder(of *scenario.Scenario, group string) (_ *scenario.Scenario, first *Guess) {
+	s := *of
+	s.Events, s.Fleets = slices.Clone(of.Events), slices.Clone(of.Fleets)
+	shorten := func(d *random.Distribution) { *d = random.Constant(d.Quantile(remedy.Usual) / LengthFactor) }
+	for i := range s.Events {
+		if e := &s.Events[i]; lengthGuess(e) != nil && !outlastsRun(of, e) && concerns(of, group, e) {
+			first = cmp.Or(first, lengthGuess(e))
+			shorten(&e.For)
+		}
+	}
+	for _, f := range remedy.Fleets(&s, group) {
+		first = cmp.Or(first, batchGuess(f))
+		if slices.Contains(f.Assumed, "per-record") {
+			shorten(&f.Plan.PerRecord)
+		}
+		if slices.Contains(f.Assumed, "processing") {
+			shorten(&f.Plan.Processing)
+		}
+	}
+	return &s, first
 }

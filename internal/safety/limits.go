@@ -18,7 +18,8 @@ const Unlimited = time.Duration(math.MaxInt64)
 
 // Limits says what a group survives, and how long it takes to recover.
 type Limits struct {
-	// The longest fault of each kind that evicts no member. A dynamic member survives no restart.
+	// The longest fault of each kind that evicts no member. A restart lasts until the first poll, and a dynamic member
+	// survives none.
 	Pause, Drop, Batch, Restart time.Duration
 
 	Batches time.Duration // the longest of several batches in a row, if that is shorter than Batch; otherwise 0
@@ -52,7 +53,11 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 	case Drop:
 		return probe(s, group, "a network drop", lasting(scenario.Drop, all, length))
 	case Restart:
-		return probe(s, group, "a restart", scenario.Event{Do: scenario.Restart, Who: one, Graceful: true, Down: random.Constant(length)})
+		f := probe(s, group, "a restart", scenario.Event{Do: scenario.Restart, Who: one, Graceful: true, Down: random.Constant(length)})
+		for i := range f.Scenario.Fleets { // the length includes the boot, whose random tail would blur the limit
+			f.Scenario.Fleets[i].Plan.Boot = random.Distribution{}
+		}
+		return f
 	}
 	events := []scenario.Event{lasting(scenario.Stall, one, length)}
 	if f := remedy.Fleets(s, group)[0]; f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" {

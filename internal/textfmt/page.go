@@ -73,11 +73,17 @@ func Indent(n int) string { return strings.Repeat(" ", n) }
 const (
 	Red   = "\x1b[31m"
 	Green = "\x1b[32m"
+	Amber = "\x1b[33m"
+	Bold  = "\x1b[1m"
 	Plain = "\x1b[0m"
 )
 
 func (p *Page) Bad(s string) string  { return p.painted(Red, s) }
 func (p *Page) Good(s string) string { return p.painted(Green, s) }
+
+// Warn and Strong mark a warning, and text to copy.
+func (p *Page) Warn(s string) string   { return p.painted(Amber, s) }
+func (p *Page) Strong(s string) string { return p.painted(Bold, s) }
 
 func (p *Page) painted(color, s string) string {
 	if !p.Color {
@@ -88,7 +94,7 @@ func (p *Page) painted(color, s string) string {
 
 // Columns counts the columns of a text, escape sequences aside.
 func Columns(s string) int {
-	for _, sequence := range []string{Red, Green, Plain} {
+	for _, sequence := range []string{Red, Green, Amber, Bold, Plain} {
 		s = strings.ReplaceAll(s, sequence, "")
 	}
 	return utf8.RuneCountInString(s)

@@ -11,14 +11,17 @@ import (
 
 var tuneTemplate = htmlfmt.ParsedPage("tune.gohtml")
 
-// TuneHTML writes the content of TuneText and the trade-off plot as one self-contained page.
+// TuneHTML writes the content of TuneText and the plots as one self-contained page.
 func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
 	v := newTuneView(&t)
 	if c := v.Protocols; c != nil && len(c.Command) > 0 { // a paragraph keeps no line breaks
 		c.Steps = append(c.Steps, labelled{"Command", []string{strings.ReplaceAll(strings.Join(c.Command, "\n"), "\\\n  ", "")}})
 	}
-	if plot, ok := TunePlot(t); ok && v.Curve != nil {
-		if v.Picture, err = plotsInline([]plotfmt.Plot{plot}); err != nil {
+	if v.Profiles, err = plotsInline(profilePlots(&t)); err != nil {
+		return err
+	}
+	if v.Curve != nil {
+		if v.Picture, err = plotsInline([]plotfmt.Plot{tuneTradeOff(&t)}); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package tunereport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,6 +30,8 @@ func productionGain(a *safety.Assessment) string {
 	switch saved := a.Daily.Current - a.Daily.Chosen; {
 	case saved >= time.Second/2:
 		parts = append(parts, round.Tenths(saved)+" less downtime per partition a day")
+	case saved <= -time.Second/2 && parts != nil:
+		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime per partition a day"
 	case saved <= -time.Second/2:
 		parts = append(parts, round.Tenths(-saved)+" more downtime per partition a day")
 	}
@@ -61,31 +64,70 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	switch d := a.Daily; {
 	case d == nil || d.Unrated == 0:
 	case d.Rated == 0:
-		assumed = append(assumed, "No event has a rate (per-day), so the scenario is judged as written: one run counts as one day.")
+		assumed = append(assumed, "One run counts as a day, because no event has a rate (per-day).")
 	default:
 		assumed = append(assumed, "Events without a rate (per-day) count once a day.")
 	}
-	return labels(labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a.Undecided)})
+	return labels(labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
-func measurement(o *safety.Option) []string {
-	if o == nil {
+// measurement names the guess that matters most, in one text, and how to measure it, in another.
+func measurement(a *safety.Assessment) []string {
+	var g *safety.Guess
+	var decides string
+	switch o := a.Undecided; {
+	case a.Doubt != nil:
+		g, decides = a.Doubt.Guess, "whether healthy members are evicted"
+	case o != nil:
+		g, decides = o.Guess, fmt.Sprintf("on %s, which would save about %s per partition a day", optionName(o), round.Tenths(o.Gain))
+	default:
 		return nil
 	}
-	set := "pass " + o.Guess.Set + ", or edit the scenario"
-	if !strings.HasPrefix(o.Guess.Set, "--") {
-		set = "set " + o.Guess.Set + " in the scenario"
+	set := "pass " + g.Set + ", or edit the scenario"
+	if !strings.HasPrefix(g.Set, "--") {
+		set = "set " + g.Set + " in the scenario"
 	}
-	return []string{fmt.Sprintf("%s decides whether %s is a good change. As assumed, it saves about %s per partition a day. "+
-		"To measure it, %s. Then %s and its \"assumed\" list.", textfmt.Capital(o.Guess.What), optionName(o), round.Tenths(o.Gain), o.Guess.How, set)}
+	return []string{
+		fmt.Sprintf("%s (%s) decides %s.", textfmt.Capital(g.What), g.Set, decides),
+		textfmt.Capital(g.How) + ".", "Then " + set + ` and its "assumed" list.`,
+	}
+}
+
+// assumedSettings lists the timeouts whose real values are unknown, such as "session.timeout.ms is 45s".
+func assumedSettings(t *tuning.Tune) string {
+	var all []string
+	for _, g := range cmp.Or(t.Production, &safety.Assessment{}).Guesses {
+		if g.IsSetting() && isTimeout(g.What) {
+			all = append(all, textfmt.Clean(g.What+" is now "+g.Value))
+		}
+	}
+	return strings.Join(all, " and ")
+}
+
+// isTimeout reports whether a setting is a timeout that evicts members.
+func isTimeout(key string) bool {
+	return slices.ContainsFunc([]string{"session.timeout.ms", "max.poll.interval.ms", "rebalance.timeout.ms"}, func(name string) bool {
+		return strings.HasSuffix(key, name)
+	})
+}
+
+// costs lists what the catalogue says against the recommended changes.
+func costs(t *tuning.Tune) (texts []string) {
+	for _, fix := range cmp.Or(t.Production, &safety.Assessment{}).Fixes {
+		if fix.Cost != "" && fix.ID != answer.Cooperative { // the rollout says that for this group
+			texts = append(texts, fix.Cost+".")
+		}
+	}
+	return texts
 }
 
 func optionName(o *safety.Option) string { return settingName(o.Change) }
 
 func inSeconds(d time.Duration) string { return textfmt.Duration(d.Round(time.Second)) }
 
-// survivalTable compares what the current and the recommended settings survive.
-func survivalTable(t *tuning.Tune) *textfmt.Table {
+// survivalTable compares what the current and the recommended settings survive. A brief one has only the two timeouts
+// that evict, with their safe ranges.
+func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	a, changed := t.Production, t.Present != nil
 	table := &textfmt.Table{Head: []string{"", "Current"}, Align: "l"}
 	if changed {
@@ -96,18 +138,21 @@ func survivalTable(t *tuning.Tune) *textfmt.Table {
 	}
 	of := func(label string, text func(*safety.Limits) string) { add(label, text(&a.Current), text(&a.Chosen)) }
 	for i, p := range t.Params {
-		always := slices.ContainsFunc([]string{"session.timeout.ms", "interval.ms", "rebalance.timeout.ms"}, func(key string) bool { return strings.HasSuffix(p.Key, key) })
-		if forProduction(t) && (always || p.Present != t.Best.Values[i]) {
+		shown := isTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
+		if forProduction(t) && shown {
 			add(settingName(p.Key), settingValue(p.Present), settingValue(t.Best.Values[i]))
 		}
 	}
+	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
 	of("Longest pause survived", func(l *safety.Limits) string { return limit(l.Pause) })
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
 	of("Longest batch survived", func(l *safety.Limits) string { return limit(l.Batch) })
 	if a.Current.Batches+a.Chosen.Batches > 0 {
 		of("Longest batch, three in a row", func(l *safety.Limits) string { return limit(l.Consecutive()) })
 	}
-	of("Longest restart survived", func(l *safety.Limits) string { return limit(l.Restart) })
+	if !brief || a.Current.Restart+a.Chosen.Restart != 0 {
+		of("Longest restart survived", func(l *safety.Limits) string { return limit(l.Restart) })
+	}
 	of("Outage in a crash", func(l *safety.Limits) string { return inSeconds(l.Crash) })
 	of("Outage in a deployment", func(l *safety.Limits) string { return inSeconds(l.Deployment) })
 	of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
@@ -120,7 +165,23 @@ func survivalTable(t *tuning.Tune) *textfmt.Table {
 		}
 		return "passes"
 	})
+	if withRanges {
+		table.Head = append(table.Head, "Safe range")
+		for i, r := range a.Ranges {
+			table.Rows[i] = append(table.Rows[i], rangeText(r))
+		}
+	}
 	return table
+}
+
+func rangeText(r safety.Range) string {
+	switch {
+	case r.Lowest == 0:
+		return "unknown"
+	case r.Highest == 0:
+		return metrics.Brief(r.Lowest) + " or more"
+	}
+	return metrics.Brief(r.Lowest) + " to " + metrics.Brief(r.Highest)
 }
 
 func limit(d time.Duration) string {
@@ -138,14 +199,7 @@ func safeRanges(t *tuning.Tune) (texts []string) {
 		return nil
 	}
 	for _, r := range t.Production.Ranges {
-		switch {
-		case r.Lowest == 0:
-			texts = append(texts, r.Key+": unknown, because the scenario has no batches.")
-		case r.Highest == 0:
-			texts = append(texts, r.Key+": "+metrics.Brief(r.Lowest)+" or more.")
-		default:
-			texts = append(texts, r.Key+": "+metrics.Brief(r.Lowest)+" to "+metrics.Brief(r.Highest)+".")
-		}
+		texts = append(texts, r.Key+": "+rangeText(r)+map[bool]string{true: ", because the scenario has no batches"}[r.Lowest == 0]+".")
 		if r.Request > 0 {
 			texts[len(texts)-1] += " At " + metrics.Brief(r.Lowest) + ", request.timeout.ms has to be " + metrics.Brief(r.Request) + "."
 		}
@@ -154,7 +208,7 @@ func safeRanges(t *tuning.Tune) (texts []string) {
 }
 
 // tableLegend explains the survival table.
-const tableLegend = "Survived means without an eviction; a dynamic member survives no restart. An outage is the time in which " +
+const tableLegend = "Survived means without an eviction. A restart lasts until the first poll; a dynamic member survives none. An outage is the time in which " +
 	"some partition is not consumed. The safety floor is a network drop, and a restart and a crash of the coordinator's broker."
 
 type productionJSON struct {
@@ -222,7 +276,9 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 	if d := a.Daily; d != nil {
 		j.Current.Daily, j.Best.Daily = finite(d.Current), finite(d.Chosen)
 	}
-	if a.Undecided != nil {
+	if a.Doubt != nil {
+		j.Measure = new(guess(a.Doubt.Guess))
+	} else if a.Undecided != nil {
 		j.Measure = new(guess(a.Undecided.Guess))
 	}
 	return j

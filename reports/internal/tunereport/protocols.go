@@ -61,7 +61,7 @@ func newProtocolsView(t *tuning.Tune) *protocolsView {
 		migrate = append(migrate, "Keep dynamic membership: under the consumer protocol, a crashed static member cannot return until its session expires.")
 	}
 	v.Answer, v.Migrate = labels(labelled{"KIP-848", []string{c.Answer}}), c.Migrate
-	v.Notes = labels(labelled{"Period", []string{why}}, labelled{"Skipped", missing})
+	v.Notes = labels(labelled{"Startup", []string{why}}, labelled{"Skipped", missing})
 	v.Steps, v.Command = labels(labelled{"Migrate", append(migrate, c.Notes...)}), cleaned(c.Command)
 	return v
 }

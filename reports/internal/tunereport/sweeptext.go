@@ -35,8 +35,7 @@ func SweepText(w io.Writer, s tuning.SweepResult, o textfmt.TextOptions) error {
 	plan := fmt.Sprintf("%s: %s, %s, Kafka %s, %s per run.", s.Scenario, sweepPlan(&s), sweepSeeds(&s), s.Kafka, sweepLength(&s))
 	writeLabelled(p, labels(labelled{"Method", append([]string{plan}, sweepNotes(&s)...)}))
 	if !withMetrics {
-		p.Blank()
-		p.WriteString(o.Next)
+		writeNext(p, o.Next)
 	}
 	_, err := w.Write(p.Bytes())
 	return err

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -99,7 +100,7 @@ func stepsTable(t *tuning.Tune, steps []tuning.TuneStep) textfmt.Table {
 	for _, s := range steps {
 		row := []string{setting(t.Params[s.Param].Key, s.Value), "", "0", cmp.Or(s.Why, "not run")}
 		if c := s.Cell; c != nil {
-			row[1], row[2], row[3] = change(t.Objective.Type, c.Objective.Difference), strconv.Itoa(c.Runs), c.Rejected
+			row[1], row[2], row[3] = change(t.Objective.Type, c.Objective.Difference), strconv.Itoa(c.Runs), rejection(c)
 			if !c.Holds() {
 				row[3] = "fails"
 			}
@@ -107,6 +108,14 @@ func stepsTable(t *tuning.Tune, steps []tuning.TuneStep) textfmt.Table {
 		table.Rows = append(table.Rows, cleaned(row))
 	}
 	return table
+}
+
+// rejection words why a configuration is not recommended.
+func rejection(c *tuning.TuneCell) string {
+	if c.Rejected == answer.NoMargin.Label() {
+		return "evicts with longer faults"
+	}
+	return c.Rejected
 }
 
 func rejectedTable(t *tuning.Tune) textfmt.Table {
@@ -124,7 +133,7 @@ func rejectedTable(t *tuning.Tune) textfmt.Table {
 				limits = append(limits, ranged(t.Limits[i].Type, *l.Value, l.Interval))
 			}
 		}
-		table.Rows = append(table.Rows, cleaned([]string{strings.Join(changes, " "), strings.Join(limits, ", "), strconv.Itoa(c.Runs), c.Rejected}))
+		table.Rows = append(table.Rows, cleaned([]string{strings.Join(changes, " "), strings.Join(limits, ", "), strconv.Itoa(c.Runs), rejection(&c)}))
 	}
 	return table
 }
@@ -189,7 +198,7 @@ func ranged(kind metrics.Type, x float64, i *tuning.Interval) string {
 	if i == nil || amount(kind, i.Low) == amount(kind, i.High) {
 		return amount(kind, x)
 	}
-	return fmt.Sprintf("%s (%s-%s)", amount(kind, x), amount(kind, i.Low), amount(kind, i.High))
+	return fmt.Sprintf("%s (%s to %s)", amount(kind, x), amount(kind, i.Low), amount(kind, i.High))
 }
 
 // change writes a paired difference with its sign.

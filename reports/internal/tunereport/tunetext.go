@@ -8,20 +8,14 @@ import (
 )
 
 // TuneText writes the result of a search at 80 columns: the verdict, the configuration to paste, then the evidence.
+// With a next command, it writes a summary of one screen instead.
 func TuneText(w io.Writer, t tuning.Tune, o textfmt.TextOptions) error {
+	if o.Next != "" && !o.All {
+		_, err := w.Write(tuneSummary(&t, o))
+		return err
+	}
 	p, v := &textfmt.Page{Color: o.Color, All: o.All}, newTuneView(&t)
-	if v.Overload != "" {
-		writeVerdict(p, verdict{"bad", "OVERLOADED", v.Overload})
-	}
-	writeVerdict(p, v.Verdict)
-	writeLabelled(p, v.Beside)
-	for _, s := range v.Config {
-		p.Blank()
-		p.Para("", "", "Set in "+s.Where+":")
-		for _, line := range s.Lines {
-			p.Line("  " + line)
-		}
-	}
+	writeOpening(p, v)
 	detailed := o.All || !v.Brief
 	if v.Results != nil && !v.Brief {
 		p.Blank()
@@ -57,6 +51,24 @@ func TuneText(w io.Writer, t tuning.Tune, o textfmt.TextOptions) error {
 	return err
 }
 
+// writeOpening writes the verdict, what it rests on, and the lines to paste.
+func writeOpening(p *textfmt.Page, v *tuneView) {
+	if v.Overload != "" {
+		writeVerdict(p, verdict{"bad", "OVERLOADED", v.Overload})
+	}
+	writeVerdict(p, v.Verdict)
+	writeLabelled(p, v.Beside)
+	for i, s := range v.Config {
+		if i == 0 {
+			p.Blank()
+		}
+		p.Para("", "", "Set in "+s.Where+":")
+		for _, line := range s.Lines {
+			p.Line("  " + p.Strong(line))
+		}
+	}
+}
+
 // writeProtocols writes the answer. The steps follow if it is yes, and the table on request.
 func writeProtocols(p *textfmt.Page, v *protocolsView, all bool) {
 	writeLabelled(p, v.Answer)
@@ -81,6 +93,8 @@ func writeVerdict(p *textfmt.Page, v verdict) {
 	switch v.Level {
 	case "good":
 		v.Word = p.Good(v.Word)
+	case "warn":
+		v.Word = p.Warn(v.Word)
 	case "bad":
 		v.Word = p.Bad(v.Word)
 	}
@@ -92,6 +106,9 @@ func writeLabelled(p *textfmt.Page, all []labelled) {
 		p.Blank()
 	}
 	for _, l := range all {
+		if l.Label == "Warning" || l.Label == "Unsafe" {
+			l.Label = p.Warn(l.Label)
+		}
 		p.Labelled(l.Label, l.Texts...)
 	}
 }

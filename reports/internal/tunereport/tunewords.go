@@ -30,6 +30,7 @@ type tuneView struct {
 	Protocols *protocolsView
 	Details   []titledTable
 	Curve     *titledTable
+	Profiles  []template.HTML
 	Picture   []template.HTML
 	Method    []labelled
 }
@@ -70,12 +71,19 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	}
 	v.Results, v.Beside, v.Brief = new(resultsTable(t)), besideVerdict(t), forProduction(t)
 	if t.Production != nil {
-		v.Survival = survivalTable(t)
+		v.Survival = survivalTable(t, false)
 		v.Method = append(labels(labelled{"Table", []string{tableLegend}}), v.Method...)
 	}
 	undecided := slices.DeleteFunc(slices.Clone(t.Undecided), func(text string) bool { return slices.Contains(t.Warnings, text) })
 	for _, text := range t.Untested {
 		undecided = append(undecided, textfmt.Capital(text)+".")
+	}
+	var warnings []string
+	for _, text := range t.Warnings {
+		if first, _, _ := strings.Cut(text, " "); first == "members" { // other first words can be names or keys
+			text = textfmt.Capital(text)
+		}
+		warnings = append(warnings, text)
 	}
 	migration := ""
 	if c := t.Protocols; c != nil && c.Skipped != "" {
@@ -84,8 +92,8 @@ func newTuneView(t *tuning.Tune) *tuneView {
 		v.Protocols = newProtocolsView(t)
 	}
 	v.Advice = labels(
-		labelled{"Next", []string{nextStep(t)}}, labelled{"Warning", t.Warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
-		labelled{"Safe", safeRanges(t)}, labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
+		labelled{"Advice", []string{nextStep(t)}}, labelled{"Warning", warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
+		labelled{"Cost", costs(t)}, labelled{"Safe", safeRanges(t)}, labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
 		labelled{"KIP-848", []string{migration}},
 	)
 	for _, d := range []titledTable{
@@ -138,6 +146,12 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	}
 	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
 		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no searched setting prevents it; shorten the fault"
+	}
+	if a := t.Production; a != nil && a.Doubt != nil && outcome(t) == tuning.KeepCurrent && len(a.Incurable) == 0 {
+		v = verdict{"warn", "MEASURE FIRST", "the current settings evict healthy members if " + a.Doubt.Guess.What + " is " + a.Doubt.Guess.Value + ", as assumed"}
+	}
+	if unknown := assumedSettings(t); unknown != "" {
+		v.Level, v.Text = "warn", v.Text+", if "+unknown
 	}
 	if t.Margin != nil && t.Margin.FatalErrors {
 		if outcome(t) == tuning.Recommended {
