@@ -184,3 +184,36 @@ func BenchmarkProduction(b *testing.B) {
 	}
 	b.ReportMetric(runs*searching.Seconds()/running.Seconds(), "search/run")
 }
+
+// A guess alone is no reason to change a setting.
+func TestGuessedFaultIsNotCured(t *testing.T) {
+	testenv.Long(t)
+	o := sixMembers(3*time.Second, 0.01)
+	o.Members, o.Partitions, o.DeploysPerDay, o.Client = 2, 2, new(0.0), "kafkajs"
+	sets := []string{"session.timeout.ms=1m", "event.2.for=80s"}
+	_, r := tuneDraft(t, o, append(sets, `event.2.assumed=["for"]`)...)
+	if d := r.Production.Doubt; r.Outcome != KeepCurrent || d == nil || d.Guess.Set != "--longest-batch" {
+		t.Errorf("with a guess: %s %v, doubt %+v", r.Outcome, r.Changes, d)
+	}
+	if _, r = tuneDraft(t, o, sets...); r.Outcome != Recommended || r.Production.Doubt != nil {
+		t.Errorf("with a measurement: %s, doubt %+v", r.Outcome, r.Production.Doubt)
+	}
+}
+
+func TestProfileShowsTheReason(t *testing.T) {
+	s := searchOf(t, "testdata/production/own-keys.toml")
+	s.ProfileTimeouts = true
+	r, _, err := s.Run(t.Context())
+	if err != nil || len(r.Production.Profiles) != 2 {
+		t.Fatalf("%v: %+v", err, r.Production)
+	}
+	session := r.Production.Profiles[0]
+	for i, p := range session.Points {
+		if p.Unsafe != (p.Value < session.Chosen) || !p.Unsafe && p.Evictions+p.InFloor > 0 || p.Value <= 10*time.Second && p.InFloor == 0 {
+			t.Errorf("with %v chosen: %+v", session.Chosen, p)
+		}
+		if p.Value > session.Chosen && p.Downtime <= session.Points[i-1].Downtime {
+			t.Errorf("the downtime does not rise at %v", p.Value)
+		}
+	}
+}

@@ -29,7 +29,8 @@ type tuneFlags struct {
 	format               string
 	plots                string
 	apply                bool
-	out                  string
+	out                  string // the scenario to write
+	report               string // or the report; both come from --output
 
 	// For an application's configuration instead of a scenario.
 	fleet             initFlags
@@ -54,7 +55,8 @@ then lowers the expected downtime a day, if a change is worth its rollout, does
 not depend on a guess, and passes the safety floor: a network drop, and a
 restart and a crash of the coordinator's broker. It prints lines to paste, what
 the settings survive, and whether to migrate to the consumer protocol (KIP-848).
---verbose adds the migration steps and the runs behind the result.
+--verbose adds the migration steps and the runs behind the result. The HTML page
+plots downtime and healthy evictions against each timeout.
 
 Use --minimise, --subject-to and --param, or [tune] in the scenario, to set your
 own goal. Flags override the file. Jitter and --skip-quiet are on by default.
@@ -62,7 +64,7 @@ own goal. Flags override the file. Jitter and --skip-quiet are on by default.
 Exit code 0: a change is recommended, or the current settings should stay.
 Exit code 1: the search is inconclusive, or the constraints are infeasible.`,
 		Example: `  simulate tune application.yml --longest-pause 3s --crashes-per-day 2
-  simulate tune orders.toml
+  simulate tune orders.toml -o orders.html
   simulate tune orders.toml --subject-to 'max(detection(orders)) < 30s'
   simulate tune orders.toml --param session.timeout.ms=10s..60s/6
   simulate tune orders.toml --apply`,
@@ -88,9 +90,9 @@ func (f *tuneFlags) add(c *cobra.Command) {
 	flags.StringVar(&f.points, "points", "", "Sample `N` configurations if --param gives more\n(default 200)")
 	flags.StringVar(&f.parallel, "parallel", "", "Run `N` simulations at once (default: one per CPU)")
 	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text, json or html")
-	flags.StringVar(&f.plots, "plots", "", "Write the trade-off plot to `DIR` as PNG and SVG")
+	flags.StringVar(&f.plots, "plots", "", "Write the plots to `DIR` as PNG and SVG")
 	flags.BoolVar(&f.apply, "apply", false, "Write the recommendation into the scenario file")
-	flags.StringVarP(&f.out, "output", "o", "", "Write the tuned scenario to `FILE`")
+	flags.StringVarP(&f.out, "output", "o", "", "Write the tuned scenario (.toml), or the report\n(.html, .json, .txt), to `FILE`")
 	f.describeFleet(c)
 }
 
@@ -101,7 +103,15 @@ var tuneFormats = map[string]func(io.Writer, reports.Tune, reports.TextOptions) 
 	"html": plain(reports.TuneHTML),
 }
 
+// reportFormat returns the format that a file's extension stands for, or "".
+func reportFormat(file string) string {
+	return map[string]string{".html": "html", ".json": "json", ".txt": "text"}[strings.ToLower(filepath.Ext(file))]
+}
+
 func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
+	if reportFormat(f.out) != "" {
+		f.report, f.out = f.out, ""
+	}
 	source, err := f.source(t, c, name)
 	if err != nil {
 		return err
@@ -113,7 +123,7 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 	if err := f.prepare(t, source, search, points); err != nil {
 		return err
 	}
-	folder := sweepOutput{plots: f.plots}
+	folder := sweepOutput{plots: f.plots, file: f.report}
 	if err := folder.prepare(); err != nil {
 		return err
 	}
@@ -129,10 +139,12 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 	if report.Outcome == tuning.Recommended && edits == "" && source.File && !f.fromConfiguration && !f.apply && f.out == "" {
 		report.Command = f.applyCommand(source.Name)
 	}
-	if err := tuneFormats[f.format](t.stdout, report, t.textOptions()); err != nil {
-		return err
+	if edits != "" && report.Met && !f.apply && f.out == "" { // before the report, which ends with the next command
+		t.notify(edits)
 	}
-	if err := f.plot(t, report); err != nil {
+	options := t.textOptions()
+	options.Next = f.next(c, source, &report)
+	if err := errors.Join(f.save(t, report), tuneFormats[f.format](t.stdout, report, options)); err != nil {
 		return err
 	}
 	switch {
@@ -146,8 +158,6 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 		warn(t, f.out, []string{"this copy holds the linked values, and does not follow their files"})
 	case edits != "" && f.apply:
 		return errors.New("--apply: nothing was written, because the settings come from config-from.\n" + edits)
-	case edits != "":
-		t.notify(edits)
 	}
 	return f.finish(t, source, report, settings)
 }
@@ -200,22 +210,30 @@ func (f *tuneFlags) applyCommand(name string) []string {
 	return append(words, "--apply")
 }
 
-// plot writes the picture of the trade-off, if that is wanted and there is one.
-func (f *tuneFlags) plot(t *terminal, r reports.Tune) error {
+// save writes the report and the plots, if they are wanted.
+func (f *tuneFlags) save(t *terminal, r reports.Tune) error {
+	if f.report != "" {
+		write := func(w io.Writer) error {
+			return tuneFormats[reportFormat(f.report)](w, r, reports.TextOptions{All: true})
+		}
+		if err := saveReport(t, f.report, write); err != nil {
+			return err
+		}
+	}
 	if f.plots == "" {
 		return nil
 	}
-	p, ok := reports.TunePlot(r)
-	if !ok {
+	plots := reports.TunePlots(r)
+	if len(plots) == 0 {
 		warn(t, "--plots", []string{"no plot written: a trade-off needs at least two configurations"})
-		return nil
 	}
-	return writePlots(f.plots, []reports.Plot{p})
+	return writePlots(f.plots, plots)
 }
 
 // options reads the flags that do not need the scenario, and reports all that are wrong.
 func (f *tuneFlags) options(source check.Source) (s *tuning.Search, points int, err error) {
 	s, points = &tuning.Search{Parallel: runtime.GOMAXPROCS(0), CompareProtocols: true}, tunedPoints
+	s.ProfileTimeouts = f.plots != "" || f.format == "html" || reportFormat(f.report) == "html"
 	wrong := []error{
 		wholeNumber("--replications", f.replications, 2, scenario.MostReplications, &s.Replications),
 		wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &s.Budget),
@@ -233,7 +251,7 @@ func (f *tuneFlags) options(source check.Source) (s *tuning.Search, points int, 
 	case f.apply:
 		wrong = append(wrong, notReadOnly("--apply", source.Name))
 	case f.out != "" && filepath.Ext(f.out) != ".toml":
-		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml", f.out))
+		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml, or in .html, .json or .txt for the report", f.out))
 	}
 	return s, points, errors.Join(wrong...)
 }

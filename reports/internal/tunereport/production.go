@@ -71,7 +71,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	return labels(labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
-// measurement names the guess that matters most, in one text, and how to measure it, in another.
+// measurement names the guess that matters most and how to measure it. A second text says where the result goes.
 func measurement(a *safety.Assessment) []string {
 	var g *safety.Guess
 	var decides string
@@ -88,8 +88,8 @@ func measurement(a *safety.Assessment) []string {
 		set = "set " + g.Set + " in the scenario"
 	}
 	return []string{
-		fmt.Sprintf("%s (%s) decides %s.", textfmt.Capital(g.What), g.Set, decides),
-		textfmt.Capital(g.How) + ".", "Then " + set + ` and its "assumed" list.`,
+		fmt.Sprintf("%s (%s) decides %s. %s.", textfmt.Capital(g.What), g.Set, decides, textfmt.Capital(g.How)),
+		"Then " + set + ` and its "assumed" list.`,
 	}
 }
 

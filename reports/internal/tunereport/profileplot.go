@@ -19,10 +19,10 @@ import (
 	"simulate/tuning"
 )
 
-// TunePlots draws downtime and healthy evictions against each timeout, then the trade-off curve if its points differ.
+// TunePlots draws downtime and healthy evictions against each timeout, then the trade-off curve of a user's goal.
 func TunePlots(t tuning.Tune) []plotfmt.Plot {
 	plots := profilePlots(&t)
-	if curveSpreads(&t) {
+	if curveSpreads(&t) && !forProduction(&t) {
 		plots = append(plots, tuneTradeOff(&t))
 	}
 	return plots
@@ -39,6 +39,7 @@ func profilePlots(t *tuning.Tune) (plots []plotfmt.Plot) {
 
 var (
 	unsafeColour = color.NRGBA{R: 213, G: 40, B: 30, A: 45}
+	marginColour = color.NRGBA{R: 235, G: 165, A: 50}
 	floorColour  = color.RGBA{R: 160, G: 90, B: 190, A: 255}
 	chosenColour = color.RGBA{G: 145, B: 95, A: 255}
 	gridColour   = color.NRGBA{R: 130, G: 130, B: 130, A: 70}
@@ -65,12 +66,13 @@ func profilePlot(of *safety.Profile) plotfmt.Plot {
 	const room = 0.15
 	p := profileDrawing{Plot: plotfmt.NewPlot(textfmt.Clean(of.Key)), of: of}
 	p.Title.TextStyle.Font.Size, p.X.Tick.Label.Font.Size, p.Y.Tick.Label.Font.Size = 17, 14, 14
+	p.X.Label.Text = " " // keeps the key away from the axis
 	p.left, p.right = place(of.Points[0].Value)-room, place(of.Points[len(of.Points)-1].Value)+room
 	key := p.shadeUnsafe()
 	downtime := func(x safety.Point) float64 { return x.Downtime.Seconds() }
 	evictions, inFloor := func(x safety.Point) float64 { return x.Evictions }, func(x safety.Point) float64 { return x.InFloor }
 	p.series(downtimePanel, p.panel(downtimePanel, "Downtime, seconds per partition a day", downtime), downtime, lineColour)
-	most := p.panel(evictionsPanel, "Healthy evictions", evictions, inFloor)
+	most := p.panel(evictionsPanel, "Healthy evictions a day, and in one fault of the floor", evictions, inFloor)
 	p.series(evictionsPanel, most, inFloor, floorColour)
 	p.series(evictionsPanel, most, evictions, lineColour)
 	if of.Chosen == of.Current {
@@ -85,24 +87,38 @@ func profilePlot(of *safety.Profile) plotfmt.Plot {
 	}
 	p.X.Tick.Marker = plotfmt.NamedTicks{Named: values, Scale: p.X.Scale, Length: 0.8 * plotfmt.PlotWidth, Size: p.X.Tick.Label.Width}
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max, p.Y.Tick.Marker = p.left, p.right, -0.05, profileTop, p.ticks
-	key = append(key, plotfmt.Key{{Shade: lineColour, Text: "your faults, a day"}, {Shade: floorColour, Text: "worst fault of the safety floor"}}...)
+	key = append(key, plotfmt.Key{{Shade: lineColour, Text: "your faults"}, {Shade: floorColour, Text: "safety floor"}}...)
 	return plotfmt.Plot{Name: plotName(of.Key), Plot: p.Plot, Key: key}
 }
 
-// shadeUnsafe shades the timeouts below the shortest safe one.
-func (p *profileDrawing) shadeUnsafe() plotfmt.Key {
-	safe := slices.IndexFunc(p.of.Points, func(x safety.Point) bool { return !x.Unsafe })
+// shadeUnsafe shades the timeouts below the shortest safe one: those that evict in one colour, and those that only
+// lack the margin in another.
+func (p *profileDrawing) shadeUnsafe() (key plotfmt.Key) {
+	points := p.of.Points
+	safe := slices.IndexFunc(points, func(x safety.Point) bool { return !x.Unsafe })
 	if safe <= 0 {
 		return nil
 	}
-	edge := place(p.of.Points[safe].Value)
-	area, err := plotter.NewPolygon(plotter.XYs{{X: p.left}, {X: edge}, {X: edge, Y: downtimePanel + 1}, {X: p.left, Y: downtimePanel + 1}})
-	if err != nil {
-		return nil
+	spared := safe // the first value that evicts no more than the safe one
+	for spared > 0 && points[spared-1].Evictions+points[spared-1].InFloor <= points[safe].Evictions+points[safe].InFloor {
+		spared--
 	}
-	area.Color, area.Width = unsafeColour, 0
-	p.Add(area)
-	return plotfmt.Key{{Shade: unsafeColour, Text: "unsafe, or too little margin"}}
+	from := p.left
+	shade := func(to float64, colour color.Color, text string) {
+		const top = downtimePanel + 1
+		if area, err := plotter.NewPolygon(plotter.XYs{{X: from}, {X: to}, {X: to, Y: top}, {X: from, Y: top}}); err == nil {
+			area.Color, area.Width = colour, 0
+			p.Add(area)
+			key, from = append(key, plotfmt.KeyEntry{Shade: colour, Text: text}), to
+		}
+	}
+	if spared > 0 {
+		shade(place(points[spared].Value), unsafeColour, "unsafe")
+	}
+	if spared < safe {
+		shade(place(points[safe].Value), marginColour, "no margin")
+	}
+	return key
 }
 
 // panel draws a title and a scale from 0, and returns the value at its top.

@@ -33,13 +33,13 @@ func tuneSummary(t *tuning.Tune, o textfmt.TextOptions) []byte {
 		{usualLines, func() { s.dropRows("Outage in a coordinator failover", true) }},
 		{usualLines, func() { s.dropRows("Outage in a deployment", true) }},
 		{mostLines, func() { s.keepTexts("Effect", 0) }},
-		{mostLines, func() { s.keepTexts("Measure", 1) }},
+		{mostLines, func() { s.firstSentences("Measure", "") }},
 		{mostLines, func() { s.dense = true }},
 		{mostLines, func() { s.keepTexts("Untested", 0) }},
 		{mostLines, func() { s.keepTexts("Warning", 2) }},
 		{mostLines, func() { s.dropRows("Outage in a", false) }},
 		{mostLines, func() { s.keepTexts("Warning", 1); s.keepTexts("Unsafe", 1) }},
-		{mostLines, func() { s.firstSentences("Warning"); s.firstSentences("Rollout") }},
+		{mostLines, func() { s.firstSentences("Warning", seeVerbose); s.firstSentences("Rollout", seeVerbose) }},
 		{mostLines, func() { s.keepTexts("KIP-848", 0) }},
 		{mostLines, func() { s.dropRows("rebalances", false); s.dropRows("Longest network drop", false) }},
 		{mostLines, func() { s.tables = s.tables[:min(1, len(s.tables))] }},
@@ -70,7 +70,7 @@ func newSummary(t *tuning.Tune) *summary {
 	if i := slices.IndexFunc(t.Undecided, func(text string) bool { return strings.Contains(text, "session.timeout.ms") }); i >= 0 && s.Brief {
 		s.Advice = append(s.Advice, labels(labelled{"Untested", t.Undecided[i : i+1]})...)
 	}
-	s.keepTexts("Measure", 2)
+	s.edit("Measure", func(texts []string) []string { return texts[:1] })
 	return s
 }
 
@@ -103,7 +103,7 @@ func (s *summary) edit(label string, change func([]string) []string) {
 
 func (s *summary) keepTexts(label string, n int) {
 	s.edit(label, func(texts []string) []string {
-		if len(texts) > n && n > 0 && label != "Measure" {
+		if len(texts) > n && n > 0 {
 			texts[n-1] = strings.TrimSuffix(texts[n-1], seeVerbose) + seeVerbose
 		}
 		return texts[:min(n, len(texts))]
@@ -112,10 +112,10 @@ func (s *summary) keepTexts(label string, n int) {
 
 const seeVerbose = " See --verbose for more."
 
-func (s *summary) firstSentences(label string) {
+func (s *summary) firstSentences(label, hint string) {
 	s.edit(label, func(texts []string) []string {
 		if first, _, more := strings.Cut(texts[0], ". "); more {
-			return []string{first + "." + seeVerbose}
+			return []string{first + "." + hint}
 		}
 		return texts
 	})

@@ -78,13 +78,6 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	for _, text := range t.Untested {
 		undecided = append(undecided, textfmt.Capital(text)+".")
 	}
-	var warnings []string
-	for _, text := range t.Warnings {
-		if first, _, _ := strings.Cut(text, " "); first == "members" { // other first words can be names or keys
-			text = textfmt.Capital(text)
-		}
-		warnings = append(warnings, text)
-	}
 	migration := ""
 	if c := t.Protocols; c != nil && c.Skipped != "" {
 		migration = cmp.Or(c.Answer, "Protocols were not compared: "+c.Skipped+".")
@@ -92,7 +85,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 		v.Protocols = newProtocolsView(t)
 	}
 	v.Advice = labels(
-		labelled{"Advice", []string{nextStep(t)}}, labelled{"Warning", warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
+		labelled{"Advice", []string{nextStep(t)}}, labelled{"Warning", t.Warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
 		labelled{"Cost", costs(t)}, labelled{"Safe", safeRanges(t)}, labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
 		labelled{"KIP-848", []string{migration}},
 	)
@@ -104,7 +97,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 			v.Details = append(v.Details, d)
 		}
 	}
-	if curveSpreads(t) {
+	if curveSpreads(t) && !forProduction(t) {
 		v.Curve = &titledTable{tuneCurveTitle(t), curveTable(t)}
 	}
 	return v
