@@ -189,13 +189,13 @@ func BenchmarkProduction(b *testing.B) {
 func TestGuessedFaultIsNotCured(t *testing.T) {
 	testenv.Long(t)
 	o := sixMembers(3*time.Second, 0.01)
-	o.Members, o.Partitions, o.DeploysPerDay, o.Client = 2, 2, new(0.0), "kafkajs"
-	sets := []string{"session.timeout.ms=1m", "event.2.for=80s"}
-	_, r := tuneDraft(t, o, append(sets, `event.2.assumed=["for"]`)...)
+	o.Members, o.Partitions, o.DeploysPerDay = 2, 2, new(0.0)
+	const short = "max.poll.interval.ms=15s" // the batch is assumed to take 20s
+	_, r := tuneDraft(t, o, short)
 	if d := r.Production.Doubt; r.Outcome != KeepCurrent || d == nil || d.Guess.Set != "--longest-batch" {
 		t.Errorf("with a guess: %s %v, doubt %+v", r.Outcome, r.Changes, d)
 	}
-	if _, r = tuneDraft(t, o, sets...); r.Outcome != Recommended || r.Production.Doubt != nil {
+	if _, r = tuneDraft(t, o, short, "event.2.for=20s"); r.Outcome != Recommended || r.Production.Doubt != nil {
 		t.Errorf("with a measurement: %s, doubt %+v", r.Outcome, r.Production.Doubt)
 	}
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the walk of docs/cluster.md on a real Slurm of one node, preempts a task on its way, and holds the merged result against
+# Runs the walk of docs/sharding.md on a real Slurm of one node, preempts a task on its way, and holds the merged result against
 # that of one process, byte for byte. Slurm has a folder and ports of its own on the loopback interface.
 #
 # Exits with 77 where Slurm cannot be installed or started, and says why.

@@ -54,6 +54,9 @@ func (x Subject) Client() answer.Client {
 	if len(cooperate(x.Scenario, Fleets(x.Scenario, x.Group.Name))) == 0 {
 		c.Cooperative = ""
 	}
+	if slices.Contains(f.Plan.Config.Assignors, Cooperative) {
+		c.Switch = "one rolling restart"
+	}
 	if !f.Static && StaticObstacle(x.Scenario, f) != "" {
 		c.Instance = ""
 	}

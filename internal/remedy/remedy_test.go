@@ -83,10 +83,10 @@ func TestStretchCopies(t *testing.T) {
 func TestSnippetAndRollout(t *testing.T) {
 	const class = "partition.assignment.strategy=\\\n  org.apache.kafka.clients.consumer.CooperativeStickyAssignor"
 	for _, c := range []struct{ client, want, rollout string }{
-		{"java", "session.timeout.ms=20000\n" + class, "Skip the first"},
+		{"java", "session.timeout.ms=20000\n" + class, "already list"},
 		{"java-2.8", "session.timeout.ms=20000\n" + class, "Two rolling restarts"},
 		{"java-2.0", "session.timeout.ms=20000", "One rolling restart"},
-		{"spring", "spring.kafka.consumer.properties.session.timeout.ms=20000\nspring.kafka.consumer.properties." + class, "two rolling"},
+		{"spring", "spring.kafka.consumer.properties.session.timeout.ms=20000\nspring.kafka.consumer.properties." + class, "already list"},
 		{"streams", "main.consumer.session.timeout.ms=20000", "One rolling restart"},
 		{"librdkafka", "session.timeout.ms=20000\npartition.assignment.strategy=cooperative-sticky", "Full stop"},
 		{"franz-go", "kgo.SessionTimeout(20 * time.Second),\nkgo.Balancers(kgo.CooperativeStickyBalancer()),", "One rolling restart"},

@@ -104,7 +104,7 @@ func TestManifests(t *testing.T) {
 		t.Errorf("the environment is %s, want %s", got, want)
 	}
 	_, merge := manifest(t, "merge.yaml")
-	if merge.Image != sweep.Image || !strings.Contains(read(t, "cluster.md"), "--tag "+sweep.Image+" .\n") {
-		t.Errorf("the image is %s in sweep.yaml, %s in merge.yaml, and another one in cluster.md", sweep.Image, merge.Image)
+	if merge.Image != sweep.Image || !strings.Contains(read(t, "sharding.md"), "--tag "+sweep.Image+" .\n") {
+		t.Errorf("the image is %s in sweep.yaml, %s in merge.yaml, and another one in sharding.md", sweep.Image, merge.Image)
 	}
 }
