@@ -420,6 +420,7 @@ func BenchmarkPlayground(b *testing.B) {
 	}
 	p := openPlayground(b, "")
 	first := must(strconv.ParseFloat(p.js("performance.now()"), 64))
+	p.example("rolling-restart") // it takes longer than the opening scenario
 	var times []float64
 	for b.Loop() {
 		before := p.js(shownDigest)
