@@ -146,6 +146,14 @@ func TestReplay(t *testing.T) {
 	}
 }
 
+func TestReplayOfADeletedTopic(t *testing.T) {
+	text := strings.Replace(inline, `do = "kill", who = "f-2"`, `do = "delete-topic", topic = "t"`, 1)
+	partitions := must(run(text, ignore)).Replays[0].Partitions
+	if len(partitions) != 6 || partitions[0].Since != 0 || partitions[0].Deleted != 60 {
+		t.Errorf("got %v", partitions)
+	}
+}
+
 func TestReplayTellsTheStory(t *testing.T) {
 	var story strings.Builder
 	for _, s := range must(run(example("gc-pause-long"), ignore)).Replays[0].Steps {

@@ -88,8 +88,10 @@ func transitionText(e *trace.Event, who string) string {
 	switch {
 	case e.Kind == trace.GroupCreated:
 		return "The coordinator creates the group."
+	case e.To == wire.Dead && e.Reason == trace.Unloaded:
+		return "The group has no coordinator until a broker has loaded it."
 	case e.To == wire.Dead:
-		return "The group is deleted, or its coordinator is moving."
+		return "The group is deleted."
 	case e.From == wire.Dead:
 		return "The coordinator has loaded the group."
 	case e.To == wire.Empty:

@@ -26,11 +26,12 @@ type replay struct {
 	indexes map[wire.TopicPartition]int
 }
 
-// partition is one that some member held. It exists from Since on.
+// partition is one that some member held. It exists from Since, and until Deleted unless that is 0.
 type partition struct {
-	Topic  string  `json:"topic"`
-	Number int32   `json:"number"`
-	Since  float64 `json:"since"`
+	Topic   string  `json:"topic"`
+	Number  int32   `json:"number"`
+	Since   float64 `json:"since"`
+	Deleted float64 `json:"deleted,omitempty"`
 }
 
 type member struct {
@@ -88,12 +89,12 @@ func replays(r *runner.Report) []*replay {
 			steps++
 		}
 	}
-	created := creationTimes(r)
+	created, deleted := topicChanges(r)
 	for i, p := range all {
 		p.End = seconds(end)
 		p.addMembers(r.Timeline.Groups[i].Members, end)
 		for tp, index := range p.indexes {
-			p.Partitions[index].Since = seconds(created[tp])
+			p.Partitions[index].Since, p.Partitions[index].Deleted = seconds(created[tp]), seconds(deleted[tp.Topic])
 		}
 	}
 	return all
@@ -146,19 +147,25 @@ func (p *replay) addMembers(lanes []timeline.Lane, end clock.Time) {
 	}
 }
 
-// creationTimes returns when the partitions were created that did not exist at the start.
-func creationTimes(r *runner.Report) map[wire.TopicPartition]clock.Time {
+// topicChanges returns when partitions were added, and when the topics that are gone at the end were deleted.
+func topicChanges(r *runner.Report) (created map[wire.TopicPartition]clock.Time, deleted map[string]clock.Time) {
 	counts := map[string]int32{}
 	for _, t := range r.Input.Topics {
 		counts[t.Name] = int32(t.Partitions)
 	}
-	created := map[wire.TopicPartition]clock.Time{}
+	created, deleted = map[wire.TopicPartition]clock.Time{}, map[string]clock.Time{}
 	for i := range r.Events {
-		if e := &r.Events[i]; e.Kind == trace.TopicChanged {
-			for topic := e.Partitions[0].Topic; counts[topic] < e.Members; counts[topic]++ {
-				created[wire.TopicPartition{Topic: topic, Partition: counts[topic]}] = e.At
-			}
+		e := &r.Events[i]
+		if e.Kind != trace.TopicChanged {
+			continue
+		}
+		topic := e.Partitions[0].Topic
+		if delete(deleted, topic); e.Members == 0 {
+			deleted[topic] = e.At
+		}
+		for ; counts[topic] < e.Members; counts[topic]++ {
+			created[wire.TopicPartition{Topic: topic, Partition: counts[topic]}] = e.At
 		}
 	}
-	return created
+	return created, deleted
 }

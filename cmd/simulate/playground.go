@@ -26,7 +26,8 @@ Its files are the directory "playground" of the release archive. The command
 looks for it beside the binary, then in the current directory and in ./dist.`,
 		Example: `  simulate playground
   simulate playground --dir /opt/simulate/playground --port 0`,
-		Args: exactly(0, ""),
+		SuggestFor: []string{"serve", "ui"},
+		Args:       exactly(0, ""),
 		RunE: func(c *cobra.Command, _ []string) error {
 			found, err := findPlayground(dir)
 			if err == nil {

@@ -138,7 +138,7 @@ function showOwners(replay, past, picture, now) {
 		return row(className, [name, blocks ? `${state}, blocker` : state, chips([...held.get(name) ?? []])]);
 	});
 	for (const lane of blockers) if (lane.stale) rows.unshift(row("blocker", [`${lane.name} (stale)`, "blocker", ""]));
-	const unowned = partitions.flatMap(({ since }, index) => since <= now && !owners[index] ? index : []);
+	const unowned = partitions.flatMap(({ since, deleted = Infinity }, index) => since <= now && now < deleted && !owners[index] ? index : []);
 	if (unowned.length) rows.unshift(row("unowned", ["No consumer", "", chips(unowned)]));
 	find("#owners", HTMLElement).replaceChildren(...rows);
 }

@@ -65,7 +65,7 @@ interface Replay {
 	steps: List<Step>;
 }
 
-interface Partition { topic: string; number: number; since: number }
+interface Partition { topic: string; number: number; since: number; deleted?: number }
 
 interface Step {
 	at: number;

@@ -33,7 +33,7 @@ func Summaries(a Analysis) (json.RawMessage, error) {
 		for _, line := range s.Evidence[:min(len(s.Evidence), 2)] {
 			v.Facts = append(v.Facts, [2]string{"Evidence", excerpt(a.place(line), spoken(a.Quotes[line]))})
 		}
-		v.Facts = append(v.Facts, [2]string{"Also", strings.Join(s.Also, " ")})
+		v.Facts = append(v.Facts, [2]string{"Also", strings.Join(s.Also, " ")}, [2]string{"Collect", s.Collect})
 		for _, caution := range a.cautions() {
 			v.Facts = append(v.Facts, [2]string{"Warning", caution})
 		}
