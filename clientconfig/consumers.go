@@ -71,9 +71,10 @@ func (m *merger) choose(all []candidate, fallback int) (int, error) {
 }
 
 var (
-	outputBinding  = regexp.MustCompile(`(?i)(^|[-_.])out([-_.]\d+)?$|output|outbound|producer`)
-	inputBinding   = regexp.MustCompile(`(?i)(^|[-_.])in([-_.]\d+)?$|input|inbound|consumer`)
-	otherTransport = regexp.MustCompile(`(?i)rabbit|amqp|mqtt|jms|pulsar|memory|http|camel|rocket|pubsub|kinesis|solace`)
+	outputBinding     = regexp.MustCompile(`(?i)(^|[-_.])out([-_.]\d+)?$|output|outbound|producer`)
+	producerOfBinding = regexp.MustCompile(`\.bindings\.([^.]+)\.producer\.`)
+	inputBinding      = regexp.MustCompile(`(?i)(^|[-_.])in([-_.]\d+)?$|input|inbound|consumer`)
+	otherTransport    = regexp.MustCompile(`(?i)rabbit|amqp|mqtt|jms|pulsar|memory|http|camel|rocket|pubsub|kinesis|solace`)
 )
 
 // candidates lists the consumers that the entries configure.
@@ -82,6 +83,8 @@ func (m *merger) candidates(entries []entry) (all []candidate) {
 	for _, e := range entries {
 		if e.key == transportKey && e.left == nil && e.scope != "" {
 			excluded[e.scope] = otherTransport.MatchString(e.value)
+		} else if found := producerOfBinding.FindStringSubmatch(e.spelled); found != nil && !inputSuffix.MatchString(found[1]) {
+			disabled[found[1]] = !inputBinding.MatchString(found[1])
 		} else if e.key == enabledKey && e.left == nil {
 			disabled[e.scope] = strings.EqualFold(e.value, "false")
 		}

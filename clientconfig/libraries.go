@@ -41,6 +41,9 @@ var olderLibraries = []struct {
 	{"spring", "kafka-clients", 3, 0, "", true},
 	{"spring", "spring-kafka", 2, 8, "", true},
 	{"spring", "spring-boot", 2, 6, "", true},
+	{"streams", "spring-boot", 2, 6, "streams-3.9", true},
+	{"java", "spring-boot", 2, 6, "java-2.8", false},
+	{"java", "akka-stream-kafka", 3, 0, "java-2.8", false},
 	{"librdkafka", "confluent-kafka", 1, 7, "", true},
 	{"kafka-python", "kafka-python", 3, 0, "kafka-python-2.0", false},
 }
@@ -52,9 +55,10 @@ func (m *merger) library(name string) *library {
 	return &library{}
 }
 
+var onJVM = []string{"spring", "streams", "java"}
+
 // builtClient names the client of the build, or returns "" if the build has none or unrelated ones.
 func (m *merger) builtClient() (client string) {
-	onJVM := []string{"spring", "streams", "java"}
 	for _, l := range m.service.libraries {
 		if l.client != "" && client != "" && l.client != client && !slices.Contains(onJVM, l.client) {
 			return ""
@@ -95,7 +99,7 @@ func (m *merger) chooseClient(entries []entry) []entry {
 			continue
 		}
 		if m.Client == "" && old.model != "" {
-			if c.Client = old.model; l.before(3, 0) {
+			if c.Client = old.model; l.before(3, 0) && !old.shortSession {
 				m.note(&l.at, "%s %s is simulated as client %s", l.name, scenario.Brief(l.version), c.Client)
 			}
 		}
@@ -103,7 +107,12 @@ func (m *merger) chooseClient(entries []entry) []entry {
 			entries = withDefault(entries, l.at, "session.timeout.ms", "10000", "the default with "+l.name+" "+scenario.Brief(l.version))
 			m.note(&l.at, "%s %s is older than the simulated client; its default session timeout is 10s", l.name, scenario.Brief(l.version))
 		}
-		break
+		return entries
+	}
+	hasVersion := slices.ContainsFunc(m.service.libraries, func(l library) bool { return l.version != "" })
+	hasSession := last(entries, func(e *entry) bool { return e.key == "session.timeout.ms" }) != nil
+	if m.service.directory != "" && imported != "" && slices.Contains(onJVM, c.Client) && !hasVersion && !hasSession {
+		m.note(nil, "the build does not show the client's version; before Kafka 3.0, the default session timeout is 10s")
 	}
 	return entries
 }

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Library is a dependency in a build file.
@@ -22,12 +23,13 @@ const SpringBoot = "spring-boot"
 // libraries maps dependencies to clients. A framework comes before the client that it brings.
 var libraries = []struct {
 	name, client string
-	pattern      *regexp.Regexp
+	pattern      func() *regexp.Regexp
 }{
 	{"spring-kafka", "spring", dependencyNamed(`spring-kafka|spring-boot-starter-kafka`)},
 	{"Spring Cloud Stream", "spring", dependencyNamed(`spring-cloud-(?:starter-stream|stream-binder)-kafka`)},
 	{"kafka-streams", "streams", dependencyNamed(`kafka-streams`)},
-	{"kafka-clients", "java", dependencyNamed(`kafka-clients`)},
+	{"kafka-clients", "java", dependencyNamed(`kafka-clients|kafka_2\.\d+|apache\.kafka" %% "kafka`)},
+	{"akka-stream-kafka", "java", dependencyNamed(`akka-stream-kafka(?:_2\.\d+)?`)},
 	{"confluent-kafka", "librdkafka", dependencyNamed(`confluent[-_]kafka|confluent-kafka-go(?:/v2)?|Confluent\.Kafka`)},
 	{"node-rdkafka", "librdkafka", dependencyNamed(`node-rdkafka`)},
 	{"@confluentinc/kafka-javascript", "librdkafka", dependencyNamed(`@confluentinc/kafka-javascript`)},
@@ -42,15 +44,20 @@ var libraries = []struct {
 	{"Faust", "", dependencyNamed(`faust(?:-streaming)?`)},
 	{"Flink", "", dependencyNamed(`flink-connector-kafka[\w.${}-]*`)},
 	{"Spark", "", dependencyNamed(`spark-(?:sql|streaming)-kafka[\w.${}-]*`)},
-	{SpringBoot, "", regexp.MustCompile(`(?:spring-boot-(?:starter-parent|dependencies)</artifactId>\s*<version>|` +
+	{SpringBoot, "", lazily(`(?:spring-boot-(?:starter-parent|dependencies)</artifactId>\s*<version>|` +
 		`org\.springframework\.boot['"]\)? version ['"]|spring-boot-gradle-plugin:)` + versionPattern)},
 }
 
 const versionPattern = `(\d+\.\d+[\w.]*|\$\{?[\w.-]+)?`
 
+// lazily compiles a pattern at its first use, so that other commands do not pay for it at their start.
+func lazily(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
 // dependencyNamed matches a name and the version after it. ">=" pins nothing, so it gives no version.
-func dependencyNamed(name string) *regexp.Regexp {
-	return regexp.MustCompile(`(?m)(?:^|[^\w-])(?:` + name + `)(?:\[\w+\])?(?:</artifactId>\s*<version>|" Version="|":\s*"[~^]?|" %+ "|` +
+func dependencyNamed(name string) func() *regexp.Regexp {
+	return lazily(`(?m)(?:^|[^\w-])(?:` + name + `)(?:\[\w+\])?(?:</artifactId>\s*<version>|" Version="|":\s*"[~^]?|" %+ "|` +
 		`['"], version: ['"]| v|\s*[=~]=\s*| = "[~^=]*|:|[^\w/-]|$)` + versionPattern)
 }
 
@@ -59,7 +66,7 @@ func (s *Service) Libraries() (all []Library) {
 	for _, l := range libraries {
 		var best *Library
 		for _, b := range s.Builds {
-			at := l.pattern.FindSubmatchIndex(b.Text)
+			at := l.pattern().FindSubmatchIndex(b.Text)
 			if at == nil || best != nil && (best.Version != "" || at[2] < 0) {
 				continue
 			}

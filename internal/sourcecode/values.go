@@ -146,6 +146,8 @@ func (e *evaluator) operand(u *unit, i int) (value string, next int) {
 		} else if unit := timeUnit.FindStringSubmatch(u.at(i).text); unit != nil && u.at(i).line == t.line { // 30.seconds
 			value, i = combine(value, '*', millis[strings.ToLower(unit[1])]), i+1
 		}
+	case t.kind == '*' && u.language == ".go":
+		return e.operand(u, i+1)
 	case t.kind == '(' && u.is(i+1, "int", "long") && t.end == i+2:
 		return e.operand(u, i+3)
 	case t.kind == '(':
@@ -224,6 +226,9 @@ func (e *evaluator) named(u *unit, i int) (value string, next int) {
 		return e.expression(u, open+1), next
 	case scale != "":
 		return combine(e.expression(u, open+1), '*', scale), next
+	case path[0] == "flag" && len(arguments) == 3: // Go's flag.String(name, default, usage)
+		e.uncertain = true
+		return e.expression(u, arguments[1]), next
 	case lookup.MatchString(name) && u.at(open+1).kind == scanner.String && u.expressionEnd(open+1) == open+2:
 		return e.lookup(u, name, open)
 	}
