@@ -214,7 +214,8 @@ func checkHistory(t *testing.T, log string, groups []group) {
 	}
 }
 
-// checkRequests lists the requests itself, so that a change to the allow-list fails it.
+// checkRequests lists the requests itself, so that a change to the allow-list fails it. The broker does not log
+// the handshake.
 func checkRequests(t *testing.T, log string) {
 	sent := map[string]bool{}
 	for line := range strings.Lines(log) {
@@ -229,8 +230,7 @@ func checkRequests(t *testing.T, log string) {
 		}
 	}
 	wantEqual(t, "requests", []string{
-		"API_VERSIONS", "CONSUMER_GROUP_DESCRIBE", "DESCRIBE_CONFIGS", "DESCRIBE_GROUPS", "FETCH", "LIST_GROUPS", "LIST_OFFSETS",
-		"METADATA", "SASL_AUTHENTICATE", "SASL_HANDSHAKE",
+		"CONSUMER_GROUP_DESCRIBE", "DESCRIBE_CONFIGS", "DESCRIBE_GROUPS", "FETCH", "LIST_GROUPS", "LIST_OFFSETS", "METADATA",
 	}, slices.Sorted(maps.Keys(sent)))
 }
 
