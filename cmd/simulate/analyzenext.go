@@ -14,7 +14,7 @@ import (
 
 // next returns the command that follows an analysis: reproduce if it can test the fixes, or else the full report.
 func (f *analyzeFlags) next(paths []string, a *incident.Analysis, o incident.Options, verbose bool) string {
-	words := logWords(paths)
+	words := append(logWords(paths), f.cluster.words()...)
 	for _, flag := range [][2]string{{"--since", f.since}, {"--tz", f.zone}, {"--date-order", f.dateOrder}} {
 		if flag[1] != "" {
 			words = append(words, flag[0]+" "+textfmt.ShellWord(flag[1]))
@@ -26,6 +26,8 @@ func (f *analyzeFlags) next(paths []string, a *incident.Analysis, o incident.Opt
 	}
 	g, worst := diagnosis.Worst(a, o)
 	switch {
+	case len(paths) == 0 && f.cluster.lacksHistory():
+		return text + nextLines(slices.Concat([]string{"analyze"}, f.cluster.connectionWords(), repeatedFlag("--group", f.groups), []string{"--follow"})...)
 	case g == nil && !f.showUnparsed && len(f.groups) == 0:
 		return text + nextLines(slices.Concat([]string{"analyze"}, words, []string{"--show-unparsed"})...)
 	case g == nil && len(f.groups) > 0:

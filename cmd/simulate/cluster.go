@@ -16,6 +16,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/cluster"
 	"simulate/internal/snapshot"
+	"simulate/internal/textfmt"
 	"simulate/sim/scenario"
 )
 
@@ -27,7 +28,7 @@ type clusterFlags struct {
 
 	command  *cobra.Command
 	client   *cluster.Client
-	followed *snapshot.Snapshot // grows until the command ends
+	snapshot *snapshot.Snapshot
 }
 
 // add adds the flags to a command whose RunE is set. example is the rest of a command line for the help.
@@ -49,8 +50,8 @@ func (f *clusterFlags) add(c *cobra.Command, example string) {
 		if f.client != nil {
 			f.client.Close()
 		}
-		if f.followed != nil {
-			return cmp.Or(f.write(f.followed), err)
+		if f.snapshot != nil && f.snapshot.Next != nil { // --follow has added samples
+			return cmp.Or(f.write(), err)
 		}
 		return err
 	}
@@ -101,13 +102,13 @@ func (f *clusterFlags) read(ctx context.Context, t *terminal, groups []string, l
 	if f.client, err = cluster.Connect(f.server, f.config); err != nil {
 		return nil, err
 	}
-	s, err := f.client.Read(ctx, o)
+	f.snapshot, err = f.client.Read(ctx, o)
 	if ctx.Err() != nil {
 		return nil, ended(check.Interrupted)
 	} else if err != nil {
 		return nil, err
 	}
-	return s, f.write(s)
+	return f.snapshot, f.write()
 }
 
 // readGroups is read for a command that reads no logs.
@@ -184,18 +185,40 @@ func (f *clusterFlags) addSource(ctx context.Context, t *terminal, o *logs.Optio
 		return err
 	}
 	t.notify("Watching " + o.Cluster.Name + ". Press Ctrl-C for the report.")
-	f.followed = o.Cluster
-	f.followed.Next = f.client.Sampler(o.Groups, func(err error) { t.notify("warning: " + err.Error() + " (retrying)") })
+	o.Cluster.Next = f.client.Sampler(o.Groups, func(err error) { t.notify("warning: " + err.Error() + " (retrying)") })
 	return nil
 }
 
-func (f *clusterFlags) write(s *snapshot.Snapshot) error {
+// connectionWords returns the flags that connect to the same cluster, quoted for a shell.
+func (f *clusterFlags) connectionWords() (words []string) {
+	for _, name := range []string{"bootstrap-server", "command-config", "max-records"} {
+		if value := flagValue(f.command, name); value != "" {
+			words = append(words, "--"+name+" "+textfmt.ShellWord(value))
+		}
+	}
+	return words
+}
+
+// words returns the arguments with which another command gets the same data. A saved snapshot spares the cluster.
+func (f *clusterFlags) words() []string {
+	if f.save != "" {
+		return []string{textfmt.ShellWord(f.save)}
+	}
+	return f.connectionWords()
+}
+
+// lacksHistory reports whether the cluster was read, but not its offsets topic.
+func (f *clusterFlags) lacksHistory() bool {
+	return f.snapshot != nil && !slices.ContainsFunc(f.snapshot.Groups, func(g snapshot.Group) bool { return g.HistoryFromMs != 0 })
+}
+
+func (f *clusterFlags) write() error {
 	out, err := startOutput("--save", f.save)
 	if err != nil || f.save == "" {
 		return err
 	}
 	defer out.discard()
-	if err := s.Write(out.buffer); err != nil {
+	if err := f.snapshot.Write(out.buffer); err != nil {
 		return out.wrong(err)
 	}
 	return out.keep()

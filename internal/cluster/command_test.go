@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"simulate/internal/testenv"
 )
 
 var binaryFlag = flag.String("simulate", "", "use this `binary` instead of building one")
@@ -52,6 +54,20 @@ func (s simulate) run(t testing.TB, code int, args ...string) result {
 		peak /= 1024
 	}
 	return result{stdout.String(), stderr.String(), time.Since(start), peak}
+}
+
+// The command that analyze suggests must read the same cluster.
+func TestNextCommand(t *testing.T) {
+	testenv.Long(t)
+	command := buildSimulate(t)
+	address, saved := (&fake{groups: 2, seconds: 1000}).start(t), filepath.Join(t.TempDir(), "saved.jsonl")
+	next := func(args ...string) string {
+		_, line, _ := strings.Cut(command.run(t, 0, append(args, "--group", "group-1")...).stdout, "Next:")
+		return line
+	}
+	wantText(t, next("analyze", "--bootstrap-server", address), "--bootstrap-server", address)
+	wantText(t, next("analyze", "--bootstrap-server", address, "--save", saved), saved)
+	wantText(t, next("analyze", "--bootstrap-server", withoutReadRight().start(t)), "--bootstrap-server", "--follow")
 }
 
 // BenchmarkAnalyze measures the whole command on 500 groups with one and ten million records. The times include the

@@ -89,14 +89,17 @@ func TestReadStaysWithinTheLimit(t *testing.T) {
 	}
 }
 
-func TestReadWithoutTheOffsetsTopic(t *testing.T) {
-	f := fake{groups: 1, seconds: 100, edit: func(_ kmsg.Request, response kmsg.Response) bool {
+func withoutReadRight() *fake {
+	return &fake{groups: 2, seconds: 100, edit: func(_ kmsg.Request, response kmsg.Response) bool {
 		if fetched, ok := response.(*kmsg.FetchResponse); ok {
 			fetched.Topics[0].Partitions[0].ErrorCode = kerr.TopicAuthorizationFailed.Code
 		}
 		return true
 	}}
-	s := must(read(t, f.start(t), "", Options{}))
+}
+
+func TestReadWithoutTheOffsetsTopic(t *testing.T) {
+	s := must(read(t, withoutReadRight().start(t), "", Options{}))
 	if !hasNote(s, "Read on the topic __consumer_offsets would add") || len(s.Groups[0].Members) != fakeMembers || len(s.Topics) != 1 {
 		t.Errorf("got %+v", s)
 	}
