@@ -83,60 +83,81 @@ func (c *Client) Close() { c.kafka.Close() }
 func (c *Client) address() string { return strings.Join(c.seeds, ",") }
 
 func dialer(secure *tls.Config) func(ctx context.Context, network, address string) (net.Conn, error) {
-	plain := &net.Dialer{Timeout: dialTimeout}
-	dial := plain.DialContext
-	if secure != nil {
-		dial = (&tls.Dialer{NetDialer: plain, Config: secure}).DialContext
-	}
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := dial(ctx, network, address)
+		conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, address)
 		if err != nil {
 			return nil, err
+		} else if secure == nil {
+			return readOnly{conn}, nil
 		}
-		return readOnly{conn}, nil
+		config := secure.Clone()
+		config.ServerName, _, _ = net.SplitHostPort(address) // it was just dialled
+		encrypted := tls.Client(conn, config)
+		if err := encrypted.HandshakeContext(ctx); err != nil { // a busy broker can need longer than dialTimeout
+			_ = conn.Close()
+			return nil, err
+		}
+		return readOnly{encrypted}, nil
 	}
 }
 
-// anyBroker as a broker ID lets the client choose.
+// sendWithin returns in time, although the library's handshake ignores the context.
+func sendWithin(ctx context.Context, timeout time.Duration, to kmsg.Requestor, request kmsg.Request) (kmsg.Response, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var response kmsg.Response
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		response, err = to.Request(ctx, request)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if deadline, _ := ctx.Deadline(); err != nil && time.Now().After(deadline) { // the library's last attempt had no time
+			err = context.DeadlineExceeded
+		}
+		return response, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// sendToAny tries one broker after the other, while they are unreachable or stalled.
+func (c *Client) sendToAny(ctx context.Context, request *kmsg.MetadataRequest) (response kmsg.Response, err error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	for range len(c.seeds) + len(c.brokers) {
+		own := *request // a stalled attempt may still use its copy
+		response, err = sendWithin(ctx, requestTimeout/time.Duration(min(2, len(c.seeds))), c.kafka, &own)
+		if unanswered := isDialError(err) || errors.Is(err, context.DeadlineExceeded); !unanswered || ctx.Err() != nil {
+			break
+		}
+	}
+	return response, err
+}
+
+// anyBroker as a broker ID lets the client choose where a Metadata request goes.
 const anyBroker = -1
 
 // ask sends a request to a broker. Its error is a *failure, or that of ctx.
 func ask[Response kmsg.Response](ctx context.Context, c *Client, broker int32, request kmsg.Request) (Response, error) {
-	limited, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	type answer struct {
-		response kmsg.Response
-		err      error
+	var answer kmsg.Response
+	var err error
+	if broker == anyBroker {
+		answer, err = c.sendToAny(ctx, request.(*kmsg.MetadataRequest))
+	} else {
+		answer, err = sendWithin(ctx, requestTimeout, c.kafka.Broker(int(broker)), request)
 	}
-	send, attempts := c.kafka.Broker(int(broker)).Request, 1
-	if broker == anyBroker { // each attempt takes the next broker
-		send, attempts = c.kafka.Request, len(c.seeds)+len(c.brokers)
-	}
-	answers := make(chan answer, 1)
-	go func() { // the library's handshake ignores the context
-		response, err := send(limited, request)
-		for i := 1; i < attempts && isDialError(err); i++ {
-			response, err = send(limited, request)
-		}
-		answers <- answer{response, err}
-	}()
-	var a answer
-	select {
-	case a = <-answers:
-	case <-limited.Done():
-	}
-	if deadline, _ := limited.Deadline(); time.Now().After(deadline) { // hides the error of the library's last attempt
-		a.err = context.DeadlineExceeded
-	}
-	response, _ := a.response.(Response)
-	if a.err == nil || ctx.Err() != nil {
+	response, _ := answer.(Response)
+	if err == nil || ctx.Err() != nil {
 		return response, ctx.Err()
 	}
 	where := c.address()
 	if address := c.brokers[broker]; address != "" {
 		where = fmt.Sprintf("broker %d at %s", broker, address)
 	}
-	return response, &failure{where + ": " + c.explain(a.err), a.err}
+	return response, &failure{where + ": " + c.explain(err), err}
 }
 
 // metadata returns topics, and learns the brokers.

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -105,6 +106,26 @@ func TestAnyBootstrapServerIsEnough(t *testing.T) {
 		if _, err := read(t, servers, "", Options{}); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+func TestAStalledBootstrapServerIsSkipped(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	var first atomic.Pointer[fake] // the library picks one at random
+	var servers []string
+	for range 2 {
+		f := &fake{groups: 1, seconds: 10}
+		f.edit = func(kmsg.Request, kmsg.Response) bool {
+			if first.CompareAndSwap(nil, f); first.Load() == f {
+				<-t.Context().Done()
+			}
+			return true
+		}
+		servers = append(servers, f.start(t))
+	}
+	if _, err := read(t, strings.Join(servers, ","), "", Options{}); err != nil {
+		t.Error(err)
 	}
 }
 
