@@ -101,6 +101,15 @@ var consumerRules = []Rule{
 		check:   caveats,
 	},
 	{
+		ID: "pattern-matches-part", Severity: Warning,
+		Summary: "a subscription pattern matches only part of a topic's name",
+		Why: "Classic librdkafka, franz-go, kafkajs and aiokafka consume such a topic. Java, the broker under the consumer protocol " +
+			"and the simulation need a match of the whole name. A librdkafka consumer that migrates loses the topic without an error.",
+		Instead: "End the pattern with .* to include the topic, or with $ to exclude it.",
+		Sources: []string{"librdkafka, INTRODUCTION.md, on regex subscriptions"},
+		check:   patternMatchesPart,
+	},
+	{
 		ID: "unsupported-remote-assignor", Severity: Error,
 		Summary: "the broker does not offer this group.remote.assignor",
 		Why:     "The consumer fails with UNSUPPORTED_ASSIGNOR.",

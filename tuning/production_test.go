@@ -9,6 +9,7 @@ import (
 
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
+	"simulate/internal/safety"
 	"simulate/internal/testenv"
 	"simulate/starter"
 )
@@ -214,6 +215,25 @@ func TestProfileShowsTheReason(t *testing.T) {
 		}
 		if p.Value > session.Chosen && p.Downtime <= session.Points[i-1].Downtime {
 			t.Errorf("the downtime does not rise at %v", p.Value)
+		}
+	}
+}
+
+// A 45s session timeout stops the evictions of the scenario's own broker crash, but not those of every failover.
+func TestKafkajsNeedsAMinuteForAFailover(t *testing.T) {
+	testenv.Long(t)
+	for session, want := range map[string]string{"45s": "a restart of the coordinator's broker", "1m": ""} {
+		s := searchOf(t, "testdata/production/failover-kafkajs.toml", "session.timeout.ms="+session).Study.Base.Scenario
+		var r safety.Runner
+		var failed []string
+		for _, f := range safety.Floor(s, "orders") {
+			if r.Harms(t.Context(), f, safety.ProbeRuns) {
+				failed = append(failed, f.Name)
+				t.Log(session, f.Name, r.Harm(t.Context(), f, 96))
+			}
+		}
+		if got := strings.Join(failed, ", "); got != want {
+			t.Errorf("%s fails %q, want %q", session, got, want)
 		}
 	}
 }

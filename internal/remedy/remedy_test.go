@@ -143,3 +143,13 @@ func TestInFile(t *testing.T) {
 		}
 	}
 }
+
+// kafka.ReaderConfig has no Timeout field, so that line would not compile.
+func TestKafkaGoRequestTimeoutIsAComment(t *testing.T) {
+	f := &scenario.Fleet{Name: "a"}
+	f.Plan.Client = "kafka-go"
+	_, lines, _ := Snippet(f, []scenario.Change{{Key: Path(f, RequestKey), Value: "65s"}})
+	if len(lines) != 2 || !strings.HasPrefix(lines[0], "//") || !strings.HasPrefix(lines[1], "// set ConsumerGroupConfig.Timeout to 65 * time.Second") {
+		t.Errorf("got %q", lines)
+	}
+}

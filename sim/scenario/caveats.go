@@ -187,7 +187,7 @@ func (l *loader) checkBrokerProtocols(broker *table, used bool) {
 	}
 	c := Caveat{
 		Rule: RuleBrokerBlocksMigration, Path: broker.at(protocolsKey), Text: blocks,
-		Instead: "delete this deprecated key, or add consumer to the list, and restart the brokers before you migrate",
+		Instead: "delete this deprecated key and restart the brokers; the cluster feature group.version must be 1 too (kafka-features.sh)",
 		Set:     "broker." + protocolsKey + "=classic,consumer",
 	}
 	if used {
