@@ -2,6 +2,7 @@ package clientconfig
 
 import (
 	"cmp"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -16,6 +17,7 @@ type codeConsumer struct {
 	settings []entry
 	client   string // from the file's imports; "" if they show none
 	listener bool
+	ownGroup bool // its group is unknown, and is not the configuration's
 
 	// The code builds these without Spring Boot's properties.
 	ownConsumerFactory, ownContainerFactory bool
@@ -69,7 +71,7 @@ func (m *merger) scopeCode(entries []entry) []entry {
 	members := map[string][][]entry{}
 	for _, c := range m.code {
 		group := winner(own[c], groupKey, applicationKey)
-		names := []string{strings.TrimSuffix(filepath.Base(c.at.file.name), filepath.Ext(c.at.file.name))}
+		names, isUnknown := []string{m.nameByFile(c)}, group != nil && group.isUnknown()
 		switch {
 		case group != nil && !group.isUnknown() && !m.fromSecret(group):
 			names = []string{group.value}
@@ -85,6 +87,11 @@ func (m *merger) scopeCode(entries []entry) []entry {
 			}
 		case len(m.code) == 1:
 			names = []string{defaultName}
+		case isUnknown:
+			c.ownGroup = true
+		}
+		if isUnknown && group.rule == &listenerRule { // the factory's group does not stand in for the listener's
+			c.ownGroup, own[c] = true, slices.DeleteFunc(own[c], func(e entry) bool { return e.key == groupKey && e.rule == &codeRule })
 		}
 		for _, name := range names {
 			if members[name] == nil {
@@ -98,6 +105,18 @@ func (m *merger) scopeCode(entries []entry) []entry {
 		entries = append(entries, joinMembers(scope, members[scope], bootConcurrency)...)
 	}
 	return entries
+}
+
+// nameByFile names a consumer after its file, and after the directory too if that is needed to tell it from another.
+func (m *merger) nameByFile(c *codeConsumer) string {
+	path := c.at.file.name
+	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if slices.ContainsFunc(m.code, func(o *codeConsumer) bool {
+		return o.at.file.name != path && filepath.Base(o.at.file.name) == filepath.Base(path)
+	}) {
+		return filepath.Base(filepath.Dir(path)) + "-" + name
+	}
+	return name
 }
 
 // winner returns the entry that decides one of the keys, or nil.
@@ -138,9 +157,8 @@ func joinMembers(scope string, members [][]entry, inherited *entry) (all []entry
 			case e.key == concurrency && len(members) > 1 && !hasPlaceholder(e.value), same >= 0 && e.key != "":
 			default:
 				differs := func(other []entry) bool {
-					onlyNamesGroup := other[0].inCode() && !other[0].code.listener && len(other[0].code.settings) == 1
 					w := winner(other, e.key)
-					return !onlyNamesGroup && (w == nil || w.value != e.value)
+					return !onlyNamesGroup(other) && (w == nil || w.value != e.value)
 				}
 				if bearsOnGroup(e.key) && len(members) > 1 && slices.ContainsFunc(members, differs) {
 					e.doubt = "other members of the group have another value"
@@ -148,6 +166,12 @@ func joinMembers(scope string, members [][]entry, inherited *entry) (all []entry
 				all = append(all, e)
 			}
 		}
+	}
+	constructed := slices.DeleteFunc(slices.Clone(members), func(member []entry) bool {
+		return !member[0].inCode() || member[0].code.listener || onlyNamesGroup(member)
+	})
+	if group := winner(all, groupKey); group != nil && len(constructed) > 1 {
+		group.remark = fmt.Sprintf("%d places create a consumer of this group, but a simulated process has only one; check the number of members", len(constructed))
 	}
 	if topics != nil {
 		if !sameTopics && total > 1 {
@@ -162,6 +186,12 @@ func joinMembers(scope string, members [][]entry, inherited *entry) (all []entry
 		all = append(all, sum)
 	}
 	return all
+}
+
+// onlyNamesGroup reports whether code just passes a group on, as in a settings object.
+func onlyNamesGroup(member []entry) bool {
+	c := member[0].code
+	return c != nil && !c.listener && len(c.settings) == 1
 }
 
 // bearsOnGroup reports whether a guess for a setting can change a verdict.

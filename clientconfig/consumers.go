@@ -124,6 +124,8 @@ func (c *candidate) owns(e *entry) bool {
 	switch {
 	case squash(cmp.Or(e.scope, defaultName)) == c.squashed:
 		return true
+	case e.key == groupKey && c.code != nil && c.code.ownGroup:
+		return false
 	case e.scope == "" && c.code != nil && c.code.listener && e.rule.reach == defaultOnly:
 		return true
 	case e.scope != "":

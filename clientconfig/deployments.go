@@ -53,6 +53,10 @@ func workloadsOf(files []File) (all []deployed) {
 	return all
 }
 
+func isBelow(path, directory string) bool {
+	return directory == "." || strings.HasPrefix(path, directory+string(filepath.Separator))
+}
+
 func (d deployed) imageName() string {
 	name, _, _ := strings.Cut(path.Base(d.image), ":")
 	return name
@@ -63,7 +67,7 @@ func (d deployed) imageName() string {
 func (d deployed) resemblance(name, directory string, only bool) (score int) {
 	own, service := squash(d.name), squash(name)
 	built := d.build != "" && filepath.Join(filepath.Dir(d.file.Name), d.build) == directory
-	inside := strings.HasPrefix(d.file.Name, directory+string(filepath.Separator))
+	inside := isBelow(d.file.Name, directory)
 	foreign := infrastructure.MatchString(d.imageName()) || infrastructure.MatchString(d.name) || d.compose && d.build == ""
 	named := own == service || squash(d.imageName()) == service
 	if !built && !named && (foreign || !only && (!inside || d.compose)) {
@@ -92,9 +96,15 @@ func bestWorkload(all []deployed, name, directory string, only bool) (best *depl
 
 // addDeployment adds the manifest or the chart's values that deploy the service.
 func (a *application) addDeployment(p *project.Project, s *project.Service, all []deployed, only bool, o Options) {
+	ofInnerService := func(path string) bool {
+		return slices.ContainsFunc(p.Services, func(inner *project.Service) bool {
+			return len(inner.Sources) > 0 && inner != s && isBelow(inner.Directory, s.Directory) && isBelow(path, inner.Directory)
+		})
+	}
+	all = slices.DeleteFunc(slices.Clone(all), func(d deployed) bool { return ofInnerService(d.file.Name) })
 	own := slices.DeleteFunc(slices.Clone(p.Manifests), func(f project.File) bool {
-		inside := strings.HasPrefix(f.Path, s.Directory+string(filepath.Separator))
-		return !only && !inside && !slices.Contains(strings.Split(filepath.ToSlash(f.Path), "/"), s.Name)
+		named := slices.Contains(strings.Split(filepath.ToSlash(f.Path), "/"), s.Name)
+		return !only && !isBelow(f.Path, s.Directory) && !named || ofInnerService(f.Path)
 	})
 	best := bestWorkload(all, s.Name, s.Directory, only)
 	chart := slices.IndexFunc(own, func(f project.File) bool {

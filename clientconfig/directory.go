@@ -25,6 +25,8 @@ type application struct {
 	files []File
 	code  []string // the source files that have settings
 	notes []string
+
+	hasSources bool
 }
 
 // found is a consumer of an application, or the reason why the application cannot be read.
@@ -110,6 +112,15 @@ func scan(files []File, o Options) (all []found, given []File, err error) {
 	if all == nil {
 		return nil, nil, noConsumer(root, p, o)
 	}
+	inCode := map[any]bool{}
+	for _, f := range all {
+		if f.config != nil && f.config.CodeRead && f.config.Group != nil {
+			inCode[f.config.Group.Value] = true
+		}
+	}
+	all = slices.DeleteFunc(all, func(f found) bool { // such as a producer that shares the consumer's configuration
+		return f.config != nil && !f.config.declared && f.config.Group != nil && inCode[f.config.Group.Value]
+	})
 	nameConsumers(all)
 	return all, given, nil
 }
@@ -146,6 +157,9 @@ func (a *application) consumers(o Options) (all []found) {
 		}
 		isConsumer := c.CodeRead || c.Group != nil || len(c.Assumed) > 0 || slices.ContainsFunc(c.Left, func(l Left) bool { return l.Setting == groupKey })
 		seen := slices.ContainsFunc(all, func(f found) bool { return f.config != nil && f.config.selector == c.selector })
+		if a.hasSources && !c.CodeRead && !c.declared {
+			c.Notes = append(c.Notes, "no consumer is found in the source code of "+scenario.Brief(a.name)+"; its keys are assumed to configure one")
+		}
 		if isConsumer && !seen {
 			all = append(all, found{application: a, config: c})
 		}
@@ -241,7 +255,7 @@ func applicationsOf(p *project.Project, o Options) (all []*application) {
 		withCode += min(len(s.Sources), 1)
 	}
 	for _, s := range p.Services {
-		a := &application{service: o.service, name: s.Name, notes: slices.Clone(p.Notes)}
+		a := &application{service: o.service, name: s.Name, notes: slices.Clone(p.Notes), hasSources: len(s.Sources) > 0}
 		a.profiles = map[string]string{}
 		if len(s.Sources) == 0 {
 			all = append(all, separateApplications(a, s)...)

@@ -70,6 +70,8 @@ func (e *evaluator) fieldAt(u *unit, i int) string {
 		return u.tagged(i)
 	case inList && aboutOthers.MatchString(u.context(i)) && !strings.Contains(strings.ToLower(u.context(i)), "consumer"):
 		return ""
+	case u.assignedAt(i) > 0 && u.is(u.assignedAt(i), "string", "null", "None", "default"): // a blank, such as string.Empty
+		return ""
 	case u.assignedAt(i) > 0 && (t.function < 0 || inList || u.is(i-1, ".")):
 		return cmp.Or(u.injected(t.text), e.assigned(u, i))
 	case inList && u.is(i+1, ":") && u.language != ".java" && !typeName.MatchString(u.at(i+2).text):

@@ -216,8 +216,11 @@ func constructed(sites []site) (all []Consumer) {
 			anchors = append(anchors, s)
 		}
 	}
-	if i := slices.IndexFunc(sites, func(s site) bool { return s.Key != topicsKey || s.in.client != "" }); anchors == nil && i >= 0 {
-		anchors = sites[i : i+1]
+	for _, s := range sites { // a consumer whose group is set in no known way
+		taken := slices.ContainsFunc(anchors, func(a site) bool { return closeness(s, a) >= 0 })
+		if !taken && (s.Key != topicsKey || s.in.client != "") && len(anchors) < maxConsumers {
+			anchors = append(anchors, s)
+		}
 	}
 	for _, a := range anchors {
 		all = append(all, Consumer{Path: a.Path, Offset: a.Offset, Client: a.in.client})
@@ -240,11 +243,12 @@ func constructed(sites []site) (all []Consumer) {
 }
 
 // closeness is greater for settings in one pair of brackets, one function, one file or one directory, in that order.
-// It is negative for different languages.
+// It is negative for different languages or client libraries.
 func closeness(s, a site) (n int) {
 	const sameFile = 1000
 	if s.in != a.in {
-		if s.in.language != a.in.language {
+		otherClient := s.in.client != a.in.client && s.in.client != "" && a.in.client != "" && s.in.language != ".java"
+		if s.in.language != a.in.language || otherClient {
 			return -1
 		}
 		for i := 0; i < min(len(s.Path), len(a.Path)) && s.Path[i] == a.Path[i]; i++ {

@@ -31,6 +31,7 @@ var (
 	timeUnit        = regexp.MustCompile(`(?i)^(?:TimeUnit\.)?(milli|second|minute|hour)(?:second)?s?(?:\.toMillis)?$`)
 	getter          = regexp.MustCompile(`^get([A-Z])`)
 	splitExpression = regexp.MustCompile(`^#\{'(\$\{[^']*\})'(?:\.split\(.*\))?\}$`) // Spring's #{'${name}'.split(',')}
+	beanProperty    = regexp.MustCompile(`^#\{@?(\w+)\.(\w+)(?:\(\))?\}$`)           // Spring's #{settings.getGroup()}
 	constant        = regexp.MustCompile(`^[A-Z][A-Z0-9_]+$`)
 	secretName      = regexp.MustCompile(`(?i)passw|pwd|secret|token|jaas|credential|api_?key`)
 
@@ -138,6 +139,9 @@ func (e *evaluator) operand(u *unit, i int) (value string, next int) {
 	switch open := u.listLiteral(i); {
 	case open >= 0:
 		value, i = e.list(u, open), u.at(open).end+1
+	case t.kind == scanner.String && beanProperty.MatchString(t.text):
+		found := beanProperty.FindStringSubmatch(t.text)
+		value, i = e.field(u, []string{found[1], propertyOf(found[2])}), i+1
 	case t.kind == scanner.String:
 		value, i = splitExpression.ReplaceAllString(t.text, "$1"), i+1
 	case t.kind == scanner.Int, t.kind == scanner.Float:
@@ -217,7 +221,7 @@ func (e *evaluator) named(u *unit, i int) (value string, next int) {
 	next, arguments := u.at(open).end+1, u.arguments(open)
 	switch {
 	case len(arguments) == 0 && len(path) > 1: // a getter
-		path[len(path)-1] = getter.ReplaceAllStringFunc(path[len(path)-1], func(get string) string { return strings.ToLower(get[3:]) })
+		path[len(path)-1] = propertyOf(path[len(path)-1])
 		return e.field(u, path), next
 	case len(arguments) == 0:
 	case collection.MatchString(name):
@@ -233,6 +237,11 @@ func (e *evaluator) named(u *unit, i int) (value string, next int) {
 		return e.lookup(u, name, open)
 	}
 	return Unknown, next
+}
+
+// propertyOf turns getGroupId into groupId.
+func propertyOf(name string) string {
+	return getter.ReplaceAllStringFunc(name, func(get string) string { return strings.ToLower(get[3:]) })
 }
 
 // path reads a name such as config.getKafka().groupId, up to a conversion. It returns its last token and its parts.
