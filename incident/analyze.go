@@ -96,7 +96,7 @@ func (g *group) history(f *Fold) Group {
 		Evictions: g.evictions.list(), Evicted: map[trace.Reason]int{}, PendingExpired: g.pending,
 		Leaves: g.departures.list(), LeaveCount: g.departures.count,
 		Stuck: c.stuck.found.list(), StuckCount: c.stuck.count,
-		Anomalies: c.watch.found.list(), AnomalyCount: c.watch.counts, Samples: g.samples.result(),
+		Anomalies: c.watch.found.list(), AnomalyCount: c.watch.counts, Samples: g.samples.result(), Recorded: g.stored.recorded,
 	}
 	byReason(out.ByReason, c.byReason[:])
 	byReason(out.Evicted, g.evicted[:])

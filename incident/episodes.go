@@ -247,13 +247,30 @@ func (g *group) situation() situation {
 	return s
 }
 
+// recreated reports whether the first generation of an episode shows that the group did not outlive the quiet period.
+func (e *episode) recreated() bool {
+	last := max(e.before.generation, e.before.seenGeneration)
+	for i := range e.events {
+		switch r := &e.events[i]; {
+		case r.Generation < 0, r.Kind == logs.MemberLoaded, r.Kind >= logs.Elected && r.Kind < logs.GroupLoaded:
+		case r.Kind == logs.JoinAnswered, r.Kind == logs.Synced, r.Kind == logs.LeaderElected:
+			return r.Generation < last || r.Generation == 1
+		case r.writer != nobody || r.Generation > 0:
+			return r.Generation < last || r.Kind == logs.Preparing && r.Generation == 0
+		}
+	}
+	return false
+}
+
 // resume puts a new group into the situation in which an episode began.
 func (f *Fold) resume(g *group, e *episode) {
 	s := &e.before
+	if e.recreated() {
+		return
+	}
 	g.epochs, g.assumed = s.epochs, s.assumed
-	byBroker := func(r record) bool { return r.writer != nobody }
-	if s.owner != nobody && slices.ContainsFunc(e.events, byBroker) {
-		g.owns(f, s.owner)
+	if i := slices.IndexFunc(e.events, func(r record) bool { return r.writer != nobody }); i >= 0 && s.owner != nobody {
+		g.owns(f, e.events[i].writer) // a move during the quiet period did no harm
 		g.members, g.course.heardAt, g.course.heardAfter = s.size, s.settled, logs.AssignmentReceived
 		g.course.resume(s.state, s.generation, e.from)
 		slices.SortFunc(s.members, func(a, b member) int { return cmp.Compare(a.ID, b.ID) })
@@ -273,6 +290,7 @@ func (f *Fold) resume(g *group, e *episode) {
 		g.epochs.consumer = false
 	}
 	if len(s.clients) == 0 {
+		g.epochs.found.Clients = false
 		return
 	}
 	v := g.clientView()

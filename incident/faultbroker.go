@@ -231,7 +231,12 @@ func (c *classifier) witness(f *Fault) (*clientLog, []clue) {
 		f.Library = own.clues[0].library
 	}
 	if next != nil && next != own { // a new process, or a rotated file
-		said = slices.Concat(said, next.between(f.Since, until))
+		later := next.between(f.Since, until)
+		another := func(e clue) bool { return e.joined() && e.member != "" && e.member != f.Member && e.member != f.Successor }
+		if i := slices.IndexFunc(later, another); i >= 0 { // the rest is about a later membership
+			later = later[:i]
+		}
+		said = slices.Concat(said, later)
 	}
 	return own, said
 }
@@ -341,7 +346,10 @@ func (c *classifier) evicted(f *Fault, i int) {
 			f.Decisive = said[started].place
 		}
 		f.conclude("It sent no LeaveGroup, and the client logs show a new process in its place.", FaultRestart)
-	case c.justLoaded(f) && f.Successor != "":
+		if c.static(f.Member) && (own == nil || firstClue(own.between(logs.NoTime, f.At), clue.joined) == nil) {
+			f.conclude("As a static member, it may also have shut down gracefully.", FaultRestart, FaultDeployment)
+		}
+	case c.justLoaded(f) && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
 	case c.justLoaded(f):
 		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)

@@ -13,6 +13,8 @@ import (
 // longWait is a wait for a JoinGroup response that the initial rebalance delay does not explain.
 const longWait = 10 * time.Second
 
+const coordinatorUnavailable = "COORDINATOR_NOT_AVAILABLE"
+
 // silentKinds returns what can stop the heartbeats of a running process.
 func (f *Fault) silentKinds() []FaultKind {
 	if f.behaviour().HandlerHeartbeats {
@@ -86,6 +88,10 @@ func (f *Fault) survived(said []clue) {
 		f.conclude("It kept running but could not reach the coordinator for another "+roughly(outage)+".", FaultNetwork)
 	case recovered == logs.NoTime && slices.ContainsFunc(said, clue.closing):
 		f.conclude("It shut down before it rejoined.", f.silentKinds()...)
+	case recovered == logs.NoTime && noticed.at != logs.NoTime && slices.ContainsFunc(said, func(c clue) bool {
+		return c.kind == logs.CoordinatorFound && c.at >= noticed.at && elapsed(noticed.at, c.at) < prompt
+	}):
+		f.conclude("It reached a broker right after it noticed.", f.silentKinds()...)
 	case recovered == logs.NoTime || noticed.at == logs.NoTime:
 		f.conclude("The log does not show when it recovered.", FaultNetwork, FaultPause)
 	default:
@@ -167,6 +173,10 @@ func (f *Fault) episode(said []clue) {
 		f.survived(said)
 	case shows(SymptomCoordinator, moved):
 		f.conclude(f.subject()+" was told that the broker is not, or not yet, its coordinator.", FaultCoordinator)
+		if !slices.ContainsFunc(said, func(c clue) bool { return moved(c) && logs.ProtocolError(c.text) != coordinatorUnavailable }) {
+			f.Evidence = "" // some clients also report this when their own connection fails
+			f.conclude(f.subject()+" found no available coordinator.", FaultCoordinator, FaultNetwork)
+		}
 	case shows(SymptomLateJoin, ofKind(logs.HeartbeatRebalances)) && f.lateJoin(said):
 	case shows(SymptomCoordinator, ofKind(logs.CoordinatorLost)):
 		f.conclude(f.subject()+" lost its connection to the coordinator.", FaultCoordinator, FaultNetwork)

@@ -228,7 +228,7 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 		f.Detail = DetailUnsubscribed
 		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)
 	case f.Successor == f.Member:
-		f.Symptom = SymptomPollTimeout
+		f.Symptom, f.Also = SymptomPollTimeout, []FaultKind{FaultDeployment}
 		f.conclude(left+" and rejoined with the same member ID. It exceeded max.poll.interval.ms, unless the application unsubscribed.", FaultSlow)
 	case e.text != "", firstClue(said, ofKind(logs.LeaveSent, logs.ClientStopped)) != nil, own != nil && elapsed(f.At, own.end).Abs() < prompt:
 		f.conclude(left+" and shut down.", FaultDeployment)

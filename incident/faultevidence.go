@@ -107,7 +107,7 @@ func (c clue) unreachable() bool {
 }
 
 func (c clue) pollTimeout() bool {
-	return c.kind == logs.PollTimeout || c.kind == logs.LeaveSent && PolledLate(c.text)
+	return c.kind == logs.PollTimeout || c.kind == logs.LeaveSent && PolledLate(c.text) || c.kind == logs.JoinStateChanged && c.text == "STALE"
 }
 
 // closing reports whether a client shuts down. Java logs the same reason after a poll timeout, so check for that first.

@@ -92,10 +92,11 @@ func startsProcess(previous, this logs.Kind, text string, library logs.Library) 
 // again. A slow client's line about an old generation follows that generation within seconds.
 func (v *view) restartedGenerations(c *client, generation int32, at logs.Instant) {
 	o := &v.course
-	if generation < 0 || generation > o.generation || generation == c.generation || elapsed(v.advanced, at) < longWait {
+	if generation < 0 || generation > o.generation || elapsed(v.advanced, at) < longWait {
 		return
 	}
-	if c.generation > generation || c.generation == logs.Unknown && (generation < o.generation || o.state == PreparingRebalance) {
+	answersWait := o.now != nil && c.join.Sent >= o.now.At && c.Instance == ""
+	if answersWait || c.generation > generation || c.generation == logs.Unknown && generation < o.generation {
 		o.generation = generation - 1
 		for _, other := range v.order {
 			other.generation = logs.Unknown
@@ -112,6 +113,9 @@ func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
 	case g.brokered():
 		return NumCauseKinds
 	case slices.ContainsFunc(g.view.order, left):
+		if c.Member == "" { // otherwise noteReturn counts it
+			g.causes.returned++
+		}
 		return Restarts
 	case g.view.hasOthers(c) && g.view.course.completed > 0:
 		return NewMembers

@@ -129,6 +129,10 @@ func (d *diagnoser) returned() findings {
 	}
 	e := d.fromCause(&incident.Cause{Kind: incident.PollTimeouts, Lines: lines}, false)
 	e.Cause = "A member left and rejoined with the same ID, so it was not restarted. It exceeded max.poll.interval.ms, or the application unsubscribed."
-	e.Rank = d.rank(f)
+	if e.Rank = d.rank(f); len(f.Also) > 0 {
+		e.Candidates, e.Fixes = nil, nil
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(f, incident.FaultSlow, false))
+		offer(&e, incident.DetailUnsubscribed.Title(incident.FaultDeployment), "no poll timeout in the client log", d.client.fixes(answer.SubscribeOnce))
+	}
 	return foundAt(f.At, finding.PollTimeout, "lost a member that stopped polling or unsubscribed", e)
 }

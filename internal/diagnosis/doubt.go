@@ -145,6 +145,19 @@ func (d *diagnoser) healthy() findings {
 	return found(finding.NoProblem, healthySummary(d.Group), e)
 }
 
+func oneSample(s *incident.Samples) string {
+	text := "is " + s.Seen[0].State.String()
+	if s.Most != logs.Unknown {
+		text += " with " + metrics.Plural(s.Most, "member")
+	}
+	return text
+}
+
+// recordedQuiet reports whether the records of __consumer_offsets show a time without any rebalance.
+func recordedQuiet(g *incident.Group) bool {
+	return g.Recorded && g.State == incident.Stable && g.Count+g.EpochCount+len(g.Rebalances) == 0 && g.To > g.From
+}
+
 // doubt says why the logs cannot clear the group, or returns "".
 func (d *diagnoser) doubt() string {
 	untimed := func(r incident.Rebalance) bool { return r.Lost || r.At == logs.NoTime }
@@ -160,6 +173,8 @@ func (d *diagnoser) doubt() string {
 		return "does not exist; check the group ID and the cluster"
 	case s != nil && d.SpanCount == 0 && s.In[incident.Empty] == s.Count:
 		return "has no members in any sample"
+	case s != nil && d.SpanCount == 0 && s.Count == 1 && len(s.Seen) == 1:
+		return oneSample(s) + "; one sample cannot show past rebalances"
 	case s != nil && d.SpanCount == 0:
 		return "was not rebalancing in any sample; the time between samples is unknown"
 	case d.reconcilingClients() && !slices.ContainsFunc(d.Spans, func(s incident.Span) bool { return s.State == incident.Reconciling }):
@@ -172,7 +187,7 @@ func (d *diagnoser) doubt() string {
 		return "has a consumer with failed heartbeats, but no eviction is logged"
 	case d.Longest[incident.Reconciling] > d.stuckAfter:
 		return "was in Reconciling for " + rounded.Duration(d.Longest[incident.Reconciling]) + ", and the log shows no slow revocation"
-	case d.reconcilingClients():
+	case d.reconcilingClients(), recordedQuiet(d.Group):
 	case d.UnseenCount > 0, slices.ContainsFunc(d.Rebalances, untimed):
 		return "had rebalances that the log does not cover completely"
 	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed):

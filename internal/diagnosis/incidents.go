@@ -129,7 +129,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() {
+	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() && !isFrequent(first.Findings[0]) {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
@@ -167,6 +167,11 @@ func (d *diagnoser) gracefulStops() []incident.Fault {
 	return slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return !graceful(&f) })
 }
 
+// changes are the causes that are routine unless they repeat.
+var changes = []string{
+	incident.Startup.String(), incident.Restarts.String(), incident.Departures.String(), incident.NewMembers.String(),
+}
+
 // title names the cause of a finding. Findings with one title are one incident.
 func (d *diagnoser) title(f *finding.Finding) string {
 	var titles []string
@@ -174,12 +179,14 @@ func (d *diagnoser) title(f *finding.Finding) string {
 		titles = append(titles, c.Cause)
 	}
 	switch n := len(titles); {
+	case f.Verdict == finding.Frequent && f.Rank == 0 && slices.Contains(changes, f.Name):
+		return "repeated starts and stops"
 	case f.Title != "":
 		return f.Title
+	case f.Name == "" && (!d.eventful() || d.Samples != nil && d.Samples.Rebalances+d.Count == 0):
+		return "no rebalance"
 	case f.Name == "" && f.Verdict == finding.NoProblem:
 		return "rebalance without delay"
-	case f.Name == "" && !d.eventful():
-		return "no rebalance"
 	case f.Name == "":
 		return "cause not logged"
 	case n > 1:
@@ -220,7 +227,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		for j := range faults[i] {
 			f := &faults[i][j]
-			countEviction(in, f)
+			countEviction(in, f, d.evictions()+d.pollTimeouts() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
 		}
 		if i+1 < len(all) && !all[i+1].Routine {
@@ -258,11 +265,13 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 	return nearest, least
 }
 
-func countEviction(in *finding.Incident, f *incident.Fault) {
+// countEviction counts a fault that removed a member. A client whose own timer fires may not have been removed, so logged
+// says whether the logs show any removal.
+func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
-	case !slices.ContainsFunc(f.Kinds, stopped):
+	case !slices.ContainsFunc(f.Kinds, stopped) && logged:
 		in.HealthyEvictions++
 	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
 		in.MaybeHealthy++
@@ -287,6 +296,8 @@ func (d *diagnoser) partitionsPerMember() float64 {
 func healthySummary(g *incident.Group) string {
 	text := "rebalanced " + metrics.Times(max(g.Count, len(g.Rebalances))+g.EpochCount)
 	switch none := g.Count+len(g.Rebalances)+g.EpochCount == 0; {
+	case recordedQuiet(g):
+		return "had no rebalance in " + rounded.Duration(g.To.Sub(g.From)) + " and is Stable"
 	case none && g.ClientView:
 		return "has consumers that applied each assignment without delay"
 	case none:

@@ -33,8 +33,8 @@ type Incident struct {
 
 	// The impact of all occurrences.
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
-	OnePartition bool          // the logs do not show how many partitions a member has, so Downtime counts one
-	DefaultTimeouts bool // Downtime rests on timeouts that the logs do not show
+	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
+	DefaultTimeouts  bool          // Downtime rests on timeouts that the logs do not show
 	HealthyEvictions int
 	MaybeHealthy     int // further evictions, of members that may have been dead
 	Rebalances       int

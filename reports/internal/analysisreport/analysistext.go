@@ -81,7 +81,7 @@ func (t *analysisText) overview(groups []*incident.Group) {
 	table := textfmt.Table{Head: []string{"Group", "Verdict", "Rebalances", "Evicted", "Stuck", "Stable"}, Align: "ll"}
 	for _, g := range groups {
 		table.Rows = append(table.Rows, []string{
-			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Verdict.Label()), strconv.Itoa(g.Count),
+			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Verdict.Label()), strconv.Itoa(g.Count + g.EpochCount),
 			strconv.Itoa(evictedCount(g)), stuckCount(g), stableShare(g),
 		})
 	}
@@ -190,6 +190,7 @@ func (t *analysisText) quote(margin string, place logs.Place) {
 // What a layout and Kafka's own prefix put before a message of the coordinator or of a client, and a logger behind it.
 var (
 	stamped  = regexp.MustCompile(`^(?:[A-Z]+,? )?\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z?(?: #\d+)?\]? +(?:[A-Z]+ +)?(?:-- : )?|^.*?\[thrd:[^\]]*\]: `)
+	spring   = regexp.MustCompile(`^.*? --- \[.*? : |^- (?:\S+ - )?[A-Z]+ - `) // or Python's usual layout
 	envelope = regexp.MustCompile(`^.*?\[(?:GroupCoordinator|GroupMetadataManager|Group Metadata Manager|Consumer|Worker) [^\]]*\]:? `)
 	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+(?:\).*)?$`)
 	anyUUID  = regexp.MustCompile(`([0-9a-f]{8})-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
@@ -203,6 +204,7 @@ func spoken(line string) string {
 		line, _, _ = strings.Cut(line, `","`) // the next field
 	}
 	line = stamped.ReplaceAllString(line, "")
+	line = spring.ReplaceAllString(line, "")
 	line = logger.ReplaceAllString(line, "")
 	return strings.Join(strings.Fields(anyUUID.ReplaceAllString(line, "$1…")), " ")
 }

@@ -28,7 +28,7 @@ const unlimited = 1 << 20
 var (
 	everything = detail{unlimited, unlimited, unlimited, unlimited, unlimited}
 	// screenDetails are tried in order until the report fits.
-	screenDetails = []detail{{5, 5, 8, 2, 600}, {3, 3, 5, 1, 400}, {2, 3, 4, 0, 400}, {1, 3, 3, 0, 280}, {0, 2, 2, 0, 200}, {0, 1, 1, 0, 130}}
+	screenDetails = []detail{{5, 5, 8, 2, 600}, {3, 3, 5, 1, 400}, {2, 3, 4, 0, 400}, {1, 3, 3, 0, 400}, {0, 2, 2, 0, 280}, {0, 1, 0, 0, 200}, {0, 0, 0, 0, 130}}
 )
 
 // screen writes the worst incident of the worst group, and lists the others.
@@ -174,9 +174,9 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 
 // impact returns the three measures, and what the estimate of the downtime assumes.
 func impact(in *finding.Incident) []string {
-	downtime, note := "unknown", ""
+	downtime, note := "Downtime unknown", ""
 	if in.Downtime > 0 {
-		downtime, note = textfmt.PartitionMinutes(in.Downtime)+" partition-minutes", "The downtime is an estimate"
+		downtime, note = textfmt.PartitionMinutes(in.Downtime)+" partition-minutes of downtime", "The downtime is an estimate"
 		var assumed []string
 		if in.DefaultTimeouts {
 			assumed = append(assumed, "default timeouts")
@@ -189,7 +189,11 @@ func impact(in *finding.Incident) []string {
 		}
 		note += "."
 	}
-	return []string{fmt.Sprintf("Downtime %s, healthy evictions %s, rebalances %d", downtime, healthyEvictions(in), in.Rebalances), note}
+	evictions := metrics.Plural(in.HealthyEvictions, "healthy eviction")
+	if in.MaybeHealthy > 0 {
+		evictions = healthyEvictions(in) + " healthy evictions"
+	}
+	return []string{downtime + "; " + evictions + "; " + metrics.Plural(in.Rebalances, "rebalance"), note}
 }
 
 func healthyEvictions(in *finding.Incident) string {
@@ -238,9 +242,11 @@ func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
 		}
 		table.Rows = append(table.Rows, []string{strconv.Itoa(i + 2), textfmt.Clean(in.Title), when, downtime, healthyEvictions(in)})
 	}
-	t.Table(table)
+	if most > 0 {
+		t.Table(table)
+	}
 	if more := len(others) - most; more > 0 {
-		t.Line("... and " + strconv.Itoa(more) + " more (--verbose)")
+		t.Line("... and " + metrics.Plural(more, "more incident") + " (--verbose)")
 	}
 }
 
@@ -267,7 +273,10 @@ func (a *Analysis) routine(incidents []finding.Incident, most int) string {
 
 // otherGroups has a line for each further group, as far as there is room. Those with a problem come first.
 func (t *analysisText) otherGroups(groups []*incident.Group, most int) {
-	if len(groups) == 0 {
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g *incident.Group) bool { // the count above has them
+		return len(groups) > 2 && t.a.findings(g)[0].Verdict == finding.NoProblem
+	})
+	if len(groups) == 0 || most == 0 {
 		return
 	}
 	table := textfmt.Table{Head: []string{"Other groups", "Verdict", "Cause"}, Align: "lll"}

@@ -64,7 +64,7 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	switch missing := a.diagnosis(g).Incidents[0].Group.Missing; {
 	case g.ClientView && f.Verdict == finding.NoProblem:
 		s.Collect = "The coordinator's server.log: these logs show only their own consumers."
-	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0):
+	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || slices.ContainsFunc(g.Causes, unconfirmed)):
 		s.Collect = textfmt.Capital(textfmt.Clean(missing[0])) + "."
 	case f.Verdict == finding.Inconclusive:
 		s.Collect = "A longer part of the coordinator's log, and the consumers' logs."
@@ -76,6 +76,8 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	}
 	return s
 }
+
+func unconfirmed(c incident.Cause) bool { return c.Possible }
 
 // dated returns the headline of a finding with its time.
 func (a *Analysis) dated(g *incident.Group, f *finding.Finding) string {

@@ -14,6 +14,8 @@ func brokerAsides() []template {
 		says(NoKind, "Operation {any} with {any} hit an unexpected exception: "),
 		says(NoKind, "Shutting down event processor.", ofCoordinator),
 		says(NoKind, "Event processor closed.", ofCoordinator),
+		says(NoKind, "Closing coordinator runtime."),
+		says(NoKind, "Coordinator runtime closed."),
 		says(NoKind, "Received unexpected notification of sync expiration "),
 		says(NoKind, "Failed to invoke join callback for "),
 		says(NoKind, "Attempt to add rejoining member "),
