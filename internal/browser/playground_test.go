@@ -153,7 +153,7 @@ count = 3
 )
 
 func TestPlaygroundLesson(t *testing.T) {
-	p := openPlayground(t, "", chromedp.EmulateViewport(1400, 900))
+	p := openPlayground(t, "", chromedp.EmulateViewport(1400, 840))
 	p.shows("#verdict", "STUCK REBALANCE")
 	p.is(`$("#changed").hidden`, "true")
 	p.shows("#states .active", "PreparingRebalance")
