@@ -3,6 +3,7 @@ package incident_test
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -66,6 +67,25 @@ func TestSamplesOfAConsumerGroup(t *testing.T) {
 	if len(g.Faults) != 1 || g.Faults[0].Member != "a" || g.Faults[0].Symptom != incident.SymptomLateJoin {
 		t.Errorf("got %+v, want a slow revocation of a", g.Faults)
 	}
+}
+
+func FuzzSnapshot(f *testing.F) {
+	stored, err := os.ReadFile("../internal/snapshot/testdata/version1.jsonl")
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(stored)
+	f.Fuzz(func(t *testing.T, text []byte) {
+		s, err := snapshot.Read("file", bytes.NewReader(text))
+		if err != nil {
+			return
+		}
+		for _, g := range analyzeBoth(t, nil, s) {
+			if slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return len(f.Kinds) == 0 }) {
+				t.Errorf("a fault has no candidate: %+v", g.Faults)
+			}
+		}
+	})
 }
 
 func TestRecordsCompleteAPartialLogInAnotherZone(t *testing.T) {

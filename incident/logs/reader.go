@@ -125,7 +125,10 @@ func (r *Reader) choose(ctx context.Context) (*stream, error) {
 		}
 		s := r.waiting[n-1]
 		r.waiting = r.waiting[:n-1]
-		if err := s.open(ctx, r); err != nil {
+		if err := s.open(ctx, r); err != nil && s.survey.snapshot && ctx.Err() == nil { // nothing of it can be used
+			s.close()
+			return nil, plainError(s.source.Name, err)
+		} else if err != nil {
 			s.source.warn(err)
 			s.close()
 			continue

@@ -205,7 +205,7 @@ func (t *translator) membership(g *translated, c placed, in stored.Circumstances
 	case classic && c.Kind == stored.Replaced:
 		e.Kind = StaticReplaced
 	case classic:
-		e.Kind, e.Reason = MemberAdded, trace.NewDynamic
+		e.Kind, e.Reason = MemberAdded, trace.PendingJoined // the two-step join of current clients; records do not show it
 		if e.Instance != "" {
 			e.Reason = trace.NewStatic
 		}

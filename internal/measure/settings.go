@@ -39,6 +39,7 @@ func newOverlay(source string, r Request) *overlay {
 	if r.Config != nil {
 		c = *r.Config
 		c.Settings, c.Deployment, c.Notes = slices.Clone(c.Settings), slices.Clone(c.Deployment), slices.Clone(c.Notes)
+		c.Assumed = slices.Clone(c.Assumed)
 	}
 	if r.Client != "" {
 		c.Client, c.ClientAssumed = scenario.ClientName(r.Client), false
@@ -60,6 +61,7 @@ func drop(list *[]clientconfig.Setting, keys ...string) {
 
 // set replaces a consumer setting, unless a file has the same value: a fix then points at that line.
 func (o *overlay) set(key string, value any) {
+	drop(&o.Assumed, key)
 	if old, ok := o.Find(key); ok && fmt.Sprint(old.Value) == fmt.Sprint(value) {
 		return
 	} else if ok && old.Line > 0 {
@@ -67,6 +69,14 @@ func (o *overlay) set(key string, value any) {
 	}
 	drop(&o.Settings, key)
 	o.Settings = append(o.Settings, *o.measured(key, value))
+}
+
+// assume marks a setting that could not be measured as a guess, unless a file has it.
+func (o *overlay) assume(key string) {
+	listed := slices.ContainsFunc(o.Assumed, func(s clientconfig.Setting) bool { return s.Key == key })
+	if _, given := o.Find(key); !given && !listed {
+		o.Assumed = append(o.Assumed, clientconfig.Setting{Key: key, Value: "", File: o.source, Note: "it could not be read"})
+	}
 }
 
 func (o *overlay) deploy(key string, value any) {
@@ -102,6 +112,7 @@ func Settings(s *snapshot.Snapshot, g *snapshot.Group, r Request) (*clientconfig
 		o.set(o.profile.RebalanceTimeoutKey(), poll)
 	} else {
 		o.note("the members' timeouts could not be read, so they are assumed")
+		o.assume(o.profile.RebalanceTimeoutKey())
 	}
 	o.brokerLimits(s.Broker, g.Protocol == wire.ConsumerProtocol)
 	return o.Config, nil
@@ -265,6 +276,7 @@ func (o *overlay) classicProtocol(g *snapshot.Group, members []snapshot.Member) 
 	}
 	session := o.common(members, "session timeouts", func(m snapshot.Member) int32 { return m.SessionTimeoutMs })
 	if session == 0 {
+		o.assume(sessionKey)
 		return
 	}
 	o.set(sessionKey, session)
@@ -276,6 +288,7 @@ func (o *overlay) classicProtocol(g *snapshot.Group, members []snapshot.Member) 
 	// The broker never learns the heartbeat interval. A default that does not fit the session has probably been lowered.
 	if limit := time.Duration(session) * time.Millisecond; heartbeat >= limit || !isGiven && heartbeat > limit/3 {
 		drop(&o.Settings, heartbeatKey)
+		o.assume(heartbeatKey)
 		guess := o.measured(heartbeatKey, max(1, session/3))
 		guess.Note = "assumed: a third of the session timeout"
 		o.Settings = append(o.Settings, *guess)
@@ -293,6 +306,7 @@ func (o *overlay) setAssignor(name string, configured bool) {
 
 func (o *overlay) consumerProtocol(g *snapshot.Group, members []snapshot.Member) {
 	drop(&o.Settings, sessionKey, heartbeatKey, assignorKey)
+	drop(&o.Assumed, sessionKey, heartbeatKey, assignorKey)
 	o.set(protocolKey, wire.ConsumerProtocol)
 	if g.Assignor == "range" || g.Assignor == "uniform" {
 		o.set(remoteKey, g.Assignor)
@@ -300,6 +314,8 @@ func (o *overlay) consumerProtocol(g *snapshot.Group, members []snapshot.Member)
 	for _, key := range []string{snapshot.SessionKey, snapshot.HeartbeatKey} {
 		if ms, err := strconv.ParseInt(g.Config[key], 10, 32); err == nil && ms > 0 {
 			o.set(key, ms)
+		} else if members != nil {
+			o.assume(key)
 		}
 	}
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.Classic }) {

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"bytes"
+	"compress/gzip"
 	"fmt"
 	"os"
 	"slices"
@@ -158,6 +159,38 @@ func TestOutputOfKafkasTools(t *testing.T) {
 		}
 		if notes := strings.Join(s.Notes, ""); !strings.Contains(notes, c.note) || c.note == "" && notes != "" || s.Groups[0].HistoryCut != c.cut {
 			t.Errorf("%s: got the notes %q and the cut %q", name, notes, s.Groups[0].HistoryCut)
+		}
+	}
+}
+
+// The dump is of a real broker, without its commits.
+func TestDumpOfBothProtocols(t *testing.T) {
+	packed, err := os.ReadFile("testdata/dump-4.4.0.txt.gz")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Read("dump", text)
+	if err != nil || len(s.Groups) != 9 || s.Notes != nil {
+		t.Fatalf("got %+v, %v", s, err)
+	}
+	for name, want := range map[string]string{
+		"classic-stable":  "classic range [30000/240000 45000/300000 45000/300000]",
+		"classic-static":  "classic cooperative-sticky [10000/300000 10000/300000]",
+		"consumer-stable": "consumer uniform [0/240000 0/300000 0/60000]",
+		"migrating":       "consumer  [0/300000 45000/300000]",
+	} {
+		var timeouts []string
+		g := s.Group(name)
+		for _, m := range g.Members {
+			timeouts = append(timeouts, fmt.Sprintf("%d/%d", m.SessionTimeoutMs, m.RebalanceTimeoutMs))
+		}
+		slices.Sort(timeouts)
+		if got := fmt.Sprint(g.Protocol, " ", g.Assignor, " ", timeouts); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
 	}
 }
