@@ -302,6 +302,12 @@ var resets = map[string]string{
 	"largest": "latest", "latest": "latest", "end": "latest", "newest": "latest", "false": "latest", "error": "none", "none": "none",
 }
 
+// enumeratedKeys have few values. Any other text in code is not quoted, because it may be a secret.
+var enumeratedKeys = map[string][]string{
+	"group.protocol": {"classic", "consumer", "streams"}, "group.remote.assignor": {"uniform", "range"},
+	"ack-mode": {"record", "batch", "time", "count", "count_time", "manual", "manual_immediate"},
+}
+
 // dotnetEnums are the enums of Confluent.Kafka, which appsettings.json may give by number.
 var dotnetEnums = map[string][]string{
 	resetKey: {"latest", "earliest", "error"}, assignorKey: {"range", "roundrobin", "cooperative-sticky"}, "group.protocol": {"classic", "consumer"},
@@ -322,6 +328,8 @@ func (m *merger) convert(e *entry) (value any, problem string) {
 		return nil, "only earliest, latest and none are modelled"
 	case e.key == resetKey:
 		return resets[lower], ""
+	case e.inCode() && enumeratedKeys[e.key] != nil && !slices.Contains(enumeratedKeys[e.key], strings.ReplaceAll(lower, "-", "_")):
+		return nil, unknownInCode
 	case e.key == "ack-mode", e.key == "group.protocol", e.key == "broker.group.consumer.migration.policy":
 		return strings.ReplaceAll(lower, "-", "_"), ""
 	case kind == scenario.UnknownKey:

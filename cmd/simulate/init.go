@@ -239,6 +239,9 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 	}
 	t.notify("Wrote " + file + ". Next: simulate " + next + " " + textfmt.ShellWord(file))
 	t.notify(codeNotRead(config)...)
+	if f.options.Shape == "" {
+		t.notify("It simulates only a rolling deployment. To tune timeouts, add --from with your\nrepository, or --shape production.")
+	}
 	if len(result.Guesses) > 0 {
 		t.notify("Results depend on these guesses. Pass your own values, or edit the file:\n  " + strings.Join(result.Guesses, "\n  "))
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/internal/project"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
 	"simulate/scenarios"
@@ -121,6 +122,8 @@ func open(t *terminal, name string) check.Source {
 func notScenario(s check.Source) error {
 	name := textfmt.ShellWord(s.Name)
 	switch {
+	case s.File && project.IsDirectory(s.Name) && project.HasBuild(s.Name):
+		return fmt.Errorf("%s is a repository, not a scenario; use: simulate init app.toml --from %s", s.Name, name)
 	case !s.File || s.Err != nil || filepath.Ext(s.Name) == ".toml":
 	case logName.MatchString(s.Name) || mostlyTimestamped(string(s.Text)):
 		return fmt.Errorf("%s is a log, not a scenario; use: simulate analyze %s", s.Name, name)

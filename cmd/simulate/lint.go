@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -125,6 +126,7 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 func (t *terminal) lint(source check.Source, disabled []string) reports.Linted {
 	loaded, err := source.Load()
 	if err != nil {
+		err = cmp.Or(notScenario(source), err)
 		fmt.Fprintln(t.stderr, err)
 		return reports.Linted{File: source.Name, IsPath: source.File, Err: err}
 	}

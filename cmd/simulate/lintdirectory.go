@@ -29,7 +29,7 @@ func (t *terminal) findLinted(paths []string, f *lintFlags) (results []reports.L
 			found = withoutUnrelated(found)
 		} else if project.IsDirectory(path) && (!hasScenario || project.HasBuild(path)) {
 			result := t.readLinted(f, clientconfig.File{Name: path})
-			if isRepository := !errors.Is(result.Err, clientconfig.ErrNoConsumer); isRepository || found[0].Err != nil {
+			if isRepository := !errors.Is(result.Err, clientconfig.ErrNoConsumer); isRepository || !hasScenario && (found[0].Err != nil || project.HasBuild(path)) {
 				found = slices.DeleteFunc(found, func(s check.Source) bool { return !scenarioText.Match(s.Text) })
 				results = append(results, t.reported(result))
 			}

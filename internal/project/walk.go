@@ -46,9 +46,9 @@ func IsDirectory(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// HasBuild reports whether a directory, or one directly below it, has a build file.
+// HasBuild reports whether a directory, or one up to two levels below it, has a build file.
 func HasBuild(directory string) bool {
-	paths, _ := doublestar.Glob(os.DirFS(directory), "{*,*/*}", doublestar.WithNoFollow())
+	paths, _ := doublestar.Glob(os.DirFS(directory), "{*,*/*,*/*/*}", doublestar.WithNoFollow())
 	return slices.ContainsFunc(paths, func(path string) bool { return buildFile.MatchString(filepath.Base(path)) })
 }
 

@@ -74,7 +74,7 @@ func (e *evaluator) fieldAt(u *unit, i int) string {
 		return ""
 	case u.assignedAt(i) > 0 && (t.function < 0 || inList || u.is(i-1, ".")):
 		return cmp.Or(u.injected(t.text), e.assigned(u, i))
-	case inList && u.is(i+1, ":") && u.language != ".java" && !typeName.MatchString(u.at(i+2).text):
+	case inList && u.is(i+1, ":") && u.language != ".java" && !u.isType(i+2):
 		return e.defined(place{u, i}, i+2)
 	case u.is(i-1, ".") && u.is(i-3, "&"): // a flag's target
 		return Unknown

@@ -137,7 +137,7 @@ func (u *unit) settingAt(i int) (key string, from int) {
 		return key, i + 2
 	case isProperty && u.is(i+1, ")") && u.is(i+2, ",", "to") && u.is(t.parent-1, "consumerPrefix", "mainConsumerPrefix"):
 		return key, i + 3
-	case u.is(i+1, ":") && inBrackets && !typeName.MatchString(u.at(i+2).text) && !u.is(i+2, "="):
+	case u.is(i+1, ":") && inBrackets && !u.isType(i+2) && !u.is(i+2, "="):
 		return key, i + 2
 	case u.is(i+1, "=") && !u.is(i+2, "=", ">") && (inBrackets || member && !u.is(i-2, "this", "self")):
 		return key, i + 2
@@ -145,6 +145,11 @@ func (u *unit) settingAt(i int) (key string, from int) {
 		return key, i // JavaScript's { groupId }
 	}
 	return "", 0
+}
+
+// isType reports whether a token is a type in a declaration, and not a conversion or a qualifier.
+func (u *unit) isType(i int) bool {
+	return u.at(i).kind == scanner.Ident && typeName.MatchString(u.at(i).text) && !u.is(i+1, "(", ".")
 }
 
 func (u *unit) isScript() bool { return u.language == ".js" }

@@ -23,7 +23,7 @@ var (
 	lookup = regexp.MustCompile(`(?i)env|config|propert|setting|viper|^conf\.|^cfg\.get`)
 
 	// conversion matches a function that leaves its first argument's value as it is.
-	conversion = regexp.MustCompile(`^(int|int32|int64|str|String|Number|parseInt|time\.Duration|Convert\.ToInt32|Optional\.of|Some|` +
+	conversion = regexp.MustCompile(`^(int|int32|int64|str|string|String|Number|parseInt|time\.Duration|Convert\.ToInt32|Optional\.of|Some|` +
 		`(String|Integer|Long|Boolean|int|bool|Number)\.(valueOf|toString|[pP]arse\w*))$`)
 	sameValue       = regexp.MustCompile(`^([tT]oString|toInt|toLong|intValue|toMillis|Milliseconds|TotalMilliseconds|inWholeMilliseconds|inMilliseconds|asJava|split|Split|trim|strip)$`)
 	collection      = regexp.MustCompile(`^(listOf|setOf|arrayOf|List|Set|Seq|(\w+\.)*(asList|singleton|singletonList|(List|Set)\.of))$`)
