@@ -359,6 +359,12 @@ func ReproductionText(w io.Writer, r Reproduction) error { return reproreport.Re
 // ReproductionVerbose is ReproductionText with every setting, difference and fix.
 func ReproductionVerbose(w io.Writer, r Reproduction) error { return reproreport.Text(w, r, true) }
 
+// ReproductionHTML writes one self-contained page that stacks the logged incident and a run of its scenario on one time
+// axis. The run needs its lanes, which check.Course adds. Location is as in Analysis.
+func ReproductionHTML(w io.Writer, r *reproduce.Result, run Report, location *time.Location) error {
+	return reproreport.HTML(w, r, run, location)
+}
+
 // ReproductionSchema is the id of the form that ReproductionJSON writes; Schema("reproduction") describes it.
 const ReproductionSchema = reproreport.ReproductionSchema
 
@@ -446,8 +452,7 @@ type TextOptions = textfmt.TextOptions
 // Text writes the report for people, at 80 columns.
 func Text(w io.Writer, r Report, o TextOptions) error { return runreport.Text(w, r, verdict.Of(&r), o) }
 
-// TimelineText writes for each group a line a change, with a column for each member. Of a group with more members than
-// fit beside each other, a line tells with each change of its state how many members do what.
+// TimelineText writes for each group the eventful part as bars, and then each change of its state with what its members do.
 func TimelineText(w io.Writer, r Report) error {
 	return timelinereport.TimelineText(w, r, verdict.Of(&r))
 }

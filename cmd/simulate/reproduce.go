@@ -80,7 +80,7 @@ The scenario goes to standard output and the report to standard error. With
 	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("Use at most `N` runs to fit the log (default %d)", reproduce.DefaultBudget))
 	flags.StringVar(&f.number, "incident", "", "Rebuild incident `N` of \"simulate analyze\", or all (default: the worst)")
 	flags.StringVar(&f.expect, "expect", "incident", "Make the scenario expect `WHAT`: the incident, or the goal, which fails until the fix is applied")
-	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text or json")
+	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text, json or html")
 	flags.StringVarP(&f.out, "output", "o", "", "Write the scenario to `FILE`")
 	return c
 }
@@ -118,7 +118,11 @@ func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
 		return fmt.Errorf("%w%s", err, strings.TrimSuffix("\n"+f.warned(t), "\n"))
 	}
 	result.Report.Next = f.next(&result.Report)
-	if err := f.write(t, result); err != nil {
+	write := f.write
+	if f.format == "html" {
+		write = f.writePage
+	}
+	if err := write(t, result); err != nil {
 		return err
 	}
 	fmt.Fprint(t.stderr, f.warned(t)) // after the report, whose first line is the verdict
@@ -211,8 +215,8 @@ func sinceWhen(since string) string {
 func (f *reproduceFlags) options() (reproduce.Options, error) {
 	o := reproduce.Options{Client: f.client, File: f.out, Assume: incident.FaultKind(f.assume), ExpectGoal: f.expect == "goal"}
 	wrong := []error{wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &o.Budget)}
-	if reproductionFormats[f.format] == nil {
-		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text or json", scenario.Brief(f.format)))
+	if reproductionFormats[f.format] == nil && f.format != "html" {
+		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text, json or html", scenario.Brief(f.format)))
 	}
 	if f.number == "all" {
 		o.Incident = reproduce.WholeLog

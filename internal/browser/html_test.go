@@ -27,161 +27,119 @@ import (
 	"simulate/scenarios"
 	"simulate/sim/clock"
 	"simulate/sim/scenario"
-	"simulate/timeline"
 )
 
 // patience is how long one test waits for a browser on a slow machine.
 const patience = 3 * time.Minute
 
-// TestPage holds that a page shows all lanes and segments, and that a click and keys show how a rebalance came about.
-func TestPage(t *testing.T) {
-	r := run(t, "clients/stall-join")
-	p := open(t, page(t, r), chromedp.EmulateViewport(1400, 560))
-	g := r.Timeline.Groups[0]
-	p.counts(".lane", 1+len(g.Members))
-	p.counts(".lane rect", r.Timeline.Segments())
-	p.counts(".mark.rebalance", len(r.Summary.Groups[0].Rebalances))
-	p.counts(".mark.stuck", 1)
-	p.counts(".panel .story", 0)
-	p.counts("main > section > details:not([open])", 2) // the expectations, which pass, and the limits
-	p.says("main > .verdict.bad:first-child", "STUCK REBALANCE")
-
-	p.do(chromedp.Click(".mark.rebalance:nth-child(2)"))
-	p.says(".panel", "Rebalance 2 at 1m17.01s: orders-4 joined", "event 2: scale of orders", "orders-4 started")
-	if free := p.evaluate(`document.querySelector(".panel").getBoundingClientRect().top >= document.querySelector(".lanes").getBoundingClientRect().bottom`); free != "true" {
-		t.Error("the story covers the lanes that it is about, and there is room")
-	}
-	p.do(chromedp.KeyEvent(kb.ArrowLeft))
-	p.says(".panel", "Rebalance 1 at 10ms: orders-1 joined")
-	p.click(".mark.stuck")
-	p.says(".panel", "waited for JoinGroup from orders-2")
-
-	whole := p.evaluate(`document.querySelector(".lane svg").getAttribute("viewBox")`)
-	p.click(`[data-do="in"]`)
-	if in := p.evaluate(`document.querySelector(".lane svg").getAttribute("viewBox")`); in == whole {
-		t.Errorf("zooming in leaves the view box %s", whole)
-	}
-	p.says(".window", "3m45s to 11m15s")
-	for range 3 {
-		p.click(`[data-do="in"]`)
-	}
-	p.says(".window", "7m01.875s to 7m58.125s")
-	p.says(".axis .track", "7m10s")
-	p.click(`[data-do="whole"]`)
-	if again := p.evaluate(`document.querySelector(".lane svg").getAttribute("viewBox")`); again != whole {
-		t.Errorf("the whole run has the view box %s, and had %s", again, whole)
+// The picture alone names the culprit and the timer, on the first screen of a desktop and of a phone.
+func TestPictureExplains(t *testing.T) {
+	p := open(t, "about:blank")
+	for name, want := range map[string][3]string{ // the culprit, its fault and the timer
+		"slow-poll":         {"invoice-writer-2", "stalled", "max.poll.interval.ms (5m) expired"},
+		"gc-pause-long":     {"order-processor-3", "paused", "session.timeout.ms (45s) expired"},
+		"crash-loop":        {"mailer-4 (stale)", "blocks", "session.timeout.ms (45s) expired"},
+		"vicious-circle":    {"payments-1", "stalled", "max.poll.interval.ms (1m) expired"},
+		"kip-848/slow-poll": {"orders-2", "blocks", "max.poll.interval.ms (5m) expired"},
+	} {
+		address := page(t, run(t, name))
+		for _, size := range [][2]int64{{1366, 768}, {390, 844}} {
+			p.do(chromedp.EmulateViewport(size[0], size[1]), chromedp.Navigate(address))
+			p.says(".member:has(.timer.expired)", want[:]...)
+			if p.evaluate(`document.querySelector(".timer-label").getBoundingClientRect().bottom < innerHeight`) != "true" {
+				t.Errorf("%s at %v: the timer is below the first screen", name, size)
+			}
+			if p.evaluate(`document.documentElement.scrollWidth > innerWidth`) == "true" {
+				t.Errorf("%s at %v: the page is too wide", name, size)
+			}
+			if clash := p.evaluate(overlappingTexts); clash != "" {
+				t.Errorf("%s at %v: %s", name, size, clash)
+			}
+		}
 	}
 	p.quiet()
 }
 
-// TestKeysWithoutFocus holds that keys work before anything has been clicked, and after what has no focus has been.
-func TestKeysWithoutFocus(t *testing.T) {
-	p := open(t, page(t, run(t, "clients/stall-join")))
-	p.do(chromedp.KeyEvent("n"))
-	p.says(".panel", "Rebalance 1 at 10ms")
-	p.click(".panel p, .panel td")
-	p.do(chromedp.KeyEvent("n"))
-	p.says(".panel", "Rebalance 2 at 1m17.01s")
+// overlappingTexts names two labels of the picture that overlap, or one that is cut off.
+const overlappingTexts = `(() => {
+	const frame = document.querySelector(".plot-area").getBoundingClientRect();
+	const all = [...document.querySelectorAll(".plot-area text")].map((e) => [e.textContent, e.getBoundingClientRect()]);
+	for (const [i, [text, a]] of all.entries()) {
+		if (a.left < frame.left - 1 || a.right > frame.right + 1 || text.startsWith("…")) return text + " is cut off";
+		const other = all.slice(0, i).find(([, b]) => a.left < b.right && b.left < a.right && a.top < b.bottom - 3 && b.top < a.bottom - 3);
+		if (other) return text + " overlaps " + other[0];
+	}
+	return "";
+})()`
+
+func TestNavigation(t *testing.T) {
+	p := open(t, page(t, run(t, "clients/stall-join")), chromedp.EmulateViewport(1400, 800))
+	p.says(".lead .verdict.bad", "STUCK REBALANCE")
+	p.counts(".panel .story", 0)
+	opening := p.evaluate(`document.querySelector(".window").textContent`)
+
+	p.do(chromedp.KeyEvent("0")) // keys work before anything has the focus
+	p.says(".window", "0s to 15m")
+	p.click(`[data-do="in"]`)
+	p.says(".window", "3m45s to 11m15s")
+	p.click(`[data-do="focus"]`)
+	p.says(".window", opening)
+
+	p.click(".rebalance.stuck text")
+	p.says(".panel", "Rebalance 2 at 1m17.01s: orders-4 joined", "blocked by orders-2", "event 2: scale of orders")
+	p.do(chromedp.KeyEvent("p"))
+	p.says(".panel", "Rebalance 1 at 10ms: orders-1 joined")
+	p.says(".group", "Preparing") // it has zoomed to that rebalance
+	p.counts(".rebalance.stuck", 0)
 	p.do(chromedp.KeyEvent(kb.Escape))
 	p.counts(".panel .story", 0)
 	p.quiet()
 }
 
-// TestLongNames holds that the number at the end of a long name is seen.
-func TestLongNames(t *testing.T) {
-	for _, crowd := range []int{1, 400} {
-		r := run(t, "clients/stall-join")
-		r.Timeline = crowded(r.Timeline, crowd)
-		for i := range r.Timeline.Groups[0].Members {
-			r.Timeline.Groups[0].Members[i].Who = strings.Repeat("long-", 20) + fmt.Sprint(i)
-		}
-		p := open(t, page(t, r))
-		if crowd > 1 {
-			p.click(".fleet button")
-		}
-		beyond := p.evaluate(`(() => {
-			const name = document.querySelector(".member .name"), number = document.createRange();
-			number.selectNode(name.querySelector("bdi").lastChild);
-			return number.getBoundingClientRect().right - name.getBoundingClientRect().right;
-		})()`)
-		if !strings.HasPrefix(beyond, "-") {
-			t.Errorf("crowd of %d: the number ends %s pixels beyond the name's place", crowd, beyond)
-		}
-		p.quiet()
-	}
-}
-
-// TestWithoutScript holds that a page can be read, and its marks followed, without JavaScript.
 func TestWithoutScript(t *testing.T) {
-	r := run(t, "clients/stall-join")
-	p := open(t, page(t, r), emulation.SetScriptExecutionDisabled(true))
-	p.does("the drawing", chromedp.WaitVisible(".lane.member svg", chromedp.ByQuery))
-	p.does("the tools", chromedp.WaitNotVisible(".tools", chromedp.ByQuery))
-	p.counts(".lane rect", r.Timeline.Segments())
+	p := open(t, page(t, run(t, "clients/stall-join")), emulation.SetScriptExecutionDisabled(true))
+	p.does("the drawing", chromedp.WaitVisible(".picture svg", chromedp.ByQuery))
+	p.says(".picture svg", "orders-2", "stalled")
 	p.says("main", "waited for JoinGroup from orders-2", "event 2: scale of orders", "2 passed")
-	p.do(chromedp.Click(".mark.rebalance:nth-child(2)"))
-	var at string
-	p.do(chromedp.Location(&at))
-	if !strings.HasSuffix(at, "#g1-rebalance-2") {
-		t.Errorf("the mark leads to %s", at)
-	}
 	p.quiet()
 }
 
-// TestHostile holds that nothing in a name is obeyed.
+// Nothing in a name is obeyed, and the end of a long one stays visible.
 func TestHostile(t *testing.T) {
-	for _, crowd := range []int{1, 400} {
-		hostile := "</script></title><script>alert(1)</script>\"'><img src=x onerror=alert(1)>\n\u202e\u05e9\u05dc\u05d5\u05dd \U0001f525"
-		r := run(t, "clients/stall-join")
-		r.Scenario.Name, r.Scenario.Description = hostile, hostile
-		r.Warnings = []string{hostile}
-		r.Expectations[0].That, r.Expectations[0].Got = hostile, hostile
-		r.Summary.Groups[0].Name = hostile
-		r.Timeline.Groups[0].Name = hostile
-		r.Timeline = crowded(r.Timeline, crowd)
-		for i := range r.Timeline.Groups[0].Members {
-			r.Timeline.Groups[0].Members[i].Who = hostile + "-" + fmt.Sprint(i)
-		}
-		p := open(t, page(t, r))
-		p.counts("img", 0)
-		p.counts("script", map[int]int{1: 1, 400: 2}[crowd])
-		if crowd > 1 {
-			p.click(".fleet button")
-		}
-		p.says(".member", "<script>alert(1)</script>")
-		p.quiet()
+	hostile := "</script></title></noscript><script>alert(1)</script>\"'><img src=x onerror=alert(1)>\n\u202e\u05e9\u05dc\u05d5\u05dd \U0001f525"
+	r := run(t, "clients/stall-join")
+	r.Scenario.Name, r.Scenario.Description = hostile, hostile
+	r.Warnings = []string{hostile}
+	r.Expectations[0].That, r.Expectations[0].Got = hostile, hostile
+	r.Summary.Groups[0].Name, r.Timeline.Groups[0].Name, r.Pictures = hostile, hostile, nil
+	for i := range r.Timeline.Groups[0].Members {
+		r.Timeline.Groups[0].Members[i].Who = hostile + "<b>-" + fmt.Sprint(i+7)
 	}
+	p := open(t, page(t, r))
+	p.counts("img", 0)
+	p.counts("script", 2)
+	p.says(".member .name", "…", "<b>-7")
+	p.quiet()
 }
 
-// TestCrowd holds that the members of a large group can be opened one by one, and are added up where one zooms to.
+// Of a large group, the members with trouble keep their lanes and the others are stacked.
 func TestCrowd(t *testing.T) {
 	r := run(t, "clients/stall-join")
-	r.Timeline = crowded(r.Timeline, 1000)
-	members := len(r.Timeline.Groups[0].Members)
-	p := open(t, page(t, r))
-	p.counts(".lane", 2)
-	p.counts(".member", 0)
-	p.click(".fleet button")
-	p.counts(".member", members)
-	p.click(`[data-do="in"]`)
-	p.counts(".fleet path", 1) // all consume from 3m45s to 11m15s
-	p.click(`[data-do="whole"]`)
-	p.click(".fleet button")
-	p.counts(".member", 0)
-	p.quiet()
-}
-
-// crowded returns a timeline with each member so often.
-func crowded(t timeline.Timeline, times int) timeline.Timeline {
-	g := &t.Groups[0]
-	one := g.Members
-	g.Members = nil
-	for n := range times {
-		for i, m := range one {
-			g.Members = append(g.Members, timeline.Lane{Who: fmt.Sprintf("orders-%d", n*len(one)+i+1), Segments: m.Segments})
-		}
+	drawn := &r.Pictures[0]
+	for len(drawn.Lanes) < 300 {
+		lane := drawn.Lanes[0]
+		lane.Name = fmt.Sprintf("orders-%d", len(drawn.Lanes)+1)
+		drawn.Lanes = append(drawn.Lanes, lane)
 	}
-	return t
+	p := open(t, page(t, r))
+	p.counts(".member", 1)
+	p.says(".member", "orders-2")
+	p.says(".stack", "299 other members")
+	p.click(".more")
+	p.counts(".member", 300)
+	p.click(".more")
+	p.counts(".member", 1)
+	p.quiet()
 }
 
 func run(t *testing.T, name string) reports.Report {

@@ -98,3 +98,28 @@ func worstIncident(all []trouble) (worst []trouble) {
 	}
 	return worst
 }
+
+// Troubled returns, in their order, the lanes with the most trouble in a window, and how many it leaves out.
+func (p *Picture) Troubled(window Span, most int) (shown []*Lane, omitted int) {
+	weight := map[*Lane]float64{}
+	for i := range p.Lanes {
+		lane := &p.Lanes[i]
+		for _, s := range lane.Segments {
+			if StyleOf(s.State).Fault {
+				weight[lane] += NewSpan(s.Since, s.Until).Overlap(window)
+			}
+		}
+		for _, t := range lane.Timers {
+			weight[lane] += 2 * t.Overlap(window)
+		}
+		for _, b := range lane.Blocks {
+			weight[lane] += 4 * b.Overlap(window)
+		}
+		if !lane.Stale || weight[lane] > 0 {
+			shown = append(shown, lane)
+		}
+	}
+	ranked := slices.SortedStableFunc(slices.Values(shown), func(a, b *Lane) int { return cmp.Compare(weight[b], weight[a]) })
+	kept := ranked[:min(most, len(ranked))]
+	return slices.DeleteFunc(shown, func(lane *Lane) bool { return !slices.Contains(kept, lane) }), len(ranked) - len(kept)
+}

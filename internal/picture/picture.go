@@ -28,6 +28,7 @@ type Picture struct {
 	Downtime   float64 `json:"downtime,omitempty"`   // partition-seconds: the area under Unconsumed
 	Unconsumed []Point `json:"unconsumed,omitempty"` // each value holds until the next; nil for a log
 	Lag        []Point `json:"lag,omitempty"`        // records
+	LagDetail  *Span   `json:"lagDetail,omitempty"`  // of a long run: the only period with enough points to zoom into
 	LagUnknown []Span  `json:"lagUnknown,omitempty"` // periods that were not simulated
 
 	State      Lane        `json:"state"`

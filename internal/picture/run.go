@@ -70,22 +70,28 @@ func (d *drawing) addLanes(g *timeline.Group) {
 	}
 	for _, lane := range g.Members {
 		notes := d.process(lane.Who).notes
-		notes.Name, notes.Segments, notes.Timers = textfmt.Clean(lane.Who), rejoining(lane.Segments), slices.Clone(notes.Timers)
+		notes.Name, notes.Segments, notes.Timers = textfmt.Clean(lane.Who), simplified(lane.Segments), slices.Clone(notes.Timers)
 		d.laneOf[lane.Who], d.Lanes = len(d.Lanes), append(d.Lanes, notes)
 		d.addStaleLanes(notes.Name, stale[lane.Who])
 	}
 	d.addStaleLanes("unknown client", stale[""])
 }
 
-// rejoining tells members that keep their partitions during a rebalance from those that wait without any.
-func rejoining(lane []timeline.Segment) []timeline.Segment {
-	lane = slices.Clone(lane)
-	for i, s := range lane {
-		if s.State == timeline.Parked && s.Count > 0 {
-			lane[i].State = timeline.Joining
+// simplified tells members that keep their partitions during a rebalance from those that wait without any. It also drops
+// the moments in which a client looks up its coordinator.
+func simplified(lane []timeline.Segment) (segments []timeline.Segment) {
+	for _, s := range lane {
+		switch {
+		case s.State == timeline.Parked && s.Count > 0:
+			s.State = timeline.Joining
+		case s.State == timeline.Unreachable && s.For() < inFlight && s.Count > 0:
+			s.State = timeline.Consuming
+		case s.State == timeline.Unreachable && s.For() < inFlight:
+			s.State = timeline.Idle
 		}
+		segments = timeline.Extend(segments, s)
 	}
-	return lane
+	return segments
 }
 
 // addStaleLanes adds as many lanes as a process had stale members at once.
@@ -269,6 +275,14 @@ func (d *drawing) addLag(c *metrics.Curves) {
 	levels := c.LagExtremes
 	if levels == nil { // curves that were built by hand
 		levels = c.Lag
+	}
+	const pointsPerRun, pointsWanted = 400, 100
+	if focus := d.Focus[1] - d.Focus[0]; d.metrics != nil && levels != nil && focus*pointsPerRun < d.Picture.End*pointsWanted {
+		d.LagDetail = &Span{max(0, d.Focus[0]-focus/2), min(d.Picture.End, d.Focus[1]+focus/2)}
+		from, to := Time(d.LagDetail.Since), min(Time(d.LagDetail.Until), d.end)
+		levels = slices.DeleteFunc(slices.Clone(levels), func(l metrics.Level) bool { return from <= l.At && l.At <= to })
+		levels = append(levels, d.metrics.LagExtremes(c.Group, from, to)...)
+		slices.SortStableFunc(levels, func(a, b metrics.Level) int { return cmp.Compare(a.At, b.At) })
 	}
 	for _, l := range levels {
 		d.Lag = append(d.Lag, Point{Seconds(l.At), float64(l.N)})

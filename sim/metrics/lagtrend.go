@@ -87,6 +87,11 @@ func (h *history) lagWindows(p period, n int) []lagWindow {
 	return windows
 }
 
+// LagExtremes returns a group's Curves.LagExtremes for the window [from, to) alone, and so in more detail.
+func (f *Fold) LagExtremes(group string, from, to clock.Time) []Level {
+	return f.group(group).lagExtremes(period{from: from, to: to, before: to})
+}
+
 // lagExtremes returns the minimum and maximum lag of each short window, in order of time. Samples at a fixed interval
 // would alias the commit interval into a slower sawtooth.
 func (h *history) lagExtremes(p period) []Level {

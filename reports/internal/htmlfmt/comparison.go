@@ -12,7 +12,6 @@ import (
 type Comparison struct {
 	Name                   string
 	Level, Label, Headline string // of the verdict; the level is "good", "bad" or ""
-	Facts                  textfmt.Facts
 	Table                  textfmt.Table
 	Details                string // the text report
 	Stacks                 []*Figure

@@ -1,7 +1,6 @@
 package htmlfmt
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -120,7 +119,7 @@ func (l *layout) picture(p *picture.Picture) {
 	}
 	l.name("Group state", "text", false)
 	l.lane(p, &p.State, p.Rebalances)
-	shown, omitted := l.choose(p.Lanes)
+	shown, omitted := p.Troubled(l.window, maxLanes)
 	for _, lane := range shown {
 		expired := slices.ContainsFunc(lane.Timers, func(t picture.Timer) bool { return t.Expired && t.Touches(l.window) })
 		if expired || slices.ContainsFunc(lane.Blocks, func(b picture.Block) bool { return b.Touches(l.window) }) {
@@ -174,7 +173,7 @@ func (l *layout) unconsumed(p *picture.Picture) {
 	}
 	total := "total: " + textfmt.PartitionMinutes(picture.Time(p.Downtime).SinceStart()) + " partition-min"
 	y := l.chart("Unconsumed partitions", total, "blocker", "downtime", steps, scale)
-	if largest[1] >= 0.5 {
+	if largest[1] >= 0.5 && area/largest[1] > l.window.Length()/70 { // a spike is too thin to label
 		l.value(fmt.Sprintf("%.0f of %d", largest[1], p.Partitions), "blocker", y(largest[1]), func(float64) float64 { return l.x(largest[0]) + 5 })
 	}
 }
@@ -211,31 +210,6 @@ func (l *layout) lag(p *picture.Picture) {
 	if peak[1] > 0 {
 		l.value(fmt.Sprintf("peak %.0f", peak[1]), "lag", y(peak[1]), func(width float64) float64 { return l.x(peak[0]) - width - 8 })
 	}
-}
-
-// choose returns the lanes to draw, in their order, and how many members it leaves out.
-func (l *layout) choose(lanes []picture.Lane) (shown []*picture.Lane, omitted int) {
-	weight := map[*picture.Lane]float64{}
-	for i := range lanes {
-		lane := &lanes[i]
-		for _, s := range lane.Segments {
-			if picture.StyleOf(s.State).Fault {
-				weight[lane] += picture.NewSpan(s.Since, s.Until).Overlap(l.window)
-			}
-		}
-		for _, t := range lane.Timers {
-			weight[lane] += 2 * t.Overlap(l.window)
-		}
-		for _, b := range lane.Blocks {
-			weight[lane] += 4 * b.Overlap(l.window)
-		}
-		if !lane.Stale || weight[lane] > 0 {
-			shown = append(shown, lane)
-		}
-	}
-	ranked := slices.SortedStableFunc(slices.Values(shown), func(a, b *picture.Lane) int { return cmp.Compare(weight[b], weight[a]) })
-	kept := ranked[:min(maxLanes, len(ranked))]
-	return slices.DeleteFunc(shown, func(lane *picture.Lane) bool { return !slices.Contains(kept, lane) }), len(ranked) - len(kept)
 }
 
 func (l *layout) lane(p *picture.Picture, lane *picture.Lane, rebalances []picture.Rebalance) {

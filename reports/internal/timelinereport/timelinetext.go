@@ -10,30 +10,25 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/phrase"
+	"simulate/internal/picture"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/timeline"
 )
 
-// Columns of a line of TimelineText: when, the state of the group with its generation, and what each member does.
+// Columns of a change of the group's state: when, and the state with its generation.
 const (
-	timeColumn   = 14
-	stateColumn  = 16
-	memberColumn = 5
-	mostMembers  = (textfmt.Width - timeColumn - stateColumn) / memberColumn
+	timeColumn  = 14
+	stateColumn = 16
 )
 
-// stateWords are the states in a line. A member that consumes is shown by how many partitions it holds.
 var stateWords = [timeline.NumStates]string{
-	timeline.Down: "-", timeline.Paused: "froz", timeline.Unreachable: "cut", timeline.Parked: "join", timeline.Stalled: "hang",
-	timeline.InCallback: "call", timeline.Processing: "busy", timeline.Idle: "idle",
 	timeline.PreparingRebalance: "Preparing", timeline.CompletingRebalance: "Completing", timeline.NoCoordinator: "no broker",
 	timeline.Empty: "Empty", timeline.Stable: "Stable", timeline.NoGroup: "-", timeline.Reconciling: "Reconciling",
 }
 
-// TimelineText writes for each group a line a change, with a column for each member. Of a group with more members than
-// fit beside each other, a line tells with each change of its state how many members do what.
+// TimelineText writes for each group the eventful part as bars, and then each change of its state with what its members do.
 func TimelineText(w io.Writer, r runner.Report, a answer.Run) error {
 	p := &textfmt.Page{}
 	if phrase.WriteHeadlines(p, a.Alerts...); len(a.Groups) > 0 {
@@ -44,22 +39,17 @@ func TimelineText(w io.Writer, r runner.Report, a answer.Run) error {
 	if r.Scenario.SkipQuiet {
 		p.Para("", "", phrase.Skipped(&r.Summary, r.NotSkipped))
 	}
+	pictures := runner.Pictures(&r)
 	for i := range r.Timeline.Groups {
 		g := &r.Timeline.Groups[i]
 		p.Blank()
 		p.Para("Group ", "  ", textfmt.Short(g.Name))
-		if len(g.Members) > mostMembers {
-			p.Para("  ", "  ", fmt.Sprintf("%d members, counted by activity at each change of the group's state", len(g.Members)))
-			writeFolded(p, g)
-			continue
+		if j := slices.IndexFunc(pictures, func(p picture.Picture) bool { return p.Group == textfmt.Clean(g.Name) }); j >= 0 {
+			writeBars(p, &pictures[j])
+			p.Blank()
 		}
-		p.Para("  ", "  ", "number: partitions consumed; join: waiting for assignment; call: in a rebalance callback; "+
-			"busy: in a long batch; hang: not polling; froz: paused; cut: unreachable; idle: no partitions; -: not running; .: unchanged")
-		for k, m := range g.Members {
-			p.Para("  ", "    ", fmt.Sprintf("column %d: %s", k+1, textfmt.Short(m.Who)))
-		}
-		p.Blank()
-		writeUnfolded(p, g)
+		p.Line(cell("At", timeColumn) + cell("State", stateColumn) + "Members")
+		writeChanges(p, g)
 	}
 	_, err := p.WriteTo(w)
 	return err
@@ -76,49 +66,12 @@ func stateCell(s timeline.Segment) string {
 	return cell(text, stateColumn)
 }
 
-func memberWord(s timeline.Segment) string {
-	if s.State == timeline.Consuming {
-		return strconv.Itoa(s.Count)
-	}
-	return stateWords[s.State]
-}
-
-// writeUnfolded writes a line for each instant at which the group or a member changes.
-func writeUnfolded(p *textfmt.Page, g *timeline.Group) {
-	lanes := [][]timeline.Segment{g.States}
-	head := cell("at", timeColumn) + cell("state", stateColumn)
-	for k, m := range g.Members {
-		lanes = append(lanes, m.Segments)
-		head += cell(strconv.Itoa(k+1), memberColumn)
-	}
-	p.Line(head)
-	for _, at := range changes(lanes) {
-		line := cell(phrase.Instant(at), timeColumn)
-		for k, lane := range lanes {
-			s, changed := segmentAt(lane, at)
-			switch {
-			case k == 0 && changed:
-				line += stateCell(s)
-			case k == 0:
-				line += cell(".", stateColumn)
-			case changed:
-				line += cell(memberWord(s), memberColumn)
-			default:
-				line += cell(".", memberColumn)
-			}
-		}
-		p.Line(line)
-	}
-}
-
-// writeFolded writes a line for each change of the group's state.
-func writeFolded(p *textfmt.Page, g *timeline.Group) {
-	for _, at := range changes([][]timeline.Segment{g.States}) {
-		state, _ := segmentAt(g.States, at)
+// writeChanges writes a line for each change of the group's state.
+func writeChanges(p *textfmt.Page, g *timeline.Group) {
+	for _, state := range g.States {
 		var count [timeline.NumStates]int
 		for _, m := range g.Members {
-			s, _ := segmentAt(m.Segments, at)
-			count[s.State]++
+			count[segmentAt(m.Segments, state.Since).State]++
 		}
 		var words []string
 		for s, n := range count {
@@ -126,28 +79,16 @@ func writeFolded(p *textfmt.Page, g *timeline.Group) {
 				words = append(words, fmt.Sprintf("%d %v", n, timeline.State(s).Label()))
 			}
 		}
-		first := cell(phrase.Instant(at), timeColumn) + stateCell(state)
+		first := cell(phrase.Instant(state.Since), timeColumn) + stateCell(state)
 		p.Para(first, textfmt.Indent(timeColumn+stateColumn), strings.Join(words, ", "))
 	}
 }
 
-// changes lists the instants at which one of some lanes changes.
-func changes(lanes [][]timeline.Segment) []clock.Time {
-	var all []clock.Time
-	for _, lane := range lanes {
-		for _, s := range lane {
-			all = append(all, s.Since)
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// segmentAt returns what a lane is in at an instant, and whether that begins then.
-func segmentAt(lane []timeline.Segment, at clock.Time) (timeline.Segment, bool) {
+// segmentAt returns what a lane is in at an instant.
+func segmentAt(lane []timeline.Segment, at clock.Time) timeline.Segment {
 	i, found := slices.BinarySearchFunc(lane, at, func(s timeline.Segment, at clock.Time) int { return cmp.Compare(s.Since, at) })
 	if !found {
 		i--
 	}
-	return lane[max(0, i)], found
+	return lane[max(0, i)]
 }

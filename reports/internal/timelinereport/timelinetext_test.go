@@ -19,7 +19,7 @@ func TestTimelineTextIsNarrow(t *testing.T) {
 		crowd.Join(fmt.Sprintf("orders-%d", i+1))
 	}
 	row := reporttest.Begin("row", "orders", "orders").Create()
-	for i := range mostMembers + 1 {
+	for i := range maxBars + 1 {
 		row.Join(fmt.Sprintf("orders-%d", i+1))
 	}
 	runs := append(reporttest.HandMadeRuns(), crowd.Stabilize("orders-1"), row.Stabilize("orders-1"))

@@ -215,7 +215,8 @@
 			const highest = (points) => points.reduce((a, b) => (b[1] > a[1] ? b : a), [0, 0]);
 			const scale = Math.max(1, ...this.view.pictures.map((p) => Math.max(highest(inWindow(p))[1] * (steps ? 1 : 1.45), steps ? p.partitions ?? 0 : 0)));
 			const of = steps && picture.partitions ? ` of ${number(picture.partitions)}` : "";
-			const row = this.row("chart " + key, name, note, {}, (at) => [`${name}: ${steps ? "" : "about "}${number(valueAt(at))}${of}`]);
+			const lagAt = (at) => this.lagUnknown(picture).find((s) => s.since < at && at < s.until)?.why ?? "about " + number(valueAt(at));
+			const row = this.row("chart " + key, name, note, {}, (at) => [`${name}: ${steps ? number(valueAt(at)) + of : lagAt(at)}`]);
 			const base = this.y + chartHeight, y = (value) => (base - value / scale * (chartHeight - 2)).toFixed(1), points = inWindow(picture);
 			shape(row, "path", { d: `M${this.left} ${base + 0.5}H${this.right}`, stroke: colour("hatch") });
 			if (points.length) {
@@ -223,24 +224,37 @@
 				shape(row, "path", { d: `M${this.left} ${base}${outline}V${base}z`, fill: colour(fill) });
 				shape(row, "path", { d: `M${this.left} ${y(points[0][1])}${outline}`, fill: "none", stroke: colour(stroke), "stroke-width": 1.2, "stroke-linejoin": "round" });
 			}
-			for (const s of steps ? [] : this.visible(picture.lagUnknown)) {
+			const unknown = steps ? [] : this.lagUnknown(picture);
+			for (const s of unknown) {
 				const x = this.x(s.since) + 1, width = this.x(s.until) - x - 1;
-				if (width > 0) shape(row, "path", { d: box(x, this.y, width, chartHeight), fill: colour("unknown") });
-				new Line(this, row, base - 17).put(["not simulated"], (w) => (w < width ? [x + (width - w) / 2] : []), { fill: "muted" });
+				if (width > 0) shape(row, "path", { d: box(x, this.y, width, chartHeight + 1), fill: colour("unknown") });
+				new Line(this, row, base - 17).put([s.why], (w) => (w < width ? [x + (width - w) / 2] : []), { fill: "muted" });
 			}
-			const [at, peak] = steps ? this.plateau(points) : highest(points);
+			const plateau = steps ? this.plateau(points) : undefined;
+			const [at, peak] = plateau ?? highest(points.filter(([at]) => !unknown.some((s) => s.since < at && at < s.until)));
 			if (peak >= 0.5) {
-				const text = steps ? number(peak) + of : "peak " + number(peak), top = Number(y(peak)), roomAbove = top - this.y > 13;
-				const halo = { fill: stroke, bold: true, stroke: colour(steps && !roomAbove ? fill : "backdrop"), "stroke-width": 3, "paint-order": "stroke" };
+				const text = (plateau ? "" : "peak ") + number(peak) + of, top = Number(y(peak)), roomAbove = top - this.y > 13;
+				const halo = { fill: stroke, bold: true, stroke: colour(plateau && !roomAbove ? fill : "backdrop"), "stroke-width": 3, "paint-order": "stroke" };
 				new Line(this, row, roomAbove ? top - 4 : top + 13).put([text], (w) => [this.clamp(steps ? this.x(at) + 5 : this.x(at) - w - 8, w)], halo);
 			}
 			this.y = base + 9;
 		}
 
-		// plateau returns the step with the largest area. The highest step is often a spike too thin to label.
+		// lagUnknown returns the periods in which the curve of the lag would mislead. A run has 400 samples of it.
+		lagUnknown(picture) {
+			const periods = (picture.lagUnknown ?? []).map((s) => ({ ...s, why: "not simulated" })), step = picture.end / 400;
+			if (step > 5 && step > (this.to - this.from) / 20) {
+				const { since = 0, until = 0 } = picture.lagDetail ?? {}, why = "zoom out to see the lag";
+				periods.push({ since: 0, until: since, why }, { since: until, until: picture.end, why });
+			}
+			return this.visible(periods);
+		}
+
+		// plateau returns the step with the largest area, unless it is too thin to label.
 		plateau(points) {
-			const area = (i) => points[i][1] * ((points[i + 1]?.[0] ?? points[i][0]) - points[i][0]);
-			return points[points.reduce((best, _, i) => (area(i) > area(best) ? i : best), 0)] ?? [0, 0];
+			const width = (i) => this.x(points[i + 1]?.[0] ?? points[i][0]) - this.x(points[i][0]), area = (i) => points[i][1] * width(i);
+			const largest = points.reduce((best, _, i) => (area(i) > area(best) ? i : best), 0);
+			return points.length && width(largest) > 12 && points[largest][1] >= 0.5 ? points[largest] : undefined;
 		}
 
 		describe(picture, lane, at) {
@@ -275,7 +289,7 @@
 				const room = next && next.since < this.to ? Math.max(this.x(next.since) - x - 8, 26) : Infinity;
 				const texts = r.stuck ? [`${r.label}; stuck for ${took}`, `#${r.number} stuck for ${took}`, `#${r.number} stuck`] : [r.label];
 				line.parent = target;
-				line.put([...texts, "#" + r.number], (w) => (w <= room && (x + w <= this.right || w < 30 || r.stuck) ? [this.clamp(x, w)] : []), { fill, bold: r.stuck });
+				line.put([...texts, "#" + r.number], (w) => (w <= room && (x + w <= this.right || w < 30) ? [this.clamp(x, w)] : []), { fill, bold: r.stuck });
 			}
 			if (rebalances.length) this.y += lineHeight + 4;
 			this.notes(row, lane, top);
@@ -292,7 +306,7 @@
 				seconds(this.segments(picture, lane).filter((s) => picture.styles[s.rank].fault)) + this.visible(lane.marks).length / 1000;
 			const ranked = all.map((lane) => [lane, weight(lane)]).filter(([, w]) => w > 0).sort((a, b) => b[1] - a[1]);
 			const chosen = new Set(ranked.slice(0, maxLanes / 2).map(([lane]) => lane));
-			return { shown: all.filter((lane) => chosen.has(lane)), rest: all.filter((lane) => !chosen.has(lane) && !lane.stale) };
+			return { shown: all.filter((lane) => chosen.has(lane)), rest: all.filter((lane) => !chosen.has(lane)) };
 		}
 
 		segments(picture, lane) {
@@ -392,7 +406,7 @@
 			}
 			const urgency = (m) => ["left", "fault", "evicted"].indexOf(m.kind), drawn = new Set();
 			for (const m of marks.sort((a, b) => urgency(a) - urgency(b))) {
-				const x = this.x(m.at), key = m.kind + Math.round(x / 4);
+				const x = this.x(m.at), key = m.kind + Math.round(x / 18);
 				if (!drawn.has(key)) drawMark(shape(row, "g", { class: "mark " + m.kind }), m.kind, x, top + barHeight / 2);
 				drawn.add(key);
 				this.legend.marks.add(m.kind);
@@ -497,7 +511,7 @@
 		// when writes a time: since the start of a run, or on the clock of a log.
 		when(seconds, span = 0) {
 			const clock = this.pictures[0].clock;
-			if (!clock) return brief(span > 60 ? Math.round(seconds) : seconds);
+			if (!clock) return brief(span > 15 ? Math.round(seconds) : seconds);
 			const time = new Date(Math.round((clock + seconds) * 1000)).toISOString();
 			return (this.end > 86400 ? time.slice(5, 10) + " " : "") + time.slice(11, span < 10 ? 23 : 19);
 		}
