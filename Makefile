@@ -114,6 +114,12 @@ docs:
 	go run ./cmd/simulate presets --format markdown > docs/reference/presets.md
 	go test ./docs -count=1 -run TestExamples -update
 
+# Exports the picture that the README and docs/reports.md show.
+.PHONY: images
+images:
+	dir=$$(mktemp -d) && go run ./cmd/simulate run slow-poll --no-verify --quiet --out "$$dir" --formats plots >/dev/null && \
+		cp "$$dir/states.png" docs/images/timeline.png && rm -r "$$dir"
+
 # make record OUT=FILE.jsonl.gz SEED=7: COUNT=10 traces of the real coordinator of KAFKA=4.4.0, of FAMILY=all.
 record:
 	mvn -q -B -f sim/coordinator/conformance/record compile exec:exec -Dkafka.version=$(or $(KAFKA),4.4.0) \

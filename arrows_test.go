@@ -91,7 +91,7 @@ var arrows = map[string][]string{
 	"internal/remedy": {"internal/answer", "internal/harm", "lint", "sim/..."},
 	"internal/trial":  {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
-	"internal/picture":        {"internal/textfmt", "sim/...", "timeline"},
+	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
 	"internal/picture/logged": {"incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
 	"internal/safety": {"internal/answer", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},

@@ -15,11 +15,15 @@ import (
 // maxEncoded is how many bytes the segments of all pictures of a page may take.
 const maxEncoded = 3_000_000
 
+// maxNotes is how many marks, timers and blocks all pictures of a page may have.
+const maxNotes = 15_000
+
 // encoded is a picture as timeline.js reads it.
 type encoded struct {
 	Picture
-	Unit   float64 `json:"unit"` // of the segments, in seconds
-	Styles []Style `json:"styles"`
+	Unit    float64 `json:"unit"` // of the segments, in seconds
+	Styles  []Style `json:"styles"`
+	Thinned bool    `json:"thinned,omitempty"` // some marks, timers or blocks far from the focus are left out
 }
 
 // Encode returns pictures as a JSON array. Segments lose resolution, down from a millisecond, until they fit.
@@ -31,11 +35,46 @@ func Encode(pictures []Picture) (json.RawMessage, error) {
 			p.Unconsumed[j][1] = math.Round(p.Unconsumed[j][1]*1000) / 1000
 		}
 		all[i] = encoded{Picture: p, Styles: Styles}
+		all[i].thin(maxNotes / len(pictures))
 	}
 	for unit := time.Millisecond; !fit(all, unit) && unit < 24*time.Hour; {
 		unit *= 4
 	}
 	return json.Marshal(all)
+}
+
+// thin keeps about so many marks, timers and blocks: those nearest to the focus, and graceful leaves last.
+func (p *encoded) thin(most int) {
+	middle := (p.Focus[0] + p.Focus[1]) / 2
+	ofSpan := func(s Span) float64 { return math.Abs(s.Until - middle) }
+	ofMark := func(m Mark) float64 {
+		if m.Kind == Left {
+			return p.End + math.Abs(m.At-middle)
+		}
+		return math.Abs(m.At - middle)
+	}
+	var distances []float64
+	for _, lane := range p.Lanes {
+		for _, m := range lane.Marks {
+			distances = append(distances, ofMark(m))
+		}
+		for _, t := range lane.Timers {
+			distances = append(distances, ofSpan(t.Span))
+		}
+		for _, b := range lane.Blocks {
+			distances = append(distances, ofSpan(b.Span))
+		}
+	}
+	if p.Thinned = len(distances) > most; !p.Thinned {
+		return
+	}
+	slices.Sort(distances)
+	for i := range p.Lanes {
+		lane, limit := &p.Lanes[i], distances[most]
+		lane.Marks = slices.DeleteFunc(slices.Clone(lane.Marks), func(m Mark) bool { return ofMark(m) > limit })
+		lane.Timers = slices.DeleteFunc(slices.Clone(lane.Timers), func(t Timer) bool { return ofSpan(t.Span) > limit })
+		lane.Blocks = slices.DeleteFunc(slices.Clone(lane.Blocks), func(b Block) bool { return ofSpan(b.Span) > limit })
+	}
 }
 
 // fit encodes all segments at a resolution, and reports whether they fit.

@@ -2,6 +2,7 @@ package picture
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -22,9 +23,15 @@ type trouble struct {
 	timer bool
 }
 
-// focus returns the period around the most harmful incident, or everything if nothing happened.
-func (p *Picture) focus() [2]float64 {
-	worst := worstIncident(p.troubles())
+// focus returns the period around the incident of the verdict or else the most harmful one, or everything if nothing happened.
+func (p *Picture) focus(verdict float64) [2]float64 {
+	all := p.troubles()
+	for i := range all {
+		if all[i].Touches(Span{verdict - 1, verdict + 5}) { // its effect can take a heartbeat to show
+			all[i].harm = math.Inf(1)
+		}
+	}
+	worst := worstIncident(all)
 	if len(worst) == 0 {
 		return [2]float64{0, p.End}
 	}

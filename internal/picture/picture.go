@@ -182,7 +182,8 @@ func (l *Lane) AddBlock(s Span) {
 }
 
 // Finish names the blocker of each rebalance and chooses the focus. The rebalances must be in order of time.
-func (p *Picture) Finish() {
+// If there is trouble at the time that the verdict is about, the focus is there. That time may be clock.Never.
+func (p *Picture) Finish(verdict clock.Time) {
 	longest := make([]float64, len(p.Rebalances))
 	for i := range p.Lanes {
 		lane := &p.Lanes[i]
@@ -202,7 +203,7 @@ func (p *Picture) Finish() {
 			}
 		}
 	}
-	p.Focus = p.focus()
+	p.Focus = p.focus(Seconds(verdict))
 }
 
 // rebalancesIn returns the indexes of the rebalances that overlap a period.

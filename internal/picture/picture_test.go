@@ -159,6 +159,26 @@ func disagreements(r *runner.Report, group int) (problems []string) {
 	return problems
 }
 
+// The picture opens where the verdict's fault is, and its lag has detail there.
+func TestFocusInLongRun(t *testing.T) {
+	p := run(t, "gc-pause-long", "duration=12h", "topic.orders.rate=1/s").Pictures[0]
+	points := slices.DeleteFunc(p.Lag, func(point picture.Point) bool { return point[0] < p.Focus[0] || point[0] > p.Focus[1] })
+	if p.Focus[0] < 200 || p.Focus[1] > 350 || len(points) < 100 {
+		t.Errorf("the focus is %v, with %d points of lag", p.Focus, len(points))
+	}
+}
+
+func TestEncodeKeepsEvictionsBeforeLeaves(t *testing.T) {
+	lane := picture.Lane{Marks: []picture.Mark{{At: 100_000, Kind: picture.Evicted}}}
+	for i := range 100_000 {
+		lane.Marks = append(lane.Marks, picture.Mark{At: float64(i), Kind: picture.Left})
+	}
+	data, err := picture.Encode([]picture.Picture{{End: 100_000, Lanes: []picture.Lane{lane}}})
+	if text := string(data); err != nil || len(text) > 1e6 || !strings.Contains(text, `"evicted"`) || !strings.Contains(text, `"thinned":true`) {
+		t.Errorf("error %v, %d bytes", err, len(data))
+	}
+}
+
 func TestEncode(t *testing.T) {
 	var lane picture.Lane
 	lane.Extend(clock.At(3*time.Millisecond), timeline.Down)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/harm"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -21,11 +22,11 @@ func OfTrace(options metrics.Options, s *scenario.Scenario, events []trace.Event
 	for _, e := range events {
 		trace.Tee{fold, lanes, f}.Record(e)
 	}
-	return f.Pictures(lanes.Timeline(end), fold.Detailed(end), fold.Curves(end))
+	return f.Pictures(lanes.Timeline(end), fold.Detailed(end), fold.Curves(end), nil)
 }
 
-// Pictures returns a picture for each group of a finished run's summary, in the same order.
-func (f *Fold) Pictures(t timeline.Timeline, s metrics.Summary, curves []metrics.Curves) []Picture {
+// Pictures returns a picture for each group of a finished run's summary, in the same order. Faults may be nil.
+func (f *Fold) Pictures(t timeline.Timeline, s metrics.Summary, curves []metrics.Curves, faults harm.Faults) []Picture {
 	pictures := make([]Picture, len(s.Groups))
 	for i := range s.Groups {
 		summary := &s.Groups[i]
@@ -37,7 +38,11 @@ func (f *Fold) Pictures(t timeline.Timeline, s metrics.Summary, curves []metrics
 		}
 		d.addRebalances(summary)
 		d.addUnconsumed(summary)
-		d.Finish()
+		verdict := clock.Never
+		if j := slices.IndexFunc(faults[summary.Name], (*harm.Fault).Troubles); j >= 0 {
+			verdict = faults[summary.Name][j].Worst().At
+		}
+		d.Finish(verdict)
 		if j := slices.IndexFunc(curves, func(c metrics.Curves) bool { return c.Group == summary.Name }); j >= 0 {
 			d.addLag(&curves[j])
 		}

@@ -66,7 +66,7 @@ func (c *Course) IgnoresRoutine() bool { return c.sinks.IgnoresRoutine() }
 // Tell adds the course to the report of the run.
 func (c *Course) Tell(r *Report) {
 	r.Timeline, r.Curves = c.lanes.Timeline(r.At), c.fold.Curves(r.At)
-	r.Pictures = c.notes.Pictures(r.Timeline, r.Summary, r.Curves)
+	r.Pictures = c.notes.Pictures(r.Timeline, r.Summary, r.Curves, r.Faults)
 	if c.events != nil {
 		r.Events = c.events.Events
 		r.Names = c.fold.NamesIn(r.Events)

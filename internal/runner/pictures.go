@@ -12,7 +12,7 @@ import (
 func Pictures(r *Report) []picture.Picture {
 	all := slices.Clone(r.Pictures)
 	if all == nil {
-		all = picture.NewFold(nil, nil).Pictures(r.Timeline, r.Summary, r.Curves)
+		all = picture.NewFold(nil, nil).Pictures(r.Timeline, r.Summary, r.Curves, r.Faults)
 	}
 	all = slices.DeleteFunc(all, func(p picture.Picture) bool { return len(p.State.Segments) == 0 })
 	slices.SortStableFunc(all, func(a, b picture.Picture) int { return cmp.Compare(b.Downtime, a.Downtime) })

@@ -22,6 +22,7 @@ import (
 // Window is the part of the logs to draw.
 type Window struct {
 	From, To   logs.Instant
+	Verdict    logs.Instant   // the time that the finding is about, if any
 	Location   *time.Location // of the clock to show; nil is UTC
 	MaxMembers int            // only the latest member IDs are drawn
 }
@@ -46,7 +47,11 @@ func Picture(g *incident.Group, w Window) picture.Picture {
 	for i := range g.Faults {
 		d.addFault(&g.Faults[i])
 	}
-	d.Finish()
+	verdict := clock.Never
+	if d.has(w.Verdict) {
+		verdict = d.at(w.Verdict, 0)
+	}
+	d.Finish(verdict)
 	return d.Picture
 }
 

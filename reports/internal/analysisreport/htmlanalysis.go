@@ -130,7 +130,8 @@ func Pictures(a Analysis) []picture.Picture {
 	groups := a.urgent()[:min(len(a.Groups), mostPageGroups)]
 	var pictures []picture.Picture
 	for _, g := range groups {
-		pictures = append(pictures, logged.Picture(g, logged.Window{From: a.From, To: a.To, Location: a.Location, MaxMembers: mostLanes / len(groups)}))
+		window := logged.Window{From: a.From, To: a.To, Verdict: a.findings(g)[0].At, Location: a.Location, MaxMembers: mostLanes / len(groups)}
+		pictures = append(pictures, logged.Picture(g, window))
 	}
 	return pictures
 }

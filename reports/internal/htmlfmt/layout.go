@@ -80,6 +80,16 @@ func starting(from, to float64) func(float64) []float64 {
 	}
 }
 
+// spaced leaves out each item that is closer than a distance to the one before.
+func spaced[T any](all []T, distance float64, x func(T) float64) (kept []T) {
+	for _, item := range all {
+		if len(kept) == 0 || math.Abs(x(item)-x(kept[len(kept)-1])) >= distance {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
+
 func about(seconds float64) string {
 	return metrics.Brief(picture.Time(seconds).SinceStart().Round(time.Second))
 }
@@ -218,6 +228,8 @@ func (l *layout) lane(p *picture.Picture, lane *picture.Lane, rebalances []pictu
 	l.rebalances(rebalances)
 	timers := slices.DeleteFunc(slices.Clone(lane.Timers), func(t picture.Timer) bool { return !t.Touches(l.window) })
 	marks := slices.DeleteFunc(slices.Clone(lane.Marks), func(m picture.Mark) bool { return m.At < l.window.Since || m.At > l.window.Until })
+	timers = spaced(timers, 2, func(t picture.Timer) float64 { return l.x(t.Until) })
+	marks = spaced(marks, 12, func(m picture.Mark) float64 { return l.x(m.At) })
 	for _, t := range timers {
 		l.timer(t, l.Height+4)
 	}
@@ -253,7 +265,7 @@ func (l *layout) bar(lane *picture.Lane, timed bool) {
 	for _, s := range lane.Segments {
 		span, rank := picture.NewSpan(s.Since, s.Until), picture.Rank(s.State)
 		from, to := l.x(span.Since), l.x(span.Until)
-		if !picture.Styles[rank].Routine {
+		if picture.Styles[rank].Fault || s.State.OfGroup() && !picture.Styles[rank].Routine {
 			to = max(to, from+1)
 		}
 		if span.Overlap(l.window) > 0 && to >= max(from, reached[rank])+0.5 && picture.Styles[rank].Colour != "" {
@@ -268,7 +280,7 @@ func (l *layout) bar(lane *picture.Lane, timed bool) {
 		l.paint(&picture.Styles[rank], boxes...)
 	}
 	labels := l.line(14)
-	for _, b := range lane.Blocks {
+	for _, b := range spaced(lane.Blocks, 1, func(b picture.Block) float64 { return l.x(b.Since) + l.x(b.Until) }) {
 		if from, to := l.x(b.Since), l.x(b.Until); b.Touches(l.window) {
 			l.stroke("backdrop", 4, box(from, l.Height-1, to-from, barHeight+2))
 			l.stroke("blocker", 2, box(from, l.Height-1, to-from, barHeight+2))
@@ -324,6 +336,7 @@ func (l *layout) paint(style *picture.Style, boxes ...[]XY) {
 
 func (l *layout) rebalances(all []picture.Rebalance) {
 	visible := slices.DeleteFunc(slices.Clone(all), func(r picture.Rebalance) bool { return !r.Touches(l.window) })
+	visible = spaced(visible, 1, func(r picture.Rebalance) float64 { return l.x(r.Until) })
 	labels := l.line(lineHeight + 2)
 	for i, r := range visible {
 		x, limit, colour := l.x(r.Since), plotRight, "muted"

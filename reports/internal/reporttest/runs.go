@@ -80,7 +80,7 @@ func (h *HandMade) Report() runner.Report {
 		Events:       h.Events,
 		Chains:       explain.Explain(h.Events, fold),
 		Timeline:     lanes,
-		Pictures:     notes.Pictures(lanes, summary, curves),
+		Pictures:     notes.Pictures(lanes, summary, curves, nil),
 		Curves:       curves,
 		Clients:      h.clients(),
 		Names:        fold.NamesIn(h.Events),

@@ -158,7 +158,7 @@ func newHTMLGroup(r *runner.Report, i int, drawn *picture.Picture) htmlfmt.Group
 		h.Times, h.Facts, h.Anomalies = timesOf(g), factsOf(g), anomaliesOf(g, false)
 	}
 	htmlGroupChains(&h, r, g)
-	for n := range g.Stuck {
+	for n := range g.Stuck[:min(len(g.Stuck), len(h.Chains)+1)] {
 		h.Stuck = append(h.Stuck, newHTMLStay(h.ID, g, n))
 	}
 	if drawn != nil {

@@ -335,8 +335,9 @@
 		// bar draws the states of a lane, and outlines where it blocks a rebalance.
 		bar(row, picture, lane, legend) {
 			const segments = this.segments(picture, lane), outlines = [], reached = [];
+			const thinnest = (style) => (style.routine ? 0.1 : style.fault || lane === picture.state ? 1 : 0.3);
 			for (const s of segments) {
-				const x = this.x(s.since), until = Math.max(this.x(s.until), x + (picture.styles[s.rank].routine ? 0.1 : 1));
+				const x = this.x(s.since), until = Math.max(this.x(s.until), x + thinnest(picture.styles[s.rank]));
 				if (until < reached[s.rank] + 0.5) continue; // that pixel has this colour already
 				reached[s.rank] = until;
 				if (until - x > 1.5) legend.add(s.rank);
@@ -350,7 +351,7 @@
 			for (const s of segments.filter((s) => this.x(s.until) - this.x(s.since) > 20)) {
 				const style = picture.styles[s.rank], x = this.x(s.since), end = this.x(s.until), pad = lane.marks?.some((m) => Math.abs(this.x(m.at) - x) < 7) ? 10 : 5;
 				let texts = [style.label, style.short];
-				if (style.fault && !lane.stale && !picture.clock) texts = [`${style.label} for ${about(s.until - s.since)}`, ...texts];
+				if (style.fault && !lane.stale && !picture.clock && picture.unit < 0.5) texts = [`${style.label} for ${about(s.until - s.since)}`, ...texts];
 				if (style.label === "consuming") texts = s.count === labelledCount ? [] : [plural(s.count ?? 0, "partition")];
 				else if (style.colour === "processing" && s.until - s.since < 20 || !style.colour) continue;
 				const fill = style.fault ? "on-fault" : style.routine && style.colour !== "processing" ? "muted" : "text";
@@ -418,19 +419,19 @@
 			this.y += lineHeight;
 		}
 
-		// stack draws many members in one row. The height of a colour is the share of them in that state.
+		// stack draws many members in one row. The height of a colour is the mean share of them in that state.
 		stack(picture, lanes, others) {
 			const height = 2 * barHeight, columns = Math.ceil((this.right - this.left) / 2), width = (this.right - this.left) / columns;
-			const states = picture.styles.length, counts = new Uint32Array(columns * states), worst = new Int8Array(columns);
+			const states = picture.styles.length, counts = new Float32Array(columns * states);
 			for (const lane of lanes) {
-				worst.fill(-1);
 				for (const s of this.segments(picture, lane)) {
-					const last = Math.min(columns - 1, Math.floor((this.x(s.until) - this.left) / width));
-					for (let k = Math.floor((this.x(s.since) - this.left) / width); k <= last; k++) worst[k] = Math.max(worst[k], s.rank);
+					const from = (this.x(s.since) - this.left) / width, to = (this.x(s.until) - this.left) / width;
+					for (let k = Math.floor(from); k < Math.min(to, columns); k++) counts[k * states + s.rank] += Math.min(to, k + 1) - Math.max(from, k);
 				}
-				worst.forEach((rank, k) => { if (rank >= 0) counts[k * states + rank]++; });
 			}
-			const column = (k) => [...counts.subarray(k * states, (k + 1) * states).entries()].filter(([, n]) => n).reverse();
+			const shares = Array.from({ length: columns + 1 }, (_, k) =>
+				[...counts.subarray(k * states, (k + 1) * states)].map((n, rank) => [rank, Math.round(n * 10) / 10]).filter(([, n]) => n).reverse());
+			const column = (k) => shares[k] ?? [];
 			const row = this.row("lane stack", plural(lanes.length, others ? "other member" : "member"), "stacked by state", {},
 				(at) => column(Math.floor((this.x(at) - this.left) / width)).map(([rank, n]) => `${n} ${picture.styles[rank].label}`));
 			const outlines = [];
@@ -439,7 +440,7 @@
 				let y = this.y;
 				for (const [rank, n] of column(k)) {
 					(outlines[rank] ??= []).push(box(this.left + k * width, y, (next - k) * width + 0.3, height * n / lanes.length));
-					if (next - k > 1) this.legend.Members.add(rank);
+					if (n > lanes.length / 40) this.legend.Members.add(rank);
 					y += height * n / lanes.length;
 				}
 			}
@@ -557,7 +558,8 @@
 				evicted: ["removed by a timeout"], left: ["left"], fault: ["fault"],
 			};
 			this.legend.replaceChildren(...states, html("div", "", ...Object.entries(symbols).filter(([kind]) => sheet.legend.marks.has(kind))
-				.map(([kind, [label, draw]]) => entry(label, draw ?? ((icon) => drawMark(icon, kind, 9, 6))))));
+				.map(([kind, [label, draw]]) => entry(label, draw ?? ((icon) => drawMark(icon, kind, 9, 6))))),
+				html("div", "", ...this.pictures.some((p) => p.thinned) ? ["Some marks and timers far from the incident are left out."] : []));
 		}
 
 		// drawOverview draws the whole time with its rebalances, and frames the window.
