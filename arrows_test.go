@@ -58,7 +58,7 @@ var arrows = map[string][]string{
 	"internal/phrase":                 {"internal/answer", "internal/harm", "internal/runner", "internal/textfmt", "sim/..."},
 	"reports/internal/plotfmt":        {"internal/picture", "reports/internal/htmlfmt", "sim/..."},
 	"reports/internal/reporttest":     {"internal/picture", "explain", "internal/runner", "reports/internal/htmlfmt", "reports/internal/plotfmt", "sim/...", "timeline"},
-	"reports/internal/reproreport":    renderer("internal/picture/logged", "internal/runner", "incident", "reproduce"),
+	"reports/internal/reproreport":    renderer("incident/logs", "internal/picture/logged", "internal/runner", "incident", "reproduce"),
 	"reports/internal/runreport":      renderer("internal/harm", "diff", "explain", "internal/runner"),
 	"internal/textfmt":                {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
