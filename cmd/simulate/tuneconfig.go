@@ -25,7 +25,7 @@ func (f *tuneFlags) describeFleet(c *cobra.Command) {
 
 // source opens a scenario. For an application's configuration, it returns the scenario that init --link would write.
 func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.Source, error) {
-	i := &f.fleet
+	i := f.fleet // a copy, so that the next command repeats the flags as they were typed
 	source, measured := check.Source{Name: name}, i.measured.Snapshot != nil || isSnapshot(name)
 	isDirectory := project.IsDirectory(name) && !slices.Contains(scenarios.Names(), name)
 	if isDirectory { // the scenario stands in the directory, and links it

@@ -56,7 +56,7 @@ func (s simulate) run(t testing.TB, code int, args ...string) result {
 	return result{stdout.String(), stderr.String(), time.Since(start), peak}
 }
 
-// The command that analyze suggests must read the same cluster.
+// The suggested next command must read the same cluster and group.
 func TestNextCommand(t *testing.T) {
 	testenv.Long(t)
 	command := buildSimulate(t)
@@ -67,6 +67,7 @@ func TestNextCommand(t *testing.T) {
 	}
 	wantText(t, next("analyze", "--bootstrap-server", address), "--bootstrap-server", address)
 	wantText(t, next("analyze", "--bootstrap-server", address, "--save", saved), saved)
+	wantText(t, next("tune", "--bootstrap-server", address), address, "--group group-1")
 	wantText(t, next("analyze", "--bootstrap-server", withoutReadRight().start(t)), "--bootstrap-server", "--follow")
 }
 

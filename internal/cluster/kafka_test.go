@@ -60,7 +60,8 @@ func TestKafka(t *testing.T) {
 			`group.protocol = "consumer"`)
 	})
 	t.Run("tune, lint and reproduce", func(t *testing.T) {
-		wantText(t, command.run(t, 0, as("reader", "tune", "--group", "orders")...).stdout, "RECOMMENDED", "session.timeout.ms 12s", "Validated")
+		wantText(t, command.run(t, 0, as("reader", "tune", "--group", "orders", "--verbose")...).stdout,
+			"RECOMMENDED", "session.timeout.ms 12s", "Validated on")
 		wantText(t, command.run(t, 0, as("reader", "lint")...).stdout, "group orders", "(12s)", "group payments", "(13s)")
 		wantText(t, command.run(t, 0, as("reader", "reproduce", "--group", "orders", "--budget", "20")...).stdout, "[[fleet]]", "[[event]]")
 	})

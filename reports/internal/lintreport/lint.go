@@ -85,7 +85,10 @@ func writeFinding(p *textfmt.Page, file string, f *lint.Finding) {
 	if f.Rule.Severity == lint.Error {
 		severity = p.Bad(severity)
 	}
-	p.Line(fmt.Sprintf("%s:%d:%d: %s: %s", textfmt.Clean(file), f.Line, f.Column, severity, f.Rule.ID))
+	if f.Line > 0 { // a cluster has no lines
+		file += fmt.Sprintf(":%d:%d", f.Line, f.Column)
+	}
+	p.Line(fmt.Sprintf("%s: %s: %s", textfmt.Clean(file), severity, f.Rule.ID))
 	p.Para(textfmt.Indent(4), textfmt.Indent(4), textfmt.Clean(f.Text)+".")
 	p.Para(textfmt.Indent(4)+"Fix: ", textfmt.Indent(6), textfmt.Clean(f.Instead))
 	if f.Set != "" {
