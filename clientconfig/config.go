@@ -87,6 +87,9 @@ type Setting struct {
 	Column int
 
 	Spelled, Text string // the key and the value of a timeout, a number or the assignors, as the file writes them
+
+	Supplier, KeyFile string // see scenario.Origin
+	Variable          bool
 }
 
 // Reason says why something is not taken over.

@@ -15,7 +15,10 @@ import (
 
 // Origin returns the position of a setting.
 func (s Setting) Origin() scenario.Origin {
-	return scenario.Origin{File: s.File, Line: s.Line, Column: s.Column, Key: s.Spelled, Text: s.Text}
+	return scenario.Origin{
+		File: s.File, Line: s.Line, Column: s.Column, Key: s.Spelled, Text: s.Text,
+		Supplier: s.Supplier, KeyFile: s.KeyFile, Variable: s.Variable,
+	}
 }
 
 // ScenarioSettings returns everything that a scenario takes, with the keys and values of scenario.LinkedValue.

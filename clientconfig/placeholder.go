@@ -1,6 +1,7 @@
 package clientconfig
 
 import (
+	"cmp"
 	"bytes"
 	"path/filepath"
 	"regexp"
@@ -80,6 +81,9 @@ func (p *placeholders) resolve(e *entry) {
 		e.note = "the default in the code"
 	}
 	if from != nil { // the line to edit
+		if e.supplier, e.keyFile = new(*cmp.Or(from.supplier, from)), e.file.name; e.inCode() {
+			e.keyFile = from.file.name
+		}
 		e.file, e.offset, e.line = from.file, from.offset, from.line
 	}
 }

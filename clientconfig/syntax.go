@@ -47,6 +47,9 @@ type entry struct {
 	note  string
 	left  *Left
 
+	supplier *entry // gives the value through a placeholder
+	keyFile  string // where the key stands, if the entry has moved to its supplier
+
 	code    *codeConsumer // set for a setting in source code
 	written string        // the text that the code reads, if its value has another unit
 	doubt   string        // why the value is only a guess

@@ -246,6 +246,13 @@ func (m *merger) one(e *entry) *Left {
 	}
 	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey {
 		s.Spelled, s.Text = e.spelled, e.value
+		from := cmp.Or(e.supplier, e)
+		if s.Variable = from.env; from.spelled != e.spelled {
+			s.Supplier = from.spelled
+		}
+		if keyIsVariable := e.env || from.env && s.Supplier == ""; !keyIsVariable {
+			s.KeyFile = cmp.Or(e.keyFile, s.File)
+		}
 		if strings.HasPrefix(e.value, e.written) { // it may have a placeholder of its own
 			s.Text = cmp.Or(e.written, e.value)
 		}

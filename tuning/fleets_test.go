@@ -64,8 +64,13 @@ func truth(t *testing.T, name string, seeds int) (values []string, holds []bool,
 	s.race.budget = math.MaxInt
 	least := math.Inf(1)
 	for i, c := range append(s.race.candidates, s.present) {
-		if err := s.spend(t.Context(), seeds, c); err != nil {
-			t.Fatal(err)
+		for _, n := range []int{seeds / 20, seeds / 4, seeds} {
+			if err := s.spend(t.Context(), n, c); err != nil {
+				t.Fatal(err)
+			}
+			if failsAnyway(s, c, seeds) {
+				break
+			}
 		}
 		values, holds = append(values, c.settings[0]), append(holds, s.race.holds(c))
 		if mean := average(c.sample(0)); holds[i] && mean < least {
@@ -76,6 +81,12 @@ func truth(t *testing.T, name string, seeds int) (values []string, holds []bool,
 		t.Fatalf("the limit does not divide the grid: %v", holds)
 	}
 	return values, holds, best
+}
+
+// failsAnyway reports whether a candidate misses its limit even if all its remaining runs count nothing. It then needs
+// no more of them.
+func failsAnyway(s *Search, c *candidate, seeds int) bool {
+	return s.race.limits[0].miss(append(c.sample(1), make([]float64, seeds-len(c.runs))...)) > 0 && !s.race.holds(c)
 }
 
 // TestShippedFleets checks that each built-in study gets a validated recommendation.

@@ -127,6 +127,9 @@ func TestReportedCases(t *testing.T) {
 			if said := fmt.Sprint(r.Config, r.Rollout, r.Production.Guesses, r.Production.Incurable); !strings.Contains(said, c.says) {
 				t.Errorf("%s does not say %q", said, c.says)
 			}
+			if c.file == "poll-loop" {
+				checkEvictingNeighboursAreMarked(t, &r)
+			}
 		})
 	}
 }
@@ -150,9 +153,8 @@ func TestOwnGoalWarnsOfTheFloor(t *testing.T) {
 	}
 }
 
-func TestNeighboursThatEvictAreMarked(t *testing.T) {
-	testenv.Long(t)
-	r := search(t, "testdata/production/poll-loop.toml")
+func checkEvictingNeighboursAreMarked(t *testing.T, r *Tune) {
+	t.Helper()
 	marked := 0
 	for _, step := range slices.Concat(r.Back, r.Beside) {
 		if c := step.Cell; c != nil && c.HealthyEvictions.Mean >= 1 {

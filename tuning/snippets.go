@@ -1,6 +1,8 @@
 package tuning
 
 import (
+	"cmp"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -41,17 +43,18 @@ var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|over
 // ignores the usual ones, and a more specific key overrides them.
 func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, origin scenario.Origin, usual Snippet) (where string, lines []string) {
 	name := strings.TrimPrefix(c.Key, remedy.Path(f, ""))
-	if separator := separatorOf(origin); origin.Key != "" && separator != "" {
+	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
-		return origin.File, []string{origin.Key + separator + valueLike(origin.Text, current, f, name, c.Value)}
+		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
+		if origin.Variable {
+			return origin.String() + " (a variable or argument)", []string{key + "=" + value}
+		}
+		return origin.File, []string{key + separator + value}
 	}
 	if origin.Key != "" && remedy.Profile(f).OnJava() { // source code, which overrides the configuration
 		return origin.String(), []string{name + "=" + valueLike("", 0, f, name, c.Value)}
 	} else if origin.Key != "" {
 		return origin.String(), usual.Lines
-	}
-	if group, _ := now.LinkedAt("fleet." + f.Name + ".group"); !hasExtension(origin.File) && group.File != "" { // a directory
-		origin.File = group.File
 	}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
 		sibling, _ := now.LinkedAt(remedy.Path(f, key))
@@ -60,22 +63,45 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		}
 		prefix, kafkaName := strings.CutSuffix(sibling.Key, key)
 		value := valueLike("", 0, f, name, c.Value)
-		switch separator := separatorOf(sibling); {
+		switch separator := separatorOf(sibling.KeyFile); {
 		case kafkaName && passThrough.MatchString(prefix) && separator != "":
-			return sibling.File, []string{prefix + name + separator + value}
-		case separator == "": // source code may set one key and leave the others to the configuration
+			return sibling.KeyFile, []string{prefix + name + separator + value}
+		case separator == "" && !sibling.Variable: // source code may set one key and leave the others to the configuration
 		case strings.HasPrefix(f.Plan.Client, "spring") && !strings.HasPrefix(strings.ToLower(sibling.Key), "spring"):
-			return "the code that creates the consumer (" + sibling.File + " has no key for this)", []string{name + "=" + value}
+			return "the code that creates the consumer (" + cmp.Or(sibling.KeyFile, sibling.File) + " has no key for this)", []string{name + "=" + value}
 		}
 	}
-	return remedy.InFile(origin.File, usual.Where, usual.Lines)
+	if file := applicationFile(now, f, origin.File); file != "" {
+		return remedy.InFile(file, usual.Where, usual.Lines)
+	}
+	return usual.Where, usual.Lines
 }
 
-func hasExtension(path string) bool { return len(filepath.Ext(path)) > 1 }
+// applicationFile returns the linked file that takes a new key, or "" if only directories, manifests and code are linked.
+func applicationFile(now *scenario.Scenario, f *scenario.Fleet, first string) string {
+	origins := slices.Collect(maps.Values(now.Origins))
+	group, _ := now.LinkedAt("fleet." + f.Name + ".group")
+	files := []string{first, group.File}
+	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
+		sibling, _ := now.LinkedAt(remedy.Path(f, key))
+		files = append(files, sibling.KeyFile)
+	}
+	if i := slices.IndexFunc(files, remedy.IsSpringFile); i >= 0 {
+		return files[i]
+	}
+	count, _ := now.LinkedAt("fleet." + f.Name + ".count")
+	for _, file := range files {
+		deploys := file == count.File || slices.ContainsFunc(origins, func(o scenario.Origin) bool { return o.File == file && o.Variable })
+		if separatorOf(file) != "" && !deploys {
+			return file
+		}
+	}
+	return ""
+}
 
 // separatorOf returns what stands between a key and its value in a file, or "" if it is not a file of keys and values.
-func separatorOf(o scenario.Origin) string {
-	switch filepath.Ext(o.File) {
+func separatorOf(file string) string {
+	switch filepath.Ext(file) {
 	case ".yml", ".yaml", ".json", ".conf":
 		return ": "
 	case ".properties", ".env", ".ini":

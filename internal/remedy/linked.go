@@ -8,10 +8,13 @@ import (
 
 var springFile = regexp.MustCompile(`^(application|bootstrap)(-.+)?\.(properties|ya?ml)$`)
 
+// IsSpringFile reports whether Spring Boot reads a file by its name.
+func IsSpringFile(file string) bool { return springFile.MatchString(filepath.Base(file)) }
+
 // InFile adapts the result of Snippet to the file that a scenario links.
 func InFile(file, where string, lines []string) (string, []string) {
 	name := filepath.Base(file)
-	spring := where == springProperties && springFile.MatchString(name)
+	spring := where == springProperties && IsSpringFile(name)
 	switch {
 	case !spring && name != where:
 		return file + " (adapt the keys to its syntax)", lines

@@ -18,6 +18,11 @@ type Origin struct {
 
 	// A consumer setting as the file writes it. Both are "" for other values.
 	Key, Text string
+
+	// A placeholder can take the value from another key or a variable, to which the position then points.
+	Supplier string // that key or variable; "" if Key has the value itself
+	KeyFile  string // the file that has Key; "" if Key is a variable
+	Variable bool   // the position is that of an environment variable or a command-line argument
 }
 
 func (o Origin) String() string { return fmt.Sprintf("%s:%d", printable(o.File), o.Line) }
