@@ -34,7 +34,7 @@ spec:
 	}
 	for _, c := range []struct{ application, container, want string }{
 		{group + session + ": ${SESSION:30000}", env("SESSION"),
-			fmt.Sprintf(variable, 11) + "[SESSION=20000]} {application.yml [" + request + ": 15000]"},
+			fmt.Sprintf(variable, 12) + "[SESSION=20000]} {application.yml [" + request + ": 15000]"},
 		{group + session + ": ${app.session}\napp.session: 45000", "image: g",
 			"application.yml [app.session: 20000 " + request + ": 15000]"},
 		{group + session + ": ${SESSION:30000}", "image: g", "application.yml [" + session + ": 20000 " + request + ": 15000]"},

@@ -139,7 +139,7 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 	if report.Outcome == tuning.Recommended && edits == "" && source.File && !f.fromConfiguration && !f.apply && f.out == "" {
 		report.Command = f.applyCommand(source.Name)
 	}
-	if edits != "" && report.Met && !f.apply && f.out == "" { // before the report, which ends with the next command
+	if edits != "" && report.Met && !f.fromConfiguration && !f.apply && f.out == "" { // before the report, which ends with the next command
 		t.notify(edits)
 	}
 	options := t.textOptions()
