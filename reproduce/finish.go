@@ -22,9 +22,6 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	for _, paragraph := range d.preface(r) {
 		comment(&b, paragraph)
 	}
-	for _, command := range d.questions() {
-		b.WriteString("#   " + command + "\n")
-	}
 	b.WriteByte('\n')
 	b.Write(d.text())
 	if r.Goal != nil {
@@ -66,20 +63,7 @@ func (d *draft) preface(r *Reproduction) []string {
 	for _, doubt := range r.Doubts {
 		all = append(all, "- "+doubt)
 	}
-	return append(all, "", "Next steps:")
-}
-
-// questions are commands that ask the scenario what else could have come of it.
-func (d *draft) questions() []string {
-	longer := ""
-	if d.duration < d.story.length+longestSession { // a longer timeout would expire after the end
-		longer = " --set duration=" + metrics.Duration(d.longer())
-	}
-	param := sessionTimeout + "=10s,30s,90s"
-	if d.story.consumer {
-		param = groupSession + "=45s,60s"
-	}
-	return []string{"simulate explain FILE --ablate", "simulate sweep FILE" + longer + " --param " + param}
+	return all
 }
 
 // longer returns a duration after which timeouts that are tried have run out that the log does not wait for.

@@ -114,7 +114,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current)}
 		fix.minor = len(worst) > 1 && !slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
-			return slices.Contains(standsFor[f], drafts[0].choices.pick(&worst[0][0]))
+			return slices.ContainsFunc(standsFor[f], func(k incident.FaultKind) bool { return slices.Contains(worst[0][0].Kinds, k) })
 		})
 		for i, s := range subjects {
 			changes := p.Changes(s.Scenario, s.Group.Name)
@@ -208,9 +208,11 @@ func overall(outcomes []Outcome) Effect {
 	return Depends
 }
 
-// doubt is the higher, the less a fix can be relied on to end the incident.
-func (f *Fix) doubt() int {
+// tier is the lower, the more a fix can be relied on to end the incident.
+func (f *Fix) tier() int {
 	switch {
+	case f.Effect == NoEffect || f.Effect == Harmful:
+		return 3
 	case f.ID == string(answer.LowerSession) && f.Guess != "": // the timeout may be short already
 		return 2
 	case f.minor:
@@ -219,7 +221,7 @@ func (f *Fix) doubt() int {
 	return 0
 }
 
-// byBenefit orders fixes by effect, doubt, healthy evictions and downtime. Of two that are within about 20 %, the one
+// byBenefit orders fixes by tier, effect, healthy evictions and downtime. Of two that are within about 20 %, the one
 // that changes fewer settings comes first.
 func byBenefit(a, b Fix) int {
 	order := []Effect{Helps, TradeOff, Depends, NoEffect, Harmful}
@@ -230,7 +232,7 @@ func byBenefit(a, b Fix) int {
 		total += a.Outcomes[i].Downtime + b.Outcomes[i].Downtime
 		downtime += a.Outcomes[i].Downtime - b.Outcomes[i].Downtime
 	}
-	return cmp.Or(slices.Index(order, a.Effect)-slices.Index(order, b.Effect), a.doubt()-b.doubt(),
+	return cmp.Or(a.tier()-b.tier(), slices.Index(order, a.Effect)-slices.Index(order, b.Effect),
 		sign(evictions, 0.01), sign(downtime, total/10), len(a.Config)-len(b.Config))
 }
 
@@ -244,10 +246,10 @@ func sign[N float64 | time.Duration](difference, tolerance N) int {
 
 // BestFix returns the index of the best fix under one hypothesis, by its index in Current, or -1 if none helps.
 func (r *Reproduction) BestFix(hypothesis int) int {
-	best, found := Fix{Effect: Depends, Outcomes: r.Current[hypothesis : hypothesis+1]}, -1
+	best, found := Fix{}, -1
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		if byBenefit(f, best) < 0 {
+		if (f.Effect == Helps || f.Effect == TradeOff) && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}
 	}

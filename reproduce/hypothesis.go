@@ -32,7 +32,10 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	if slices.Contains(f.Kinds, h.kind) {
 		return h.kind
 	}
-	return f.Kinds[max(0, slices.IndexFunc(f.Kinds, func(k incident.FaultKind) bool { return !slices.Contains(h.rivals, k) }))]
+	return f.Kinds[max(0, slices.IndexFunc(f.Kinds, func(k incident.FaultKind) bool {
+		needsLibrdkafka := k == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol()
+		return !slices.Contains(h.rivals, k) && !needsLibrdkafka
+	}))]
 }
 
 // silencers are the faults that can make a session expire. The logs list the likeliest three; the user may know better.

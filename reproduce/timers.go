@@ -73,6 +73,9 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 		if l.end == notRejoined && d.fate(l) != incident.FaultSlow {
 			needed = max(needed, s.deaf(l)+heartbeat)
 		}
+		if l.end == expired && d.fate(l) == incident.FaultRestart { // it had exited when its successor joined
+			needed = max(needed, since(l.fault.Until, l.fault.At)+time.Second)
+		}
 		if l.end == expired && !s.neverJoined(l) {
 			if known := d.boundSession(&b, l, heartbeat); known > 0 {
 				silences = append(silences, silence{known: known})

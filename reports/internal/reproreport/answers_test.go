@@ -20,7 +20,7 @@ func TestCaveatsAreShown(t *testing.T) {
 		},
 		"they assume slow processing. Instead, subscribe by topic name": func(r *reproduce.Reproduction) { r.Causes[0].Detail = incident.DetailTopicChange },
 		"A) group session timeout":                                      func(r *reproduce.Reproduction) { r.Fixes[0].Title = "group session timeout 1m30s" },
-		"If crash: session.timeout.ms=300000.": func(r *reproduce.Reproduction) {
+		"If crash: session.timeout.ms=5m.": func(r *reproduce.Reproduction) {
 			r.Settings[0].Origin, r.Hypotheses[1].Assumes = "assumed", []string{"session.timeout.ms=300000"}
 		},
 	} {

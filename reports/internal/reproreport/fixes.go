@@ -242,12 +242,10 @@ func (p *page) advice(i int) {
 	if f.Effect != reproduce.Helps {
 		label = "Option " + p.letter(i)
 	}
-	if f.Guess != "" {
+	if f.Guess != "" { // the value, and the notes that quote it, are no advice
 		key, value, _ := strings.Cut(f.Guess, "=")
 		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(title(f)), key)}
-		if !p.All { // the notes quote the value
-			notes = nil
-		}
+		notes = slices.DeleteFunc(slices.Clone(notes), func(note string) bool { return !p.All && strings.ContainsAny(note, "0123456789") })
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
 	} else if len(lines) == 0 {
 		lines = []string{textfmt.Capital(f.Title) + "."}

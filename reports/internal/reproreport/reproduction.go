@@ -219,14 +219,20 @@ func (p *page) selection() {
 	p.Labelled("Scope", strings.TrimSpace(text))
 }
 
+// settingText shortens key=value, and gives milliseconds as a duration.
+func settingText(setting string) string {
+	key, value, _ := strings.Cut(setting, "=")
+	if d, err := time.ParseDuration(value + "ms"); err == nil && strings.HasSuffix(key, ".ms") {
+		value = metrics.Duration(d)
+	}
+	return key + "=" + textfmt.Short(value)
+}
+
 // assumed names the client settings that no log line or flag states.
 func (p *page) assumed() {
 	var assumed, derived []string
 	for _, s := range p.r.Settings {
-		text := s.Key + "=" + textfmt.Short(strings.Trim(s.Value, `["]`))
-		if d, err := time.ParseDuration(s.Value + "ms"); err == nil && strings.HasSuffix(s.Key, ".ms") {
-			text = s.Key + "=" + metrics.Duration(d)
-		}
+		text := settingText(s.Key + "=" + strings.Trim(s.Value, `["]`))
 		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
 		switch {
 		case s.Fleet == "" || !decides && p.notes < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
@@ -262,7 +268,11 @@ func otherAssumptions(r *reproduce.Reproduction) string {
 		}
 		faults = append(faults, string(h.Fault))
 		if i+1 == len(r.Hypotheses) || !slices.Equal(h.Assumes, r.Hypotheses[i+1].Assumes) {
-			text += " If " + strings.Join(faults, " or ") + ": " + textfmt.Clean(strings.Join(h.Assumes, ", ")) + "."
+			settings := make([]string, len(h.Assumes))
+			for n, setting := range h.Assumes {
+				settings[n] = settingText(setting)
+			}
+			text += " If " + strings.Join(faults, " or ") + ": " + strings.Join(settings, ", ") + "."
 			faults = nil
 		}
 	}
