@@ -38,8 +38,12 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
 	}
-	if fleet := d.fleetOf(p); kind == incident.FaultRestart && fleet.streams() && !fleet.leavesOnClose() { // it closes without a LeaveGroup
+	// Streams and static members close without a LeaveGroup. Any other member that stopped without one was not closed.
+	switch fleet := d.fleetOf(p); {
+	case kind == incident.FaultRestart && fleet.streams() && !fleet.leavesOnClose():
 		a.do = scenario.Stop
+	case kind == incident.FaultDeployment && f != nil && f.Symptom <= incident.SymptomRemoved && !fleet.streams() && !fleet.static:
+		a.do = scenario.Kill
 	}
 	if kind == incident.FaultNetwork { // the log shows when traffic resumed, which includes TCP's retransmission delay
 		a.keys = []pair{{"held", "true"}}

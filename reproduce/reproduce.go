@@ -248,9 +248,9 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
 	}
-	for _, c := range g.Causes {
-		if len(s.story.faults) == 0 {
-			r.Causes = append(r.Causes, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: c.Text})
+	if len(s.story.faults) == 0 {
+		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {
+			r.Causes = []Cause{{Faults: []incident.FaultKind{}, Count: 1, Evidence: cause}}
 		}
 	}
 	for _, f := range t.draft.fleets {

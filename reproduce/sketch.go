@@ -134,6 +134,7 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	case fault.Symptom == incident.SymptomCoordinator:
 		a.do, a.keys = scenario.Reset, nil
 	case kind == incident.FaultDeployment:
+		a.at -= fault.For
 	case fault.Symptom == incident.SymptomLateJoin && transient(kind):
 		a.at, a.lasts, a.guessed = at-time.Second, time.Second+cmp.Or(rest, d.story.length-at+pastLog), rest == 0
 		d.add(d.newcomer(f, at))
@@ -160,8 +161,8 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	if slices.ContainsFunc(d.acts, func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }) {
 		return // another report of the same fault
 	}
-	if d.add(a); kind == incident.FaultRestart {
-		d.add(act{at: at + rest, do: scenario.Start, who: a.who, aims: -1, ends: -1})
+	if d.add(a); kind == incident.FaultRestart || kind == incident.FaultDeployment && fault.Until != logs.NoTime {
+		d.add(act{at: max(at+rest, a.at+time.Second), do: scenario.Start, who: a.who, aims: -1, ends: -1})
 	}
 }
 

@@ -51,6 +51,9 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 			name = fmt.Sprintf("incident-%d.toml", n)
 		}
 		return slices.Concat(f.command, []string{"-o " + name})
+	case (r.Verdict == reproduce.NotReproduced || len(r.Hypotheses) == 0 && r.Goal == nil) && repeatable:
+		flags := slices.IndexFunc(f.command, func(word string) bool { return strings.HasPrefix(word, "--") }) // --output is one
+		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
 	case len(r.Current) > 1 && len(r.Fixes) > 0 && r.Fixes[0].Effect != reproduce.Helps && repeatable:

@@ -110,7 +110,7 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Routine:
 		return "A planned change needs no fix. If it was not planned, check for crash loops and autoscaling."
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
-		return `The logs show no fault that a consumer timeout would fix. "simulate analyze" gives the reason of each rebalance.`
+		return `The logs show no fault that a consumer timeout would fix. "simulate analyze" suggests other fixes.`
 	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
 		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
 	case len(r.Fixes) > 0:

@@ -68,8 +68,10 @@ func (p *page) write() {
 		p.Blank()
 	}
 	p.selection()
-	p.assumed()
-	p.match()
+	if r.Blocker == nil || r.Verdict != reproduce.NotReproduced || p.All {
+		p.assumed()
+		p.match()
+	}
 	p.scenario()
 	if p.All {
 		p.details()
@@ -214,7 +216,7 @@ func (p *page) selection() {
 		text += "Only its beginning is rebuilt. "
 	}
 	if from, _, _ := strings.Cut(p.r.From, "."); (text != "" || s.Partial) && from != "unknown" {
-		text += "The incident starts at " + from + "."
+		text += "The scenario starts at " + from + "."
 	}
 	p.Labelled("Scope", strings.TrimSpace(text))
 }
