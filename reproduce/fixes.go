@@ -249,7 +249,8 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{}, -1
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		if (f.Effect == Helps || f.Effect == TradeOff) && (found < 0 || byBenefit(f, best) < 0) {
+		bySession := f.ID == string(answer.Static) && transient(f.Outcomes[0].Fault) // only its longer timeout acts
+		if (f.Effect == Helps || f.Effect == TradeOff) && !bySession && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}
 	}

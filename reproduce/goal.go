@@ -20,13 +20,14 @@ type Goal struct {
 
 // goal derives the goal from the best fix under the draft's hypothesis. It is nil if no fix reaches one.
 func (d *draft) goal(ctx context.Context, r *Reproduction) *Goal {
-	if len(r.Current) == 0 || r.BestFix(0) < 0 {
+	best := r.BestFix(0)
+	if len(r.Fixes) > 0 && r.Fixes[0].Effect == Helps { // under every hypothesis
+		best = 0
+	}
+	if best < 0 {
 		return nil
 	}
-	set := r.Fixes[r.BestFix(0)].Outcomes[0].Set
-	if r.Fixes[0].Effect == Helps { // under every hypothesis
-		set = r.Fixes[0].Outcomes[0].Set
-	}
+	set := r.Fixes[best].Outcomes[0].Set
 	before, after := d.measure(ctx, nil), d.measure(ctx, set)
 	if before == nil || after == nil {
 		return nil

@@ -47,6 +47,9 @@ func effect(f *reproduce.Fix) string {
 // shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall.
 func (p *page) shown() []int {
 	var rows []int
+	if p.r.Fixes[0].Effect == reproduce.Helps || len(p.r.Current) == 1 { // the advice is about it
+		rows = []int{0}
+	}
 	for h := range p.r.Current {
 		if i := p.r.BestFix(h); i >= 0 && !slices.Contains(rows, i) {
 			rows = append(rows, i)
@@ -225,6 +228,9 @@ func clientOf(r *reproduce.Reproduction) answer.Client {
 func (p *page) bestUnder(hypothesis int) string {
 	r := p.r
 	i, repair := r.BestFix(hypothesis), repairOf(r, hypothesis)
+	if repair != "" && p.terse() {
+		repair = "remove that fault"
+	}
 	switch {
 	case i < 0:
 		return repair

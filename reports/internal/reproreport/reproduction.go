@@ -35,6 +35,8 @@ type page struct {
 	r *reproduce.Reproduction
 }
 
+func (p *page) terse() bool { return p.room == rooms[len(rooms)-1] }
+
 // ReproductionText writes the verdict, the cause and the fixes, on one screen of 80 columns.
 func ReproductionText(w io.Writer, r reproduce.Reproduction) error { return Text(w, r, false) }
 
@@ -331,6 +333,7 @@ func (p *page) scenario() {
 	switch {
 	case r.Goal != nil && r.Goal.Written:
 		text += " expects " + textfmt.Clean(r.Goal.That) + ", so check fails until it has the fix."
+	case p.terse():
 	case r.Goal != nil:
 		text += ". --expect goal makes it a regression test."
 	case !p.All:
