@@ -80,9 +80,6 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Assume == "" && diagnosis.Planned(g) { // a short wait in a routine change is no fault to explain
-		all = all[:1]
-	}
 	var searches []*search
 	budget := cmp.Or(o.Budget, DefaultBudget)
 	meter.From(ctx).BeginAtMost("reproducing", budget)

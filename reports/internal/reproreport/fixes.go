@@ -164,7 +164,7 @@ func (p *page) fix() {
 // candidates says how to tell the hypotheses apart and, if asked, what to do under each.
 func (p *page) candidates(advise bool) {
 	r := p.r
-	if len(r.Hypotheses) < 2 {
+	if len(r.Hypotheses) < 2 || r.Routine {
 		return
 	}
 	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
