@@ -60,6 +60,7 @@ func (f *Fold) Analysis() *Analysis {
 		history := g.history(f)
 		history.Episodes = f.episodesOf(g)
 		a.Groups = append(a.Groups, history)
+		g.clues, g.episodes.done, g.episodes.now = clues{}, nil, nil // free the memory for the next groups
 		a.To = max(a.To, a.Groups[len(a.Groups)-1].until())
 	}
 	slices.SortFunc(a.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })

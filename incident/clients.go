@@ -530,7 +530,7 @@ func (v *view) unwanted(generation int32) {
 // reached makes the rebalance that is going on that of a generation.
 func (v *view) reached(e *logs.Event, at logs.Instant) {
 	o := &v.course
-	if v.emptied && o.generation >= 0 { // an empty group has a generation of its own
+	if v.emptied && o.generation >= 0 && e.Generation > o.generation+1 { // an empty group has a generation of its own
 		o.generation++
 	}
 	o.passed(o.generation, e.Generation-1, at)

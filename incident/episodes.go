@@ -215,6 +215,7 @@ func (all *episodes) keep(tight bool) *episode {
 		worse.count, worse.starts, all.done[similar] = count, starts[:min(len(starts), mostStarts)], worse
 		return milder
 	}
+	now.events = slices.Clone(now.events) // without spare capacity
 	if all.done = append(all.done, now); len(all.done) <= mostEpisodes {
 		return nil
 	}

@@ -411,6 +411,8 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
 		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)
+	case f.behaviour().StaysOnClose:
+		f.conclude(back+" It is a Streams thread, which sends no LeaveGroup when it closes.", FaultRestart, FaultPause, FaultNetwork)
 	case f.behaviour().HandlerHeartbeats:
 		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
 	case c.together(i):

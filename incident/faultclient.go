@@ -163,9 +163,13 @@ func (f *Fault) episode(said []clue) {
 		f.survived(said)
 	case shows(SymptomRemoved, func(c clue) bool { return c.slowPoll }):
 		f.Evidence = f.subject() + " was no longer a member when it committed. The error blames max.poll.interval.ms."
-		if d := elapsed(f.Since, f.At); d > 5*time.Minute { // the default
+		switch d := elapsed(f.Since, f.At); {
+		case firstClue(said, clue.unreachable) != nil:
+			f.conclude("Clients print that text after any eviction, and it had lost its coordinator.", FaultNetwork, FaultSlow)
+		case d > defaultPollInterval:
+			f.Also = []FaultKind{FaultPause, FaultNetwork}
 			f.conclude("It had joined "+roughly(d)+" earlier.", FaultSlow)
-		} else {
+		default:
 			f.conclude("Clients print that text after any eviction.", FaultSlow, FaultPause, FaultNetwork)
 		}
 	case shows(SymptomRemoved, clue.rejected):

@@ -73,6 +73,7 @@ func (v *view) ends(g *group, c *client) {
 	c.standing, c.starting = standing{left: c.standing.left}, c.previous == logs.ClientStarted
 	if wasActive && !v.hasOthers(c) {
 		v.abandon()
+		v.emptied = true
 	}
 }
 

@@ -42,6 +42,7 @@ var analyzeCases = []struct {
 	{"all-leave-broker.log", "POLL TIMEOUT", []string{"rebalanced 7 times"}, "Metadata change"},
 	{"consumer-poll-timeout.log", "POLL TIMEOUT", []string{"is Stable"}, "PreparingRebalance"},
 	{"clock-leap.log", "EVICTION", []string{"Cause Process pause.", "up to 2m10s", "Evidence clock-leap.log:3"}, "network"},
+	{"commit-after-outage.log", "EVICTION", []string{"confirm it network loss", "slow processing"}, "Cause Slow"},
 	{"unknown-error.log", "INCONCLUSIVE", []string{"Topic authorization failed for topics [rates]"}, "NO PROBLEM"},
 }
 

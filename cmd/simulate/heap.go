@@ -1,6 +1,9 @@
 package main
 
-import "sync/atomic"
+import (
+	"runtime/debug"
+	"sync/atomic"
+)
 
 // ballast gives the heap a minimum size, for which Go has no setting. Its pages are never touched. A small simulation
 // keeps little and allocates much, so it would otherwise spend a third of its time in the garbage collector.
@@ -13,5 +16,7 @@ func reserveHeap(command string) {
 		ballast.Store(make([]byte, 64<<20))
 	case "run", "check", "explain", "diff", "reproduce":
 		ballast.Store(make([]byte, 12<<20))
+	case "analyze": // it keeps much and allocates little
+		debug.SetGCPercent(50)
 	}
 }

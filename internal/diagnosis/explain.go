@@ -93,8 +93,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	// Only the member's own log tells a slow callback from a slow batch.
 	mayBeCallback := blocking && f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultSlow && !f.Callback &&
 		(f.Library == logs.NoLibrary || len(d.Clients) == 0)
-	mayReturn := f.Kinds[0] == incident.FaultCrash && len(f.Also) > 0 // the logs end too soon
-	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback && !mayReturn {
+	unproven := removal(f) && len(f.Also) > 0
+	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback && !unproven {
 		title := detail.Title(f.Kinds[0])
 		if f.Callback {
 			title = slowCallback

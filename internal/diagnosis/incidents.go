@@ -34,8 +34,11 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	}
 	var all []finding.Incident
 	for i := range g.Episodes {
-		e := &g.Episodes[i]
-		for _, in := range diagnose(&e.Group, o).incidents(i == len(g.Episodes)-1) {
+		e, last := &g.Episodes[i], i == len(g.Episodes)-1
+		for _, in := range diagnose(&e.Group, o).incidents(last) {
+			// An earlier start or stop that is logged only in part did no harm that the log would show.
+			f := &in.Findings[0]
+			in.Routine = in.Routine || !last && f.Verdict == finding.Inconclusive && f.Rank == 0 && slices.Contains(changes, f.Name)
 			if e.Count > 1 {
 				in.Count, in.Starts = e.Count, e.Starts
 			}

@@ -49,7 +49,8 @@ const Daily = "daily"
 // Compare orders incidents, the worst first. analyze and reproduce rank both incidents and groups by it.
 func Compare(a, b *Incident) int {
 	level := func(i *Incident) int {
-		return slices.Index([]bool{i.Ongoing, i.Findings[0].Verdict.Problem(), !i.Routine, true}, true)
+		verdict := i.Findings[0].Verdict
+		return slices.Index([]bool{i.Ongoing, verdict.Problem(), !i.Routine, verdict == NoProblem, true}, true)
 	}
 	urgency := func(i *Incident) int { return slices.Index(Verdicts(), i.Findings[0].Verdict) }
 	return cmp.Or(

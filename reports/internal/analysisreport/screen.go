@@ -96,7 +96,12 @@ func (t *analysisText) section(write func()) {
 func limited[T any](list []T, most int) []T { return list[:min(most, len(list))] }
 
 func (a *Analysis) quoted(line logs.Place) string {
-	return excerpt(a.place(line), spoken(a.Quotes[line]))
+	const longestQuote = 400 // bytes that the reader keeps of a line
+	text := spoken(a.Quotes[line])
+	if len(a.Quotes[line]) == longestQuote && !logger.MatchString(a.Quotes[line]) {
+		text += "…"
+	}
+	return excerpt(a.place(line), text)
 }
 
 func (a *Analysis) unknownError(g *incident.Group) (logs.Place, bool) {
