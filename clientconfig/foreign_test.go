@@ -23,6 +23,8 @@ spring.kafka.streams.properties.main.consumer.session.timeout.ms=60000
 spring.kafka.streams.properties.consumer.session.timeout.ms=10000
 `, "session.timeout.ms = 60000"},
 		{"worker.properties", "group.id=connect\nconfig.storage.topic=c\nconnect.protocol=eager\n", "always cooperative"},
+		{"worker.properties", "group.id=connect\nconfig.storage.topic=c\nmax.poll.interval.ms=600000\n", "write consumer.max.poll.interval.ms"},
+		{"worker.properties", "group.id=connect\nconfig.storage.topic=c\nmax.poll.records=10\n", "write consumer.max.poll.records"},
 		{"pod.yaml", `kind: Pod
 spec:
   containers:

@@ -14,8 +14,9 @@ import (
 const Unknown = "$~"
 
 const (
-	maxSteps     = 200 // operands for one setting; constants may refer to each other
-	longestValue = 1000
+	maxSteps       = 200 // operands for one setting; constants may refer to each other
+	longestValue   = 1000
+	maxOccurrences = 300 // of a name in one file, which is otherwise not resolved
 )
 
 var (
@@ -291,7 +292,7 @@ func (e *evaluator) lookup(u *unit, callee string, open int) (value string, next
 // variable returns the value of a name that is assigned exactly once. i is its last token.
 func (e *evaluator) variable(u *unit, i int, path []string) string {
 	name := u.at(i).text
-	if secretName.MatchString(name) {
+	if secretName.MatchString(name) || len(u.names[name]) > maxOccurrences {
 		return Unknown
 	}
 	if bare := len(path) == 1; bare || len(path) == 2 && (path[0] == "this" || path[0] == "self") {
@@ -441,6 +442,9 @@ func (p *program) mentioning(name string) []*unit {
 		p.byName[name] = nil
 		for i := 0; i < len(found) && len(found) <= mostFiles; i++ {
 			p.byName[name] = append(p.byName[name], p.unit(found[i]))
+		}
+		if slices.ContainsFunc(p.byName[name], func(u *unit) bool { return len(u.names[name]) > maxOccurrences }) {
+			p.byName[name] = nil
 		}
 	}
 	return p.byName[name]
