@@ -132,6 +132,11 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			if fix.Outcomes[i].Set = r.Changes; fix.ID == "" {
 				fix.describe(s, &r, changes)
 			}
+			// The judge ignores a small share of the downtime, but an assumed timeout may have inflated that.
+			added := (fix.Outcomes[i].Downtime - current[i].Downtime).Seconds()
+			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && added > impact.Downtime(s.Group.Partitions).Noise {
+				fix.Outcomes[i].Effect = TradeOff
+			}
 		}
 		if fix.Effect = overall(fix.Outcomes); fix.ID != "" {
 			fixes = append(fixes, fix)
