@@ -177,3 +177,17 @@ func (t *terminal) lintSnapshot(f *lintFlags, s *snapshot.Snapshot) reports.Lint
 	}
 	return result
 }
+
+// recordedConfig returns the settings that a cluster or a snapshot among the sources has for a group, or nil.
+func recordedConfig(live *snapshot.Snapshot, sources []*logs.Source, group string) *clientconfig.Config {
+	s := live
+	for i := 0; s == nil && i < len(sources); i++ {
+		if isSnapshot(sources[i].Name) {
+			s, _ = readSnapshot(nil, sources[i].Name) // the reader of the logs reports errors
+		}
+	}
+	if s == nil {
+		return nil
+	}
+	return measure.ForIncident(s, group)
+}

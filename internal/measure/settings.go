@@ -387,3 +387,20 @@ func processesOf(c *clientconfig.Config) int {
 }
 
 func membersOf(c *clientconfig.Config) int { return processesOf(c) * concurrencyOf(c) }
+
+// ForIncident returns the measured settings that the events of a group do not carry, or nil. A classic member's timeouts
+// are left out: its own records have those that it used at the time.
+func ForIncident(s *snapshot.Snapshot, group string) *clientconfig.Config {
+	g := s.Group(group)
+	if g == nil {
+		return nil
+	}
+	c, err := Settings(s, g, Request{})
+	if err != nil {
+		return nil
+	}
+	settings := slices.DeleteFunc(c.Settings, func(s clientconfig.Setting) bool {
+		return g.Protocol == wire.ClassicProtocol && s.Key != assignorKey || s.Key == protocolKey
+	})
+	return &clientconfig.Config{Name: s.Name, Client: c.Client, ClientAssumed: c.ClientAssumed, Settings: settings}
+}
