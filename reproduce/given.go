@@ -100,6 +100,9 @@ func (c *choices) take(config *clientconfig.Config) {
 		from, where = observed, "ConsumerConfig values"
 	}
 	c.static, c.configured = config.Static != nil, setting{"client", config.Client, from, where}
+	if config.Format == "" && config.ClientAssumed { // of a cluster, which shows only client IDs
+		c.configured = setting{"client", config.Client, assumed, "the cluster does not show the library"}
+	}
 	for _, s := range config.Settings {
 		value := fmt.Sprint(s.Value)
 		switch v := s.Value.(type) {
@@ -108,6 +111,10 @@ func (c *choices) take(config *clientconfig.Config) {
 		case []string:
 			value = quotedList(v)
 		}
-		c.config = set(c.config, setting{s.Key, value, from, fmt.Sprintf("%s, line %d", where, s.Line)})
+		one := setting{s.Key, value, from, fmt.Sprintf("%s, line %d", where, s.Line)}
+		if s.Line == 0 && s.Note != "" {
+			one = setting{s.Key, value, observed, "the cluster's latest value"}
+		}
+		c.config = set(c.config, one)
 	}
 }

@@ -190,6 +190,11 @@ func (s *story) note(i int) {
 			}
 		}
 	}
+	if fromRecords := e.Recorded || e.Inference != nil; fromRecords && e.Details != nil { // they have every member's timeouts
+		if l := s.life(e.Member); l != nil {
+			l.details = e.Details
+		}
+	}
 }
 
 // begin notes a member id that comes up.

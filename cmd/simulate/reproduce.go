@@ -166,6 +166,9 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 		group, _ = diagnosis.Worst(log.Analysis, incident.Options{})
 	}
 	if group != nil {
+		if config := recordedConfig(f.cluster.snapshot, reader.Sources, group.Name); config != nil {
+			o.Configs = append(o.Configs, config)
+		}
 		config, err := f.loggedConfig(reader.Sources, stdin.kept, group.Name)
 		if err != nil {
 			warnings = append(warnings, "the logged consumer settings are not used: "+err.Error())

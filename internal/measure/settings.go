@@ -315,7 +315,7 @@ func (o *overlay) consumerProtocol(g *snapshot.Group, members []snapshot.Member)
 		if ms, err := strconv.ParseInt(g.Config[key], 10, 32); err == nil && ms > 0 {
 			o.set(key, ms)
 		} else if members != nil {
-			o.assume(key)
+			o.note("the group's %s could not be read, so the broker's value or Kafka's default is assumed", key)
 		}
 	}
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.Classic }) {
