@@ -2,6 +2,8 @@ package incident_test
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -10,6 +12,7 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/drawn"
 	"simulate/internal/snapshot"
 )
@@ -66,6 +69,29 @@ func TestSamplesOfAConsumerGroup(t *testing.T) {
 	}
 	if len(g.Faults) != 1 || g.Faults[0].Member != "a" || g.Faults[0].Symptom != incident.SymptomLateJoin {
 		t.Errorf("got %+v, want a slow revocation of a", g.Faults)
+	}
+}
+
+func TestFollowingACluster(t *testing.T) {
+	a, b := snapshot.Member{ID: "a"}, snapshot.Member{ID: "b"}
+	cluster := look(0, "classic", "Stable", 0, a)
+	cluster.Next = func(context.Context) (*snapshot.Snapshot, error) {
+		return look(5, "classic", "PreparingRebalance", 0, a, b), nil
+	}
+	reader, err := logs.Open(nil, nil, logs.Options{Cluster: cluster, Follow: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	err = reader.Each(ctx, func(e *logs.Event) error {
+		if e.Kind == logs.Preparing && e.Member == "b" {
+			stop()
+		}
+		return nil
+	})
+	if !errors.Is(err, context.Canceled) || len(cluster.Changes) != 3 {
+		t.Errorf("got %v and the changes %+v, want the rebalance that b began", err, cluster.Changes)
 	}
 }
 
