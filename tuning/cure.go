@@ -41,6 +41,9 @@ func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *
 		}
 		if now := s.checks(c)[i]; harms(now) {
 			a.Incurable = appendNew(a.Incurable, now.Name)
+			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {
+				a.Fatal = cmp.Or(a.Fatal, run.Fatal)
+			}
 		} else {
 			a.Cured = appendNew(a.Cured, check.Name)
 		}

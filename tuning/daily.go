@@ -10,6 +10,9 @@ import (
 	"simulate/sim/scenario"
 )
 
+// dailyRuns is how many runs of each fault give the downtime of a day.
+const dailyRuns = 10
+
 // screenedGain is a first estimate of what a change saves.
 func (s *Search) screenedGain(ctx context.Context, before, after *scenario.Scenario) safety.Gain {
 	return s.faults.Gain(ctx, before, after, s.group(), safety.ScreeningRuns, false)
@@ -33,10 +36,9 @@ func cautious(g safety.Gain) *Interval {
 
 // daily returns the expected downtime of the current and the chosen settings.
 func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safety.Daily {
-	const runs = 10
 	d := &safety.Daily{}
-	d.Current, _ = s.perDay(ctx, now, runs)
-	d.Chosen, _ = s.perDay(ctx, then, runs)
+	d.Current, _ = s.perDay(ctx, now, dailyRuns)
+	d.Chosen, _ = s.perDay(ctx, then, dailyRuns)
 	for _, e := range now.Events {
 		if e.PerDay > 0 {
 			d.Rated++

@@ -293,6 +293,24 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	return ranges
 }
 
+// separable looks for a recommended change that needs a full stop, while the others are safe and worth making alone.
+func (s *Search) separable(ctx context.Context, current time.Duration) *safety.Option {
+	now := s.present.cell.Loaded.Scenario
+	for _, step := range s.back(s.best) {
+		if step.to == nil || step.to == s.present {
+			continue
+		}
+		without := step.to.cell.Loaded.Scenario
+		if safety.LeastGain(without, s.best.cell.Loaded.Scenario) < safety.ForFullStop || s.objection(ctx, s.best, step.to).reason != "" {
+			continue
+		}
+		if downtime, _ := s.perDay(ctx, without, dailyRuns); current-downtime >= safety.LeastGain(now, without) {
+			return &safety.Option{Change: s.Study.Params[step.param].Key + "=" + s.best.settings[step.param], Gain: current - downtime}
+		}
+	}
+	return nil
+}
+
 // assessProduction measures what the current and the chosen settings survive.
 func (s *Search) assessProduction(ctx context.Context) {
 	a, now, then := s.report.Production, s.present.cell.Loaded.Scenario, s.best.cell.Loaded.Scenario
@@ -310,6 +328,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 	a.Guesses = safety.Guesses(now, s.group())
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
+		a.Separable = s.separable(ctx, a.Daily.Current)
 		// The scenario as a whole adds nothing to a fault that is named.
 		if named := slices.DeleteFunc(slices.Clone(a.Cured), func(name string) bool { return strings.HasPrefix(name, "the scenario") }); len(named) > 0 {
 			a.Cured = named

@@ -239,3 +239,14 @@ func TestKafkajsNeedsAMinuteForAFailover(t *testing.T) {
 		}
 	}
 }
+
+func TestFullStopIsOptional(t *testing.T) {
+	testenv.Long(t)
+	o := sixMembers(2*time.Second, 3)
+	o.Client, o.Members, o.Partitions, o.DeploysPerDay, o.LongestBatch = "librdkafka", 4, 8, new(5.0), new(5*time.Second)
+	_, r := tuneDraft(t, o, "fleet.g.on-revoke=3s")
+	a := r.Production
+	if o := a.Separable; o == nil || !strings.Contains(o.Change, remedy.Cooperative) || o.Gain >= a.Daily.Current-a.Daily.Chosen {
+		t.Errorf("%v: separable %+v of %+v", r.Changes, o, a.Daily)
+	}
+}

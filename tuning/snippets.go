@@ -2,6 +2,7 @@ package tuning
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -46,10 +47,13 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
 		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
-		if origin.Variable {
-			return origin.String() + " (a variable or argument)", []string{key + "=" + value}
+		if origin.Variable && separator != "=" { // a manifest has several ways to write one
+			return origin.String(), []string{"Change the value of " + key + " to " + value + "."}
 		}
 		return origin.File, []string{key + separator + value}
+	}
+	if d, err := scenario.ParseDuration(c.Value); origin.Key != "" && err == nil { // source code, in which a number can have any unit
+		return origin.String(), []string{fmt.Sprintf("Change %s to %v seconds, in the unit of that line.", remedy.Profile(f).OwnName(name), d.Seconds())}
 	}
 	if origin.Key != "" && remedy.Profile(f).OnJava() { // source code, which overrides the configuration
 		return origin.String(), []string{name + "=" + valueLike("", 0, f, name, c.Value)}

@@ -20,6 +20,8 @@ type Assessment struct {
 	Ranges    []Range  // with the other chosen settings
 	Cured     []string // faults that evict healthy members only with the current settings
 	Incurable []string // faults that do so with every reasonable setting
+	Fatal     string   // the first fatal error in those faults; "" if they only evict
+	Separable *Option  // a recommended change with a harder rollout, and what the others save without it
 	Doubt     *Doubt   // the first eviction that only a guess causes
 	TooSmall  *Option  // the largest gain that is not worth a change
 	Undecided *Option  // the largest gain that depends on a guess

@@ -52,8 +52,14 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		effect = append(effect, fmt.Sprintf("%s would save about %s per partition a day. Such a change should save %s.",
 			optionName(o), round.Tenths(o.Gain), metrics.Brief(o.Needs)))
 	}
-	for _, fault := range a.Incurable {
-		unsafe = append(unsafe, "No reasonable setting prevents healthy evictions or fatal errors in "+fault+".")
+	if len(a.Incurable) > 0 {
+		harm, why := "healthy evictions", ""
+		if a.Fatal != "" {
+			harm = "fatal errors (" + a.Fatal + ")"
+		} else if !slices.ContainsFunc(a.Incurable, func(fault string) bool { return !strings.HasSuffix(fault, "coordinator's broker") }) {
+			why = " The client does not reach the new coordinator before its session expires."
+		}
+		unsafe = append(unsafe, "No reasonable setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
 	}
 	for _, g := range a.Guesses {
 		guesses = append(guesses, strings.TrimPrefix(g.What, "the ")+" ("+g.Value+")")
@@ -111,6 +117,15 @@ func isTimeout(key string) bool {
 	})
 }
 
+// simpler offers the recommendation without the change that needs a full stop.
+func simpler(t *tuning.Tune) []string {
+	if t.Production == nil || t.Production.Separable == nil {
+		return nil
+	}
+	o := t.Production.Separable
+	return []string{"To avoid the full stop, leave out " + optionName(o) + ". The rest saves " + round.Tenths(o.Gain) + " per partition a day."}
+}
+
 // costs lists what the catalogue says against the recommended changes.
 func costs(t *tuning.Tune) (texts []string) {
 	for _, fix := range cmp.Or(t.Production, &safety.Assessment{}).Fixes {
@@ -166,7 +181,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		return "passes"
 	})
 	if withRanges {
-		table.Head = append(table.Head, "Safe range")
+		table.Head = append(table.Head, map[bool]string{true: "Safe range", false: "No worse at"}[len(a.Incurable) == 0])
 		for i, r := range a.Ranges {
 			table.Rows[i] = append(table.Rows[i], rangeText(r))
 		}

@@ -41,6 +41,7 @@ func tuneSummary(t *tuning.Tune, o textfmt.TextOptions) []byte {
 		{mostLines, func() { s.keepTexts("Warning", 1); s.keepTexts("Unsafe", 1) }},
 		{mostLines, func() { s.firstSentences("Warning", seeVerbose); s.firstSentences("Rollout", seeVerbose) }},
 		{mostLines, func() { s.keepTexts("KIP-848", 0) }},
+		{mostLines, func() { s.keepTexts("Simpler", 0) }},
 		{mostLines, func() { s.dropRows("rebalances", false); s.dropRows("Longest network drop", false) }},
 		{mostLines, func() { s.tables = s.tables[:min(1, len(s.tables))] }},
 	} {

@@ -86,7 +86,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	}
 	v.Advice = labels(
 		labelled{"Advice", []string{nextStep(t)}}, labelled{"Warning", t.Warnings}, labelled{"Rollout", []string{strings.Join(t.Rollout, " ")}},
-		labelled{"Cost", costs(t)}, labelled{"Safe", safeRanges(t)}, labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
+		labelled{"Simpler", simpler(t)}, labelled{"Cost", costs(t)}, labelled{"Safe", safeRanges(t)}, labelled{"Margin", margin(t)}, labelled{"Untested", undecided},
 		labelled{"KIP-848", []string{migration}},
 	)
 	for _, d := range []titledTable{
