@@ -71,7 +71,7 @@ func (f *Fold) Analysis() *Analysis {
 // history returns the group as it ended up.
 func (g *group) history(f *Fold) Group {
 	c := g.bestCourse()
-	if !g.brokered() && g.view != nil {
+	if !g.brokered() && g.view != nil && g.view.wanted.Library != logs.Sarama { // it does not log an empty assignment
 		g.view.wants()
 	}
 	if v := g.view; v != nil {

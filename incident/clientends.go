@@ -197,16 +197,24 @@ func (g *group) lostCoordinator(c *client, e *logs.Event, at logs.Instant) {
 
 // foundCoordinator takes the broker that a client was told is its coordinator.
 func (g *group) foundCoordinator(c *client, e *logs.Event, at logs.Instant) {
+	neverSeen := c.found == logs.NoTime && c.CoordinatorLost+c.Evicted+c.GaveUp+c.Asked == 0
+	c.starting = c.starting || c.generation == logs.Unknown && (neverSeen || c.standing.left && !c.standing.polledLate)
 	// sarama looks the coordinator up before each session, and logs neither a lost one nor its JoinGroup.
-	if last := c.parts.moves.last(); e.Library == logs.Sarama && last != nil && !last.Assigned() && !g.brokered() {
+	// A later start need not rebalance the group: the member may be static.
+	last := c.parts.moves.last()
+	first := last == nil && g.view.course.count == 0 && c.joins.count == 0
+	if e.Library == logs.Sarama && (first || last != nil && !last.Assigned()) && !g.brokered() {
 		if c.CoordinatorLost == 0 && len(c.Coordinators) > 0 && !slices.Contains(c.Coordinators, e.Broker) {
 			g.causes.hands().lookups++
 			g.causes.tallies[CoordinatorMoved].sign(e.Place)
 		}
-		g.view.sent(g, c, e, at)
+		if elapsed(c.join.Sent, at) >= longWait { // its last session had no partitions, or failed
+			g.view.wantsAt = logs.NoTime
+		}
+		join := *e
+		join.Kind = logs.JoinSent
+		g.view.sent(g, c, &join, at)
 	}
-	neverSeen := c.found == logs.NoTime && c.CoordinatorLost+c.Evicted+c.GaveUp+c.Asked == 0
-	c.starting = c.starting || c.generation == logs.Unknown && (neverSeen || c.standing.left && !c.standing.polledLate)
 	c.CoordinatorFound++
 	c.found = at
 	if c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {

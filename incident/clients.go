@@ -436,7 +436,7 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	}
 	if e.Kind == logs.JoinSent { // that of a static member is answered, and nothing else happens
 		if v.wantsAt == logs.NoTime {
-			v.wanted, v.wantsAt = logs.Event{Kind: e.Kind, Place: e.Place, Member: e.Member}, at
+			v.wanted, v.wantsAt = logs.Event{Kind: e.Kind, Place: e.Place, Member: e.Member, Library: e.Library}, at
 		}
 		if !c.evicted {
 			return

@@ -158,10 +158,10 @@ var samples = []sample{
 		orders: Unknown -1; franz-go fenced 1; duplicate-instance
 	`},
 	{"58-client-sarama-1.20-coordinator-move", `
-		orders: PreparingRebalance -1; -1>-1 open; sarama join -1 partitions-revoked 3 found 1 [1]
+		orders: Unknown -1; sarama join -1 partitions-revoked 3 found 1 [1]
 	`},
 	{"59-client-sarama-cluster-notcoordinator-loop", `
-		orders: PreparingRebalance -1; -1>-1 open; sarama join -1 failed NOT_COORDINATOR asked 1 found 2 [146];
+		orders: PreparingRebalance -1; -1>-1 open; sarama join -1 failed NOT_COORDINATOR 0.000 asked 1 found 2 [146];
 		coordinator-moved
 	`},
 	{"61-client-kafkajs-1.4-unknown-member", `

@@ -195,6 +195,8 @@ func (d *diagnoser) doubt() string {
 			return fmt.Sprintf("is at generation %d, but the log shows no complete rebalance", d.Generation)
 		}
 		return "has no complete rebalance in the log"
+	case d.ClientView && d.client.library == logs.Sarama:
+		return "shows no problem, but sarama logs neither generations nor cooperative rebalances"
 	}
 	return ""
 }

@@ -70,7 +70,7 @@ func (d *diagnoser) frequent() findings {
 func (d *diagnoser) expectedRebalances() int {
 	n := 0
 	for i := range d.Rebalances {
-		if r := &d.Rebalances[i]; i == 0 && r.IsStartup() || secondRound(*r) {
+		if r := &d.Rebalances[i]; i == 0 && (r.IsStartup() || d.ClientView && d.cause(incident.Startup) != nil) || secondRound(*r) {
 			n++
 		}
 	}
@@ -80,7 +80,7 @@ func (d *diagnoser) expectedRebalances() int {
 // unexplained counts the rebalances that no cause accounts for.
 func (d *diagnoser) unexplained() int {
 	n := d.Count - d.expectedRebalances()
-	if d.cause(incident.Startup) != nil && len(d.Rebalances) > 0 && d.Rebalances[0].IsStartup() {
+	if d.cause(incident.Startup) != nil && len(d.Rebalances) > 0 {
 		n++ // it is both expected and explained
 	}
 	for i := range d.Causes {

@@ -103,7 +103,7 @@ var sampleTexts = []saidOf{
 		"partitions: all revoked (eager)",
 	}},
 	{"56-", []string{"No rebalance was logged", "1 fencing", "two consumers with one group.instance.id"}},
-	{"58-", []string{"3 revoked", "began a rebalance", "timestamps have whole seconds"}},
+	{"58-", []string{"3 revoked", "no complete rebalance", "timestamps have whole seconds"}},
 	{"59-", []string{"1 join: failed (NOT_COORDINATOR)", "found its coordinator twice, at broker 146", "timestamps have whole seconds"}},
 	{"61-", []string{"kafkajs-7ea97341 at 12:35:16.757 (the log does not say by which timeout)", "1 eviction"}},
 	{"62-", []string{
