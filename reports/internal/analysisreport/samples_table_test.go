@@ -104,7 +104,7 @@ var sampleTexts = []saidOf{
 	}},
 	{"56-", []string{"No rebalance was logged", "1 fencing", "two consumers with one group.instance.id"}},
 	{"58-", []string{"3 revoked", "no complete rebalance", "timestamps have whole seconds"}},
-	{"59-", []string{"1 join: failed (NOT_COORDINATOR)", "found its coordinator twice, at broker 146", "timestamps have whole seconds"}},
+	{"59-", []string{"1 join: failed after 0s (NOT_COORDINATOR)", "found its coordinator twice, at broker 146", "timestamps have whole seconds"}},
 	{"61-", []string{"kafkajs-7ea97341 at 12:35:16.757 (the log does not say by which timeout)", "1 eviction"}},
 	{"62-", []string{
 		"1 session timeout at 14:46:45.363 (its log is silent for 9m54.984s before)", "at 14:46:49.495 (session expired)", "14:46:49.496 ? 5ms", "joined in 5ms as leader",
