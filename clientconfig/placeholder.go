@@ -69,6 +69,9 @@ func (p *placeholders) resolve(e *entry) {
 	if !ok {
 		return
 	}
+	if e.inCode() && from == nil && strings.HasPrefix(e.value, "${--") && e.key != topicsKey {
+		e.doubt = "it is the default of a flag that no manifest sets"
+	}
 	bound := strings.HasPrefix(e.value, "${"+byName)
 	e.value, e.note, e.indirect, e.defaulted = value, "from a placeholder", true, p.defaulted
 	if e.inCode() && from != nil {

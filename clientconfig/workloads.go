@@ -129,7 +129,7 @@ func (m *merger) environment(o object) []entry {
 var (
 	variableKey = regexp.MustCompile(`^((?:.*\.)?(?:env|envs|environment|extraEnv|extraEnvs|extraEnvVars|envVars))(\[\d+\])?(?:\.(.+))?$`)
 	argumentKey = regexp.MustCompile(`(?:^|\.)(args|command|entrypoint)(\[\d+\])?$|_(OPTS|OPTIONS|ARGS)$`)
-	argument    = regexp.MustCompile(`(?:^|\s)(?:-D|--|--consumer-property\s+)([\w.\[\]-]+)=["']?([^\s"']+)`)
+	argument    = regexp.MustCompile(`(?:^|\s)(?:-D|--?|--consumer-property\s+)([\w.\[\]-]+)=["']?([^\s"']+)`)
 	spacedFlag  = regexp.MustCompile(`(^|\s)(--[\w.-]+)[ \t]+([^\s=-][^\s=]*)(\s|$)`)
 	reference   = regexp.MustCompile(`\$\((\w+)\)`)
 )

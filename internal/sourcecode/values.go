@@ -231,9 +231,8 @@ func (e *evaluator) named(u *unit, i int) (value string, next int) {
 		return e.expression(u, open+1), next
 	case scale != "":
 		return combine(e.expression(u, open+1), '*', scale), next
-	case path[0] == "flag" && len(arguments) == 3: // Go's flag.String(name, default, usage)
-		e.uncertain = true
-		return e.expression(u, arguments[1]), next
+	case path[0] == "flag" && len(arguments) == 3 && u.at(open+1).kind == scanner.String: // Go's flag.String(name, default, usage)
+		return withDefault("${--"+u.at(open+1).text+"}", e.expression(u, arguments[1])), next
 	case lookup.MatchString(name) && u.at(open+1).kind == scanner.String && u.expressionEnd(open+1) == open+2:
 		return e.lookup(u, name, open)
 	}

@@ -122,8 +122,10 @@ func outcome(t *tuning.Tune) tuning.Outcome {
 	return cmp.Or(t.Outcome, tuning.Inconclusive)
 }
 
+const keepSettings = "KEEP THE CURRENT SETTINGS"
+
 func tuneVerdict(t *tuning.Tune) verdict {
-	v := verdict{"good", "KEEP THE CURRENT SETTINGS", "no safe change is worth making"}
+	v := verdict{"good", keepSettings, "no safe change is worth making"}
 	switch {
 	case t.Cut || t.Best == nil:
 		return verdict{"bad", "INTERRUPTED", "the search stopped after " + metrics.Plural(t.Runs, "run") + "; the results are partial"}
@@ -143,7 +145,9 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	if a := t.Production; a != nil && a.Doubt != nil && outcome(t) == tuning.KeepCurrent && len(a.Incurable) == 0 {
 		v = verdict{"warn", "MEASURE FIRST", "the current settings evict healthy members if " + a.Doubt.Guess.What + " is " + a.Doubt.Guess.Value + ", as assumed"}
 	}
-	if unknown := assumedSettings(t); unknown != "" {
+	if unknown := assumedSettings(t); unknown != "" && v.Word == keepSettings {
+		v = verdict{"warn", "CONFIRM FIRST", "keep the current settings only if " + unknown + "; give the real value with --set"}
+	} else if unknown != "" {
 		v.Level, v.Text = "warn", v.Text+", if "+unknown
 	}
 	if t.Margin != nil && t.Margin.FatalErrors {
