@@ -68,7 +68,11 @@ func TestAnswers(t *testing.T) {
 		"three-kills":             {fault: answer.Crash, try: answer.CloseOnExit, says: []string{"event.1.graceful", "event.2.graceful", "event.3.graceful"}},
 		"streams-deploy":          {fault: answer.Deployment, try: answer.LeaveOnClose},
 		"pause-and-stall":         {fault: answer.Stall, try: answer.RaisePoll},
-		"static-restarts":         {fault: answer.Deployment, try: answer.Dynamic},
+		"eager-deployment": {
+			fault: answer.Deployment, try: answer.Static, says: []string{"24 rebalances", "gave up their partitions"}, denies: []string{"readiness probe"},
+		},
+		"livelock":        {fault: answer.SlowBatch, try: answer.FewerRecords, says: []string{"delivered again"}},
+		"static-restarts": {fault: answer.Deployment, try: answer.Dynamic},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := advised(t, runner.Open("testdata/answers/"+name+".toml", scenarios.Read))

@@ -48,11 +48,11 @@ func repeatedFlag(flag string, values []string) (words []string) {
 	return words
 }
 
-// next returns the command that follows a run: a comparison with the option to try, or else the page with the picture.
+// next returns the command that follows a run: a comparison with the most promising option, or else the page with the picture.
 func (f *runFlags) next(name string, r *reports.Report) string {
 	scenario := f.repeated(name)
-	if groups := verdict.Of(r).Groups; len(groups) > 0 && groups[0].Try >= 0 {
-		option := r.Advice.Group(groups[0].Name).Options[groups[0].Try]
+	if groups := verdict.Of(r).Groups; len(groups) > 0 && groups[0].Next >= 0 {
+		option := r.Advice.Group(groups[0].Name).Options[groups[0].Next]
 		return nextLines(slices.Concat([]string{"diff"}, scenario, repeatedFlag("--set-b", option.Changes))...)
 	}
 	if f.forms.output != "" || f.forms.out != "" {

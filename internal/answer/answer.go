@@ -124,6 +124,7 @@ type Group struct {
 	Impact   string
 	Also     string // the other findings and remarks, in brief
 	Try      int    // the index of the simulated option to try, or -1
+	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions, or -1
 }
 
 // Run is the answer for a whole run.

@@ -18,6 +18,7 @@ type Case struct {
 	Busy           Fault // what that process was doing
 	SlowHeartbeat  bool  // members learn of a rebalance later than by default
 	Autoscaled     bool
+	StopsOthers    bool // its rebalances took the partitions of running members away, as eager ones do
 }
 
 // Fixes returns the fixes for a case, the best first. Describe drops those that the client does not allow.
@@ -70,7 +71,8 @@ func (c Case) Fixes() []FixID {
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed, RemoveMember)
 		add(!c.Static && c.SessionExpired && c.StaysOnClose, LeaveOnClose, Static)
 		add(!c.Static && c.SessionExpired && !c.StaysOnClose, Static, LowerSession)
-		add(!c.Static && !c.SessionExpired && c.Fault == Deployment, StaggerRollout)
+		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers, StaggerRollout)
+		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Static, Cooperative)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)
 		add(!c.SessionExpired && !c.Static && c.Fault == Scaling, Cooperative)
 	case Startup:

@@ -77,6 +77,13 @@ func (x Subject) Case() answer.Case {
 		Returned:   worst.Returned,
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
+	var stopped time.Duration // in partition-time, if the partitions are spread evenly
+	for _, r := range fault.Triggered {
+		for _, s := range r.Stopped {
+			stopped += s.For * time.Duration(x.Group.Partitions) / time.Duration(len(r.Stopped)+1)
+		}
+	}
+	c.StopsOthers = stopped > fault.Downtime/2
 	if fault.Kind == answer.Coordinator { // the group waits for a broker, not for a member
 		c.Blocking = false
 	}

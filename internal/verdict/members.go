@@ -152,10 +152,14 @@ func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
 	if len(list) < 2 || !loops {
 		return nil
 	}
+	result := "The backlog did not shrink between the timeouts."
+	if r := g.Records; r != nil && r.Redelivered > 0 {
+		result = "The backlog did not shrink, and " + textfmt.Count(r.Redelivered) + " records were delivered again, which downtime does not count."
+	}
 	return &answer.Finding{
 		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "poll timeout loop",
 		Summary: "consumers of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(len(list)),
-		Cause:   append(g.removal(fault, &list[0]), "The backlog did not shrink between the timeouts."),
+		Cause:   append(g.removal(fault, &list[0]), result),
 	}
 }
 

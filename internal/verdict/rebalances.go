@@ -196,8 +196,16 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	f.Cause = []string{cmp.Or(happened(cause), "The outage started at "+at(o.Since)+".")}
 	if c := g.subject(fault).Case(); fault.Kind == answer.Deployment && c.Static {
 		f.Cause = append(f.Cause, "A static member's partitions wait until it returns.")
+	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && c.StopsOthers {
+		longest := slices.MaxFunc(fault.Triggered, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
+		f.Cause = append(f.Cause, fmt.Sprintf("The deployment caused %s of up to %s, in which the running consumers gave up their partitions.",
+			metrics.Plural(len(fault.Triggered), "rebalance"), textfmt.Duration(longest.For())))
 	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && o.Partitions == g.Partitions {
-		f.Cause = append(f.Cause, "No other consumer was polling, so all partitions waited.")
+		f.Cause = append(f.Cause, "For a time, no consumer had partitions.")
+	}
+	if o.Downtime < fault.Downtime/3 && !o.Open { // one outage would understate the harm
+		longest := slices.MaxFunc(fault.Outages, func(a, b metrics.Outage) int { return cmp.Compare(a.For(), b.For()) })
+		f.Summary = g.name + " lost " + textfmt.PartitionMinutes(fault.Downtime) + " partition-minutes in outages of up to " + textfmt.Duration(longest.For())
 	}
 	if o.For() > g.report.Scenario.StuckAfter || o.Open && o.For() >= harm.Noticeable {
 		f.Level = answer.Bad

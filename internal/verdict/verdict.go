@@ -82,7 +82,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		findings = found(cmp.Or(g.anomaly(), g.healthy(alerted)))
 	}
 	findings[0].Level = max(findings[0].Level, worst)
-	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Try: -1}
+	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Try: -1, Next: -1}
 	if advice := g.report.Advice.Group(g.Name); advice != nil {
 		g.weigh(&a, advice)
 	}
@@ -127,7 +127,12 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	if lead.Blame == nil {
 		return
 	}
-	if a.Try = best(advice, lead); a.Try >= 0 {
+	a.Try = best(advice, lead, func(o runner.Option) bool { return o.Effect == answer.Helps })
+	if a.Next = a.Try; a.Try < 0 {
+		a.Next = best(advice, lead, func(o runner.Option) bool {
+			return o.Effect == answer.TradeOff && o.HealthyEvictions < advice.Current.HealthyEvictions
+		})
+	} else {
 		id := advice.Options[a.Try].ID
 		if !slices.ContainsFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id }) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
@@ -137,10 +142,10 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 
 // best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that leave
 // the fewest evictions, it takes the first in the catalogue's order that has at least half of the greatest gain.
-func best(a *runner.GroupAdvice, f *answer.Finding) int {
+func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
 	var helpful []int // by ascending downtime
 	for i, o := range a.Options {
-		if o.Effect == answer.Helps && !o.Removal && slices.Contains(o.Faults, f.Blame.Fault) {
+		if helps(o) && !o.Removal && slices.Contains(o.Faults, f.Blame.Fault) {
 			helpful = append(helpful, i)
 		}
 	}

@@ -32,7 +32,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	}
 	var useless, removals []string
 	room, hidden := d.options, 0
-	if g.Try >= 0 {
+	if g.Next >= 0 {
 		room--
 	}
 	for i, option := range a.Options {
@@ -43,9 +43,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
-		case i == g.Try:
-			o.add(a, &option, g, true, true)
-		case room == 0:
+		case i == g.Next:
+			o.add(a, &option, g, i == g.Try, true)
+		case room == 0, !d.notes && forAnotherFault(&option, g): // without its note, the row would mislead
 			hidden++
 		default:
 			room--
@@ -67,6 +67,11 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	return o
 }
 
+func forAnotherFault(option *runner.Option, g *answer.Group) bool {
+	blame := g.Findings[0].Blame
+	return len(option.Faults) > 0 && (blame == nil || !slices.Contains(option.Faults, blame.Fault))
+}
+
 // add adds a row with its notes, and before the first one the head and the current figures.
 func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Group, try, noted bool) {
 	row := func(name string, i runner.Impact, effect answer.Effect) {
@@ -83,7 +88,7 @@ func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Gr
 	}
 	letter, notes := string(rune('A'+len(o.Table.Rows)-1)), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
-	if blame := g.Findings[0].Blame; len(option.Faults) > 0 && option.Effect.Gains() && (blame == nil || !slices.Contains(option.Faults, blame.Fault)) {
+	if forAnotherFault(option, g) && option.Effect.Gains() {
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
 	}
 	label := letter + ") "
