@@ -254,8 +254,10 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{}, -1
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		bySession := f.ID == string(answer.Static) && transient(f.Outcomes[0].Fault) // only its longer timeout acts
-		if (f.Effect == Helps || f.Effect == TradeOff) && !bySession && (found < 0 || byBenefit(f, best) < 0) {
+		// These are for processes that exit. For a live one, only their session timeout acts, and a shorter one evicts it sooner.
+		forExits := f.ID == string(answer.Static) || f.ID == string(answer.LowerSession) && f.Effect == TradeOff
+		misplaced := forExits && transient(f.Outcomes[0].Fault)
+		if (f.Effect == Helps || f.Effect == TradeOff) && !misplaced && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}
 	}

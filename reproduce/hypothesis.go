@@ -59,6 +59,11 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	for i := range all {
 		f := &all[i]
 		f.Handler = f.Handler && o.Client == "" && o.Assume == ""
+		if gone := f.Symptom == incident.SymptomExpired && f.Until == logs.NoTime; gone && len(f.Kinds) > 1 &&
+			f.Kinds[0] == incident.FaultCrash && profile.Framework == consumers.Streams { // which the client IDs did not show
+			f.Kinds, f.Also = slices.Concat([]incident.FaultKind{incident.FaultDeployment}, f.Kinds[:2]), slices.Concat(f.Kinds[2:], f.Also)
+			f.Detail = incident.DetailStays
+		}
 		silenced := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra)
 		unlikely := slices.Contains(f.Also, extra) && (o.Assume != "" || f.Symptom != incident.SymptomLeft)
 		if (silenced || unlikely) && !slices.Contains(f.Kinds, extra) {

@@ -237,7 +237,7 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 	slowRevoke := slices.ContainsFunc(t.draft.acts, func(a act) bool { return a.do == scenario.SlowRevoke })
 	for _, same := range s.story.ranked {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && s.story.routine {
+		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
 		r.Causes = append(r.Causes, Cause{
@@ -260,6 +260,13 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 		r.Settings = append(r.Settings, Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 	}
 	return r
+}
+
+// usualWait reports whether the longest of some waits may be the time that the client always takes to rejoin. A healthy
+// kafka-go consumer takes up to 9 s.
+func usualWait(longest *incident.Fault, count int) bool {
+	wait := since(longest.At, longest.Until)
+	return count > 1 && len(longest.Kinds) > 1 && wait > 0 && wait < 10*time.Second
 }
 
 func (s *search) ended() SearchEnd {

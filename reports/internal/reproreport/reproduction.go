@@ -20,8 +20,8 @@ import (
 // room is how many entries each list of the report may have, and how many characters a cause.
 type room struct{ causes, characters, fixes, notes, differences int }
 
-// screen is the number of lines that the default report should fit in.
-const screen = 26
+// The default report should fit in a screen. It becomes terse only if it exceeds mostLines.
+const screen, mostLines = 26, 28
 
 // rooms are tried in order until the report fits the screen.
 var rooms = []room{{2, 400, 5, 4, 3}, {1, 400, 4, 3, 1}, {1, 300, 3, 2, 0}, {1, 300, 3, 1, 0}, {1, 200, 2, 0, 0}, {1, 130, 1, 0, 0}}
@@ -47,9 +47,10 @@ func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
 		tried = []room{unlimited}
 	}
 	var p *page
-	for _, room := range tried {
+	for i, room := range tried {
 		p = &page{Page: textfmt.Page{All: verbose}, room: room, r: &r}
-		if p.write(); bytes.Count(p.Bytes(), []byte("\n")) <= screen {
+		p.write()
+		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || i == len(tried)-2 && lines <= mostLines {
 			break
 		}
 	}
