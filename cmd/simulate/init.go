@@ -227,7 +227,7 @@ func (f *initFlags) run(t *terminal, c *cobra.Command, file string) error {
 		_, err := t.stdout.Write(result.Text)
 		return err
 	}
-	if err := f.check(c, file); err != nil { // the file may have been created meanwhile
+	if err := f.checkOutput(file); err != nil { // the file may have been created meanwhile
 		return err
 	}
 	if err := writeFile("init", file, result.Text); err != nil {
@@ -333,11 +333,13 @@ func (f *initFlags) checkSizes(c *cobra.Command) error {
 	return nil
 }
 
-// check also refuses to replace a file unasked.
+// check checks the command line. It must run before any input is read, because reading changes the options.
 func (f *initFlags) check(c *cobra.Command, file string) error {
-	if err := f.checkSizes(c); err != nil {
-		return err
-	}
+	return cmp.Or(f.checkSizes(c), f.checkOutput(file))
+}
+
+// checkOutput refuses to replace a file unasked.
+func (f *initFlags) checkOutput(file string) error {
 	if _, err := os.Stat(file); err == nil && isConfiguration(file) {
 		return fmt.Errorf("%s: init does not overwrite a client configuration; to read it, run: simulate init scenario.toml --from %s",
 			file, textfmt.ShellWord(file))

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -69,6 +70,40 @@ func TestNextCommand(t *testing.T) {
 	wantText(t, next("analyze", "--bootstrap-server", address, "--save", saved), saved)
 	wantText(t, next("tune", "--bootstrap-server", address), address, "--group group-1")
 	wantText(t, next("analyze", "--bootstrap-server", withoutReadRight().start(t)), "--bootstrap-server", "--follow")
+}
+
+// Every command of the guide runs as written, except for the address and the group's name.
+func TestCommandsOfTheGuide(t *testing.T) {
+	testenv.Long(t)
+	command, guide := buildSimulate(t), string(must(os.ReadFile("../../docs/measure.md")))
+	address := (&fake{groups: 2, seconds: 1000}).start(t)
+	guide = strings.NewReplacer("localhost:9092", address, "--group orders", "--group group-1").Replace(guide)
+	ran := 0
+	for _, block := range strings.Split(guide, "```sh\n")[1:] {
+		t.Chdir(t.TempDir())
+		block, _, _ = strings.Cut(block, "```")
+		for line := range strings.Lines(block) {
+			line, _, _ = strings.Cut(line, "#")
+			args, ok := strings.CutPrefix(line, "simulate ")
+			if !ok {
+				continue
+			}
+			ran++
+			r := command.run(t, 0, strings.Fields(args)...)
+			if strings.Contains(r.stdout, address+":0") {
+				t.Errorf("%s: a cluster has no line numbers:\n%s", line, r.stdout)
+			}
+			for _, arg := range strings.Fields(args) {
+				if strings.HasSuffix(arg, ".toml") {
+					wantText(t, string(must(os.ReadFile(arg))), `"group-1"`)
+					command.run(t, 0, "check", arg)
+				}
+			}
+		}
+	}
+	if ran < 7 {
+		t.Errorf("found only %d commands in the guide", ran)
+	}
 }
 
 // BenchmarkAnalyze measures the whole command on 500 groups with one and ten million records. The times include the
