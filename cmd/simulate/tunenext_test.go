@@ -18,6 +18,9 @@ func TestTuneFitsOneScreen(t *testing.T) {
 		every = testenv.Scale(len(names), 40)
 	}
 	for i := *tuneFrom; i < len(names); i += every {
+		if *tuneEvery == 0 && strings.HasPrefix(names[i], "studies/") { // these take a minute
+			continue
+		}
 		t.Run(names[i], func(t *testing.T) {
 			source, _ := scenarios.Read(names[i])
 			if s, _, err := scenario.Load(names[i], source); err != nil || len(s.Groups()) > 1 {
