@@ -42,6 +42,8 @@ fuzz:
 	go test ./reproduce -run '^$$' -fuzz FuzzFrom -fuzztime $(FUZZTIME) -fuzzminimizetime 100x
 	for target in .:FuzzLines .:FuzzSamples internal/timestamp:FuzzStamp internal/messages:FuzzMessage internal/messages:FuzzClientMessage; do \
 		go test ./incident/logs/$${target%:*} -run '^$$' -fuzz $${target#*:}'$$' -fuzztime $(FUZZTIME) -fuzzminimizetime 100x || exit 1; done
+	for target in FuzzRead FuzzPrinted; do \
+		go test ./internal/snapshot -run '^$$' -fuzz $$target -fuzztime $(FUZZTIME) -fuzzminimizetime 100x || exit 1; done
 	for reader in FuzzProperties FuzzYAML FuzzLibrdkafka; do \
 		go test ./starter -run '^$$' -fuzz $$reader -fuzztime $(FUZZTIME) -fuzzminimizetime 100x || exit 1; done
 

@@ -72,6 +72,11 @@ func recordRun(t *testing.T, name, text string) ([]byte, *snapshot.Snapshot) {
 
 func analyzeBoth(t *testing.T, log []byte, cluster *snapshot.Snapshot) []incident.Group {
 	t.Helper()
+	return analysisOf(t, log, cluster).Groups
+}
+
+func analysisOf(t *testing.T, log []byte, cluster *snapshot.Snapshot) *incident.Analysis {
+	t.Helper()
 	var paths []string
 	if log != nil {
 		paths = []string{"server.log"}
@@ -84,7 +89,23 @@ func analyzeBoth(t *testing.T, log []byte, cluster *snapshot.Snapshot) []inciden
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.Groups
+	return a
+}
+
+// A cluster that is read long after the log's last line leaves no gap, unless its history starts later.
+func TestGapBetweenLogAndCluster(t *testing.T) {
+	log, cluster := recordRun(t, "planted", drawn.Plant(1).Text())
+	cluster.TakenMs += (24 * time.Hour).Milliseconds()
+	hasGap := func() bool {
+		return strings.Contains(strings.Join(analysisOf(t, log, cluster).Warnings, "\n"), "a gap of")
+	}
+	if hasGap() {
+		t.Error("a complete history has a gap")
+	}
+	cluster.Changes, cluster.Groups[0].HistoryFromMs = nil, cluster.TakenMs-1000
+	if !hasGap() {
+		t.Error("a compacted history has no gap")
+	}
 }
 
 // completed lists the generations that got an assignment, and the epochs.

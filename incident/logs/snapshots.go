@@ -49,11 +49,24 @@ func (s *stream) openSnapshot(ctx context.Context, plain io.Reader, r *Reader) (
 		s.source.addWarning(fmt.Sprintf("the logs' clock is %s from UTC, so the records' times were shifted to it", t.shift))
 	}
 	s.warnOfSnapshot(c, r.options.Groups)
+	if fromMs := completeFrom(c, r.options.Groups); fromMs > 0 { // also if the logs have all of its changes
+		s.cover(t.instant(fromMs))
+	}
 	if s.cover(t.instant(c.TakenMs)); r.options.Follow && c.Next != nil {
 		t.sample = func() (*stored.Snapshot, error) { return c.Next(ctx) }
 	}
 	s.source.Lines, s.source.Records, s.events = int64(len(c.Changes)), int64(len(c.Changes)), t
 	return nil
+}
+
+// completeFrom returns the time from which a snapshot has the history of all selected groups, or 0 if it has none.
+func completeFrom(c *stored.Snapshot, selected []string) (fromMs int64) {
+	for i := range c.Groups {
+		if g := &c.Groups[i]; Matches(selected, g.Name) {
+			fromMs = max(fromMs, g.HistoryFromMs)
+		}
+	}
+	return fromMs
 }
 
 // warnOfSnapshot says what could not be read, and where the history of the selected groups was cut.

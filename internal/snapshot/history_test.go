@@ -218,18 +218,46 @@ func FuzzRead(f *testing.F) {
 		f.Add(c.text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := Read("file", strings.NewReader(text))
-		if err != nil {
-			return
-		}
-		var saved bytes.Buffer
-		if err := s.Write(&saved); err != nil {
-			t.Fatal(err)
-		}
-		if again, err := Read("saved", &saved); err != nil || len(again.Changes) != len(s.Changes) {
-			t.Errorf("the snapshot does not survive saving: %v", err)
+		if s, err := Read("file", strings.NewReader(text)); err == nil {
+			checkSaving(t, s)
 		}
 	})
+}
+
+// FuzzPrinted changes only the types and the data of two records, so that every input is recognised and gets past the
+// envelope of either tool. Fuzz with -fuzzminimizetime 100x: by default, each new input is minimised for up to a minute.
+func FuzzPrinted(f *testing.F) {
+	const classic, commit, member = 2, 1, 5
+	f.Add(uint8(classic), `"generation":1,"members":[{"memberId":"a"}]`, uint8(classic), `"generation":2,"members":[]`)
+	f.Add(uint8(classic), `"members":[{"memberId":"a","assignment":"AAAAAAABAAF0AAAAAQAAAAD/////"}]`, uint8(commit), `"offset":5`)
+	f.Add(uint8(member), `"clientId":"c","subscribedTopicNames":["t"]`, uint8(member+3), `"memberEpoch":1,"state":1`)
+	f.Add(uint8(member-2), `"epoch":2`, uint8(member+1), `"assignmentEpoch":2`)
+	f.Fuzz(func(t *testing.T, firstType uint8, first string, secondType uint8, second string) {
+		const key = `"data":{"group":"g","groupId":"g","memberId":"a","topic":"t","partition":0}`
+		for _, format := range []string{
+			`{"key":{"type":%[2]d,` + key + `},"value":{"version":3,"data":{"protocolType":"consumer",%[3]s}}}`,
+			`| offset: %[1]d CreateTime: %[1]d000 keySize: 5 key: {"type":"%[2]d",` + key +
+				`} payload: {"version":"3","data":{"protocolType":"consumer",%[3]s}}`,
+		} {
+			text := fmt.Sprintf(format, 1, firstType%9, first) + "\n" + fmt.Sprintf(format, 2, secondType%9, second)
+			s, err := Read("file", strings.NewReader(text))
+			if err != nil {
+				t.Fatalf("a damaged record must be skipped, but: %v\n%s", err, text)
+			}
+			checkSaving(t, s)
+		}
+	})
+}
+
+func checkSaving(t *testing.T, s *Snapshot) {
+	t.Helper()
+	var saved bytes.Buffer
+	if err := s.Write(&saved); err != nil {
+		t.Fatal(err)
+	}
+	if again, err := Read("saved", &saved); err != nil || len(again.Changes) != len(s.Changes) {
+		t.Errorf("the snapshot does not survive saving: %v", err)
+	}
 }
 
 // BenchmarkHistory has 500 groups, whose every fiftieth round of commits is followed by a rebalance.
