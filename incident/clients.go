@@ -88,7 +88,7 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	if e.Kind == logs.ClientStarted && e.Group == "" && s.group == nil { // producers log the same line
 		return
 	}
-	if connectionError(e) && e.Group == "" && s.group == nil && !s.nameless && !strings.Contains(e.Client, "#consumer-") {
+	if (connectionError(e) || e.Text == logs.UnknownError) && e.Group == "" && s.group == nil && !s.nameless && !strings.Contains(e.Client, "#consumer-") {
 		return // nothing shows that a consumer wrote it
 	}
 	reported := reportedByApplication(e)

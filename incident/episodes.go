@@ -25,6 +25,7 @@ const (
 	episodeEvents = 4_000  // from which an episode is continued in another
 	exactEpisodes = 24     // of a group, before similar ones are merged
 	mostEpisodes  = 64     // of a group, before the mildest is dropped
+	idleBuffer    = 64     // events for which a quiet group keeps room
 	mostStarts    = 100
 )
 
@@ -188,9 +189,12 @@ func (f *Fold) nextEpisode(g *group, at logs.Instant) {
 	all := &g.episodes
 	var spare []record
 	if all.now != nil && !all.overflow {
+		spare = all.now.events[:0] // keep copies what it retains
 		if old := all.keep(f.episodeRoom < episodeRoom/2); old != nil {
 			f.episodeRoom += old.size()
-			spare = old.events[:0]
+		}
+		if cap(spare) > idleBuffer && elapsed(all.now.to, at) >= quietPeriod {
+			spare = nil
 		}
 	}
 	all.now = &episode{events: spare, from: at, to: at, active: at, count: 1}
@@ -211,11 +215,12 @@ func (all *episodes) keep(tight bool) *episode {
 		count, starts := worse.count+1, append(worse.starts, now.from)
 		if milder.harm() > worse.harm() {
 			worse, milder = milder, worse
+			now.events = slices.Clone(now.events)
 		}
 		worse.count, worse.starts, all.done[similar] = count, starts[:min(len(starts), mostStarts)], worse
 		return milder
 	}
-	now.events = slices.Clone(now.events) // without spare capacity
+	now.events = slices.Clone(now.events)
 	if all.done = append(all.done, now); len(all.done) <= mostEpisodes {
 		return nil
 	}

@@ -232,7 +232,9 @@ func (c *classifier) witness(f *Fault) (*clientLog, []clue) {
 	}
 	if next != nil && next != own { // a new process, or a rotated file
 		later := next.between(f.Since, until)
-		another := func(e clue) bool { return e.joined() && e.member != "" && e.member != f.Member && e.member != f.Successor }
+		another := func(e clue) bool {
+			return e.joined() && e.member != "" && e.member != f.Member && e.member != f.Successor
+		}
 		if i := slices.IndexFunc(later, another); i >= 0 { // the rest is about a later membership
 			later = later[:i]
 		}

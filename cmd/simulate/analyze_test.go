@@ -43,6 +43,9 @@ var analyzeCases = []struct {
 	{"consumer-poll-timeout.log", "POLL TIMEOUT", []string{"is Stable"}, "PreparingRebalance"},
 	{"clock-leap.log", "EVICTION", []string{"Cause Process pause.", "up to 2m10s", "Evidence clock-leap.log:3"}, "network"},
 	{"commit-after-outage.log", "EVICTION", []string{"confirm it network loss", "slow processing"}, "Cause Slow"},
+	{"unreadable-record.log", "CLIENT ERROR", []string{"no rebalance problem", "ErrorHandlingDeserializer"}, "NO PROBLEM"},
+	{"gradual-startup.log", "NO PROBLEM FOUND", []string{"gradual startup"}, "keeps creating"},
+	{"nightly-exit.log", "EVICTION", []string{"job that exits without LeaveGroup", "4 times, daily at 03:10"}, "Possible cause"},
 	{"unknown-error.log", "INCONCLUSIVE", []string{"Topic authorization failed for topics [rates]"}, "NO PROBLEM"},
 }
 

@@ -157,6 +157,7 @@ const (
 	ConnectFailed          = messages.ConnectFailed
 	BrokersDown            = messages.BrokersDown
 	MissingTopic           = messages.MissingTopic
+	UnreadableRecord       = messages.UnreadableRecord
 	UnknownError           = messages.UnknownError
 )
 

@@ -14,7 +14,7 @@ import (
 
 // Limits of what is kept of one record.
 const (
-	maxShown  = 400     // bytes of a line that was not understood
+	maxShown  = 640     // bytes of a line that was not understood
 	maxParted = 16      // texts of which the end is yet to come
 	maxText   = 4 << 10 // bytes of what a message says in its own words
 )

@@ -53,6 +53,9 @@ var knownErrors = map[string]knownError{
 	logs.AssignorFailed: rootError("cannot assign its partitions", "The assignor failed on the group leader.", answer.SameVersion),
 	logs.SubscriptionsDiffer: rootError("has members with different subscriptions",
 		"A consumer was assigned topics that it does not subscribe to, and ignores them.", answer.SeparateGroups),
+	logs.UnreadableRecord: rootError("has a consumer that cannot deserialize a record",
+		"This is no rebalance problem. The consumer fails on a record that it cannot deserialize, and reads nothing after it in "+
+			"that partition.", answer.SkipUnreadable),
 	logs.MissingTopic: laterError("subscribes to a topic that does not exist",
 		"A broker reported an unknown topic, and the log shows no partitions assigned after that.",
 		answer.CreateTopics).as(finding.NoPartitions),

@@ -10,6 +10,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -48,6 +49,9 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	byHarm := func(a, b finding.Incident) int { return finding.Compare(&a, &b) }
 	slices.SortStableFunc(all, byHarm)
 	all = foldRepeats(all)
+	for i := range all {
+		noteScheduledExit(&all[i])
+	}
 	slices.SortStableFunc(all, byHarm)
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
 		first.Findings = slices.Clone(first.Findings)
@@ -67,7 +71,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		if i < 0 {
 			empty := finding.Incident{
 				Group: in.Group, From: in.From, To: in.To, Findings: in.Findings, Title: in.Title, Routine: in.Routine,
-				Ongoing: in.Ongoing,
+				Ongoing: in.Ongoing, Members: in.Members,
 			}
 			i, folded = len(folded), append(folded, empty)
 		}
@@ -85,6 +89,23 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		folded[i].Pattern = pattern(folded[i].Starts)
 	}
 	return folded
+}
+
+// noteScheduledExit recognises a job that runs on a schedule and exits without LeaveGroup. No consumer waits for it.
+func noteScheduledExit(in *finding.Incident) {
+	g, f := in.Group, in.Findings[0]
+	returns := slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Successor != "" })
+	if in.Pattern == "" || f.Verdict != finding.Eviction || returns || g.ClientView || !(&diagnoser{Group: g}).endsEmpty() {
+		return
+	}
+	c := clientOf(g)
+	f.Explanation = finding.Explanation{
+		Name: incident.FaultRestart.String(), Lines: f.Lines, Rank: f.Rank, Fixes: c.fixes(answer.CloseOnExit),
+		Cause: "The session expires on a schedule, and the group is empty afterwards. This looks like a job that exits " +
+			"without LeaveGroup. No other consumer waits for it.",
+	}
+	in.Title, in.Findings = "scheduled job exits without LeaveGroup", findings{f}
+	in.Harm, in.Downtime, in.MaybeHealthy = 0, 0, 0
 }
 
 // pattern returns the interval of times that follow a schedule, or "". A few may be skipped, such as weekends.
@@ -179,7 +200,7 @@ var changes = []string{
 func (d *diagnoser) title(f *finding.Finding) string {
 	var titles []string
 	for _, c := range f.Candidates {
-		titles = append(titles, c.Cause)
+		titles = append(titles, strings.Replace(c.Cause, "pause or slow handler", incident.FaultPause.Title(), 1))
 	}
 	switch n := len(titles); {
 	case f.Verdict == finding.Frequent && f.Rank == 0 && slices.Contains(changes, f.Name):
@@ -230,6 +251,10 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		for j := range faults[i] {
 			f := &faults[i][j]
+			if f.Symptom <= incident.SymptomRemoved && f.Client != "" &&
+				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
+				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
+			}
 			countEviction(in, f, d.evictions()+d.pollTimeouts() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
 		}
@@ -237,7 +262,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays
 		}
 	}
-	if first := &all[0]; len(faults[0]) == 0 && len(all) == 1 {
+	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
+		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts()) // without logged joins, they are one fault
+	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts(), d.evictions()
 	}
 }

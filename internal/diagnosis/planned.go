@@ -140,7 +140,9 @@ func (d *diagnoser) grew() bool {
 	if d.ClientView {
 		return len(d.Clients) >= d.Count-d.expectedRebalances()
 	}
-	return len(seen) == len(d.Fleet) && len(seen) > 0
+	// Pods often share the default client ID. None was lost if all that joined since the start are still members.
+	allStayed := len(d.Rebalances) > 0 && (d.Isolated || d.Rebalances[0].IsStartup()) && d.Members >= len(d.Fleet)
+	return len(seen) > 0 && (len(seen) == len(d.Fleet) || allStayed)
 }
 
 // rebalancingTime returns the time in rebalances after startup: in all, and in the most expensive series.

@@ -26,6 +26,7 @@ type Incident struct {
 	Findings []Finding       // of that occurrence; never empty
 	Title    string          // the cause in a few words, or its candidates
 	Routine  bool
+	Members  []Member // that lost their membership in that occurrence
 
 	Count   int            // the episodes in which it occurred
 	Starts  []logs.Instant // of those, in order; incomplete in a very long log
@@ -41,6 +42,12 @@ type Incident struct {
 
 	Ongoing bool          // it stops consumers until someone acts
 	Harm    time.Duration // consumer-time, by which incidents are ranked
+}
+
+// Member is a client ID with the time at which it first lost its membership.
+type Member struct {
+	Client string
+	At     logs.Instant
 }
 
 // Daily is the Pattern of an incident that repeats at one time of day.

@@ -50,18 +50,21 @@ func (t *analysisText) answer(groups []*incident.Group, i int, d detail) {
 	t.verdictLine(&s)
 	if i == 0 {
 		if len(groups) > 1 {
-			t.Line(t.a.problemCount(groups))
+			t.Para("", "  ", t.a.problemCount(groups)+t.a.alsoTroubled(groups[1:]))
 		}
 		t.a.notes(t.Page)
 	}
 	worst := &incidents[0]
 	t.section(func() {
-		t.Labelled("Cause", truncated(s.Cause, d.cause))
+		t.Labelled("Cause", sentences(s.Cause, d.cause))
 		if len(s.Evidence) > 0 && s.Verdict != finding.NoProblem {
 			t.Labelled("Evidence", t.a.quoted(s.Evidence[0]))
 		}
 		if line, ok := t.a.unknownError(g); ok && (len(s.Evidence) == 0 || line != s.Evidence[0]) {
 			t.Labelled("Caution", "An unrecognised error may point to another cause: "+t.a.quoted(line))
+		}
+		if len(worst.Members) > 1 && d.fixes > 0 {
+			t.Labelled("Members", t.a.members(worst.Members))
 		}
 		if onlySampled(g) {
 			t.Labelled("Samples", t.a.verdict(g))
@@ -93,10 +96,46 @@ func (t *analysisText) section(write func()) {
 	}
 }
 
+// sentences shortens a text by whole sentences, if its first one fits.
+func sentences(text string, most int) string {
+	if len(text) <= most {
+		return text
+	}
+	if end := strings.LastIndex(text[:most+1], ". "); end > 0 {
+		return text[:end+1]
+	}
+	return truncated(text, most)
+}
+
+// alsoTroubled names the further groups with a problem, because their table may not fit.
+func (a *Analysis) alsoTroubled(groups []*incident.Group) string {
+	var names []string
+	for _, g := range groups {
+		if a.findings(g)[0].Verdict.Problem() {
+			names = append(names, textfmt.Shorten(groupName(g), 24))
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return " (also " + textfmt.Listed(names) + ")"
+}
+
+func (a *Analysis) members(list []finding.Member) string {
+	var names []string
+	for _, m := range list {
+		names = append(names, textfmt.Shorten(shortIDs(m.Client), 30)+" ("+a.second(m.At)+")")
+	}
+	if more := len(names) - 3; more > 0 {
+		return strings.Join(names[:3], ", ") + " and " + strconv.Itoa(more) + " more"
+	}
+	return strings.Join(names, ", ")
+}
+
 func limited[T any](list []T, most int) []T { return list[:min(most, len(list))] }
 
 func (a *Analysis) quoted(line logs.Place) string {
-	const longestQuote = 400 // bytes that the reader keeps of a line
+	const longestQuote = 640 // bytes that the reader keeps of a line
 	text := spoken(a.Quotes[line])
 	if len(a.Quotes[line]) == longestQuote && !logger.MatchString(a.Quotes[line]) {
 		text += "…"
@@ -198,7 +237,11 @@ func impact(in *finding.Incident) []string {
 	if in.MaybeHealthy > 0 {
 		evictions = healthyEvictions(in) + " healthy evictions"
 	}
-	return []string{downtime + "; " + evictions + "; " + metrics.Plural(in.Rebalances, "rebalance"), note}
+	rebalances := metrics.Plural(in.Rebalances, "rebalance")
+	if in.Rebalances == 0 {
+		rebalances = "no rebalance logged"
+	}
+	return []string{downtime + "; " + evictions + "; " + rebalances, note}
 }
 
 func healthyEvictions(in *finding.Incident) string {

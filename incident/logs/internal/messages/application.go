@@ -2,6 +2,7 @@ package messages
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
@@ -28,24 +29,38 @@ func housekeeperDelta(m *message, e *Event) bool {
 	}
 }
 
-// unknownError reads a line that a Java consumer logged at ERROR level and that no template knows.
+// consumerLoggers begin the names of loggers whose errors are about a consumer, although they do not name its group.
+var consumerLoggers = []string{
+	"KafkaMessageListenerContainer", "o.s.k.l.", "org.springframework.kafka.listener.", "o.a.k.c.c.", "org.apache.kafka.clients.consumer.",
+}
+
+// unknownError reads a line that a Java consumer or its framework logged at ERROR level and that no template knows.
 func (f *Finder) unknownError(r *envelope.Record, e *Event) (at int, ok bool) {
-	if !bytes.Contains(r.Text[:min(len(r.Text), envelope.HeadSize)], []byte("ERROR")) {
+	level := bytes.Index(r.Text[:min(len(r.Text), envelope.HeadSize)], []byte("ERROR"))
+	if level < 0 {
 		return -1, false
 	}
-	context := bytes.Index(r.Text, []byte("[Consumer "))
-	if context < 0 || !bytes.Contains(r.Text[:context], []byte("ERROR")) {
+	at = level + len("ERROR")
+	if context := bytes.Index(r.Text[at:], []byte("[Consumer ")); context >= 0 {
+		at = messageAfter(r.Text, at+context)
+	} else if !containsAny(r.Text, consumerLoggers...) {
 		return -1, false
 	}
-	at = messageAfter(r.Text, context)
 	if bytes.HasPrefix(r.Text[at:], []byte("LeaveGroup request ")) { // the member is gone either way
 		return -1, false
 	}
 	e.Clear()
 	f.message = message{before: r.Text[:at], names: f.names}
 	javaContext(&f.message, e)
-	if e.Kind, e.Library, e.Text = ClientError, Java, UnknownError; e.Group == "" {
+	if e.Group == "" && e.Client != "" { // a consumer without a group
 		return -1, false
+	}
+	e.Kind, e.Library, e.Text = ClientError, Java, UnknownError
+	poison := func(line []byte) bool {
+		return containsAny(line, "RecordDeserializationException", "'SerializationException's directly")
+	}
+	if poison(r.Text) || slices.ContainsFunc(r.More, poison) {
+		e.Text = UnreadableRecord
 	}
 	return at, true
 }

@@ -24,6 +24,7 @@ const (
 	ConnectFailed          = "connect-failed" // to one broker
 	BrokersDown            = "all-brokers-down"
 	MissingTopic           = "missing-topic"
+	UnreadableRecord       = "unreadable-record"
 	UnknownError           = "unrecognised-error"
 )
 
