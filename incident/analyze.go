@@ -36,6 +36,7 @@ func Analyze(ctx context.Context, source Source, o Options) (*Analysis, error) {
 // Read takes what a reader knows once it has read all: which times no source covers, and until when each goes.
 func (f *Fold) Read(r *logs.Reader) {
 	f.Uncovered(r.Gaps)
+	f.read = r.Sources
 	for i, s := range r.Sources {
 		of := f.source(int32(i))
 		of.written = max(of.written, s.Until)
@@ -59,6 +60,7 @@ func (f *Fold) Analysis() *Analysis {
 		}
 		history := g.history(f)
 		history.Episodes = f.episodesOf(g)
+		history.sharePartitions(f.read)
 		a.Groups = append(a.Groups, history)
 		g.clues, g.episodes.done, g.episodes.now = clues{}, nil, nil // free the memory for the next groups
 		a.To = max(a.To, a.Groups[len(a.Groups)-1].until())

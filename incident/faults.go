@@ -120,6 +120,7 @@ type Fault struct {
 	Callback  bool          // the time was spent in the callback that revokes partitions
 	Outage    bool          // the client could not connect: brokers were down or unreachable
 	Handler   bool          // the library is unknown, so FaultPause also stands for a slow handler that stops heartbeats
+	Inferred  bool          // the symptom is inferred from commit times, and no log confirms it
 
 	Since   logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown
 	At      logs.Instant  // when the symptom appeared; logs.NoTime without timestamps

@@ -30,6 +30,7 @@ type Fold struct {
 	from, to     logs.Instant
 	records      int
 	noStamps     int
+	read         []*logs.Source // once the reader has ended
 	uncovered    []logs.Gap
 	homeless     int // records of coordinators of which nobody knows the group
 

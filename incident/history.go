@@ -100,6 +100,8 @@ type Group struct {
 	Missing      []string                       // what would have to be logged to be sure
 	Samples      *Samples                       // what was seen of it at moments; nil when it was not sampled
 
+	PartitionsPerMember float64 // the mean, from a cluster's topics; 0 if unknown
+
 	Recorded bool      // its history comes from __consumer_offsets, so a quiet period is known to be quiet
 	Isolated bool      // it is an episode of a longer log, so it is no excerpt of something that goes on
 	Episodes []Episode // in order of time; nil if no quiet period splits the log

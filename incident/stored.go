@@ -72,6 +72,7 @@ func (s *stored) revise(all []Fault, c *classifier) []Fault {
 			r.revise(f, c.logOf[f.Member] != nil)
 		} else if s.recorded && !s.logged && f.Symptom == SymptomLateJoin && !f.UsesConsumerProtocol() {
 			f.Evidence += " The wait is estimated from a gap in the members' commits."
+			f.Inferred = true
 		}
 	}
 	return all
@@ -117,6 +118,7 @@ func (r *inferredRemoval) revise(f *Fault, witnessed bool) {
 	if r.recorded && !decided {
 		f.Evidence = ofRecords.Replace(f.Evidence)
 		r.hedge(f)
+		f.Inferred = r.Evidence != ""
 	}
 	if !r.recorded && f.Symptom == SymptomLeft && len(f.Kinds) == 1 {
 		return // the log says it all
@@ -177,4 +179,26 @@ func (s *stored) finish(g *Group) {
 	if len(g.Clients) == 0 && slices.ContainsFunc(g.Faults, func(f Fault) bool { return len(f.Kinds) > 1 }) {
 		g.Missing = append(g.Missing, "the removed consumers' logs, to tell a crash from a pause or network loss")
 	}
+}
+
+// sharePartitions sets PartitionsPerMember of a group and its episodes from the first source that knows its topics.
+func (g *Group) sharePartitions(sources []*logs.Source) {
+	for _, s := range sources {
+		if partitions, members := s.Subscription(g.Name); partitions > 0 {
+			g.share(partitions, members)
+			for i := range g.Episodes {
+				g.Episodes[i].share(partitions, members)
+			}
+			return
+		}
+	}
+}
+
+// share divides by the size that the group had then, if a generation shows it.
+func (g *Group) share(partitions, lastMembers int) {
+	members := 0
+	for i := range g.Rebalances {
+		members = max(members, int(g.Rebalances[i].Members))
+	}
+	g.PartitionsPerMember = float64(partitions) / float64(cmp.Or(members, lastMembers))
 }

@@ -69,6 +69,29 @@ func completeFrom(c *stored.Snapshot, selected []string) (fromMs int64) {
 	return fromMs
 }
 
+// Subscription returns how many partitions a group subscribes to, and how many members it last had. Both are 0 unless the
+// source is a cluster or a snapshot that has all of the group's topics.
+func (s *Source) Subscription(group string) (partitions, members int) {
+	c := s.snapshot
+	if c == nil || c.Group(group) == nil {
+		return 0, 0
+	}
+	last, seen := c.LastMembers(c.Group(group)), map[string]bool{}
+	for i := range last {
+		for _, name := range last[i].Topics {
+			if seen[name] {
+				continue
+			}
+			at := slices.IndexFunc(c.Topics, func(t stored.Topic) bool { return t.Name == name })
+			if at < 0 || c.Topics[at].Partitions <= 0 {
+				return 0, 0
+			}
+			seen[name], partitions = true, partitions+c.Topics[at].Partitions
+		}
+	}
+	return partitions, len(last)
+}
+
 // warnOfSnapshot says what could not be read, and where the history of the selected groups was cut.
 func (s *stream) warnOfSnapshot(c *stored.Snapshot, selected []string) {
 	for _, note := range c.Notes {

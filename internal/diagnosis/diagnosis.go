@@ -64,7 +64,19 @@ func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 		d.planned = &e
 	}
 	d.findings = d.apply()
+	for i := range d.findings {
+		d.findings[i].Inferred = d.inferred(&d.findings[i])
+	}
 	return d
+}
+
+// inferred reports whether only commit times suggest the verdict of a finding.
+func (d *diagnoser) inferred(f *finding.Finding) bool {
+	removed := f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout
+	// Records have the epochs of the consumer protocol, but not the start of a classic rebalance.
+	estimatedWait := (f.Verdict == finding.Stuck || f.Verdict == finding.Slow) && !d.Consumer
+	confirmed := func(o incident.Fault) bool { return !o.Inferred }
+	return (removed || estimatedWait) && f.Rank > 0 && !slices.ContainsFunc(d.faults[f.Rank-1], confirmed)
 }
 
 // rank returns the place of a fault among the group's faults by harm, from 1, or 0 if it is not one of them.

@@ -239,7 +239,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	all[0].Rebalances += max(0, d.Count-len(d.Rebalances)) + d.EpochCount - len(d.Epochs)
-	partitions := d.partitionsPerMember()
+	partitions := cmp.Or(d.PartitionsPerMember, d.partitionsPerMember())
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
 		in.Harm = stopped[i]

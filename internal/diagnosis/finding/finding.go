@@ -114,6 +114,16 @@ type Finding struct {
 	Summary string       // follows the group's name: "waited 4m in PreparingRebalance"
 	At      logs.Instant // when the wait began, or the last member was lost; logs.NoTime
 	Explanation
+
+	Inferred bool // the verdict rests on commit times, and no log confirms it
+}
+
+// Label returns the label of the verdict, qualified if that is inferred.
+func (f *Finding) Label() string {
+	if f.Inferred {
+		return "PROBABLE " + f.Verdict.Label()
+	}
+	return f.Verdict.Label()
 }
 
 // Explanation says why something went wrong and what to do.

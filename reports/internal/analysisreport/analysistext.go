@@ -57,7 +57,7 @@ func (t *analysisText) incidentCauses(g *incident.Group) {
 	for i, in := range t.a.diagnosis(g).Incidents {
 		if f := &in.Findings[0]; i > 0 && !in.Routine {
 			t.Blank()
-			t.Para("", "  ", "Incident "+strconv.Itoa(i+1)+": "+t.a.dated(g, f))
+			t.Para("", "  ", "Incident "+strconv.Itoa(i+1)+": "+t.a.dated(g, &in))
 			t.Labelled("Cause", shortIDs(f.Cause))
 			if len(f.Lines) > 0 {
 				t.Labelled("Evidence", t.a.quoted(f.Lines[0]))
@@ -81,7 +81,7 @@ func (t *analysisText) overview(groups []*incident.Group) {
 	table := textfmt.Table{Head: []string{"Group", "Verdict", "Rebalances", "Evicted", "Stuck", "Stable"}, Align: "ll"}
 	for _, g := range groups {
 		table.Rows = append(table.Rows, []string{
-			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Verdict.Label()), strconv.Itoa(g.Count + g.EpochCount),
+			textfmt.Shorten(groupName(g), 22), strings.ToLower(t.a.findings(g)[0].Label()), strconv.Itoa(g.Count + g.EpochCount),
 			strconv.Itoa(evictedCount(g)), stuckCount(g), stableShare(g),
 		})
 	}

@@ -141,7 +141,7 @@ func (p *analysisPage) overview(a *Analysis, groups []*incident.Group) {
 	p.Problems = a.problemCount(groups)
 	for i, g := range groups[:min(len(groups), mostPageRows)] {
 		row := overviewRow{
-			Name: groupName(g), State: g.State.String(), Stable: stableShare(g), Verdict: strings.ToLower(a.findings(g)[0].Verdict.Label()),
+			Name: groupName(g), State: g.State.String(), Stable: stableShare(g), Verdict: strings.ToLower(a.findings(g)[0].Label()),
 			Rebalances: g.Count, Evicted: evictedCount(g), Stuck: stuckCount(g),
 		}
 		if i < len(p.Groups) {

@@ -331,7 +331,7 @@ func (t *analysisText) otherGroups(groups []*incident.Group, most int) {
 	for _, g := range limited(groups, most) {
 		worst := &t.a.diagnosis(g).Incidents[0]
 		table.Rows = append(table.Rows, []string{
-			textfmt.Shorten(groupName(g), 24), strings.ToLower(worst.Findings[0].Verdict.Label()), truncated(textfmt.Clean(worst.Title), 33),
+			textfmt.Shorten(groupName(g), 24), strings.ToLower(worst.Findings[0].Label()), truncated(textfmt.Clean(worst.Title), 33),
 		})
 	}
 	t.Blank()

@@ -17,6 +17,7 @@ import (
 // summary is the opening of a group's report, the same in text and HTML.
 type summary struct {
 	Verdict    finding.Verdict
+	Label      string
 	Headline   string // after the verdict's label
 	Cause      string
 	Evidence   []logs.Place
@@ -48,7 +49,7 @@ func (a *Analysis) findings(g *incident.Group) []finding.Finding { return a.diag
 func (a *Analysis) summary(g *incident.Group) summary {
 	findings := a.findings(g)
 	f := &findings[0]
-	s := summary{Verdict: f.Verdict, Headline: a.dated(g, f), Cause: shortIDs(f.Cause), Evidence: f.Lines}
+	s := summary{Verdict: f.Verdict, Label: f.Label(), Headline: a.dated(g, &a.diagnosis(g).Incidents[0]), Cause: shortIDs(f.Cause), Evidence: f.Lines}
 	s.Candidates = textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}
 	for _, c := range f.Candidates {
 		s.Candidates.Rows = append(s.Candidates.Rows, []string{c.Cause, c.Check})
@@ -79,12 +80,20 @@ func (a *Analysis) summary(g *incident.Group) summary {
 
 func unconfirmed(c incident.Cause) bool { return c.Possible }
 
-// dated returns the headline of a finding with its time.
-func (a *Analysis) dated(g *incident.Group, f *finding.Finding) string {
+// dated returns the headline of an incident with its time. For several lost members, that is a range, because the cause
+// describes the first of them.
+func (a *Analysis) dated(g *incident.Group, in *finding.Incident) string {
+	f := &in.Findings[0]
 	if f.At == logs.NoTime {
 		return headline(g, f)
 	}
-	return headline(g, f) + " (" + a.second(f.At) + ")"
+	when := a.second(f.At)
+	if lost := f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout; lost && len(in.Members) > 1 {
+		if first := in.Members[0].At; first != logs.NoTime && first < f.At && a.second(first) != when {
+			when = a.second(first) + " to " + when
+		}
+	}
+	return headline(g, f) + " (" + when + ")"
 }
 
 // fixTable lists fixes by the candidate that they assume, or else with their costs.
@@ -150,7 +159,7 @@ func (a *Analysis) problemCount(groups []*incident.Group) string {
 }
 
 func (t *analysisText) verdictLine(s *summary) {
-	label := s.Verdict.Label()
+	label := s.Label
 	switch {
 	case s.Verdict.Problem():
 		label = t.Bad(label)
@@ -179,6 +188,7 @@ func excerpt(place, quote string) string {
 
 type findingJSON struct {
 	Verdict    finding.Verdict `json:"verdict"`
+	Inferred   bool            `json:"inferred,omitempty"`
 	Summary    string          `json:"summary"`
 	At         *string         `json:"at"`
 	Cause      *string         `json:"cause"`
@@ -203,7 +213,8 @@ type fixJSON struct {
 func (a *Analysis) findingsJSON(g *incident.Group, findings []finding.Finding) []findingJSON {
 	return jsonfmt.Each(findings, func(f *finding.Finding) findingJSON {
 		return findingJSON{
-			Verdict: f.Verdict, Summary: headline(g, f), At: a.stamp(f.At), Cause: jsonfmt.Given(f.Name), Sentence: jsonfmt.Given(shortIDs(f.Cause)),
+			Verdict: f.Verdict, Inferred: f.Inferred, Summary: headline(g, f), At: a.stamp(f.At),
+			Cause: jsonfmt.Given(f.Name), Sentence: jsonfmt.Given(shortIDs(f.Cause)),
 			Candidates: jsonfmt.Each(f.Candidates, func(c *finding.Candidate) candidateJSON { return candidateJSON(*c) }),
 			Fixes:      jsonfmt.Each(f.Fixes, func(x *answer.Fix) fixJSON { return fixJSON{x.ID, jsonfmt.Given(x.If), x.Change, x.Cost} }),
 			Lines:      jsonfmt.Each(f.Lines, a.lineJSON),

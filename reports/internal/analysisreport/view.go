@@ -28,7 +28,7 @@ func Summaries(a Analysis) (json.RawMessage, error) {
 	views := []groupView{}
 	for _, g := range a.urgent() {
 		s := a.summary(g)
-		v := groupView{Name: g.Name, Label: textfmt.Clean(g.Name), Level: s.Class(), Headline: s.Verdict.Label() + ": " + s.Headline}
+		v := groupView{Name: g.Name, Label: textfmt.Clean(g.Name), Level: s.Class(), Headline: s.Label + ": " + s.Headline}
 		v.Facts = append(v.Facts, [2]string{"Cause", s.Cause})
 		for _, line := range s.Evidence[:min(len(s.Evidence), 2)] {
 			v.Facts = append(v.Facts, [2]string{"Evidence", excerpt(a.place(line), spoken(a.Quotes[line]))})
