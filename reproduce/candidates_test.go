@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"simulate/incident"
@@ -38,5 +39,14 @@ func TestShorterSessionIsNoFixForAPause(t *testing.T) {
 	shorter := Fix{ID: "lower-session", Outcomes: []Outcome{{Fault: incident.FaultPause, Effect: TradeOff}, {Fault: incident.FaultCrash, Effect: Helps}}}
 	if r := (Reproduction{Fixes: []Fix{shorter}}); r.BestFix(0) != -1 || r.BestFix(1) != 0 {
 		t.Errorf("best for a pause: %d, for a crash: %d", r.BestFix(0), r.BestFix(1))
+	}
+}
+
+func TestPauseBesideACrashIsATradeOff(t *testing.T) {
+	log := readLog(longLog("9m", `config = { group.protocol = "consumer" }`,
+		`{ at = "1m", do = "restart", who = "app-1", graceful = false, down = "80s" }, { at = "4m", do = "pause", who = "app-2", for = "70s", every = "2m", times = 2 }`))
+	r := must(From(t.Context(), log, Options{Set: []Set{{groupSession, "45000"}}})).Report
+	if f := r.Fixes[0]; f.ID != "raise-session" || f.Effect != TradeOff || !strings.HasPrefix(r.Goal.That, "healthy_evictions") {
+		t.Errorf("%+v with the goal %+v", r.Fixes, r.Goal)
 	}
 }

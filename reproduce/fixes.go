@@ -132,6 +132,11 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			if fix.Outcomes[i].Set = r.Changes; fix.ID == "" {
 				fix.describe(s, &r, changes)
 			}
+			// A longer session also prolongs the log's other faults. That is its price for avoiding the incident's evictions.
+			spares := fix.Outcomes[i].HealthyEvictions < current[i].HealthyEvictions && r.Fatal == ""
+			if p.ID == answer.RaiseSession && len(worst) > 1 && !fix.minor && spares && r.Effect == answer.Harmful {
+				fix.Outcomes[i].Effect = TradeOff
+			}
 			// The judge ignores a small share of the downtime, but an assumed timeout may have inflated that.
 			added := (fix.Outcomes[i].Downtime - current[i].Downtime).Seconds()
 			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && added > impact.Downtime(s.Group.Partitions).Noise {
@@ -168,6 +173,9 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	f.ID, f.Notes = string(r.ID), slices.Concat(r.Costs, r.Rollout)
 	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
 		f.Notes = slices.Insert(f.Notes, 0, "It needs a session timeout of at least "+remedy.Span(session)+"; keep yours if it is longer.")
+	}
+	if f.minor {
+		f.Notes = slices.Insert(f.Notes, 0, "This addresses one of the lesser faults, not the first cause.")
 	}
 	if r.Effect == answer.NoMargin {
 		f.Notes = slices.Concat(r.Notes, f.Notes)

@@ -334,6 +334,9 @@ func (p *page) scenario() {
 	switch {
 	case r.Goal != nil && r.Goal.Written:
 		text += " expects " + textfmt.Clean(r.Goal.That) + ", so check fails until it has the fix."
+		if slices.ContainsFunc(r.Goal.Set, func(change string) bool { return strings.Contains(change, ".for=") }) {
+			text += " That means a shorter scripted fault: max.poll.records has no effect on it."
+		}
 	case p.terse():
 	case r.Goal != nil:
 		text += ". --expect goal makes it a regression test."
