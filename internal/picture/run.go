@@ -201,15 +201,15 @@ func (d *drawing) addThreat(lane *Lane, t threat) {
 		lane.Paint(Time(t.Since)-millisecond, Time(t.Until)+millisecond, SlowBatch, func(s timeline.State) bool { return s == timeline.Processing })
 	}
 	matters := blocks || length >= limit/2 || !t.routine && length >= min(consumerWait.Seconds(), limit/4)
-	if matters && min(t.Until, d.Picture.End)-t.Since < limit && !lane.hasTimerIn(t.Span) {
+	if matters && min(t.Until, d.End)-t.Since < limit && !lane.hasTimerIn(t.Span) {
 		lane.Timers = append(lane.Timers, d.unexpired(t.timer, t.limit, t.Span, t.Since+limit))
 	}
 }
 
 func (d *drawing) unexpired(name string, limit time.Duration, s Span, deadline float64) Timer {
 	outcome := " not reached"
-	if s.Until >= d.Picture.End {
-		s.Until, outcome = d.Picture.End, " still running"
+	if s.Until >= d.End {
+		s.Until, outcome = d.End, " still running"
 	}
 	return Timer{Span: s, Name: name, Deadline: Seconds(Time(deadline)), Label: timerName(name, limit) + outcome}
 }
@@ -282,8 +282,8 @@ func (d *drawing) addLag(c *metrics.Curves) {
 		levels = c.Lag
 	}
 	const pointsPerRun, pointsWanted = 400, 100
-	if focus := d.Focus[1] - d.Focus[0]; d.metrics != nil && levels != nil && focus*pointsPerRun < d.Picture.End*pointsWanted {
-		d.LagDetail = &Span{max(0, d.Focus[0]-focus/2), min(d.Picture.End, d.Focus[1]+focus/2)}
+	if focus := d.Focus[1] - d.Focus[0]; d.metrics != nil && levels != nil && focus*pointsPerRun < d.End*pointsWanted {
+		d.LagDetail = &Span{max(0, d.Focus[0]-focus/2), min(d.End, d.Focus[1]+focus/2)}
 		from, to := Time(d.LagDetail.Since), min(Time(d.LagDetail.Until), d.end)
 		levels = slices.DeleteFunc(slices.Clone(levels), func(l metrics.Level) bool { return from <= l.At && l.At <= to })
 		levels = append(levels, d.metrics.LagExtremes(c.Group, from, to)...)
