@@ -159,7 +159,12 @@ func (d *draft) doubts() []string {
 	}
 	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
 	records := map[bool]string{false: "no records", true: "an endless backlog"}[d.choices.batch > 0]
-	note(true, fmt.Sprintf("the workload (the scenario has %s, %s and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition"), records))
+	if d.story.subscribed == d.partitions() {
+		note(true, fmt.Sprintf("the processing time, so the cluster's load is left out (the scenario has the cluster's %s, %s and instant callbacks)",
+			metrics.Plural(d.partitions(), "partition"), records))
+	} else {
+		note(true, fmt.Sprintf("the workload (the scenario has %s, %s and instant callbacks)", metrics.Plural(d.topics*d.partitions(), "partition"), records))
+	}
 	note(d.warmUp > 0, "when the existing members joined")
 	return all
 }

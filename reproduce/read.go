@@ -28,6 +28,7 @@ type Log struct {
 	events    map[string][]logs.Event // by group; "" has what is about brokers
 	consumers map[string]*consumerLog // by group
 	clients   []*clientFacts
+	sources   []*logs.Source
 	writers   map[writer]*clientFacts
 	cut       map[string]bool // groups of which there is more than was kept
 	from      logs.Instant    // of the earlier events, only the latest are kept
@@ -38,6 +39,9 @@ func Read(ctx context.Context, source incident.Source) (*Log, error) {
 	l := newLog()
 	analysis, err := incident.Analyze(ctx, keeper{source, l}, incident.Options{})
 	l.Analysis = analysis
+	if reader, ok := source.(*logs.Reader); ok {
+		l.sources = reader.Sources
+	}
 	return l, err
 }
 
@@ -215,6 +219,10 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 			s.debug, s.assignor, s.partitions, s.slowest = logged.debug, logged.assignor, len(logged.partitions), g.Reconciliation.Slowest
 			s.length = max(s.length, since(s.start, cmp.Or(s.slowest.Until, s.start)))
 		}
+	}
+	for _, source := range l.sources {
+		partitions, _ := source.Subscription(g.Name)
+		s.subscribed = cmp.Or(s.subscribed, partitions)
 	}
 	s.ranked = x.ranked(s.faults)
 	s.vague, s.clients, s.routine = g.ClientView, clients, diagnosis.Planned(g)

@@ -82,7 +82,7 @@ func (x *selected) reread(ctx context.Context, open func() (incident.Source, err
 		return err
 	}
 	g, part, fold := x.group, newLog(), incident.NewFold(incident.Options{})
-	part.Analysis, part.from = x.log.Analysis, g.From
+	part.Analysis, part.sources, part.from = x.log.Analysis, x.log.sources, g.From
 	room, before := mostEvents, 0
 	if g.Count+g.EpochCount > mostRebalances {
 		room = stormEvents

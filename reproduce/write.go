@@ -22,6 +22,9 @@ const pollTimeoutAssumed = 100 * time.Millisecond
 const usualPartitions = 12
 
 func (d *draft) partitions() int {
+	if d.story.subscribed > 0 {
+		return min(d.story.subscribed, starter.MostPartitions)
+	}
 	logged, members := 0, 0
 	for _, c := range d.story.clients {
 		logged = max(logged, min(c.partitions, starter.MostPartitions))
