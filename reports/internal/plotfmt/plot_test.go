@@ -68,3 +68,10 @@ func TestTimeTicks(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstLineHasThePicturesColour(t *testing.T) {
+	c := LineColours[0]
+	if got, want := uint32(c.R)<<16|uint32(c.G)<<8|uint32(c.B), htmlfmt.Palette()["lag"]; got != want {
+		t.Errorf("the first line is #%06x, want #%06x", got, want)
+	}
+}

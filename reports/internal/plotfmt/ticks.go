@@ -14,8 +14,9 @@ import (
 const MostLines = 8
 
 // LineColours tell groups apart, also for those who see no difference between red and green (Okabe and Ito).
+// The first is the blue of the picture's lag curve.
 var LineColours = [MostLines]color.RGBA{
-	{0, 114, 178, 255}, {213, 94, 0, 255}, {0, 158, 115, 255}, {204, 121, 167, 255},
+	{37, 99, 184, 255}, {213, 94, 0, 255}, {0, 158, 115, 255}, {204, 121, 167, 255},
 	{230, 159, 0, 255}, {86, 180, 233, 255}, {0, 0, 0, 255}, {120, 94, 240, 255},
 }
 
