@@ -174,6 +174,11 @@ func DiffHTML(w io.Writer, r diff.Result, a, b *scenario.Scenario) error {
 	return runreport.DiffHTML(w, r, verdict.Diff(&r), a, b)
 }
 
+// DiffMarkdown writes the verdict and the key figures of two runs as Markdown, for a ticket.
+func DiffMarkdown(w io.Writer, r diff.Result) error {
+	return runreport.DiffMarkdown(w, r, verdict.Diff(&r))
+}
+
 // DiffSchema is the id of the form that DiffJSON writes; Schema("diff") describes it.
 const DiffSchema = runreport.DiffSchema
 
@@ -364,6 +369,9 @@ func ReproductionVerbose(w io.Writer, r Reproduction) error { return reproreport
 func ReproductionHTML(w io.Writer, r *reproduce.Result, run Report, location *time.Location) error {
 	return reproreport.HTML(w, r, run, location)
 }
+
+// ReproductionMarkdown writes the verdict, the cause and the table of fixes as Markdown, for a ticket.
+func ReproductionMarkdown(w io.Writer, r Reproduction) error { return reproreport.Markdown(w, r) }
 
 // ReproductionSchema is the id of the form that ReproductionJSON writes; Schema("reproduction") describes it.
 const ReproductionSchema = reproreport.ReproductionSchema

@@ -19,14 +19,15 @@ import (
 // forms are the values of --format, by command.
 var forms = map[string][]string{
 	"run":   runFormNames(),
-	"diff":  {"text", "json"},
+	"diff":  {"text", "json", "markdown", "html"},
 	"check": {"text", "json", "tap"},
 	"lint":  {"text", "json", "sarif"},
 	"sweep": sweepForms(),
 	"merge": sweepForms(),
 	"tune":  {"text", "json", "html"},
 
-	"analyze": {"text", "json", "html"},
+	"analyze":   {"text", "json", "html"},
+	"reproduce": {"text", "json", "markdown", "html"},
 }
 
 // addCompletion tells shells what may stand in the command lines of root, in one place for all commands.

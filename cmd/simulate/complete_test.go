@@ -13,9 +13,10 @@ import (
 func TestForms(t *testing.T) {
 	runs := filepath.Join(t.TempDir(), "runs.jsonl")
 	more := map[string][]string{
-		"diff":  {"first-start"},
-		"sweep": {"--param", "session.timeout.ms=10s,45s", "--replications", "2", "--state", runs},
-		"tune":  {"--minimise", "stopped(payment-service)", "--param", "session.timeout.ms=10s,45s", "--replications", "2"},
+		"diff":      {"first-start"},
+		"reproduce": {"--budget", "4"},
+		"sweep":     {"--param", "session.timeout.ms=10s,45s", "--replications", "2", "--state", runs},
+		"tune":      {"--minimise", "stopped(payment-service)", "--param", "session.timeout.ms=10s,45s", "--replications", "2"},
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(forms))) { // sweep before merge
 		for _, form := range forms[name] {
@@ -28,7 +29,7 @@ func TestForms(t *testing.T) {
 			switch name {
 			case "merge":
 				args[1] = runs
-			case "analyze":
+			case "analyze", "reproduce":
 				args[1] = filepath.Join("testdata", "broker.log")
 			}
 			root.SetArgs(args)

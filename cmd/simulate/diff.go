@@ -46,7 +46,7 @@ The exit code is 0 if the runs are identical and 1 if they differ.`,
 	f.both.flags(c)
 	c.Flags().StringVar(&f.b.seed, "seed-b", "", "Use random seed `N` in run B only")
 	c.Flags().StringArrayVar(&f.b.sets, "set-b", nil, "Override `KEY=VALUE` in run B only (repeatable)")
-	c.Flags().StringVar(&f.format, "format", "text", "Print the result in `FORMAT`: text, json or html")
+	c.Flags().StringVar(&f.format, "format", "text", "Print the result in `FORMAT`: text, json, markdown or html")
 	return c
 }
 
@@ -193,10 +193,12 @@ func diffFormatOf(name string, runs *[2]*compared) (func(io.Writer, diff.Result,
 		return reports.Diff, nil
 	case "json":
 		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffJSON(w, r) }, nil
+	case "markdown":
+		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffMarkdown(w, r) }, nil
 	case "html":
 		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error {
 			return reports.DiffHTML(w, r, runs[0].loaded.Scenario, runs[1].loaded.Scenario)
 		}, nil
 	}
-	return nil, fmt.Errorf("--format %s: unknown format; use text, json or html", strings.TrimSpace(name))
+	return nil, fmt.Errorf("--format %s: unknown format; use text, json, markdown or html", strings.TrimSpace(name))
 }

@@ -80,15 +80,16 @@ The scenario goes to standard output and the report to standard error. With
 	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("Use at most `N` runs to fit the log (default %d)", reproduce.DefaultBudget))
 	flags.StringVar(&f.number, "incident", "", "Rebuild incident `N` of \"simulate analyze\", or all (default: the worst)")
 	flags.StringVar(&f.expect, "expect", "incident", "Make the scenario expect `WHAT`: the incident, or the goal, which fails until the fix is applied")
-	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text, json or html")
+	flags.StringVar(&f.format, "format", "text", "Write the report in `FORMAT`: text, json, markdown or html")
 	flags.StringVarP(&f.out, "output", "o", "", "Write the scenario to `FILE`")
 	return c
 }
 
 // reproductionFormats are the forms of the report.
 var reproductionFormats = map[string]func(io.Writer, reports.Reproduction) error{
-	"text": reports.ReproductionText,
-	"json": reports.ReproductionJSON,
+	"text":     reports.ReproductionText,
+	"json":     reports.ReproductionJSON,
+	"markdown": reports.ReproductionMarkdown,
 }
 
 func (f *reproduceFlags) reproduce(t *terminal, paths []string) error {
@@ -219,7 +220,7 @@ func (f *reproduceFlags) options() (reproduce.Options, error) {
 	o := reproduce.Options{Client: f.client, File: f.out, Assume: incident.FaultKind(f.assume), ExpectGoal: f.expect == "goal"}
 	wrong := []error{wholeNumber("--budget", f.budget, 1, scenario.MostBudget, &o.Budget)}
 	if reproductionFormats[f.format] == nil && f.format != "html" {
-		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text, json or html", scenario.Brief(f.format)))
+		wrong = append(wrong, fmt.Errorf("--format %s: unknown format; use text, json, markdown or html", scenario.Brief(f.format)))
 	}
 	if f.number == "all" {
 		o.Incident = reproduce.WholeLog

@@ -11,6 +11,35 @@ type Markdown struct{ strings.Builder }
 
 func (m *Markdown) Line(s string) { m.WriteString(s + "\n") }
 
+// Verdict writes the first line of a report. The word is our own.
+func (m *Markdown) Verdict(word, text string) { m.Line("**" + word + "**: " + Inert(text)) }
+
+// Paragraph writes plain text after a blank line.
+func (m *Markdown) Paragraph(text string) { m.Line("\n" + Inert(text)) }
+
+// Table writes a table of plain text after a blank line.
+func (m *Markdown) Table(t textfmt.Table) {
+	row := func(cells []string) {
+		for _, cell := range cells {
+			m.WriteString("| " + Inert(strings.ReplaceAll(cell, "\n", " ")) + " ")
+		}
+		m.Line("|")
+	}
+	m.Line("")
+	row(t.Head)
+	for i := range t.Head {
+		if i < len(t.Align) && t.Align[i] == 'l' {
+			m.WriteString("|---")
+		} else {
+			m.WriteString("|---:")
+		}
+	}
+	m.Line("|")
+	for _, cells := range t.Rows {
+		row(cells)
+	}
+}
+
 // Code sets a text in the type of code. It is no code span of Markdown, which a backquote would end.
 func Code(s string) string { return "<code>" + references(s, "") + "</code>" }
 

@@ -90,17 +90,18 @@ func (p *page) fixTable() {
 	for _, i := range p.shown() {
 		add(p.letter(i)+") "+title(&r.Fixes[i]), r.Fixes[i].Outcomes, effect(&r.Fixes[i]))
 	}
-	p.Table(t)
+	var notes []string
 	if several {
-		p.Line("Each cell: downtime in partition-minutes / healthy evictions / rebalances.")
+		notes = append(notes, "Each cell: downtime in partition-minutes / healthy evictions / rebalances.")
 	}
 	for _, i := range p.shown() {
 		for _, set := range r.Fixes[i].Outcomes[0].Set {
 			if setting, ok := strings.CutPrefix(set, "broker."); ok && (r.Fixes[i].Guess == "" || p.All) {
-				p.Para("", "  ", p.letter(i)+" also needs "+setting+" on the brokers.")
+				notes = append(notes, p.letter(i)+" also needs "+setting+" on the brokers.")
 			}
 		}
 	}
+	p.table(t, notes)
 }
 
 // untested says why there is no table of fixes, or returns "".

@@ -13,6 +13,7 @@ import (
 	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/textfmt"
+	"simulate/reports/internal/cifmt"
 	"simulate/reproduce"
 	"simulate/sim/metrics"
 )
@@ -33,6 +34,8 @@ type page struct {
 	textfmt.Page
 	room
 	r *reproduce.Reproduction
+
+	markdown *cifmt.Markdown // if set, labelled texts and tables go here instead
 }
 
 func (p *page) terse() bool { return p.room == rooms[len(rooms)-1] }
@@ -62,6 +65,19 @@ func (p *page) write() {
 	r := p.r
 	p.Para("", "  ", headline(r))
 	p.Blank()
+	p.findings()
+	p.scenario()
+	if p.All {
+		p.details()
+	}
+	if len(r.Next) > 0 {
+		p.Command("Next: simulate ", r.Next...)
+	}
+}
+
+// findings writes the cause, the fixes and what they rest on.
+func (p *page) findings() {
+	r := p.r
 	if r.Blocker != nil {
 		p.blocker(r.Blocker)
 	}
@@ -74,13 +90,6 @@ func (p *page) write() {
 	if r.Blocker == nil || r.Verdict != reproduce.NotReproduced || p.All {
 		p.assumed()
 		p.match()
-	}
-	p.scenario()
-	if p.All {
-		p.details()
-	}
-	if len(r.Next) > 0 {
-		p.Command("Next: simulate ", r.Next...)
 	}
 }
 

@@ -3,6 +3,7 @@ package reproreport
 import (
 	"bytes"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -88,4 +89,21 @@ func TestReproductionJSON(t *testing.T) {
 
 func TestHostileNamesInReproduction(t *testing.T) {
 	reporttest.CheckInert(t, "json", reproductionOf, ReproductionJSON, reporttest.TextJSONShape)
+}
+
+func TestMarkdown(t *testing.T) {
+	named := func(name string) reproduce.Reproduction {
+		r := reproductions()["reproduction"]
+		r.Group, r.Causes[0].Evidence, r.Fixes[0].Title = name, name+" was evicted.", name+" setting"
+		return r
+	}
+	var b bytes.Buffer
+	if err := Markdown(&b, named("orders")); err != nil {
+		t.Fatal(err)
+	}
+	reporttest.CompareGolden(t, "testdata/reproduction.md", b.String())
+	markup := func(_ *testing.T, text string) string {
+		return strings.Join(regexp.MustCompile("[\n|*<>`\\[\\]\x1b]").FindAllString(text, -1), "")
+	}
+	reporttest.CheckInert(t, "markdown", named, Markdown, markup)
 }

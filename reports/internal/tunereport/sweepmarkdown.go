@@ -14,17 +14,14 @@ func SweepMarkdown(w io.Writer, s tuning.SweepResult) error {
 	m.Line("## simulate sweep: " + cifmt.Inert(s.Scenario))
 	v, findings := sweepVerdict(&s, true)
 	m.Line("")
-	m.Line("**" + v.Word + "**: " + cifmt.Inert(v.Text))
+	m.Verdict(v.Word, v.Text)
 	for _, text := range findings {
-		m.Line("")
-		m.Line(cifmt.Inert(text))
+		m.Paragraph(text)
 	}
 	if s.Question != "" {
-		m.Line("")
-		m.Line(cifmt.Inert(s.Question))
+		m.Paragraph(s.Question)
 	}
-	m.Line("")
-	m.Line(cifmt.Inert(sweepPlan(&s) + ", " + sweepSeeds(&s) + ", Kafka " + s.Kafka + ", " + sweepLength(&s) + "."))
+	m.Paragraph(sweepPlan(&s) + ", " + sweepSeeds(&s) + ", Kafka " + s.Kafka + ", " + sweepLength(&s) + ".")
 	if rows := impactRows(&s); rows != nil {
 		markdownSweptTable(&m, &s, impactHeading, rows)
 	}
