@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/remedy"
 )
 
@@ -17,6 +18,46 @@ import (
 
 // leastOverruns is how many missed deadlines suggest that every batch is long.
 const leastOverruns = 3
+
+const (
+	defaultPollInterval = 5 * time.Minute
+	usualRejoin         = 3 * time.Second // one default heartbeat interval
+)
+
+// withRepeats gives each poll timeout its own fault. In a client log without joins, the classifier reports only the first.
+func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incident.Fault) {
+	for _, f := range faults {
+		i := slices.IndexFunc(x.log.clients, func(c *clientFacts) bool { return c.name == f.Client && slices.Contains(c.pollTimeouts, f.At) })
+		if i < 0 || !x.group.ClientView || f.Symptom != incident.SymptomPollTimeout || f.Until != logs.NoTime || f.UsesConsumerProtocol() {
+			all = append(all, f)
+			continue
+		}
+		client := x.log.clients[i]
+		interval := cmp.Or(client.pollInterval, defaultPollInterval)
+		var batch time.Duration
+		add := func() {
+			if batch > 0 {
+				f.Since, f.Until, c.pollLoop = f.At.Add(-interval), f.At.Add(batch-interval), true
+			}
+			all = append(all, f)
+			f.Since, f.Until = logs.NoTime, logs.NoTime
+		}
+		for _, next := range client.pollTimeouts {
+			gap := next.Sub(f.At)
+			if gap <= interval+usualRejoin || next > x.group.To { // another line about the same timeout, or another incident
+				continue
+			}
+			// In a loop, the next timeout comes one batch and one rejoin later. A longer gap may include healthy polls.
+			if batch = gap - usualRejoin; gap > 2*interval {
+				batch = 0
+			}
+			add()
+			f.At = next
+		}
+		add()
+	}
+	return all
+}
 
 // overruns returns how long members were busy from a join until they returned, each time that it cost their membership.
 func (d *draft) overruns() (all []time.Duration) {
@@ -34,7 +75,8 @@ func (d *draft) overruns() (all []time.Duration) {
 func (s *search) tryBatches() {
 	d := s.best.draft
 	busy := d.overruns()
-	if len(busy) < leastOverruns || slices.ContainsFunc(d.fleets, func(f *fleet) bool { return !f.profile().Has(remedy.RecordsKey) }) {
+	unbatched := slices.ContainsFunc(d.fleets, func(f *fleet) bool { return !f.profile().Has(remedy.RecordsKey) })
+	if len(busy) < leastOverruns || unbatched && !d.choices.pollLoop {
 		return
 	}
 	shortest := slices.Min(busy)
@@ -61,7 +103,7 @@ func (s *search) tryBatches() {
 func (d *draft) useBatches() {
 	d.take(func(a act) bool { return a.fault == incident.FaultSlow })
 	for _, f := range d.fleets {
-		if f.setting(remedy.RecordsKey).key == "" {
+		if f.setting(remedy.RecordsKey).key == "" && f.profile().Has(remedy.RecordsKey) {
 			records := strconv.Itoa(f.profile().Config.MaxPollRecords)
 			f.settings = append(f.settings, setting{remedy.RecordsKey, records, assumed, "the client's default"})
 		}

@@ -38,6 +38,7 @@ type clientFacts struct {
 	holding      bool
 	rejoinedWith bool // it rejoined while it held partitions
 	outages      []logs.Instant
+	pollTimeouts []logs.Instant
 }
 
 const mostSamples = 200
@@ -68,6 +69,9 @@ func (c *clientFacts) add(e *logs.Event) {
 	case logs.PollTimeout:
 		if d, err := time.ParseDuration(strings.ReplaceAll(e.Text, " ", "")); err == nil {
 			c.pollInterval = d
+		}
+		if len(c.pollTimeouts) < mostSamples && e.At != logs.NoTime {
+			c.pollTimeouts = append(c.pollTimeouts, e.At)
 		}
 	case logs.PartitionsAssigned:
 		if c.assigned <= 0 {

@@ -75,7 +75,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	faults := candidateFaults(g, &o, &c)
+	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
 	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol())
 	if err != nil {
 		return nil, err

@@ -299,6 +299,8 @@ func (p *page) match() {
 	switch {
 	case r.Verdict == reproduce.Approximated && r.Routine:
 		text += " Timing changes this count."
+	case r.Verdict == reproduce.Approximated && r.Batch > 0:
+		text = fmt.Sprintf("The same symptom, in all %d members of an assumed group. Add the coordinator's log.", r.Members)
 	case r.Verdict == reproduce.Approximated:
 		text = "The same symptom, in an assumed group. Add the coordinator's log."
 	case r.ClientView:
