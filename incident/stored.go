@@ -150,6 +150,9 @@ func (r *inferredRemoval) hedge(f *Fault) {
 			f.Evidence = f.subject() + " was removed, probably because its session expired. The same client ID joined in that rebalance."
 			f.Kinds = []FaultKind{FaultRestart, FaultPause, FaultNetwork}
 		}
+		if !survived && slices.Contains(f.Kinds, FaultRestart) && !slices.Contains(slices.Concat(f.Kinds, f.Also), FaultCrash) {
+			f.Also = append(f.Also, FaultCrash) // a killed process returns with a new member ID too
+		}
 	}
 }
 

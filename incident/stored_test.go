@@ -208,3 +208,16 @@ func TestRecordsAgreeWithTheLog(t *testing.T) {
 		t.Errorf("removals: %+v", n)
 	}
 }
+
+func TestKilledMemberThatReturnsMayHaveCrashed(t *testing.T) {
+	_, cluster := recordRun(t, "killed.toml", `duration = "4m"
+topic = [{ name = "t", partitions = 6, rate = "30/s" }]
+fleet = [{ name = "app", topics = ["t"], count = 3 }]
+event = [{ at = "1m", do = "restart", who = "app-2", graceful = false, down = "70s" }]`)
+	faults := analyzeBoth(t, nil, cluster)[0].Faults
+	if !slices.ContainsFunc(faults, func(f incident.Fault) bool {
+		return f.Successor != "" && slices.Contains(slices.Concat(f.Kinds, f.Also), incident.FaultCrash)
+	}) {
+		t.Errorf("no crash among the candidates of %+v", faults)
+	}
+}

@@ -74,6 +74,10 @@ func clientOf(g *incident.Group) client {
 		}
 	}
 	c.static = c.static || slices.ContainsFunc(g.Fleet, func(m incident.Member) bool { return m.Instance != "" })
+	c.static = c.static || slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
+	if c.Switch == answer.ClientNamed("java").Switch && listsCooperative(g) {
+		c.Switch = "one rolling restart if all members list it already, as the logged ones do"
+	}
 	converted := g.Consumer || g.ClientView && g.Reconciliation.Clients
 	if converted || slices.ContainsFunc(g.Rebalances, secondRound) {
 		c.Cooperative = ""
@@ -81,6 +85,18 @@ func clientOf(g *incident.Group) client {
 	c.evicted = slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomExpired })
 	c.ConsumerProtocol, c.incremental = converted, g.UsedConsumerProtocol()
 	return c
+}
+
+// listsCooperative reports whether the logs show members' assignors, and cooperative-sticky is in every list.
+func listsCooperative(g *incident.Group) (lists bool) {
+	for i := range g.Fleet {
+		if m := g.Fleet[i].Details; m != nil && len(m.Protocols) > 0 {
+			if lists = slices.Contains(m.Protocols, "cooperative-sticky"); !lists {
+				break
+			}
+		}
+	}
+	return lists
 }
 
 // secondRound reports whether a rebalance hands over the partitions that a cooperative one revoked.

@@ -30,6 +30,7 @@ type diagnoser struct {
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
 func Report(g *incident.Group, o incident.Options) finding.Group {
 	r, c := finding.Group{Incidents: Incidents(g, o)}, clientOf(g)
+	limitHeadline(r.Incidents)
 	for i, in := range r.Incidents {
 		if i == 0 || in.Findings[0].Verdict.Problem() || in.Findings[0].Rank > 0 {
 			r.Findings = append(r.Findings, in.Findings...)

@@ -54,6 +54,9 @@ func (d *diagnoser) staticReplaced() findings {
 		return nil
 	}
 	e, kinds := d.usualCause(), []incident.FaultKind{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
+	if c := d.cause(incident.Restarts); c != nil && c.Text != "" { // without its title: a restart is only one candidate
+		e.Cause, e.Lines = capitalized(c.Text)+".", c.Lines
+	}
 	e = d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false)
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
 }

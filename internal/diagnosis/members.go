@@ -158,6 +158,20 @@ func (d *diagnoser) faultFinding(same []incident.Fault) findings {
 	}
 }
 
+// limitHeadline keeps the count of the worst incident from reading as the group's total, if others lost members too.
+func limitHeadline(all []finding.Incident) {
+	lostMembers := func(in finding.Incident) bool {
+		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
+	}
+	if first := &all[0].Findings[0]; countsLost(first) && slices.ContainsFunc(all[1:], lostMembers) {
+		first.Summary += " in one incident"
+	}
+}
+
+func countsLost(f *finding.Finding) bool {
+	return (f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout) && strings.HasPrefix(f.Summary, "lost ")
+}
+
 // lost counts n removals as members only if each has its own client ID. Otherwise one consumer may have been removed repeatedly.
 func lost(n int, clientIDs []string, which string) string {
 	slices.Sort(clientIDs)
