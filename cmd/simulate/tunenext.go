@@ -39,7 +39,7 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune)
 	return again("-o tune.html")
 }
 
-// sameSearch returns the arguments of this command line, without one flag and those that only shape the output.
+// sameSearch returns the arguments of this command line, without one flag and those that cannot change the result.
 func sameSearch(c *cobra.Command, without string) (words []string) {
 	for _, arg := range c.Flags().Args() {
 		if arg != "-" {
@@ -50,7 +50,7 @@ func sameSearch(c *cobra.Command, without string) (words []string) {
 	c.Flags().Visit(func(flag *pflag.Flag) {
 		name := "--" + flag.Name
 		switch list, isList := flag.Value.(pflag.SliceValue); {
-		case slices.Contains([]string{without, "--output", "--plots", "--format", "--apply", "--quiet", "--no-color"}, name):
+		case slices.Contains([]string{without, "--output", "--plots", "--format", "--apply", "--quiet", "--no-color", "--parallel"}, name):
 		case isList:
 			words = append(words, repeatedFlag(name, list.GetSlice())...)
 		case flag.NoOptDefVal != "":
