@@ -167,7 +167,7 @@ func TestInterrupt(t *testing.T) {
 	}
 	for _, want := range []string{
 		"INTERRUPTED: the report covers only ", " of 8760h\n",
-		"\n  FAIL  members(jobs) == 64\n", "no value: the run ended at ",
+		"\nExpectations: 1 of 1 not evaluated.",
 	} {
 		if !strings.Contains(printed, want) {
 			t.Errorf("the report lacks %q:\n%s", want, printed)

@@ -18,7 +18,7 @@ type Case struct {
 	Busy           Fault // what that process was doing
 	SlowHeartbeat  bool  // members learn of a rebalance later than by default
 	Autoscaled     bool
-	StopsOthers    bool // its rebalances took the partitions of running members away, as eager ones do
+	StopsOthers    bool // it was costly because its rebalances took the partitions of running members away
 }
 
 // Fixes returns the fixes for a case, the best first. Describe drops those that the client does not allow.

@@ -83,7 +83,7 @@ func (x Subject) Case() answer.Case {
 			stopped += s.For * time.Duration(x.Group.Partitions) / time.Duration(len(r.Stopped)+1)
 		}
 	}
-	c.StopsOthers = stopped > fault.Downtime/2
+	c.StopsOthers = !fault.Routine && stopped > fault.Downtime/2
 	if fault.Kind == answer.Coordinator { // the group waits for a broker, not for a member
 		c.Blocking = false
 	}
