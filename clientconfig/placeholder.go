@@ -1,8 +1,8 @@
 package clientconfig
 
 import (
-	"cmp"
 	"bytes"
+	"cmp"
 	"path/filepath"
 	"regexp"
 	"slices"

@@ -69,7 +69,7 @@ func TestAnswers(t *testing.T) {
 		"streams-deploy":          {fault: answer.Deployment, try: answer.LeaveOnClose},
 		"pause-and-stall":         {fault: answer.Stall, try: answer.RaisePoll},
 		"eager-deployment": {
-			fault: answer.Deployment, try: answer.Static, says: []string{"24 rebalances", "gave up their partitions"}, denies: []string{"readiness probe"},
+			fault: answer.Deployment, try: answer.Cooperative, says: []string{"24 rebalances", "gave up their partitions"}, denies: []string{"readiness probe"},
 		},
 		"livelock":        {fault: answer.SlowBatch, try: answer.FewerRecords, says: []string{"delivered again"}},
 		"static-restarts": {fault: answer.Deployment, try: answer.Dynamic},

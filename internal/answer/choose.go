@@ -72,7 +72,7 @@ func (c Case) Fixes() []FixID {
 		add(!c.Static && c.SessionExpired && c.StaysOnClose, LeaveOnClose, Static)
 		add(!c.Static && c.SessionExpired && !c.StaysOnClose, Static, LowerSession)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers, StaggerRollout)
-		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Static, Cooperative)
+		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)
 		add(!c.SessionExpired && !c.Static && c.Fault == Scaling, Cooperative)
 	case Startup:
