@@ -9,6 +9,7 @@ import (
 
 	"simulate/diff"
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
@@ -16,31 +17,42 @@ import (
 
 // totals are the key figures of a run, over all its groups.
 type totals struct {
-	downtime, longest                    time.Duration
-	rebalances, stuck, evicted, failures int
-	errors, members                      int
-	lag                                  int64
-	unformed                             bool // some group has no downtime to measure
+	impact.Impact
+	run     *metrics.Summary
+	startup bool // the downtime includes the startup
+
+	longest                     time.Duration
+	errors, members, partitions int
+	lag                         int64
+	unformed                    bool // some group has no downtime to measure
 
 	initial time.Duration // the part of downtime that belongs to the first rebalance
 	native  int           // groups that start under the consumer protocol
 }
 
-func totalsOf(s *metrics.Summary) totals {
-	var t totals
-	for i := range s.Groups {
-		g := &s.Groups[i]
-		t.downtime += g.Downtime
+// totalsOf sums up two runs. As in the options of a run, a stuck startup counts as downtime.
+func totalsOf(a, b *metrics.Summary) (inA, inB *totals) {
+	startup := slices.ContainsFunc(slices.Concat(a.Groups, b.Groups), func(g metrics.Group) bool { return harm.StuckAtStartup(&g) })
+	return sum(a, startup), sum(b, startup)
+}
+
+func sum(run *metrics.Summary, startup bool) *totals {
+	t := &totals{run: run, startup: startup}
+	for i := range run.Groups {
+		g := &run.Groups[i]
+		of := impact.Of(run, g.Name, startup)
+		t.Downtime += of.Downtime
+		t.Rebalances += of.Rebalances
+		t.Stuck += of.Stuck
+		t.HealthyEvictions += of.HealthyEvictions
+		t.Failures += of.Failures
 		t.initial += impact.StartupDowntime(g)
 		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
 			t.native++
 		}
-		t.rebalances += len(g.Rebalances)
-		t.stuck += len(g.Stuck)
-		t.evicted += g.HealthyEvictions()
-		t.failures += len(g.FatalErrors())
 		t.errors += len(g.Survived())
 		t.members += g.Members
+		t.partitions += g.Partitions
 		t.unformed = t.unformed || !g.Assigned
 		for n := range g.Rebalances {
 			t.longest = max(t.longest, g.Rebalances[n].For())
@@ -52,50 +64,108 @@ func totalsOf(s *metrics.Summary) totals {
 	return t
 }
 
-// trend compares B's downtime with A's.
-func trend(a, b time.Duration) string {
-	return [...]string{"less", "about the same", "more"}[1+impact.Trend([]impact.Impact{{Downtime: a}}, []impact.Impact{{Downtime: b}}, impact.Downtime(0))]
+// objection says what the judge holds against one run in comparison with another, or returns "". It is never "" if the
+// judge calls the change harmful for a group.
+func (t *totals) objection(other *totals) string {
+	for i := range t.run.Groups {
+		g, was := &t.run.Groups[i], other.run.Group(t.run.Groups[i].Name)
+		if was == nil {
+			continue
+		}
+		before, after := []impact.Impact{impact.Of(other.run, g.Name, t.startup)}, []impact.Impact{impact.Of(t.run, g.Name, t.startup)}
+		rises := func(m impact.Measure) bool { return impact.Trend(before, after, m) > 0 }
+		var text string
+		switch {
+		case rises(impact.Stalls):
+			text = "does not recover by the end"
+		case rises(impact.HealthyEvictions):
+			text = "evicts more healthy consumers"
+		case impact.Judge(before, after, was.Partitions) != answer.Harmful:
+			continue
+		case rises(impact.Failures):
+			text = "has more fatal consumer errors"
+		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
+			text = "has requests refused for their group.instance.id"
+		case rises(impact.Downtime(was.Partitions)):
+			text = "has more downtime"
+		default:
+			text = "has over twice the peak lag"
+		}
+		if len(t.run.Groups) > 1 {
+			text += " in group " + textfmt.Short(g.Name)
+		}
+		return text
+	}
+	return ""
+}
+
+// drawback is the objection, or else another reason not to take a run for an improvement.
+func (t *totals) drawback(other *totals) string {
+	switch objection := t.objection(other); {
+	case objection != "":
+		return objection
+	case slices.ContainsFunc(t.run.Groups, func(g metrics.Group) bool { return impact.Stalled(&g, t.run.To) }):
+		return "does not recover by the end either"
+	case t.Stuck > other.Stuck:
+		return "is stuck more often"
+	case t.lag > 2*other.lag:
+		return "has more lag at the end"
+	}
+	return ""
+}
+
+// trend compares B's downtime with A's, allowing for the noise of so many partitions.
+func trend(a, b time.Duration, partitions int) string {
+	direction := impact.Material(a.Seconds(), b.Seconds(), impact.Downtime(partitions).Noise)
+	return [...]string{"less", "about the same", "more"}[1+direction]
 }
 
 // diffHeadline compares the downtime of two runs, and names the harm that moves the other way. Fatal errors
 // come first: the remaining members take over, so a lost consumer adds little downtime.
-func diffHeadline(r *diff.Result, a, b totals) string {
+func diffHeadline(a, b *totals) string {
 	switch {
-	case r.A.Summary.To != r.B.Summary.To:
+	case a.run.To != b.run.To:
 		return "the runs differ in length, so their totals are not comparable"
 	case a.unformed || b.unformed:
 		return "a group never formed, so downtime is not comparable"
-	case a.failures != b.failures:
-		return fmt.Sprintf("B has %s; A has %d", metrics.Plural(b.failures, "fatal consumer error"), a.failures)
 	}
 	text := "B has about the same downtime as A"
-	overall, later := trend(a.downtime, b.downtime), trend(a.downtime-a.initial, b.downtime-b.initial)
+	overall, later := trend(a.Downtime, b.Downtime, 0), trend(a.Downtime-a.initial, b.Downtime-b.initial, 0)
 	// The protocols start differently: busy classic members count the wait for their first assignment, for example.
 	startupDecides := a.native != b.native && overall != later
-	switch change := b.downtime - a.downtime; {
+	worse, small := overall == "more", ""
+	if trend(a.Downtime, b.Downtime, a.partitions) != overall { // the judge sees no gain in that
+		small = " (under 1s per partition)"
+	}
+	switch change := b.Downtime - a.Downtime; {
+	case b.Failures > a.Failures:
+		return fatalErrors(a, b)
+	case b.Failures < a.Failures:
+		text, worse = fatalErrors(a, b), false
 	case startupDecides:
 		text = "B has " + overall + " downtime in total (" + later + " after the first rebalance)"
-	case overall == "about the same":
-	case change < 0:
-		text = fmt.Sprintf("B has %d%% less downtime than A", int(-100*change.Seconds()/a.downtime.Seconds()))
-	default:
-		return "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A"
+	case overall == "less":
+		text = fmt.Sprintf("B has %d%% less downtime than A", int(-100*change.Seconds()/a.Downtime.Seconds())) + small
+	case worse:
+		text = "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A" + small
 	}
-	switch {
-	case b.evicted > a.evicted:
-		text += ", but evicts more healthy consumers"
-	case b.stuck > a.stuck:
-		text += ", but is stuck more often"
-	case b.lag > 2*a.lag:
-		text += ", but more lag at the end"
+	if drawback := b.drawback(a); drawback != "" && !worse {
+		return text + ", but " + drawback
+	}
+	if objection := a.objection(b); objection != "" && overall != "less" && a.Failures == b.Failures {
+		return text + ", but A " + objection
 	}
 	return text
 }
 
+func fatalErrors(a, b *totals) string {
+	return fmt.Sprintf("B has %s (A has %d)", metrics.Plural(b.Failures, "fatal consumer error"), a.Failures)
+}
+
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
-	a, b := totalsOf(&r.A.Summary), totalsOf(&r.B.Summary)
-	if c.Headline = diffHeadline(r, a, b); r.A.Name == r.B.Name && len(r.B.Changes) > len(r.A.Changes) {
+	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
+	if c.Headline = diffHeadline(a, b); r.A.Name == r.B.Name && len(r.B.Changes) > len(r.A.Changes) {
 		var settings []string
 		for _, change := range r.B.Changes[len(r.A.Changes):] {
 			if _, setting, found := strings.Cut(change, ".config."); found {
@@ -107,40 +177,45 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 		}
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
-	row := func(name string, value func(totals) string) {
+	row := func(name string, value func(*totals) string) {
 		if inA, inB := value(a), value(b); inA != "0" || inB != "0" {
 			c.Figures = append(c.Figures, []string{name, inA, inB})
 		}
 	}
 	if !a.unformed && !b.unformed {
-		row("Downtime (partition-minutes)", func(t totals) string { return textfmt.PartitionMinutes(t.downtime) })
+		name := "Downtime (partition-minutes)"
+		if a.startup {
+			name = "Downtime with startup (partition-minutes)"
+		}
+		row(name, func(t *totals) string { return textfmt.PartitionMinutes(t.Downtime) })
 	}
-	row("Healthy evictions", func(t totals) string { return strconv.Itoa(t.evicted) })
-	row("Rebalances", func(t totals) string { return strconv.Itoa(t.rebalances) })
-	row("Longest rebalance", func(t totals) string { return textfmt.Duration(t.longest) })
-	row("Times stuck", func(t totals) string { return strconv.Itoa(t.stuck) })
-	row("Fatal consumer errors", func(t totals) string { return strconv.Itoa(t.failures) })
-	row("Other consumer errors", func(t totals) string { return strconv.Itoa(t.errors) })
+	row("Healthy evictions", func(t *totals) string { return strconv.Itoa(t.HealthyEvictions) })
+	row("Rebalances", func(t *totals) string { return strconv.Itoa(t.Rebalances) })
+	row("Longest rebalance", func(t *totals) string { return textfmt.Duration(t.longest) })
+	row("Times stuck", func(t *totals) string { return strconv.Itoa(t.Stuck) })
+	row("Fatal consumer errors", func(t *totals) string { return strconv.Itoa(t.Failures) })
+	row("Other consumer errors", func(t *totals) string { return strconv.Itoa(t.errors) })
 	if a.members != b.members {
-		row("Members at the end", func(t totals) string { return strconv.Itoa(t.members) })
+		row("Members at the end", func(t *totals) string { return strconv.Itoa(t.members) })
 	}
-	row("Lag at the end (records)", func(t totals) string { return textfmt.Count(t.lag) })
+	row("Lag at the end (records)", func(t *totals) string { return textfmt.Count(t.lag) })
 	return c
 }
 
 // changed states what a change of settings did to an incident.
 func changed(before, after *metrics.Summary) answer.Finding {
-	a, b := totalsOf(before), totalsOf(after)
+	a, b := totalsOf(before, after)
 	f := answer.Finding{Level: answer.Warn, Title: "CHANGED", Summary: fmt.Sprintf(
 		"downtime from %s to %s partition-minutes, healthy evictions from %d to %d, rebalances from %d to %d",
-		textfmt.PartitionMinutes(a.downtime), textfmt.PartitionMinutes(b.downtime), a.evicted, b.evicted, a.rebalances, b.rebalances)}
+		textfmt.PartitionMinutes(a.Downtime), textfmt.PartitionMinutes(b.Downtime),
+		a.HealthyEvictions, b.HealthyEvictions, a.Rebalances, b.Rebalances)}
 	if a.unformed || b.unformed {
 		f.Summary = "a group never formed before or after the change, so downtime is not comparable"
-	} else if trend(a.downtime, b.downtime) != "more" && b.evicted <= a.evicted && b.failures <= a.failures {
+	} else if trend(a.Downtime, b.Downtime, a.partitions) != "more" && b.objection(a) == "" {
 		f.Level = answer.Good
 	}
-	if a.failures != b.failures {
-		f.Summary += fmt.Sprintf(", fatal consumer errors from %d to %d", a.failures, b.failures)
+	if a.Failures != b.Failures {
+		f.Summary += fmt.Sprintf(", fatal consumer errors from %d to %d", a.Failures, b.Failures)
 	}
 	return f
 }
