@@ -114,7 +114,7 @@ func (c *causes) owing(e trace.Event) *Step {
 	switch {
 	case p == nil:
 	case trace.IsDead(l.Because):
-		s.because = p.ended
+		s.because = c.endOfMember(l.Member, p)
 		if s.because != nil && s.because.At > e.Since { // it owed the request before it ended
 			s.because = cmp.Or(later(p.preparedBetween(c.group(e.Group).before(), e.Since), p.kept(e.Since, s.because.At)), s.because)
 		}
@@ -217,6 +217,9 @@ func (c *causes) behindRejoin(e trace.Event, p *process) *Step {
 		"NOT_COORDINATOR", "COORDINATOR_NOT_AVAILABLE", "COORDINATOR_LOAD"):
 		return cmp.Or(later(p.lost, g.loaded, c.brokerEvent(e.Group)), c.behindLoss(e, p))
 	}
+	if r := g.rebalancing(); r != nil && !g.preparing { // kafkajs takes NOT_COORDINATOR for a rebalance
+		return later(c.brokerEvent(e.Group), r)
+	}
 	return cmp.Or(g.rebalancing(), c.behindLoss(e, p), p.life)
 }
 
@@ -230,7 +233,7 @@ func (c *causes) behindRemoval(e trace.Event, who string) *Step {
 	case p == nil || p.life == nil:
 		return later(c.raw(e.Group, who), c.on(e.Group, scenario.RemoveMembers), c.group(e.Group).loaded)
 	case e.Reason == trace.Left && c.former(e.Member, p):
-		return p.ended
+		return c.endOfMember(e.Member, p)
 	case e.Reason == trace.Left:
 		return later(p.left, c.on(e.Group, scenario.RemoveMembers))
 	case e.Reason == trace.RevocationExpired: // it may have sent heartbeats throughout
@@ -256,10 +259,18 @@ func (c *causes) former(member wire.MemberID, p *process) bool {
 	return life != nil && p.life != life
 }
 
+// endOfMember returns how the process of a member ID ended. That process may have restarted several times since.
+func (c *causes) endOfMember(member wire.MemberID, p *process) *Step {
+	if life := c.lives[member]; life != nil && life.end != nil {
+		return life.end
+	}
+	return p.ended
+}
+
 // silenced returns what kept a member from the coordinator until it was removed.
 func (c *causes) silenced(e trace.Event, p *process) *Step {
 	if c.former(e.Member, p) {
-		return p.ended
+		return c.endOfMember(e.Member, p)
 	}
 	if p.ended != nil && p.life != nil && p.ended.At >= p.life.At {
 		return p.ended

@@ -66,6 +66,7 @@ type Step struct {
 	group    string          // of an event that acts on one group as a whole
 	instance wire.InstanceID // of the process that started, or that sent a LeaveGroup
 	again    bool            // the process that started has run before
+	end      *Step           // of the process that started: how it ended
 	lapsed   *Step           // of a rebalance that somebody began by joining: how its earlier self was removed by a timer
 	protocol string          // of a rebalance: the assignor that was voted for, "" when it did not come to that
 	passing  bool            // of what a source did: nobody noticed

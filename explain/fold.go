@@ -157,6 +157,9 @@ func (c *causes) consumer(e trace.Event, p *process) {
 	case trace.ProcessExited:
 		s.Kind, s.because = Ended, c.endOf(e, p)
 		p.ended = s
+		if p.life != nil {
+			p.life.end = s
+		}
 	case trace.StallBegan:
 		s.Kind, s.Until, s.because = Stalled, clock.Never, p.lastAct(scenario.Stall)
 		p.doing = append(p.doing, s)
