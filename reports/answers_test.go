@@ -25,7 +25,8 @@ func TestAnswers(t *testing.T) {
 		"rollout-slow-revoke": {fault: answer.SlowCallback, try: answer.ShortenCallback, says: []string{"revoke callback for 20s"}},
 		"initial-delay-zero":  {fault: answer.Startup, try: answer.RaiseInitialDelay, says: []string{"delay.ms is 0"}},
 		"initial-delay-extended": {
-			fault: answer.Startup, try: answer.StartTogether, says: []string{"each new member extended"}, denies: []string{"in flight", "also blocked"},
+			fault: answer.Startup, try: answer.StartTogether, says: []string{"each new member extended", "(236.8 with the startup)"},
+			denies: []string{"in flight", "also blocked"},
 		},
 		"initial-delay-unfinished": {fault: answer.Startup, try: answer.LowerInitialDelay, says: []string{"ends at 1m20s"}, denies: []string{"40.01s"}},
 		"callback-blocks-heartbeats": {
@@ -71,7 +72,7 @@ func TestAnswers(t *testing.T) {
 		"eager-deployment": {
 			fault: answer.Deployment, try: answer.Cooperative, says: []string{"24 rebalances", "gave up their partitions"}, denies: []string{"readiness probe"},
 		},
-		"livelock":        {fault: answer.SlowBatch, try: answer.FewerRecords, says: []string{"delivered again"}},
+		"livelock":        {fault: answer.SlowBatch, try: answer.FewerRecords, says: []string{"Impact 7,365 records delivered again and 24,800 still uncommitted"}},
 		"static-restarts": {fault: answer.Deployment, try: answer.Dynamic},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -121,7 +122,7 @@ func TestFaultsAddUp(t *testing.T) {
 			downtime, rebalances, stuck, evictions := g.Downtime, len(g.Rebalances), len(g.Stuck), g.HealthyEvictions()
 			for _, f := range r.Faults[g.Name] {
 				downtime, rebalances, stuck = downtime-f.Downtime, rebalances-len(f.Triggered), stuck-len(f.Waits)
-				evictions -= f.Blame().HealthyEvictions
+				evictions -= f.Blame().HealthyEvictions + f.Bystanders
 			}
 			if downtime.Abs() > g.Downtime/1000 || rebalances != 0 || stuck != 0 || evictions != 0 {
 				t.Errorf("%s, group %s: not attributed: %v, %d rebalances, %d stuck, %d evictions", name, g.Name, downtime, rebalances, stuck, evictions)

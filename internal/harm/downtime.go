@@ -78,7 +78,11 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 		if len(rebalances) > 0 && rebalances[0].At <= from {
 			current = &rebalances[0]
 		}
-		shares := l.shareOut(downtime(from, to), to.Sub(from), active, current, l.triggerAt(from), end)
+		blockers := l.blockers(from, active, current)
+		if current != nil && to.Sub(from) >= time.Second {
+			l.prolong(current, append(l.stuckOn(from), blockers...))
+		}
+		shares := l.shareOut(downtime(from, to), to.Sub(from), active, blockers, current, l.triggerAt(from), end)
 		for _, s := range shares {
 			f := l.fault(s.of)
 			s.of.Downtime, f.Downtime = s.of.Downtime+s.downtime, f.Downtime+s.downtime
@@ -117,32 +121,59 @@ type share struct {
 	downtime time.Duration
 }
 
+// blockers returns what delays the partitions that have no working owner. The rebalance may be nil.
+func (l *ledger) blockers(at clock.Time, active []*span, r *metrics.Rebalance) (list []*Occurrence) {
+	classic := r != nil && !r.ConsumerGroup
+	for _, s := range active {
+		// In a consumer group, a moved partition also waits for its new owner, even after the group is Stable.
+		delaysHandover := !classic && l.summary.Consumer != nil && s.member == ""
+		if delaysHandover || classic && (!s.joined || r.At > s.since) {
+			list = append(list, s.of)
+		}
+	}
+	if list == nil && classic {
+		return l.stuckOn(at)
+	}
+	return list
+}
+
+// stuckOn returns the occurrence that the group is stuck on at a time, if there is one.
+func (l *ledger) stuckOn(t clock.Time) []*Occurrence {
+	if i := sort.Search(len(l.waits), func(i int) bool { return l.waits[i].Until > t }); i < len(l.waits) && l.waits[i].Since <= t {
+		return []*Occurrence{l.waits[i].Of}
+	}
+	return nil
+}
+
+// prolong notes that a rebalance waited for some occurrences.
+func (l *ledger) prolong(r *metrics.Rebalance, blockers []*Occurrence) {
+	for _, o := range blockers {
+		f, who := l.fault(o.root()), o.root().Who
+		members, listed := f.blockers[r.At]
+		if !listed {
+			f.Prolonged = append(f.Prolonged, *r)
+		}
+		if who != "" && !slices.Contains(members, who) {
+			members = append(members, who)
+		}
+		f.blockers[r.At] = members
+	}
+}
+
 // shareOut gives a period's downtime to the owners of the partitions, then to the blockers, then to the trigger.
 func (l *ledger) shareOut(
-	rest, length time.Duration, active []*span, r *metrics.Rebalance, trigger *Occurrence, end clock.Time,
+	rest, length time.Duration, active []*span, blockers []*Occurrence, r *metrics.Rebalance, trigger *Occurrence, end clock.Time,
 ) (shares []share) {
 	give := func(o *Occurrence, most time.Duration) {
 		if d := min(rest, most); d > 0 {
 			shares, rest = append(shares, share{o.root(), d}), rest-d
 		}
 	}
-	var blockers []*Occurrence
 	for _, s := range active {
 		give(s.of, time.Duration(s.partitions)*length)
-		// In a consumer group, a moved partition also waits for its new owner, even after the group is Stable.
-		delaysHandover := l.summary.Consumer != nil && (r == nil || r.ConsumerGroup) && s.member == ""
-		if delaysHandover || r != nil && !r.ConsumerGroup && (!s.joined || r.At > s.since) {
-			blockers = append(blockers, s.of)
-		}
 	}
 	for i, o := range blockers {
 		give(o, rest/time.Duration(len(blockers)-i))
-		if r != nil && length >= time.Second {
-			f := l.fault(o.root())
-			if n := len(f.Prolonged); n == 0 || f.Prolonged[n-1].At != r.At {
-				f.Prolonged = append(f.Prolonged, *r)
-			}
-		}
 	}
 	if l.blips != nil && r == nil {
 		const variation = 1.5 // short pauses are not followed one by one, so a period gets up to this times the mean

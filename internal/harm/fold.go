@@ -45,6 +45,7 @@ type group struct {
 	rebalances []*Occurrence // the trigger of each
 	removals   map[moment]*Occurrence
 	errors     map[moment]*Occurrence
+	slowSync   map[string]*Occurrence // faults that wait for a process's next assignment; "" stands for any leader
 
 	startup   *Occurrence
 	formed    clock.Time      // when a member first got partitions; 0 until then
@@ -52,8 +53,7 @@ type group struct {
 	rollout   *Occurrence     // the latest event that stops processes without naming them
 	shared    []*Occurrence   // faults that affect all members
 	unserved  []*Occurrence   // the times without a coordinator
-	slowSync  *Occurrence     // a fault that waits for the next assignment
-	syncing   *span           // and the time for which it delays that
+	syncing   *span           // the time for which a fault delays the current assignment
 	removed   *Occurrence     // the cause of the latest removal
 	holder    *member         // of the instance ID that was last refused to another member
 	began     clock.Time      // of the latest rebalance
@@ -75,7 +75,7 @@ func (f *Fold) group(name string) *group {
 	if f.groups[name] == nil {
 		f.groups[name] = &group{
 			removals: map[moment]*Occurrence{}, errors: map[moment]*Occurrence{}, initial: map[string]bool{},
-			startup: &Occurrence{Kind: answer.Startup},
+			slowSync: map[string]*Occurrence{}, startup: &Occurrence{Kind: answer.Startup},
 		}
 	}
 	return f.groups[name]
@@ -145,7 +145,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	f.events[e.Cause] = o
 	switch g := f.group(e.Group); {
 	case verb == scenario.SlowAssign || verb == scenario.HoldLeaderSync:
-		o.Who, g.slowSync = e.Who, o
+		g.slowSync[e.Who] = o
 	case e.Group == "":
 		f.clusterFault(o)
 	case p != nil && verb != scenario.Scale:
@@ -268,7 +268,8 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 	case e.Reason == trace.Left || e.Reason == trace.StaticReplaced || e.Reason == trace.OverCapacity:
 		p.why = p.reason(e.At)
 	case !p.timedOut:
-		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), &Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})
+		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At),
+			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})
 	}
 	if e.Reason != trace.StaticReplaced {
 		p.resume(e.At, "")
@@ -295,15 +296,9 @@ func (f *Fold) became(e *trace.Event, g *group) {
 		}
 		g.shared, g.unserved = append(g.shared, o), append(g.unserved, o)
 		g.trigger(e.At, o)
-	case e.To == wire.CompletingRebalance && g.slowSync != nil:
-		if leader := f.metrics.Who(*e); g.slowSync.Who == "" || g.slowSync.Who == leader {
-			g.slowSync.Who, g.slowSync.At, g.slowSync.Until = leader, e.At, clock.Never
-			g.syncing = &span{of: g.slowSync, since: e.At, until: clock.Never}
-			g.spans = append(g.spans, g.syncing)
-			if p := f.processes[leader]; p != nil {
-				p.faults = append(p.faults, g.slowSync)
-			}
-			g.slowSync = nil
+	case e.To == wire.CompletingRebalance:
+		if leader := f.processes[f.metrics.Who(*e)]; leader != nil {
+			leader.assigns(e.At)
 		}
 	case trace.BeginsRebalance(*e):
 		o := f.triggerOf(e, g)

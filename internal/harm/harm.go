@@ -68,6 +68,7 @@ type Fault struct {
 	Occurrences []*Occurrence // the most harmful first
 	Downtime    time.Duration // partition-time
 	Removals    []Removal
+	Bystanders  int // healthy new members whose join timed out behind it; unlike Removals, they do not decide its fixes
 	Waits       []Wait
 	Failures    []metrics.Failure   // fatal errors
 	Errors      []metrics.Failure   // those that the application survived
@@ -76,7 +77,8 @@ type Fault struct {
 	Outages     []metrics.Outage    // those of at least a second that are mostly its work
 	Routine     bool                // a deployment, scaling or startup that cost little
 
-	score time.Duration
+	score    time.Duration
+	blockers map[clock.Time][]string // the processes that each prolonged rebalance waited for, by its start
 }
 
 // Worst returns the most harmful occurrence.
@@ -122,6 +124,16 @@ func (all Faults) Of(g *metrics.Group) []*Fault {
 	return l.ranked()
 }
 
+// Blockers returns the faults that a rebalance waited for, each with the members that had it then.
+func (all Faults) Blockers(group string, r *metrics.Rebalance) (list []*answer.Blame) {
+	for _, f := range all[group] {
+		if members, waited := f.blockers[r.At]; waited {
+			list = append(list, &answer.Blame{Fault: f.Kind, Members: members})
+		}
+	}
+	return list
+}
+
 // Behind returns the fault that blocked one stuck rebalance, from the summary's own evidence.
 func Behind(g *metrics.Group, s *metrics.Stuck) *Fault {
 	faults := Faults(nil).Of(g)
@@ -138,6 +150,7 @@ type ledger struct {
 	faults  []*Fault
 	listed  map[*Occurrence]bool
 	unknown *Occurrence
+	waits   []Wait // of all faults
 }
 
 func newLedger(summary *metrics.Group, g *group) *ledger {
@@ -148,7 +161,7 @@ func newLedger(summary *metrics.Group, g *group) *ledger {
 func (l *ledger) fault(o *Occurrence) *Fault {
 	i := slices.IndexFunc(l.faults, func(f *Fault) bool { return f.Kind == o.Kind })
 	if i < 0 {
-		i, l.faults = len(l.faults), append(l.faults, &Fault{Kind: o.Kind})
+		i, l.faults = len(l.faults), append(l.faults, &Fault{Kind: o.Kind, blockers: map[clock.Time][]string{}})
 	}
 	if f := l.faults[i]; !l.listed[o] {
 		l.listed[o], f.Occurrences = true, append(f.Occurrences, o)
@@ -180,15 +193,18 @@ func (l *ledger) chargeEvents() {
 			weight = s.For()
 		}
 		f := l.charge(o, weight)
-		f.Waits, blockers[o.Who] = append(f.Waits, Wait{s, o}), o
+		f.Waits, l.waits, blockers[o.Who] = append(f.Waits, Wait{s, o}), append(l.waits, Wait{s, o}), o
 	}
 	for _, e := range Timeouts(l.summary) {
 		o, weight := cmp.Or(l.removals[moment{string(e.Member), e.At}], blockers[e.Who], l.unknown), rebalanceWeight
 		if e.Healthy {
 			weight = evictionWeight
 		}
-		f := l.charge(o, weight)
-		f.Removals = append(f.Removals, Removal{e, o})
+		if f := l.charge(o, weight); e.Healthy && e.Cause == trace.NewMemberExpired && o.Who != "" && o.Who != e.Who {
+			f.Bystanders++
+		} else {
+			f.Removals = append(f.Removals, Removal{e, o})
+		}
 	}
 	for _, e := range l.summary.FatalErrors() {
 		f := l.charge(cmp.Or(l.errors[moment{e.Who, e.At}], l.unknown), failureWeight)

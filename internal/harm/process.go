@@ -195,6 +195,21 @@ func (p *process) resume(at clock.Time, kind answer.Fault) {
 	}
 }
 
+// assigns notes that the rebalance waits for this process again, now for its assignment as the leader.
+func (p *process) assigns(at clock.Time) {
+	g := p.group
+	p.joining = false
+	for _, who := range []string{p.name, ""} {
+		if o := g.slowSync[who]; o != nil {
+			delete(g.slowSync, who)
+			o.Who, o.At, o.Until = p.name, at, clock.Never
+			g.syncing = &span{of: o, since: at, until: clock.Never}
+			g.spans, p.faults = append(g.spans, g.syncing), append(p.faults, o)
+			return
+		}
+	}
+}
+
 // works notes a batch or a callback. A short one is ordinary work, unless a timeout expires during it.
 func (p *process) works(e *trace.Event) {
 	if e.Text == trace.Assignor {
@@ -262,6 +277,19 @@ func (p *process) silencer(since, until clock.Time) *Occurrence {
 	return nil
 }
 
+// blocker returns the fault of another member for which this process's JoinGroup has been waiting, or nil.
+func (p *process) blocker(now clock.Time) *Occurrence {
+	if !p.joining {
+		return nil
+	}
+	for _, s := range slices.Backward(p.group.spans) {
+		if s.until >= now && now.Sub(s.since) >= Noticeable && !s.joined && s.of.Who != p.name {
+			return s.of.root()
+		}
+	}
+	return nil
+}
+
 // reason returns why the process joins or leaves its group.
 func (p *process) reason(now clock.Time) *Occurrence {
 	g := p.group
@@ -301,6 +329,9 @@ func (p *process) behindError(e *trace.Event) *Occurrence {
 	var timeout *Occurrence
 	if p.why != nil && !p.why.Kind.Planned() {
 		timeout = p.why
+	}
+	if e.Err == wire.NetworkException || e.Err == wire.RequestTimedOut { // clients give up on a JoinGroup that takes too long
+		own = cmp.Or(p.blocker(e.At), own)
 	}
 	return cmp.Or(p.rival, timeout, latest(p.faults, recently), latest(p.group.shared, recently), own)
 }

@@ -31,10 +31,15 @@ func FixWords(fixes ...answer.Fix) string {
 	return strings.Join(sentences, " ")
 }
 
-// BlameWords names a fault and the members that had it.
-func BlameWords(b *answer.Blame) string {
-	if len(b.Members) == 0 {
-		return b.Fault.Name()
+// BlameWords names faults and the members that had them.
+func BlameWords(faults ...*answer.Blame) string {
+	var names []string
+	for _, b := range faults {
+		name := b.Fault.Name()
+		if len(b.Members) > 0 {
+			name += " (" + textfmt.AndOthers(textfmt.Short(b.Members[0]), len(b.Members)) + ")"
+		}
+		names = append(names, name)
 	}
-	return b.Fault.Name() + " (" + textfmt.AndOthers(textfmt.Short(b.Members[0]), len(b.Members)) + ")"
+	return textfmt.Listed(names)
 }

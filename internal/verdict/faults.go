@@ -50,7 +50,11 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 			f.Level, besides = max(f.Level, other.Level), append(besides, other.Brief)
 		}
 	}
+	if fault.Bystanders > 0 {
+		besides = append(besides, metrics.Plural(fault.Bystanders, "join")+" timed out meanwhile")
+	}
 	f.Blame, f.Besides = fault.Blame(), strings.Join(besides, "; ")
+	f.Blame.HealthyEvictions += fault.Bystanders
 	if len(fault.Waits) == 0 {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
@@ -132,6 +136,10 @@ func recurrence(fault *harm.Fault) string {
 		members[i] = textfmt.Short(who)
 	}
 	return "In all, this affected " + textfmt.Listed(members) + "."
+}
+
+func earliest(fault *harm.Fault) *harm.Occurrence {
+	return slices.MinFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
 }
 
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.

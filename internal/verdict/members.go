@@ -85,10 +85,13 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 	if len(list) == 0 {
 		return nil
 	}
-	first, count := &list[0], metrics.Plural(len(list), noun)
+	first, count, cause := &list[0], metrics.Plural(len(list), noun), fault.Worst()
+	if cause.At > first.At { // it cannot explain an earlier error
+		cause = earliest(fault)
+	}
 	f := &answer.Finding{
 		Level: level, Title: title, Summary: g.name + " had " + count, Brief: count,
-		Cause: []string{happened(fault.Worst()), textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
+		Cause: []string{happened(cause), textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
 	}
 	ids := g.fixesFor(fault)
 	switch id := g.fixError(first); {
@@ -148,18 +151,13 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 // pollLoop reports poll timeouts that feed the backlog that causes them.
 func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
 	list := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return !r.Healthy || r.Cause != trace.Left })
-	loops := slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == metrics.ViciousCircle })
-	if len(list) < 2 || !loops {
+	if len(list) < 2 || !g.has(metrics.ViciousCircle) {
 		return nil
-	}
-	result := "The backlog did not shrink between the timeouts."
-	if r := g.Records; r != nil && r.Redelivered > 0 {
-		result = "The backlog did not shrink, and " + textfmt.Count(r.Redelivered) + " records were delivered again, which downtime does not count."
 	}
 	return &answer.Finding{
 		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "poll timeout loop",
 		Summary: "consumers of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(len(list)),
-		Cause:   append(g.removal(fault, &list[0]), result),
+		Cause:   append(g.removal(fault, &list[0]), "The backlog did not shrink between the timeouts."),
 	}
 }
 

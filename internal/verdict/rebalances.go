@@ -140,7 +140,7 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 		Level: answer.Warn, Title: frequentTitle, Summary: g.name + " had " + metrics.Plural(len(g.Rebalances), "rebalance"),
 		Brief: metrics.Plural(len(fault.Triggered), "rebalance") + " triggered", Cause: []string{happened(fault.Worst())},
 	}
-	if slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == metrics.Storm }) {
+	if g.has(metrics.Storm) {
 		f.Level = answer.Bad
 	}
 	switch s := g.report.Input; {

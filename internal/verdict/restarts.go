@@ -74,11 +74,10 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		return nil
 	}
 	worst := fault.Worst().Who
-	first := slices.MinFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
 	who := textfmt.Short(worst)
 	f := &answer.Finding{
 		Level: answer.Warn, Title: "CRASH LOOP", Summary: who + " kept crashing in group " + g.name, Brief: "repeated crashes of " + who,
-		Cause: []string{"From " + at(first.At) + ", " + who + " exited repeatedly without leaving the group."},
+		Cause: []string{"From " + at(earliest(fault).At) + ", " + who + " exited repeatedly without leaving the group."},
 	}
 	if own := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Who != worst }); len(own) > 0 {
 		f.Summary += " and was evicted " + metrics.Times(len(own))

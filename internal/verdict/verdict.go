@@ -10,6 +10,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/impact"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
@@ -87,16 +88,36 @@ func (g *group) answer(alerted bool) answer.Group {
 		g.weigh(&a, advice)
 	}
 	if g.Assigned {
-		a.Impact = textfmt.PartitionMinutes(g.Downtime) + " partition-minutes of downtime"
-		if b := findings[0].Blame; b != nil && b.Downtime > 0 && b.Downtime < g.Downtime/10*9 {
-			a.Impact += " (" + textfmt.PartitionMinutes(b.Downtime) + " from this cause)"
-		}
-		a.Impact += "; " + metrics.Plural(g.HealthyEvictions(), "healthy eviction")
-		if a.Impact += "; " + metrics.Plural(len(g.Rebalances), "rebalance"); g.Records != nil {
-			a.Impact += "; peak lag " + textfmt.Count(g.Records.MaxLag)
-		}
+		a.Impact = g.impact(findings[0].Blame)
 	}
 	return a
+}
+
+// impact states the harm to the group, and the share of the verdict's fault, which may be nil.
+func (g *group) impact(b *answer.Blame) string {
+	var repeated, lag string
+	if r := g.Records; r != nil {
+		lag = "peak lag " + textfmt.Count(r.MaxLag)
+		// A consumer that processes batches and commits none counts as consuming.
+		if r.Redelivered > 1 && (g.has(metrics.ViciousCircle) || impact.Stalled(g.Group, g.report.At)) {
+			repeated = textfmt.Count(r.Redelivered) + " records delivered again and " + textfmt.Count(r.Lag) +
+				" still uncommitted, which downtime does not count"
+		}
+	}
+	total := textfmt.PartitionMinutes(g.Downtime)
+	downtime := total + " partition-minutes of downtime"
+	switch {
+	case harm.StuckAtStartup(g.Group):
+		downtime += " (" + textfmt.PartitionMinutes(g.Downtime+g.StartupDowntime) + " with the startup)"
+	case b != nil && b.Downtime > 0 && b.Downtime < g.Downtime/10*9 && textfmt.PartitionMinutes(b.Downtime) != total:
+		downtime += " (" + textfmt.PartitionMinutes(b.Downtime) + " from this cause)"
+	}
+	evictions, rebalances := metrics.Plural(g.HealthyEvictions(), "healthy eviction"), metrics.Plural(len(g.Rebalances), "rebalance")
+	return strings.Join(nonEmpty(repeated, downtime, evictions, rebalances, lag), "; ")
+}
+
+func (g *group) has(kind metrics.AnomalyKind) bool {
+	return slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == kind })
 }
 
 // also lists what the headline leaves out.

@@ -111,7 +111,7 @@ func writeFailedExpectation(p *textfmt.Page, f *check.CheckedFile, e *runner.Exp
 		p.Para("    ", "    ", words)
 	}
 	above := told.take(e.Responsible)
-	for _, t := range expectationBecause(e, above) {
+	for _, t := range expectationBecause(f, e, above) {
 		writeTold(p, t)
 	}
 	for _, command := range fileReplays(f, e) {

@@ -2,6 +2,7 @@ package checkreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"simulate/check"
@@ -36,18 +37,30 @@ type known struct {
 }
 
 // expectationBecause says what an expectation failed by.
-func expectationBecause(e *runner.Expectation, above known) []told {
+func expectationBecause(f *check.CheckedFile, e *runner.Expectation, above known) []told {
 	switch {
 	case e.Responsible != nil:
-		return responsibleLines(e.Responsible, above)
+		return responsibleLines(e.Responsible, waitedFor(f, e), above)
 	case e.Pass || e.Problem != "" || e.Got != "0":
 		return nil
 	}
 	return []told{{"", "no matching event occurred"}}
 }
 
+// waitedFor names the faults that blocked the responsible rebalance. A report has only those of its own seed.
+func waitedFor(f *check.CheckedFile, e *runner.Expectation) []told {
+	r := e.Responsible
+	if r.Cause.Chain == nil || e.FailedIn > 0 && e.Seed != f.Report.Scenario.Seed {
+		return nil
+	}
+	if blockers := f.Report.Faults.Blockers(r.Moment.Group, &r.Cause.Chain.Rebalance); blockers != nil {
+		return []told{{"waited for", phrase.BlameWords(blockers...)}}
+	}
+	return nil
+}
+
 // responsibleLines says which moment was responsible, how it came about, and which settings had a part in it.
-func responsibleLines(r *runner.Responsible, above known) []told {
+func responsibleLines(r *runner.Responsible, blockers []told, above known) []told {
 	list := responsibleMoment(r)
 	if above.chain && above.stay {
 		list = list[:1]
@@ -63,7 +76,7 @@ func responsibleLines(r *runner.Responsible, above known) []told {
 		if r.Moment.Kind != metrics.RebalanceBegan {
 			list = append(list, told{"", rebalanceTitle(c) + endedSo(&c.Rebalance)})
 		}
-		list = append(list, chainLines(c)...)
+		list = slices.Concat(list, chainLines(c), blockers)
 	}
 	if c := r.Cause.Earlier; c != nil {
 		list = append(list, told{"", "no rebalance was in progress; the last one ended " + textfmt.Duration(r.Moment.At.Sub(c.Rebalance.Until)) +

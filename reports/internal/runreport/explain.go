@@ -38,7 +38,7 @@ func Explain(w io.Writer, e runner.Explanation, a answer.Run, whyNot answer.Comp
 	}
 	writeHeader(&p, &e.Report)
 	for i := range e.Chains {
-		x := explained{Page: &p, group: &e.Chains[i], faults: e.Faults[e.Chains[i].Name]}
+		x := explained{Page: &p, group: &e.Chains[i], faults: e.Faults}
 		if e.Ablations != nil {
 			x.ablations = e.Ablations[i]
 		}
@@ -67,7 +67,7 @@ type explained struct {
 	*textfmt.Page
 	group     *explain.Group
 	ablations []explain.Ablation
-	faults    []*harm.Fault
+	faults    harm.Faults
 }
 
 func (x explained) write(chosen Chosen) {
@@ -77,7 +77,7 @@ func (x explained) write(chosen Chosen) {
 	if none != "" {
 		x.Para("  ", "  ", none)
 	}
-	if len(chains) > 1 && len(x.faults) > 0 {
+	if len(chains) > 1 && len(x.faults[x.group.Name]) > 0 {
 		x.rootCauses()
 	}
 	for i, shown := 0, 0; i < len(chains); i, shown = i+1, shown+1 {
@@ -151,6 +151,9 @@ func (x explained) lines(c *explain.Chain) []htmlfmt.ChainLine {
 			break
 		}
 		add(phrase.Instant(b.At), phrase.Version(true, b.Epoch)+": "+phrase.RebalanceWords(&metrics.Rebalance{Reason: b.Reason, Who: b.Who, Member: b.Member}))
+	}
+	if blockers := x.faults.Blockers(x.group.Name, r); blockers != nil {
+		add("waited for", phrase.BlameWords(blockers...))
 	}
 	add("impact", priceWords(c))
 	if len(c.Children) > 0 {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"simulate/explain"
 	"simulate/internal/answer"
 	"simulate/internal/phrase"
 	"simulate/internal/picture"
@@ -173,18 +172,18 @@ func htmlGroupChains(h *htmlfmt.Group, r *runner.Report, g *metrics.Group) {
 	for i := range r.Chains {
 		if of := &r.Chains[i]; of.Name == g.Name {
 			for n := range of.Chains[:min(most, len(of.Chains))] {
-				h.Chains = append(h.Chains, newHTMLChain(h.ID, of, n))
+				h.Chains = append(h.Chains, newHTMLChain(h.ID, explained{group: of, faults: r.Faults}, n))
 			}
 			h.Untold = len(of.Chains) - len(h.Chains)
 		}
 	}
 }
 
-func newHTMLChain(group string, of *explain.Group, n int) htmlfmt.Chain {
-	c := &of.Chains[n]
+func newHTMLChain(group string, x explained, n int) htmlfmt.Chain {
+	c := &x.group.Chains[n]
 	return htmlfmt.Chain{
 		ID: group + "-rebalance-" + strconv.Itoa(c.Number), Title: chainTitle(c), Took: metrics.Brief(c.Rebalance.For()),
-		Length: c.Rebalance.For(), Lines: explained{group: of}.lines(c),
+		Length: c.Rebalance.For(), Lines: x.lines(c),
 	}
 }
 

@@ -17,9 +17,10 @@ func (x explained) rootCauses() {
 		Head:  []string{"Root cause", "Rebalances\ntriggered", "Rebalances\nprolonged", "Downtime,\npartition-min"},
 		Align: "l", Indent: 2,
 	}
-	for i, f := range x.faults {
+	faults := x.faults[x.group.Name]
+	for i, f := range faults {
 		if i == firstRootCauses && !x.All {
-			t.Rows = append(t.Rows, []string{metrics.Plural(len(x.faults)-i, "other") + " (--verbose)"})
+			t.Rows = append(t.Rows, []string{metrics.Plural(len(faults)-i, "other") + " (--verbose)"})
 			break
 		}
 		name := phrase.BlameWords(f.Blame())
