@@ -48,6 +48,8 @@ type causes struct {
 	notCoordinator bool // a rebalance began with an error that names the coordinator
 	fencedIDs      map[wire.InstanceID]int
 	errors         []string // of the store, each once
+
+	fencedAfterDelay, fencedOtherwise bool // in a broker log; see followsDelayedRequest
 }
 
 // tally is what speaks for one kind of cause.
@@ -411,6 +413,9 @@ func (c *causes) fenced(e *logs.Event) {
 		c.fencedIDs[e.Instance]++
 	}
 }
+
+// maybeSelfFenced reports whether a process's own delayed requests explain all fencing as well as a second process does.
+func (c *causes) maybeSelfFenced() bool { return c.fencedAfterDelay && !c.fencedOtherwise }
 
 // silences counts for how long members of each client id were not heard before they were removed.
 type silences map[string]*silence

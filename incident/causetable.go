@@ -76,7 +76,8 @@ var causeRules = [NumCauseKinds]causeRule{
 	},
 	StoreErrors: {says: ofGroup(storeSentence)},
 	DuplicateInstance: {
-		says: ofGroup(duplicateSentence),
+		says:     ofGroup(duplicateSentence),
+		inferred: func(e evidence) bool { return e.causes.maybeSelfFenced() },
 		tier: func(e evidence, c *Cause) tier {
 			if c.Refused && e.epochs.found.OwnerExpired { // it follows from the session timeout
 				return unproven
@@ -191,8 +192,13 @@ func storeSentence(e evidence) string {
 	return text
 }
 
+const selfFencing = "A consumer can fence itself if its requests arrive late after a network fault"
+
 func duplicateSentence(e evidence) string {
 	id := "group.instance.id" + instances(e.causes.fencedIDs)
+	if e.causes.maybeSelfFenced() {
+		return "a member was fenced right after a request from an evicted member with the same " + id + ". " + selfFencing
+	}
 	if !e.refusedInstance(e.out) {
 		return "a member was fenced because another consumer joined with the same " + id + "; logged " + metrics.Times(e.most())
 	}

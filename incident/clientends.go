@@ -90,6 +90,7 @@ func (v *view) timedOut(g *group, c *client, e *logs.Event, at logs.Instant) {
 	if e.Kind == logs.PollTimeout {
 		c.PollInterval = cmp.Or(e.Text, c.PollInterval)
 	}
+	c.overruns.add(at, c.pollInterval())
 	if c.SinceHeartbeat = -1; c.beat != logs.NoTime {
 		c.SinceHeartbeat = at.Sub(c.beat)
 	}

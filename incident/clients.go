@@ -68,19 +68,20 @@ type client struct {
 	beat        logs.Instant  // its last heartbeat; NoTime
 	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
 	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded
-	leaves      []Leave       // the first maxLines
-	asked       logs.Place    // where it was last told of a rebalance
-	askedFrom   logs.Instant  // when it was told so for the first time since it last sent JoinGroup
-	askedTo     logs.Instant  // and for the last time
-	dialed      logs.Instant  // its last failure to connect that was kept as a clue
-	failed      logs.Instant  // its last known error; 0
-	previous    logs.Kind     // of its last record
-	lastJoin    clue          // its last successful join
-	owned       bool          // it has had partitions
-	starting    bool          // it is a new process that has not joined yet
-	alone       bool          // it leads a generation without other members
-	lateID      bool          // it read the answer with its member ID only after the shortest session timeout
-	syncErrors  int           // consecutive SyncGroup requests that failed with an unexpected error
+	overruns    overruns
+	leaves      []Leave      // the first maxLines
+	asked       logs.Place   // where it was last told of a rebalance
+	askedFrom   logs.Instant // when it was told so for the first time since it last sent JoinGroup
+	askedTo     logs.Instant // and for the last time
+	dialed      logs.Instant // its last failure to connect that was kept as a clue
+	failed      logs.Instant // its last known error; 0
+	previous    logs.Kind    // of its last record
+	lastJoin    clue         // its last successful join
+	owned       bool         // it has had partitions
+	starting    bool         // it is a new process that has not joined yet
+	alone       bool         // it leads a generation without other members
+	lateID      bool         // it read the answer with its member ID only after the shortest session timeout
+	syncErrors  int          // consecutive SyncGroup requests that failed with an unexpected error
 }
 
 // client takes what a client says.

@@ -36,7 +36,8 @@ type classifier struct {
 	reasons   map[wire.MemberID]string
 	removed   map[wire.MemberID]bool
 	fenced    map[wire.MemberID]bool
-	reasoned  bool // members give reasons, as only Java and franz-go do
+	reasoned  bool          // members give reasons, as only Java and franz-go do
+	rejoin    time.Duration // how long the slowest library that the members may use takes to rejoin
 
 	completed, preparing, loaded int // the latest clue of each kind; -1
 	faults                       []Fault
@@ -98,6 +99,10 @@ func (c *classifier) index() {
 	completed := map[int32]logs.Instant{}
 	for i, e := range c.clues {
 		c.reasoned = c.reasoned || e.text != ""
+		// Of the maintained libraries, only kafka-go joins without first asking for a member ID (KIP-394).
+		if e.reason == trace.NewDynamic && clientlib.Of(logs.NoLibrary, ClientOf(e.member)).Name == "" && len(c.clients) == 0 {
+			c.rejoin = clientlib.Of(logs.KafkaGo, "").Rejoin
+		}
 		switch {
 		case e.kind == logs.Completing && e.generation >= 0:
 			completed[e.generation] = e.at
@@ -450,7 +455,7 @@ func (c *classifier) joinPhase(end int) {
 	}
 	begin := c.clues[c.preparing]
 	f := c.fault(end, SymptomLateJoin)
-	f.At, f.Until, f.Lines = begin.at, f.At, append(f.Lines, begin.place)
+	f.At, f.Until, f.Lines, f.usual = begin.at, f.At, append(f.Lines, begin.place), c.rejoin
 	took := elapsed(f.At, f.Until)
 	if took <= LateJoin || begin.generation+1 != c.clues[end].generation {
 		return

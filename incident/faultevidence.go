@@ -186,6 +186,7 @@ func (g *group) faults(f *Fold) []Fault {
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)
 	noteRetired(all, c.clues, g.clues.changes.list())
+	noteReplacedBefore(all)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {
@@ -207,6 +208,10 @@ func (g *group) faults(f *Fold) []Fault {
 	all = withoutBystanders(all)
 	for i := range all {
 		all[i].notePause(clients)
+		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {
+			f.Evidence = f.subject() + " was fenced right after a request with its evicted member ID."
+			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)
+		}
 		if !all[i].UsesConsumerProtocol() {
 			all[i].others = max(1, g.members-1)
 		}

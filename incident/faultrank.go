@@ -79,5 +79,5 @@ func (f *Fault) idle(timeout time.Duration) time.Duration {
 // ordinaryWait reports whether a long heartbeat interval or fetch explains a join phase as well as a fault does.
 func (f *Fault) ordinaryWait() bool {
 	return f.Symptom == SymptomLateJoin && len(f.Kinds) > 1 && f.At != logs.NoTime && f.Until != logs.NoTime &&
-		elapsed(f.At, f.Until) < slowJoin
+		elapsed(f.At, f.Until) < max(slowJoin, f.usual)
 }

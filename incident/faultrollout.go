@@ -10,7 +10,9 @@ import (
 func (c *classifier) noteRollouts(members int) {
 	var series []*Fault
 	decide := func() {
-		if len(series) < 2 || 2*len(series) <= members || !c.replacedInTurn(series) {
+		// Two members of three may also have had a poll timeout each.
+		most := len(series) >= max(2, min(3, members)) && 2*len(series) > members
+		if !most || !c.replacedInTurn(series) {
 			return
 		}
 		for _, f := range series {

@@ -49,6 +49,24 @@ func noteRetired(all []Fault, classic []clue, changes []change) {
 	}
 }
 
+// noteReplacedBefore adds slow processing to the candidates for a static member that was replaced and soon
+// expired for good. After a poll timeout, it rejoins with a new member ID if its session is still valid, and expires otherwise.
+func noteReplacedBefore(all []Fault) {
+	replaced := map[string]logs.Instant{}
+	for i := range all {
+		f := &all[i]
+		at, before := replaced[f.Client]
+		switch {
+		case len(f.Kinds) < 2:
+		case f.Symptom == SymptomReplaced:
+			replaced[f.Client] = f.At
+		case f.Symptom != SymptomExpired, f.Successor != "", slices.Contains(f.Kinds, FaultSlow):
+		case before && elapsed(at, f.At) < 2*defaultPollInterval:
+			f.Also = append(f.Also, FaultSlow)
+		}
+	}
+}
+
 // firstJoins returns when each instance ID joined, or NoTime if it was a member before the log.
 func firstJoins(classic []clue, changes []change) map[string]logs.Instant {
 	joined := map[string]logs.Instant{}

@@ -133,7 +133,11 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 	f.note(g, w, e)
 	g.touch(e)
-	if !g.owned(f, w, e) || g.delayedRequest(e) {
+	if !g.owned(f, w, e) || withoutMemberID(e) {
+		return
+	}
+	if g.delayedRequest(e) {
+		g.formerOwner(e).delayedAt = e.At
 		return
 	}
 	g.stored.note(e, &f.clueRoom)

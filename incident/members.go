@@ -53,6 +53,8 @@ type process struct {
 
 	former  wire.MemberID // of a static member: the last ID that was replaced or removed
 	removed bool          // that ID was removed, so its successor displaced no running process
+
+	delayedAt logs.Instant // when a request with a removed ID last arrived; 0
 }
 
 // knowsMember reports whether a record names a current member, or the former ID of a static one.
@@ -67,6 +69,19 @@ func (f *fleet) delayedRequest(e *logs.Event) bool {
 	}
 	p := f.formerOwner(e)
 	return p != nil && p.removed
+}
+
+// withoutMemberID reports whether a record fences a request that has no member ID. A static member that gave up its ID at a
+// poll timeout sends one when it commits. That is no second process.
+func withoutMemberID(e *logs.Event) bool {
+	return e.Kind == logs.Fenced && !Unreleased(e) && e.Member == "" && e.Other != ""
+}
+
+// followsDelayedRequest reports whether a fencing may be the result of delayed requests. If a JoinGroup is among them, it
+// replaces the member with which the same process has rejoined.
+func (f *fleet) followsDelayedRequest(e *logs.Event) bool {
+	p := f.byName[string(e.Instance)]
+	return p != nil && p.delayedAt != 0 && e.At.Sub(p.delayedAt) <= defaultSession
 }
 
 // formerOwner returns the static instance whose former member ID a record names, or nil.
@@ -253,6 +268,11 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 		g.pending++
 	case logs.Fenced:
 		g.causes.fenced(e)
+		if g.followsDelayedRequest(e) {
+			g.causes.fencedAfterDelay = true
+		} else {
+			g.causes.fencedOtherwise = true
+		}
 		g.epochs.owner, g.epochs.consumer = e.Other, g.epochs.consumer || Unreleased(e)
 	}
 }

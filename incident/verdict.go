@@ -140,10 +140,14 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	}
 	left := len(byName) // the log of a client may have another name for it than its member id
 	limit := ""
+	loops := map[string]overrunSeries{}
 	if g.view != nil {
 		for _, c := range g.view.order {
-			if d, err := time.ParseDuration(strings.ReplaceAll(c.PollInterval, " ", "")); err == nil {
+			if d := c.pollInterval(); d > 0 {
 				limit = " (" + metrics.Duration(d) + ")"
+			}
+			if c.overruns.longest.count > loops[c.Name].count {
+				loops[c.Name] = c.overruns.longest
 			}
 			if name := c.Name; c.PollTimeouts > 0 && byName[name] == 0 {
 				byName[name] = c.PollTimeouts
@@ -166,7 +170,9 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	}
 	text := fmt.Sprintf("%s did not poll within max.poll.interval.ms%s%s", subject(who), limit, repeated(byName[who]))
 	text += likewise(cmp.Or(left, len(byName)) - 1)
-	if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer
+	if loop := loops[who]; loop.count >= leastLoop {
+		text += ". " + loop.sentence()
+	} else if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer
 		text += ". The length of the stall is unknown: \"exceeded by\" is only how late the client noticed"
 	}
 	if strings.Contains(who, "#consumer-") { // librdkafka's handle is no member ID

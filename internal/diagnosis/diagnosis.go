@@ -196,7 +196,8 @@ func (d *diagnoser) slowJoin() findings {
 		if !ok && !r.Headless && !r.Lost && r.Assigned != logs.NoTime { // some clients log only the assignment
 			took = r.For()
 		}
-		if !r.IsStartup() && took > longest {
+		ordinary := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.At == r.At && ordinaryWait(&f) })
+		if !r.IsStartup() && !ordinary && took > longest {
 			longest, worst.Since, worst.Until = took, r.At, r.At.Add(took)
 		}
 	}

@@ -125,13 +125,15 @@ func (d *diagnoser) logged(clientError string) bool {
 func (d *diagnoser) neverJoined() bool { return d.logged(incident.MemberIDExpired) }
 
 func (d *diagnoser) duplicateInstance() findings {
-	const summary = "has two consumers with one group.instance.id"
+	summary := "has two consumers with one group.instance.id"
 	f, c := d.fault(incident.SymptomFenced), d.cause(incident.DuplicateInstance)
 	switch {
 	case c == nil && f == nil:
 		return nil
 	case c == nil:
 		return found(finding.Fenced, summary, d.fromFault(f, false))
+	case c.Possible:
+		summary = "fenced a static member"
 	}
 	e := d.fromCause(c, false)
 	if f != nil {

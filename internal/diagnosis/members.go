@@ -121,7 +121,10 @@ func (d *diagnoser) eviction() findings {
 // otherFaults gives a finding to each fault of a member whose cause no finding names yet.
 func (d *diagnoser) otherFaults(reported []result) findings {
 	var named [][]incident.FaultKind
+	slowListed := false
 	for _, r := range reported {
+		slowListed = slowListed || r.Verdict == finding.PollTimeout || r.Name == incident.FaultSlow.String() ||
+			slices.ContainsFunc(r.Candidates, func(c finding.Candidate) bool { return c.Cause == incident.FaultSlow.Title() })
 		if r.Rank > 0 && r.Verdict != finding.Frequent {
 			named = append(named, d.faults[r.Rank-1][0].Kinds)
 		}
@@ -131,8 +134,10 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 		f := &same[0]
 		ownWait := f.Symptom == incident.SymptomLateJoin && !f.Peer && len(f.Kinds) == 1 &&
 			f.Until != logs.NoTime && f.Until.Sub(f.At) >= d.noticeableJoin()
+		// Old libraries give no reason for a leave, so a member that left and returned may have had a poll timeout.
+		maybeSlow := f.Symptom == incident.SymptomLeft && f.Successor != "" && slices.Contains(f.Kinds, incident.FaultSlow) && !slowListed
 		isNew := !slices.ContainsFunc(named, func(kinds []incident.FaultKind) bool { return slices.Equal(kinds, f.Kinds) })
-		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && (removal(f) || ownWait || f.Symptom == incident.SymptomPollTimeout)) {
+		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && (removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout)) {
 			all, named = append(all, d.faultFinding(same)...), append(named, f.Kinds)
 		}
 	}
@@ -149,6 +154,8 @@ func (d *diagnoser) faultFinding(same []incident.Fault) findings {
 	switch e := d.explain(f, nil, f.Symptom == incident.SymptomLateJoin); {
 	case unwitnessed(f):
 		return foundAt(f.At, finding.Inconclusive, "has a consumer whose log ends while it is a member", e)
+	case f.Symptom == incident.SymptomLeft:
+		return foundAt(f.At, finding.Inconclusive, "has a member that left, and the log does not say why", e)
 	case f.Symptom == incident.SymptomLateJoin:
 		return foundAt(f.At, finding.Slow, "waited "+rounded.Duration(f.Until.Sub(f.At))+" for a member", e)
 	case f.Symptom == incident.SymptomPollTimeout:

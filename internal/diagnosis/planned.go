@@ -20,6 +20,9 @@ const (
 // noticeableJoin returns the shortest join phase that a healthy group does not have. kafkajs takes up to 6s to rejoin.
 func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d.client.rejoin) }
 
+// ordinaryWait reports whether a fault is only a join phase that the members' library may always need.
+func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
+
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
 func Planned(g *incident.Group) bool {
 	_, planned := (&diagnoser{Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults)}).plannedChange()
@@ -84,7 +87,7 @@ func (d *diagnoser) onlyGraceful() bool {
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
-		if !graceful(f) && !shortWait {
+		if !graceful(f) && !shortWait && !ordinaryWait(f) {
 			return false
 		}
 	}
@@ -94,6 +97,7 @@ func (d *diagnoser) onlyGraceful() bool {
 			changes += max(1, c.Rebalances)
 		}
 	}
+	changes = max(changes, d.laterJoins()) // a join during a rebalance starts none, but still moves partitions
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		switch c.Kind {
 		case incident.Restarts, incident.Departures, incident.NewMembers, incident.Startup:
@@ -103,6 +107,16 @@ func (d *diagnoser) onlyGraceful() bool {
 		}
 		return true
 	})
+}
+
+// laterJoins counts the members that joined after the first logged rebalance.
+func (d *diagnoser) laterJoins() (n int) {
+	for i := range d.Fleet {
+		if len(d.Rebalances) > 0 && d.Fleet[i].Joined > d.Rebalances[0].Until {
+			n++
+		}
+	}
+	return n
 }
 
 // replacedTwice reports whether a member that started after another had stopped soon stopped too, as in a restart loop.

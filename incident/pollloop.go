@@ -1,0 +1,54 @@
+package incident
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/internal/rounded"
+)
+
+// leastLoop is how many poll timeouts in a row make a loop.
+const leastLoop = 3
+
+// overruns follows the poll timeouts of one consumer.
+type overruns struct{ current, longest overrunSeries }
+
+// overrunSeries is poll timeouts at a steady interval, with no room for a healthy period between them.
+type overrunSeries struct {
+	count       int
+	first, last logs.Instant
+}
+
+// add notes a poll timeout. pollInterval is 0 if the log does not show it.
+func (o *overruns) add(at logs.Instant, pollInterval time.Duration) {
+	s := &o.current
+	gap := elapsed(s.last, at)
+	switch {
+	case at == logs.NoTime, s.count > 0 && gap < max(time.Second, pollInterval/2): // another line about the same timeout
+		return
+	case s.count == 0, gap > 2*cmp.Or(pollInterval, defaultPollInterval):
+		*s = overrunSeries{first: at}
+	case s.count > 1 && (gap > 2*s.period() || 2*gap < s.period()):
+		*s = overrunSeries{count: 1, first: s.last}
+	}
+	s.count, s.last = s.count+1, at
+	if s.count > o.longest.count {
+		o.longest = *s
+	}
+}
+
+func (s overrunSeries) period() time.Duration { return s.last.Sub(s.first) / time.Duration(s.count-1) }
+
+func (s overrunSeries) sentence() string {
+	return fmt.Sprintf("This is a loop: the timeout recurs about every %s. An evicted consumer cannot commit, so it may be "+
+		"processing the same records each time", rounded.Duration(s.period()))
+}
+
+// pollInterval returns max.poll.interval.ms as the client logged it, or 0.
+func (c *client) pollInterval() time.Duration {
+	d, _ := time.ParseDuration(strings.ReplaceAll(c.PollInterval, " ", ""))
+	return d
+}
