@@ -45,7 +45,7 @@ See docs/diagnose.md for a guide and docs/logs.md for the formats.
 
 The exit code is 0 whatever the verdict.
 
-` + thresholdsHelp(),
+` + thresholdsHelp,
 		Example: `  simulate analyze /var/log/kafka/server.log*
   kubectl logs kafka-0 | simulate analyze --group orders
   simulate analyze server.log app.log --since 30m --format html > page.html

@@ -25,7 +25,7 @@ func thresholdsOf(changes []string) (metrics.Thresholds, error) {
 }
 
 // thresholdsHelp points to the help topic on anomalies.
-func thresholdsHelp() string { return `"simulate help anomalies" lists the thresholds of --anomaly.` }
+const thresholdsHelp = `"simulate help anomalies" lists the thresholds of --anomaly.`
 
 // newAnomaliesTopic lists the thresholds that --anomaly changes.
 func newAnomaliesTopic() *cobra.Command {

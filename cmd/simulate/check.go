@@ -49,7 +49,7 @@ A scenario with replications = N runs N times. Each scenario also runs once per
 --shuffle-ties seed, with simultaneous events reordered. An expectation that
 depends on that order gets a warning.
 
-` + thresholdsHelp(),
+` + thresholdsHelp,
 		Example: `  simulate check ops/scenarios
   simulate check 'ops/**/*.toml' --run orders
   simulate check ops --junit report.xml

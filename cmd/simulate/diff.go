@@ -92,7 +92,7 @@ func runDiff(t *terminal, args []string, f *diffFlags) error {
 	if len(args) == 1 && len(f.b.sets) > 0 && f.b.seed == "" { // one option against the current settings
 		changed := f.both
 		changed.sets = slices.Concat(f.both.sets, f.b.sets)
-		options.Next = nextLines(slices.Concat([]string{"run"}, changed.repeated(args[0]), []string{"-o " + pageFor(args[0])})...)
+		options.Next = changed.nextPage(args[0])
 	}
 	if err := write(t.stdout, result, options); err != nil {
 		return err
@@ -192,9 +192,9 @@ func diffFormatOf(name string, runs *[2]*compared) (func(io.Writer, diff.Result,
 	case "text":
 		return reports.Diff, nil
 	case "json":
-		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffJSON(w, r) }, nil
+		return plain(reports.DiffJSON), nil
 	case "markdown":
-		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error { return reports.DiffMarkdown(w, r) }, nil
+		return plain(reports.DiffMarkdown), nil
 	case "html":
 		return func(w io.Writer, r diff.Result, _ reports.TextOptions) error {
 			return reports.DiffHTML(w, r, runs[0].loaded.Scenario, runs[1].loaded.Scenario)

@@ -20,7 +20,7 @@ import (
 
 // headOf returns the decompressed start of a regular file, or nil. Whoever reads the file next reports any error.
 func headOf(path string) []byte {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if !isRegular(path) {
 		return nil
 	}
 	var head []byte

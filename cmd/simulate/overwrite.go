@@ -12,9 +12,15 @@ import (
 	"simulate/sim/scenario"
 )
 
+// isRegular reports whether path is a regular file. Looking into a pipe would consume it.
+func isRegular(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
 // existing returns the beginning of the regular file at path; nothing if there is none, or it cannot be read.
 func existing(path string) []byte {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if !isRegular(path) {
 		return nil
 	}
 	file, err := os.Open(path)

@@ -45,7 +45,7 @@ If the scenario sets replications = N, the report shows the first run and
 evaluates the expectations in all N. Use --seed to show a single run, or
 --replications for statistics over many.
 
-` + thresholdsHelp(),
+` + thresholdsHelp,
 		Example: `  simulate run slow-poll
   simulate run orders.toml --set session.timeout.ms=30s
   simulate run orders.toml -o orders.html`,

@@ -58,7 +58,12 @@ func (f *runFlags) next(name string, r *reports.Report) string {
 	if f.forms.output != "" || f.forms.out != "" {
 		return nextLines(append([]string{"explain"}, scenario...)...)
 	}
-	return nextLines(slices.Concat([]string{"run"}, scenario, []string{"-o " + pageFor(name)})...)
+	return f.nextPage(name)
+}
+
+// nextPage returns the command that saves the page of a run.
+func (in *input) nextPage(name string) string {
+	return nextLines(slices.Concat([]string{"run"}, in.repeated(name), []string{"-o " + pageFor(name)})...)
 }
 
 // pageFor names the HTML page of a scenario, in the current directory.
