@@ -81,7 +81,5 @@ func (l *ledger) blocker(s *metrics.Stuck) *Occurrence {
 	if earlier != nil && (earlier.Kind == kind || !ownFault || kind == answer.Network && earlier.Kind == answer.Coordinator) {
 		return earlier
 	}
-	o := &Occurrence{Kind: cmp.Or(kind, answer.Unknown), Who: link.Who, At: link.Since, Until: link.Until}
-	l.spans = append(l.spans, &span{of: o, since: s.Since, until: s.Until})
-	return o
+	return &Occurrence{Kind: cmp.Or(kind, answer.Unknown), Who: link.Who, At: link.Since, Until: link.Until}
 }

@@ -97,11 +97,14 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 	}
 }
 
-// cuts returns the times at which a span, a rebalance or an outage begins or ends, in order.
+// cuts returns the times at which a span, a wait, a rebalance or an outage begins or ends, in order.
 func (l *ledger) cuts(outages []metrics.Outage, end clock.Time) []clock.Time {
 	cuts := []clock.Time{0, end}
 	for _, s := range l.spans {
 		cuts = append(cuts, min(s.since, end), min(s.until, end))
+	}
+	for _, w := range l.waits {
+		cuts = append(cuts, w.Since, w.Until)
 	}
 	for _, t := range l.triggers {
 		cuts = append(cuts, t.at)

@@ -1,6 +1,7 @@
 package phrase
 
 import (
+	"slices"
 	"strings"
 
 	"simulate/internal/answer"
@@ -29,6 +30,20 @@ func FixWords(fixes ...answer.Fix) string {
 		}
 	}
 	return strings.Join(sentences, " ")
+}
+
+// Settings names the changes that one run has and another lacks, each once and without the path to a fleet's config.
+func Settings(changes, others []string) (names []string) {
+	for _, change := range changes {
+		name := change
+		if _, setting, found := strings.Cut(change, ".config."); found {
+			name = setting
+		}
+		if name = textfmt.Clean(name); !slices.Contains(others, change) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // BlameWords names faults and the members that had them.

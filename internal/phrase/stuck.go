@@ -417,7 +417,7 @@ func FreedWords(s *metrics.Stuck) string {
 	case trace.Left:
 		return leftWords(f, name)
 	case trace.SessionExpired:
-		return expiredSession(s) + limitWords(f.Limit) + " expired for " + expiredWords(f, name)
+		return expiredSession(s) + LimitWords(f.Limit) + " expired for " + expiredWords(f, name)
 	case trace.NewMemberExpired:
 		return "the 5m join timeout of " + name + ", a new member, expired"
 	case trace.NotRejoinedInTime:
@@ -443,8 +443,8 @@ func expiredWords(f *metrics.Freed, name string) string {
 	return name
 }
 
-// limitWords gives a time-out its value, when that is known.
-func limitWords(limit time.Duration) string {
+// LimitWords gives a time-out its value, when that is known.
+func LimitWords(limit time.Duration) string {
 	if limit == 0 {
 		return ""
 	}
@@ -456,7 +456,7 @@ func leftWords(f *metrics.Freed, name string) string {
 	case f.Pending:
 		return "the unused member ID was released"
 	case f.PollTimeout:
-		return "max.poll.interval.ms" + limitWords(f.Limit) + " expired for " + name
+		return "max.poll.interval.ms" + LimitWords(f.Limit) + " expired for " + name
 	}
 	return textfmt.AndOthers(name, f.Alike) + " left"
 }

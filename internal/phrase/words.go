@@ -172,41 +172,21 @@ func GotWords(e *runner.Expectation) string {
 	return text
 }
 
-// CauseNoun names what an eviction happened by.
-func CauseNoun(cause trace.Reason) string {
-	switch cause {
-	case trace.SessionExpired:
-		return "session expiry"
-	case trace.NewMemberExpired:
-		return "the join timeout for new members"
-	case trace.NotRejoinedInTime, trace.RevocationExpired:
-		return "the rebalance timeout"
-	case trace.SyncExpired:
-		return "the sync timeout"
-	case trace.Left:
-		return "max.poll.interval.ms"
-	}
-	return cause.String()
+// timeouts words each cause of an eviction: the timeout, and what happened.
+var timeouts = map[trace.Reason]struct{ noun, words string }{
+	trace.SessionExpired:    {"session expiry", "session expired"},
+	trace.NewMemberExpired:  {"the join timeout for new members", "first join timed out"},
+	trace.NotRejoinedInTime: {"the rebalance timeout", "did not rejoin in time"},
+	trace.RevocationExpired: {"the rebalance timeout", "did not revoke its partitions in time"},
+	trace.SyncExpired:       {"the sync timeout", "never sent a SyncGroup"},
+	trace.Left:              {"max.poll.interval.ms", "max.poll.interval.ms expired"},
 }
 
+// CauseNoun names what an eviction happened by.
+func CauseNoun(cause trace.Reason) string { return cmp.Or(timeouts[cause].noun, cause.String()) }
+
 // CauseWords says by what an eviction happened.
-func CauseWords(cause trace.Reason) string {
-	switch cause {
-	case trace.SessionExpired:
-		return "session expired"
-	case trace.NewMemberExpired:
-		return "first join timed out"
-	case trace.NotRejoinedInTime:
-		return "did not rejoin in time"
-	case trace.RevocationExpired:
-		return "did not revoke its partitions in time"
-	case trace.SyncExpired:
-		return "never sent a SyncGroup"
-	case trace.Left:
-		return "max.poll.interval.ms expired"
-	}
-	return cause.String()
-}
+func CauseWords(cause trace.Reason) string { return cmp.Or(timeouts[cause].words, cause.String()) }
 
 // AnomalyWords describes an anomaly as a sentence without a full stop.
 func AnomalyWords(a *metrics.Anomaly) string {

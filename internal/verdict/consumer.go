@@ -18,11 +18,6 @@ import (
 // converted reports whether the group ends as a consumer group (KIP-848).
 func (g *group) converted() bool { return g.Consumer != nil && g.Consumer.Current }
 
-// native reports whether a member joined with the consumer protocol.
-func (g *group) native(id wire.MemberID) bool {
-	return g.Consumer != nil && slices.Contains(g.Consumer.Members, id)
-}
-
 // reconciling adapts the finding about a stuck rebalance to a consumer group, which one member blocks only in part.
 func (g *group) reconciling(f *answer.Finding, fault *harm.Fault, s *metrics.Stuck, l *trace.Link) {
 	if l.Who != "" && len(g.Stuck) == 1 {

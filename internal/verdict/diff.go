@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"simulate/diff"
 	"simulate/internal/answer"
 	"simulate/internal/harm"
 	"simulate/internal/impact"
+	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 )
@@ -138,10 +138,9 @@ func diffHeadline(a, b *totals) string {
 		small = " (under 1s per partition)"
 	}
 	switch change := b.Downtime - a.Downtime; {
-	case b.Failures > a.Failures:
-		return fatalErrors(a, b)
-	case b.Failures < a.Failures:
-		text, worse = fatalErrors(a, b), false
+	case a.Failures != b.Failures:
+		text = fmt.Sprintf("B has %s (A has %d)", metrics.Plural(b.Failures, "fatal consumer error"), a.Failures)
+		worse = b.Failures > a.Failures
 	case startupDecides:
 		text = "B has " + overall + " downtime in total (" + later + " after the first rebalance)"
 	case overall == "less":
@@ -158,47 +157,36 @@ func diffHeadline(a, b *totals) string {
 	return text
 }
 
-func fatalErrors(a, b *totals) string {
-	return fmt.Sprintf("B has %s (A has %d)", metrics.Plural(b.Failures, "fatal consumer error"), a.Failures)
-}
-
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
 	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
-	if c.Headline = diffHeadline(a, b); r.A.Name == r.B.Name && len(r.B.Changes) > len(r.A.Changes) {
-		var settings []string
-		for _, change := range r.B.Changes[len(r.A.Changes):] {
-			if _, setting, found := strings.Cut(change, ".config."); found {
-				change = setting
-			}
-			if change = textfmt.Clean(change); !slices.Contains(settings, change) {
-				settings = append(settings, change)
-			}
-		}
+	c.Headline = diffHeadline(a, b)
+	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
-	row := func(name string, value func(*totals) string) {
-		if inA, inB := value(a), value(b); inA != "0" || inB != "0" {
+	row := func(name, inA, inB string) {
+		if inA != "0" || inB != "0" {
 			c.Figures = append(c.Figures, []string{name, inA, inB})
 		}
 	}
+	count := func(name string, inA, inB int) { row(name, strconv.Itoa(inA), strconv.Itoa(inB)) }
 	if !a.unformed && !b.unformed {
 		name := "Downtime (partition-minutes)"
 		if a.startup {
 			name = "Downtime with startup (partition-minutes)"
 		}
-		row(name, func(t *totals) string { return textfmt.PartitionMinutes(t.Downtime) })
+		row(name, textfmt.PartitionMinutes(a.Downtime), textfmt.PartitionMinutes(b.Downtime))
 	}
-	row("Healthy evictions", func(t *totals) string { return strconv.Itoa(t.HealthyEvictions) })
-	row("Rebalances", func(t *totals) string { return strconv.Itoa(t.Rebalances) })
-	row("Longest rebalance", func(t *totals) string { return textfmt.Duration(t.longest) })
-	row("Times stuck", func(t *totals) string { return strconv.Itoa(t.Stuck) })
-	row("Fatal consumer errors", func(t *totals) string { return strconv.Itoa(t.Failures) })
-	row("Other consumer errors", func(t *totals) string { return strconv.Itoa(t.errors) })
+	count("Healthy evictions", a.HealthyEvictions, b.HealthyEvictions)
+	count("Rebalances", a.Rebalances, b.Rebalances)
+	row("Longest rebalance", textfmt.Duration(a.longest), textfmt.Duration(b.longest))
+	count("Times stuck", a.Stuck, b.Stuck)
+	count("Fatal consumer errors", a.Failures, b.Failures)
+	count("Other consumer errors", a.errors, b.errors)
 	if a.members != b.members {
-		row("Members at the end", func(t *totals) string { return strconv.Itoa(t.members) })
+		count("Members at the end", a.members, b.members)
 	}
-	row("Lag at the end (records)", func(t *totals) string { return textfmt.Count(t.lag) })
+	row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
 	return c
 }
 

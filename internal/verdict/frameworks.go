@@ -63,10 +63,16 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 
 // retrying reports Spring listeners that threw. They keep polling, so the group itself can look healthy.
 func (g *group) retrying() *answer.Finding {
-	events, who := g.scripted(scenario.FailRecords)
+	events := slices.DeleteFunc(slices.Clone(g.Events), func(e metrics.Happening) bool { return scenario.Verb(e.Verb) != scenario.FailRecords })
 	if len(events) == 0 || g.Records == nil {
 		return nil
 	}
+	var who []string
+	for _, e := range events {
+		who = append(who, e.Who)
+	}
+	slices.Sort(who)
+	who = slices.Compact(who)
 	length := func(e metrics.Happening) time.Duration { return min(e.For, g.report.At.Sub(e.At)) }
 	longest := slices.MaxFunc(events, func(a, b metrics.Happening) int { return cmp.Compare(length(a), length(b)) })
 	span := textfmt.Duration(length(longest))

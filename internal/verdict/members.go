@@ -175,16 +175,13 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	if r.Cause == trace.NotRejoinedInTime && r.Of.Kind == answer.SlowBatch && g.subject(fault).Case().TwoPolls {
 		cause = append(cause, "With auto-commit, a cooperative Java consumer rejoins only in its second poll, so two batches must fit the timeout.")
 	}
-	return append(cause, g.triggered(fault, trace.AppendFailed, "the assignment could not be stored"))
+	return append(cause, g.failedWrites(fault))
 }
 
 // expiry names the timeout that removed the member.
 func (g *group) expiry(r *harm.Removal, who string) string {
-	poll, session := "max.poll.interval.ms", trace.TimerSession
-	if r.PollLimit > 0 {
-		poll += " (" + metrics.Brief(r.PollLimit) + ")"
-	}
-	if g.native(r.Member) {
+	poll, session := "max.poll.interval.ms"+phrase.LimitWords(r.PollLimit), trace.TimerSession
+	if g.Consumer != nil && slices.Contains(g.Consumer.Members, r.Member) {
 		session = trace.TimerGroupSession
 	}
 	evicted := "The coordinator evicted " + who + " at " + at(r.At)

@@ -150,17 +150,17 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "It follows the lag, so the lag that a rebalance builds can start the next one.")
 	}
 	share := fmt.Sprintf("This triggered %d of the %d rebalances.", len(fault.Triggered), len(g.Rebalances))
-	f.Cause = append(f.Cause, cmp.Or(g.triggered(fault, trace.AppendFailed, "the assignment could not be stored"), share))
+	f.Cause = append(f.Cause, cmp.Or(g.failedWrites(fault), share))
 	return f
 }
 
-// triggered counts the rebalances that a fault started for one reason. It returns "" if there are none.
-func (g *group) triggered(fault *harm.Fault, reason trace.Reason, words string) string {
-	n := len(slices.DeleteFunc(slices.Clone(fault.Triggered), func(r metrics.Rebalance) bool { return r.Reason != reason }))
+// failedWrites counts the rebalances that a fault started by failing to store an assignment. It returns "" if there are none.
+func (g *group) failedWrites(fault *harm.Fault) string {
+	n := len(slices.DeleteFunc(slices.Clone(fault.Triggered), func(r metrics.Rebalance) bool { return r.Reason != trace.AppendFailed }))
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of the %d rebalances began because %s.", n, len(g.Rebalances), words)
+	return fmt.Sprintf("%d of the %d rebalances began because the assignment could not be stored.", n, len(g.Rebalances))
 }
 
 // worstOutage returns the fault's most expensive long outage, or the one that has not ended. It is zero if there is none.

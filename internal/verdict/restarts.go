@@ -11,19 +11,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
-	"simulate/sim/scenario"
 )
-
-// scripted returns the group's events of one kind and the consumers that they affected.
-func (g *group) scripted(verb scenario.Verb) (events []metrics.Happening, who []string) {
-	for _, e := range g.Events {
-		if scenario.Verb(e.Verb) == verb {
-			events, who = append(events, e), append(who, e.Who)
-		}
-	}
-	slices.Sort(who)
-	return events, slices.Compact(who)
-}
 
 // earlyProbe reports a liveness probe that gives up before the application has booted. The summary does not list a
 // probe's restarts, so the finding rests on the settings.

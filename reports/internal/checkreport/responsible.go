@@ -74,7 +74,7 @@ func responsibleLines(r *runner.Responsible, blockers []told, above known) []tol
 		list = append(list, told{"", fmt.Sprintf("see rebalance %d above", c.Number)})
 	default:
 		if r.Moment.Kind != metrics.RebalanceBegan {
-			list = append(list, told{"", rebalanceTitle(c) + endedSo(&c.Rebalance)})
+			list = append(list, told{"", runreport.ChainTitle(c) + endedSo(&c.Rebalance)})
 		}
 		list = slices.Concat(list, chainLines(c), blockers)
 	}
@@ -178,16 +178,12 @@ func responsibleRebalance(r *runner.Responsible) string {
 	m := &r.Moment
 	title := "a rebalance at " + phrase.Instant(m.At) + ": " + phrase.RebalanceWords(m.Rebalance)
 	if c := r.Cause.Chain; c != nil {
-		title = rebalanceTitle(c)
+		title = runreport.ChainTitle(c)
 		if !m.Low && m.Nth > 0 && m.Nth != c.Number {
 			title += " (the " + runreport.Ordinal(m.Nth) + " match)"
 		}
 	}
 	return title + endedSo(m.Rebalance)
-}
-
-func rebalanceTitle(c *explain.Chain) string {
-	return fmt.Sprintf("rebalance %d at %s: %s", c.Number, phrase.Instant(c.Rebalance.At), phrase.RebalanceWords(&c.Rebalance))
 }
 
 func endedSo(r *metrics.Rebalance) string {

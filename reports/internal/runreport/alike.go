@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
@@ -20,40 +21,35 @@ func (t *groupText) stuck() {
 		return
 	}
 	t.Fact("Stuck", t.Bad(metrics.Times(len(list)))+" (threshold "+t.stuckAfter+")")
-	groups := t.alikeStays()
+	groups := groupBy(list, func(s *metrics.Stuck) (string, bool) { return story(s), !t.All })
 	t.Long(len(groups), "cause", func(int) int { return 1 }, func(i int) {
-		t.stay(groups[i][0])
+		writeStory(t.Page, "", t.group.Name, &groups[i][0])
 		if more := groups[i][1:]; len(more) > 0 {
 			t.Para("    ", "      ", alikeWords(more))
 		}
 	})
 }
 
-// stay tells the story of one stay.
-func (t *groupText) stay(s *metrics.Stuck) {
-	for i, line := range phrase.StuckLines(t.group.Name, s) {
-		if i == 0 {
-			t.Para("    ", "      ", line)
-			continue
-		}
-		t.Para("      ", "        ", line)
+// writeStory tells the story of one stuck rebalance, after a label.
+func writeStory(p *textfmt.Page, label, group string, s *metrics.Stuck) {
+	lines := phrase.StuckLines(group, s)
+	p.Para("    ", "      ", label+lines[0])
+	for _, line := range lines[1:] {
+		p.Para("      ", "        ", line)
 	}
 }
 
-// alikeStays groups the stays that tell one story, in the order of the first of each. A report of every
-// line tells each on its own.
-func (t *groupText) alikeStays() [][]*metrics.Stuck {
-	var groups [][]*metrics.Stuck
+// groupBy groups the items that have the same key, in the order of the first of each. One that is not shared stands alone.
+func groupBy[T any](list []T, keyOf func(*T) (key string, shared bool)) (groups [][]T) {
 	place := map[string]int{}
-	for i := range t.group.Stuck {
-		s := &t.group.Stuck[i]
-		i, ok := place[story(s)]
-		if !ok || t.All {
-			i = len(groups)
-			groups = append(groups, nil)
-			place[story(s)] = i
+	for n := range list {
+		key, shared := keyOf(&list[n])
+		i, found := place[key]
+		if !found || !shared {
+			i, groups = len(groups), append(groups, nil)
+			place[key] = i
 		}
-		groups[i] = append(groups[i], s)
+		groups[i] = append(groups[i], list[n])
 	}
 	return groups
 }
@@ -82,15 +78,20 @@ func (t *groupText) alikeRebalances() [][]metrics.Rebalance {
 
 // moreWords counts the rebalances that are like the one before them.
 func moreWords(more []metrics.Rebalance) string {
-	least, most := more[0].For(), more[0].For()
-	for i := range more {
-		least, most = min(least, more[i].For()), max(most, more[i].For())
+	return "... " + strconv.Itoa(len(more)) + " similar, each " + lengthRange(more, (*metrics.Rebalance).For) +
+		", the last at " + phrase.Instant(more[len(more)-1].At) + " ..."
+}
+
+// lengthRange gives the shortest and the longest length of some items, or one length if they read the same.
+func lengthRange[T any](list []T, length func(*T) time.Duration) string {
+	least, most := length(&list[0]), length(&list[0])
+	for i := range list {
+		least, most = min(least, length(&list[i])), max(most, length(&list[i]))
 	}
-	long := metrics.Brief(least)
-	if longest := metrics.Brief(most); longest != long {
-		long += " to " + longest
+	if metrics.Brief(least) == metrics.Brief(most) {
+		return metrics.Brief(least)
 	}
-	return "... " + strconv.Itoa(len(more)) + " similar, each " + long + ", the last at " + phrase.Instant(more[len(more)-1].At) + " ..."
+	return metrics.Brief(least) + " to " + metrics.Brief(most)
 }
 
 // story is what alike stays have in common: the state, who held it and why, and what ended it. Instants,
@@ -110,17 +111,12 @@ func story(s *metrics.Stuck) string {
 }
 
 // alikeWords counts the stays that are like the one before them.
-func alikeWords(more []*metrics.Stuck) string {
-	least, most := more[0].For(), more[0].For()
+func alikeWords(more []metrics.Stuck) string {
 	begins := make([]string, len(more))
-	for i, s := range more {
-		least, most = min(least, s.For()), max(most, s.For())
-		begins[i] = phrase.Instant(s.Since)
+	for i := range more {
+		begins[i] = phrase.Instant(more[i].Since)
 	}
-	long := metrics.Brief(least)
-	if longest := metrics.Brief(most); longest != long {
-		long += " to " + longest
-	}
+	long := lengthRange(more, (*metrics.Stuck).For)
 	if len(more) > 1 {
 		long = "each " + long
 	}

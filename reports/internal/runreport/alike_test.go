@@ -59,11 +59,11 @@ func TestAllTellsEachStay(t *testing.T) {
 }
 
 func TestAlikeWords(t *testing.T) {
-	var stays []*metrics.Stuck
+	var stays []metrics.Stuck
 	for i := range 12 {
 		s := reporttest.Held(trace.CauseFrozen)
 		s.Since = s.Since.Add(time.Duration(i) * 50 * time.Millisecond)
-		stays = append(stays, &s)
+		stays = append(stays, s)
 	}
 	for n, want := range map[int]string{
 		1: "1 similar wait, 2m, starting at 1m",

@@ -9,6 +9,7 @@ import (
 
 	"simulate/diff"
 	"simulate/internal/answer"
+	"simulate/internal/phrase"
 	"simulate/internal/picture"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/htmlfmt"
@@ -54,12 +55,7 @@ func sideTitle(r *diff.Result, side *diff.Side) string {
 		title, other = "B (after): ", &r.A
 	}
 	title += side.Name
-	own := slices.DeleteFunc(slices.Clone(side.Changes), func(change string) bool { return slices.Contains(other.Changes, change) })
-	for i, change := range own {
-		if _, setting, found := strings.Cut(change, ".config."); found {
-			own[i] = setting
-		}
-	}
+	own := phrase.Settings(side.Changes, other.Changes)
 	if len(own) > 0 && side.Name == other.Name {
 		title = strings.TrimSuffix(title, side.Name) + strings.Join(own, ", ")
 	} else if len(own) > 0 {

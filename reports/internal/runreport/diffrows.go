@@ -145,9 +145,9 @@ func (t *diffText) stuckRows() rows {
 	all := rowsOf(t.diff.Stuck, same, func(s *metrics.Stuck) clock.Time { return s.Since }, func(a, b *metrics.Stuck) {
 		switch {
 		case b == nil:
-			t.story("only in A: ", a)
+			writeStory(t.Page, "only in A: ", t.diff.Name, a)
 		case a == nil:
-			t.story("only in B: ", b)
+			writeStory(t.Page, "only in B: ", t.diff.Name, b)
 		default:
 			writeTimedRow(t.Page, t.span(phrase.Instant(a.Since), metrics.Brief(a.For()))+t.span(phrase.Instant(b.Since), metrics.Brief(b.For())),
 				t.bothStays(a, b))
@@ -178,17 +178,6 @@ func stayEnd(s *metrics.Stuck) string {
 		return "unfinished at the end"
 	}
 	return "ended when " + phrase.FreedWords(s)
-}
-
-// story tells of one stuck stay.
-func (t *diffText) story(where string, s *metrics.Stuck) {
-	for i, line := range phrase.StuckLines(t.diff.Name, s) {
-		if i == 0 {
-			t.Para("    ", "      ", where+line)
-			continue
-		}
-		t.Para("      ", "        ", line)
-	}
 }
 
 func (t *diffText) evictionRows() rows {

@@ -129,14 +129,15 @@ func (x explained) alike(next []explain.Chain, c *explain.Chain) int {
 }
 
 func (x explained) chain(c *explain.Chain) {
-	x.Para("", "  ", chainTitle(c))
+	x.Para("", "  ", textfmt.Capital(ChainTitle(c)))
 	for _, l := range x.lines(c) {
 		x.step(l.When, l.What)
 	}
 }
 
-func chainTitle(c *explain.Chain) string {
-	return fmt.Sprintf("Rebalance %d at %s: %s", c.Number, phrase.Instant(c.Rebalance.At), phrase.RebalanceWords(&c.Rebalance))
+// ChainTitle names a rebalance and its trigger.
+func ChainTitle(c *explain.Chain) string {
+	return fmt.Sprintf("rebalance %d at %s: %s", c.Number, phrase.Instant(c.Rebalance.At), phrase.RebalanceWords(&c.Rebalance))
 }
 
 // lines tells how the rebalance came about, and what it cost.
@@ -298,7 +299,7 @@ func (x explained) stuck(e *runner.Explanation, chosen Chosen) {
 	}
 	for i := range g.Stuck {
 		if s := &g.Stuck[i]; s.Since <= to && from <= s.Until {
-			t.stay(s)
+			writeStory(x.Page, "", g.Name, s)
 		}
 	}
 }

@@ -83,19 +83,7 @@ func addExceptions(f *textfmt.Facts, name string, list []metrics.Failure, one st
 
 // byError groups failures by their error and library, in the order of the first of each.
 func byError(list []metrics.Failure) [][]metrics.Failure {
-	var groups [][]metrics.Failure
-	place := map[string]int{}
-	for _, f := range list {
-		key := phrase.FailureName(&f) + " " + f.Client
-		i, ok := place[key]
-		if !ok {
-			i = len(groups)
-			groups = append(groups, nil)
-			place[key] = i
-		}
-		groups[i] = append(groups[i], f)
-	}
-	return groups
+	return groupBy(list, func(f *metrics.Failure) (string, bool) { return phrase.FailureName(f) + " " + f.Client, true })
 }
 
 // failedWords tells of failures by one error: who and when while there are few, else who how often.

@@ -182,7 +182,7 @@ func htmlGroupChains(h *htmlfmt.Group, r *runner.Report, g *metrics.Group) {
 func newHTMLChain(group string, x explained, n int) htmlfmt.Chain {
 	c := &x.group.Chains[n]
 	return htmlfmt.Chain{
-		ID: group + "-rebalance-" + strconv.Itoa(c.Number), Title: chainTitle(c), Took: metrics.Brief(c.Rebalance.For()),
+		ID: group + "-rebalance-" + strconv.Itoa(c.Number), Title: textfmt.Capital(ChainTitle(c)), Took: metrics.Brief(c.Rebalance.For()),
 		Length: c.Rebalance.For(), Lines: x.lines(c),
 	}
 }

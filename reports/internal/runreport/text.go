@@ -232,7 +232,7 @@ func anomaliesOf(g *metrics.Group, all bool) textfmt.Facts {
 		f.Add(name, text)
 		name = ""
 	}
-	rows := alikeAnomalies(g.Anomalies)
+	rows := groupBy(g.Anomalies, func(a *metrics.Anomaly) (string, bool) { return a.Kind.String() + " " + a.Who, a.Who != "" })
 	for len(rows) > 0 {
 		kind := rows[0][0].Kind
 		n := slices.IndexFunc(rows, func(row []metrics.Anomaly) bool { return row[0].Kind != kind })
@@ -252,25 +252,4 @@ func anomaliesOf(g *metrics.Group, all bool) textfmt.Facts {
 		rows = rows[n:]
 	}
 	return f
-}
-
-// alikeAnomalies puts those of one kind and one process together, in the order of the first of each.
-func alikeAnomalies(list []metrics.Anomaly) [][]metrics.Anomaly {
-	type about struct {
-		kind metrics.AnomalyKind
-		who  string
-	}
-	var rows [][]metrics.Anomaly
-	place := map[about]int{}
-	for _, a := range list {
-		key := about{a.Kind, a.Who}
-		i, ok := place[key]
-		if !ok || a.Who == "" {
-			i = len(rows)
-			rows = append(rows, nil)
-			place[key] = i
-		}
-		rows[i] = append(rows[i], a)
-	}
-	return rows
 }
