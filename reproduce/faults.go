@@ -53,7 +53,7 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 
 // comesBackByItself reports whether the process outlived its membership.
 func (d *draft) comesBackByItself(l *life) bool {
-	if l.keepsID() {
+	if l.keepsID() && d.fleetOf(l.process).client.value != "franz-go" {
 		return l.next().id == l.id
 	}
 	return transient(d.fate(l)) || l.unsubscribed() || l.end == forgotten || d.story.neverJoined(l)
