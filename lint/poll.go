@@ -116,7 +116,11 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 	if strings.HasSuffix(what, "per-record") {
 		less = "shorten the work per record"
 	}
-	v.report(path, cure{less + ", or raise " + maxPollInterval, s.set(maxPollInterval, enough)}.onlyIf(harmless),
+	fix := cure{less + ", or raise " + maxPollInterval, s.set(maxPollInterval, enough)}
+	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
+		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
+	}
+	v.report(path, fix.onlyIf(harmless),
 		"%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
 }
 

@@ -1,11 +1,15 @@
 package lint
 
 import (
+	"slices"
 	"time"
 
 	"simulate/sim/consumers"
 	"simulate/sim/random"
 )
+
+// longestBatch keeps products of sizes from overflowing.
+const longestBatch = 365 * 24 * time.Hour
 
 // oneRecord returns the time that the application needs for a batch of one record, and the keys that give it.
 func (v *view) oneRecord(s setup) (keys string, d random.Distribution) {
@@ -30,13 +34,26 @@ func (s *setup) batchSize() int {
 
 // fullBatch is oneRecord for a batch of the maximum size.
 func (v *view) fullBatch(s setup) (what string, d random.Distribution) {
-	const longest = 365 * 24 * time.Hour
 	what, d = v.oneRecord(s)
-	records := time.Duration(min(float64(s.batchSize())*float64(mean(s.plan.PerRecord)), float64(longest)))
+	records := time.Duration(min(float64(s.batchSize())*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
 	if full := rare(s.plan.Processing) + records; v.HasRecords() && full > rare(d) {
 		return "a full batch", random.Constant(full)
 	}
 	return what, d
+}
+
+// backlogBatch returns the first batch of a member that has kept its partitions but has not polled for a time.
+func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
+	var records float64
+	for _, t := range v.Topics {
+		if slices.Contains(s.plan.Topics, t.Name) && t.Rate.Records > 0 {
+			records += float64(t.Rate.Records) * float64(idle) / float64(t.Rate.Per) / float64(max(1, s.fleet.Count))
+		}
+	}
+	if unlimited := s.plan.Config.MaxPollRecords == 0 && s.profile().Has(maxPollRecords); !unlimited {
+		records = min(records, float64(s.batchSize()))
+	}
+	return time.Duration(min(records*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
 }
 
 // mean estimates the mean of a distribution from its quantiles.

@@ -110,6 +110,9 @@ func sessionShorterThanOutage(v *view) {
 			enough := seconds(need) + time.Second
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
 			fix = fix.onlyIf(v.isolated(e)).withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
+			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either
+				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
+			}
 			if cut && f.Plan.Client == "kafka-go" {
 				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
 			}

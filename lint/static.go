@@ -78,7 +78,9 @@ func (v *view) awayTooLong(path string, f running, away time.Duration) {
 		return
 	}
 	need := seconds(away+c.HeartbeatInterval) + time.Second
-	v.report(path, v.longerSession(&f.Plan, "raise the session timeout above the restart time", f.sessionKey, need),
+	instead := "restart sooner, remove group.instance.id, or raise the session timeout to " + in(need) +
+		", which leaves the member's partitions unconsumed for the whole restart"
+	v.report(path, cure{instead: v.longerSession(&f.Plan, instead, f.sessionKey, need).instead}, // a --set would add downtime
 		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
 		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))

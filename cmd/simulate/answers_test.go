@@ -20,6 +20,7 @@ import (
 var (
 	answersFrom  = flag.Uint64("answers-from", 1, "Start TestAnswerCheck at this seed")
 	answersCount = flag.Int("answers-count", 0, "Check this many scenarios in TestAnswerCheck")
+	answersTune  = flag.Uint64("answers-tune", 4, "Also ask tune about each seed that is a multiple of this")
 	answersDir   = flag.String("answers-dir", "", "Save the scenarios that break a law in this directory")
 )
 
@@ -72,7 +73,7 @@ func TestAnswersKeepTheLaws(t *testing.T) {
 
 // A --set of lint has to suit all faults of a scenario, not only the one that its finding is about.
 func TestLintSetsDoNoHarm(t *testing.T) {
-	for _, seed := range []uint64{1000034, 1000074, 1000246, 1000428} {
+	for _, seed := range []uint64{1000034, 1000074, 1000246, 1000428, 2000145, 2000364} {
 		c := &answerCase{Planted: drawn.Plant(seed), t: t, seed: seed, file: filepath.Join(t.TempDir(), "orders.toml")}
 		save(t, c.file, c.Text())
 		if c.lintDoesNoHarm(); c.breaches != nil {
@@ -133,6 +134,8 @@ type answerCase struct {
 	analysis []logFinding
 	repro    reproduceAnswer
 	breaches []breach
+
+	unchanged *outcome // the baseline, once it is measured
 }
 
 func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) string) *answerCase {
