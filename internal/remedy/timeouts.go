@@ -156,8 +156,12 @@ func (z *sizer) poll(d time.Duration) Proposal {
 			return "config." + PollKey, Span(d)
 		})(s, fleets)
 	}
+	title := z.Poll.Key + "=" + Span(d)
+	if poll := z.fleet.Plan.Config.MaxPollInterval; raises && z.Poll.Key != PollKey && poll > 0 && poll < d {
+		title = "poll, rebalance timeout " + Span(d)
+	}
 	return Proposal{
-		Title: z.Poll.Key + "=" + Span(d), Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
+		Title: title, Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
 		changes: both(fleets, overridden),
 	}
 }
