@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"time"
 
+	"simulate/internal/answer"
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 )
@@ -18,42 +20,74 @@ const (
 	longestForBatch  = 5 * time.Minute // for a client that sends no heartbeats during a batch
 )
 
-// cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so. It notes in a
-// what it cured, and what no reasonable setting passes.
-func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *candidate {
-	checks := s.checks(c)
-	harms := func(check safety.Check) bool { return s.faults.Harms(ctx, check.Fault, check.Runs) }
-	mild, guess := safety.Milder(c.cell.Loaded.Scenario, s.group())
-	milder := func(i int) safety.Check { return safety.Checks(mild, s.group())[i] }
-	var doubted []int
-	for i, check := range checks {
-		if !harms(check) {
+// cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
+func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
+	c := s.present
+	for i := range s.checks(c) {
+		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil || !s.fails(ctx, c, i) {
 			continue
 		}
-		if !check.Floor && guess != nil && !harms(milder(i)) {
-			doubted = append(doubted, i)
+		switch next := s.cureCheck(ctx, c, i); {
+		case next == nil || s.objection(ctx, c, next).reason != "":
+		case s.harmful(ctx, c, next, i):
+			a.Costly = true
+		default:
+			c = next
+		}
+	}
+	return c
+}
+
+// fails reports whether a check evicts a healthy member of a candidate, or causes a fatal error.
+func (s *Search) fails(ctx context.Context, c *candidate, i int) bool {
+	check := s.checks(c)[i]
+	return s.faults.Harms(ctx, check.Fault, check.Runs)
+}
+
+// doubt returns the guess because of which the current settings fail a check, or nil if they fail it anyway.
+func (s *Search) doubt(ctx context.Context, i int) *safety.Guess {
+	check := s.checks(s.present)[i]
+	mild, guess := safety.Milder(s.present.cell.Loaded.Scenario, s.group())
+	if check.Floor || guess == nil || s.faults.Harms(ctx, safety.Checks(mild, s.group())[i].Fault, check.Runs) {
+		return nil
+	}
+	return cmp.Or(check.Guess, guess)
+}
+
+// assessCures notes what the chosen settings do about each check that the current ones fail.
+func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
+	for i, check := range s.checks(s.present) {
+		if !s.fails(ctx, s.present, i) {
 			continue
 		}
-		if harms(s.checks(c)[i]) {
-			if next := s.cureCheck(ctx, c, i); next != nil && s.objection(ctx, c, next).reason == "" {
-				c = next
-			}
-		}
-		if now := s.checks(c)[i]; harms(now) {
+		switch now, guess, remains := s.checks(s.best)[i], s.doubt(ctx, i), s.fails(ctx, s.best, i); {
+		case guess != nil && remains:
+			a.Doubt = cmp.Or(a.Doubt, &safety.Doubt{Fault: now.Name, Guess: guess})
+		case remains:
 			a.Incurable = appendNew(a.Incurable, now.Name)
 			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {
 				a.Fatal = cmp.Or(a.Fatal, run.Fatal)
 			}
-		} else {
+		case guess == nil && (a.Cured == nil || check.Name != safety.WholeScenario): // that adds nothing to a named fault
 			a.Cured = appendNew(a.Cured, check.Name)
 		}
 	}
-	for _, i := range doubted {
-		if check := s.checks(c)[i]; a.Doubt == nil && harms(check) {
-			a.Doubt = &safety.Doubt{Fault: check.Name, Guess: cmp.Or(check.Guess, guess)}
-		}
+}
+
+// harmful reports whether the judge of all commands rejects a cure for the scenario's script. It cannot weigh rates, and
+// the other checks are for ordinary trouble that a timeout has to tolerate.
+func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
+	now := from.cell.Loaded.Scenario
+	if s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
+		return false
 	}
-	return c
+	runs := func(check safety.Check) (all []impact.Impact) {
+		for _, r := range s.faults.Sample(ctx, check.Fault, check.Runs) {
+			all = append(all, r.Impact)
+		}
+		return all
+	}
+	return impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group())) == answer.Harmful
 }
 
 // cureCheck finds what the most lenient settings achieve, then moves each back as far as that result holds. It returns
@@ -128,7 +162,7 @@ func roundBetween(least, most time.Duration) []time.Duration {
 
 // fewerRecords lists round values of max.poll.records below the current one, the largest first.
 func fewerRecords(current int) (values []string) {
-	for _, n := range []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1} {
+	for _, n := range remedy.RoundRecords {
 		if n < current {
 			values = append(values, strconv.Itoa(n))
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"simulate/internal/remedy"
@@ -47,7 +46,7 @@ func (s *Search) plan(ctx context.Context) error {
 		c.rejected, s.rejected = moreEvictions, append(s.rejected, c)
 	}
 	if s.report.Outcome = Recommended; s.best == s.present {
-		s.report.Outcome, s.report.Production.Cured = KeepCurrent, nil
+		s.report.Outcome = KeepCurrent
 	}
 	compared := []*candidate{s.best, s.present, s.best.stressed(), s.present.stressed(), cmp.Or(s.defaults(), s.present)}
 	for _, step := range slices.Concat(s.back(s.best), s.beside(s.best)) {
@@ -88,7 +87,7 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
-	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.present, a)))
+	cured = s.tried(s.simplified(ctx, s.cure(ctx, a)))
 	best = cured
 	exhausted := map[int]bool{}
 	for range s.Study.Params { // enough rounds to change every setting
@@ -273,6 +272,10 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	f, x := remedy.Fleets(of, s.group())[0], s.exposure(of)
 	add := func(param int, bounded bool, least, current, most time.Duration) {
 		r := safety.Range{Key: remedy.Profile(f).OwnName(s.Study.Params[param].Key), Highest: most}
+		r.Assumed = slices.ContainsFunc(s.checks(best), func(c safety.Check) bool {
+			// A pause delays both heartbeats and polls. A batch delays heartbeats only in some clients.
+			return c.Guess != nil && (param == s.knobs.poll || !c.Guess.IsBatch() || remedy.Profile(f).HandlerSilent)
+		})
 		if bounded {
 			r.Lowest = current
 			for _, d := range roundBetween(least, current-1) {
@@ -329,9 +332,6 @@ func (s *Search) assessProduction(ctx context.Context) {
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
-		// The scenario as a whole adds nothing to a fault that is named.
-		if named := slices.DeleteFunc(slices.Clone(a.Cured), func(name string) bool { return strings.HasPrefix(name, "the scenario") }); len(named) > 0 {
-			a.Cured = named
-		}
+		s.assessCures(ctx, a)
 	}
 }

@@ -70,6 +70,10 @@ func TestRatesAndGuesses(t *testing.T) {
 			if len(r.Production.Chosen.FailsFloor) > 0 {
 				t.Errorf("the result fails %v", r.Production.Chosen.FailsFloor)
 			}
+			guessedPause := c.options.LongestPause == nil && !slices.Contains(c.sets, "event.1.for=3s")
+			if session, poll := r.Production.Ranges[0], r.Production.Ranges[1]; session.Assumed != guessedPause || !poll.Assumed {
+				t.Errorf("the ranges are %+v; the batch is a guess, and the pause is one: %t", r.Production.Ranges, guessedPause)
+			}
 		})
 	}
 }
@@ -102,6 +106,7 @@ func TestReportedCases(t *testing.T) {
 		{"network-blip", []string{"session.timeout.ms=10s", "heartbeat.interval.ms=1s"}, "session.timeout.ms=45s", ""},
 		{"failover-kafkajs", nil, "session.timeout.ms=1m", "sessionTimeout: 60000,"}, // 45s fails one graceful failover in 16
 		{"network-kafkajs", nil, "session.timeout.ms=1m", "a crash of the coordinator's broker"},
+		{"stall-in-rebalance", nil, "session.timeout.ms=1m", "[the scenario]"}, // only what the floor needs
 		{"two-fleets", nil, "session.timeout.ms=45s max.poll.interval.ms=45s", "of extra"},
 		{"static-restarts", nil, "session.timeout.ms=45s static=false", ""},
 		{"own-keys", nil, "session.timeout.ms=20s request.timeout.ms=15s", "kafka-consumer-config.session-timeout-ms: 20000"},
@@ -248,5 +253,19 @@ func TestFullStopIsOptional(t *testing.T) {
 	a := r.Production
 	if o := a.Separable; o == nil || !strings.Contains(o.Change, remedy.Cooperative) || o.Gain >= a.Daily.Current-a.Daily.Chosen {
 		t.Errorf("%v: separable %+v of %+v", r.Changes, o, a.Daily)
+	}
+}
+
+// A change that is made to save downtime can also end a fault that no timeout cures.
+func TestCuresDescribeTheChosenSettings(t *testing.T) {
+	r := search(t, "testdata/production/duplicate-id.toml")
+	if a := r.Production; changesOf(&r) != "static=false" || a.Incurable != nil || a.Fatal != "" || a.Cured == nil {
+		t.Errorf("%q cures %v, but not %v (%s)", changesOf(&r), a.Cured, a.Incurable, a.Fatal)
+	}
+}
+
+func TestCrashLoopComesBeforeSettings(t *testing.T) {
+	if r := search(t, "testdata/production/crash-loop.toml"); len(r.Warnings) == 0 || !strings.Contains(r.Warnings[0], "why the process died") {
+		t.Errorf("the warnings are %q", r.Warnings)
 	}
 }

@@ -297,11 +297,14 @@ func (c *answerCase) measure(changes ...string) (outcome, error) {
 }
 
 func (c *answerCase) baseline() outcome {
-	o, err := c.measure()
-	if err != nil {
-		c.t.Fatalf("seed %d: %v", c.seed, err)
+	if c.unchanged == nil {
+		o, err := c.measure()
+		if err != nil {
+			c.t.Fatalf("seed %d: %v", c.seed, err)
+		}
+		c.unchanged = &o
 	}
-	return o
+	return *c.unchanged
 }
 
 // exceeds reports whether a is more than a tenth, and more than a least amount, above b.
@@ -338,6 +341,12 @@ func (c *answerCase) commandsAgree() {
 	if fixes := c.repro.Fixes; len(fixes) > 0 && fixes[0].Effect == "helps" {
 		advised[fixes[0].ID] = "reproduce"
 	}
+	// A search costs more than all other commands together. A fix among several is tested only with the others.
+	if c.seed%*answersTune == 0 {
+		if fixes := c.tuneDoesNoHarm(); len(fixes) == 1 {
+			advised[fixes[0]] = "tune"
+		}
+	}
 	for _, fix := range c.repro.Fixes {
 		if fix.Effect == "harmful" {
 			harmful[fix.ID] = "reproduce"
@@ -355,6 +364,29 @@ func (c *answerCase) commandsAgree() {
 		}
 	}
 	c.lintDoesNoHarm()
+}
+
+// tuneDoesNoHarm tries the recommendation of tune, and returns its fixes. Only avoiding evictions may cost downtime.
+func (c *answerCase) tuneDoesNoHarm() []string {
+	text, _ := simulate("tune", c.file, "--format", "json") // an inconclusive search sets the exit code
+	var tuned struct {
+		Changes    []string
+		Production struct{ Fixes, Cured []string }
+	}
+	if c.decode(c.tampered("tune", text), &tuned); len(tuned.Changes) == 0 {
+		return nil
+	}
+	after, err := c.measure(tuned.Changes...)
+	if err != nil {
+		c.broke("4 tune's changes do not load", "%v", err)
+		return nil
+	}
+	before := c.baseline()
+	avoidsEvictions := len(tuned.Production.Cured) > 0 || after.healthy < before.healthy
+	if after.worseOtherwise(before) || after.moreDowntime(before) && !avoidsEvictions {
+		c.broke("4 tune's changes do harm", "%v: %+v becomes %+v", tuned.Changes, before, after)
+	}
+	return tuned.Production.Fixes
 }
 
 type lintFinding struct{ Rule, Severity, Set string }

@@ -329,7 +329,7 @@ func (z *sizer) fewerRecords() Proposal {
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
 		most = batch(now) / 3
 	}
-	for _, n := range []int{500, 200, 100, 50, 20, 10, 5, 1} {
+	for _, n := range RoundRecords {
 		if batch(n) <= max(batch(1), most) {
 			return when(batch(n) < batch(now) && batch(now) > most, setting(RecordsKey, strconv.Itoa(n)))
 		}

@@ -21,6 +21,7 @@ type Assessment struct {
 	Cured     []string // faults that evict healthy members only with the current settings
 	Incurable []string // faults that do so with every reasonable setting
 	Fatal     string   // the first fatal error in those faults; "" if they only evict
+	Costly    bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
 	Separable *Option  // a recommended change with a harder rollout, and what the others save without it
 	Doubt     *Doubt   // the first eviction that only a guess causes
 	TooSmall  *Option  // the largest gain that is not worth a change
@@ -39,6 +40,7 @@ type Range struct {
 	Key             string
 	Lowest, Highest time.Duration // Lowest is 0 if the scenario has no fault that bounds it; Highest is 0 without a limit
 	Request         time.Duration // the request.timeout.ms that Lowest needs; 0 if the chosen one will do
+	Assumed         bool          // Lowest rests on an assumed pause or batch
 }
 
 // Option is a change that is not recommended.

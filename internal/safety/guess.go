@@ -22,6 +22,9 @@ type Guess struct {
 // IsSetting reports whether the guess is a setting that the application sets to an unknown value.
 func (g *Guess) IsSetting() bool { return strings.HasPrefix(g.Set, "--set ") }
 
+// IsBatch reports whether the guess is about processing time.
+func (g *Guess) IsBatch() bool { return g.How == measureBatch || g.How == measureRecord }
+
 func rateGuess(e *scenario.Event) *Guess {
 	if !slices.Contains(e.Assumed, "per-day") {
 		return nil
@@ -36,7 +39,10 @@ func rateGuess(e *scenario.Event) *Guess {
 	return &Guess{"the rate of " + describe(e), value, "count them in a month's logs", "per-day"}
 }
 
-const measureBatch = "read the consumer metric time-between-poll-max, or time your handler, over a week"
+const (
+	measureBatch  = "read the consumer metric time-between-poll-max, or time your handler, over a week"
+	measureRecord = "divide the time that a batch takes by its records"
+)
 
 func lengthGuess(e *scenario.Event) *Guess {
 	if !slices.Contains(e.Assumed, "for") {
@@ -53,10 +59,9 @@ func lengthGuess(e *scenario.Event) *Guess {
 }
 
 func batchGuess(f *scenario.Fleet) *Guess {
-	const how = "divide the time that a batch takes by its records"
 	switch {
 	case slices.Contains(f.Assumed, "per-record"):
-		return &Guess{"the time per record", rounded(f.Plan.PerRecord.Quantile(0.5)), how, "--per-record"}
+		return &Guess{"the time per record", rounded(f.Plan.PerRecord.Quantile(0.5)), measureRecord, "--per-record"}
 	case slices.Contains(f.Assumed, "processing"):
 		return &Guess{"the time per batch", rounded(f.Plan.Processing.Quantile(remedy.Usual)), measureBatch, "processing"}
 	}
@@ -83,7 +88,7 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 		add(batchGuess(f))
 	}
 	for _, e := range s.Events {
-		if concerns(s, group, &e) {
+		if Concerns(s, group, &e) {
 			add(lengthGuess(&e))
 			if isCrash(&e) || isDeployment(&e) {
 				add(rateGuess(&e))
@@ -100,7 +105,7 @@ func Milder(of *scenario.Scenario, group string) (_ *scenario.Scenario, first *G
 	s.Events, s.Fleets = slices.Clone(of.Events), slices.Clone(of.Fleets)
 	shorten := func(d *random.Distribution) { *d = random.Constant(d.Quantile(remedy.Usual) / LengthFactor) }
 	for i := range s.Events {
-		if e := &s.Events[i]; lengthGuess(e) != nil && !outlastsRun(of, e) && concerns(of, group, e) {
+		if e := &s.Events[i]; lengthGuess(e) != nil && !outlastsRun(of, e) && Concerns(of, group, e) {
 			first = cmp.Or(first, lengthGuess(e))
 			shorten(&e.For)
 		}

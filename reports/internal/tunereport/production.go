@@ -56,6 +56,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		harm, why := "healthy evictions", ""
 		if a.Fatal != "" {
 			harm = "fatal errors (" + a.Fatal + ")"
+		} else if a.Costly {
+			why = " A longer timeout would, but rebalances would then wait for it."
 		} else if !slices.ContainsFunc(a.Incurable, func(fault string) bool { return !strings.HasSuffix(fault, "coordinator's broker") }) {
 			why = " The client does not reach the new coordinator before its session expires."
 		}
@@ -155,7 +157,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	for i, p := range t.Params {
 		shown := isTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
 		if forProduction(t) && shown {
-			add(settingName(p.Key), settingValue(p.Present), settingValue(t.Best.Values[i]))
+			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
 		}
 	}
 	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
@@ -181,7 +183,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		return "passes"
 	})
 	if withRanges {
-		table.Head = append(table.Head, map[bool]string{true: "Safe range", false: "No worse at"}[len(a.Incurable) == 0])
+		table.Head = append(table.Head, map[bool]string{true: "Safe range", false: "No more evictions"}[len(a.Incurable) == 0])
 		for i, r := range a.Ranges {
 			table.Rows[i] = append(table.Rows[i], rangeText(r))
 		}
@@ -190,13 +192,17 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 }
 
 func rangeText(r safety.Range) string {
+	text := metrics.Brief(r.Lowest) + " to " + metrics.Brief(r.Highest)
 	switch {
 	case r.Lowest == 0:
 		return "unknown"
 	case r.Highest == 0:
-		return metrics.Brief(r.Lowest) + " or more"
+		text = metrics.Brief(r.Lowest) + " or more"
 	}
-	return metrics.Brief(r.Lowest) + " to " + metrics.Brief(r.Highest)
+	if r.Assumed {
+		text += " (assumed)"
+	}
+	return text
 }
 
 func limit(d time.Duration) string {
@@ -254,6 +260,7 @@ type rangeJSON struct {
 	Key     string         `json:"key"`
 	Lowest  jsonfmt.Millis `json:"lowest_ms,omitempty"`
 	Highest jsonfmt.Millis `json:"highest_ms,omitempty"`
+	Assumed bool           `json:"assumed,omitempty"`
 }
 
 type guessJSON struct {
@@ -285,7 +292,7 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 		Assumed: jsonfmt.Each(a.Guesses, guess), ShortRuns: a.ShortRuns,
 		Fixes: jsonfmt.Each(a.Fixes, func(f *answer.Fix) answer.FixID { return f.ID }),
 		Ranges: jsonfmt.Each(a.Ranges, func(r *safety.Range) rangeJSON {
-			return rangeJSON{r.Key, jsonfmt.Millis(r.Lowest), jsonfmt.Millis(r.Highest)}
+			return rangeJSON{r.Key, jsonfmt.Millis(r.Lowest), jsonfmt.Millis(r.Highest), r.Assumed}
 		}),
 	}
 	if d := a.Daily; d != nil {

@@ -140,7 +140,7 @@ func tuneVerdict(t *tuning.Tune) verdict {
 		v.Level = "warn"
 	}
 	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
-		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no searched setting prevents it; shorten the fault"
+		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 	}
 	if a := t.Production; a != nil && a.Doubt != nil && outcome(t) == tuning.KeepCurrent && len(a.Incurable) == 0 {
 		v = verdict{"warn", "MEASURE FIRST", "the current settings evict healthy members if " + a.Doubt.Guess.What + " is " + a.Doubt.Guess.Value + ", as assumed"}
