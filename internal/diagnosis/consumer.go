@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"simulate/incident"
@@ -26,11 +25,7 @@ func (d *diagnoser) upgradeRefused() findings {
 	return nil
 }
 
-func (d *diagnoser) instanceInUse() findings {
-	c := d.cause(incident.DuplicateInstance)
-	if c == nil || !d.UsedConsumerProtocol() {
-		return nil
-	}
+func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	static := d.client.Client
 	static.Instance = cmp.Or(static.Instance, answer.ClientNamed("").Instance)
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true, Cause: "Another member still had its group.instance.id."}
@@ -42,7 +37,7 @@ func (d *diagnoser) instanceInUse() findings {
 		offer(&e, "restart after a crash", "the old member's session expires", answer.Describe(static, answer.RetryUnreleased))
 		offer(&e, incident.FaultDuplicate.Title(), "both processes keep running", answer.Describe(static, answer.UniqueInstance))
 	}
-	return found(finding.Fenced, "refused a static member whose instance ID was in use", e)
+	return e
 }
 
 func (d *diagnoser) stuckRevocation() findings {
@@ -52,16 +47,15 @@ func (d *diagnoser) stuckRevocation() findings {
 	return nil
 }
 
-// slowRevocation finds a revocation that is longer than a few short polls.
+// slowRevocation finds a revocation that is longer than a few short polls, unless it is reported as an eviction.
 func (d *diagnoser) slowRevocation() findings {
-	if d.Reconciliation.Slowest.For() >= incident.SlowRevocation {
-		return d.revocation(finding.Slow)
+	switch r := &d.Reconciliation.Slowest; {
+	case r.For() < incident.SlowRevocation:
+		return d.slowAssignment()
+	case r.EndedBy == trace.NotRejoinedInTime && d.lostMembers() > 0:
+		return nil
 	}
-	return nil
-}
-
-func (d *diagnoser) revocationEvicted() bool {
-	return d.Reconciliation.Slowest.EndedBy == trace.NotRejoinedInTime && d.evictions()+d.pollTimeouts() > 0
+	return d.revocation(finding.Slow)
 }
 
 // slowAssignment finds a slow revocation in the member's own log, which is all there is without the coordinator's DEBUG log.
@@ -73,7 +67,7 @@ func (d *diagnoser) slowAssignment() findings {
 			worst = f
 		}
 	}
-	if worst == nil || d.Reconciliation.Slowest.For() >= incident.SlowRevocation {
+	if worst == nil {
 		return nil
 	}
 	verdict := finding.Slow
@@ -90,7 +84,7 @@ func (d *diagnoser) slowToApply(f *incident.Fault) bool {
 func (d *diagnoser) revocation(v finding.Verdict) findings {
 	r := &d.Reconciliation.Slowest
 	f := incident.Fault{
-		Symptom: incident.SymptomLateJoin, Kinds: []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
+		Symptom: incident.SymptomLateJoin, Kinds: kinds{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}, Lines: r.Lines,
 		Evidence: " kept partitions that it was told to revoke, so their new owners had to wait.",
 	}
 	switch r.EndedBy {
@@ -103,10 +97,9 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 	case trace.NotRejoinedInTime:
 		f.Evidence += " Its rebalance timeout then expired."
 	}
-	who, rank := "Member "+string(r.Member), 0
-	if i := slices.IndexFunc(d.Faults, func(o incident.Fault) bool { return o.Member == r.Member && o.At >= r.Since }); i >= 0 {
-		own := &d.Faults[i]
-		rank = d.rank(own)
+	who := "Member " + string(r.Member)
+	own := first(d.Faults, func(o *incident.Fault) bool { return o.Member == r.Member && o.At >= r.Since })
+	if own != nil {
 		f.Kinds, f.Callback, f.Detail, f.Protocol, f.Library = own.Kinds, own.Callback, own.Detail, own.Protocol, own.Library
 		if own.Client != "" && own.Client != string(r.Member) {
 			who = own.Client
@@ -117,7 +110,7 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 	}
 	f.Evidence = who + f.Evidence
 	e := d.fromFault(&f, true)
-	e.Rank = rank
+	e.Rank = d.rank(own)
 	return foundAt(r.Since, v, "waited "+rounded.Duration(r.For())+" in Reconciling for one member", e)
 }
 

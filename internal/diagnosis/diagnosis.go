@@ -19,12 +19,13 @@ import (
 
 type diagnoser struct {
 	*incident.Group
-	client     client
-	faults     [][]incident.Fault
-	stuckAfter time.Duration
-	thresholds metrics.Thresholds
-	findings   []finding.Finding
-	planned    *finding.Explanation // set if a cheap deployment or scaling explains all rebalances
+	client                  client
+	faults                  [][]incident.Fault
+	stuckAfter              time.Duration
+	thresholds              metrics.Thresholds
+	evictions, pollTimeouts losses
+	findings                []finding.Finding
+	planned                 *finding.Explanation // set if a cheap deployment or scaling explains all rebalances
 }
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
@@ -56,14 +57,30 @@ func Diagnose(g *incident.Group, o incident.Options) []finding.Finding {
 	return diagnose(g, o).findings
 }
 
+// Blocker returns the problem of a group that no consumer timeout fixes, or nil. It has at least one fix.
+func Blocker(g *incident.Group) *finding.Finding {
+	for i, f := range Diagnose(g, incident.Options{}) {
+		// The fixes for the other faults must not hide a duplicate instance ID.
+		duplicate := f.Name == incident.DuplicateInstance.String() && len(f.Candidates) == 0 && len(incident.GroupFaults(g.Faults)) > 1
+		outsideGroup := f.Verdict == finding.Unreachable || f.Verdict == finding.BrokerError
+		onlyError := f.Verdict == finding.ClientError && len(g.Faults) == 0
+		if f.Root || duplicate || f.Verdict == finding.CannotJoin || i == 0 && (outsideGroup || onlyError) {
+			return &f
+		}
+	}
+	return nil
+}
+
+// Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
+func Planned(g *incident.Group) bool { return diagnose(g, incident.Options{}).planned != nil }
+
 func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := &diagnoser{
 		Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults),
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
-	if e, ok := d.plannedChange(); ok {
-		d.planned = &e
-	}
+	d.evictions, d.pollTimeouts = lossesOf(g)
+	d.planned = d.plannedChange()
 	d.findings = d.apply()
 	for i := range d.findings {
 		d.findings[i].Inferred = d.inferred(&d.findings[i])
@@ -80,21 +97,26 @@ func (d *diagnoser) inferred(f *finding.Finding) bool {
 	return (removed || estimatedWait) && f.Rank > 0 && !slices.ContainsFunc(d.faults[f.Rank-1], confirmed)
 }
 
-// rank returns the place of a fault among the group's faults by harm, from 1, or 0 if it is not one of them.
+// rank returns the place of a fault among the group's faults by harm, from 1, or 0 if it is nil or not one of them.
 func (d *diagnoser) rank(f *incident.Fault) int {
 	return 1 + slices.IndexFunc(d.faults, func(same []incident.Fault) bool {
-		return slices.ContainsFunc(same, func(o incident.Fault) bool { return o.Member == f.Member && o.At == f.At && o.Symptom == f.Symptom })
+		return f != nil && slices.ContainsFunc(same, func(o incident.Fault) bool { return o.Member == f.Member && o.At == f.At && o.Symptom == f.Symptom })
 	})
+}
+
+// first returns the first element that matches, or nil.
+func first[T any](all []T, matches func(*T) bool) *T {
+	for i := range all {
+		if matches(&all[i]) {
+			return &all[i]
+		}
+	}
+	return nil
 }
 
 // cause returns the likeliest cause that is of one of the kinds, or nil.
 func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {
-	for i := range d.Causes {
-		if slices.Contains(kinds, d.Causes[i].Kind) {
-			return &d.Causes[i]
-		}
-	}
-	return nil
+	return first(d.Causes, func(c *incident.Cause) bool { return slices.Contains(kinds, c.Kind) })
 }
 
 // mainCause returns the cause behind the most rebalances, or nil. A start or a shutdown comes last.
@@ -108,14 +130,19 @@ func (d *diagnoser) mainCause() *incident.Cause {
 	return main
 }
 
-// fault returns the first of the most harmful faults with one of the symptoms, or nil.
-func (d *diagnoser) fault(symptoms ...incident.Symptom) *incident.Fault {
+// worst returns the first of the most harmful faults that match, or nil.
+func (d *diagnoser) worst(matches func(*incident.Fault) bool) *incident.Fault {
 	for _, same := range d.faults {
-		if slices.Contains(symptoms, same[0].Symptom) {
+		if matches(&same[0]) {
 			return &same[0]
 		}
 	}
 	return nil
+}
+
+// fault returns the worst fault with one of the symptoms, or nil.
+func (d *diagnoser) fault(symptoms ...incident.Symptom) *incident.Fault {
+	return d.worst(func(f *incident.Fault) bool { return slices.Contains(symptoms, f.Symptom) })
 }
 
 // worstStuck returns the rebalance that is still stuck, or else the longest.
@@ -130,15 +157,17 @@ func (d *diagnoser) worstStuck() *incident.Stuck {
 	return worst
 }
 
-// evictionsDominate reports whether the worst wait is a short one, which matters less than repeated evictions.
-func (d *diagnoser) evictionsDominate() bool {
-	s := d.worstStuck()
-	return s != nil && s.Evident && d.evictions() > 1
+// dominantStuck is stuck, unless the wait is a short one, which matters less than repeated evictions.
+func (d *diagnoser) dominantStuck() findings {
+	if s := d.worstStuck(); s != nil && s.Evident && d.evictions.count > 1 {
+		return nil
+	}
+	return d.stuck()
 }
 
 func (d *diagnoser) stuck() findings {
 	s := d.worstStuck()
-	if s == nil {
+	if s == nil || d.logged(incident.MemberIDExpired) {
 		return nil
 	}
 	verdict, summary := finding.Stuck, fmt.Sprintf("waited %s in %s", rounded.Duration(s.For()), s.State)
@@ -201,7 +230,7 @@ func (d *diagnoser) slowJoin() findings {
 			longest, worst.Since, worst.Until = took, r.At, r.At.Add(took)
 		}
 	}
-	if longest < d.noticeableJoin() {
+	if longest < d.noticeableJoin() || d.logged(incident.MemberIDExpired) || d.reconcilingClients() {
 		return nil
 	}
 	c := d.cause(incident.SlowRejoin)
@@ -214,30 +243,31 @@ func (d *diagnoser) slowJoin() findings {
 	return foundAt(worst.Since, finding.Slow, "waited "+rounded.Duration(longest)+" for its members to join", d.explain(d.blocker(&worst), c, true))
 }
 
-const lostCoordinator = "lost its coordinator, or got a new one"
-
-// onlyClientsMoved reports whether lost connections are the only sign of a coordinator move.
-func (d *diagnoser) onlyClientsMoved(c *incident.Cause) bool {
+func (d *diagnoser) coordinatorLost() findings {
+	c, f := d.cause(incident.CoordinatorMoved), d.fault(incident.SymptomCoordinator)
+	if c == nil || c.Possible {
+		return nil
+	}
 	brokersMoved := d.TimeIn[incident.Elsewhere] > 0 || d.State == incident.Elsewhere || len(d.Brokers) > 1
-	return d.fault(incident.SymptomCoordinator) == nil && !brokersMoved && (c.Rebalances == 0 || c.Disconnected)
+	onlyLostConnections := f == nil && !brokersMoved && (c.Rebalances == 0 || c.Disconnected)
+	e := d.fromCause(c, false)
+	switch {
+	case onlyLostConnections && d.eviction() != nil:
+		return nil
+	case onlyLostConnections:
+		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
+	case f != nil && d.ClientView:
+		e = d.fromFault(f, false)
+	}
+	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }
 
-func (d *diagnoser) coordinatorMoved() findings {
-	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || c.Possible || d.onlyClientsMoved(c) {
+func (d *diagnoser) unreachable() findings {
+	f := d.worst(func(f *incident.Fault) bool { return f.Outage })
+	if f == nil {
 		return nil
 	}
-	if f := d.fault(incident.SymptomCoordinator); f != nil && d.ClientView {
-		return found(finding.CoordinatorLost, lostCoordinator, d.fromFault(f, false))
-	}
-	return found(finding.CoordinatorLost, lostCoordinator, d.fromCause(c, false))
-}
-
-func (d *diagnoser) connectionLost() findings {
-	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || c.Possible || !d.onlyClientsMoved(c) {
-		return nil
-	}
-	f := incident.Fault{Evidence: describe(c) + ".", Lines: c.Lines, Kinds: []incident.FaultKind{incident.FaultCoordinator, incident.FaultNetwork}}
-	return found(finding.CoordinatorLost, lostCoordinator, d.fromFault(&f, false))
+	e := outage(f)
+	e.Rank = d.rank(f)
+	return foundAt(f.At, finding.Unreachable, "has a consumer that could not connect", e)
 }

@@ -82,8 +82,8 @@ func TestFixesUseTheLibrarysNames(t *testing.T) {
 }
 
 func TestEveryCauseHasATitle(t *testing.T) {
-	for kind, title := range causeTitles {
-		if title == "" {
+	for kind, known := range knownCauses {
+		if known.title == "" {
 			t.Errorf("%s has no title", incident.CauseKind(kind))
 		}
 	}

@@ -16,6 +16,19 @@ import (
 
 // The rules in this file apply if no major problem shows. The verdict is NoProblem only if the logs could have shown one.
 
+// minorFinding returns the finding of the first rule that applies.
+func (d *diagnoser) minorFinding() findings {
+	for _, find := range []func() findings{
+		d.churn, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
+		d.idleConsumer, d.incomplete, d.unexplainedLeave, d.unknownState, d.unexplainedRebalances,
+	} {
+		if f := find(); f != nil {
+			return f
+		}
+	}
+	return d.healthy()
+}
+
 // usualCause explains the rebalances of a group without a major problem.
 func (d *diagnoser) usualCause() finding.Explanation {
 	switch c := d.mainCause(); {
@@ -53,11 +66,11 @@ func (d *diagnoser) staticReplaced() findings {
 	if d.AnomalyCount[metrics.FlappingMember] == 0 || !d.client.static || len(d.Clients) > 0 {
 		return nil
 	}
-	e, kinds := d.usualCause(), []incident.FaultKind{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
+	e := d.usualCause()
 	if c := d.cause(incident.Restarts); c != nil && c.Text != "" { // without its title: a restart is only one candidate
 		e.Cause, e.Lines = capitalized(c.Text)+".", c.Lines
 	}
-	e = d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false)
+	e = d.undecided(e, incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow)
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
 }
 
@@ -65,7 +78,7 @@ func (d *diagnoser) anomaly() findings {
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
 		expected := d.planned != nil && (kind == metrics.Storm || kind == metrics.GenerationLoop || kind == metrics.LeaderChurn)
-		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected {
+		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected && !d.reconcilingClients() {
 			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}
 	}
@@ -74,12 +87,12 @@ func (d *diagnoser) anomaly() findings {
 
 // idle reports whether a broker's log shows that the group had no members, and nothing happened.
 func (d *diagnoser) idle() bool {
-	return !d.ClientView && d.Samples == nil && d.Count+d.EpochCount+len(d.Rebalances) == 0 && d.endsEmpty()
+	return !d.ClientView && d.Samples == nil && d.Count+d.EpochCount+len(d.Rebalances) == 0 && endsEmpty(d.Group)
 }
 
 // endsEmpty reports whether the group had no members when its state was last known.
-func (d *diagnoser) endsEmpty() bool {
-	for _, s := range slices.Backward(d.Spans) {
+func endsEmpty(g *incident.Group) bool {
+	for _, s := range slices.Backward(g.Spans) {
 		if s.State != incident.Unknown && s.State != incident.Elsewhere {
 			return s.State == incident.Empty || s.State == incident.Dead
 		}
@@ -90,7 +103,7 @@ func (d *diagnoser) endsEmpty() bool {
 func (d *diagnoser) incomplete() findings {
 	doubt, e := d.doubt(), d.usualCause()
 	switch {
-	case doubt == "":
+	case doubt == "", d.idle():
 		return nil
 	case d.seenReconciling() && (e.Cause == "" || d.Samples.Awaited != nil):
 		e = d.awaited()
@@ -98,7 +111,7 @@ func (d *diagnoser) incomplete() findings {
 		e = finding.Explanation{}
 	case e.Cause != "", d.UsedConsumerProtocol():
 	case d.State == incident.CompletingRebalance:
-		e = d.client.causeAdvice(&incident.Cause{Kind: incident.NeverSynced})
+		e = d.missingSync()
 		e.Cause = "The log ends while the group waits for its leader's assignment, which normally takes milliseconds. If it stayed there, check the leader."
 	case d.Count+d.UnseenCount > 0, d.Samples != nil && d.Samples.Rebalances > 0:
 		e = d.unknownTrigger()
@@ -116,7 +129,7 @@ func (d *diagnoser) unexplainedLeave() findings {
 
 func (d *diagnoser) unknownState() findings {
 	switch {
-	case d.State != incident.Unknown && d.State != incident.Elsewhere, d.endsEmpty(), d.ClientView && d.LeaveCount > 0:
+	case d.State != incident.Unknown && d.State != incident.Elsewhere, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
 	case d.Consumer:
 		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", *cmp.Or(d.planned, &finding.Explanation{}))

@@ -96,33 +96,21 @@ func (c *client) explainError(name string, lines []logs.Place) finding.Explanati
 	}
 }
 
-func (d *diagnoser) errors(wanted func(knownError) bool) findings {
-	var all findings
-	for _, logged := range d.Errors {
-		if known := describeError(logged.Name); wanted(known) {
-			all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
+// clientErrors returns a rule for the errors that are causes in themselves, or for the others.
+func clientErrors(root bool) rule {
+	return func(d *diagnoser) (all findings) {
+		for _, logged := range d.Errors {
+			if known := describeError(logged.Name); known.root == root {
+				all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
+			}
 		}
+		return all
 	}
-	return all
-}
-
-func (d *diagnoser) rootErrors() findings {
-	return d.errors(func(e knownError) bool { return e.root })
-}
-
-func (d *diagnoser) otherErrors() findings {
-	return d.errors(func(e knownError) bool { return !e.root && e.verdict.Problem() })
-}
-
-func (d *diagnoser) unknownError() findings {
-	return d.errors(func(e knownError) bool { return !e.verdict.Problem() })
 }
 
 func (d *diagnoser) logged(clientError string) bool {
 	return slices.ContainsFunc(d.Errors, func(e incident.ClientError) bool { return e.Name == clientError })
 }
-
-func (d *diagnoser) neverJoined() bool { return d.logged(incident.MemberIDExpired) }
 
 func (d *diagnoser) duplicateInstance() findings {
 	summary := "has two consumers with one group.instance.id"
@@ -132,28 +120,14 @@ func (d *diagnoser) duplicateInstance() findings {
 		return nil
 	case c == nil:
 		return found(finding.Fenced, summary, d.fromFault(f, false))
+	case d.UsedConsumerProtocol():
+		return found(finding.Fenced, "refused a static member whose instance ID was in use", d.instanceInUse(c))
 	case c.Possible:
 		summary = "fenced a static member"
 	}
 	e := d.fromCause(c, false)
-	if f != nil {
-		e.Rank = d.rank(f)
-	}
+	e.Rank = d.rank(f)
 	return found(finding.Fenced, summary, e)
-}
-
-func (d *diagnoser) joinRejected() findings {
-	if c := d.cause(incident.NoCommonAssignor, incident.OverCapacity); c != nil {
-		return found(finding.CannotJoin, rejected, d.fromCause(c, false))
-	}
-	return nil
-}
-
-func (d *diagnoser) storeFailed() findings {
-	if c := d.cause(incident.StoreErrors); c != nil {
-		return found(finding.BrokerError, "could not be stored by its coordinator", d.fromCause(c, false))
-	}
-	return nil
 }
 
 // idleConsumer finds eager consumers that joined and were never given a partition.

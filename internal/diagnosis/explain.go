@@ -16,46 +16,6 @@ import (
 
 const slowCallback = "slow revoke callback"
 
-var causeTitles = [incident.NumCauseKinds]string{
-	incident.SessionTimeouts:   "session timeout",
-	incident.PollTimeouts:      "poll timeout",
-	incident.Restarts:          "restart",
-	incident.Departures:        "members leaving",
-	incident.NewMembers:        "new members",
-	incident.LeaderLoop:        "rejoin loop",
-	incident.MetadataChanges:   "metadata change",
-	incident.CoordinatorMoved:  "coordinator moved or unavailable",
-	incident.StoreErrors:       "offsets topic unavailable",
-	incident.DuplicateInstance: "duplicate group.instance.id",
-	incident.SlowRejoin:        "slow rejoin",
-	incident.NoCommonAssignor:  "no common assignor",
-	incident.NeverSynced:       "missing SyncGroup",
-	incident.BrokerPause:       "simultaneous failures",
-	incident.Enforced:          "requested rebalance",
-	incident.OverCapacity:      "group full",
-	incident.Startup:           "normal startup",
-	incident.Shutdown:          "normal shutdown",
-	incident.Admin:             "administrative action",
-	incident.Migration:         "protocol migration",
-}
-
-// describe returns a cause with its title, without a full stop.
-func describe(c *incident.Cause) string {
-	text := causeTitles[c.Kind]
-	switch {
-	case c.Refused:
-		text = "instance ID in use"
-	case c.Disconnected:
-		text = "lost connection"
-	case c.Possible:
-		text = "possible " + strings.Replace(text, "moved or unavailable", "move", 1)
-	}
-	if c.Text != "" {
-		text += ": " + c.Text
-	}
-	return capitalized(text)
-}
-
 func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 // explain prefers a fault, which uses more evidence, to a cause. blocking says that a rebalance waited for the member.
@@ -160,55 +120,17 @@ func transient(k incident.FaultKind) bool {
 	return k == incident.FaultPause || k == incident.FaultNetwork
 }
 
-func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) finding.Explanation {
-	if c == nil {
-		return finding.Explanation{}
+func outage(f *incident.Fault) finding.Explanation {
+	return finding.Explanation{
+		Name: "brokers-unreachable", Title: "brokers down or unreachable",
+		Cause: "Brokers were down or unreachable. " + f.Evidence, Lines: f.Lines,
+		Fixes: answer.Describe(answer.Client{}, answer.CheckBrokers, answer.ReachBrokers),
 	}
-	e := d.client.causeAdvice(c)
-	if kinds := faultsBehind(c); kinds != nil {
-		e = d.fromFault(&incident.Fault{Kinds: kinds}, blocking || c.Kind == incident.SlowRejoin)
-		e.Simulated = e.Simulated && (!d.ClientView || len(d.Faults) > 0)
-	}
-	e.Name, e.Cause, e.Lines = c.Kind.String(), describe(c)+".", c.Lines
-	if d.Consumer && c.Kind == incident.SessionTimeouts {
-		e.Cause += " A static or librdkafka member also expires if it stops polling."
-	}
-	if e.Title == "" && len(e.Candidates) == 0 {
-		e.Title = causeTitles[c.Kind]
-	}
-	return e
 }
 
-// faultsBehind returns the faults that can produce a cause, or nil if it is not the fault of a member or a broker.
-func faultsBehind(c *incident.Cause) []incident.FaultKind {
-	type kinds = []incident.FaultKind
-	switch {
-	case c.Kind == incident.SessionTimeouts && c.Possible:
-		return kinds{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}
-	case c.Kind == incident.SessionTimeouts, c.Kind == incident.BrokerPause:
-		return kinds{incident.FaultCrash, incident.FaultPause, incident.FaultNetwork}
-	case c.Kind == incident.SlowRejoin && c.Possible:
-		return kinds{incident.FaultSlow, incident.FaultCrash}
-	case c.Kind == incident.PollTimeouts && c.Possible:
-		return kinds{incident.FaultSlow, incident.FaultDeployment}
-	case c.Kind == incident.PollTimeouts, c.Kind == incident.SlowRejoin:
-		return kinds{incident.FaultSlow}
-	case c.NoLeave && c.Possible:
-		return kinds{incident.FaultRestart, incident.FaultSlow}
-	case c.NoLeave:
-		return kinds{incident.FaultRestart}
-	case c.Kind == incident.Restarts, c.Kind == incident.Departures:
-		return kinds{incident.FaultDeployment}
-	case c.Disconnected:
-		return kinds{incident.FaultNetwork, incident.FaultCoordinator}
-	case c.Kind == incident.CoordinatorMoved:
-		return kinds{incident.FaultCoordinator}
-	case c.Kind == incident.DuplicateInstance && c.Possible:
-		return kinds{incident.FaultNetwork, incident.FaultDuplicate}
-	case c.Kind == incident.DuplicateInstance:
-		return kinds{incident.FaultDuplicate}
-	}
-	return nil
+// undecided gives the evidence of an explanation other candidates.
+func (d *diagnoser) undecided(e finding.Explanation, kinds ...incident.FaultKind) finding.Explanation {
+	return d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: kinds}, false)
 }
 
 func (d *diagnoser) unknownTrigger() finding.Explanation {

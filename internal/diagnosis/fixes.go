@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -78,37 +77,4 @@ func (d *diagnoser) anotherMayHaveCrashed(f *incident.Fault) bool {
 func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
 	fixes[0].If = cause
 	e.Candidates, e.Fixes = append(e.Candidates, finding.Candidate{Cause: cause, Check: check}), append(e.Fixes, fixes[0])
-}
-
-// causeAdvice returns candidates and fixes for the causes that are no fault of a member.
-func (c *client) causeAdvice(cause *incident.Cause) (e finding.Explanation) {
-	switch kind := cause.Kind; {
-	case kind == incident.NewMembers:
-		e.Fixes = c.fixes(answer.ScaleInSteps, answer.KeepConsumer, answer.Cooperative)
-	case kind == incident.Startup && cause.Rebalances > 1:
-		e.Fixes = c.fixes(answer.KeepConsumer)
-	case kind == incident.LeaderLoop, kind == incident.MetadataChanges:
-		if e.Fixes = c.fixes(answer.StableTopics, answer.SubscribeOnce); c.library == logs.Connect {
-			e.Fixes = c.fixes(answer.SeparateConnect)
-		}
-	case kind == incident.Enforced && strings.Contains(cause.Reason, "followup"):
-		e.Fixes = c.fixes(answer.AwaitWarmUp)
-	case kind == incident.Enforced && strings.Contains(cause.Reason, "ConsumeClaim"):
-		e.Fixes = c.fixes(answer.KeepClaim)
-	case kind == incident.Enforced:
-		e.Fixes = c.fixes(answer.StopForcing)
-	case kind == incident.StoreErrors && strings.Contains(cause.Text, "TooLarge"):
-		e.Fixes = c.fixes(answer.LargerRecords)
-	case kind == incident.StoreErrors:
-		e.Fixes = c.fixes(answer.RepairOffsets)
-	case kind == incident.NoCommonAssignor:
-		e.Fixes = c.fixes(answer.CommonAssignor, answer.SeparateGroups)
-	case kind == incident.OverCapacity:
-		e.Fixes = c.fixes(answer.RaiseMaxSize)
-	case kind == incident.NeverSynced:
-		offer(&e, "slow leader", `the client log goes on, without "synced"`, c.fixes(answer.FastAssignor))
-		offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), c.fixes(answer.FindCrash))
-		offer(&e, incident.FaultNetwork.Title(), incident.FaultNetwork.Check(), c.fixes(answer.RepairNetwork))
-	}
-	return e
 }

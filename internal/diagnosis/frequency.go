@@ -22,19 +22,19 @@ const (
 	loopPeriod     = 15 * time.Minute
 )
 
-// rebalancesExplained reports whether the number of rebalances is no finding: they are planned, or cannot be counted.
-func (d *diagnoser) rebalancesExplained() bool {
-	return d.From == logs.NoTime || d.planned != nil || d.reconcilingClients() || d.epochLoop() != nil
+// loops reports whether n events in a time are a loop.
+func loops(n int, span time.Duration) bool {
+	return n >= loopCount && span < time.Duration(n)*loopPeriod
 }
 
 // dominantRebalances is frequent, if far more rebalances have one cause than lost members explain.
 func (d *diagnoser) dominantRebalances() findings {
 	c := d.mainCause()
-	if c == nil || c.Rebalances <= 2*(d.evictions()+d.pollTimeouts()+1) || c.Kind == incident.CoordinatorMoved {
+	if c == nil || c.Rebalances <= 2*(d.lostMembers()+1) || c.Kind == incident.CoordinatorMoved {
 		return nil
 	}
 	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomRemoved })
-	if (c.Kind == incident.Restarts || c.Kind == incident.NewMembers || c.Kind == incident.Departures) && lostMember && !d.replacedTwice() {
+	if isChange(c.Kind) && lostMember && !d.replacedTwice() {
 		return nil // a deployment does not outrank a lost member
 	}
 	return d.frequent()
@@ -43,11 +43,13 @@ func (d *diagnoser) dominantRebalances() findings {
 func (d *diagnoser) frequent() findings {
 	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
 	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
-	switch counts := &d.AnomalyCount; {
-	case counts[metrics.Frequent] > 0 && n-d.expectedRebalances() >= d.thresholds.FrequentCount:
+	switch counts, unexpected := &d.AnomalyCount, n-d.expectedRebalances(); {
+	case d.From == logs.NoTime, d.planned != nil, d.reconcilingClients(), d.epochLoop() != nil: // planned, or not countable
+		return nil
+	case counts[metrics.Frequent] > 0 && unexpected >= d.thresholds.FrequentCount:
 	case counts[metrics.Storm]+counts[metrics.GenerationLoop] > 0:
-	case n-d.expectedRebalances() >= loopCount && span < time.Duration(n)*loopPeriod:
-	case n-d.expectedRebalances() >= 2 && d.excerpt(), d.cause(incident.LeaderLoop) != nil:
+	case unexpected >= loopCount && loops(n, span):
+	case unexpected >= 2 && d.excerpt(), d.cause(incident.LeaderLoop) != nil:
 		summary += fmt.Sprintf(" and is at generation %d", d.Generation)
 	default:
 		return nil
@@ -91,31 +93,19 @@ func (d *diagnoser) unexplained() int {
 
 // trigger explains why a group rebalances.
 func (d *diagnoser) trigger() finding.Explanation {
-	switch c := d.mainCause(); {
+	c, stop := d.mainCause(), d.fault(incident.SymptomLeft, incident.SymptomReplaced)
+	restart := d.worst(func(f *incident.Fault) bool { return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) })
+	switch {
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
 		return d.unknownTrigger()
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
-	case c.Kind == incident.NewMembers && d.ClientView && d.restartedUnannounced() != nil:
-		return d.fromFault(d.restartedUnannounced(), false)
-	case c.Kind == incident.Restarts || c.Kind == incident.Departures:
-		e := d.fromCause(c, false)
-		if f := d.fault(incident.SymptomLeft, incident.SymptomReplaced); f != nil && len(f.Kinds) > 1 && !c.NoLeave {
-			return d.fromFault(&incident.Fault{Evidence: e.Cause, Lines: e.Lines, Kinds: f.Kinds}, false)
-		}
-		return e
-	default:
-		return d.fromCause(c, false)
+	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
+		return d.fromFault(restart, false)
+	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
+		return d.undecided(d.fromCause(c, false), stop.Kinds...)
 	}
-}
-
-func (d *diagnoser) restartedUnannounced() *incident.Fault {
-	for _, same := range d.faults {
-		if slices.Equal(same[0].Kinds, []incident.FaultKind{incident.FaultRestart}) {
-			return &same[0]
-		}
-	}
-	return nil
+	return d.fromCause(c, false)
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.
@@ -134,7 +124,7 @@ func (d *diagnoser) sampled() findings {
 		}
 		all = found(finding.Stuck, "was rebalancing in every sample for "+rounded.Duration(longest), e)
 	}
-	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); n >= loopCount && span > 0 && span < time.Duration(n)*loopPeriod {
+	if n, span := d.Samples.Rebalances, d.To.Sub(d.From); span > 0 && loops(n, span) {
 		summary := fmt.Sprintf("rebalanced at least %s in %s", metrics.Times(n), rounded.Duration(span))
 		all = append(all, found(finding.Frequent, summary, d.unknownTrigger())...)
 	}
@@ -176,7 +166,7 @@ func (d *diagnoser) churn() findings {
 			n, last = n+1, m.Left
 		}
 	}
-	if n >= loopCount && last.Sub(short[0].Joined) < time.Duration(n)*loopPeriod {
+	if n > 0 && loops(n, last.Sub(short[0].Joined)) {
 		summary := fmt.Sprintf("had %d short-lived members in %s", len(short), rounded.Duration(last.Sub(short[0].Joined)))
 		return found(finding.Frequent, summary, d.trigger())
 	}

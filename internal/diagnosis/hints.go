@@ -11,11 +11,10 @@ import (
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
 func (d *diagnoser) hint(f *incident.Fault) string {
-	i := slices.IndexFunc(d.Fleet, func(m incident.Member) bool { return m.ID == f.Member })
-	if i < 0 || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
+	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
+	if m == nil || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
 		return ""
 	}
-	m := &d.Fleet[i]
 	if f.Symptom == incident.SymptomNotRejoined {
 		const heartbeatInterval = 3 * time.Second
 		if r := d.rebalanceAt(f.At); r != nil && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
@@ -40,12 +39,9 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 
 // rebalanceAt returns the fully logged rebalance that was in progress at a time, or nil.
 func (d *diagnoser) rebalanceAt(t logs.Instant) *incident.Rebalance {
-	for i := range d.Rebalances {
-		if r := &d.Rebalances[i]; t != logs.NoTime && !r.Headless && !r.Lost && r.At <= t && t <= r.Until {
-			return r
-		}
-	}
-	return nil
+	return first(d.Rebalances, func(r *incident.Rebalance) bool {
+		return t != logs.NoTime && !r.Headless && !r.Lost && r.At <= t && t <= r.Until
+	})
 }
 
 // retriedJoin reports whether a member's client ID joined again while its first JoinGroup was waiting, and the member expired

@@ -95,7 +95,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 func noteScheduledExit(in *finding.Incident) {
 	g, f := in.Group, in.Findings[0]
 	returns := slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Successor != "" })
-	if in.Pattern == "" || f.Verdict != finding.Eviction || returns || g.ClientView || !(&diagnoser{Group: g}).endsEmpty() {
+	if in.Pattern == "" || f.Verdict != finding.Eviction || returns || g.ClientView || !endsEmpty(g) {
 		return
 	}
 	c := clientOf(g)
@@ -255,7 +255,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
-			countEviction(in, f, d.evictions()+d.pollTimeouts() > 0)
+			countEviction(in, f, d.lostMembers() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
 		}
 		if i+1 < len(all) && !all[i+1].Routine {
@@ -263,9 +263,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
-		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts()) // without logged joins, they are one fault
+		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
 	} else if len(faults[0]) == 0 && len(all) == 1 {
-		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts(), d.evictions()
+		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
 	}
 }
 

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,26 +12,53 @@ import (
 	"simulate/sim/metrics"
 )
 
-func (d *diagnoser) evictions() int {
-	n := 0
-	for _, count := range d.Evicted {
-		n += count
-	}
-	return n
+// losses is the removals of one kind. A long log lists only the latest, so there may be fewer client IDs than count.
+type losses struct {
+	count     int
+	clientIDs []string
+	last      logs.Instant
 }
 
-func (d *diagnoser) pollTimeouts() int {
-	leaves, logged := 0, 0
-	for i := range d.Leaves {
-		if d.Leaves[i].PollTimeout {
-			leaves++
+func (l *losses) add(clientID string, at logs.Instant) {
+	l.count, l.clientIDs, l.last = l.count+1, append(l.clientIDs, clientID), at
+}
+
+func lossesOf(g *incident.Group) (evictions, pollTimeouts losses) {
+	evictions.last, pollTimeouts.last = logs.NoTime, logs.NoTime
+	for i := range g.Evictions {
+		evictions.add(incident.ClientOf(g.Evictions[i].Member), g.Evictions[i].At)
+	}
+	for i := range g.Leaves {
+		if l := &g.Leaves[i]; l.PollTimeout {
+			pollTimeouts.add(incident.ClientOf(l.Member), l.At)
 		}
 	}
-	for i := range d.Clients {
-		logged += d.Clients[i].PollTimeouts
+	evicted, timedOut := 0, 0
+	for _, n := range g.Evicted {
+		evicted += n
 	}
-	return max(leaves, logged)
+	for i := range g.Clients {
+		timedOut += g.Clients[i].PollTimeouts
+	}
+	evictions.count, pollTimeouts.count = evicted, max(pollTimeouts.count, timedOut)
+	return evictions, pollTimeouts
 }
+
+// finding counts the removals as members only if each has its own client ID. Otherwise one consumer may have been
+// removed repeatedly.
+func (l losses) finding(v finding.Verdict, e finding.Explanation) findings {
+	which := ""
+	if v == finding.PollTimeout {
+		which = " that stopped polling,"
+	}
+	ids := slices.Compact(slices.Sorted(slices.Values(l.clientIDs)))
+	if n := max(1, l.count); n == 1 || len(ids) == n && ids[0] != "" {
+		return foundAt(l.last, v, "lost "+metrics.Plural(n, "member")+strings.TrimSuffix(which, ","), e)
+	}
+	return foundAt(l.last, v, "lost a member"+which+" "+metrics.Times(l.count), e)
+}
+
+func (d *diagnoser) lostMembers() int { return d.evictions.count + d.pollTimeouts.count }
 
 func removal(f *incident.Fault) bool {
 	return f.Symptom >= incident.SymptomExpired && f.Symptom <= incident.SymptomRemoved
@@ -41,75 +69,52 @@ func unwitnessed(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomRemoved && slices.Contains(f.Kinds, incident.FaultDeployment) && f.Library != logs.NoLibrary
 }
 
+// slowRemoval reports whether only slow processing explains a removal.
+func slowRemoval(f *incident.Fault) bool {
+	return removal(f) && slices.Equal(f.Kinds, kinds{incident.FaultSlow})
+}
+
 // pollTimeoutsExplainEvictions reports whether each evicted member had stopped polling, and could not leave in time.
 func (d *diagnoser) pollTimeoutsExplainEvictions() bool {
 	late := d.cause(incident.PollTimeouts)
-	if late == nil || late.Possible || !slices.ContainsFunc(d.faults, onlySlow) || d.evictions() > d.pollTimeouts() {
-		return false
-	}
-	return !slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
-		return removal(&o) && !unwitnessed(&o) && !slices.Equal(o.Kinds, []incident.FaultKind{incident.FaultSlow})
-	})
+	other := first(d.Faults, func(f *incident.Fault) bool { return removal(f) && !unwitnessed(f) && !slowRemoval(f) })
+	return late != nil && !late.Possible && d.worst(slowRemoval) != nil && other == nil && d.evictions.count <= d.pollTimeouts.count
 }
 
 func (d *diagnoser) pollTimeout() findings {
-	late, f := d.cause(incident.PollTimeouts), d.fault(incident.SymptomPollTimeout)
+	late := d.cause(incident.PollTimeouts)
 	switch {
-	case late == nil, late.Possible && d.evictions() > 0:
+	case late == nil, late.Possible && d.evictions.count > 0:
 		return nil
 	case late.Possible:
 		return found(finding.PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}
+	f := cmp.Or(d.fault(incident.SymptomPollTimeout), d.worst(slowRemoval)) // a static member expires instead of leaving
 	e := d.fromCause(late, false)
-	if f != nil && (len(f.Kinds) > 1 || f.Callback || f.Kinds[0] != incident.FaultSlow) {
+	if f != nil && (f.Callback || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
 		e = d.fromFault(f, false)
-	} else if f != nil {
-		e.Rank = d.rank(f)
-	} else if slow := slices.IndexFunc(d.faults, onlySlow); slow >= 0 { // a static member expires instead of leaving
-		if e.Rank = slow + 1; d.faults[slow][0].Callback {
-			e = d.fromFault(&d.faults[slow][0], false)
-		}
 	}
-	var ids []string
-	last := logs.NoTime
-	for i := range d.Leaves {
-		if d.Leaves[i].PollTimeout {
-			ids, last = append(ids, incident.ClientOf(d.Leaves[i].Member)), d.Leaves[i].At
-		}
-	}
-	return foundAt(last, finding.PollTimeout, lost(max(1, d.pollTimeouts()), ids, " that stopped polling,"), e)
-}
-
-func onlySlow(same []incident.Fault) bool {
-	return removal(&same[0]) && slices.Equal(same[0].Kinds, []incident.FaultKind{incident.FaultSlow})
+	e.Rank = d.rank(f)
+	return d.pollTimeouts.finding(finding.PollTimeout, e)
 }
 
 func (d *diagnoser) eviction() findings {
-	var kinds [][]incident.Fault // of removal, the worst first
-	for _, same := range d.faults {
-		if removal(&same[0]) && !unwitnessed(&same[0]) {
-			kinds = append(kinds, same)
-		}
-	}
+	removals := slices.DeleteFunc(slices.Clone(d.faults), func(same []incident.Fault) bool { return !removal(&same[0]) || unwitnessed(&same[0]) })
 	var f *incident.Fault
-	if len(kinds) > 0 {
-		f = &kinds[0][0]
+	if len(removals) > 0 {
+		f = &removals[0][0]
 	} else if late := d.fault(incident.SymptomLateJoin); late != nil && late.Detail == incident.DetailCommit {
 		f = late
 	}
 	c := d.cause(incident.SessionTimeouts, incident.PollTimeouts, incident.SlowRejoin, incident.NeverSynced, incident.CoordinatorMoved)
-	var ids []string
-	last := logs.NoTime
-	for i := range d.Evictions {
-		ids, last = append(ids, incident.ClientOf(d.Evictions[i].Member)), d.Evictions[i].At
-	}
-	switch n := d.evictions(); {
+	switch n := d.evictions.count; {
+	case d.pollTimeoutsExplainEvictions():
 	case n == 1 && f != nil && f.Detail == incident.DetailDowngraded && d.logged(logs.GroupDowngraded):
-		return foundAt(last, finding.Eviction, describeError(logs.GroupDowngraded).summary, d.explain(f, c, false))
-	case len(kinds) > 1, len(kinds) == 1 && n == 0 && f.Successor != "":
-		return d.faultFinding(kinds[0])
+		return foundAt(d.evictions.last, finding.Eviction, describeError(logs.GroupDowngraded).summary, d.explain(f, c, false))
+	case len(removals) > 1, len(removals) == 1 && n == 0 && f.Successor != "":
+		return d.faultFinding(removals[0])
 	case n > 0:
-		return foundAt(last, finding.Eviction, lost(n, ids, ""), d.explain(f, c, false))
+		return d.evictions.finding(finding.Eviction, d.explain(f, c, false))
 	case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
 		return found(finding.Eviction, "has a consumer whose session timed out", d.explain(f, d.cause(incident.SessionTimeouts), false))
 	case f != nil && d.reconcilingClients():
@@ -120,7 +125,7 @@ func (d *diagnoser) eviction() findings {
 
 // otherFaults gives a finding to each fault of a member whose cause no finding names yet.
 func (d *diagnoser) otherFaults(reported []result) findings {
-	var named [][]incident.FaultKind
+	var named []kinds
 	slowListed := false
 	for _, r := range reported {
 		slowListed = slowListed || r.Verdict == finding.PollTimeout || r.Name == incident.FaultSlow.String() ||
@@ -136,7 +141,7 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 			f.Until != logs.NoTime && f.Until.Sub(f.At) >= d.noticeableJoin()
 		// Old libraries give no reason for a leave, so a member that left and returned may have had a poll timeout.
 		maybeSlow := f.Symptom == incident.SymptomLeft && f.Successor != "" && slices.Contains(f.Kinds, incident.FaultSlow) && !slowListed
-		isNew := !slices.ContainsFunc(named, func(kinds []incident.FaultKind) bool { return slices.Equal(kinds, f.Kinds) })
+		isNew := !slices.ContainsFunc(named, func(k kinds) bool { return slices.Equal(k, f.Kinds) })
 		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && (removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout)) {
 			all, named = append(all, d.faultFinding(same)...), append(named, f.Kinds)
 		}
@@ -146,11 +151,11 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 
 // faultFinding reports faults with one symptom and the same candidates.
 func (d *diagnoser) faultFinding(same []incident.Fault) findings {
-	var ids []string
+	var lost losses
 	for i := range same {
-		ids = append(ids, same[i].Client)
+		lost.add(same[i].Client, same[i].At)
 	}
-	f, last := &same[0], same[len(same)-1].At
+	f := &same[0]
 	switch e := d.explain(f, nil, f.Symptom == incident.SymptomLateJoin); {
 	case unwitnessed(f):
 		return foundAt(f.At, finding.Inconclusive, "has a consumer whose log ends while it is a member", e)
@@ -159,9 +164,9 @@ func (d *diagnoser) faultFinding(same []incident.Fault) findings {
 	case f.Symptom == incident.SymptomLateJoin:
 		return foundAt(f.At, finding.Slow, "waited "+rounded.Duration(f.Until.Sub(f.At))+" for a member", e)
 	case f.Symptom == incident.SymptomPollTimeout:
-		return foundAt(last, finding.PollTimeout, lost(len(same), ids, " that stopped polling,"), e)
+		return lost.finding(finding.PollTimeout, e)
 	default:
-		return foundAt(last, finding.Eviction, lost(len(same), ids, ""), e)
+		return lost.finding(finding.Eviction, e)
 	}
 }
 
@@ -177,13 +182,4 @@ func limitHeadline(all []finding.Incident) {
 
 func countsLost(f *finding.Finding) bool {
 	return (f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout) && strings.HasPrefix(f.Summary, "lost ")
-}
-
-// lost counts n removals as members only if each has its own client ID. Otherwise one consumer may have been removed repeatedly.
-func lost(n int, clientIDs []string, which string) string {
-	slices.Sort(clientIDs)
-	if n == 1 || len(slices.Compact(clientIDs)) == n && clientIDs[0] != "" {
-		return "lost " + metrics.Plural(n, "member") + strings.TrimSuffix(which, ",")
-	}
-	return "lost a member" + which + " " + metrics.Times(n)
 }

@@ -23,18 +23,17 @@ func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d
 // ordinaryWait reports whether a fault is only a join phase that the members' library may always need.
 func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
 
-// Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
-func Planned(g *incident.Group) bool {
-	_, planned := (&diagnoser{Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults)}).plannedChange()
-	return planned
+// isChange reports whether a cause is a deployment or scaling.
+func isChange(k incident.CauseKind) bool {
+	return k == incident.Restarts || k == incident.Departures || k == incident.NewMembers
 }
 
-// plannedChange describes the change behind a group's rebalances, if Planned.
-func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
+// plannedChange describes the change behind a group's rebalances if it is Planned, and otherwise returns nil.
+func (d *diagnoser) plannedChange() *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
-	if incomplete || len(d.Stuck) > 0 || d.evictions() > 0 || !d.onlyGraceful() || d.replacedTwice() {
-		return finding.Explanation{}, false
+	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() {
+		return nil
 	}
 	total, worst := d.rebalancingTime()
 	stopped := len(d.gracefulStops())
@@ -42,21 +41,18 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 	var e finding.Explanation
 	switch {
 	case worst > cheapChange:
-		return e, false
+		return nil
 	case stopped > 0:
-		f := d.fault(incident.SymptomLeft, incident.SymptomReplaced)
-		e = finding.Explanation{Name: incident.Departures.String(), Lines: f.Lines, Cause: "a scale-down: " + metrics.Plural(stopped, "member") + " left"}
+		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
 		if newcomers != nil || d.cause(incident.Restarts) != nil {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
 		}
+		e.Title, e.Lines = incident.FaultDeployment.Title(), d.fault(incident.SymptomLeft, incident.SymptomReplaced).Lines
 	case newcomers != nil && d.grew():
-		e = finding.Explanation{Name: newcomers.Kind.String(), Lines: newcomers.Lines, Cause: "a scale-up or a gradual startup: new members joined"}
+		e.Name, e.Cause = newcomers.Kind.String(), "a scale-up or a gradual startup: new members joined"
+		e.Title, e.Lines = "scale-up", newcomers.Lines
 	default:
-		return e, false
-	}
-	e.Title = incident.FaultDeployment.Title()
-	if stopped == 0 {
-		e.Title = "scale-up"
+		return nil
 	}
 	e.Cause = "This looks like " + e.Cause + "."
 	if total > 0 {
@@ -69,7 +65,7 @@ func (d *diagnoser) plannedChange() (finding.Explanation, bool) {
 		}
 	}
 	e.Cause += " If it was planned, it needs no fix."
-	return e, true
+	return &e
 }
 
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
@@ -93,19 +89,15 @@ func (d *diagnoser) onlyGraceful() bool {
 	}
 	changes := 0
 	for _, c := range d.Causes {
-		if c.Kind == incident.Restarts || c.Kind == incident.Departures || c.Kind == incident.NewMembers {
+		if isChange(c.Kind) {
 			changes += max(1, c.Rebalances)
 		}
 	}
 	changes = max(changes, d.laterJoins()) // a join during a rebalance starts none, but still moves partitions
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
-		switch c.Kind {
-		case incident.Restarts, incident.Departures, incident.NewMembers, incident.Startup:
-			return c.NoLeave
-		case incident.MetadataChanges: // most libraries give no reason for the second round of a cooperative rebalance
-			return !c.Possible || c.Rebalances > changes
-		}
-		return true
+		// Most libraries give no reason for the second round of a cooperative rebalance.
+		secondRounds := c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= changes
+		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds
 	})
 }
 

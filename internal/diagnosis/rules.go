@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
 )
@@ -16,75 +17,58 @@ const (
 	root    class = iota // it stops consumers until someone acts
 	fault                // by the harm of its fault; as the worst if the logs show no fault behind it
 	symptom              // by the harm of its fault; last if the logs show no fault behind it
-	caveat               // it follows any other finding, and prevents a clean verdict
-	minor                // only the first of these is reported, and only if nothing else is
 )
 
 type findings = []finding.Finding
 
-// rule states what a finding needs and what rules it out. No rule depends on the order of evaluation.
-type rule struct {
-	class      class
-	needs      func(*diagnoser) findings // returns nothing if the logs lack the evidence
-	unless     func(*diagnoser) bool     // a fact that explains the evidence otherwise
-	ruledOutBy []finding.Verdict         // findings that explain it better
+// rule returns nothing if the logs lack the evidence for its finding, or explain that evidence otherwise.
+type rule = func(*diagnoser) findings
+
+// rules finds the major problems. Its order only breaks ties. docs/diagnose.md describes the causes.
+var rules = []struct {
+	class class
+	find  rule
+}{
+	{root, (*diagnoser).upgradeRefused},
+	{root, (*diagnoser).duplicateInstance},
+	{root, ofCause(finding.CannotJoin, rejected, incident.NoCommonAssignor, incident.OverCapacity)},
+	{root, ofCause(finding.BrokerError, "could not be stored by its coordinator", incident.StoreErrors)},
+	{root, clientErrors(true)},
+
+	{symptom, (*diagnoser).unreachable},
+	{fault, (*diagnoser).stuckRevocation},
+	{fault, (*diagnoser).dominantStuck},
+	{fault, (*diagnoser).dominantRebalances},
+	{fault, (*diagnoser).pollTimeout},
+	{fault, (*diagnoser).eviction},
+	{fault, (*diagnoser).stuck},
+	{symptom, clientErrors(false)},
+	{fault, (*diagnoser).returned},
+	{symptom, (*diagnoser).slowRevocation},
+	{symptom, (*diagnoser).slowJoin},
+	{symptom, (*diagnoser).coordinatorLost},
+	{symptom, (*diagnoser).epochLoop},
+	{symptom, (*diagnoser).frequent},
+	{symptom, (*diagnoser).sampled},
 }
 
-func by(verdicts ...finding.Verdict) []finding.Verdict { return verdicts }
+// explainedBy has, for the verdict of a symptom, the verdict that makes it redundant.
+var explainedBy = map[finding.Verdict]finding.Verdict{finding.Slow: finding.Stuck, finding.CoordinatorLost: finding.Unreachable}
 
-// rules is the table of all findings. Its order only breaks ties. docs/diagnose.md describes the causes.
-var rules = []rule{
-	{class: root, needs: (*diagnoser).upgradeRefused},
-	{class: root, needs: (*diagnoser).instanceInUse},
-	{class: root, needs: (*diagnoser).duplicateInstance},
-	{class: root, needs: (*diagnoser).joinRejected},
-	{class: root, needs: (*diagnoser).storeFailed},
-	{class: root, needs: (*diagnoser).rootErrors},
-
-	{class: symptom, needs: (*diagnoser).unreachable},
-	{class: fault, needs: (*diagnoser).stuckRevocation},
-	{class: fault, needs: (*diagnoser).stuck, unless: either((*diagnoser).neverJoined, (*diagnoser).evictionsDominate)},
-	{class: fault, needs: (*diagnoser).dominantRebalances, unless: (*diagnoser).rebalancesExplained},
-	{class: fault, needs: (*diagnoser).pollTimeout},
-	{class: fault, needs: (*diagnoser).eviction, unless: (*diagnoser).pollTimeoutsExplainEvictions},
-	{class: fault, needs: (*diagnoser).stuck, unless: (*diagnoser).neverJoined},
-	{class: symptom, needs: (*diagnoser).otherErrors},
-	{class: fault, needs: (*diagnoser).returned},
-	{class: symptom, needs: (*diagnoser).slowRevocation, unless: (*diagnoser).revocationEvicted, ruledOutBy: by(finding.Stuck)},
-	{class: symptom, needs: (*diagnoser).slowAssignment, ruledOutBy: by(finding.Stuck)},
-	{
-		class: symptom, needs: (*diagnoser).slowJoin, ruledOutBy: by(finding.Stuck),
-		unless: either((*diagnoser).neverJoined, (*diagnoser).reconcilingClients),
-	},
-	{class: symptom, needs: (*diagnoser).coordinatorMoved, ruledOutBy: by(finding.Unreachable)},
-	{class: symptom, needs: (*diagnoser).connectionLost, ruledOutBy: by(finding.Unreachable, finding.Eviction)},
-	{class: symptom, needs: (*diagnoser).epochLoop},
-	{class: symptom, needs: (*diagnoser).frequent, unless: (*diagnoser).rebalancesExplained},
-	{class: symptom, needs: (*diagnoser).sampled},
-
-	{class: caveat, needs: (*diagnoser).unknownError},
-
-	{class: minor, needs: (*diagnoser).churn},
-	{class: minor, needs: (*diagnoser).commitRejected},
-	{class: minor, needs: (*diagnoser).lateAssignment},
-	{class: minor, needs: (*diagnoser).staticReplaced},
-	{class: minor, needs: (*diagnoser).anomaly, unless: (*diagnoser).reconcilingClients},
-	{class: minor, needs: (*diagnoser).idleConsumer},
-	{class: minor, needs: (*diagnoser).incomplete, unless: (*diagnoser).idle},
-	{class: minor, needs: (*diagnoser).unexplainedLeave},
-	{class: minor, needs: (*diagnoser).unknownState, unless: (*diagnoser).idle},
-	{class: minor, needs: (*diagnoser).unexplainedRebalances},
-	{class: minor, needs: (*diagnoser).healthy},
+// ofCause returns a rule for causes that need no further evidence.
+func ofCause(v finding.Verdict, summary string, kinds ...incident.CauseKind) rule {
+	return func(d *diagnoser) findings {
+		if c := d.cause(kinds...); c != nil {
+			return found(v, summary, d.fromCause(c, false))
+		}
+		return nil
+	}
 }
 
-func either(a, b func(*diagnoser) bool) func(*diagnoser) bool {
-	return func(d *diagnoser) bool { return a(d) || b(d) }
-}
-
-// result is a finding with its rule.
+// result is a finding with the class of its rule.
 type result struct {
 	finding.Finding
-	*rule
+	class class
 }
 
 // order ranks results, the lowest first. A group that is still stuck comes before any fault that is over.
@@ -92,7 +76,7 @@ func (d *diagnoser) order(r *result) int {
 	switch {
 	case r.class == root:
 		return -1
-	case r.class == caveat || r.Verdict == finding.Inconclusive:
+	case r.Verdict == finding.Inconclusive:
 		return math.MaxInt
 	case r.Verdict == finding.Stuck && d.stillStuck():
 		return 0
@@ -104,52 +88,35 @@ func (d *diagnoser) order(r *result) int {
 
 // apply returns the findings that survive the evidence, the most important first. There is always at least one.
 func (d *diagnoser) apply() findings {
-	var all []result
-	for i := range rules {
-		if r := &rules[i]; r.class != minor {
-			all = append(all, r.results(d)...)
+	var all, kept []result
+	verdicts := map[finding.Verdict]bool{}
+	for _, r := range rules {
+		for _, f := range r.find(d) {
+			all, verdicts[f.Verdict] = append(all, result{f, r.class}), true
 		}
 	}
 	byOrder := func(a, b result) int { return cmp.Compare(d.order(&a), d.order(&b)) }
 	slices.SortStableFunc(all, byOrder)
-	var kept []result
 	for _, r := range all {
-		ruledOut := slices.ContainsFunc(all, func(o result) bool { return o.rule != r.rule && slices.Contains(r.ruledOutBy, o.Verdict) })
-		if !ruledOut && !slices.ContainsFunc(kept, r.repeats) {
+		redundant := r.class == symptom && verdicts[explainedBy[r.Verdict]]
+		if !redundant && !slices.ContainsFunc(kept, r.repeats) {
 			kept = append(kept, r)
 		}
 	}
 	for _, f := range d.otherFaults(kept) {
-		kept = append(kept, result{f, &rule{class: fault}})
+		kept = append(kept, result{f, fault})
 	}
 	slices.SortStableFunc(kept, byOrder)
-	for i := 0; i < len(rules) && !slices.ContainsFunc(kept, func(r result) bool { return r.Verdict.Problem() }); i++ {
-		if rules[i].class != minor {
-			continue
-		}
-		if one := rules[i].results(d); len(one) > 0 {
-			if len(kept) == 0 || one[0].Verdict.Problem() {
-				kept = slices.Insert(kept, 0, one[0])
-			}
-			break
-		}
+	var list findings
+	for _, r := range kept {
+		list = append(list, r.Finding)
 	}
-	list := make(findings, len(kept))
-	for i := range kept {
-		list[i] = kept[i].Finding
+	if !slices.ContainsFunc(list, func(f finding.Finding) bool { return f.Verdict.Problem() }) {
+		if minor := d.minorFinding(); len(list) == 0 || minor[0].Verdict.Problem() {
+			return append(minor, list...)
+		}
 	}
 	return list
-}
-
-func (r *rule) results(d *diagnoser) []result {
-	if r.unless != nil && r.unless(d) {
-		return nil
-	}
-	var all []result
-	for _, f := range r.needs(d) {
-		all = append(all, result{f, r})
-	}
-	return all
 }
 
 // repeats reports whether an earlier result says the same. Each verdict is given once, except for client errors.

@@ -1,0 +1,119 @@
+package diagnosis
+
+import (
+	"strings"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+)
+
+type (
+	kinds  = []incident.FaultKind
+	fixIDs = []answer.FixID
+)
+
+// knownCauses describes each kind of cause. One that a member or a broker is behind takes its fixes from its faults.
+var knownCauses = [incident.NumCauseKinds]struct {
+	title    string
+	faults   kinds
+	unproven kinds // replaces faults if no line proves the cause
+	fixes    fixIDs
+}{
+	incident.SessionTimeouts: {
+		title: "session timeout", faults: silenced, unproven: kinds{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork},
+	},
+	incident.PollTimeouts: {title: "poll timeout", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultDeployment}},
+	incident.SlowRejoin:   {title: "slow rejoin", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultCrash}},
+	incident.Restarts:     {title: "restart", faults: kinds{incident.FaultDeployment}, unproven: kinds{incident.FaultRestart, incident.FaultSlow}},
+	incident.DuplicateInstance: {
+		title: "duplicate group.instance.id", faults: kinds{incident.FaultDuplicate}, unproven: kinds{incident.FaultNetwork, incident.FaultDuplicate},
+	},
+	incident.Departures:       {title: "members leaving", faults: kinds{incident.FaultDeployment}},
+	incident.CoordinatorMoved: {title: "coordinator moved or unavailable", faults: kinds{incident.FaultCoordinator}},
+	incident.BrokerPause:      {title: "simultaneous failures", faults: silenced},
+	incident.NewMembers:       {title: "new members", fixes: fixIDs{answer.ScaleInSteps, answer.KeepConsumer, answer.Cooperative}},
+	incident.LeaderLoop:       {title: "rejoin loop", fixes: fixIDs{answer.StableTopics, answer.SubscribeOnce}},
+	incident.MetadataChanges:  {title: "metadata change", fixes: fixIDs{answer.StableTopics, answer.SubscribeOnce}},
+	incident.StoreErrors:      {title: "offsets topic unavailable", fixes: fixIDs{answer.RepairOffsets}},
+	incident.NoCommonAssignor: {title: "no common assignor", fixes: fixIDs{answer.CommonAssignor, answer.SeparateGroups}},
+	incident.Enforced:         {title: "requested rebalance", fixes: fixIDs{answer.StopForcing}},
+	incident.OverCapacity:     {title: "group full", fixes: fixIDs{answer.RaiseMaxSize}},
+	incident.NeverSynced:      {title: "missing SyncGroup"},
+	incident.Startup:          {title: "normal startup"},
+	incident.Shutdown:         {title: "normal shutdown"},
+	incident.Admin:            {title: "administrative action"},
+	incident.Migration:        {title: "protocol migration"},
+}
+
+var silenced = kinds{incident.FaultCrash, incident.FaultPause, incident.FaultNetwork}
+
+// describe returns a cause with its title, without a full stop.
+func describe(c *incident.Cause) string {
+	text := knownCauses[c.Kind].title
+	switch {
+	case c.Refused:
+		text = "instance ID in use"
+	case c.Disconnected:
+		text = "lost connection"
+	case c.Possible:
+		text = "possible " + strings.Replace(text, "moved or unavailable", "move", 1)
+	}
+	if c.Text != "" {
+		text += ": " + c.Text
+	}
+	return capitalized(text)
+}
+
+// behind returns the faults that can produce a cause, or else its fixes.
+func (d *diagnoser) behind(c *incident.Cause) (kinds, fixIDs) {
+	known := &knownCauses[c.Kind]
+	switch {
+	case c.Possible && known.unproven != nil:
+		return known.unproven, nil
+	case c.NoLeave:
+		return kinds{incident.FaultRestart}, nil
+	case c.Disconnected:
+		return kinds{incident.FaultNetwork, incident.FaultCoordinator}, nil
+	case c.Kind == incident.Startup && c.Rebalances > 1:
+		return nil, fixIDs{answer.KeepConsumer}
+	case (c.Kind == incident.LeaderLoop || c.Kind == incident.MetadataChanges) && d.client.library == logs.Connect:
+		return nil, fixIDs{answer.SeparateConnect}
+	case c.Kind == incident.Enforced && strings.Contains(c.Reason, "followup"):
+		return nil, fixIDs{answer.AwaitWarmUp}
+	case c.Kind == incident.Enforced && strings.Contains(c.Reason, "ConsumeClaim"):
+		return nil, fixIDs{answer.KeepClaim}
+	case c.Kind == incident.StoreErrors && strings.Contains(c.Text, "TooLarge"):
+		return nil, fixIDs{answer.LargerRecords}
+	}
+	return known.faults, known.fixes
+}
+
+func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Explanation) {
+	if c == nil {
+		return e
+	}
+	switch faults, fixes := d.behind(c); {
+	case faults != nil:
+		e = d.fromFault(&incident.Fault{Kinds: faults}, blocking || c.Kind == incident.SlowRejoin)
+		e.Simulated = !d.ClientView || len(d.Faults) > 0
+	case c.Kind == incident.NeverSynced:
+		e = d.missingSync()
+	default:
+		e.Title, e.Fixes = knownCauses[c.Kind].title, d.client.fixes(fixes...)
+	}
+	e.Name, e.Cause, e.Lines = c.Kind.String(), describe(c)+".", c.Lines
+	if d.Consumer && c.Kind == incident.SessionTimeouts {
+		e.Cause += " A static or librdkafka member also expires if it stops polling."
+	}
+	return e
+}
+
+// missingSync returns the candidates for a leader that sends no assignment.
+func (d *diagnoser) missingSync() (e finding.Explanation) {
+	offer(&e, "slow leader", `the client log goes on, without "synced"`, d.client.fixes(answer.FastAssignor))
+	offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), d.client.fixes(answer.FindCrash))
+	offer(&e, incident.FaultNetwork.Title(), incident.FaultNetwork.Check(), d.client.fixes(answer.RepairNetwork))
+	return e
+}
