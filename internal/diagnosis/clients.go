@@ -14,12 +14,10 @@ import (
 // client is what a group's logs show of its library and configuration.
 type client struct {
 	answer.Client
-	library     logs.Library
-	slowSign    string
-	rejoin      time.Duration
-	incremental bool // the group has used the consumer protocol, under which a restart stops no other member
-	evicted     bool // a session has expired
-	static      bool // the group already uses static membership
+	library  logs.Library
+	slowSign string
+	rejoin   time.Duration
+	static   bool // the group already uses static membership
 }
 
 // libraryOf returns the library of the client with the most serious fault, or else of any client.
@@ -78,12 +76,10 @@ func clientOf(g *incident.Group) client {
 	if c.Switch == answer.ClientNamed("java").Switch && listsCooperative(g) {
 		c.Switch = "one rolling restart if all members list it already, as the logged ones do"
 	}
-	converted := g.Consumer || g.ClientView && g.Reconciliation.Clients
-	if converted || slices.ContainsFunc(g.Rebalances, secondRound) {
+	c.ConsumerProtocol = g.Consumer || g.ClientView && g.Reconciliation.Clients
+	if c.ConsumerProtocol || slices.ContainsFunc(g.Rebalances, secondRound) {
 		c.Cooperative = ""
 	}
-	c.evicted = slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomExpired })
-	c.ConsumerProtocol, c.incremental = converted, g.UsedConsumerProtocol()
 	return c
 }
 

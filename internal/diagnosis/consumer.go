@@ -61,24 +61,22 @@ func (d *diagnoser) slowRevocation() findings {
 // slowAssignment finds a slow revocation in the member's own log, which is all there is without the coordinator's DEBUG log.
 func (d *diagnoser) slowAssignment() findings {
 	var worst *incident.Fault
-	took := func(f *incident.Fault) time.Duration { return f.Until.Sub(f.At) }
+	var longest time.Duration
 	for i := range d.Faults {
-		if f := &d.Faults[i]; d.slowToApply(f) && (worst == nil || took(f) > took(worst)) {
-			worst = f
+		f := &d.Faults[i]
+		ownID := f.Member != "" && incident.ClientOf(f.Member) == string(f.Member) // as only the consumer protocol has
+		if took := f.Until.Sub(f.At); f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && ownID && took > longest {
+			worst, longest = f, took
 		}
 	}
-	if worst == nil {
+	if worst == nil || !d.Reconciliation.Clients {
 		return nil
 	}
 	verdict := finding.Slow
-	if took(worst) > d.stuckAfter {
+	if longest > d.stuckAfter {
 		verdict = finding.Stuck
 	}
-	return foundAt(worst.At, verdict, "waited "+rounded.Duration(took(worst))+" for a member to apply its assignment", d.fromFault(worst, true))
-}
-
-func (d *diagnoser) slowToApply(f *incident.Fault) bool {
-	return d.Reconciliation.Clients && f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Member != "" && incident.ClientOf(f.Member) == string(f.Member)
+	return foundAt(worst.At, verdict, "waited "+rounded.Duration(longest)+" for a member to apply its assignment", d.fromFault(worst, true))
 }
 
 func (d *diagnoser) revocation(v finding.Verdict) findings {

@@ -30,20 +30,19 @@ type diagnoser struct {
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
 func Report(g *incident.Group, o incident.Options) finding.Group {
-	r, c := finding.Group{Incidents: Incidents(g, o)}, clientOf(g)
+	r := finding.Group{Incidents: Incidents(g, o)}
 	limitHeadline(r.Incidents)
 	for i, in := range r.Incidents {
 		if i == 0 || in.Findings[0].Verdict.Problem() || in.Findings[0].Rank > 0 {
 			r.Findings = append(r.Findings, in.Findings...)
 		}
 	}
-	var errors []finding.Cause
 	for _, cause := range g.Causes {
 		r.Causes = append(r.Causes, finding.Cause{Cause: cause, Name: cause.Kind.String(), Sentence: describe(&cause)})
 	}
-	for _, logged := range g.Errors {
-		e := c.explainError(logged.Name, logged.Lines)
-		errors = append(errors, finding.Cause{Cause: incident.Cause{Lines: e.Lines}, Name: e.Name, Sentence: e.Cause})
+	var errors []finding.Cause
+	for _, e := range g.Errors {
+		errors = append(errors, finding.Cause{Cause: incident.Cause{Lines: e.Lines}, Name: clientError, Sentence: describeError(e.Name).cause})
 	}
 	if r.Findings[0].Verdict == finding.ClientError {
 		r.Causes, errors = errors, r.Causes

@@ -19,6 +19,7 @@ type knownError struct {
 }
 
 const (
+	clientError  = string(finding.ClientError) // as the name of a cause
 	rejected     = "rejected a consumer"
 	unapplied    = "has a consumer that cannot apply its assignment"
 	noPartitions = "has a consumer that gets no partitions"
@@ -91,7 +92,7 @@ func describeError(name string) knownError {
 func (c *client) explainError(name string, lines []logs.Place) finding.Explanation {
 	known := describeError(name)
 	return finding.Explanation{
-		Name: "client-error", Title: strings.ReplaceAll(name, "-", " "), Cause: known.cause, Lines: lines,
+		Name: clientError, Title: strings.ReplaceAll(name, "-", " "), Cause: known.cause, Lines: lines,
 		Fixes: c.fixes(known.fixes...), Root: known.root,
 	}
 }
@@ -108,8 +109,8 @@ func clientErrors(root bool) rule {
 	}
 }
 
-func (d *diagnoser) logged(clientError string) bool {
-	return slices.ContainsFunc(d.Errors, func(e incident.ClientError) bool { return e.Name == clientError })
+func (d *diagnoser) logged(name string) bool {
+	return slices.ContainsFunc(d.Errors, func(e incident.ClientError) bool { return e.Name == name })
 }
 
 func (d *diagnoser) duplicateInstance() findings {

@@ -45,7 +45,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	case incident.DetailDowngraded:
 		e.Fixes = d.client.fixes(answer.RestartConsumer, answer.FinishMigration)
 	case incident.DetailCommit:
-		e.Name, e.Simulated, e.Root = "client-error", false, true
+		e.Name, e.Simulated, e.Root = clientError, false, true
 	case incident.DetailTopicChange:
 		offer(&e, "deleted topic", `the broker logs "deleting offsets for topics"`, d.client.fixes(answer.SubscribeByName))
 		detail = incident.NoDetail

@@ -14,7 +14,7 @@ func (c *client) fixes(ids ...answer.FixID) []answer.Fix { return answer.Describ
 
 // fixesFor returns at least one fix for a candidate of a fault, the best first. blocking says that a rebalance waited.
 func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blocking bool) []answer.Fix {
-	c := d.client
+	c, expired := d.client, d.fault(incident.SymptomExpired) != nil
 	if f.Protocol != "" {
 		c.ConsumerProtocol = f.UsesConsumerProtocol()
 	}
@@ -22,7 +22,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	x := answer.Case{SessionExpired: true, Blocking: blocking, Static: c.static}
 	switch kind {
 	case incident.FaultCrash, incident.FaultRestart:
-		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, c.evicted || !c.static
+		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, expired || !c.static
 	case incident.FaultPause:
 		x.Fault, x.SessionExpired = answer.Pause, !d.anotherMayHaveCrashed(f)
 	case incident.FaultNetwork: // some libraries give up their member ID when the connection fails, whatever the timeout
@@ -48,8 +48,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if !x.Returned { // the candidates' table shows only the first fix
 			first = append(first, answer.RemoveMember)
 		}
-		if x.SessionExpired = x.Static && c.evicted; !x.SessionExpired {
-			if first = append(first, answer.CheckRestarts); c.static || c.incremental { // a restart stops no other member
+		if x.SessionExpired = x.Static && expired; !x.SessionExpired {
+			if first = append(first, answer.CheckRestarts); c.static || d.UsedConsumerProtocol() { // a restart stops no other member
 				return c.fixes(first...)
 			}
 		}

@@ -50,6 +50,8 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	slices.SortStableFunc(all, byHarm)
 	all = foldRepeats(all)
 	for i := range all {
+		slices.Sort(all[i].Starts)
+		all[i].Pattern = pattern(all[i].Starts)
 		noteScheduledExit(&all[i])
 	}
 	slices.SortStableFunc(all, byHarm)
@@ -83,10 +85,6 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
 		sum.MaybeHealthy += in.Count * in.MaybeHealthy
 		sum.Rebalances += in.Count * in.Rebalances
-	}
-	for i := range folded {
-		slices.Sort(folded[i].Starts)
-		folded[i].Pattern = pattern(folded[i].Starts)
 	}
 	return folded
 }

@@ -175,11 +175,9 @@ func limitHeadline(all []finding.Incident) {
 	lostMembers := func(in finding.Incident) bool {
 		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
 	}
-	if first := &all[0].Findings[0]; countsLost(first) && slices.ContainsFunc(all[1:], lostMembers) {
-		first.Summary += " in one incident"
+	f := &all[0].Findings[0]
+	countsLost := (f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout) && strings.HasPrefix(f.Summary, "lost ")
+	if countsLost && slices.ContainsFunc(all[1:], lostMembers) {
+		f.Summary += " in one incident"
 	}
-}
-
-func countsLost(f *finding.Finding) bool {
-	return (f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout) && strings.HasPrefix(f.Summary, "lost ")
 }
