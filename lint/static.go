@@ -230,6 +230,10 @@ func alwaysDynamic(f *scenario.Fleet) bool {
 func (v *view) staticSet(f *scenario.Fleet) string {
 	// A static member whose session expires can fence itself when it returns.
 	helps := !alwaysDynamic(f) && !v.IsDeployment(f) && !v.silentFor(f, &f.Plan, f.Plan.Config.SessionTimeout)
+	// One that stops polling does not leave, so its partitions wait a session timeout longer.
+	helps = helps && !v.happensTo(f, func(e scenario.Event) bool {
+		return e.Do == scenario.Stall && f.Plan.Config.MaxPollInterval > 0 && rare(e.For) >= f.Plan.Config.MaxPollInterval
+	})
 	v.eachRestart(func(_ int, e *scenario.Event, restarted running) {
 		away := rare(e.Down) + rare(f.Plan.Boot) + f.Plan.Config.HeartbeatInterval
 		helps = helps && (restarted.Name != f.Name || away < f.Plan.Config.SessionTimeout)

@@ -59,6 +59,9 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	for i := range all {
 		f := &all[i]
 		f.Handler = f.Handler && o.Client == "" && o.Assume == ""
+		if o.Client == logs.FranzGo.String() && f.UsesConsumerProtocol() { // which the member IDs may not show
+			f.Library = logs.FranzGo
+		}
 		if gone := f.Symptom == incident.SymptomExpired && f.Until == logs.NoTime; gone && len(f.Kinds) > 1 &&
 			f.Kinds[0] == incident.FaultCrash && profile.Framework == consumers.Streams { // which the client IDs did not show
 			f.Kinds, f.Also = slices.Concat([]incident.FaultKind{incident.FaultDeployment}, f.Kinds[:2]), slices.Concat(f.Kinds[2:], f.Also)

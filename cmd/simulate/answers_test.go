@@ -73,10 +73,19 @@ func TestAnswersKeepTheLaws(t *testing.T) {
 
 // A --set of lint has to suit all faults of a scenario, not only the one that its finding is about.
 func TestLintSetsDoNoHarm(t *testing.T) {
-	for _, seed := range []uint64{1000034, 1000074, 1000246, 1000428, 2000145, 2000364} {
+	for _, seed := range []uint64{1000034, 1000074, 1000246, 1000428, 2000145, 2000364, 2100066} {
 		c := &answerCase{Planted: drawn.Plant(seed), t: t, seed: seed, file: filepath.Join(t.TempDir(), "orders.toml")}
 		save(t, c.file, c.Text())
 		if c.lintDoesNoHarm(); c.breaches != nil {
+			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
+		}
+	}
+}
+
+// Under the consumer protocol, franz-go takes a new member ID after an eviction. That is no restart.
+func TestCommandsAgreeOnANewMemberID(t *testing.T) {
+	for _, seed := range []uint64{2000050, 2000203, 2100284} {
+		if c := checkAnswers(t, seed, nil); c.breaches != nil {
 			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
 		}
 	}
