@@ -36,7 +36,7 @@ var faultWords = map[FaultKind]struct{ title, check string }{
 	FaultSlow:        {"slow processing", "a poll timeout in the client log; batch duration"},
 	FaultDeployment:  {"deployment or shutdown", "shutdown lines in the client log; rollout history"},
 	FaultCoordinator: {"coordinator move", "a broker logs that it loads __consumer_offsets"},
-	FaultDuplicate:   {"duplicate group.instance.id", "FENCED_INSTANCE_ID in a client log"},
+	FaultDuplicate:   {"duplicate group.instance.id", "a second process logs FENCED_INSTANCE_ID"},
 }
 
 func (k FaultKind) String() string { return string(k) }

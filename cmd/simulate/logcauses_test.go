@@ -12,7 +12,7 @@ import (
 // Each seed stands for a kind of broker log that is easy to misread.
 func TestLogsNameThePlantedCause(t *testing.T) {
 	for name, seeds := range map[string][]uint64{
-		"kafka-go takes 9s to rejoin":             {2000043, 2000084, 2000222, 2000265, 2000315},
+		"kafka-go takes 10s to rejoin":            {2000043, 2000084, 2000222, 2000265, 2000315, 2001043},
 		"a leave without a reason after a crash":  {2000115, 2000475},
 		"delayed requests fence their own sender": {2000012, 2000545},
 		"a commit without a member ID is fenced":  {2001400},

@@ -42,8 +42,8 @@ var table = []Behaviour{
 		SlowSign: "a ConsumeClaim that outlasts the rebalance timeout",
 	},
 	{
-		Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, Rejoin: 10 * time.Second,
-		SlowSign: notJoined,
+		Name: "kafka-go", Library: logs.KafkaGo, clientID: id(`segmentio/kafka-go`), OneNotice: true, SlowSign: notJoined,
+		Rejoin: 11 * time.Second, // it first waits for a fetch of up to 10s
 	},
 	{
 		Name: "kafkajs", Library: logs.KafkaJS, clientID: id(`^kafkajs$`), HandlerHeartbeats: true, NoPollTimeout: true,

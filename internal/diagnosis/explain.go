@@ -78,8 +78,6 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 			fixes[0].Change += ", or the handler"
 		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
 			check, fixes = "librdkafka only: MAXPOLL in the client log", answer.Describe(answer.ClientNamed("librdkafka"), answer.ShortenBatches)
-		case kind == incident.FaultDuplicate && f.Kinds[0] == incident.FaultNetwork: // both fence a member
-			check = "two processes were running with that ID"
 		case kind == incident.FaultSlow:
 			check = cmp.Or(d.client.slowSign, check)
 		}
