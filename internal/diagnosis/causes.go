@@ -24,11 +24,18 @@ var knownCauses = [incident.NumCauseKinds]struct {
 	incident.SessionTimeouts: {
 		title: "session timeout", faults: silenced, unproven: kinds{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork},
 	},
-	incident.PollTimeouts: {title: "poll timeout", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultDeployment}},
-	incident.SlowRejoin:   {title: "slow rejoin", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultCrash}},
-	incident.Restarts:     {title: "restart", faults: kinds{incident.FaultDeployment}, unproven: kinds{incident.FaultRestart, incident.FaultSlow}},
+	incident.PollTimeouts: {
+		title: "poll timeout", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultDeployment},
+	},
+	incident.SlowRejoin: {
+		title: "slow rejoin", faults: kinds{incident.FaultSlow}, unproven: kinds{incident.FaultSlow, incident.FaultCrash},
+	},
+	incident.Restarts: {
+		title: "restart", faults: kinds{incident.FaultDeployment}, unproven: kinds{incident.FaultRestart, incident.FaultSlow},
+	},
 	incident.DuplicateInstance: {
-		title: "duplicate group.instance.id", faults: kinds{incident.FaultDuplicate}, unproven: kinds{incident.FaultNetwork, incident.FaultDuplicate},
+		title: "duplicate group.instance.id", faults: kinds{incident.FaultDuplicate},
+		unproven: kinds{incident.FaultNetwork, incident.FaultDuplicate},
 	},
 	incident.Departures:       {title: "members leaving", faults: kinds{incident.FaultDeployment}},
 	incident.CoordinatorMoved: {title: "coordinator moved or unavailable", faults: kinds{incident.FaultCoordinator}},

@@ -42,7 +42,8 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 	}
 	var errors []finding.Cause
 	for _, e := range g.Errors {
-		errors = append(errors, finding.Cause{Cause: incident.Cause{Lines: e.Lines}, Name: clientError, Sentence: describeError(e.Name).cause})
+		sentence := describeError(e.Name).cause
+		errors = append(errors, finding.Cause{Cause: incident.Cause{Lines: e.Lines}, Name: clientError, Sentence: sentence})
 	}
 	if r.Findings[0].Verdict == finding.ClientError {
 		r.Causes, errors = errors, r.Causes
@@ -98,9 +99,10 @@ func (d *diagnoser) inferred(f *finding.Finding) bool {
 
 // rank returns the place of a fault among the group's faults by harm, from 1, or 0 if it is nil or not one of them.
 func (d *diagnoser) rank(f *incident.Fault) int {
-	return 1 + slices.IndexFunc(d.faults, func(same []incident.Fault) bool {
-		return f != nil && slices.ContainsFunc(same, func(o incident.Fault) bool { return o.Member == f.Member && o.At == f.At && o.Symptom == f.Symptom })
-	})
+	isIt := func(o incident.Fault) bool {
+		return f != nil && o.Member == f.Member && o.At == f.At && o.Symptom == f.Symptom
+	}
+	return 1 + slices.IndexFunc(d.faults, func(same []incident.Fault) bool { return slices.ContainsFunc(same, isIt) })
 }
 
 // first returns the first element that matches, or nil.

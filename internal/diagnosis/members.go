@@ -99,7 +99,9 @@ func (d *diagnoser) pollTimeout() findings {
 }
 
 func (d *diagnoser) eviction() findings {
-	removals := slices.DeleteFunc(slices.Clone(d.faults), func(same []incident.Fault) bool { return !removal(&same[0]) || unwitnessed(&same[0]) })
+	removals := slices.DeleteFunc(slices.Clone(d.faults), func(same []incident.Fault) bool {
+		return !removal(&same[0]) || unwitnessed(&same[0])
+	})
 	var f *incident.Fault
 	if len(removals) > 0 {
 		f = &removals[0][0]
@@ -142,7 +144,8 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 		// Old libraries give no reason for a leave, so a member that left and returned may have had a poll timeout.
 		maybeSlow := f.Symptom == incident.SymptomLeft && f.Successor != "" && slices.Contains(f.Kinds, incident.FaultSlow) && !slowListed
 		isNew := !slices.ContainsFunc(named, func(k kinds) bool { return slices.Equal(k, f.Kinds) })
-		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && (removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout)) {
+		harmful := removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout
+		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && harmful) {
 			all, named = append(all, d.faultFinding(same)...), append(named, f.Kinds)
 		}
 	}
