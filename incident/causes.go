@@ -227,7 +227,7 @@ func saidFor(said string) CauseKind {
 	name := logs.ProtocolError(said)
 	switch {
 	case name == "REBALANCE_IN_PROGRESS", mentions(said, "already rebalancing", "revoke partitions", "after revoking", "normal rebalance",
-		"redistribute previously owned", "assignment done", "cooperative move"):
+		"redistribute previously owned", "assignment done", "cooperative move", trace.ScheduledRebalance):
 		return follows
 	case strings.Contains(name, "COORDINATOR"), mentions(said, "disconnect", "connection_down"):
 		return CoordinatorMoved

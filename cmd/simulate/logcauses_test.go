@@ -18,7 +18,7 @@ func TestLogsNameThePlantedCause(t *testing.T) {
 		"a commit without a member ID is fenced":  {2001400},
 		"static members expire in a poll loop":    {2001473},
 		"two poll timeouts resemble a deployment": {2002286},
-		"a join during a cooperative rebalance":   {2000891},
+		"a join during a cooperative rebalance":   {2000891, 2100419},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, seed := range seeds[:testenv.Scale(1, len(seeds))] {
