@@ -105,7 +105,9 @@ func (c Case) Candidates() []FixID {
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
 		return append(ids, RaiseSession, RaisePoll, LowerPoll, Cooperative)
-	case SlowAssignor, UnusedID:
+	case SlowAssignor:
+		return append(ids, RaiseSession, LowerSession, Cooperative)
+	case UnusedID:
 		return append(ids, LowerSession, Cooperative)
 	case ForcedRebalance, TopicChange:
 		return append(ids, Cooperative)
