@@ -84,7 +84,7 @@ func TestLintSetsDoNoHarm(t *testing.T) {
 
 // Under the consumer protocol, franz-go takes a new member ID after an eviction. That is no restart.
 func TestCommandsAgreeOnANewMemberID(t *testing.T) {
-	for _, seed := range []uint64{2000050, 2000203, 2100284} {
+	for _, seed := range []uint64{1499, 2000050, 2100284} {
 		if c := checkAnswers(t, seed, nil); c.breaches != nil {
 			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
 		}

@@ -154,6 +154,10 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			return o.Effect == answer.TradeOff && o.HealthyEvictions < advice.Current.HealthyEvictions
 		})
 	} else {
+		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
+		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
+			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool { return o.ID == fix.ID && o.Effect == answer.TradeOff })
+		})
 		id := advice.Options[a.Try].ID
 		if !slices.ContainsFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id }) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
