@@ -105,12 +105,12 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	r := chosen.report(g, o)
 	drafts := r.weigh(all, searches, chosen)
-	r.noteBlocker(g)
+	blocked := r.noteBlocker(g, chosen.story.ranked)
 	r.Selection = x.Selection
 	if worst := chosen.story.ranked; len(worst) > 0 && worst[0][0].Symptom <= incident.SymptomRemoved && x.idleFrom() != logs.NoTime {
 		r.Deserted = !slices.ContainsFunc(worst[0], func(f incident.Fault) bool { return f.Until != logs.NoTime && f.Until < x.idleFrom() })
 	}
-	if r.Verdict != NotReproduced && !r.Deserted && (r.Blocker == nil || !r.Blocker.Simulated) && !o.skipFixes {
+	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
@@ -180,11 +180,12 @@ func (d *draft) settingsUnlike(other *draft) []string {
 	return slices.DeleteFunc(list(d), func(s string) bool { return slices.Contains(theirs, s) })
 }
 
-// noteBlocker lowers the verdict if the logs show a problem that the scenario lacks.
-func (r *Reproduction) noteBlocker(g *incident.Group) {
+// noteBlocker lowers the verdict if the logs show a problem that the scenario lacks. It reports whether that problem
+// explains the incident, so that no change to the consumers is worth testing.
+func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault) bool {
 	f := diagnosis.Blocker(g)
 	if f == nil {
-		return
+		return false
 	}
 	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced ||
 		f.Verdict == finding.BrokerError && g.ByReason[trace.AppendFailed] > 0
@@ -198,6 +199,9 @@ func (r *Reproduction) noteBlocker(g *incident.Group) {
 	case r.Verdict != NotReproduced:
 		r.Verdict = PartlyReproduced
 	}
+	// A member commits before it rejoins, so failed writes make it late.
+	waitsForWrites := f.Verdict == finding.BrokerError && len(ranked) > 0 && ranked[0][0].Symptom == incident.SymptomLateJoin
+	return simulated || waitsForWrites
 }
 
 // extend lets the scenario run past the log, so that longer timeouts expire within it. If that adds rebalances which

@@ -38,6 +38,7 @@ func TestReproduceCases(t *testing.T) {
 		},
 		{"consumer-broker.log", []string{`^REPRODUCED`, `Assumed client=java, max.poll.interval.ms=`}, `more downtime`},
 		{"sync-fails.log", []string{`^NOT REPRODUCED`, `SyncGroup keeps failing`}, `Try A`},
+		{"writes-fail.log", []string{`^NOT FULLY REPRODUCED`, `in-sync replicas`}, `Try A|cooperative|for a member`},
 		{"never-joined.log", []string{`^NOT REPRODUCED.* never became a member`}, `poll interval|max.poll`},
 		{"only-member-gone.log", []string{`No setting helps a group without consumers`}, `partition-min`},
 		{"streams-closed.log", []string{`^REPRODUCED: shutdown without LeaveGroup`, `assumes deployment`}, `did not match`},

@@ -42,6 +42,7 @@ func typedAgain(c *cobra.Command, paths []string) []string {
 func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 	const mostChanges = 3
 	repeatable := f.command != nil && len(strings.Join(f.command, " ")) <= longestRepeat
+	lacksCause := r.Blocker != nil && !r.Blocker.Simulated && len(r.Current) == 0
 	switch {
 	case f.out == "" && !repeatable:
 		return []string{"reproduce", "--help"}
@@ -51,7 +52,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 			name = fmt.Sprintf("incident-%d.toml", n)
 		}
 		return slices.Concat(f.command, []string{"-o " + name})
-	case (r.Verdict == reproduce.NotReproduced || len(r.Hypotheses) == 0 && r.Goal == nil) && repeatable:
+	case (r.Verdict == reproduce.NotReproduced || lacksCause || len(r.Hypotheses) == 0 && r.Goal == nil) && repeatable:
 		flags := slices.IndexFunc(f.command, func(word string) bool { return strings.HasPrefix(word, "--") }) // --output is one
 		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
 	case r.Goal != nil && r.Goal.Written:
