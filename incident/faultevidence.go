@@ -185,7 +185,9 @@ func (g *group) faults(f *Fold) []Fault {
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)
-	noteRetired(all, c.clues, g.clues.changes.list())
+	joined := firstJoins(c.clues, g.clues.changes.list())
+	all = noteRenamed(all, joined)
+	noteRetired(all, joined)
 	noteReplacedBefore(all)
 	brokerSaw := len(all) > 0
 	var runs []*run

@@ -2,20 +2,40 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 )
 
-// noteRollouts decides the leaves without a reason that form a rolling deployment. Only Java and franz-go give a reason.
-func (c *classifier) noteRollouts(members int) {
-	var series []*Fault
-	decide := func() {
-		// Two members of three may also have had a poll timeout each.
-		most := len(series) >= max(2, min(3, members)) && 2*len(series) > members
-		if !most || !c.replacedInTurn(series) {
-			return
+// inSeries returns the faults that match, split wherever more than a step of a deployment passes between two.
+func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
+	last := logs.NoTime
+	for i := range all {
+		f := &all[i]
+		if f.At == logs.NoTime || !matches(f) {
+			continue
 		}
-		for _, f := range series {
+		if list == nil || elapsed(last, f.At) > rolloutStep {
+			list = append(list, nil)
+		}
+		list[len(list)-1], last = append(list[len(list)-1], f), f.At
+	}
+	return list
+}
+
+// noteRollouts decides the faults that form a rolling deployment: leaves without a reason, which only Java and franz-go
+// give, and evictions of static members whose restart outlasts their session.
+func (c *classifier) noteRollouts(members int) {
+	isRollout := func(steps []*Fault, restart time.Duration) bool {
+		// Two members of three may also have had a poll timeout each.
+		most := len(steps) >= max(2, min(3, members)) && 2*len(steps) > members
+		return most && c.replacedInTurn(steps, restart)
+	}
+	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
+		if !isRollout(leaves, restartWithin) {
+			continue
+		}
+		for _, f := range leaves {
 			if slices.Contains(f.Kinds, FaultSlow) && f.blocked < slowJoin {
 				f.Evidence = f.subject() + " left the group."
 				f.conclude("The members were replaced one after another, once each.", FaultDeployment)
@@ -23,23 +43,33 @@ func (c *classifier) noteRollouts(members int) {
 			}
 		}
 	}
-	for i := range c.faults {
-		f := &c.faults[i]
-		if f.Symptom != SymptomLeft || f.At == logs.NoTime {
+	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
+		if !isRollout(restarts, rolloutStep) {
 			continue
 		}
-		if len(series) > 0 && elapsed(series[len(series)-1].At, f.At) > rolloutStep {
-			decide()
-			series = nil
+		for _, f := range restarts {
+			if f.Symptom != SymptomExpired {
+				continue
+			}
+			f.Evidence = "Static members expired and returned one after another, as in a rolling deployment."
+			f.conclude("They send no LeaveGroup, so a restart that outlasts the session timeout evicts them.", FaultDeployment, FaultRestart)
+			if f.Also = nil; !c.reasoned { // a join reason would show that the process survived
+				f.Also = []FaultKind{FaultPause}
+			}
 		}
-		series = append(series, f)
 	}
-	decide()
+}
+
+// mayBeStaticRestart reports whether a static member returned with a new member ID, and no client log shows why.
+func (c *classifier) mayBeStaticRestart(f *Fault) bool {
+	returned := f.Symptom == SymptomExpired && f.Successor != "" && elapsed(f.At, f.Until) < rolloutStep
+	return (returned || f.Symptom == SymptomReplaced) && slices.Contains(f.Kinds, FaultRestart) &&
+		c.logOf[f.Member] == nil && c.static(f.Member)
 }
 
 // replacedInTurn reports whether each of the members that left was replaced, and no replacement left too. Consumers that
 // stop polling leave repeatedly, or all at once when a shared dependency hangs.
-func (c *classifier) replacedInTurn(leaves []*Fault) bool {
+func (c *classifier) replacedInTurn(leaves []*Fault, restart time.Duration) bool {
 	first, last := leaves[0].At, leaves[len(leaves)-1].At
 	for _, f := range leaves {
 		if i, ok := c.added[f.Member]; ok && c.clues[i].at > first {
@@ -49,7 +79,7 @@ func (c *classifier) replacedInTurn(leaves []*Fault) bool {
 	around, between := 0, 0
 	for _, i := range c.added {
 		at := c.clues[i].at
-		if at > first.Add(-restartWithin) && at < last.Add(restartWithin) {
+		if at > first.Add(-restart) && at < last.Add(restart) {
 			around++
 		}
 		if at > first && at < last {

@@ -154,6 +154,9 @@ func (f *Fault) conclude(evidence string, kinds ...FaultKind) {
 	f.Kinds = kinds
 }
 
+// evicted reports whether the coordinator's session or rebalance timeout removed the member.
+func (f *Fault) evicted() bool { return f.Symptom == SymptomExpired || f.Symptom == SymptomNotRejoined }
+
 // subject names the member at the start of a sentence.
 func (f *Fault) subject() string { return cmp.Or(f.Client, "A consumer") }
 

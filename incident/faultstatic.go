@@ -1,7 +1,9 @@
 package incident
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/sim/wire"
@@ -9,8 +11,7 @@ import (
 
 // noteRetired marks the evictions of static members whose instance ID never returns. If they were shut down, a longer
 // session timeout only keeps their partitions idle for longer.
-func noteRetired(all []Fault, classic []clue, changes []change) {
-	joined := firstJoins(classic, changes)
+func noteRetired(all []Fault, joined map[string]logs.Instant) {
 	if len(joined) == 0 {
 		return
 	}
@@ -26,11 +27,8 @@ func noteRetired(all []Fault, classic []clue, changes []change) {
 		}) {
 			continue
 		}
-		own, static := joined[f.Client]
-		renamed := false
-		for _, at := range joined {
-			renamed = renamed || at != logs.NoTime && elapsed(at, f.At).Abs() < 2*usualGroupSession && (own == logs.NoTime || elapsed(own, at) > usualGroupSession)
-		}
+		_, static := joined[f.Client]
+		renamed := newInstances(joined, f, 2*usualGroupSession) > 0
 		// A classic static member shuts down without a trace in the broker's log.
 		untraced := f.Protocol == wire.ClassicProtocol && f.Kinds[0] == FaultCrash && len(f.Kinds) > 2
 		switch stopped := slices.Contains(f.Kinds, FaultDeployment); {
@@ -47,6 +45,52 @@ func noteRetired(all []Fault, classic []clue, changes []change) {
 			f.Evidence += " Its instance ID did not return in this log."
 		}
 	}
+}
+
+// newInstances counts the instance IDs that are younger than that of a fault, and joined up to a time before it or soon after.
+func newInstances(joined map[string]logs.Instant, f *Fault, before time.Duration) (n int) {
+	own := joined[f.Client]
+	for _, at := range joined {
+		near := at != logs.NoTime && elapsed(at, f.At) < before && elapsed(f.At, at) < 2*usualGroupSession
+		if near && (own == logs.NoTime || elapsed(own, at) > usualGroupSession) {
+			n++
+		}
+	}
+	return n
+}
+
+// noteRenamed finds a deployment that replaced several classic static members by as many new instance IDs. The old members
+// stay until either timeout removes them, which can take a join phase and a sync phase.
+func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
+	const longestStay = 2*defaultPollInterval + usualGroupSession
+	var retired []*Fault
+	for i := range all {
+		f := &all[i]
+		_, static := joined[f.Client]
+		undecided := len(f.Kinds) > 2 && slices.Contains(f.Kinds, FaultCrash)
+		if static && undecided && f.evicted() && f.Successor == "" && !f.UsesConsumerProtocol() && newInstances(joined, f, longestStay) > 1 {
+			retired = append(retired, f)
+		}
+	}
+	if len(retired) < 2 || newInstances(joined, retired[len(retired)-1], longestStay) < len(retired) {
+		return all
+	}
+	for _, f := range retired {
+		f.Detail, f.Handler, f.Also = DetailRenamed, false, []FaultKind{f.Kinds[0]}
+		f.Evidence = fmt.Sprintf("%d static members were evicted for good, and new instance IDs joined.", len(retired))
+		f.conclude("Static members send no LeaveGroup, so rebalances wait for them.", FaultDeployment)
+	}
+	// The rebalance timeout ends a join phase without removing static members, so that wait was for them too.
+	waits := map[logs.Instant]bool{}
+	for i := range all {
+		wait := &all[i]
+		next := slices.IndexFunc(retired, func(f *Fault) bool { return f.Since == wait.Until })
+		if wait.Symptom == SymptomLateJoin && wait.Member == "" && next >= 0 {
+			retired[next].Since, waits[wait.At] = wait.Since, true
+			retired[next].blocked += elapsed(wait.At, wait.Until)
+		}
+	}
+	return slices.DeleteFunc(all, func(f Fault) bool { return f.Symptom == SymptomLateJoin && waits[f.At] })
 }
 
 // noteReplacedBefore adds slow processing to the candidates for a static member that was replaced and soon

@@ -181,7 +181,8 @@ func (d *diagnoser) stuck() findings {
 		summary = fmt.Sprintf("was stuck %s, for up to %s in %s", metrics.Times(d.StuckCount), rounded.Duration(s.For()), s.State)
 	}
 	f := d.blocker(s)
-	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && f.Kinds[0] != incident.FaultRestart {
+	saysWhy := f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed)
+	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy {
 		waited := *f
 		waited.Evidence += " The rebalance had to wait for it."
 		f = &waited
@@ -202,8 +203,8 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		during := f.At > s.Since.Add(time.Second) || f.At >= s.Since && f.Symptom >= incident.SymptomLateJoin
-		// A client that was removed during the wait may notice only afterwards.
-		noticedLater := d.ClientView && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
+		// A client that was removed during the wait may notice only afterwards, and a static member outlasts the wait.
+		noticedLater := (d.ClientView || f.Detail == incident.DetailRenamed) && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
 		switch {
 		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
 		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:

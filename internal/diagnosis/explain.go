@@ -82,9 +82,12 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 			check = cmp.Or(d.client.slowSign, check)
 		}
 		offer(&e, title, check, fixes)
-		if last := fixes[len(fixes)-1]; last.ID == answer.RaiseSession && transient(kind) && !exited(f.Kinds[0]) {
-			last.If = title
+		last := fixes[len(fixes)-1]
+		switch last.If = title; {
+		case last.ID == answer.RaiseSession && transient(kind) && !exited(f.Kinds[0]):
 			tolerate = append(tolerate, last)
+		case last.ID == answer.Dynamic && kind == f.Kinds[0] && len(fixes) > 1:
+			e.Fixes = append(e.Fixes, last)
 		}
 	}
 	if mayBeCallback {

@@ -48,7 +48,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if !x.Returned { // the candidates' table shows only the first fix
 			first = append(first, answer.RemoveMember)
 		}
-		if x.SessionExpired = x.Static && expired; !x.SessionExpired {
+		if x.SessionExpired = x.Static && expired || x.Renamed; !x.SessionExpired {
 			if first = append(first, answer.CheckRestarts); c.static || d.UsedConsumerProtocol() { // a restart stops no other member
 				return c.fixes(first...)
 			}

@@ -199,10 +199,14 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 		return
 	}
 	table := textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}
-	for i, c := range f.Candidates {
+	general := func(fix answer.Fix) bool {
+		return !slices.ContainsFunc(f.Candidates, func(c finding.Candidate) bool { return c.Cause == fix.If })
+	}
+	shown := limited(slices.DeleteFunc(slices.Clone(f.Fixes), general), most)
+	for _, c := range f.Candidates {
 		cell := c.Check
-		for j, fix := range slices.DeleteFunc(slices.Clone(f.Fixes), func(x answer.Fix) bool { return x.If != c.Cause }) {
-			if i < most && j == 0 || most >= len(f.Fixes) {
+		for _, fix := range shown {
+			if fix.If == c.Cause {
 				cell += "\nFix: " + strings.Replace(fix.Change, "Fix the ", "Repair the ", 1) + "."
 			}
 		}
@@ -210,7 +214,7 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 	}
 	t.Table(table)
 	for _, fix := range f.Fixes {
-		if !slices.ContainsFunc(f.Candidates, func(c finding.Candidate) bool { return c.Cause == fix.If }) {
+		if general(fix) {
 			t.Labelled("Fix", fix.Change+".")
 		}
 	}

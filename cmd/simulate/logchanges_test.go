@@ -1,0 +1,135 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// brokerLog runs one fleet and returns the path of its broker log. keys and config are lines of the fleet and of its
+// configuration.
+func brokerLog(t *testing.T, keys, config, events string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "scenario.toml")
+	save(t, file, fmt.Sprintf(`duration = "20m"
+[brokers]
+count = 3
+[[topic]]
+name = "orders"
+partitions = 18
+[[fleet]]
+name = "app"
+topics = ["orders"]
+start = { every = "200ms" }
+%s
+[fleet.config]
+%s
+%s`, keys, config, events))
+	log, err := simulate("run", file, "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, file+".log", log)
+	return file + ".log"
+}
+
+func fleetOf(client string, count int, boot string, static bool) string {
+	return fmt.Sprintf("client = %q\ncount = %d\nboot = %q\nstatic = %t", client, count, boot, static)
+}
+
+func rolloutOf(kind string) string {
+	return fmt.Sprintf("[fleet.pod]\nkind = %q\n[[event]]\nat = \"5m\"\ndo = \"rollout\"\nwho = \"app\"\nkind = %[1]q\n", kind)
+}
+
+func eventAt(at, do string, keys ...string) string {
+	return fmt.Sprintf("[[event]]\nat = %q\ndo = %q\n%s\n", at, do, strings.Join(keys, "\n"))
+}
+
+// logAnswer is what analyze says about a log with one group.
+type logAnswer struct {
+	screen    string // on one line
+	incidents int    // that are not routine
+	logFinding
+}
+
+func answerTo(t *testing.T, log string) logAnswer {
+	t.Helper()
+	screen, err := simulate("analyze", log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := simulate("analyze", log, "--format", "json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var report struct {
+		Groups []struct {
+			Findings  []logFinding
+			Incidents []struct{ Routine bool }
+		}
+	}
+	if err := json.Unmarshal([]byte(text), &report); err != nil {
+		t.Fatal(err)
+	}
+	a := logAnswer{screen: strings.Join(strings.Fields(screen), " "), logFinding: report.Groups[0].Findings[0]}
+	for _, in := range report.Groups[0].Incidents {
+		if !in.Routine {
+			a.incidents++
+		}
+	}
+	return a
+}
+
+func (a *logAnswer) startsWithFixes(ids ...string) bool {
+	return len(a.Fixes) >= len(ids) && slices.EqualFunc(a.Fixes[:len(ids)], ids, func(f struct{ ID, If string }, id string) bool {
+		return f.ID == id
+	})
+}
+
+func TestAnalyzeNamesARolloutOfStaticMembers(t *testing.T) {
+	for _, c := range []struct {
+		name, fleet, config, kind, fix string
+	}{
+		{"removed by the rebalance timeout", fleetOf("franz-go", 3, "2s", true), "session.timeout.ms = 180000", "deployment", "stable-instance-id"},
+		{"expired in two rebalances", fleetOf("java", 5, "2s", true), "session.timeout.ms = 150000", "deployment", "stable-instance-id"},
+		{"the old leader never assigns", fleetOf("librdkafka", 9, "3s", true), "", "deployment", "stable-instance-id"},
+		{"restarts outlast the session", fleetOf("java", 5, "1m", true), "", "statefulset", "restart-sooner"},
+		{"join reasons show new processes", fleetOf("franz-go", 3, "50s", true), "", "statefulset", "restart-sooner"},
+		{"two slow restarts", fleetOf("librdkafka", 2, "150s", true), "", "statefulset", "restart-sooner"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			a := answerTo(t, brokerLog(t, c.fleet, c.config, rolloutOf(c.kind)))
+			if a.Cause != "deployment" || a.incidents != 1 || !a.startsWithFixes(c.fix, "dynamic-membership") {
+				t.Errorf("want one deployment with the fixes %s and dynamic-membership, got %+v", c.fix, a)
+			}
+		})
+	}
+}
+
+func TestReproduceTestsDynamicMembershipOnARollout(t *testing.T) {
+	for kind, log := range map[string]string{
+		"deployment":  brokerLog(t, fleetOf("franz-go", 3, "2s", true), "session.timeout.ms = 180000", rolloutOf("deployment")),
+		"statefulset": brokerLog(t, fleetOf("java", 3, "1m", true), "", rolloutOf("statefulset")),
+	} {
+		out, err := simulate("reproduce", log, "--assume", "deployment", "-o", log+".toml")
+		if err != nil || !strings.Contains(out, "A) dynamic membership") {
+			t.Errorf("%s: want dynamic membership first, got error %v and\n%s", kind, err, out)
+		}
+	}
+}
+
+func TestAnalyzeTakesNoOtherFaultOfStaticMembersForARollout(t *testing.T) {
+	pause := func(at, who string) string { return eventAt(at, "pause", "who = "+who, `for = "1m"`) }
+	for name, events := range map[string]string{
+		"one member pauses repeatedly": pause("3m", `"app-1"`) + pause("5m", `"app-1"`) + pause("7m", `"app-1"`),
+		"all pause together":           pause("3m", `"app"`),
+		"two crash":                    eventAt("5m", "kill", `who = ["app-1", "app-2"]`),
+	} {
+		if a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", true), "", events)); a.Cause == "deployment" {
+			t.Errorf("%s: %s", name, a.screen)
+		}
+	}
+}
