@@ -104,7 +104,7 @@ func (g *group) history(f *Fold) Group {
 	byReason(out.ByReason, c.byReason[:])
 	byReason(out.Evicted, g.evicted[:])
 	for _, w := range g.writers {
-		if b := f.writers.list[w].broker; b != logs.Unknown {
+		if b := f.writers.list[w].broker; b != logs.Unknown && !slices.Contains(out.Brokers, b) {
 			out.Brokers = append(out.Brokers, b)
 		}
 	}

@@ -50,6 +50,9 @@ func (w *writers) who(s *source, e *logs.Event) int32 {
 // named returns the writer with a broker's id. One whose source did not say its id so far may be it.
 func (w *writers) named(broker, nameless int32) int32 {
 	if of, ok := w.byBroker[broker]; ok {
+		if nameless >= 0 && w.list[nameless].broker == logs.Unknown { // another file of that broker
+			w.list[nameless].broker = broker
+		}
 		return of
 	}
 	if w.byBroker == nil {
@@ -75,6 +78,11 @@ func (w *writers) new(broker int32) int32 {
 	return int32(len(w.list) - 1)
 }
 
+// sameBroker reports whether two writers turned out to be one broker.
+func (w *writers) sameBroker(a, b int32) bool {
+	return a != nobody && b != nobody && w.list[a].broker != logs.Unknown && w.list[a].broker == w.list[b].broker
+}
+
 // claim takes that a broker became a coordinator.
 func (w *writers) claim(of int32, e *logs.Event) {
 	if e.Generation == logs.Unknown || e.Partition == logs.Unknown {
@@ -96,7 +104,7 @@ func (g *group) owned(f *Fold, w int32, e *logs.Event) bool {
 	if w == g.owner {
 		return true
 	}
-	if g.stored.alternates(e) {
+	if g.stored.alternates(e) || f.writers.sameBroker(w, g.owner) {
 		g.owns(f, w)
 		return true
 	}
