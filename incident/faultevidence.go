@@ -189,6 +189,7 @@ func (g *group) faults(f *Fold) []Fault {
 	all = noteRenamed(all, joined)
 	noteRetired(all, joined)
 	noteReplacedBefore(all)
+	noteCrashLoops(all)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {

@@ -91,6 +91,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "deployment with new instance IDs"
 	case k == FaultDeployment && d == DetailStays:
 		return "shutdown without LeaveGroup"
+	case k == FaultRestart && d == detailLoop:
+		return "crash loop"
 	case d == DetailUnsubscribed:
 		return "unsubscribe() call"
 	case d == DetailCommit:

@@ -68,7 +68,8 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 		f := &all[i]
 		_, static := joined[f.Client]
 		undecided := len(f.Kinds) > 2 && slices.Contains(f.Kinds, FaultCrash)
-		if static && undecided && f.evicted() && f.Successor == "" && !f.UsesConsumerProtocol() && newInstances(joined, f, longestStay) > 1 {
+		gone := f.evicted() && f.Successor == "" && !f.UsesConsumerProtocol()
+		if static && undecided && gone && newInstances(joined, f, longestStay) > 1 {
 			retired = append(retired, f)
 		}
 	}

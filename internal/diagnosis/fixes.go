@@ -23,6 +23,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	switch kind {
 	case incident.FaultCrash, incident.FaultRestart:
 		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, expired || !c.static
+		if d.replacementEvicted(f) { // a deployment without close() evicts each consumer only once
+			first = append(first, answer.FindCrash)
+		}
 	case incident.FaultPause:
 		x.Fault, x.SessionExpired = answer.Pause, !d.anotherMayHaveCrashed(f)
 	case incident.FaultNetwork: // some libraries give up their member ID when the connection fails, whatever the timeout
@@ -64,6 +67,22 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	}
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool { return slices.Contains(first, id) })
 	return c.fixes(append(first, rest...)...)
+}
+
+// replacementEvicted reports whether, among the faults like one, a member's replacement was soon evicted too.
+func (d *diagnoser) replacementEvicted(f *incident.Fault) bool {
+	rank := d.rank(f)
+	if rank == 0 || !removal(f) {
+		return false
+	}
+	replaced := map[string]logs.Instant{}
+	for _, o := range d.faults[rank-1] {
+		if at, ok := replaced[string(o.Member)]; ok && o.Member != "" && o.At.Sub(at) < loopPeriod {
+			return true
+		}
+		replaced[string(o.Successor)] = o.At
+	}
+	return false
 }
 
 // anotherMayHaveCrashed reports whether a longer session timeout would prolong the outage of another consumer.

@@ -25,7 +25,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	switch {
 	case m.Instance == "" && d.retriedJoin(m):
 		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."
-	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow), f.Kinds[0] == incident.FaultDeployment && m.Instance != "", f.UsesConsumerProtocol():
+	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow), f.UsesConsumerProtocol(),
+		f.Kinds[0] == incident.FaultDeployment && m.Instance != "":
 		return ""
 	case m.Instance != "" && f.Successor == "":
 		return "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."

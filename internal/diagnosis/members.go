@@ -113,7 +113,8 @@ func (d *diagnoser) eviction() findings {
 	case d.pollTimeoutsExplainEvictions():
 	case n == 1 && f != nil && f.Detail == incident.DetailDowngraded && d.logged(logs.GroupDowngraded):
 		return foundAt(d.evictions.last, finding.Eviction, describeError(logs.GroupDowngraded).summary, d.explain(f, c, false))
-	case len(removals) > 1, len(removals) == 1 && n == 0 && f.Successor != "":
+	case len(removals) > 1, len(removals) == 1 && n == 0 && f.Successor != "",
+		len(removals) == 1 && d.Consumer && d.replacementEvicted(f): // only faults can name the client behind member IDs
 		return d.faultFinding(removals[0])
 	case n > 0:
 		return d.evictions.finding(finding.Eviction, d.explain(f, c, false))

@@ -1,0 +1,77 @@
+package incident
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/sim/wire"
+)
+
+// detailLoop marks the evictions of a consumer that keeps restarting.
+const detailLoop = DetailStays + 1
+
+// longestLoopStep is the longest time between two evictions in a crash loop. Kubernetes backs off for up to 5 minutes.
+const longestLoopStep = 10 * time.Minute
+
+// noteCrashLoops gives one explanation to the evictions of a consumer whose replacements are evicted in turn. Taken alone,
+// each looks like a restart, a pause or a crash, depending on when the next process joined. A deployment replaces each
+// member only once, even if all share a client ID.
+func noteCrashLoops(all []Fault) {
+	open := map[wire.MemberID]*Fault{}
+	for i := range all {
+		if f := &all[i]; f.mayHaveExited() {
+			open[f.Member] = f
+		}
+	}
+	for i := range all {
+		var chain []*Fault
+		for f := &all[i]; f != nil && open[f.Member] == f; f = open[f.Successor] {
+			if len(chain) > 0 && elapsed(chain[len(chain)-1].At, f.At) > longestLoopStep {
+				break
+			}
+			chain = append(chain, f)
+			delete(open, f.Member)
+		}
+		restarts := slices.DeleteFunc(slices.Clone(chain), func(f *Fault) bool { return f.Kinds[0] != FaultRestart })
+		if len(chain) < leastLoop || len(restarts) < 2 {
+			continue
+		}
+		// Several stale members of one consumer can overlap, so the chain skips some.
+		var loop []*Fault
+		for j := i; j < len(all); j++ {
+			f := &all[j]
+			same := open[f.Member] == f && f.Client == chain[0].Client && elapsed(chain[len(chain)-1].At, f.At) < usualGroupSession
+			if same || slices.Contains(chain, f) {
+				loop = append(loop, f)
+				delete(open, f.Member)
+			}
+		}
+		concludeLoop(loop, *restarts[0])
+	}
+}
+
+func (f *Fault) mayHaveExited() bool {
+	exits := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
+	return exits && f.evicted() && f.Member != "" && f.Detail == NoDetail
+}
+
+// concludeLoop gives all evictions of a loop the candidates of one that looks like a restart.
+func concludeLoop(loop []*Fault, restart Fault) {
+	evidence := fmt.Sprintf("%s was evicted %d times", loop[0].subject(), len(loop))
+	if loop[0].Client != loop[1].Client { // member IDs of the consumer protocol name no client
+		evidence = fmt.Sprintf("A member and its replacements were evicted %d times", len(loop))
+	}
+	if took := elapsed(loop[0].At, loop[len(loop)-1].At); took > 0 {
+		evidence += ", about every " + roughly(took/time.Duration(len(loop)-1))
+	}
+	keeps := " keeps"
+	if len(restart.Kinds) > 1 {
+		keeps = " probably keeps"
+	}
+	evidence += ". The consumer" + keeps + " restarting without LeaveGroup."
+	kinds := slices.DeleteFunc(slices.Clone(restart.Kinds), func(k FaultKind) bool { return k == FaultCrash })
+	for _, f := range loop {
+		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = detailLoop, evidence, kinds, restart.Also, false
+	}
+}
