@@ -26,6 +26,7 @@ type diagnoser struct {
 	evictions, pollTimeouts losses
 	findings                []finding.Finding
 	planned                 *finding.Explanation // set if a cheap deployment or scaling explains all rebalances
+	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
 }
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
@@ -80,6 +81,7 @@ func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
 	d.evictions, d.pollTimeouts = lossesOf(g)
+	d.moved = d.briefMoves()
 	d.planned = d.plannedChange()
 	d.findings = d.apply()
 	for i := range d.findings {
@@ -204,7 +206,8 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		f := &d.Faults[i]
 		during := f.At > s.Since.Add(time.Second) || f.At >= s.Since && f.Symptom >= incident.SymptomLateJoin
 		// A client that was removed during the wait may notice only afterwards, and a static member outlasts the wait.
-		noticedLater := (d.ClientView || f.Detail == incident.DetailRenamed) && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
+		showsLater := d.ClientView || f.Detail == incident.DetailRenamed
+		noticedLater := showsLater && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
 		switch {
 		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
 		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:
@@ -247,7 +250,7 @@ func (d *diagnoser) slowJoin() findings {
 
 func (d *diagnoser) coordinatorLost() findings {
 	c, f := d.cause(incident.CoordinatorMoved), d.fault(incident.SymptomCoordinator)
-	if c == nil || c.Possible {
+	if c == nil || c.Possible || d.moved != nil {
 		return nil
 	}
 	brokersMoved := d.TimeIn[incident.Elsewhere] > 0 || d.State == incident.Elsewhere || len(d.Brokers) > 1

@@ -34,6 +34,8 @@ func (d *diagnoser) usualCause() finding.Explanation {
 	switch c := d.mainCause(); {
 	case d.planned != nil:
 		return *d.planned
+	case d.moved != nil && c.Kind == incident.CoordinatorMoved:
+		return *d.moved
 	case c == nil:
 		return finding.Explanation{}
 	case c.Kind == incident.Startup:
@@ -199,14 +201,14 @@ func (d *diagnoser) doubt() string {
 		return "has no timestamps, so durations are unknown"
 	case d.State == incident.PreparingRebalance, d.State == incident.CompletingRebalance, d.State == incident.Reconciling:
 		return "began a rebalance, and the log does not show its end"
-	case slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.HeartbeatsFailed > 0 }):
+	case d.moved == nil && slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.HeartbeatsFailed > 0 }):
 		return "has a consumer with failed heartbeats, but no eviction is logged"
 	case d.Longest[incident.Reconciling] > d.stuckAfter:
 		return "was in Reconciling for " + rounded.Duration(d.Longest[incident.Reconciling]) + ", and the log shows no slow revocation"
 	case d.reconcilingClients(), recordedQuiet(d.Group):
 	case d.UnseenCount > 0, slices.ContainsFunc(d.Rebalances, untimed):
 		return "had rebalances that the log does not cover completely"
-	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed):
+	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed) && d.moved == nil:
 		if d.Generation >= highGeneration {
 			return fmt.Sprintf("is at generation %d, but the log shows no complete rebalance", d.Generation)
 		}

@@ -160,6 +160,11 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all, faults = append(all, in), append(faults, stops)
 	}
 	d.measure(all, faults)
+	if d.moved != nil && all[0].Title != d.moved.Title {
+		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)
+		in.Routine, in.Findings = true, foundAt(in.Starts[0], finding.NoProblem, "got a new coordinator", *d.moved)
+		all = append(all, in)
+	}
 	return all
 }
 
@@ -328,6 +333,8 @@ func healthySummary(g *incident.Group) string {
 		return "had no rebalance in " + rounded.Duration(g.To.Sub(g.From)) + " and is Stable"
 	case none && g.ClientView:
 		return "has consumers that applied each assignment without delay"
+	case none && g.TimeIn[incident.Elsewhere] > 0 && !endsEmpty(g):
+		return "had no rebalance"
 	case none:
 		return "had no members"
 	}

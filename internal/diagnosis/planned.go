@@ -23,6 +23,47 @@ func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d
 // ordinaryWait reports whether a fault is only a join phase that the members' library may always need.
 func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
 
+// briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat
+// interval, and none cost a member or a rebalance. Otherwise it returns nil.
+func (d *diagnoser) briefMoves() *finding.Explanation {
+	c := d.cause(incident.CoordinatorMoved)
+	if c == nil || c.Rebalances > 0 || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
+		return nil
+	}
+	var longest time.Duration
+	moves := 0
+	for i, s := range d.Spans {
+		if s.State != incident.Elsewhere {
+			continue
+		}
+		// A broker that was killed logs no unload, so the outage began before this span.
+		measured := i > 0 && !d.Spans[i-1].Lost && !s.Open && !s.Lost
+		if !measured || s.For() > incident.LateJoin || d.disturbed(&s) {
+			return nil
+		}
+		moves, longest = moves+1, max(longest, s.For())
+	}
+	loads := slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator })
+	if moves == 0 || moves != len(loads) {
+		return nil
+	}
+	return &finding.Explanation{
+		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: c.Lines,
+		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group had no coordinator for at most %s "+
+			"and kept its members. This needs no fix.", metrics.Times(moves), rounded.Duration(longest)),
+	}
+}
+
+// disturbed reports whether a rebalance or a member's fault occurred during a span, or within a session timeout after it.
+func (d *diagnoser) disturbed(s *incident.Span) bool {
+	until := s.Until.Add(time.Minute)
+	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
+	ofMember := func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator && overlaps(f.At, f.At) }
+	return slices.ContainsFunc(d.Faults, ofMember) ||
+		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return overlaps(r.At, r.Until) }) ||
+		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return overlaps(e.At, e.At) })
+}
+
 // isChange reports whether a cause is a deployment or scaling.
 func isChange(k incident.CauseKind) bool {
 	return k == incident.Restarts || k == incident.Departures || k == incident.NewMembers
@@ -44,7 +85,7 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 		return nil
 	case stopped > 0:
 		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
-		if newcomers != nil || d.cause(incident.Restarts) != nil {
+		if newcomers != nil || d.cause(incident.Restarts) != nil || d.Consumer && d.replacementsJoined() {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
 		}
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.fault(incident.SymptomLeft, incident.SymptomReplaced).Lines
@@ -52,7 +93,7 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 		e.Name, e.Cause = newcomers.Kind.String(), "a scale-up or a gradual startup: new members joined"
 		e.Title, e.Lines = "scale-up", newcomers.Lines
 	default:
-		return nil
+		return d.moved
 	}
 	e.Cause = "This looks like " + e.Cause + "."
 	if total > 0 {
@@ -66,6 +107,23 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 	}
 	e.Cause += " If it was planned, it needs no fix."
 	return &e
+}
+
+// replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the
+// newest members, and a deployment the oldest. Joins to a consumer group start no rebalance, so no cause counts them.
+func (d *diagnoser) replacementsJoined() bool {
+	const startTogether = time.Minute
+	stops, newestStopped := d.gracefulStops(), logs.NoTime
+	for i := range d.Fleet {
+		if m := &d.Fleet[i]; m.Left != logs.NoTime {
+			newestStopped = max(newestStopped, m.Joined)
+		}
+	}
+	from, to := stops[0].At, stops[len(stops)-1].At
+	return slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
+		near := m.Joined > from.Add(-betweenChanges) && m.Joined < to.Add(betweenChanges)
+		return near && (m.Joined > from || m.Joined > newestStopped.Add(startTogether))
+	})
 }
 
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
@@ -83,7 +141,8 @@ func (d *diagnoser) onlyGraceful() bool {
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
-		if !graceful(f) && !shortWait && !ordinaryWait(f) {
+		briefMove := f.Symptom == incident.SymptomCoordinator && d.moved != nil
+		if !graceful(f) && !shortWait && !briefMove && !ordinaryWait(f) {
 			return false
 		}
 	}
@@ -97,7 +156,8 @@ func (d *diagnoser) onlyGraceful() bool {
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
 		secondRounds := c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= changes
-		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds
+		briefMoves := c.Kind == incident.CoordinatorMoved && d.moved != nil
+		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds && !briefMoves
 	})
 }
 
