@@ -79,7 +79,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		}
 		sum := &folded[i]
 		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
-		sum.DefaultTimeouts = sum.DefaultTimeouts || in.DefaultTimeouts
+		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
@@ -260,6 +260,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			}
 			countEviction(in, f, d.lostMembers() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
+			in.MaybeBusy = in.MaybeBusy || in.Harm > stopped[i] && f.Kinds[0] == incident.FaultSlow && !f.Callback
 		}
 		if i+1 < len(all) && !all[i+1].Routine {
 			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays

@@ -236,6 +236,13 @@ func impact(in *finding.Incident) []string {
 			note = "The downtime assumes " + strings.Join(assumed, " and ")
 		}
 		note += "."
+		if in.MaybeBusy {
+			downtime = textfmt.PartitionMinutes(in.Downtime) + " partition-minutes down or busy"
+			note = strings.Replace(note, "downtime", "figure", 1)
+			if len(in.Findings[0].Candidates) == 0 { // otherwise their fixes need the room
+				note += " It includes the time between polls, although a long batch is not downtime."
+			}
+		}
 	}
 	evictions := metrics.Plural(in.HealthyEvictions, "healthy eviction")
 	if in.MaybeHealthy > 0 {
@@ -290,7 +297,9 @@ func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
 			when = t.a.second(in.Starts[0])
 		}
 		if in.Downtime > 0 {
-			downtime = textfmt.PartitionMinutes(in.Downtime)
+			if downtime = textfmt.PartitionMinutes(in.Downtime); in.MaybeBusy {
+				downtime = "up to " + downtime
+			}
 		}
 		table.Rows = append(table.Rows, []string{strconv.Itoa(i + 2), textfmt.Clean(in.Title), when, downtime, healthyEvictions(in)})
 	}
