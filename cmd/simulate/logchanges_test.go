@@ -93,7 +93,7 @@ func TestAnalyzeNamesARolloutOfStaticMembers(t *testing.T) {
 	for _, c := range []struct {
 		name, fleet, config, kind, fix string
 	}{
-		{"removed by the rebalance timeout", fleetOf("franz-go", 3, "2s", true), "session.timeout.ms = 180000", "deployment", "stable-instance-id"},
+		{"rebalance timeout", fleetOf("franz-go", 3, "2s", true), "session.timeout.ms = 180000", "deployment", "stable-instance-id"},
 		{"expired in two rebalances", fleetOf("java", 5, "2s", true), "session.timeout.ms = 150000", "deployment", "stable-instance-id"},
 		{"the old leader never assigns", fleetOf("librdkafka", 9, "3s", true), "", "deployment", "stable-instance-id"},
 		{"restarts outlast the session", fleetOf("java", 5, "1m", true), "", "statefulset", "restart-sooner"},
@@ -130,6 +130,101 @@ func TestAnalyzeTakesNoOtherFaultOfStaticMembersForARollout(t *testing.T) {
 	} {
 		if a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", true), "", events)); a.Cause == "deployment" {
 			t.Errorf("%s: %s", name, a.screen)
+		}
+	}
+}
+
+const consumerProtocol = `group.protocol = "consumer"`
+
+func TestAnalyzeNamesACrashLoop(t *testing.T) {
+	loop := func(up string) string {
+		return eventAt("4m", "crash-loop", `who = "app-2"`, fmt.Sprintf("up = %q", up), `until = "13m"`)
+	}
+	for _, c := range []struct {
+		name, client, config, events string
+		loops                        bool
+	}{
+		{"stale members overlap", "kafka-python", "", loop("35s"), true},
+		{"one stale member at a time", "java", "", loop("100s"), true},
+		{"the log ends with an eviction", "franz-go", "", loop("20s"), true},
+		{"consumer protocol", "java", consumerProtocol, loop("70s"), true},
+		{"repeated pauses", "java", "", strings.Join([]string{
+			eventAt("3m", "pause", `who = "app-2"`, `for = "1m"`), eventAt("5m", "pause", `who = "app-2"`, `for = "1m"`),
+			eventAt("7m", "pause", `who = "app-2"`, `for = "1m"`),
+		}, ""), false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "4s", false), c.config, c.events))
+			named := strings.Contains(a.screen, "keeps restarting") && a.startsWithFixes("find-crash")
+			if named != c.loops || a.incidents != 1 {
+				t.Errorf("want one incident (a crash loop: %t), got %+v", c.loops, a)
+			}
+		})
+	}
+}
+
+func TestAnalyzeTellsARoutineCoordinatorMoveFromAnOutage(t *testing.T) {
+	eachBroker := func(graceful bool) (events string) {
+		for broker := 1; broker <= 3; broker++ {
+			events += eventAt(fmt.Sprintf("%dm", 3*broker), "broker-restart", `down = "30s"`,
+				fmt.Sprintf("broker = %d\ngraceful = %t", broker, graceful))
+		}
+		return events
+	}
+	for _, c := range []struct {
+		name, client, config string
+		graceful, routine    bool
+	}{
+		{"graceful", "java", "", true, true},
+		{"consumer protocol", "librdkafka", consumerProtocol, true, true},
+		{"the members rejoin", "kafka-go", "", true, false},
+		{"no unload is logged", "java", "", false, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "1s", false), c.config, eachBroker(c.graceful)))
+			routine := a.Verdict == "no-problem-found" && len(a.Fixes) == 0 && strings.Contains(a.screen, "no coordinator for at most")
+			if routine != c.routine || !c.routine && a.incidents == 0 {
+				t.Errorf("want routine = %t, got %+v", c.routine, a)
+			}
+		})
+	}
+}
+
+func TestAnalyzeTellsADeploymentFromAScaleDown(t *testing.T) {
+	// The slash is librdkafka's, whose leaves are always shutdowns.
+	line := func(at, member, does string) string {
+		const prefix = "[2026-03-12 10:%s,000] INFO [GroupCoordinator id=1] [GroupId app] "
+		return fmt.Sprintf(prefix+"Member %s/itjhISxCMaDJglwXvvHw %s\n", at, member, does) +
+			fmt.Sprintf(prefix+"Bumped group epoch to 1%s with metadata hash 1.\n", at, strings.ReplaceAll(at, ":", ""))
+	}
+	joins := func(at, member string) string {
+		return line(at, member, "joins the consumer group using the consumer protocol.")
+	}
+	leaves := func(at, member string) string { return line(at, member, "left the consumer group.") }
+	written := func(lines ...string) string {
+		file := filepath.Join(t.TempDir(), "server.log")
+		save(t, file, joins("00:00", "a")+joins("00:05", "b")+strings.Join(lines, ""))
+		return file
+	}
+	for _, c := range []struct{ name, log, want string }{
+		{"rolling", brokerLog(t, fleetOf("franz-go", 5, "8s", false), consumerProtocol, rolloutOf("deployment")), "a deployment"},
+		{"all start first", written(joins("03:00", "c"), joins("03:01", "d"), leaves("03:30", "a"), leaves("03:31", "b")), "a deployment"},
+		{"right after startup", written(leaves("01:30", "a")), "a scale-down"},
+		{"after a scale-up", written(joins("02:00", "c"), leaves("04:00", "c")), "a scale-down"},
+	} {
+		if a := answerTo(t, c.log); !strings.Contains(a.screen, "This looks like "+c.want) {
+			t.Errorf("%s: want %s, got %s", c.name, c.want, a.screen)
+		}
+	}
+}
+
+func TestAnalyzeDoesNotCallTheTimeBetweenPollsDowntime(t *testing.T) {
+	for want, events := range map[string]string{
+		"partition-minutes down or busy": eventAt("2m", "stall", `who = "app-1"`, `for = "6m"`),
+		"partition-minutes of downtime":  eventAt("2m", "kill", `who = "app-1"`),
+	} {
+		if a := answerTo(t, brokerLog(t, fleetOf("java", 3, "1s", false), "", events)); !strings.Contains(a.screen, want) {
+			t.Errorf("want %q, got %s", want, a.screen)
 		}
 	}
 }
