@@ -96,7 +96,7 @@ var arrows = map[string][]string{
 
 	"internal/safety": {"internal/answer", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
-	"tuning": {"internal/answer", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"internal/answer", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"internal/sourcecode": {},

@@ -56,6 +56,7 @@ func (s *Search) doubt(ctx context.Context, i int) *safety.Guess {
 
 // assessCures notes what the chosen settings do about each check that the current ones fail.
 func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
+	named := false // one of the scenario's own faults is cured
 	for i, check := range s.checks(s.present) {
 		if !s.fails(ctx, s.present, i) {
 			continue
@@ -68,8 +69,14 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {
 				a.Fatal = cmp.Or(a.Fatal, run.Fatal)
 			}
-		case guess == nil && (a.Cured == nil || check.Name != safety.WholeScenario): // that adds nothing to a named fault
-			a.Cured = appendNew(a.Cured, check.Name)
+		case guess != nil:
+		case check.Name != safety.WholeScenario:
+			a.Cured, named = appendNew(a.Cured, check.Name), named || !check.Floor
+		case !named: // the script needs more than the floor, so it is the first reason
+			a.Cured = slices.Insert(a.Cured, 0, check.Name)
+			a.OnlyErrors = !slices.ContainsFunc(s.faults.Sample(ctx, check.Fault, check.Runs), func(r safety.Result) bool {
+				return r.HealthyEvictions > 0
+			})
 		}
 	}
 }
@@ -149,6 +156,9 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 		}
 	}
 	_, allowed := s.sessionBounds()
+	if fleets[0].Static && remedy.RefusedAfterCrash(fleets[0]) { // no timeout prevents that error
+		add(s.knobs.static, []string{"false"})
+	}
 	add(s.knobs.poll, durations(roundBetween(poll+1, remedy.RoundTimeouts[len(remedy.RoundTimeouts)-1])))
 	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(defaultSession, allowed)), min(longest, allowed))))

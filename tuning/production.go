@@ -8,8 +8,11 @@ import (
 	"strconv"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
+	"simulate/internal/runner"
 	"simulate/internal/safety"
+	"simulate/internal/verdict"
 	"simulate/sim/scenario"
 )
 
@@ -333,5 +336,18 @@ func (s *Search) assessProduction(ctx context.Context) {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
 		s.assessCures(ctx, a)
+		a.Cause = s.cause(ctx)
 	}
+}
+
+// cause diagnoses a scenario that scripts an incident. Events with rates stand for ordinary life and have no one cause.
+func (s *Search) cause(ctx context.Context) *answer.Finding {
+	if safety.HasRates(s.Study.Base.Scenario) {
+		return nil
+	}
+	run, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(0))
+	if err != nil || run.Outcome != runner.Finished { // the search has made this run, so it was interrupted
+		return nil
+	}
+	return verdict.RootCause(&run, s.group())
 }

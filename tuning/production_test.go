@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
@@ -107,6 +108,7 @@ func TestReportedCases(t *testing.T) {
 		{"failover-kafkajs", nil, "session.timeout.ms=1m", "sessionTimeout: 60000,"}, // 45s fails one graceful failover in 16
 		{"network-kafkajs", nil, "session.timeout.ms=1m", "a crash of the coordinator's broker"},
 		{"stall-in-rebalance", nil, "session.timeout.ms=1m", "[the scenario]"}, // only what the floor needs
+		{"unreleased-id", nil, "static=false", ""},
 		{"two-fleets", nil, "session.timeout.ms=45s max.poll.interval.ms=45s", "of extra"},
 		{"static-restarts", nil, "session.timeout.ms=45s static=false", ""},
 		{"own-keys", nil, "session.timeout.ms=20s request.timeout.ms=15s", "kafka-consumer-config.session-timeout-ms: 20000"},
@@ -259,13 +261,17 @@ func TestFullStopIsOptional(t *testing.T) {
 // A change that is made to save downtime can also end a fault that no timeout cures.
 func TestCuresDescribeTheChosenSettings(t *testing.T) {
 	r := search(t, "testdata/production/duplicate-id.toml")
-	if a := r.Production; changesOf(&r) != "static=false" || a.Incurable != nil || a.Fatal != "" || a.Cured == nil {
+	if a := r.Production; changesOf(&r) != "static=false" || a.Incurable != nil || a.Fatal != "" || !a.OnlyErrors {
 		t.Errorf("%q cures %v, but not %v (%s)", changesOf(&r), a.Cured, a.Incurable, a.Fatal)
 	}
 }
 
-func TestCrashLoopComesBeforeSettings(t *testing.T) {
-	if r := search(t, "testdata/production/crash-loop.toml"); len(r.Warnings) == 0 || !strings.Contains(r.Warnings[0], "why the process died") {
-		t.Errorf("the warnings are %q", r.Warnings)
+// tune names the cause that run names, with the fix that is no setting.
+func TestCauseOfAScript(t *testing.T) {
+	for file, want := range map[string]answer.FixID{"crash-loop": answer.StopCrashLoop, "stall-in-rebalance": answer.RemoveStall} {
+		r := search(t, "testdata/production/"+file+".toml")
+		if cause := r.Production.Cause; cause == nil || len(cause.Fixes) == 0 || cause.Fixes[0].ID != want {
+			t.Errorf("%s: the cause is %+v, want one with the fix %s", file, cause, want)
+		}
 	}
 }

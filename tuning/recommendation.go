@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/sim/metrics"
@@ -70,11 +69,6 @@ func (s *Search) describeAdvice(best *candidate) {
 		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
 		}
-	}
-	crashLoop := func(e scenario.Event) bool { return e.Do == scenario.CrashLoop && safety.Concerns(now, s.group(), &e) }
-	if s.planned && slices.ContainsFunc(now.Events, crashLoop) {
-		r.Warnings = append(r.Warnings, "No setting ends a crash loop. First "+answer.Clause(answer.Client{}, answer.FindCrash)+
-			", then tune without that event.")
 	}
 	r.ClientModel = then.ClientEvidence()
 	s.describeUndecided(best)

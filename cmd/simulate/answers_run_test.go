@@ -371,9 +371,16 @@ func (c *answerCase) tuneDoesNoHarm() []string {
 	text, _ := simulate("tune", c.file, "--format", "json") // an inconclusive search sets the exit code
 	var tuned struct {
 		Changes    []string
-		Production struct{ Fixes, Cured []string }
+		Production struct {
+			Cause        string
+			Fixes, Cured []string
+		}
 	}
-	if c.decode(c.tampered("tune", text), &tuned); len(tuned.Changes) == 0 {
+	c.decode(c.tampered("tune", text), &tuned)
+	if cause, first := tuned.Production.Cause, c.run.Findings[0]; cause != "" && (first.Fault == nil || first.Fault.Kind != cause) {
+		c.broke("4 tune names another cause", "%s, but run says %s", cause, first.Summary)
+	}
+	if len(tuned.Changes) == 0 {
 		return nil
 	}
 	after, err := c.measure(tuned.Changes...)

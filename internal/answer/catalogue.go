@@ -111,7 +111,7 @@ var (
 	FixListener = define("fix-listener",
 		"Fix the listener's error, and keep skipped records in a dead-letter topic (DeadLetterPublishingRecoverer)", "")
 	Standbys        = define("standby-replicas", "Set num.standby.replicas, so that another instance can take over without restoring", "")
-	PersistState    = define("persist-state", "Keep the state directory on a persistent volume", "")
+	PersistState    = define("persist-state", "Keep the state directory on a persistent volume (a StatefulSet in Kubernetes)", "")
 	FinishWarmUp    = define("finish-warm-up", "To finish sooner, raise max.warmup.replicas or lower probing.rebalance.interval.ms", "")
 	LowerTasksDelay = define("lower-tasks-delay", "Lower scheduled.rebalance.max.delay.ms to just above a worker's restart time", "")
 )

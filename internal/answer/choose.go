@@ -12,6 +12,7 @@ type Case struct {
 	Static         bool // the members have instance IDs
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
 	StaysOnClose   bool // the client sends no LeaveGroup when it closes
+	Refused        bool // a restarted process failed because its old member still had the instance ID
 	NoInitialDelay bool
 	TwoPolls       bool  // a member rejoins only in its second poll
 	GraceExpired   bool  // the kubelet killed a process that was closing
@@ -29,7 +30,7 @@ func (c Case) Fixes() []FixID {
 			ids = append(ids, more...)
 		}
 	}
-	if c.GraceExpired && c.Fault.Planned() {
+	if c.GraceExpired && c.Fault.Planned() && !c.StaysOnClose { // without a LeaveGroup, more time gains nothing
 		add(c.Busy == SlowCallback, ShortenCallback)
 		add(c.Busy == SlowBatch, FewerRecords, ShortenBatches)
 		return append(ids, RaiseGrace)
@@ -96,6 +97,9 @@ func (c Case) Fixes() []FixID {
 // Candidates returns the fixes worth simulating: those of Fixes, then those that operators often try for the fault.
 func (c Case) Candidates() []FixID {
 	ids := c.Fixes()
+	if c.Refused {
+		ids = append(ids, Dynamic)
+	}
 	switch c.Fault {
 	case Crash, CrashLoop, LivenessProbe:
 		return append(ids, CloseOnExit, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)

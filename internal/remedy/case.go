@@ -10,6 +10,7 @@ import (
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 // Subject is one fault of a group that was simulated.
@@ -75,6 +76,7 @@ func (x Subject) Case() answer.Case {
 		Permanent:      len(fault.Removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
 		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,
 		Returned:   worst.Returned,
+		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly

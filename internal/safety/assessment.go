@@ -16,16 +16,19 @@ type Assessment struct {
 
 	// Only a search without a goal or parameters sets the rest.
 
-	Daily     *Daily
-	Ranges    []Range  // with the other chosen settings
-	Cured     []string // faults that evict healthy members only with the current settings
-	Incurable []string // faults that do so with every reasonable setting
-	Fatal     string   // the first fatal error in those faults; "" if they only evict
-	Costly    bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
-	Separable *Option  // a recommended change with a harder rollout, and what the others save without it
-	Doubt     *Doubt   // the first eviction that only a guess causes
-	TooSmall  *Option  // the largest gain that is not worth a change
-	Undecided *Option  // the largest gain that depends on a guess
+	Cause *answer.Finding // the verdict of "run" for a script without rates; nil if no fault harms the group
+
+	Daily      *Daily
+	Ranges     []Range  // with the other chosen settings
+	Cured      []string // faults that evict healthy members only with the current settings
+	Incurable  []string // faults that do so with every reasonable setting
+	Fatal      string   // the first fatal error in those faults; "" if they only evict
+	OnlyErrors bool     // the first of Cured causes fatal errors, and no evictions
+	Costly     bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
+	Separable  *Option  // a recommended change with a harder rollout, and what the others save without it
+	Doubt      *Doubt   // the first eviction that only a guess causes
+	TooSmall   *Option  // the largest gain that is not worth a change
+	Undecided  *Option  // the largest gain that depends on a guess
 }
 
 // Daily is the expected downtime per partition a day.

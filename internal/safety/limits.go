@@ -99,7 +99,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, standard scenario.Event) Fault {
 	for _, e := range s.Events {
 		recovers := e.Do != scenario.Kill || remedy.Fleets(s, group)[0].Count > 1
-		if is(&e) && recovers && Concerns(s, group, &e) && e.Plan == nil {
+		if is(&e) && recovers && concerns(s, group, &e) && e.Plan == nil {
 			roomy := *s
 			roomy.Duration = max(s.Duration, e.At+10*time.Minute)
 			return alone(&roomy, group, e)

@@ -36,7 +36,7 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 		switch {
 		case e.PerDay == 0:
 			rest.Events = append(rest.Events, e)
-		case Concerns(s, group, &e):
+		case concerns(s, group, &e):
 			costs = append(costs, Cost{alone(s, group, e), e.PerDay, rateGuess(&e)})
 		}
 	}
@@ -62,7 +62,7 @@ func HasRates(s *scenario.Scenario) bool {
 // HasMeasuredHang reports whether the scenario says how often a consumer hangs for good, and does not guess it.
 func HasMeasuredHang(s *scenario.Scenario, group string) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return e.Do == scenario.Stall && outlastsRun(s, &e) && e.PerDay > 0 && rateGuess(&e) == nil && Concerns(s, group, &e)
+		return e.Do == scenario.Stall && outlastsRun(s, &e) && e.PerDay > 0 && rateGuess(&e) == nil && concerns(s, group, &e)
 	})
 }
 
@@ -73,8 +73,8 @@ func asWritten(s *scenario.Scenario, group string) Fault {
 	return Fault{Name: WholeScenario, Scenario: s, Group: group}
 }
 
-// Concerns reports whether an event can act on the group.
-func Concerns(s *scenario.Scenario, group string, e *scenario.Event) bool {
+// concerns reports whether an event can act on the group.
+func concerns(s *scenario.Scenario, group string, e *scenario.Event) bool {
 	if len(e.Who) == 0 {
 		return (e.Group == "" || e.Group == group) && (e.CoordinatorOf == "" || e.CoordinatorOf == group)
 	}
@@ -123,7 +123,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 		add(name, scenario.Stall, batch, batchGuess(f))
 	}
 	for _, e := range s.Events {
-		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && Concerns(s, group, &e) {
+		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && concerns(s, group, &e) {
 			checks = append(checks, checkOf(s, group, e))
 		}
 	}

@@ -36,6 +36,22 @@ func Of(r *runner.Report) answer.Run {
 	return a
 }
 
+// RootCause returns a group's verdict for a command that tests settings itself, so it keeps only the fixes that cannot
+// be simulated. It returns nil if no fault harms the group.
+func RootCause(r *runner.Report, name string) *answer.Finding {
+	g := newGroup(r, r.Summary.Group(name))
+	lead := &g.answer(false).Findings[0]
+	i := slices.IndexFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })
+	if i < 0 || lead.Level == answer.Good {
+		return nil
+	}
+	proposals := remedy.Propose(g.subject(g.faults[i]))
+	lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
+		return slices.ContainsFunc(proposals, func(p remedy.Proposal) bool { return p.ID == fix.ID && !p.Removal })
+	})
+	return lead
+}
+
 // group is the input of the functions that look for findings.
 type group struct {
 	*metrics.Group

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/phrase"
 	round "simulate/internal/rounded"
 	"simulate/internal/safety"
 	"simulate/internal/textfmt"
@@ -22,7 +23,9 @@ func forProduction(t *tuning.Tune) bool { return t.Production != nil && t.Produc
 // productionGain says what a recommendation cures and saves.
 func productionGain(a *safety.Assessment) string {
 	var parts []string
-	if len(a.Cured) > 0 && len(a.Incurable) == 0 {
+	if a.OnlyErrors {
+		parts = append(parts, "no more fatal errors in "+a.Cured[0])
+	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions")
@@ -76,7 +79,20 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	default:
 		assumed = append(assumed, "Events without a rate (per-day) count once a day.")
 	}
-	return labels(labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+	return labels(labelled{"Cause", []string{cause(a.Cause)}}, labelled{"Effect", effect}, labelled{"Unsafe", unsafe},
+		labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+}
+
+// cause names the scenario's most harmful fault, and what removes it.
+func cause(f *answer.Finding) string {
+	if f == nil {
+		return ""
+	}
+	text := textfmt.Capital(phrase.BlameWords(f.Blame)) + "."
+	if len(f.Fixes) > 0 {
+		text += " " + f.Fixes[0].Change + "."
+	}
+	return text
 }
 
 // measurement names the guess that matters most and how to measure it. A second text says where the result goes.
@@ -160,7 +176,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
 		}
 	}
-	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
+	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0 && len(a.Incurable) == 0
 	of("Longest pause survived", func(l *safety.Limits) string { return limit(l.Pause) })
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
 	of("Longest batch survived", func(l *safety.Limits) string { return limit(l.Batch) })
@@ -183,7 +199,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		return "passes"
 	})
 	if withRanges {
-		table.Head = append(table.Head, map[bool]string{true: "Safe range", false: "No more evictions"}[len(a.Incurable) == 0])
+		table.Head = append(table.Head, "Safe range")
 		for i, r := range a.Ranges {
 			table.Rows[i] = append(table.Rows[i], rangeText(r))
 		}
@@ -216,7 +232,7 @@ func limit(d time.Duration) string {
 }
 
 func safeRanges(t *tuning.Tune) (texts []string) {
-	if t.Production == nil {
+	if t.Production == nil || len(t.Production.Incurable) > 0 { // no value is safe then
 		return nil
 	}
 	for _, r := range t.Production.Ranges {
@@ -237,6 +253,7 @@ type productionJSON struct {
 	Best      limitsJSON     `json:"best"`
 	Fixes     []answer.FixID `json:"fixes"`
 	Ranges    []rangeJSON    `json:"safe_ranges"`
+	Cause     answer.Fault   `json:"cause,omitempty"`
 	Cured     []string       `json:"cured"`
 	Incurable []string       `json:"incurable"`
 	Assumed   []guessJSON    `json:"assumed"`
@@ -297,6 +314,9 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 	}
 	if d := a.Daily; d != nil {
 		j.Current.Daily, j.Best.Daily = finite(d.Current), finite(d.Chosen)
+	}
+	if a.Cause != nil {
+		j.Cause = a.Cause.Blame.Fault
 	}
 	if a.Doubt != nil {
 		j.Measure = new(guess(a.Doubt.Guess))

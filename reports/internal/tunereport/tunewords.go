@@ -139,6 +139,9 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	if a := t.Production; a != nil && outcome(t) == tuning.KeepCurrent && (len(a.Incurable) > 0 || a.Undecided != nil) {
 		v.Level = "warn"
 	}
+	if a := t.Production; a != nil && a.Cause != nil && outcome(t) == tuning.KeepCurrent {
+		v.Level, v.Text = "warn", "no safe change helps enough with this cause"
+	}
 	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
 		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 	}
