@@ -53,7 +53,8 @@ func noteCrashLoops(all []Fault) {
 
 func (f *Fault) mayHaveExited() bool {
 	exits := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
-	return exits && f.evicted() && f.Member != "" && f.Detail == NoDetail
+	shared := f.Kinds[0] == FaultNetwork // other members expired with it, which one consumer's loop does not explain
+	return exits && !shared && f.evicted() && f.Member != "" && f.Detail == NoDetail
 }
 
 // concludeLoop gives all evictions of a loop the candidates of one that looks like a restart.
