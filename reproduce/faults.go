@@ -137,7 +137,9 @@ func (d *draft) onset(a *act, l, next *life) {
 			a.at = s.at(completing) + time.Millisecond
 		}
 	case slow && l.consumer: // the client notices at its next heartbeat
-		a.at = end - f.patience() - f.duration(groupHeartbeat)/2
+		if a.at = end - f.patience() - f.duration(groupHeartbeat)/2; l.joins {
+			a.at = max(a.at, s.at(l.from)+shortJoin) // a stall does not act on a process that has not started
+		}
 		if a.do == scenario.SlowRevoke {
 			a.at, a.aims = d.revocationCause(f, a.at)-longPoll, -1
 		}

@@ -56,7 +56,7 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 			s.faults = append(s.faults, remedy.Subject{Scenario: s.Scenario, Group: s.Group, Fault: f})
 		}
 	}
-	return s, nil
+	return s, s.Pin(ctx, impact.Of(&r.Summary, s.Group.Name, false))
 }
 
 // endsEmpty reports whether all processes have exited by the end of the log.
@@ -186,6 +186,10 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		}
 	}
 	has := func(is func(act) bool) bool { return slices.ContainsFunc(s.draft.acts, is) }
+	if worst := s.draft.story.ranked; len(worst) > 0 && worst[0][0].Symptom == incident.SymptomLateJoin && len(worst[0][0].Kinds) > 1 {
+		f.Notes = slices.Insert(f.Notes, 0,
+			"First rule out slow offset commits (commit-latency-max): they also delay a rejoin, and no client change helps then.")
+	}
 	callbackSeen := slices.ContainsFunc(s.draft.story.faults, func(f incident.Fault) bool { return f.Callback })
 	note(r.Kind == runner.SparesMember && has(func(a act) bool { return a.guessed }), "The fault's length is assumed: measure it first.")
 	note(r.ID == answer.ShortenCallback && !callbackSeen, "The logs do not show where the time went. A slow batch also delays the callback, so check both.")
@@ -197,6 +201,9 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 				f.Guess = v.key + "=" + remedy.Span(v.duration())
 			}
 		}
+	}
+	if r.ID == answer.LowerSession && f.Guess != "" { // the report then leaves out the cost that quotes a value
+		f.Notes = slices.Insert(f.Notes, 0, "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
 	}
 	if r.ID == answer.ShortenBatches && len(s.faults) > 0 {
 		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords, answer.ShortenBatches, answer.RemoveStall) {

@@ -53,7 +53,10 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	})
 	profile, _ := consumers.FindProfile(o.Client)
 	extra := o.Assume
-	if extra == "" && profile.HandlerSilent {
+	if ranked := incident.GroupFaults(all); len(ranked) > 0 && slices.Contains(ranked[0][0].Kinds, extra) {
+		extra = "" // it is about the worst fault, so the others keep their candidates
+	}
+	if extra == "" && profile.HandlerSilent && (o.Assume == "" || o.Assume == incident.FaultSlow) {
 		extra = incident.FaultSlow
 	}
 	for i := range all {

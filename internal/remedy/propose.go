@@ -104,9 +104,14 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Static:
 		return z.static()
 	case answer.Dynamic:
-		return Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		p := Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Static, "fleet."+f.Name+".static", "false")
 		})}
+		if c.SessionTimeout > defaultSession { // it was probably raised to outlast restarts
+			p.Cost = "Lower the session timeout to " + Span(defaultSession) + " too, or each crash then stops partitions for " +
+				Span(c.SessionTimeout) + "."
+		}
+		return p
 	case answer.UniqueInstance:
 		return Proposal{Title: "use unique instance IDs", changes: eachEvent(func(e *scenario.Event) (string, string) {
 			if e.Instance == nil || len(e.Who) != 1 || e.Who[0].Kind != scenario.ByMember {
@@ -133,6 +138,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Pod != nil && f.Pod.Grace < grace, "fleet."+f.Name+".pod.grace", Span(grace))
 		})})
+	case answer.TolerantProbe:
+		return z.tolerantProbe()
 	case answer.Stabilize:
 		return z.stabilize()
 	case answer.StartTogether:
@@ -248,7 +255,7 @@ func leaveOnClose(f *scenario.Fleet) []scenario.Change {
 }
 
 func (z *sizer) closeOnExit() Proposal {
-	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill.", size: 1}
+	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill, so check the exit code first.", size: 1}
 	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
 		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true}
 	}
@@ -346,6 +353,22 @@ func (z *sizer) shorterBatches() Proposal {
 		p.changes = limitEvents(most, scenario.Stall)
 	}
 	return p
+}
+
+// tolerantProbe proposes a failure threshold that outlasts the longest pause or batch.
+func (z *sizer) tolerantProbe() Proposal {
+	pod, longest := z.fleet.Pod, max(z.Pause, z.Batch)
+	if pod == nil || pod.Liveness == nil || longest == 0 {
+		return Proposal{}
+	}
+	failures := int(Covering(longest, 0)/pod.Liveness.Period) + 1
+	return Proposal{
+		Title: "liveness failureThreshold " + strconv.Itoa(failures), Cost: "A hung process is then restarted later.",
+		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			stricter := f.Pod != nil && f.Pod.Liveness != nil && f.Pod.Liveness.Failures < failures
+			return changeIf(stricter, "fleet."+f.Name+".pod.liveness.failures", strconv.Itoa(failures))
+		}),
+	}
 }
 
 func (z *sizer) stabilize() Proposal {

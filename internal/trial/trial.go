@@ -40,6 +40,7 @@ type Bench struct {
 	Runs int // made so far
 
 	runner safety.Runner
+	kept   []int // if set, the replications that are compared
 }
 
 // Result is a proposal that was simulated.
@@ -55,6 +56,28 @@ type Result struct {
 func (b *Bench) Baseline(ctx context.Context) (runs []impact.Impact, err error) {
 	runs, _, err = b.jitteredRuns(ctx, b.Scenario, b.Jittered)
 	return runs, err
+}
+
+// Pin compares only runs in which an incident recurs. Jitter can separate two faults that did their harm together, and
+// such a run says nothing about a fix.
+func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
+	const mostTries, fewestKept = 4, 3
+	var kept []int
+	for tries := 1; tries <= mostTries && len(kept) < b.Jittered; tries++ {
+		runs, _, err := b.jitteredRuns(ctx, b.Scenario, tries*b.Jittered)
+		if err != nil {
+			return err
+		}
+		for i := (tries - 1) * b.Jittered; i < len(runs); i++ {
+			if 2*runs[i].Downtime >= incident.Downtime && len(kept) < b.Jittered {
+				kept = append(kept, i)
+			}
+		}
+	}
+	if len(kept) >= fewestKept {
+		b.kept = kept
+	}
+	return nil
 }
 
 // Try simulates the changes of a proposal.
@@ -292,7 +315,13 @@ func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (
 	jittered := *s
 	jittered.Jitter, jittered.Duration = new(b.Scenario.JitterOrDefault()), b.Scenario.Duration
 	count := map[string]int{}
-	for _, x := range b.runner.Sample(ctx, safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}, n) {
+	if b.kept != nil {
+		n = slices.Max(b.kept) + 1
+	}
+	for i, x := range b.runner.Sample(ctx, safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}, n) {
+		if b.kept != nil && !slices.Contains(b.kept, i) {
+			continue
+		}
 		impacts = append(impacts, x.Impact)
 		if count[x.Fatal] += min(1, x.Failures); count[x.Fatal] > count[fatal] {
 			fatal = x.Fatal

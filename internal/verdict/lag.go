@@ -9,6 +9,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
+	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
@@ -18,14 +19,22 @@ const (
 	longBacklog   = 60
 )
 
-// load returns the arrival rate as a share of the capacity of the group's final members. It is 0 if unknown.
+// consumers counts those of a group's only fleet at the end. In a loop of poll timeouts, many are outside the group.
+func (g *group) consumers() int {
+	if g.has(metrics.ViciousCircle) {
+		return max(g.Members, g.fleets[0].Count*g.fleets[0].Plan.Consumers())
+	}
+	return g.Members
+}
+
+// load returns the arrival rate as a share of the capacity of the group's final consumers. It is 0 if unknown.
 func (g *group) load() float64 {
 	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
-	if len(g.fleets) != 1 || g.Members == 0 || slices.ContainsFunc(g.report.Input.Events, reconfigures) {
+	if len(g.fleets) != 1 || g.consumers() == 0 || slices.ContainsFunc(g.report.Input.Events, reconfigures) {
 		return 0
 	}
 	fleet := *g.fleets[0]
-	fleet.Count, fleet.Autoscaler = g.Members, nil
+	fleet.Count, fleet.Autoscaler = g.consumers(), nil
 	fleet.Plan.Config.Concurrency = 1 // Count is in consumers here
 	return remedy.Load(&scenario.Scenario{Topics: g.report.Input.Topics, Fleets: []scenario.Fleet{fleet}}, &fleet)
 }
@@ -38,13 +47,13 @@ func (g *group) overloaded() *answer.Finding {
 		return nil
 	}
 	f := g.growing()
-	f.Blame = &answer.Blame{Fault: answer.Overload}
+	f.Blame, f.Brief = &answer.Blame{Fault: answer.Overload}, fmt.Sprintf("the load is %.0f%% of capacity", 100*load)
 	// Commits come in steps of whole batches, so their rate over part of a run says little.
 	f.Cause = []string{fmt.Sprintf("Records arrive at %s, but the consumers can process only %s. The load is %.0f%% of their capacity. "+
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
 	plan := &g.fleets[0].Plan
 	// Partitions are not divisible: the consumer with the most of them has to keep up.
-	each := math.Ceil(float64(g.Partitions)/load/float64(min(g.Members, g.Partitions))) - 1
+	each := math.Ceil(float64(g.Partitions)/load/float64(min(g.consumers(), g.Partitions))) - 1
 	switch {
 	case plan.Client == "sarama":
 		f.Cause, f.Fixes = append(f.Cause, "sarama already consumes all partitions in parallel."), g.fixes(nil, answer.AddPartitions)
@@ -53,7 +62,7 @@ func (g *group) overloaded() *answer.Finding {
 		f.Cause, f.Fixes = append(f.Cause, "One consumer cannot keep up with even one partition."), g.fixes(nil, answer.AddPartitions)
 	default:
 		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %.0f consumers to catch up, not %d.",
-			g.Partitions, math.Ceil(float64(g.Partitions)/each), g.Members))
+			g.Partitions, math.Ceil(float64(g.Partitions)/each), g.consumers()))
 	}
 	return f
 }

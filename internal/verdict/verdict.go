@@ -80,7 +80,10 @@ func found(candidates ...*answer.Finding) (all []answer.Finding) {
 
 func (g *group) answer(alerted bool) answer.Group {
 	// These conditions keep the group from working whatever its faults cost.
-	findings := found(g.earlyProbe(), g.neverFormed(), g.overloaded())
+	findings, overloaded := found(g.earlyProbe(), g.neverFormed()), g.overloaded()
+	if !g.has(metrics.ViciousCircle) { // a loop commits nothing, which is worse and has a fix of its own
+		findings, overloaded = append(findings, found(overloaded)...), nil
+	}
 	var byHarm []answer.Finding
 	var worst answer.Level
 	for _, fault := range g.faults {
@@ -88,7 +91,7 @@ func (g *group) answer(alerted bool) answer.Group {
 			byHarm, worst = append(byHarm, *f), max(worst, f.Level)
 		}
 	}
-	others := found(g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
+	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
 	slices.SortStableFunc(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
 		findings = slices.Concat(findings, others, byHarm)

@@ -62,7 +62,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		} else if a.Costly {
 			why = " A longer timeout would, but rebalances would then wait for it."
 		} else if !slices.ContainsFunc(a.Incurable, func(fault string) bool { return !strings.HasSuffix(fault, "coordinator's broker") }) {
-			why = " The client does not reach the new coordinator before its session expires."
+			why = " The client gives up its member ID, or does not reach the new coordinator in time."
 		}
 		unsafe = append(unsafe, "No reasonable setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
 	}

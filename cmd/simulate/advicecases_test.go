@@ -1,0 +1,84 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// Each case gives a small incident to run, or its broker log to reproduce, and checks the advice on the first screen.
+func TestAdviceCases(t *testing.T) {
+	const (
+		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
+		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
+		kip848        = `config.group.protocol = "consumer"` + "\n"
+	)
+	for _, c := range []struct{ name, fleet, events, command, want string }{
+		{
+			"a fix is compared on runs with the incident", `client = "librdkafka"`, stallAndCrash,
+			"reproduce", `cooperative-sticky[ \d./]+helps`,
+		},
+		{
+			"--assume leaves a lesser fault alone", `client = "librdkafka"`, stallAndCrash,
+			"reproduce --assume slow-processing", `^REPRODUCED: slow processing.*[Cc]rash, process pause`,
+		},
+		{
+			"a poll timeout five minutes after a join", kip848 + "config.max.poll.interval.ms = 120000",
+			`{ at = "3m", do = "stall", who = "app-2", for = "3m" }`, "reproduce", `^REPRODUCED: slow processing.*shorter batches`,
+		},
+		{
+			"a late rejoin may be a slow commit", "",
+			`{ at = "2m", do = "slow-append", append = "7s", for = "90s" }, { at = "130s", do = "scale", who = "app", to = 5 }`,
+			"reproduce", `slow offset commits`,
+		},
+		{
+			"dynamic membership beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
+			"run", `dynamic membership[ \d.<]+helps.*Lower the session timeout to 45s too`,
+		},
+		{
+			"a restart that is refused", kip848 + "static = true\npod = {}", `{ at = "2m", do = "kill", who = "app-2" }`,
+			"run", `dynamic membership[ \d.<]+helps`,
+		},
+		{
+			"a pause fails the liveness probe", `pod.liveness = { period = "5s", failures = 3 }`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "25s", every = "2m" }`, "run", `liveness failureThreshold \d+[ \d.<]+helps`,
+		},
+		{
+			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
+			"run", `^REBALANCE LOOP.*150% of capacity`,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Chdir(t.TempDir()) // long paths would crowd the screen
+			input := "app.toml"
+			save(t, input, fmt.Sprintf(`duration = "9m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 8, rate = "30/s" }]
+event = [%s]
+[[fleet]]
+name = "app"
+topics = ["t"]
+count = 4
+start.every = "300ms"
+%s
+`, c.events, c.fleet))
+			args := strings.Fields(c.command)
+			if args[0] == "reproduce" {
+				log, err := simulate("run", input, "--no-verify", "--format", "broker-log")
+				if err != nil {
+					t.Fatal(err)
+				}
+				input, args = "server.log", append(args, "-o", "incident.toml")
+				save(t, input, log)
+			}
+			text, err := simulate(append(args, input)...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !regexp.MustCompile(c.want).MatchString(strings.Join(strings.Fields(text), " ")) {
+				t.Errorf("no match for %s in\n%s", c.want, text)
+			}
+		})
+	}
+}
