@@ -36,7 +36,7 @@ func (n *newcomers) came(r *round) *newcomers {
 func (c *causes) newSentence(t *tally, out *Group) string {
 	n := c.newcomers
 	if n == nil || n.times < 2 || n.times != t.rebalances || n.others || n.last == n.first {
-		return fmt.Sprintf("%s joined (scale-up, or a client lost its member ID)", metrics.Plural(t.rebalances, "new member"))
+		return fmt.Sprintf("joins started %s (scale-up, or a client lost its member ID)", metrics.Plural(t.rebalances, "rebalance"))
 	}
 	every := rounded.Duration(n.last.Sub(n.first) / time.Duration(n.times-1))
 	text := fmt.Sprintf("%s joined %s, every %s, each time with a new member ID", n.name, metrics.Times(n.times), every)

@@ -103,6 +103,11 @@ func (s *Search) describeAdvice(best *candidate) {
 			r.Warnings = append(r.Warnings, "These settings evict healthy members in "+fault+". The current settings do not.")
 		}
 	}
+	const noticeable = 10 * time.Second
+	if was, will := r.Production.Current.Deployment, r.Production.Chosen.Deployment; will-was >= noticeable && !safety.HasDeployment(now, s.group()) {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
+			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
+	}
 	if objection := safety.Objection(now, then); objection != "" {
 		r.Warnings = append(r.Warnings, "Unsafe: "+objection+".")
 	}

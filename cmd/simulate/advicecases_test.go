@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Each case gives a small incident to run, or its broker log to reproduce, and checks the advice on the first screen.
+// Each case gives a small incident to run or tune, or its broker log to reproduce, and checks the advice on the first screen.
 func TestAdviceCases(t *testing.T) {
 	const (
 		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
@@ -43,6 +43,17 @@ func TestAdviceCases(t *testing.T) {
 		{
 			"a pause fails the liveness probe", `pod.liveness = { period = "5s", failures = 3 }`,
 			`{ at = "2m", do = "pause", who = "app-2", for = "25s", every = "2m" }`, "run", `liveness failureThreshold \d+[ \d.<]+helps`,
+		},
+		{
+			"commits fail while consumers work on", `client = "sarama"`, `{ at = "2m", do = "slow-append", append = "8s", for = "2m" }`,
+			"run", `^COMMITS FAILING: .* for 2m00s.*Fix the brokers`,
+		},
+		{
+			"slow commits that succeed", `client = "sarama"`, `{ at = "2m", do = "slow-append", append = "1s", for = "2m" }`, "run", `^OK`,
+		},
+		{
+			"static membership without a deployment", "", `{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
+			"tune", `1 warning.*A deployment then stops partitions for`,
 		},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

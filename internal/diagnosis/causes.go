@@ -40,7 +40,7 @@ var knownCauses = [incident.NumCauseKinds]struct {
 	incident.Departures:       {title: "members leaving", faults: kinds{incident.FaultDeployment}},
 	incident.CoordinatorMoved: {title: "coordinator moved or unavailable", faults: kinds{incident.FaultCoordinator}},
 	incident.BrokerPause:      {title: "simultaneous failures", faults: silenced},
-	incident.NewMembers:       {title: "new members", fixes: fixIDs{answer.ScaleInSteps, answer.KeepConsumer, answer.Cooperative}},
+	incident.NewMembers:       {title: "new members", fixes: fixIDs{answer.ScaleInSteps, answer.Stabilize, answer.KeepConsumer}},
 	incident.LeaderLoop:       {title: "rejoin loop", fixes: fixIDs{answer.StableTopics, answer.SubscribeOnce}},
 	incident.MetadataChanges:  {title: "metadata change", fixes: fixIDs{answer.StableTopics, answer.SubscribeOnce}},
 	incident.StoreErrors:      {title: "offsets topic unavailable", fixes: fixIDs{answer.RepairOffsets}},

@@ -46,8 +46,10 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		g := &s.Groups[i]
 		l := newLedger(g, f.group(g.Name))
 		l.chargeEvents()
-		for _, o := range l.unserved { // consumers can work on meanwhile, so nothing else may list it
-			l.fault(o)
+		for _, o := range l.shared { // consumers can work on meanwhile, so nothing else may list it
+			if o.Rejects || slices.Contains(l.unserved, o) {
+				l.fault(o)
+			}
 		}
 		l.chargeDowntime(s.To, func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) })
 		for _, fault := range l.faults {

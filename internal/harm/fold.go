@@ -132,6 +132,8 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		}
 	case restarts && e.Cause > 0 && !f.scenario.Events[e.Cause-1].Graceful:
 		o.Kind = answer.Crash
+	case kind == answer.OffsetsWrites && e.Cause > 0:
+		o.Rejects = verb == scenario.FailAppend || f.scenario.Events[e.Cause-1].Append.Quantile(0.5) >= f.scenario.Broker.CommitTimeout
 	case e.Until == clock.Never && (kind == answer.ForcedRebalance || kind == answer.UnusedID):
 		o.Until = e.At
 	}

@@ -30,6 +30,7 @@ type Occurrence struct {
 	By        string       // a probe, an autoscaler or another source of events
 	Detail    string       // the text of the trace event: a callback's name, a reason to sleep, an error
 	Returned  bool         // the process exited and started again
+	Rejects   bool         // of slow or failed writes: no offset commit succeeds
 	Restored  bool         // a new coordinator loaded the member although it had left
 	Busy      answer.Fault // the work that kept the process from closing within its grace period
 	Downtime  time.Duration

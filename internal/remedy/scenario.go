@@ -30,6 +30,11 @@ func Runs(f *scenario.Fleet, who string) bool {
 // Path returns the --set key of a fleet's Kafka setting.
 func Path(f *scenario.Fleet, key string) string { return "fleet." + f.Name + ".config." + key }
 
+// IsClientPath reports whether a --set key is part of a fleet's client configuration.
+func IsClientPath(key string) bool {
+	return strings.HasPrefix(key, "fleet.") && (strings.Contains(key, ".config.") || strings.HasSuffix(key, ".static"))
+}
+
 // Affects reports whether an event can act on a member of the fleet.
 func Affects(e *scenario.Event, f *scenario.Fleet) bool {
 	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return lint.Selects(who, f, f.Count) })

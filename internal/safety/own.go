@@ -59,6 +59,11 @@ func HasRates(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
 }
 
+// HasDeployment reports whether the scenario restarts the group's members one after another.
+func HasDeployment(s *scenario.Scenario, group string) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return isDeployment(&e) && concerns(s, group, &e) })
+}
+
 // HasMeasuredHang reports whether the scenario says how often a consumer hangs for good, and does not guess it.
 func HasMeasuredHang(s *scenario.Scenario, group string) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {

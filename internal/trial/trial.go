@@ -262,7 +262,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		}
 		r.Costs = append(r.Costs, remedy.Warning(r.Scenario, f))
 	}
-	client := strings.HasPrefix(key, "fleet.") && (strings.Contains(key, ".config.") || strings.HasSuffix(key, ".static"))
+	client := remedy.IsClientPath(key)
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")
 	for i := range b.Scenario.Fleets {
 		if f := &b.Scenario.Fleets[i]; client && strings.HasPrefix(key, "fleet."+f.Name+".") {

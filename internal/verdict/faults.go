@@ -38,6 +38,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		symptoms = append(symptoms, errors...)
 	}
 	if len(symptoms) == 0 {
+		symptoms = found(g.commitsFailed(fault))
+	}
+	if len(symptoms) == 0 {
 		return nil
 	}
 	f := &symptoms[0]

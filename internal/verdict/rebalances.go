@@ -131,6 +131,20 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 	}
 }
 
+// commitsFailed reports a time in which the coordinator could store no offsets. Consumers work on, so it adds no downtime.
+func (g *group) commitsFailed(fault *harm.Fault) *answer.Finding {
+	for _, o := range fault.Occurrences {
+		if length := min(o.Until, g.report.At).Sub(o.At); o.Rejects && length >= harm.Noticeable && g.Assigned {
+			brief := "could not commit offsets for " + textfmt.Duration(length)
+			return &answer.Finding{
+				Level: answer.Warn, Title: "COMMITS FAILING", Summary: g.name + " " + brief, Brief: brief,
+				Cause: []string{happened(o), "A crash or a rebalance meanwhile delivers all records since the last commit again."},
+			}
+		}
+	}
+	return nil
+}
+
 // frequent reports a fault that triggered many of the rebalances of an anomaly.
 func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	if len(fault.Triggered) < cmp.Or(g.report.Thresholds, metrics.Defaults()).FrequentCount || !slices.ContainsFunc(g.Anomalies, harm.CountsRebalances) {

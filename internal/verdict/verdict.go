@@ -36,8 +36,8 @@ func Of(r *runner.Report) answer.Run {
 	return a
 }
 
-// RootCause returns a group's verdict for a command that tests settings itself, so it keeps only the fixes that cannot
-// be simulated. It returns nil if no fault harms the group.
+// RootCause returns a group's verdict for a command that tests client settings itself, so it leaves out the fixes that
+// are such settings. It returns nil if no fault harms the group.
 func RootCause(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
 	lead := &g.answer(false).Findings[0]
@@ -47,7 +47,9 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	proposals := remedy.Propose(g.subject(g.faults[i]))
 	lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
-		return slices.ContainsFunc(proposals, func(p remedy.Proposal) bool { return p.ID == fix.ID && !p.Removal })
+		return slices.ContainsFunc(proposals, func(p remedy.Proposal) bool {
+			return p.ID == fix.ID && remedy.IsClientPath(p.Changes(r.Input, name)[0].Key)
+		})
 	})
 	return lead
 }

@@ -96,7 +96,10 @@ func (p *page) fixTable() {
 	}
 	for _, i := range p.shown() {
 		for _, set := range r.Fixes[i].Outcomes[0].Set {
-			if setting, ok := strings.CutPrefix(set, "broker."); ok && (r.Fixes[i].Guess == "" || p.All) {
+			if setting, ok := strings.CutPrefix(set, "broker."); ok {
+				if key, _, _ := strings.Cut(setting, "="); r.Fixes[i].Guess != "" && !p.All { // its value rests on the guess
+					setting = "another " + key
+				}
 				notes = append(notes, p.letter(i)+" also needs "+setting+" on the brokers.")
 			}
 		}
