@@ -271,7 +271,9 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
 		// These are for processes that exit. For a live one, only their session timeout acts, and a shorter one evicts it sooner.
 		forExits := f.ID == string(answer.Static) || f.ID == string(answer.LowerSession) && f.Effect == TradeOff
-		misplaced := forExits && transient(f.Outcomes[0].Fault)
+		// A longer one only delays the removal of a process that is gone. Its gain then comes from another fault.
+		prolongsCrash := f.ID == string(answer.RaiseSession) && f.Outcomes[0].Fault == incident.FaultCrash
+		misplaced := forExits && transient(f.Outcomes[0].Fault) || prolongsCrash
 		if (f.Effect == Helps || f.Effect == TradeOff) && !misplaced && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}

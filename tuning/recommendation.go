@@ -116,6 +116,15 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
+		if f.Pod != nil && f.Pod.Liveness != nil { // the survived lengths are measured without it
+			probe := f.Pod.Liveness
+			limit := time.Duration(probe.Failures-1)*probe.Period + probe.Timeout
+			pauses := len(f.Pauses) > 0 || slices.ContainsFunc(then.Events, func(e scenario.Event) bool { return e.Do == scenario.Pause })
+			if pauses && limit < min(s.expose(then, f, remedy.Usual).Pause, r.Production.Chosen.Pause) {
+				r.Warnings = appendNew(r.Warnings, "The liveness probe can restart a pod in a pause of more than "+metrics.Brief(limit)+
+					", before any timeout expires. Raise its failureThreshold.")
+			}
+		}
 		// The runs show this only if a rebalance happens to overlap the fault.
 		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s, the session timeout. During a rebalance, a shorter value evicts a slow member first.",

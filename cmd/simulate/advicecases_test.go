@@ -56,6 +56,14 @@ func TestAdviceCases(t *testing.T) {
 			"tune", `1 warning.*A deployment then stops partitions for`,
 		},
 		{
+			"the liveness probe limits a pause", `pod.liveness = { period = "5s", failures = 3 }`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `liveness probe can restart a pod in a pause of more than 11s`,
+		},
+		{
+			"tune drops instance IDs beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
+			"tune", `Remove group.instance.id. Lower the session timeout to 45s too`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

@@ -104,14 +104,9 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Static:
 		return z.static()
 	case answer.Dynamic:
-		p := Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		return Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Static, "fleet."+f.Name+".static", "false")
 		})}
-		if c.SessionTimeout > defaultSession { // it was probably raised to outlast restarts
-			p.Cost = "Lower the session timeout to " + Span(defaultSession) + " too, or each crash then stops partitions for " +
-				Span(c.SessionTimeout) + "."
-		}
-		return p
 	case answer.UniqueInstance:
 		return Proposal{Title: "use unique instance IDs", changes: eachEvent(func(e *scenario.Event) (string, string) {
 			if e.Instance == nil || len(e.Who) != 1 || e.Who[0].Kind != scenario.ByMember {

@@ -195,6 +195,10 @@ func Rollout(from, to *scenario.Fleet) []string {
 		}
 	case from.Static && !to.Static:
 		steps = append(steps, "Remove group.instance.id. Each old static member keeps its partitions until its session expires.")
+		if session := to.Plan.Config.SessionTimeout; session > defaultSession && session == from.Plan.Config.SessionTimeout {
+			steps[len(steps)-1] = "Remove group.instance.id. Lower the session timeout to " + Span(defaultSession) +
+				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."
+		}
 	}
 	return steps
 }
