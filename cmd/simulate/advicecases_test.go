@@ -64,6 +64,11 @@ func TestAdviceCases(t *testing.T) {
 			"tune", `Remove group.instance.id. Lower the session timeout to 45s too`,
 		},
 		{
+			"a longer session timeout beside a crash", "",
+			`{ at = "1m", do = "restart", who = "app-1", graceful = false, down = "54s" }, { at = "4m", do = "pause", who = "app-3", for = "53s" }`,
+			"run --verbose", `session.timeout.ms=1m30s[ \d.]+trade-off`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},
