@@ -142,6 +142,8 @@ func fullBatchAbovePollInterval(v *view) {
 		what := "per-record"
 		if !s.plan.PerRecord.IsConstant() {
 			what, fits = "the average record", fits/2 // leave room for slower batches
+		} else if fits > 1 {
+			fits = fits * 2 / 3 // the margin of run and tune: records may take 1.5 times as long
 		}
 		if fits > 0 {
 			of.set = s.to + maxPollRecords + "=" + strconv.FormatInt(fits, 10)
