@@ -73,9 +73,10 @@ func Blocker(g *incident.Group) *finding.Finding {
 }
 
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
-func Planned(g *incident.Group) bool { return diagnose(g, incident.Options{}).planned != nil }
+func Planned(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).planned != nil }
 
-func diagnose(g *incident.Group, o incident.Options) *diagnoser {
+// newDiagnoser gathers the facts that the rules read.
+func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 	d := &diagnoser{
 		Group: g, client: clientOf(g), faults: incident.GroupFaults(g.Faults),
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
@@ -83,6 +84,11 @@ func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d.evictions, d.pollTimeouts = lossesOf(g)
 	d.moved = d.briefMoves()
 	d.planned = d.plannedChange()
+	return d
+}
+
+func diagnose(g *incident.Group, o incident.Options) *diagnoser {
+	d := newDiagnoser(g, o)
 	d.findings = d.apply()
 	for i := range d.findings {
 		d.findings[i].Inferred = d.inferred(&d.findings[i])
