@@ -194,11 +194,12 @@ func Rollout(from, to *scenario.Fleet) []string {
 			steps = append(steps, "Set config.Version to sarama.V2_3_0_0 or later.")
 		}
 	case from.Static && !to.Static:
-		steps = append(steps, "Remove group.instance.id. Each old static member keeps its partitions until its session expires.")
+		then := "Each old static member keeps its partitions until its session expires."
 		if session := to.Plan.Config.SessionTimeout; session > defaultSession && session == from.Plan.Config.SessionTimeout {
-			steps[len(steps)-1] = "Remove group.instance.id. Lower the session timeout to " + Span(defaultSession) +
+			then = "Lower the session timeout to " + Span(defaultSession) +
 				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."
 		}
+		steps = append(steps, "Remove group.instance.id. "+then)
 	}
 	return steps
 }

@@ -142,10 +142,13 @@ func outgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
 // poll proposes the limit on the time between polls. Clients have one or both of two keys for it.
 func (z *sizer) poll(d time.Duration) Proposal {
 	raises := d > z.Poll.Value
+	needsBothKeys := func(f *scenario.Fleet) bool {
+		poll := f.Plan.Config.MaxPollInterval
+		return raises && Profile(f).RebalanceTimeoutKey() != PollKey && poll > 0 && poll < d
+	}
 	fleets := eachFleet(func(f *scenario.Fleet) []scenario.Change {
-		key, poll := Profile(f).RebalanceTimeoutKey(), f.Plan.Config.MaxPollInterval
-		return append(changeIf(d > f.Plan.RebalanceTimeout() == raises, Path(f, key), Span(d)),
-			changeIf(raises && key != PollKey && poll > 0 && poll < d, Path(f, PollKey), Span(d))...)
+		return append(changeIf(d > f.Plan.RebalanceTimeout() == raises, Path(f, Profile(f).RebalanceTimeoutKey()), Span(d)),
+			changeIf(needsBothKeys(f), Path(f, PollKey), Span(d))...)
 	})
 	overridden := func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
 		return eachEvent(func(e *scenario.Event) (key, value string) {
@@ -157,7 +160,7 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		})(s, fleets)
 	}
 	title := z.Poll.Key + "=" + Span(d)
-	if poll := z.fleet.Plan.Config.MaxPollInterval; raises && z.Poll.Key != PollKey && poll > 0 && poll < d {
+	if needsBothKeys(z.fleet) {
 		title = "poll, rebalance timeout " + Span(d)
 	}
 	return Proposal{
