@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/sim/clock"
@@ -298,6 +299,7 @@ func (c *causes) silenced(e trace.Event, p *process) *Step {
 		p.subscribed, // it does not finish a join for what it does not want any more
 		c.gaveUp(e, p),
 		c.ending(e),
+		c.withoutTopic(p),
 	} {
 		if s != nil {
 			return s
@@ -327,6 +329,15 @@ func (c *causes) ending(e trace.Event) *Step {
 		return r
 	}
 	return nil
+}
+
+// withoutTopic returns the deletion that keeps a librdkafka consumer from rejoining. That client sends no JoinGroup
+// while none of its topics exists, so the deletion can be much older than the member's last heartbeat.
+func (c *causes) withoutTopic(p *process) *Step {
+	if !strings.HasPrefix(p.client, "librdkafka") {
+		return nil
+	}
+	return c.on("", scenario.DeleteTopic)
 }
 
 // gaveUp returns why a process joins again, or does no longer, that goes by another id than the member, or reads topics that

@@ -313,3 +313,15 @@ func TestUnaware(t *testing.T) {
 		t.Errorf("a member that had given up was removed because of %+v", c.Steps[i-1])
 	}
 }
+
+// TestDeletedTopic checks that an old topic deletion explains a librdkafka member that does not rejoin, and no other.
+func TestDeletedTopic(t *testing.T) {
+	deleted := []trace.Event{{At: at(6), Kind: trace.FaultBegan, Text: "delete-topic", Cause: 2}}
+	for client, want := range map[string]int32{"librdkafka": 2, "java": 0} {
+		start := began()
+		start[0].Text = client
+		if c := chainsIn(t, start, deleted, expires())[1]; c.First().Event != want || c.Orphan != (want == 0) {
+			t.Errorf("%s: the chain begins with %+v, want event %d", client, c.First(), want)
+		}
+	}
+}
