@@ -46,6 +46,9 @@ func recordsAddUp(t *rapid.T, s *scenario.Scenario, events []trace.Event, summar
 		for tp, from := range r.from[g.Name] {
 			lag += r.logs.End(tp, cmp.Or(r.held[groupPartition{g.Name, tp}], clock.At(s.Duration))) - from
 		}
+		if len(r.gone) > 0 { // an old offset can be committed beyond the end of a recreated topic, but lag is never negative
+			lag = max(0, lag)
+		}
 		if g.Records.Lag != lag || g.Records.MaxLag < lag {
 			t.Fatalf("the lag of %s is %d, at most %d; added up %d", g.Name, g.Records.Lag, g.Records.MaxLag, lag)
 		}
