@@ -22,6 +22,7 @@ type Impact struct {
 	Rebalances, HealthyEvictions, Stuck, Failures int
 
 	fenced  int
+	crashed bool // a timeout removed the member of a process that had exited
 	peakLag int64
 	stalled bool
 }
@@ -37,6 +38,7 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
+		crashed: slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool { return !e.Alive }),
 	}
 	if startup || !g.Assigned {
 		i.Downtime += g.StartupDowntime
@@ -104,6 +106,7 @@ var (
 	longestWait = Measure{Value: func(i Impact) float64 { return i.LongestWait.Seconds() }, Noise: 10}
 	stopped     = Measure{Value: func(i Impact) float64 { return i.Stopped.Seconds() }, Noise: 3}
 	peakLag     = Measure{Value: func(i Impact) float64 { return float64(i.peakLag) }}
+	crashes     = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.crashed] }}
 	Stalls      = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, Noise: 0.5}
 )
 
@@ -177,13 +180,15 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 		stuck = 0
 	}
 	halvesRebalances := rebalances.After < rebalances.Before/2
+	// A longer wait for a crashed member is the usual price of a timeout that no longer evicts healthy ones.
+	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0:
 		return answer.Harmful
 	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
-	case downtime > 0 && (failures < 0 || wait <= 0 && (evictions < 0 || halvesRebalances)):
+	case downtime > 0 && (failures < 0 || paysForACrash || wait <= 0 && (evictions < 0 || halvesRebalances)):
 		return answer.TradeOff
 	case downtime > 0:
 		return answer.Harmful

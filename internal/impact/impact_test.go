@@ -16,11 +16,14 @@ func TestJudge(t *testing.T) {
 		before, after Impact
 		want          answer.Effect
 	}{
-		"one wait below the threshold":  {stuck, Impact{Downtime: hour, LongestWait: minute, Stuck: 1, Rebalances: 4}, answer.NoGain},
-		"wait cut into pieces":          {stuck, Impact{Downtime: hour, LongestWait: minute / 3, Rebalances: 8}, answer.NoGain},
-		"shorter wait":                  {stuck, Impact{Downtime: hour, LongestWait: minute / 3, Rebalances: 4}, answer.Helps},
-		"no eviction, more downtime":    {evicting, Impact{Downtime: 2 * hour, Rebalances: 12}, answer.TradeOff},
-		"no eviction, longer wait":      {evicting, Impact{Downtime: 2 * hour, LongestWait: hour, Rebalances: 12}, answer.Harmful},
+		"one wait below the threshold": {stuck, Impact{Downtime: hour, LongestWait: minute, Stuck: 1, Rebalances: 4}, answer.NoGain},
+		"wait cut into pieces":         {stuck, Impact{Downtime: hour, LongestWait: minute / 3, Rebalances: 8}, answer.NoGain},
+		"shorter wait":                 {stuck, Impact{Downtime: hour, LongestWait: minute / 3, Rebalances: 4}, answer.Helps},
+		"no eviction, more downtime":   {evicting, Impact{Downtime: 2 * hour, Rebalances: 12}, answer.TradeOff},
+		"no eviction, longer wait":     {evicting, Impact{Downtime: 2 * hour, LongestWait: hour, Rebalances: 12}, answer.Harmful},
+		"the same, beside a crash": {
+			Impact{Downtime: hour, HealthyEvictions: 1, crashed: true}, Impact{Downtime: 2 * hour, LongestWait: hour, crashed: true}, answer.TradeOff,
+		},
 		"few rebalances, more downtime": {evicting, Impact{Downtime: 2 * hour, Rebalances: 2, HealthyEvictions: 1}, answer.TradeOff},
 		"less downtime, more evictions": {evicting, Impact{Rebalances: 12, HealthyEvictions: 2}, answer.Harmful},
 		"five times the lag":            {evicting, Impact{Downtime: hour, Rebalances: 12, peakLag: 2000, HealthyEvictions: 1}, answer.Harmful},

@@ -112,9 +112,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 			r.Fatal = r.Shown.Group(b.Group.Name).FatalErrors()[0].Name()
 		}
 	}
-	if r.Effect = combined(r.Effect, b.judge(before, after)); r.Effect == answer.Harmful && b.paysForACrash(p.ID, before, after) {
-		r.Effect = answer.TradeOff
-	}
+	r.Effect = combined(r.Effect, b.judge(before, after))
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
 	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
@@ -275,15 +273,6 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		r.Rollout = []string{remedy.GroupRollout}
 	}
 	return r, nil
-}
-
-// paysForACrash reports whether a longer session timeout ends the healthy evictions of a run that also has a crash. The
-// longer wait for that crash is then the usual trade-off of this timeout.
-func (b *Bench) paysForACrash(id answer.FixID, before, after []impact.Impact) bool {
-	crashed := slices.ContainsFunc(harm.Timeouts(b.Group), func(e metrics.Eviction) bool { return !e.Alive })
-	noWorse := func(m impact.Measure) bool { return m.Mean(after) <= m.Mean(before) }
-	cured := impact.HealthyEvictions.Mean(before) > 0 && impact.HealthyEvictions.Mean(after) == 0
-	return id == answer.RaiseSession && crashed && cured && noWorse(impact.Failures) && noWorse(impact.Stalls)
 }
 
 // evictsSooner reports whether a fix lowers a timeout that already evicts a healthy member.
