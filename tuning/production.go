@@ -307,7 +307,7 @@ func (s *Search) separable(ctx context.Context, current time.Duration) *safety.O
 			continue
 		}
 		without := step.to.cell.Loaded.Scenario
-		if safety.LeastGain(without, s.best.cell.Loaded.Scenario) < safety.ForFullStop || s.objection(ctx, s.best, step.to).reason != "" {
+		if safety.ForRollout(without, s.best.cell.Loaded.Scenario) < safety.ForFullStop || s.objection(ctx, s.best, step.to).reason != "" {
 			continue
 		}
 		if downtime, _ := s.perDay(ctx, without, dailyRuns); current-downtime >= safety.LeastGain(now, without) {

@@ -116,14 +116,8 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
-		if f.Pod != nil && f.Pod.Liveness != nil { // the survived lengths are measured without it
-			probe := f.Pod.Liveness
-			limit := time.Duration(probe.Failures-1)*probe.Period + probe.Timeout
-			pauses := len(f.Pauses) > 0 || slices.ContainsFunc(then.Events, func(e scenario.Event) bool { return e.Do == scenario.Pause })
-			if pauses && limit < min(s.expose(then, f, remedy.Usual).Pause, r.Production.Chosen.Pause) {
-				r.Warnings = appendNew(r.Warnings, "The liveness probe can restart a pod in a pause of more than "+metrics.Brief(limit)+
-					", before any timeout expires. Raise its failureThreshold.")
-			}
+		if warning := s.probeWarning(then, f); warning != "" {
+			r.Warnings = appendNew(r.Warnings, warning)
 		}
 		// The runs show this only if a rebalance happens to overlap the fault.
 		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
@@ -139,6 +133,25 @@ func (s *Search) describeAdvice(best *candidate) {
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
+}
+
+// probeWarning names a fault of the scenario in which the liveness probe can restart a pod of the fleet, or returns "".
+// The survived lengths are measured without the probe.
+func (s *Search) probeWarning(of *scenario.Scenario, f *scenario.Fleet) string {
+	if f.Pod == nil || f.Pod.Liveness == nil {
+		return ""
+	}
+	probe, x, survived := f.Pod.Liveness, s.expose(of, f, remedy.Usual), &s.report.Production.Chosen
+	retries := time.Duration(probe.Failures-1) * probe.Period
+	pauses := len(f.Pauses) > 0 || slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.Pause })
+	fault, limit := "pause", retries+probe.Timeout
+	if !pauses || limit >= min(x.Pause, survived.Pause) {
+		if fault, limit = "batch or stall", retries+probe.PollWithin; probe.PollWithin == 0 || limit >= min(x.Batch, survived.Batch) {
+			return ""
+		}
+	}
+	return "The liveness probe can restart a pod in a " + fault + " of more than " + metrics.Brief(limit) +
+		", before any timeout expires. Raise its failureThreshold."
 }
 
 // sentence capitalises a text, unless it begins with a setting or a name.

@@ -290,6 +290,9 @@ func (z *sizer) static() Proposal {
 	if needed > z.Session.Value && !z.fleet.Plan.Config.ConsumerProtocol {
 		p.Title += ", " + Span(needed) + " session"
 	}
+	if !z.Fault.Planned() {
+		p.Cost = "In a deployment, each member's partitions then wait for its restart."
+	}
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) (all []scenario.Change) {
 		for _, f := range fleets {
 			if f.Static || StaticObstacle(s, f) != "" {

@@ -16,6 +16,9 @@ import (
 // Unlimited is the limit of a fault that evicts no member at any length.
 const Unlimited = time.Duration(math.MaxInt64)
 
+// standardDown is how long a process is down in a crash or a deployment that the scenario does not describe.
+const standardDown = 10 * time.Second
+
 // Limits says what a group survives, and how long it takes to recover.
 type Limits struct {
 	// The longest fault of each kind that evicts no member. A restart lasts until the first poll, and a dynamic member
@@ -82,7 +85,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 			l.FailsFloor = append(l.FailsFloor, f.Name)
 		}
 	}
-	const down, gap = 10 * time.Second, 30 * time.Second
+	const down, gap = standardDown, 30 * time.Second
 	crash := scenario.Event{Do: scenario.Restart, Who: members(s, group, scenario.ByAny), Down: random.Constant(down)}
 	deployment := scenario.Event{
 		Do: scenario.RollingRestart, Who: members(s, group, scenario.ByFleet), Graceful: true,

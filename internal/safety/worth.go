@@ -19,8 +19,8 @@ const (
 	ForFullStop = 10 * time.Second // all consumers stopped at once
 )
 
-// LeastGain returns the downtime per partition a day that a change has to save, unless it is made for safety.
-func LeastGain(before, after *scenario.Scenario) time.Duration {
+// ForRollout returns the one of those limits that applies to a change.
+func ForRollout(before, after *scenario.Scenario) time.Duration {
 	least := ForRestart
 	for i := range min(len(before.Fleets), len(after.Fleets)) {
 		from, to := &before.Fleets[i], &after.Fleets[i]
@@ -36,6 +36,24 @@ func LeastGain(before, after *scenario.Scenario) time.Duration {
 		}
 	}
 	return least
+}
+
+// LeastGain returns the downtime per partition a day that a change has to save, unless it is made for safety.
+func LeastGain(before, after *scenario.Scenario) time.Duration {
+	var unseen time.Duration
+	for i := range min(len(before.Fleets), len(after.Fleets)) {
+		// Static members make every deployment longer. If no run shows that, the change has to pay for one a day.
+		if f := &before.Fleets[i]; after.Fleets[i].Static && !f.Static && !restartsGracefully(before, f.Plan.Group) {
+			unseen = max(unseen, (standardDown + f.Plan.Boot.Quantile(0.5)).Round(time.Second))
+		}
+	}
+	return ForRollout(before, after) + unseen
+}
+
+func restartsGracefully(s *scenario.Scenario, group string) bool {
+	return HasDeployment(s, group) || slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return (e.Do == scenario.Restart && e.Graceful || e.Do == scenario.Stop) && concerns(s, group, &e)
+	})
 }
 
 // Partitions counts the partitions that a group subscribes to. It is at least 1.
