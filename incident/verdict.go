@@ -261,7 +261,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, "the evicted consumers' logs, to tell a crash from a pause or network loss")
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
-		list = append(list, "the consumers' logs, to see which one rejoined late and why (slow offset commits also delay a rejoin)")
+		list = append(list, "the consumers' logs, to see which one rejoined late and why")
 	}
 	if out.headless() {
 		list = append(list, "earlier lines: the group already existed when the log starts")

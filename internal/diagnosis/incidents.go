@@ -80,6 +80,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum := &folded[i]
 		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
+		sum.AllStopped = sum.AllStopped || in.AllStopped
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
@@ -252,6 +253,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if d.From != logs.NoTime {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
+		in.AllStopped = in.Harm == stopped[i] && in.Findings[0].Verdict == finding.Stuck
 		for j := range faults[i] {
 			f := &faults[i][j]
 			if f.Symptom <= incident.SymptomRemoved && f.Client != "" &&

@@ -36,6 +36,7 @@ type Incident struct {
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
 	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
 	DefaultTimeouts  bool          // Downtime rests on timeouts that the logs do not show
+	AllStopped       bool          // Downtime is mostly a long rebalance, and assumes that it stopped every member
 	MaybeBusy        bool          // Downtime includes time between polls, in which a member may have been processing
 	HealthyEvictions int
 	MaybeHealthy     int // further evictions, of members that may have been dead

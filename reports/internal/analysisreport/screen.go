@@ -232,8 +232,11 @@ func impact(in *finding.Incident) []string {
 		if in.OnePartition {
 			assumed = append(assumed, "1 partition per member")
 		}
+		if in.AllStopped {
+			assumed = append(assumed, "that all members stopped")
+		}
 		if assumed != nil {
-			note = "The downtime assumes " + strings.Join(assumed, " and ")
+			note = "The downtime assumes " + textfmt.Listed(assumed)
 		}
 		note += "."
 		if in.MaybeBusy {

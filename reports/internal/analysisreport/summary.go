@@ -65,6 +65,8 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	switch missing := a.diagnosis(g).Incidents[0].Group.Missing; {
 	case g.ClientView && f.Verdict == finding.NoProblem:
 		s.Collect = "The coordinator's server.log: these logs show only their own consumers."
+	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
+		s.Collect = "The group's lag: these logs do not show whether its consumers keep up."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || slices.ContainsFunc(g.Causes, unconfirmed)):
 		s.Collect = textfmt.Capital(textfmt.Clean(missing[0])) + "."
 	case f.Verdict == finding.Inconclusive:
