@@ -48,7 +48,7 @@ var arrows = map[string][]string{
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
 	"internal/runner":                 {"internal/picture", "clientconfig", "internal/answer", "internal/bounded", "internal/harm", "internal/impact", "internal/progress", "diff", "explain", "sim", "sim/...", "timeline"},
-	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "internal/diagnosis", "reports/pages", "internal/answer", "internal/textfmt", "internal/verdict", "reports/internal/...", "reproduce", "sim/...", "tuning"},
+	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "internal/conclusion", "internal/diagnosis", "reports/pages", "internal/answer", "internal/textfmt", "internal/verdict", "reports/internal/...", "reproduce", "sim/...", "tuning"},
 	"reports/internal/analysisreport": renderer("internal/picture/logged", "incident", "incident/logs", "internal/diagnosis/finding", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
 	"reports/internal/cifmt":          {"internal/textfmt"},
@@ -107,6 +107,8 @@ var arrows = map[string][]string{
 
 	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
+	"internal/conclusion": {"incident", "internal/answer", "reproduce"},
+
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 
 	"cmd/simulate": {
@@ -120,7 +122,7 @@ var arrows = map[string][]string{
 		"advice", "internal/answer", "internal/measure", "internal/phrase", "internal/site", "internal/snapshot", "internal/textfmt", "internal/verdict", "timeline",
 		"clientconfig", "incident", "incident/logs", "internal/remedy", "internal/progress", "internal/runner", "reports/pages", "reproduce", "scenarios", "sim/...", "starter",
 	},
-	"reports/pages": {"internal/picture", "internal/textfmt", "internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
+	"reports/pages": {"internal/conclusion", "internal/picture", "internal/textfmt", "internal/runner", "internal/verdict", "reports/internal/analysisreport", "incident/logs", "internal/diagnosis", "reports/internal/reproreport", "reports/internal/runreport", "reproduce"},
 
 	"internal/drawn": {"sim/assignors", "sim/consumers"},
 
@@ -192,7 +194,7 @@ func TestArrows(t *testing.T) {
 // Renderers decide nothing: whatever their rows in arrows say, none imports a diagnoser, the proposer or the judge.
 func TestRenderersDoNotDecide(t *testing.T) {
 	for pkg, imports := range arrows {
-		for _, decider := range []string{"advice", "internal/diagnosis", "internal/impact", "internal/remedy", "internal/trial", "internal/verdict"} {
+		for _, decider := range []string{"advice", "internal/conclusion", "internal/diagnosis", "internal/impact", "internal/remedy", "internal/trial", "internal/verdict"} {
 			if strings.HasPrefix(pkg, "reports/internal/") && allowed(imports, decider) {
 				t.Errorf("%s may import %s", pkg, decider)
 			}

@@ -4,6 +4,7 @@ import (
 	"io"
 	"time"
 
+	"simulate/internal/conclusion"
 	"simulate/reports/internal/reproreport"
 	"simulate/reproduce"
 )
@@ -32,19 +33,25 @@ type Inferred = reproduce.Inferred
 type Remaining = reproduce.Remaining
 
 // ReproductionText writes it for people, at 80 columns.
-func ReproductionText(w io.Writer, r Reproduction) error { return reproreport.ReproductionText(w, r) }
+func ReproductionText(w io.Writer, r Reproduction) error {
+	return reproreport.Text(w, r, conclusion.Of(&r), false)
+}
 
 // ReproductionVerbose is ReproductionText with every setting, difference and fix.
-func ReproductionVerbose(w io.Writer, r Reproduction) error { return reproreport.Text(w, r, true) }
+func ReproductionVerbose(w io.Writer, r Reproduction) error {
+	return reproreport.Text(w, r, conclusion.Of(&r), true)
+}
 
 // ReproductionHTML writes one self-contained page that stacks the logged incident and a run of its scenario on one time
 // axis. The run needs its lanes, which check.Course adds. Location is as in Analysis.
 func ReproductionHTML(w io.Writer, r *reproduce.Result, run Report, location *time.Location) error {
-	return reproreport.HTML(w, r, run, location)
+	return reproreport.HTML(w, r, conclusion.Of(&r.Report), run, location)
 }
 
 // ReproductionMarkdown writes the verdict, the cause and the table of fixes as Markdown, for a ticket.
-func ReproductionMarkdown(w io.Writer, r Reproduction) error { return reproreport.Markdown(w, r) }
+func ReproductionMarkdown(w io.Writer, r Reproduction) error {
+	return reproreport.Markdown(w, r, conclusion.Of(&r))
+}
 
 // ReproductionSchema is the id of the form that ReproductionJSON writes; Schema("reproduction") describes it.
 const ReproductionSchema = reproreport.ReproductionSchema

@@ -143,7 +143,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 				fix.Outcomes[i].Effect = TradeOff
 			}
 		}
-		if fix.Effect = overall(fix.Outcomes); fix.ID != "" {
+		if fix.Effect = fix.overall(); fix.ID != "" {
 			fixes = append(fixes, fix)
 		}
 	}
@@ -212,14 +212,32 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 }
 
-func overall(outcomes []Outcome) Effect {
+// misplaced reports whether a fix is for another fault than that of an outcome, so that it gains only by a side effect.
+func (f *Fix) misplaced(o Outcome) bool {
+	switch answer.FixID(f.ID) {
+	case answer.Static: // for a process that keeps running, only its session timeout acts
+		return transient(o.Fault)
+	case answer.LowerSession: // it evicts such a process sooner
+		return transient(o.Fault) && o.Effect == TradeOff
+	case answer.RaiseSession: // it only delays the removal of a process that is gone
+		return o.Fault == incident.FaultCrash
+	}
+	return false
+}
+
+// overall returns the effect over all hypotheses.
+func (f *Fix) overall() Effect {
 	var seen []Effect
-	for _, o := range outcomes {
+	for _, o := range f.Outcomes {
+		if o.Effect == Helps && len(f.Outcomes) > 1 && f.misplaced(o) {
+			o.Effect = Depends
+		}
 		seen = union(seen, o.Effect)
 	}
 	switch useful := slices.Contains(seen, Helps) || slices.Contains(seen, TradeOff); {
 	case len(seen) == 1:
 		return seen[0]
+	case slices.Contains(seen, Depends):
 	case !useful:
 		return Harmful
 	case !slices.Contains(seen, Harmful) && !slices.Contains(seen, NoEffect):
@@ -269,12 +287,7 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{}, -1
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		// These are for processes that exit. For a live one, only their session timeout acts, and a shorter one evicts it sooner.
-		forExits := f.ID == string(answer.Static) || f.ID == string(answer.LowerSession) && f.Effect == TradeOff
-		// A longer one only delays the removal of a process that is gone. Its gain then comes from another fault.
-		prolongsCrash := f.ID == string(answer.RaiseSession) && f.Outcomes[0].Fault == incident.FaultCrash
-		misplaced := forExits && transient(f.Outcomes[0].Fault) || prolongsCrash
-		if (f.Effect == Helps || f.Effect == TradeOff) && !misplaced && (found < 0 || byBenefit(f, best) < 0) {
+		if (f.Effect == Helps || f.Effect == TradeOff) && !f.misplaced(f.Outcomes[0]) && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}
 	}

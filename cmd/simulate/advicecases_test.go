@@ -33,6 +33,35 @@ func TestAdviceCases(t *testing.T) {
 			"reproduce", `slow offset commits`,
 		},
 		{
+			"a late rejoin may be a slow commit, in analyze", "",
+			`{ at = "2m", do = "slow-append", append = "7s", for = "90s" }, { at = "130s", do = "scale", who = "app", to = 5 }`,
+			"analyze", `assumes .*that all members stopped.*slow offset commits commit-latency-max`,
+		},
+		{
+			"a crowded screen keeps the rollout", "",
+			`{ at = "2m", do = "slow-append", append = "7s", for = "90s" }, { at = "130s", do = "scale", who = "app", to = 5 }`,
+			"reproduce", `CooperativeStickyAssignor.*rolling restart`,
+		},
+		{
+			"static membership is no fix for a network fault", `client = "sarama"`,
+			`{ at = "2m", do = "drop", who = "app", for = "25s" }`,
+			"reproduce", `A\) static membership[^)]*depends.*network: [^:]*If so, B.*restart: [^:]*If so, A`,
+		},
+		{
+			"a crash has a cause to find", "", `{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
+			"reproduce", `Fix Find why the process died.*Try A`,
+		},
+		{"a broker log cannot show lag", `per-record = "200ms"`, "", "analyze", `^NO PROBLEM FOUND.*whether its consumers keep up`},
+		{
+			"the liveness probe limits a stall", `pod.liveness = { poll-within = "20s" }`,
+			`{ at = "2m", do = "stall", who = "app-2", for = "90s" }`, "tune", `restart a pod in a batch or stall of more than 40s`,
+		},
+		{
+			"static membership has to pay for deployments", "boot = \"20s\"\nclient = \"aiokafka\"\nconfig.session.timeout.ms = 45000",
+			`{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
+			"tune", `^KEEP THE CURRENT SETTINGS.*static membership would save .* should save 35s`,
+		},
+		{
 			"dynamic membership beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
 			"run", `dynamic membership[ \d.<]+helps.*Lower the session timeout to 45s too`,
 		},
@@ -88,12 +117,14 @@ start.every = "300ms"
 %s
 `, c.events, c.fleet))
 			args := strings.Fields(c.command)
-			if args[0] == "reproduce" {
+			if args[0] == "reproduce" || args[0] == "analyze" {
 				log, err := simulate("run", input, "--no-verify", "--format", "broker-log")
 				if err != nil {
 					t.Fatal(err)
 				}
-				input, args = "server.log", append(args, "-o", "incident.toml")
+				if input = "server.log"; args[0] == "reproduce" {
+					args = append(args, "-o", "incident.toml")
+				}
 				save(t, input, log)
 			}
 			text, err := simulate(append(args, input)...)

@@ -133,6 +133,25 @@ type Run struct {
 	Groups []Group   // the worst first
 }
 
+// Incident is the answer for a reproduced incident. Indexes refer to its tested fixes, and -1 stands for none.
+type Incident struct {
+	First      []Fix  // what has to happen before any other fix
+	Unless     string // a cause for which the tested fixes do not apply
+	Untested   string // why there is no fix to compare
+	Try        int    // the fix that gains under every hypothesis
+	Repair     string // what removes the fault, if only one fits the logs; a clause
+	Candidates []Candidate
+}
+
+// Candidate is one of several faults that the logs allow, with what to do about it.
+type Candidate struct {
+	Fault, Signs string
+	Fits         bool   // its run matches the log
+	Repair       string // a clause; "" if there is none
+	Best         int    // the best tested fix
+	TradeOff     bool   // that fix has a cost
+}
+
 // Comparison is the answer for two runs, A and B.
 type Comparison struct {
 	Headline string

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"simulate/incident/logs"
+	"simulate/internal/conclusion"
 	"simulate/internal/diagnosis"
 	"simulate/internal/picture"
 	"simulate/internal/runner"
@@ -41,7 +42,7 @@ func AnalysisHTML(w io.Writer, a Analysis) error { return analysisreport.Analysi
 
 // ReproductionText is reports.ReproductionText.
 func ReproductionText(w io.Writer, r reproduce.Reproduction) error {
-	return reproreport.ReproductionText(w, r)
+	return reproreport.Text(w, r, conclusion.Of(&r), false)
 }
 
 // diagnosed adds the findings to an analysis.

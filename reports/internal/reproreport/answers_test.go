@@ -27,7 +27,7 @@ func TestCaveatsAreShown(t *testing.T) {
 		r := reproductions()["reproduction"]
 		change(&r)
 		var b strings.Builder
-		if err := ReproductionText(&b, r); err != nil || !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
+		if err := writeText(&b, r); err != nil || !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 			t.Errorf("want %q (error: %v) in\n%s", want, err, &b)
 		}
 		reporttest.KeepsSchema(t, schema, want, func(w io.Writer) error { return ReproductionJSON(w, r) })

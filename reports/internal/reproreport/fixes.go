@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/reproduce"
@@ -47,12 +46,12 @@ func effect(f *reproduce.Fix) string {
 // shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall.
 func (p *page) shown() []int {
 	var rows []int
-	if p.r.Fixes[0].Effect == reproduce.Helps || len(p.r.Current) == 1 { // the advice is about it
-		rows = []int{0}
+	if p.a.Try >= 0 {
+		rows = []int{p.a.Try}
 	}
-	for h := range p.r.Current {
-		if i := p.r.BestFix(h); i >= 0 && !slices.Contains(rows, i) {
-			rows = append(rows, i)
+	for _, c := range p.a.Candidates {
+		if c.Best >= 0 && !slices.Contains(rows, c.Best) {
+			rows = append(rows, c.Best)
 		}
 	}
 	for i := range p.r.Fixes {
@@ -107,143 +106,79 @@ func (p *page) fixTable() {
 	p.table(t, notes)
 }
 
-// untested says why there is no table of fixes, or returns "".
-func untested(r *reproduce.Reproduction) string {
-	switch {
-	case r.Deserted:
-		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
-	case len(r.Current) == 0:
-		return "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
-	case r.Routine:
-		return "A planned change needs no fix. If it was not planned, check for crash loops and autoscaling."
-	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
-		return `The logs show no fault that a consumer timeout would fix. "simulate analyze" suggests other fixes.`
-	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
-		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
-	case len(r.Fixes) > 0:
-		return ""
-	case len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{incident.FaultDeployment}):
-		return "A planned restart needs no fix. If it was not planned, check for crash loops and autoscaling."
-	}
-	return "None of the known fixes applies to this incident and client."
-}
-
 func (p *page) fix() {
-	r := p.r
-	if hasDetail(r, incident.DetailTopicChange) {
-		p.Labelled("Check", `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow processing. Instead, `+
-			answer.Clause(clientOf(r), answer.SubscribeByName)+".")
-	}
-	if why := untested(r); why != "" {
-		p.Labelled("Fix", why)
+	a := &p.a
+	p.Labelled("Check", a.Unless)
+	if a.Untested != "" {
+		p.Labelled("Fix", a.Untested)
 		p.candidates(false)
 		return
 	}
 	p.Blank()
 	p.fixTable()
 	p.Blank()
-	best, repair := r.Fixes[0].Effect, repairOf(r, 0)
-	if len(r.Current) > 1 && best != reproduce.Helps {
+	switch several := len(p.r.Current) > 1; {
+	case a.Try < 0 && several:
 		p.candidates(true)
 		return
-	}
-	switch {
-	case best == reproduce.Helps:
-		p.advice(0)
-	case best == reproduce.TradeOff:
-		if repair != "" {
-			p.Labelled("Fix", "To avoid both the eviction and the downtime, "+repair+".")
-		}
-		p.advice(0)
-	case repair != "":
-		p.Labelled("Fix", "No tested change helps with this incident. Instead, "+repair+".")
-	default:
+	case a.Try < 0 && a.Repair != "":
+		p.Labelled("Fix", "No tested change helps with this incident. Instead, "+a.Repair+".")
+	case a.Try < 0:
 		p.Labelled("Fix", "No tested change helps with this incident.")
+	case a.Repair != "":
+		p.Labelled("Fix", textfmt.Capital(a.Repair)+".")
 	}
-	if p.notes > 1 {
+	if a.Try >= 0 {
+		p.advice(a.Try)
+	}
+	if p.extras > 1 {
 		p.candidates(false)
 	}
 }
 
 // candidates says how to tell the hypotheses apart and, if asked, what to do under each.
 func (p *page) candidates(advise bool) {
-	r := p.r
-	if len(r.Hypotheses) < 2 || r.Routine {
+	if len(p.a.Candidates) == 0 {
 		return
 	}
-	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
-	for _, h := range r.Hypotheses {
-		signs := h.Fault.Check()
-		if h.Fault == incident.FaultPause && handler {
-			signs = incident.SlowHandlerCheck
-		}
-		line := fmt.Sprintf("%s: %s.", h.Fault, signs)
-		switch n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); {
-		case !h.Fits && p.notes < 2:
+	for _, c := range p.a.Candidates {
+		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
+		switch {
+		case !c.Fits && p.extras < 2:
 			continue
-		case !h.Fits:
+		case !c.Fits:
 			line += " Its run did not match the log."
-		case advise && n >= 0 && p.bestUnder(n) != "":
-			line += " If so, " + p.bestUnder(n) + "."
+		case advise && p.under(c) != "":
+			line += " If so, " + p.under(c) + "."
 		}
 		lines = append(lines, line)
 	}
-	if len(r.Causes) > 0 && p.notes > 2 {
-		for _, k := range r.Causes[0].Untested {
+	if len(p.r.Causes) > 0 && p.extras > 2 {
+		for _, k := range p.r.Causes[0].Untested {
 			lines = append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
 		}
 	}
-	if handler && p.All {
+	if p.All && slices.ContainsFunc(p.r.Causes, func(c reproduce.Cause) bool { return c.Handler }) {
 		lines = append(lines, "A slow handler acts like a pause in those libraries. Name yours with --client.")
 	}
 	p.Labelled("Check", lines...)
 }
 
-// repairs remove the faults that a timeout can only tolerate.
-var repairs = map[incident.FaultKind]answer.FixID{
-	incident.FaultPause: answer.RemovePause, incident.FaultNetwork: answer.RepairNetwork, incident.FaultSlow: answer.ShortenBatches,
-}
-
-// repairOf returns the repair under one hypothesis as part of a sentence, or "".
-func repairOf(r *reproduce.Reproduction, hypothesis int) string {
-	id, known := repairs[r.Current[hypothesis].Fault]
-	if !known {
-		return ""
-	}
-	text := answer.Clause(clientOf(r), id)
-	if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
-		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
-	}
-	return text
-}
-
-// clientOf returns the names of the library, unless that is only assumed.
-func clientOf(r *reproduce.Reproduction) answer.Client {
-	for _, s := range r.Settings {
-		if s.Key == "client" && s.Origin != "assumed" {
-			return answer.ClientNamed(s.Value)
-		}
-	}
-	return answer.ClientNamed("")
-}
-
-// bestUnder says what to do under one hypothesis, or returns "".
-func (p *page) bestUnder(hypothesis int) string {
-	r := p.r
-	i, repair := r.BestFix(hypothesis), repairOf(r, hypothesis)
-	if repair != "" && p.terse() {
-		repair = "remove that fault"
+// under words what to do about one candidate, or returns "".
+func (p *page) under(c answer.Candidate) string {
+	if c.Repair != "" && p.terse() {
+		c.Repair = "remove that fault"
 	}
 	switch {
-	case i < 0:
-		return repair
-	case r.Fixes[i].Outcomes[hypothesis].Effect == reproduce.Helps:
-		return p.letter(i)
-	case repair == "":
-		return p.letter(i) + " (trade-off)"
+	case c.Best < 0:
+		return c.Repair
+	case !c.TradeOff:
+		return p.letter(c.Best)
+	case c.Repair == "":
+		return p.letter(c.Best) + " (trade-off)"
 	}
-	return repair + ", or " + p.letter(i) + " (trade-off)"
+	return c.Repair + ", or " + p.letter(c.Best) + " (trade-off)"
 }
 
 func (p *page) advice(i int) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/picture"
 	"simulate/internal/picture/logged"
 	"simulate/internal/runner"
@@ -18,9 +19,9 @@ import (
 const maxMembers = 500
 
 // HTML writes a page that stacks the logged incident and a run of its scenario on one axis, above the text report.
-func HTML(w io.Writer, r *reproduce.Result, run runner.Report, location *time.Location) error {
+func HTML(w io.Writer, r *reproduce.Result, a answer.Incident, run runner.Report, location *time.Location) error {
 	var text strings.Builder
-	if err := Text(&text, r.Report, true); err != nil {
+	if err := Text(&text, r.Report, a, true); err != nil {
 		return err
 	}
 	p := htmlfmt.Comparison{Name: textfmt.Clean(r.Report.Group)}

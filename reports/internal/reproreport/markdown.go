@@ -4,14 +4,15 @@ import (
 	"io"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/cifmt"
 	"simulate/reproduce"
 )
 
 // Markdown writes the verdict, the cause, the table of fixes and what they rest on.
-func Markdown(w io.Writer, r reproduce.Reproduction) error {
-	p := &page{room: rooms[0], r: &r, markdown: &cifmt.Markdown{}}
+func Markdown(w io.Writer, r reproduce.Reproduction, a answer.Incident) error {
+	p := &page{room: rooms[0], r: &r, a: a, markdown: &cifmt.Markdown{}}
 	word, text, _ := strings.Cut(headline(&r), ": ")
 	p.markdown.Verdict(word, text)
 	p.findings()

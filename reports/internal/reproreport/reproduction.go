@@ -19,39 +19,45 @@ import (
 )
 
 // room is how many entries each list of the report may have, and how many characters a cause.
-type room struct{ causes, characters, fixes, notes, differences int }
+type room struct {
+	causes, characters, fixes, notes, differences int
+
+	extras int // from 2, lesser assumptions and the check beside an advised fix; from 3, untested faults
+}
 
 // The default report should fit in a screen. It becomes terse only if it exceeds mostLines.
 const screen, mostLines = 26, 28
 
-// rooms are tried in order until the report fits the screen.
-var rooms = []room{{2, 400, 5, 4, 3}, {1, 400, 4, 3, 1}, {1, 300, 3, 2, 0}, {1, 300, 3, 1, 0}, {1, 200, 2, 0, 0}, {1, 130, 1, 0, 0}}
+// rooms are tried in order until the report fits the screen. Other fixes give way before the advised one's warnings.
+var rooms = []room{
+	{2, 400, 5, 4, 3, 3}, {1, 400, 4, 4, 1, 3}, {1, 300, 3, 4, 0, 2}, {1, 300, 2, 3, 0, 2}, {1, 300, 3, 4, 0, 1},
+	{1, 300, 2, 3, 0, 1}, {1, 200, 2, 2, 0, 0}, {1, 130, 1, 1, 0, 0},
+}
 
-var unlimited = room{math.MaxInt, 400, math.MaxInt, math.MaxInt, math.MaxInt}
+var unlimited = room{math.MaxInt, 400, math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
 
 // page is a report that is being written.
 type page struct {
 	textfmt.Page
 	room
 	r *reproduce.Reproduction
+	a answer.Incident
 
 	markdown *cifmt.Markdown // if set, labelled texts and tables go here instead
 }
 
 func (p *page) terse() bool { return p.room == rooms[len(rooms)-1] }
 
-// ReproductionText writes the verdict, the cause and the fixes, on one screen of 80 columns.
-func ReproductionText(w io.Writer, r reproduce.Reproduction) error { return Text(w, r, false) }
-
-// Text is ReproductionText, with all fixes, settings and differences if verbose is set.
-func Text(w io.Writer, r reproduce.Reproduction, verbose bool) error {
+// Text writes the verdict, the cause and the fixes, on one screen of 80 columns. If verbose is set, it writes all
+// fixes, settings and differences.
+func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool) error {
 	tried := rooms
 	if verbose {
 		tried = []room{unlimited}
 	}
 	var p *page
 	for i, room := range tried {
-		p = &page{Page: textfmt.Page{All: verbose}, room: room, r: &r}
+		p = &page{Page: textfmt.Page{All: verbose}, room: room, r: &r, a: a}
 		p.write()
 		if lines := bytes.Count(p.Bytes(), []byte("\n")); lines <= screen || i == len(tried)-2 && lines <= mostLines {
 			break
@@ -204,15 +210,9 @@ func (p *page) cause() {
 		texts = []string{"The logs show no eviction, long wait or coordinator move. A fault shorter than the timeouts leaves no trace."}
 	}
 	p.Labelled("Cause", texts...)
-	if hasDetail(r, incident.DetailDowngraded) {
-		for _, fix := range answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration) {
-			p.Labelled("First", fix.Change+".")
-		}
+	for _, fix := range p.a.First {
+		p.Labelled("First", fix.Change+".")
 	}
-}
-
-func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
-	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
 }
 
 // selection says which part of the logs was rebuilt, if there was a choice.
@@ -249,7 +249,7 @@ func (p *page) assumed() {
 		text := settingText(s.Key + "=" + strings.Trim(s.Value, `["]`))
 		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
 		switch {
-		case s.Fleet == "" || !decides && p.notes < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
+		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
 			assumed = append(assumed, text)
 		case s.Origin == "derived" && decides:

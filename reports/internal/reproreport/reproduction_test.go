@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"simulate/incident"
+	"simulate/internal/conclusion"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/reporttest"
 	"simulate/reproduce"
@@ -59,10 +60,18 @@ func reproductionOf(group string) reproduce.Reproduction {
 	return r
 }
 
+func writeText(w io.Writer, r reproduce.Reproduction) error {
+	return Text(w, r, conclusion.Of(&r), false)
+}
+
+func writeMarkdown(w io.Writer, r reproduce.Reproduction) error {
+	return Markdown(w, r, conclusion.Of(&r))
+}
+
 func TestReproductionText(t *testing.T) {
 	for name, r := range reproductions() {
 		var b bytes.Buffer
-		if err := ReproductionText(&b, r); err != nil {
+		if err := writeText(&b, r); err != nil {
 			t.Fatal(err)
 		}
 		reporttest.CompareGolden(t, "testdata/"+name+".txt", b.String())
@@ -98,12 +107,12 @@ func TestMarkdown(t *testing.T) {
 		return r
 	}
 	var b bytes.Buffer
-	if err := Markdown(&b, named("orders")); err != nil {
+	if err := writeMarkdown(&b, named("orders")); err != nil {
 		t.Fatal(err)
 	}
 	reporttest.CompareGolden(t, "testdata/reproduction.md", b.String())
 	markup := func(_ *testing.T, text string) string {
 		return strings.Join(regexp.MustCompile("[\n|*<>`\\[\\]\x1b]").FindAllString(text, -1), "")
 	}
-	reporttest.CheckInert(t, "markdown", named, Markdown, markup)
+	reporttest.CheckInert(t, "markdown", named, writeMarkdown, markup)
 }

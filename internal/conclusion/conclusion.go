@@ -1,0 +1,117 @@
+// Package conclusion decides what the report of reproduce advises: what removes the fault, which tested fix to try,
+// and what to check if the logs allow several faults.
+package conclusion
+
+import (
+	"slices"
+
+	"simulate/incident"
+	"simulate/internal/answer"
+	"simulate/reproduce"
+)
+
+// Of returns the answer for a reproduction.
+func Of(r *reproduce.Reproduction) answer.Incident {
+	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r)}
+	if hasDetail(r, incident.DetailDowngraded) {
+		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
+	}
+	if hasDetail(r, incident.DetailTopicChange) {
+		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
+			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
+	}
+	if a.Untested != "" {
+		return a
+	}
+	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
+	if best == reproduce.Helps || decided && best == reproduce.TradeOff {
+		a.Try = 0
+	}
+	if decided {
+		a.Repair = repair(r, r.Current[0].Fault)
+	}
+	return a
+}
+
+// untested says why there is no table of fixes, or returns "".
+func untested(r *reproduce.Reproduction) string {
+	const ifUnplanned = " needs no fix. If it was not planned, check for crash loops and autoscaling."
+	only := func(k incident.FaultKind) bool {
+		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
+	}
+	switch {
+	case r.Deserted:
+		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
+	case len(r.Current) == 0:
+		return "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
+	case r.Routine && only(incident.FaultCoordinator):
+		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
+	case r.Routine:
+		return "A planned change" + ifUnplanned
+	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
+		return "The logs show no fault that a consumer timeout would fix. They do not show whether the group keeps up."
+	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
+		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
+	case len(r.Fixes) > 0:
+		return ""
+	case only(incident.FaultDeployment):
+		return "A planned restart" + ifUnplanned
+	}
+	return "None of the known fixes applies to this incident and client."
+}
+
+// candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
+func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
+	if len(r.Hypotheses) < 2 || r.Routine {
+		return nil
+	}
+	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
+	for _, h := range r.Hypotheses {
+		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Best: -1}
+		if h.Fault == incident.FaultPause && handler {
+			c.Signs = incident.SlowHandlerCheck
+		}
+		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
+			c.Best, c.Repair = r.BestFix(n), repair(r, h.Fault)
+			c.TradeOff = c.Best >= 0 && r.Fixes[c.Best].Outcomes[n].Effect != reproduce.Helps
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// repairs remove the faults that a setting can only tolerate.
+var repairs = map[incident.FaultKind]answer.FixID{
+	incident.FaultPause: answer.RemovePause, incident.FaultNetwork: answer.RepairNetwork,
+	incident.FaultSlow: answer.ShortenBatches, incident.FaultCrash: answer.FindCrash,
+	incident.FaultRestart: answer.FindCrash,
+}
+
+// repair returns what removes a fault as part of a sentence, or "".
+func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
+	id, known := repairs[fault]
+	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
+	staysOnClose := slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.LeaveOnClose) })
+	if !known || fault == incident.FaultRestart && staysOnClose {
+		return ""
+	}
+	text := answer.Clause(clientOf(r), id)
+	if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
+		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
+	}
+	return text
+}
+
+func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
+	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
+}
+
+// clientOf returns the names of the library, unless that is only assumed.
+func clientOf(r *reproduce.Reproduction) answer.Client {
+	for _, s := range r.Settings {
+		if s.Key == "client" && s.Origin != "assumed" {
+			return answer.ClientNamed(s.Value)
+		}
+	}
+	return answer.ClientNamed("")
+}
