@@ -21,12 +21,11 @@ func (s *Search) screenedGain(ctx context.Context, before, after *scenario.Scena
 // confirmedGain repeats a comparison on fresh seeds, and reports whether the change saves enough whatever the guesses.
 func (s *Search) confirmedGain(ctx context.Context, before, after *scenario.Scenario) (g safety.Gain, worth bool) {
 	const first = 10
-	needs := safety.LeastGain(before, after).Seconds()
 	g = s.faults.Gain(ctx, before, after, s.group(), first, true)
-	if i := cautious(g); i.Low < needs && i.High >= needs {
+	if i := cautious(g); i.Low < g.Needs && i.High >= g.Needs {
 		g = s.faults.Gain(ctx, before, after, s.group(), max(s.Replications, fewestFresh), true)
 	}
-	return g, g.Least >= needs && cautious(g).Low > 0 && !g.Harms
+	return g, g.Least >= g.Needs && cautious(g).Low > 0 && !g.Harms
 }
 
 // cautious returns the 95% confidence interval of the least gain.

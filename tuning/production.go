@@ -30,6 +30,7 @@ const (
 // plan sets the outcome and the best candidate of a production search.
 func (s *Search) plan(ctx context.Context) error {
 	s.expect(ctx, runsPerSetting*len(s.Study.Params), s.protocolRuns())
+	s.cause = s.diagnose(ctx)
 	cured, best := s.improved(ctx, s.report.Production)
 	if err := s.faultError(); err != nil {
 		return err
@@ -116,8 +117,7 @@ func (s *Search) simplified(ctx context.Context, c *candidate) *candidate {
 			continue
 		}
 		with, without := c.cell.Loaded.Scenario, step.to.cell.Loaded.Scenario
-		needed := s.screenedGain(ctx, without, with).Expected >= safety.LeastGain(without, with).Seconds()/2
-		if !needed && s.objection(ctx, c, step.to).reason == "" {
+		if g := s.screenedGain(ctx, without, with); g.Expected < g.Needs/2 && s.objection(ctx, c, step.to).reason == "" {
 			return s.simplified(ctx, step.to)
 		}
 	}
@@ -130,10 +130,9 @@ type move struct {
 	param int
 	steps int // of round values; each has to pay for itself
 	gain  safety.Gain
-	needs float64 // seconds per partition a day
 }
 
-func (m *move) surplus() float64 { return m.gain.Expected - m.needs*float64(m.steps) }
+func (m *move) surplus() float64 { return m.gain.Expected - m.gain.Needs*float64(m.steps) }
 
 // bestMove returns the safe change that saves the most, or nil if none is worth making. It notes in a what came closest.
 func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[int]bool, a *safety.Assessment) *candidate {
@@ -141,14 +140,14 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(b.surplus(), a.surplus()) })
 	a.TooSmall, a.Undecided = nil, nil
 	for _, m := range moves {
-		robust := m.gain.Least >= m.needs
+		robust := m.gain.Least >= m.gain.Needs
 		switch {
-		case m.gain.Most < m.needs:
+		case m.gain.Most < m.gain.Needs:
 			if o := s.option(&m, nil); o.Gain >= 100*time.Millisecond && (a.TooSmall == nil || o.Gain > a.TooSmall.Gain) {
 				a.TooSmall = o
 			}
 			continue
-		case !robust && (a.Undecided != nil || m.gain.Expected < m.needs/2):
+		case !robust && (a.Undecided != nil || m.gain.Expected < m.gain.Needs/2):
 			continue
 		}
 		o := s.objection(ctx, from, m.to)
@@ -161,7 +160,7 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 				return m.to
 			}
 		}
-		if guess := cmp.Or(o.guess, m.gain.Guess); guess != nil && m.gain.Most >= m.needs && m.gain.Expected >= m.needs/2 && a.Undecided == nil {
+		if guess := cmp.Or(o.guess, m.gain.Guess); guess != nil && m.gain.Most >= m.gain.Needs && m.gain.Expected >= m.gain.Needs/2 && a.Undecided == nil {
 			a.Undecided = s.option(&m, guess)
 		}
 	}
@@ -173,7 +172,7 @@ func (s *Search) option(m *move, guess *safety.Guess) *safety.Option {
 	if m.param == s.knobs.static {
 		change = map[string]string{"true": "static membership", "false": "dynamic membership"}[m.to.settings[m.param]]
 	}
-	return &safety.Option{Change: change, Gain: seconds(m.gain.Expected), Needs: seconds(m.needs), Guess: guess}
+	return &safety.Option{Change: change, Gain: seconds(m.gain.Expected), Needs: seconds(m.gain.Needs), Guess: guess}
 }
 
 // screen estimates the gain of each change. A ladder begins with its boldest value, and ends where the gain is too small.
@@ -187,19 +186,19 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 				continue
 			}
 			after := s.tried(to).cell.Loaded.Scenario
-			m := move{to, l.param, len(l.values) - i, s.screenedGain(ctx, before, after), safety.LeastGain(before, after).Seconds()}
+			m := move{to, l.param, len(l.values) - i, s.screenedGain(ctx, before, after)}
 			if m.gain.Harms {
 				to.rejected = moreEvictions
 				continue
 			}
-			if moves = append(moves, m); m.gain.Most < m.needs {
+			if moves = append(moves, m); m.gain.Most < m.gain.Needs {
 				hopeless = append(hopeless, l.param)
 				break
 			}
 		}
 	}
 	for _, param := range hopeless {
-		exhausted[param] = !slices.ContainsFunc(moves, func(m move) bool { return m.param == param && m.gain.Most >= m.needs/2 })
+		exhausted[param] = !slices.ContainsFunc(moves, func(m move) bool { return m.param == param && m.gain.Most >= m.gain.Needs/2 })
 	}
 	return moves
 }
@@ -234,7 +233,10 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 		add(k.records, fewerRecords(max(n, 1) + 1)[0])
 	}
 	add(k.assignor, remedy.Cooperative)
-	add(k.static, strconv.FormatBool(!f.Static))
+	// A script without a harmful fault lacks the crashes in which static membership pays off.
+	if harmless := !safety.HasRates(of) && s.cause == nil; !f.Static || !harmless {
+		add(k.static, strconv.FormatBool(!f.Static))
+	}
 	return all
 }
 
@@ -294,7 +296,12 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		ranges = append(ranges, r)
 	}
 	shortest, longest := s.sessionBounds()
-	add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
+	if x.Pause > s.report.Production.Chosen.Pause && f.Plan.Config.SessionTimeout == longest { // no allowed value is safe
+		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
+			"Raise their limit to use "+remedy.Span(remedy.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
+	} else {
+		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
+	}
 	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
 	return ranges
 }
@@ -336,12 +343,12 @@ func (s *Search) assessProduction(ctx context.Context) {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
 		s.assessCures(ctx, a)
-		a.Cause = s.cause(ctx)
+		a.Cause = s.cause
 	}
 }
 
-// cause diagnoses a scenario that scripts an incident. Events with rates stand for ordinary life and have no one cause.
-func (s *Search) cause(ctx context.Context) *answer.Finding {
+// diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one cause.
+func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	if safety.HasRates(s.Study.Base.Scenario) {
 		return nil
 	}

@@ -178,7 +178,7 @@ func (s *Search) bestUnderConsumer(ctx context.Context, of *scenario.Scenario) (
 	if err := migrated.prepare(ctx); err != nil {
 		return nil, nil, err
 	}
-	migrated.faults = s.faults
+	migrated.faults, migrated.cause = s.faults, s.cause
 	_, best := migrated.improved(ctx, &safety.Assessment{})
 	return best.cell.Loaded.Scenario, migrated.settings(best), s.faultError()
 }
@@ -192,17 +192,16 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
-	needs := safety.LeastGain(classic, consumer)
 	amount := rounded.Tenths(seconds(math.Abs(g.Expected)))
 	switch {
 	case worth:
 		return true, "Yes: it has " + amount + " less downtime per partition a day."
-	case g.Expected >= needs.Seconds() && g.Least < needs.Seconds() && g.Guess != nil:
+	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime per partition a day."
 	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
 		return false, "No: it makes no clear difference to the downtime."
 	case g.Expected > 0:
-		return false, "No: it saves " + amount + " per partition a day, and a migration should save " + metrics.Brief(needs) + "."
+		return false, "No: it saves " + amount + " per partition a day, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
 	return false, "No: it has " + amount + " more downtime per partition a day."
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/progress"
 	"simulate/internal/safety"
 	"simulate/sim/metrics"
@@ -39,8 +40,9 @@ type Search struct {
 	shortRuns int          // of single faults, which are not among those
 	later     int          // runs that are expected after the current phase
 
-	faults *safety.Runner // makes the short runs
-	knobs  knobs          // if automatic
+	faults *safety.Runner  // makes the short runs
+	knobs  knobs           // if automatic
+	cause  *answer.Finding // of a script, if planned; nil if no fault harms the group
 
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones

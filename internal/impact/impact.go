@@ -118,9 +118,12 @@ func (m Measure) Mean(runs []Impact) (mean float64) {
 	return mean / float64(len(runs))
 }
 
-// Material returns -1 or +1 if a mean falls or rises by at least 10% and by at least its noise. Otherwise it returns 0.
+// LeastShare is the part of a measure by which it has to change.
+const LeastShare = 0.1
+
+// Material returns -1 or +1 if a mean falls or rises by at least LeastShare and its noise. Otherwise it returns 0.
 func Material(before, after, noise float64) int {
-	if math.Abs(after-before) < max(noise, before/10) {
+	if math.Abs(after-before) < max(noise, LeastShare*before) {
 		return 0
 	}
 	return cmp.Compare(after, before)

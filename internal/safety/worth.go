@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
@@ -51,8 +52,8 @@ func LeastGain(before, after *scenario.Scenario) time.Duration {
 }
 
 func restartsGracefully(s *scenario.Scenario, group string) bool {
-	return HasDeployment(s, group) || slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return (e.Do == scenario.Restart && e.Graceful || e.Do == scenario.Stop) && concerns(s, group, &e)
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return (isDeployment(&e) || e.Do == scenario.Restart && e.Graceful || e.Do == scenario.Stop) && concerns(s, group, &e)
 	})
 }
 
@@ -84,6 +85,7 @@ const ScreeningRuns = 4
 // Gain is the downtime that a change saves, in seconds per partition a day.
 type Gain struct {
 	Expected    float64
+	Needs       float64   // what it has to save
 	Least, Most float64   // if assumed rates are wrong by RateFactor
 	Cautious    []float64 // Least, by run
 	Guess       *Guess    // the assumed rate that matters most
@@ -92,7 +94,8 @@ type Gain struct {
 
 // Gain compares n paired runs of each fault. A fault whose first runs do not differ is not run further.
 func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, group string, n int, fresh bool) Gain {
-	g, spread := Gain{Cautious: make([]float64, n)}, 0.0
+	g := Gain{Needs: LeastGain(before, after).Seconds(), Cautious: make([]float64, n)}
+	var spread, current float64
 	partitions, then := float64(Partitions(before, group)), Costs(after, group)
 	alike := func(a, b Result) bool { return a.Downtime == b.Downtime && a.Harm() == b.Harm() }
 	for i, cost := range Costs(before, group) {
@@ -113,6 +116,7 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 		mean, worst, best := 0.0, 1.0, 1.0
 		for run := range n {
 			mean += saved(run) / float64(n)
+			current += cost.PerDay * was[run].Downtime.Seconds() / partitions / float64(n)
 		}
 		if cost.Guess != nil {
 			if worst, best = 1.0/RateFactor, RateFactor; mean < 0 {
@@ -127,6 +131,9 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 		for run := range n {
 			g.Cautious[run] += worst * saved(run)
 		}
+	}
+	if least := math.Round(impact.LeastShare * current); !HasRates(before) && g.Expected < least { // run would see no gain
+		g.Needs = max(g.Needs, least)
 	}
 	return g
 }
