@@ -8,6 +8,7 @@ type Case struct {
 	PollExpired    bool // the poll or rebalance timeout removed a member
 	Blocking       bool // a rebalance waited for the member
 	Returned       bool // a process that exited started again
+	Killed         bool // it had no chance to close
 	Permanent      bool // no removed member ever resumed
 	Static         bool // the members have instance IDs
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
@@ -37,7 +38,7 @@ func (c Case) Fixes() []FixID {
 	}
 	switch c.Fault {
 	case Crash:
-		add(c.Returned && !c.Static, CloseOnExit)
+		add(c.Returned && !c.Static && !c.Killed, CloseOnExit)
 		add(true, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired, RestartSooner)
 		add(c.SessionExpired, LowerSession)

@@ -129,9 +129,12 @@ func stillBusy(o *harm.Occurrence) string {
 	}[o.Busy]
 }
 
-// recurrence names the other members with the same fault.
+// recurrence names the other members with the same fault, or counts the crashes of one.
 func recurrence(fault *harm.Fault) string {
 	members := fault.Blame().Members
+	if n := len(fault.Occurrences); fault.Kind == answer.Crash && len(members) == 1 && n > 1 {
+		return "In all, " + textfmt.Short(members[0]) + " crashed " + metrics.Times(n) + "."
+	}
 	if len(members) < 2 || fault.Kind.Planned() {
 		return ""
 	}
