@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -24,7 +25,7 @@ func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 }
 
 // noteRollouts decides the faults that form a rolling deployment: leaves without a reason, which only Java and franz-go
-// give, and evictions of static members whose restart outlasts their session.
+// give, evictions of members that stop without LeaveGroup, and those of static members whose restart outlasts their session.
 func (c *classifier) noteRollouts(members int) {
 	isRollout := func(steps []*Fault, restart time.Duration) bool {
 		// Two members of three may also have had a poll timeout each.
@@ -41,6 +42,18 @@ func (c *classifier) noteRollouts(members int) {
 				f.conclude("The members were replaced one after another, once each.", FaultDeployment)
 				f.Also = []FaultKind{FaultSlow}
 			}
+		}
+	}
+	for _, stops := range inSeries(c.faults, c.mayHaveStoppedSilently) {
+		// Otherwise all client IDs returned, which already shows the restarts.
+		renamed := slices.ContainsFunc(stops, func(f *Fault) bool { return f.Successor == "" })
+		if !renamed || !isRollout(stops, restartWithin) {
+			continue
+		}
+		for _, f := range stops {
+			f.Evidence = fmt.Sprintf("%d members expired one after another while as many new ones joined.", len(stops))
+			f.conclude("This looks like a deployment whose consumers stop without LeaveGroup.", FaultRestart)
+			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork}
 		}
 	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
@@ -60,6 +73,12 @@ func (c *classifier) noteRollouts(members int) {
 	}
 }
 
+// mayHaveStoppedSilently reports whether a dynamic member expired whose process probably exited, and no client log shows why.
+func (c *classifier) mayHaveStoppedSilently(f *Fault) bool {
+	exited := f.Kinds[0] == FaultCrash || f.Kinds[0] == FaultRestart
+	return f.Symptom == SymptomExpired && exited && c.logOf[f.Member] == nil && !c.static(f.Member)
+}
+
 // mayBeStaticRestart reports whether a static member returned with a new member ID, and no client log shows why.
 func (c *classifier) mayBeStaticRestart(f *Fault) bool {
 	returned := f.Symptom == SymptomExpired && f.Successor != "" && elapsed(f.At, f.Until) < rolloutStep
@@ -71,6 +90,9 @@ func (c *classifier) mayBeStaticRestart(f *Fault) bool {
 // stop polling leave repeatedly, or all at once when a shared dependency hangs.
 func (c *classifier) replacedInTurn(leaves []*Fault, restart time.Duration) bool {
 	first, last := leaves[0].At, leaves[len(leaves)-1].At
+	if leaves[0].Symptom == SymptomExpired && !c.static(leaves[0].Member) { // it stopped a session timeout earlier
+		first = first.Add(-usualGroupSession)
+	}
 	for _, f := range leaves {
 		if i, ok := c.added[f.Member]; ok && c.clues[i].at > first {
 			return false

@@ -79,7 +79,7 @@ const (
 	DetailUnsubscribed             // the application unsubscribed and kept running
 	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
-	DetailStays                    // the framework sends no LeaveGroup when it closes
+	DetailStays                    // the framework or the application sends no LeaveGroup when it shuts down
 )
 
 // Title returns the name of a kind of fault under this circumstance.

@@ -170,6 +170,9 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		line = strings.Replace(line, " --add-config \\", " \\\n  --add-config \\", 1)
 		f.Config = append(f.Config, strings.Split(line, "\n")...)
 	}
+	if first.client.origin == assumed && r.ID == answer.Cooperative {
+		r.Rollout = []string{"The rollout depends on the client: two rolling restarts in Java, a full stop in librdkafka."}
+	}
 	f.ID, f.Notes = string(r.ID), slices.Concat(r.Costs, r.Rollout)
 	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
 		f.Notes = slices.Insert(f.Notes, 0, "It needs a session timeout of at least "+remedy.Span(session)+"; keep yours if it is longer.")

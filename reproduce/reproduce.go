@@ -22,6 +22,7 @@ import (
 	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	meter "simulate/internal/progress"
@@ -248,6 +249,10 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
+	}
+	if swings := diagnosis.Swings(g); swings != "" && len(r.Causes) > 0 {
+		advice := " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
+		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: swings + advice})
 	}
 	if len(s.story.faults) == 0 {
 		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {

@@ -12,7 +12,16 @@ func TestAdviceCases(t *testing.T) {
 	const (
 		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
 		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
-		kip848        = `config.group.protocol = "consumer"` + "\n"
+		killedByGrace = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
+		flapping      = `client = "aiokafka"
+config.session.timeout.ms = 45000
+on-revoke = "8s"
+pod = {}
+autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
+  { at = "30s", members = 7 }, { at = "2m", members = 4 }, { at = "210s", members = 7 }, { at = "5m", members = 4 },
+  { at = "390s", members = 7 }, { at = "8m", members = 4 },
+] }`
+		kip848 = `config.group.protocol = "consumer"` + "\n"
 	)
 	for _, c := range []struct{ name, fleet, events, command, want string }{
 		{
@@ -45,7 +54,7 @@ func TestAdviceCases(t *testing.T) {
 		{
 			"static membership is no fix for a network fault", `client = "sarama"`,
 			`{ at = "2m", do = "drop", who = "app", for = "25s" }`,
-			"reproduce", `A\) static membership[^)]*depends.*network: [^:]*If so, B.*restart: [^:]*If so, A`,
+			"reproduce", `A\) static membership[^)]*depends.*network: .*idle timeouts, or B.*restart: .*, or A`,
 		},
 		{
 			"a crash has a cause to find", "", `{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
@@ -60,6 +69,23 @@ func TestAdviceCases(t *testing.T) {
 			"static membership has to pay for deployments", "boot = \"20s\"\nclient = \"aiokafka\"\nconfig.session.timeout.ms = 45000",
 			`{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
 			"tune", `^KEEP THE CURRENT SETTINGS.*static membership would save .* should save 35s`,
+		},
+		{
+			"static membership that works stays", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",
+			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "tune", `^KEEP THE CURRENT SETTINGS.*KIP-848 No`,
+		},
+		{"an autoscaler in a broker log", flapping, "", "analyze", `grew and shrank at least twice, between 4 and 7 members.*7 rebalances.*autoscaling`},
+		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*stabilization window`},
+		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^KEEP THE CURRENT SETTINGS.*heartbeat.interval.ms=1s would save`},
+		{"a deployment without LeaveGroup", killedByGrace, rollout, "analyze", `looks like a deployment.* 1 rebalance.*on SIGTERM`},
+		{"a deployment without LeaveGroup, in reproduce", killedByGrace, rollout, "reproduce", `looks like a deployment.*Fix Call .* on SIGTERM`},
+		{
+			"a killed pod cannot close", "pod = {}", `{ at = "2m", do = "kill", who = "app-2", every = "100s", times = 3 }`,
+			"run", `app-2 crashed 3 times.*Fix Find why the process died`,
+		},
+		{
+			"the brokers' limit leaves no margin", kip848, `{ at = "2m", do = "pause", who = "app-2", for = "55s" }`,
+			"tune", `longest session timeout that the brokers allow.*to use 1m30s`,
 		},
 		{
 			"dynamic membership beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,

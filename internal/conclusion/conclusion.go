@@ -74,6 +74,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
 			c.Best, c.Repair = r.BestFix(n), repair(r, h.Fault)
 			c.TradeOff = c.Best >= 0 && r.Fixes[c.Best].Outcomes[n].Effect != reproduce.Helps
+			if c.Best >= 0 && !c.TradeOff && h.Fault == incident.FaultSlow { // that fix is the repair
+				c.Repair = ""
+			}
 		}
 		all = append(all, c)
 	}
@@ -94,6 +97,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	staysOnClose := slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.LeaveOnClose) })
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
+	}
+	if fault == incident.FaultRestart && hasDetail(r, incident.DetailStays) {
+		id = answer.CloseOnExit
 	}
 	text := answer.Clause(clientOf(r), id)
 	if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {

@@ -102,10 +102,47 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
 		return d.fromFault(restart, false)
+	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && Swings(d.Group) != "":
+		e := finding.Explanation{Name: c.Kind.String(), Cause: Swings(d.Group), Lines: c.Lines, Simulated: true}
+		offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
+		if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
+			offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
+		}
+		offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+		return e
 	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
 		return d.undecided(d.fromCause(c, false), stop.Kinds...)
 	}
 	return d.fromCause(c, false)
+}
+
+// Swings describes a group that repeatedly grows by several members, keeps them for a while and shrinks again without
+// an eviction. It returns "" for any other group. Deployments and poll timeouts change the size only briefly.
+func Swings(g *incident.Group) string {
+	const held, leastStep, leastSwings = time.Minute, 2, 2
+	var sizes []int
+	for i := range g.Rebalances {
+		r := &g.Rebalances[i]
+		if r.Members > 0 && (i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held) {
+			sizes = append(sizes, r.Members)
+		}
+	}
+	if len(sizes) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
+		return ""
+	}
+	swings, low, high := 0, sizes[0], sizes[0]
+	for _, size := range sizes {
+		if high = max(high, size); high-low >= leastStep && high-size >= leastStep {
+			swings, low, high = swings+1, size, size
+		} else if size < low {
+			low, high = size, size
+		}
+	}
+	if swings < leastSwings {
+		return ""
+	}
+	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
+		metrics.Times(swings), slices.Min(sizes), slices.Max(sizes))
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.

@@ -229,6 +229,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
+		if f := &all[0].Findings[0]; f.Verdict == finding.Frequent && f.Rank == 0 || f.Verdict == finding.Stuck && f.At == r.At {
+			nearest, gap = 0, 0 // the headline is about this rebalance
+		}
 		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
 			continue
 		}

@@ -167,18 +167,20 @@ func (p *page) candidates(advise bool) {
 
 // under words what to do about one candidate, or returns "".
 func (p *page) under(c answer.Candidate) string {
-	if c.Repair != "" && p.terse() {
+	switch helps := c.Best >= 0 && !c.TradeOff; {
+	case p.terse() && helps:
+		c.Repair = ""
+	case p.terse() && c.Repair != "":
 		c.Repair = "remove that fault"
 	}
-	switch {
-	case c.Best < 0:
+	if c.Best < 0 {
 		return c.Repair
-	case !c.TradeOff:
-		return p.letter(c.Best)
-	case c.Repair == "":
-		return p.letter(c.Best) + " (trade-off)"
 	}
-	return c.Repair + ", or " + p.letter(c.Best) + " (trade-off)"
+	fix := p.letter(c.Best)
+	if c.TradeOff {
+		fix += " (trade-off)"
+	}
+	return strings.TrimPrefix(c.Repair+", or "+fix, ", or ")
 }
 
 func (p *page) advice(i int) {
