@@ -22,7 +22,6 @@ import (
 	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	meter "simulate/internal/progress"
@@ -250,9 +249,8 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
 	}
-	if swings := diagnosis.Swings(g); swings != "" && len(r.Causes) > 0 {
-		advice := " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
-		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: swings + advice})
+	if change := diagnosis.SizeChange(g); change != "" && len(r.Causes) > 0 {
+		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})
 	}
 	if len(s.story.faults) == 0 {
 		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {

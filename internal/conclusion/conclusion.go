@@ -28,9 +28,17 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Try = 0
 	}
 	if decided {
-		a.Repair = repair(r, r.Current[0].Fault)
+		a.Repair = repair(r, headlineFault(r))
 	}
 	return a
+}
+
+// headlineFault returns the fault of the first cause. The only hypothesis that fits can be about a lesser cause.
+func headlineFault(r *reproduce.Reproduction) incident.FaultKind {
+	if len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 {
+		return r.Causes[0].Faults[0]
+	}
+	return r.Current[0].Fault
 }
 
 // untested says why there is no table of fixes, or returns "".
@@ -46,6 +54,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
+	case len(r.Fixes) == 0 && len(r.Causes) > 1 && len(r.Causes[0].Faults) == 0 && !r.Routine:
+		return "No consumer setting helps with this cause."
 	case r.Routine:
 		return "A planned change" + ifUnplanned
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
@@ -87,7 +97,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 var repairs = map[incident.FaultKind]answer.FixID{
 	incident.FaultPause: answer.RemovePause, incident.FaultNetwork: answer.RepairNetwork,
 	incident.FaultSlow: answer.ShortenBatches, incident.FaultCrash: answer.FindCrash,
-	incident.FaultRestart: answer.FindCrash,
+	incident.FaultRestart: answer.FindCrash, incident.FaultCoordinator: answer.CheckBrokers,
 }
 
 // repair returns what removes a fault as part of a sentence, or "".

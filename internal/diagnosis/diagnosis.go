@@ -12,6 +12,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -74,6 +75,18 @@ func Blocker(g *incident.Group) *finding.Finding {
 
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
 func Planned(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).planned != nil }
+
+// SizeChange describes changes in a group's size that no fault of a single member explains, and what to do first. It
+// returns "" if there are none.
+func SizeChange(g *incident.Group) string {
+	if text := swings(g); text != "" {
+		return text + " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
+	}
+	for _, f := range newDiagnoser(g, incident.Options{}).notReplaced() {
+		return f.Cause + " If that is not intended, read the logs of the new consumers."
+	}
+	return ""
+}
 
 // newDiagnoser gathers the facts that the rules read.
 func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {

@@ -44,7 +44,9 @@ func (d *diagnoser) frequent() findings {
 	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
 	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
 	switch counts, unexpected := &d.AnomalyCount, n-d.expectedRebalances(); {
-	case d.From == logs.NoTime, d.planned != nil, d.reconcilingClients(), d.epochLoop() != nil: // planned, or not countable
+	case d.planned != nil, d.notReplaced() != nil: // a deployment explains them
+		return nil
+	case d.From == logs.NoTime, d.reconcilingClients(), d.epochLoop() != nil: // not countable
 		return nil
 	case counts[metrics.Frequent] > 0 && unexpected >= d.thresholds.FrequentCount:
 	case counts[metrics.Storm]+counts[metrics.GenerationLoop] > 0:
@@ -102,8 +104,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
 		return d.fromFault(restart, false)
-	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && Swings(d.Group) != "":
-		e := finding.Explanation{Name: c.Kind.String(), Cause: Swings(d.Group), Lines: c.Lines, Simulated: true}
+	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && swings(d.Group) != "":
+		e := finding.Explanation{Name: c.Kind.String(), Cause: swings(d.Group), Lines: c.Lines, Simulated: true}
 		offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
 		if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
 			offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
@@ -116,10 +118,10 @@ func (d *diagnoser) trigger() finding.Explanation {
 	return d.fromCause(c, false)
 }
 
-// Swings describes a group that repeatedly grows by several members, keeps them for a while and shrinks again without
+// swings describes a group that repeatedly grows by several members, keeps them for a while and shrinks again without
 // an eviction. It returns "" for any other group. Deployments and poll timeouts change the size only briefly.
-func Swings(g *incident.Group) string {
-	const held, leastStep, leastSwings = time.Minute, 2, 2
+func swings(g *incident.Group) string {
+	const held, leastStep, leastCycles = time.Minute, 2, 2
 	var sizes []int
 	for i := range g.Rebalances {
 		r := &g.Rebalances[i]
@@ -130,19 +132,19 @@ func Swings(g *incident.Group) string {
 	if len(sizes) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
 		return ""
 	}
-	swings, low, high := 0, sizes[0], sizes[0]
+	cycles, low, high := 0, sizes[0], sizes[0]
 	for _, size := range sizes {
 		if high = max(high, size); high-low >= leastStep && high-size >= leastStep {
-			swings, low, high = swings+1, size, size
+			cycles, low, high = cycles+1, size, size
 		} else if size < low {
 			low, high = size, size
 		}
 	}
-	if swings < leastSwings {
+	if cycles < leastCycles {
 		return ""
 	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
-		metrics.Times(swings), slices.Min(sizes), slices.Max(sizes))
+		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.

@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -73,7 +74,7 @@ func isChange(k incident.CauseKind) bool {
 func (d *diagnoser) plannedChange() *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
-	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() {
+	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() || d.notReplaced() != nil {
 		return nil
 	}
 	total, worst := d.rebalancingTime()
@@ -107,6 +108,30 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 	}
 	e.Cause += " If it was planned, it needs no fix."
 	return &e
+}
+
+// notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
+// nothing about a consumer that fails before it joins.
+func (d *diagnoser) notReplaced() findings {
+	stops, before := d.gracefulStops(), 0
+	if len(stops) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || swings(d.Group) != "" {
+		return nil
+	}
+	for i := range d.Rebalances {
+		if r := &d.Rebalances[i]; r.Until < stops[0].At {
+			before = r.Members
+		}
+	}
+	if len(stops) < before || 2*d.Members > before {
+		return nil
+	}
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "members not replaced", Lines: stops[0].Lines,
+		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
+	}
+	offer(&e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's replica count and progress"})
+	return foundAt(stops[0].At, finding.Inconclusive, fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members), e)
 }
 
 // replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the
