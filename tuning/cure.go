@@ -15,9 +15,8 @@ import (
 
 // The longest timeouts that are a reasonable cure. A longer silence should fail over like a crash.
 const (
-	defaultSession   = 45 * time.Second // Kafka's
-	longestForPauses = 90 * time.Second
-	longestForBatch  = 5 * time.Minute // for a client that sends no heartbeats during a batch
+	defaultSession  = 45 * time.Second // Kafka's
+	longestForBatch = 5 * time.Minute  // for a client that sends no heartbeats during a batch
 )
 
 // cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
@@ -148,7 +147,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 			all = append(all, ladder{param, append([]string{c.cell.Point[param]}, values...)})
 		}
 	}
-	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), longestForPauses
+	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), remedy.LongestForPauses
 	for _, f := range fleets {
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {

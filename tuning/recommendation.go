@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/sim/metrics"
@@ -107,6 +108,10 @@ func (s *Search) describeAdvice(best *candidate) {
 	if was, will := r.Production.Current.Deployment, r.Production.Chosen.Deployment; will-was >= noticeable && !safety.HasDeployment(now, s.group()) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
+	}
+	raisesPoll := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.RaisePoll })
+	if raisesPoll && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
+		r.Warnings = append(r.Warnings, remedy.HangWarning)
 	}
 	if objection := safety.Objection(now, then); objection != "" {
 		r.Warnings = append(r.Warnings, "Unsafe: "+objection+".")

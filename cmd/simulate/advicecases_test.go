@@ -10,10 +10,13 @@ import (
 // Each case gives a small incident to run or tune, or its broker log to reproduce, and checks the advice on the first screen.
 func TestAdviceCases(t *testing.T) {
 	const (
-		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
-		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
-		killedByGrace = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
-		flapping      = `client = "aiokafka"
+		stallAndCrash  = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
+		rollout        = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
+		hang           = `{ at = "2m", do = "stall", who = "app-1", for = "3m" }`
+		oneAssignor    = `config.partition.assignment.strategy = "range"`
+		switchAssignor = `{ at = "2m", do = "rolling-restart", who = "app", down = "15s", gap = "40s", config.partition.assignment.strategy = "sticky" }`
+		killedByGrace  = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
+		flapping       = `client = "aiokafka"
 config.session.timeout.ms = 45000
 on-revoke = "8s"
 pod = {}
@@ -86,6 +89,24 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"the brokers' limit leaves no margin", kip848, `{ at = "2m", do = "pause", who = "app-2", for = "55s" }`,
 			"tune", `longest session timeout that the brokers allow.*to use 1m30s`,
+		},
+		{"a deployment that loses members", oneAssignor, switchAssignor, "analyze", `^INCONCLUSIVE: app shrank from 4 members to 1.*new consumers fail`},
+		{"a deployment that loses members, in reproduce", oneAssignor, switchAssignor, "reproduce", `now has only 1.*logs of the new consumers`},
+		{"a stall may be a hang", kip848 + "config.max.poll.interval.ms = 60000", hang, "run", `only if the stall is slow work`},
+		{"a stall may be a hang, in tune", kip848 + "config.max.poll.interval.ms = 60000", hang, "tune", `only if the stall is slow work`},
+		{
+			"an outage should fail over", "", `{ at = "2m", do = "drop", who = "app-1", for = "80s" }`,
+			"run", `Fix Fix the network fault: check firewalls, proxies and idle timeouts. Option`,
+		},
+		{
+			"run and tune raise a short session timeout alike", `client = "sarama"`, `{ at = "2m", do = "pause", who = "app-1", for = "14s" }`,
+			"run", `session.timeout.ms=45s`,
+		},
+		{
+			"a crowded screen names the second fault", `client = "kafkajs"`,
+			`{ at = "1m", do = "broker-restart", broker = "coordinator(app)", down = "60s", graceful = false },
+			{ at = "4m", do = "rolling-restart", who = "app", graceful = false, down = "8s", gap = "45s" }`,
+			"run", `Also coordinator failover`,
 		},
 		{
 			"dynamic membership beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,

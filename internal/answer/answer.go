@@ -123,6 +123,7 @@ type Group struct {
 	Findings []Finding // never empty; the first one is the verdict
 	Impact   string
 	Also     string // the other findings and remarks, in brief
+	Others   string // only the names of the other faults
 	Try      int    // the index of the simulated option to try, or -1
 	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions, or -1
 }

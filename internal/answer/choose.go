@@ -10,6 +10,7 @@ type Case struct {
 	Returned       bool // a process that exited started again
 	Killed         bool // it had no chance to close
 	Permanent      bool // no removed member ever resumed
+	Outage         bool // a network fault lasts so long that the partitions should fail over
 	Static         bool // the members have instance IDs
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
 	StaysOnClose   bool // the client sends no LeaveGroup when it closes
@@ -49,7 +50,7 @@ func (c Case) Fixes() []FixID {
 	case Pause, Network, Coordinator:
 		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
-		add(c.SessionExpired && !c.Blocking && !c.Permanent, RaiseSession)
+		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage, RaiseSession)
 		add(c.SessionExpired && c.Permanent, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:

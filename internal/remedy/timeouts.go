@@ -17,6 +17,12 @@ const (
 	rebalanceKey   = "rebalance.timeout.ms"
 )
 
+// LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
+const LongestForPauses = 90 * time.Second
+
+// HangWarning is the condition for a longer poll interval after a stall, which can stand for slow work or for a hang.
+const HangWarning = "Raise the poll interval only if the stall is slow work. If the consumer hangs, its eviction frees its partitions."
+
 // RequestKey is the setting that a short session timeout of a Java consumer needs lowered too.
 const RequestKey = "request.timeout.ms"
 
@@ -32,8 +38,8 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 			silence = max(silence, z.Session.Longest())
 		}
 		d := Covering(max(silence, z.Session.Value), heartbeat)
-		if z.Fault == answer.Network || z.Fault == answer.Coordinator {
-			d = max(d, defaultSession) // a client replaces a dead connection only after its request timeout
+		if !z.Fault.Planned() {
+			d = max(d, defaultSession) // as in tune: a shorter one may not outlast a dead connection
 		}
 		most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
 		if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
@@ -57,7 +63,11 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		return when(d < z.Session.Value && (stale || z.Blocking), p)
 	case answer.RaisePoll:
 		revocation, _ := SlowRevocation(z.Subject.Scenario, z.fleet)
-		return when(z.PollExpired && !z.Permanent, z.poll(Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat)))
+		p := z.poll(Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))
+		if z.Fault == answer.Stall {
+			p.Cost = HangWarning
+		}
+		return when(z.PollExpired && !z.Permanent, p)
 	case answer.OutlastHeartbeat:
 		return z.poll(Covering(max(2*heartbeat, z.Poll.Value), heartbeat))
 	}

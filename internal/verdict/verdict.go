@@ -104,7 +104,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		findings = found(cmp.Or(g.anomaly(), g.healthy(alerted)))
 	}
 	findings[0].Level = max(findings[0].Level, worst)
-	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Try: -1, Next: -1}
+	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Others: otherFaults(findings), Try: -1, Next: -1}
 	if advice := g.report.Advice.Group(g.Name); advice != nil {
 		g.weigh(&a, advice)
 	}
@@ -151,6 +151,16 @@ func (g *group) also(findings []answer.Finding) string {
 		remarks = append(remarks, f.Brief)
 	}
 	return strings.Join(nonEmpty(append(remarks, g.migration(), g.surplus())...), "; ")
+}
+
+func otherFaults(findings []answer.Finding) string {
+	var names []string
+	for _, f := range findings[1:] {
+		if f.Blame != nil && f.Blame.Fault != answer.Unknown {
+			names = append(names, f.Blame.Fault.Name())
+		}
+	}
+	return strings.Join(names, "; ")
 }
 
 func nonEmpty(texts ...string) []string {
