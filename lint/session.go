@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -112,6 +113,9 @@ func sessionShorterThanOutage(v *view) {
 			fix = fix.onlyIf(v.isolated(e)).withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either
 				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
+			}
+			if cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval) {
+				fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}
 			}
 			if cut && f.Plan.Client == "kafka-go" {
 				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -271,13 +272,17 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
+		instead := "leave the group on shutdown"
+		if e.Do == scenario.CrashLoop {
+			instead = answer.Clause(answer.Client{}, answer.StopCrashLoop)
+		}
 		if c.ConsumerProtocol {
-			v.report(eventKey(i, "do"), cure{instead: "leave the group on shutdown"},
+			v.report(eventKey(i, "do"), cure{instead: instead},
 				"members of %s exit without leaving. Each stale member keeps its partitions, and can get more, until the %s session timeout expires",
 				f.Name, in(c.SessionTimeout))
 			return
 		}
-		fix := cure{"leave the group on shutdown, or use static membership", v.staticSet(f.Fleet)}
+		fix := cure{instead + ", or use static membership", v.staticSet(f.Fleet)}
 		if v.IsDeployment(f.Fleet) {
 			fix.instead += " in a StatefulSet"
 		}

@@ -84,10 +84,10 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	return all
 }
 
-// hypotheses returns one hypothesis for each candidate of the most serious undecided fault.
-func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, consumer bool) ([]hypothesis, error) {
-	// No leave from a consumer group has a reason. That doubt must not displace a member's real fault.
-	minorLeaves := consumer && slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
+// hypotheses returns one hypothesis for each candidate of the most serious undecided fault. With plainLeaves, the
+// doubt about leaves does not displace a member's real fault.
+func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeaves bool) ([]hypothesis, error) {
+	minorLeaves := plainLeaves && slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
 	var kinds, possible []incident.FaultKind
 	for _, same := range ranked {
 		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && (!minorLeaves || same[0].Symptom != incident.SymptomLeft) {

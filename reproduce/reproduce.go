@@ -76,7 +76,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		return nil, err
 	}
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
-	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol())
+	// No leave from a consumer group has a reason, and a change of size explains the leaves.
+	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || diagnosis.SizeChange(g) != "")
 	if err != nil {
 		return nil, err
 	}

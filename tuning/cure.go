@@ -147,7 +147,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 			all = append(all, ladder{param, append([]string{c.cell.Point[param]}, values...)})
 		}
 	}
-	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), remedy.LongestForPauses
+	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), answer.LongestForPauses
 	for _, f := range fleets {
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {

@@ -78,7 +78,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "tune", `^KEEP THE CURRENT SETTINGS.*KIP-848 No`,
 		},
 		{"an autoscaler in a broker log", flapping, "", "analyze", `grew and shrank at least twice, between 4 and 7 members.*7 rebalances.*autoscaling`},
-		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*stabilization window`},
+		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*stabilization window.*current [\d.]+/0/`},
 		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^KEEP THE CURRENT SETTINGS.*heartbeat.interval.ms=1s would save`},
 		{"a deployment without LeaveGroup", killedByGrace, rollout, "analyze", `looks like a deployment.* 1 rebalance.*on SIGTERM`},
 		{"a deployment without LeaveGroup, in reproduce", killedByGrace, rollout, "reproduce", `looks like a deployment.*Fix Call .* on SIGTERM`},
@@ -107,6 +107,11 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "1m", do = "broker-restart", broker = "coordinator(app)", down = "60s", graceful = false },
 			{ at = "4m", do = "rolling-restart", who = "app", graceful = false, down = "8s", gap = "45s" }`,
 			"run", `Also coordinator failover`,
+		},
+		{"an outage should fail over, in lint", "", `{ at = "2m", do = "drop", who = "app-1", for = "80s" }`, "lint", `Fix: fix the network fault`},
+		{
+			"a crash loop cannot leave", kip848, `{ at = "2m", do = "crash-loop", who = "app-1", up = "20s", down = "10s" }`,
+			"lint", `Fix: stop the crash loop`,
 		},
 		{
 			"dynamic membership beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,

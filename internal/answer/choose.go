@@ -1,5 +1,13 @@
 package answer
 
+import "time"
+
+// LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
+const LongestForPauses = 90 * time.Second
+
+// IsOutage reports whether no such timeout outlasts a network fault by half, so that the partitions should fail over.
+func IsOutage(length, heartbeat time.Duration) bool { return length*3/2+heartbeat > LongestForPauses }
+
 // Case is a fault with the circumstances that decide its fixes. The zero value of a field means no, or unknown.
 type Case struct {
 	Fault Fault
@@ -10,7 +18,7 @@ type Case struct {
 	Returned       bool // a process that exited started again
 	Killed         bool // it had no chance to close
 	Permanent      bool // no removed member ever resumed
-	Outage         bool // a network fault lasts so long that the partitions should fail over
+	Outage         bool // see IsOutage
 	Static         bool // the members have instance IDs
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
 	StaysOnClose   bool // the client sends no LeaveGroup when it closes

@@ -130,8 +130,9 @@ func (d *diagnoser) notReplaced() findings {
 		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
 	}
 	offer(&e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
-	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's replica count and progress"})
-	return foundAt(stops[0].At, finding.Inconclusive, fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members), e)
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
+	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
+	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
 }
 
 // replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the

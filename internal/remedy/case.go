@@ -95,7 +95,7 @@ func (x Subject) Case() answer.Case {
 			c.Blocking = false // only the silent member's own partitions wait
 		}
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
-		c.Outage = fault.Kind == answer.Network && Covering(fault.Longest(), f.Plan.Config.HeartbeatInterval) > LongestForPauses
+		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval)
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""

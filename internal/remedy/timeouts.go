@@ -17,11 +17,9 @@ const (
 	rebalanceKey   = "rebalance.timeout.ms"
 )
 
-// LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
-const LongestForPauses = 90 * time.Second
-
 // HangWarning is the condition for a longer poll interval after a stall, which can stand for slow work or for a hang.
-const HangWarning = "Raise the poll interval only if the stall is slow work. If the consumer hangs, its eviction frees its partitions."
+const HangWarning = "Raise this timeout only if the stall is slow work. " +
+	"If the consumer hangs, its eviction frees its partitions."
 
 // RequestKey is the setting that a short session timeout of a Java consumer needs lowered too.
 const RequestKey = "request.timeout.ms"
