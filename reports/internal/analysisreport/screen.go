@@ -12,6 +12,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/sim/metrics"
@@ -187,7 +188,7 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 	if len(f.Candidates) == 0 {
 		var texts []string
 		for _, fix := range limited(f.Fixes, max(1, most)) {
-			texts = append(texts, strings.TrimSuffix(fix.Change+". "+fix.Cost, ". ")+".")
+			texts = append(texts, phrase.FixWords(fix))
 		}
 		for i, text := range texts {
 			label := "Fix"

@@ -90,7 +90,7 @@ func cause(f *answer.Finding) string {
 	}
 	text := textfmt.Capital(phrase.BlameWords(f.Blame)) + "."
 	if len(f.Fixes) > 0 {
-		text += " " + strings.TrimSuffix(f.Fixes[0].Change+". "+f.Fixes[0].Cost, ". ") + "."
+		text += " " + phrase.FixWords(f.Fixes[0])
 	}
 	return text
 }
