@@ -27,13 +27,13 @@ func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 // noteRollouts decides the faults that form a rolling deployment: leaves without a reason, which only Java and franz-go
 // give, evictions of members that stop without LeaveGroup, and those of static members whose restart outlasts their session.
 func (c *classifier) noteRollouts(members int) {
-	isRollout := func(steps []*Fault, restart time.Duration) bool {
+	isRollout := func(steps []*Fault, restart, delay time.Duration) bool {
 		// Two members of three may also have had a poll timeout each.
 		most := len(steps) >= max(2, min(3, members)) && 2*len(steps) > members
-		return most && c.replacedInTurn(steps, restart)
+		return most && c.replacedInTurn(steps, restart, delay)
 	}
 	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
-		if !isRollout(leaves, restartWithin) {
+		if !isRollout(leaves, restartWithin, 0) {
 			continue
 		}
 		for _, f := range leaves {
@@ -47,7 +47,7 @@ func (c *classifier) noteRollouts(members int) {
 	for _, stops := range inSeries(c.faults, c.mayHaveStoppedSilently) {
 		// Otherwise all client IDs returned, which already shows the restarts.
 		renamed := slices.ContainsFunc(stops, func(f *Fault) bool { return f.Successor == "" })
-		if !renamed || !isRollout(stops, restartWithin) {
+		if !renamed || !isRollout(stops, restartWithin, usualGroupSession) {
 			continue
 		}
 		for _, f := range stops {
@@ -57,7 +57,7 @@ func (c *classifier) noteRollouts(members int) {
 		}
 	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
-		if !isRollout(restarts, rolloutStep) {
+		if !isRollout(restarts, rolloutStep, 0) {
 			continue
 		}
 		for _, f := range restarts {
@@ -87,12 +87,10 @@ func (c *classifier) mayBeStaticRestart(f *Fault) bool {
 }
 
 // replacedInTurn reports whether each of the members that left was replaced, and no replacement left too. Consumers that
-// stop polling leave repeatedly, or all at once when a shared dependency hangs.
-func (c *classifier) replacedInTurn(leaves []*Fault, restart time.Duration) bool {
-	first, last := leaves[0].At, leaves[len(leaves)-1].At
-	if leaves[0].Symptom == SymptomExpired && !c.static(leaves[0].Member) { // it stopped a session timeout earlier
-		first = first.Add(-usualGroupSession)
-	}
+// stop polling leave repeatedly, or all at once when a shared dependency hangs. delay is how long after a member's stop
+// its fault is logged.
+func (c *classifier) replacedInTurn(leaves []*Fault, restart, delay time.Duration) bool {
+	first, last := leaves[0].At.Add(-delay), leaves[len(leaves)-1].At
 	for _, f := range leaves {
 		if i, ok := c.added[f.Member]; ok && c.clues[i].at > first {
 			return false

@@ -241,6 +241,7 @@ func (f *Fix) overall() Effect {
 	case len(seen) == 1:
 		return seen[0]
 	case slices.Contains(seen, Depends):
+		return Depends
 	case !useful:
 		return Harmful
 	case !slices.Contains(seen, Harmful) && !slices.Contains(seen, NoEffect):

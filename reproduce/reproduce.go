@@ -76,8 +76,9 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		return nil, err
 	}
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
+	sizeChange := diagnosis.SizeChange(g)
 	// No leave from a consumer group has a reason, and a change of size explains the leaves.
-	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || diagnosis.SizeChange(g) != "")
+	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || sizeChange != "")
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +105,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err := chosen.best.draft.unused(); err != nil {
 		return nil, err
 	}
-	r := chosen.report(g, o)
+	r := chosen.report(g, o, sizeChange)
 	drafts := r.weigh(all, searches, chosen)
 	blocked := r.noteBlocker(g, chosen.story.ranked)
 	r.Selection = x.Selection
@@ -231,7 +232,7 @@ func stamp(t logs.Instant) string {
 }
 
 // report says how well the best run repeats the log.
-func (s *search) report(g *incident.Group, o Options) Reproduction {
+func (s *search) report(g *incident.Group, o Options, sizeChange string) Reproduction {
 	t := s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
@@ -250,8 +251,8 @@ func (s *search) report(g *incident.Group, o Options) Reproduction {
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
 	}
-	if change := diagnosis.SizeChange(g); change != "" && len(r.Causes) > 0 {
-		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})
+	if sizeChange != "" && len(r.Causes) > 0 {
+		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: sizeChange})
 	}
 	if len(s.story.faults) == 0 {
 		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {

@@ -149,14 +149,17 @@ func (s *Search) probeWarning(of *scenario.Scenario, f *scenario.Fleet) string {
 	probe, x, survived := f.Pod.Liveness, s.expose(of, f, remedy.Usual), &s.report.Production.Chosen
 	retries := time.Duration(probe.Failures-1) * probe.Period
 	pauses := len(f.Pauses) > 0 || slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.Pause })
-	fault, limit := "pause", retries+probe.Timeout
-	if !pauses || limit >= min(x.Pause, survived.Pause) {
-		if fault, limit = "batch or stall", retries+probe.PollWithin; probe.PollWithin == 0 || limit >= min(x.Batch, survived.Batch) {
-			return ""
-		}
+	warning := func(fault string, limit time.Duration) string {
+		return "The liveness probe can restart a pod in a " + fault + " of more than " + metrics.Brief(limit) +
+			", before any timeout expires. Raise its failureThreshold."
 	}
-	return "The liveness probe can restart a pod in a " + fault + " of more than " + metrics.Brief(limit) +
-		", before any timeout expires. Raise its failureThreshold."
+	if limit := retries + probe.Timeout; pauses && limit < min(x.Pause, survived.Pause) {
+		return warning("pause", limit)
+	}
+	if limit := retries + probe.PollWithin; probe.PollWithin > 0 && limit < min(x.Batch, survived.Batch) {
+		return warning("batch or stall", limit)
+	}
+	return ""
 }
 
 // sentence capitalises a text, unless it begins with a setting or a name.

@@ -28,6 +28,8 @@ type diagnoser struct {
 	findings                []finding.Finding
 	planned                 *finding.Explanation // set if a cheap deployment or scaling explains all rebalances
 	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
+	swings                  string               // set if the group keeps growing and shrinking
+	shrunk                  findings             // set if a deployment did not replace the members
 }
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
@@ -79,11 +81,11 @@ func Planned(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}
 // SizeChange describes changes in a group's size that no fault of a single member explains, and what to do first. It
 // returns "" if there are none.
 func SizeChange(g *incident.Group) string {
-	if text := swings(g); text != "" {
-		return text + " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
-	}
-	for _, f := range newDiagnoser(g, incident.Options{}).notReplaced() {
-		return f.Cause + " If that is not intended, read the logs of the new consumers."
+	switch d := newDiagnoser(g, incident.Options{}); {
+	case d.swings != "":
+		return d.swings + " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
+	case d.shrunk != nil:
+		return d.shrunk[0].Cause + " If that is not intended, read the logs of the new consumers."
 	}
 	return ""
 }
@@ -95,6 +97,8 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
 	d.evictions, d.pollTimeouts = lossesOf(g)
+	d.swings = swings(g)
+	d.shrunk = d.notReplaced()
 	d.moved = d.briefMoves()
 	d.planned = d.plannedChange()
 	return d

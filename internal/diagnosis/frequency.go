@@ -44,7 +44,7 @@ func (d *diagnoser) frequent() findings {
 	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
 	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
 	switch counts, unexpected := &d.AnomalyCount, n-d.expectedRebalances(); {
-	case d.planned != nil, d.notReplaced() != nil: // a deployment explains them
+	case d.planned != nil, d.shrunk != nil: // a deployment explains them
 		return nil
 	case d.From == logs.NoTime, d.reconcilingClients(), d.epochLoop() != nil: // not countable
 		return nil
@@ -104,18 +104,23 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
 		return d.fromFault(restart, false)
-	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && swings(d.Group) != "":
-		e := finding.Explanation{Name: c.Kind.String(), Cause: swings(d.Group), Lines: c.Lines, Simulated: true}
-		offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
-		if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
-			offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
-		}
-		offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
-		return e
+	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && d.swings != "":
+		return d.autoscaling(c, stop)
 	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
 		return d.undecided(d.fromCause(c, false), stop.Kinds...)
 	}
 	return d.fromCause(c, false)
+}
+
+// autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
+func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true}
+	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
+	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
+	}
+	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+	return e
 }
 
 // swings describes a group that repeatedly grows by several members, keeps them for a while and shrinks again without

@@ -225,11 +225,12 @@ func (d *diagnoser) title(f *finding.Finding) string {
 
 // measure estimates the impact of an episode's incidents. A rebalance counts for the incident with the nearest fault.
 func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
-	stopped := make([]time.Duration, len(all))
+	stopped, headline := make([]time.Duration, len(all)), all[0].Findings[0]
+	countsAll := isFrequent(headline) && headline.Rank == 0
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
-		if f := &all[0].Findings[0]; f.Verdict == finding.Frequent && f.Rank == 0 || f.Verdict == finding.Stuck && f.At == r.At {
+		if countsAll || headline.Verdict == finding.Stuck && headline.At == r.At {
 			nearest, gap = 0, 0 // the headline is about this rebalance
 		}
 		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {

@@ -74,7 +74,7 @@ func isChange(k incident.CauseKind) bool {
 func (d *diagnoser) plannedChange() *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
-	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() || d.notReplaced() != nil {
+	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() || d.shrunk != nil {
 		return nil
 	}
 	total, worst := d.rebalancingTime()
@@ -114,7 +114,7 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 // nothing about a consumer that fails before it joins.
 func (d *diagnoser) notReplaced() findings {
 	stops, before := d.gracefulStops(), 0
-	if len(stops) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || swings(d.Group) != "" {
+	if len(stops) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
 		return nil
 	}
 	for i := range d.Rebalances {

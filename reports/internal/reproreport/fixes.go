@@ -144,13 +144,13 @@ func (p *page) candidates(advise bool) {
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
 	for _, c := range p.a.Candidates {
 		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
-		switch {
+		switch advice := p.under(c); {
 		case !c.Fits && p.extras < 2:
 			continue
 		case !c.Fits:
 			line += " Its run did not match the log."
-		case advise && p.under(c) != "":
-			line += " If so, " + p.under(c) + "."
+		case advise && advice != "":
+			line += " If so, " + advice + "."
 		}
 		lines = append(lines, line)
 	}
@@ -180,7 +180,10 @@ func (p *page) under(c answer.Candidate) string {
 	if c.TradeOff {
 		fix += " (trade-off)"
 	}
-	return strings.TrimPrefix(c.Repair+", or "+fix, ", or ")
+	if c.Repair == "" {
+		return fix
+	}
+	return c.Repair + ", or " + fix
 }
 
 func (p *page) advice(i int) {
