@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -145,6 +146,12 @@ func noPartitionHasTwoOwners(t *rapid.T, events []trace.Event) {
 	}
 	owner := map[claim]string{}
 	for _, e := range events {
+		if e.Kind == trace.GroupCreated {
+			// A group that is created again reuses the generations after the one it was loaded with.
+			maps.DeleteFunc(owner, func(c claim, _ string) bool {
+				return c.group == e.Group && c.generation > e.Generation
+			})
+		}
 		if e.Kind != trace.PartitionsAssigned {
 			continue
 		}
