@@ -208,3 +208,24 @@ func TestVerifyUnfinished(t *testing.T) {
 		t.Errorf("got %+v and the error %v, want no runs", r.Advice, err)
 	}
 }
+
+func TestVerifySkipsOnlyExpensiveRuns(t *testing.T) {
+	for _, c := range []struct {
+		client, rate, duration string
+		compared               bool
+	}{
+		{"spring", "200/s", "15m", true}, // fast-forward skips its polls and commits
+		{"java", "5000/s", "15m", true},
+		{"java", "5000/s", "4h", false},
+	} {
+		text := fmt.Sprintf(`duration = %q
+topic = [{name = "stock", partitions = 18, rate = %q}]
+event = [{at = "3m", do = "pause", who = "stock-1", for = "50s"}]
+fleet = [{name = "stock", client = %q, topics = ["stock"], count = 6, per-record = "300us"}]
+`, c.duration, c.rate, c.client)
+		r := advised(t, check.Source{Name: "busy", Text: []byte(text)}.Load)
+		if g := r.Advice.Group("stock"); (len(g.Options) > 0) != c.compared || (g.Untried == 0) != c.compared {
+			t.Errorf("%+v: %d options, %d untried", c, len(g.Options), g.Untried)
+		}
+	}
+}

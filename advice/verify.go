@@ -67,6 +67,7 @@ type verifier struct {
 	now      *metrics.Summary
 	found    *runner.Advice
 	tried    int
+	events   int64 // of one run with fast-forward; 0 until counted
 }
 
 // work estimates the size of a run from its results, so that it does not depend on fast-forward.
@@ -83,6 +84,20 @@ func work(run *metrics.Summary) int64 {
 	return total
 }
 
+// affordable returns how many changes fit the budget. The estimate includes routine events that fast-forward may skip,
+// so a scenario that looks large runs once more to count those that remain.
+func (v *verifier) affordable() (changes int, err error) {
+	switch estimate := work(v.now); {
+	case estimate <= workBudget/4:
+		return MostRunsStay, nil
+	case estimate > workBudget*4: // even skipped events take some time
+		return 0, nil
+	case v.events == 0:
+		_, v.events, err = runner.Summarize(v.ctx, runner.Loaded{Scenario: v.scenario}, 0)
+	}
+	return int(min(MostRunsStay, workBudget/max(1, v.events))), err
+}
+
 func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	var subjects []remedy.Subject
 	for _, f := range faults {
@@ -94,12 +109,17 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	if len(proposals) == 0 {
 		return nil
 	}
-	bench, tooLarge := v.bench(g), work(v.now) > workBudget/4 && len(g.Stuck) == 0
+	bench, most := v.bench(g), MostRunsStay
+	if len(g.Stuck) == 0 {
+		if most, err = v.affordable(); err != nil {
+			return err
+		}
+	}
 	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Jittered: bench.Jittered, Current: impact.Of(v.now, g.Name, bench.Startup)}
-	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), MostRunsStay))*(1+bench.Jittered+bench.Stressed))
+	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), most))*(1+bench.Jittered+bench.Stressed))
 	var results []trial.Result
 	for _, p := range proposals {
-		if tooLarge || len(results) == MostRunsStay || v.tried == MostRuns {
+		if len(results) == most || v.tried == MostRuns {
 			advice.Untried++
 			continue
 		}
