@@ -66,6 +66,26 @@ event = [{ at = "29s", %s }]`, mode, event), sim.Options{})
 	}
 }
 
+// When the delay ends, the leader gives all lost tasks to the one worker that returned, and revokes most of them at once.
+func TestConnectWorkerRejoinsForTasksThatItNeverRan(t *testing.T) {
+	groups, _ := runFrameworks(t, `duration = "5m"
+topic = [{ name = "t", partitions = 6 }]
+fleet = [
+  { name = "w", topics = "t", count = 6, client = "connect", config.scheduled.rebalance.max.delay.ms = 30000 },
+  { name = "sink", topics = "t", tasks-of = "t" },
+]
+event = [
+  { at = "23s", do = "restart", graceful = false, down = "1s", who = "w-1" },
+  { at = "28s", do = "pause", for = "20s", who = "w-1" },
+  { at = "63s", do = "broker-restart", broker = 1, down = "20s" },
+]`, sim.Options{})
+	for _, g := range groups {
+		if g.Members != 6 {
+			t.Errorf("group %s ends with %d members, want 6", g.Name, g.Members)
+		}
+	}
+}
+
 // After any faults, every consumer is back in a stable group, and fast-forward changes nothing.
 func TestFrameworksRecover(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -55,7 +55,8 @@ func (w *worker) assigned(userData []byte, added []wire.TopicPartition) []wire.T
 	if d := w.assignment.Delay; d > 0 {
 		w.rejoinAt = w.Now.Add(d)
 	}
-	if len(core.Without(before, w.assignment.Connectors)) > 0 && !w.rejoinNeeded {
+	revoked := w.assignment.Revoked || len(core.Without(before, w.assignment.Connectors)) > 0
+	if w.assignment.Revoked = false; revoked && !w.rejoinNeeded {
 		w.requestRejoin(rejoinsAfterRevoking)
 	}
 	return added

@@ -14,6 +14,10 @@ import (
 type ConnectAssignment struct {
 	Connectors []wire.TopicPartition // with partition -1
 	Delay      time.Duration         // until the scheduled rebalance; 0: there is none
+
+	// Revoked says that the leader revoked lost jobs that it had just given to this worker. The worker rejoins as after
+	// any revocation. Kafka: DistributedHerder.handleRebalanceCompleted.
+	Revoked bool `json:",omitempty"`
 }
 
 // ConnectAssignor is one worker's assignor. Its memory is not handed over, so a new leader knows of no lost tasks and
@@ -49,6 +53,7 @@ func (j *jobs) all() []task { return slices.Concat(j[:]...) }
 type worker struct {
 	id wire.MemberID
 	jobs
+	revoked []task // to balance the load
 }
 
 // Assign returns the tasks and the user data of each member. completed is the last generation that the leader synced.
@@ -95,7 +100,8 @@ func (a *ConnectAssignor) Assign(
 	for i, w := range workers {
 		a.members = append(a.members, w.id)
 		partitions[i] = slices.SortedFunc(slices.Values(w.jobs[taskJobs]), Compare)
-		data[i] = Encode(ConnectAssignment{Connectors: w.jobs[connectorJobs], Delay: a.delay})
+		neverRan := len(w.revoked) > 0 && !slices.ContainsFunc(w.revoked, func(t task) bool { return running[t] > 0 })
+		data[i] = Encode(ConnectAssignment{Connectors: w.jobs[connectorJobs], Delay: a.delay, Revoked: neverRan})
 	}
 	return partitions, data
 }
@@ -197,6 +203,7 @@ func (a *ConnectAssignor) rebalance(now clock.Time, wanted jobs, workers []*work
 			a.revoked[t] = true
 		}
 		for _, w := range workers {
+			w.revoked = slices.DeleteFunc(w.all(), func(t task) bool { return !a.revoked[t] })
 			for kind := range w.jobs {
 				w.jobs[kind] = slices.DeleteFunc(w.jobs[kind], func(t task) bool { return a.revoked[t] })
 			}
