@@ -166,7 +166,13 @@ func whyNobody(do scenario.Verb) string {
 // act does to one member what the event says.
 func (w *world) act(f *fault, a *actor) {
 	w.settle(a)
-	switch f.event.Do {
+	do := f.event.Do
+	needsConsumer := !do.AffectsProcess() || do == scenario.Restart || do == scenario.CrashLoop
+	if needsConsumer && !w.canAct(do, a) { // it finished closing at this instant
+		w.warn("%s found nobody to act on: %s", do, whyNobody(do))
+		return
+	}
+	switch do {
 	case scenario.Kill, scenario.Stop, scenario.Start, scenario.Restart, scenario.CrashLoop:
 		w.actOnLife(f, a)
 	case scenario.Pause, scenario.Configure, scenario.HoldLeaderSync, scenario.Drop, scenario.Delay, scenario.Reset,

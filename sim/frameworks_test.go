@@ -121,3 +121,30 @@ fleet = [{ name = "w", topics = "t", pod = {}, per-record = "20ms", on-revoke = 
 		}
 	})
 }
+
+// An event can fall on the instant at which its target finishes closing.
+func TestEventAtTheEndOfAShutdown(t *testing.T) {
+	for _, event := range []string{
+		`"stall", for = "1s"`, `"freeze-in-assign", for = "1s"`, `"slow-assign", for = "1s"`, `"slow-revoke", for = "1s"`,
+		`"throw-in-callback"`, `"commit"`, `"unsubscribe"`, `"enforce-rebalance"`, `"fail-records", for = "1s"`,
+		`"pause", for = "40s"`, `"drop", for = "1s"`, `"reset"`, `"restart", down = "1s"`,
+		`"crash-loop", up = "5s", down = "1s", until = "40s"`,
+	} {
+		t.Run(event, func(t *testing.T) {
+			groups, _ := runFrameworks(t, `duration = "3m"
+topic = [{ name = "t", partitions = 6, rate = "1/s" }]
+event = [{ at = "30s", who = "w-1", do = `+event+` }, { at = "28s", do = "restart", down = "20s", who = "w-1" }]
+[[fleet]]
+name = "w"
+topics = "t"
+count = 2
+client = "spring"
+static = true
+on-revoke = "2s"
+config = { concurrency = 3, idle-between-polls = "4s" }`, sim.Options{})
+			if g := groups[0]; g.Members != 6 || len(g.Evictions) > 0 {
+				t.Errorf("%d members and %d evictions, want 6 and 0", g.Members, len(g.Evictions))
+			}
+		})
+	}
+}
