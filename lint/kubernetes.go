@@ -1,6 +1,14 @@
 package lint
 
-import "simulate/sim/scenario"
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/sim/random"
+	"simulate/sim/scenario"
+)
 
 // renamesPods reports whether an event is the rollout of a Deployment.
 func renamesPods(e *scenario.Event) bool {
@@ -36,4 +44,62 @@ func (v *view) staticAutoscaled() {
 				f.Name, in(f.Plan.Config.SessionTimeout))
 		}
 	}
+}
+
+// livenessProbeTooStrict reports a probe that restarts a pod in a batch, stall or pause that the group would tolerate.
+func livenessProbeTooStrict(v *view) {
+	for i := range v.Fleets {
+		s := v.setupOf(i)
+		if s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
+			continue
+		}
+		probe := s.fleet.Pod.Liveness
+		pause, stall := v.longestTolerated(s)
+		what, batch := v.fullBatch(s)
+		if stall > rare(batch) {
+			what, batch = "a stall", random.Constant(stall)
+		}
+		if probe.PollWithin == 0 || !v.outlastsProbe(i, what, batch, probe.PollWithin) {
+			v.outlastsProbe(i, "a pause", random.Constant(pause), probe.Timeout)
+		}
+	}
+}
+
+// longestTolerated returns the longest pause and stall of a fleet that end before its timeouts expire. A probe exists to
+// end the longer ones.
+func (v *view) longestTolerated(s setup) (pause, stall time.Duration) {
+	note := func(longest *time.Duration, d random.Distribution, timeout time.Duration) {
+		if d.Quantile(0.5) < timeout {
+			*longest = max(*longest, min(rare(d), timeout))
+		}
+	}
+	for _, p := range s.fleet.Pauses {
+		note(&pause, p.For, s.plan.Config.SessionTimeout)
+	}
+	for i := range v.Events {
+		switch e := &v.Events[i]; {
+		case !slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, s.fleet) }):
+		case e.Do == scenario.Pause:
+			note(&pause, e.For, s.plan.Config.SessionTimeout)
+		case v.transientStall(e):
+			note(&stall, e.For, s.plan.RebalanceTimeout())
+		}
+	}
+	return pause, stall
+}
+
+// outlastsProbe reports a fault in which a fleet's liveness probe can fail for good. One probe tolerates a fault of the
+// allowed length.
+func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, allowed time.Duration) bool {
+	f := &v.Fleets[fleet]
+	probe := f.Pod.Liveness
+	limit := allowed + time.Duration(probe.Failures-1)*probe.Period
+	if rare(d) <= limit {
+		return false
+	}
+	failures := (rare(d)*3/2-allowed)/probe.Period + 2 // the margin of run and tune
+	set := fmt.Sprintf("fleet.%s.pod.liveness.failures=%d", f.Name, failures)
+	v.report(fleetKey(fleet, "pod.liveness"), cure{answer.Clause(answer.Client{}, answer.TolerantProbe), set},
+		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(limit))
+	return true
 }

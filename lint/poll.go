@@ -17,6 +17,8 @@ import (
 // Kafka: AbstractCoordinator.JOIN_GROUP_TIMEOUT_LAPSE.
 const joinGrace = 5 * time.Second
 
+const thisStall = "this stall"
+
 func pollIntervalBelowProcessing(v *view) {
 	for _, s := range v.setups(maxPollInterval) {
 		what, d := v.oneRecord(s)
@@ -29,7 +31,7 @@ func pollIntervalBelowProcessing(v *view) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
-			v.tooSlow(v.setupOf(at), eventKey(i, "for"), "this stall", e.For, v.isolated(e))
+			v.tooSlow(v.setupOf(at), eventKey(i, "for"), thisStall, e.For, v.isolated(e))
 		}
 	}
 }
@@ -117,6 +119,10 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 		less = "shorten the work per record"
 	}
 	fix := cure{less + ", or raise " + maxPollInterval, s.set(maxPollInterval, enough)}
+	if what == thisStall { // a stall is slow work or a hang, and no smaller batch shortens it
+		less = s.advise(answer.RemoveStall)
+		fix.instead = less + "; raise " + maxPollInterval + " only if the stall is slow work"
+	}
 	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
 		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
 	}
@@ -295,7 +301,7 @@ func handlerLongerThanSession(v *view) {
 		}
 		for _, at := range v.fleetsOf(e.Who) {
 			if s := v.setupOf(at); s.profile().HandlerSilent && s.profile().Handler { // without one, the application awaits something else
-				v.silentHandler(s, eventKey(i, "for"), "this stall", e.For, v.isolated(e))
+				v.silentHandler(s, eventKey(i, "for"), thisStall, e.For, v.isolated(e))
 			}
 		}
 	}
@@ -304,7 +310,7 @@ func handlerLongerThanSession(v *view) {
 // silentHandler reports a handler that runs for a session or longer, and keeps its client from sending heartbeats.
 func (v *view) silentHandler(s setup, path, what string, d random.Distribution, harmless bool) {
 	c, need := s.plan.Config, rare(d)
-	beats := c.HandlerHeartbeat > 0 && what != "this stall" // a stall does not call heartbeat()
+	beats := c.HandlerHeartbeat > 0 && what != thisStall // a stall does not call heartbeat()
 	if need < c.SessionTimeout || beats {
 		return
 	}

@@ -134,6 +134,15 @@ var pollRules = []Rule{
 		check:   fullBatchAbovePollInterval,
 	},
 	{
+		ID: "liveness-probe-too-strict", Severity: Warning,
+		Summary: "the liveness probe fails during a batch or a pause",
+		Why: "The kubelet restarts a consumer that its group would have kept. A batch that is cut short is not committed, " +
+			"so with a backlog the next process fails in the same way.",
+		Instead: "Raise failureThreshold or periodSeconds, or shorten the batch or the pause.",
+		Sources: []string{"https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/"},
+		check:   livenessProbeTooStrict,
+	},
+	{
 		ID: "poll-interval-unlimited", Severity: Warning,
 		Summary: "max.poll.interval.ms is effectively unlimited",
 		Why: "max.poll.interval.ms is also the rebalance timeout. A hung consumer that still heartbeats is never " +

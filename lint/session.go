@@ -108,7 +108,7 @@ func sessionShorterThanOutage(v *view) {
 			if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
 				need += rare(e.For)
 			}
-			enough := seconds(need) + time.Second
+			enough := max(seconds(need)+time.Second, answer.DefaultSession) // as in run and tune
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
 			fix = fix.onlyIf(v.isolated(e)).withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either

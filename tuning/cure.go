@@ -11,13 +11,12 @@ import (
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
+	"simulate/sim/scenario"
 )
 
-// The longest timeouts that are a reasonable cure. A longer silence should fail over like a crash.
-const (
-	defaultSession  = 45 * time.Second // Kafka's
-	longestForBatch = 5 * time.Minute  // for a client that sends no heartbeats during a batch
-)
+// longestForBatch is the longest session timeout that is a reasonable cure for a client that sends no heartbeats during
+// a batch. A longer silence should fail over like a crash.
+const longestForBatch = 5 * time.Minute
 
 // cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
 func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
@@ -87,6 +86,9 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
 		return false
 	}
+	if s.causeIsOutage(now) {
+		return true
+	}
 	runs := func(check safety.Check) (all []impact.Impact) {
 		for _, r := range s.faults.Sample(ctx, check.Fault, check.Runs) {
 			all = append(all, r.Impact)
@@ -94,6 +96,14 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 		return all
 	}
 	return impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group())) == answer.Harmful
+}
+
+// causeIsOutage reports whether the script's cause is a network fault so long that its partitions should fail over.
+func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
+	f := remedy.Fleets(of, s.group())[0]
+	return s.cause != nil && s.cause.Blame.Fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Drop && remedy.Affects(&e, f) && answer.IsOutage(e.For.Quantile(0.5), f.Plan.Config.HeartbeatInterval)
+	})
 }
 
 // cureCheck finds what the most lenient settings achieve, then moves each back as far as that result holds. It returns
@@ -160,7 +170,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	}
 	add(s.knobs.poll, durations(roundBetween(poll+1, remedy.RoundTimeouts[len(remedy.RoundTimeouts)-1])))
 	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
-	add(s.knobs.session, durations(roundBetween(max(session+1, min(defaultSession, allowed)), min(longest, allowed))))
+	add(s.knobs.session, durations(roundBetween(max(session+1, min(answer.DefaultSession, allowed)), min(longest, allowed))))
 	add(s.knobs.records, fewerRecords(fleets[0].Plan.Config.MaxPollRecords))
 	return all
 }

@@ -105,7 +105,7 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		best = next
 	}
 	if best != cured {
-		best = s.tried(s.simplified(ctx, best))
+		best = s.tried(s.withoutRestartCover(ctx, s.simplified(ctx, best)))
 	}
 	return cured, best
 }
@@ -271,6 +271,26 @@ func (s *Search) withRestartCovered(c *candidate, changed int) *candidate {
 	return c
 }
 
+// withoutRestartCover lowers the session timeout of a group that has become dynamic, as far as is safe. The long timeout
+// let its static members restart; now it would only prolong each crash.
+func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
+	was := remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
+	if f := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0]; was.Static && !f.Static {
+		return cmp.Or(s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout), c)
+	}
+	return c
+}
+
+// shortestSafe returns a candidate with the shortest round value of a timeout that is as safe as its own, or nil.
+func (s *Search) shortestSafe(ctx context.Context, from *candidate, param int, least, current time.Duration) *candidate {
+	for _, d := range roundBetween(least, current-1) {
+		if c := s.step(from, param, remedy.Span(d)).to; c != nil && s.objection(ctx, from, c).reason == "" {
+			return c
+		}
+	}
+	return nil
+}
+
 // safeRanges finds the shortest round value of each timeout that is as safe as the chosen one.
 func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safety.Range) {
 	of := best.cell.Loaded.Scenario
@@ -283,13 +303,10 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		})
 		if bounded {
 			r.Lowest = current
-			for _, d := range roundBetween(least, current-1) {
-				if c := s.step(best, param, remedy.Span(d)).to; c != nil && s.objection(ctx, best, c).reason == "" {
-					r.Lowest = d
-					if request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout; request < f.Plan.Config.RequestTimeout {
-						r.Request = request
-					}
-					break
+			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
+				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
+				if request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout; request < f.Plan.Config.RequestTimeout {
+					r.Request = request
 				}
 			}
 		}

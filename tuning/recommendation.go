@@ -109,6 +109,11 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
 	}
+	lowersSession := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.LowerSession })
+	if a := r.Production; s.planned && lowersSession && s.exposure(now).Pause == 0 {
+		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
+			metrics.Brief(a.Chosen.Pause)+".")
+	}
 	raisesPoll := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.RaisePoll })
 	if raisesPoll && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
 		r.Warnings = append(r.Warnings, remedy.HangWarning)
@@ -121,9 +126,6 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
-		if warning := s.probeWarning(then, f); warning != "" {
-			r.Warnings = appendNew(r.Warnings, warning)
-		}
 		// The runs show this only if a rebalance happens to overlap the fault.
 		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s, the session timeout. During a rebalance, a shorter value evicts a slow member first.",
@@ -138,28 +140,6 @@ func (s *Search) describeAdvice(best *candidate) {
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
-}
-
-// probeWarning names a fault of the scenario in which the liveness probe can restart a pod of the fleet, or returns "".
-// The survived lengths are measured without the probe.
-func (s *Search) probeWarning(of *scenario.Scenario, f *scenario.Fleet) string {
-	if f.Pod == nil || f.Pod.Liveness == nil {
-		return ""
-	}
-	probe, x, survived := f.Pod.Liveness, s.expose(of, f, remedy.Usual), &s.report.Production.Chosen
-	retries := time.Duration(probe.Failures-1) * probe.Period
-	pauses := len(f.Pauses) > 0 || slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.Pause })
-	warning := func(fault string, limit time.Duration) string {
-		return "The liveness probe can restart a pod in a " + fault + " of more than " + metrics.Brief(limit) +
-			", before any timeout expires. Raise its failureThreshold."
-	}
-	if limit := retries + probe.Timeout; pauses && limit < min(x.Pause, survived.Pause) {
-		return warning("pause", limit)
-	}
-	if limit := retries + probe.PollWithin; probe.PollWithin > 0 && limit < min(x.Batch, survived.Batch) {
-		return warning("batch or stall", limit)
-	}
-	return ""
 }
 
 // sentence capitalises a text, unless it begins with a setting or a name.
@@ -185,10 +165,11 @@ func (s *Search) describeUndecided(best *candidate) {
 				}
 			}
 		}
-		cured := s.planned && best.settings[i] != s.present.settings[i]
+		changed := best.settings[i] != s.present.settings[i]
+		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
 			r.Undecided = appendNew(r.Undecided, text)
-			if r.Met && !s.planned && best.settings[i] != s.present.settings[i] {
+			if r.Met && !s.planned && changed {
 				r.Warnings = appendNew(r.Warnings, text)
 			}
 		}

@@ -74,7 +74,7 @@ var (
 		"Stop a consumer only when its replacement is polling: add a readiness probe, or replace fewer at once", "")
 	RaiseGrace = define("raise-grace-period",
 		"Raise terminationGracePeriodSeconds, or make the consumer close sooner after SIGTERM", "")
-	TolerantProbe = define("tolerant-probe", "Make the liveness probe tolerate the longest batch or stall", "")
+	TolerantProbe = define("tolerant-probe", "Make the liveness probe tolerate the longest batch, stall or pause", "")
 	DelayProbe    = define("delay-probe",
 		"Raise initialDelaySeconds (pod.liveness.initial-delay) above the boot time, or add a startup probe", "")
 	LongerStartupProbe = define("longer-startup-probe",

@@ -2,6 +2,10 @@ package answer
 
 import "time"
 
+// DefaultSession is Kafka's default session timeout, and the least that is advised against evictions. A shorter one may
+// not outlast a dead connection.
+const DefaultSession = 45 * time.Second
+
 // LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
 const LongestForPauses = 90 * time.Second
 
@@ -54,7 +58,8 @@ func (c Case) Fixes() []FixID {
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
-		add(true, TolerantProbe, RaiseGrace)
+		add(true, TolerantProbe)
+		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.

@@ -103,15 +103,15 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 
 // sizePause adds the length of a pause, and a session timeout that would outlast it.
 func sizePause(e *finding.Explanation, f *incident.Fault) {
-	const defaultSession, step = 45 * time.Second, 30 * time.Second
+	const step = 30 * time.Second
 	if f.Overdue == 0 || f.Kinds[0] != incident.FaultPause {
 		return
 	}
-	if f.Since != logs.NoTime && f.At.Sub(f.Since) < defaultSession {
+	if f.Since != logs.NoTime && f.At.Sub(f.Since) < answer.DefaultSession {
 		e.Cause += " The pause lasted at most " + rounded.Duration(f.At.Sub(f.Since)+f.Overdue) + "."
 		return
 	}
-	pause := (defaultSession + f.Overdue).Round(time.Second)
+	pause := (answer.DefaultSession + f.Overdue).Round(time.Second)
 	e.Cause += " With the default 45s session timeout, the pause lasted about " + rounded.Duration(pause) + "."
 	for i := range e.Fixes {
 		if value := (2 * pause).Round(step); e.Fixes[i].ID == answer.RaiseSession && value <= 5*time.Minute {

@@ -12,7 +12,6 @@ import (
 )
 
 const (
-	defaultSession = 45 * time.Second
 	longestSession = 5 * time.Minute // that is ever proposed
 	rebalanceKey   = "rebalance.timeout.ms"
 )
@@ -37,7 +36,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		}
 		d := Covering(max(silence, z.Session.Value), heartbeat)
 		if !z.Fault.Planned() {
-			d = max(d, defaultSession) // as in tune: a shorter one may not outlast a dead connection
+			d = max(d, answer.DefaultSession)
 		}
 		most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
 		if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
@@ -48,8 +47,8 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		return when(z.SessionExpired && !z.Permanent && d <= longestSession, p)
 	case answer.LowerSession:
 		floor := max(20*time.Second, 3*heartbeat)
-		if !z.Session.Transient && z.Session.Value > defaultSession {
-			floor = max(floor, defaultSession)
+		if !z.Session.Transient && z.Session.Value > answer.DefaultSession {
+			floor = max(floor, answer.DefaultSession)
 		}
 		d := RoundUp(max(floor, z.Session.Required(Margin)+heartbeat))
 		p := z.session(d)

@@ -52,7 +52,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
-		effect = append(effect, fmt.Sprintf("%s would save about %s per partition a day. Such a change should save %s.",
+		effect = append(effect, fmt.Sprintf("%s would save about %s per partition a day. Such a change pays off only from %s.",
 			optionName(o), round.Tenths(o.Gain), metrics.Brief(o.Needs)))
 	}
 	if len(a.Incurable) > 0 {

@@ -153,6 +153,9 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	} else if unknown != "" {
 		v.Level, v.Text = "warn", v.Text+", if "+unknown
 	}
+	if a := t.Production; a != nil && outcome(t) == tuning.Recommended && len(a.Chosen.FailsFloor) > 0 {
+		v.Level, v.Text = "warn", v.Text+"; the safety floor still fails"
+	}
 	if t.Margin != nil && t.Margin.FatalErrors {
 		if outcome(t) == tuning.Recommended {
 			v.Text += "; fatal consumer errors remain"
