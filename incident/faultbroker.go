@@ -74,9 +74,27 @@ func classify(all []clue, clients []*clientLog, members int) *classifier {
 			c.faults = append(c.faults, f)
 		}
 	}
+	shareSurvival(c.faults)
 	suspectSlow(c.faults)
 	c.noteRollouts(members)
 	return c
+}
+
+// shareSurvival gives members that expired together the candidates of one that is known to have survived. A broker logs the
+// join reason of only the first member that returns.
+func shareSurvival(all []Fault) {
+	survived := []FaultKind{FaultNetwork, FaultPause}
+	for i := range all {
+		f := &all[i]
+		if f.Symptom != SymptomExpired || !slices.Equal(f.Kinds, []FaultKind{FaultNetwork, FaultPause, FaultRestart}) {
+			continue
+		}
+		if slices.ContainsFunc(all, func(o Fault) bool {
+			return o.Symptom == SymptomExpired && slices.Equal(o.Kinds, survived) && elapsed(o.At, f.At).Abs() < LateJoin
+		}) {
+			f.Kinds, f.Also = survived, append(f.Also, FaultRestart)
+		}
+	}
 }
 
 // suspectSlow makes slow processing the first candidate for the undecided evictions of a client that also had a poll timeout.
@@ -417,7 +435,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
 	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
-		f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork)
+		if f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork); c.together(i) {
+			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
+		}
 	case f.behaviour().StaysOnClose:
 		f.conclude(back+" It is a Streams thread, which sends no LeaveGroup when it closes.", FaultRestart, FaultPause, FaultNetwork)
 	case f.behaviour().HandlerHeartbeats:

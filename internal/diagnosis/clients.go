@@ -73,8 +73,11 @@ func clientOf(g *incident.Group) client {
 	}
 	c.static = c.static || slices.ContainsFunc(g.Fleet, func(m incident.Member) bool { return m.Instance != "" })
 	c.static = c.static || slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
-	if c.Switch == answer.ClientNamed("java").Switch && listsCooperative(g) {
-		c.Switch = "one rolling restart if all members list it already, as the logged ones do"
+	if c.Switch == answer.ClientNamed("java").Switch {
+		c.Switch += ", or one if all members list it already (the default since Kafka 3.0)"
+		if listsCooperative(g) {
+			c.Switch = "one rolling restart if all members list it already, as the logged ones do"
+		}
 	}
 	c.ConsumerProtocol = g.Consumer || g.ClientView && g.Reconciliation.Clients
 	if c.ConsumerProtocol || slices.ContainsFunc(g.Rebalances, secondRound) {

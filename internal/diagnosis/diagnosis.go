@@ -52,8 +52,25 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 	if r.Findings[0].Verdict == finding.ClientError {
 		r.Causes, errors = errors, r.Causes
 	}
-	r.Causes = append(r.Causes, errors...)
+	r.Causes, r.Collect = append(r.Causes, errors...), toCollect(g, &r.Incidents[0])
 	return r
+}
+
+// toCollect names the evidence that would make the verdict on a group's worst incident more certain, or returns "".
+func toCollect(g *incident.Group, worst *finding.Incident) string {
+	f, missing := &worst.Findings[0], worst.Group.Missing
+	unconfirmed := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Possible })
+	switch {
+	case g.ClientView && f.Verdict == finding.NoProblem:
+		return "The coordinator's server.log: these logs show only their own consumers."
+	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
+		return "The group's lag: these logs do not show whether its consumers keep up."
+	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
+		return capitalized(missing[0]) + "."
+	case f.Verdict == finding.Inconclusive:
+		return "A longer part of the coordinator's log, and the consumers' logs."
+	}
+	return ""
 }
 
 // Diagnose returns the findings for a group, the most important first. There is always at least one.
@@ -286,6 +303,9 @@ func (d *diagnoser) coordinatorLost() findings {
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
+	case len(d.Clients) == 0 && d.Count+d.EpochCount == d.expectedRebalances() && d.lostMembers() == 0 && d.State == incident.Stable:
+		e.Cause += " The log does not show how long that took, but no rebalance followed. A planned broker restart needs no fix."
+		e.Fixes = d.client.fixes(answer.CheckBrokers)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }

@@ -94,6 +94,8 @@ func (d *diagnoser) anotherMayHaveCrashed(f *incident.Fault) bool {
 
 // offer adds a candidate with its fix.
 func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
-	fixes[0].If = cause
+	if fixes[0].If = cause; fixes[0].ID == answer.FewerRecords { // logs cannot tell a long batch from one blocked call
+		fixes[0].Change += ", and time out slow calls"
+	}
 	e.Candidates, e.Fixes = append(e.Candidates, finding.Candidate{Cause: cause, Check: check}), append(e.Fixes, fixes[0])
 }

@@ -311,7 +311,7 @@ func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
-	case !slices.ContainsFunc(f.Kinds, stopped) && logged:
+	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
 		in.HealthyEvictions++
 	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
 		in.MaybeHealthy++

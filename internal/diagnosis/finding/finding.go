@@ -17,6 +17,7 @@ type Group struct {
 	Findings  []Finding  // never empty; the first one is the verdict
 	Incidents []Incident // never empty; the worst first, routine ones last
 	Causes    []Cause
+	Collect   string // what would make the verdict more certain; "" if nothing
 }
 
 // Incident is one cause of trouble, or one kind of routine event, with its repeats.

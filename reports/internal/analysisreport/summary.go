@@ -62,16 +62,7 @@ func (a *Analysis) summary(g *incident.Group) summary {
 		}
 		s.Also = append(s.Also, text+".")
 	}
-	switch missing := a.diagnosis(g).Incidents[0].Group.Missing; {
-	case g.ClientView && f.Verdict == finding.NoProblem:
-		s.Collect = "The coordinator's server.log: these logs show only their own consumers."
-	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
-		s.Collect = "The group's lag: these logs do not show whether its consumers keep up."
-	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || slices.ContainsFunc(g.Causes, unconfirmed)):
-		s.Collect = textfmt.Capital(textfmt.Clean(missing[0])) + "."
-	case f.Verdict == finding.Inconclusive:
-		s.Collect = "A longer part of the coordinator's log, and the consumers' logs."
-	}
+	s.Collect = textfmt.Clean(a.diagnosis(g).Collect)
 	if f.Simulated && f.Verdict.Problem() {
 		s.Next = `Run "simulate reproduce" on the same logs to test fixes.`
 	} else if s.Collect != "" {
@@ -79,8 +70,6 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	}
 	return s
 }
-
-func unconfirmed(c incident.Cause) bool { return c.Possible }
 
 // dated returns the headline of an incident with its time. For several lost members, that is a range, because the cause
 // describes the first of them.
