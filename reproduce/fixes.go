@@ -173,7 +173,10 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	if first.client.origin == assumed && r.ID == answer.Cooperative {
 		r.Rollout = []string{"The rollout depends on the client: two rolling restarts in Java, a full stop in librdkafka."}
 	}
-	f.ID, f.Notes = string(r.ID), slices.Concat(r.Costs, r.Rollout)
+	if f.ID, f.Notes = string(r.ID), slices.Clone(r.Costs); r.Effect == answer.TradeOff {
+		f.Notes = union(f.Notes, r.Notes...)
+	}
+	f.Notes = append(f.Notes, r.Rollout...)
 	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
 		f.Notes = slices.Insert(f.Notes, 0, "It needs a session timeout of at least "+remedy.Span(session)+"; keep yours if it is longer.")
 	}
@@ -189,14 +192,12 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		}
 	}
 	has := func(is func(act) bool) bool { return slices.ContainsFunc(s.draft.acts, is) }
-	if worst := s.draft.story.ranked; len(worst) > 0 && worst[0][0].Symptom == incident.SymptomLateJoin && len(worst[0][0].Kinds) > 1 {
-		f.Notes = slices.Insert(f.Notes, 0,
-			"First rule out slow offset commits (commit-latency-max): they also delay a rejoin, and no client change helps then.")
-	}
+	worst := s.draft.story.ranked
+	brokersCameFirst := len(worst) > 0 && slices.Contains(worst[0][0].Kinds, incident.FaultCoordinator)
 	callbackSeen := slices.ContainsFunc(s.draft.story.faults, func(f incident.Fault) bool { return f.Callback })
 	note(r.Kind == runner.SparesMember && has(func(a act) bool { return a.guessed }), "The fault's length is assumed: measure it first.")
 	note(r.ID == answer.ShortenCallback && !callbackSeen, "The logs do not show where the time went. A slow batch also delays the callback, so check both.")
-	note(has(func(a act) bool { return a.do == scenario.BrokerRestart }), "No consumer setting restores consumption while brokers are down.")
+	note(brokersCameFirst && has(func(a act) bool { return a.do == scenario.BrokerRestart }), "No consumer setting restores consumption while brokers are down.")
 	note(first.client.origin == assumed && (r.ID == answer.Static || r.ID == answer.Cooperative), "Check that your client library has this option.")
 	for _, v := range first.settings {
 		if v.origin == assumed && slices.Contains(sizedBy[r.ID], v.key) {
@@ -209,7 +210,7 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		f.Notes = slices.Insert(f.Notes, 0, "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
 	}
 	if r.ID == answer.ShortenBatches && len(s.faults) > 0 {
-		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords, answer.ShortenBatches, answer.RemoveStall) {
+		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords) {
 			f.Notes = append(f.Notes, how.Change+".")
 		}
 	}

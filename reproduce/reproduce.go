@@ -246,6 +246,9 @@ func (s *search) report(g *incident.Group, o Options, sizeChange string) Reprodu
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
+		if worst.Symptom == incident.SymptomLateJoin && len(worst.Kinds) > 1 && len(r.Causes) == 0 && sizeChange == "" {
+			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
+		}
 		r.Causes = append(r.Causes, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,

@@ -13,6 +13,7 @@ func TestAdviceCases(t *testing.T) {
 		stallAndCrash  = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
 		rollout        = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
 		hang           = `{ at = "2m", do = "stall", who = "app-1", for = "3m" }`
+		zoneOutage     = `{ at = "2m", do = "drop", who = ["app-1", "app-2", "app-4"], for = "70s" }`
 		oneAssignor    = `config.partition.assignment.strategy = "range"`
 		switchAssignor = `{ at = "2m", do = "rolling-restart", who = "app", down = "15s", gap = "40s", config.partition.assignment.strategy = "sticky" }`
 		killedByGrace  = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
@@ -66,12 +67,12 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"a broker log cannot show lag", `per-record = "200ms"`, "", "analyze", `^NO PROBLEM FOUND.*whether its consumers keep up`},
 		{
 			"the liveness probe limits a stall", `pod.liveness = { poll-within = "20s" }`,
-			`{ at = "2m", do = "stall", who = "app-2", for = "90s" }`, "tune", `restart a pod in a batch or stall of more than 40s`,
+			`{ at = "2m", do = "stall", who = "app-2", for = "90s" }`, "tune", `stall takes 1m30s, but the liveness probe of app can restart the pod after 40s`,
 		},
 		{
 			"static membership has to pay for deployments", "boot = \"20s\"\nclient = \"aiokafka\"\nconfig.session.timeout.ms = 45000",
 			`{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
-			"tune", `^KEEP THE CURRENT SETTINGS.*static membership would save .* should save 35s`,
+			"tune", `^KEEP THE CURRENT SETTINGS.*static membership would save .* pays off only from 35s`,
 		},
 		{
 			"static membership that works stays", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",
@@ -138,16 +139,30 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"the liveness probe limits a pause", `pod.liveness = { period = "5s", failures = 3 }`,
-			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `liveness probe can restart a pod in a pause of more than 11s`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `pause takes 25s, but the liveness probe of app can restart the pod after 11s`,
 		},
 		{
-			"tune drops instance IDs beside a long session timeout", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
-			"tune", `Remove group.instance.id. Lower the session timeout to 45s too`,
+			"tune drops the long session timeout with the instance IDs", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
+			"tune", `session.timeout.ms=45000 .*# Remove group.instance.id.*Keep the longer session timeout if your pauses`,
 		},
 		{
 			"a longer session timeout beside a crash", "",
 			`{ at = "1m", do = "restart", who = "app-1", graceful = false, down = "54s" }, { at = "4m", do = "pause", who = "app-3", for = "53s" }`,
 			"run --verbose", `session.timeout.ms=1m30s[ \d.]+trade-off`,
+		},
+		{"tune lets a long outage fail over", `client = "franz-go"`, zoneOutage, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the network fault`},
+		{"members that expire together are one incident", `client = "franz-go"`, zoneOutage, "analyze", `^EVICTION: app lost 3 members \(`},
+		{"the same in reproduce", `client = "franz-go"`, zoneOutage, "reproduce", `^REPRODUCED: network loss or process pause in app .* 3 such events. Fix`},
+		{"a hang is not only slow work", "config.max.poll.interval.ms = 60000", hang, "reproduce", `put a timeout on calls that can block`},
+		{"lint on a hang", "config.max.poll.interval.ms = 60000", hang, "lint", `Fix: find what blocks .* only if the stall is slow work`},
+		{"epochs are not rebalances", kip848, `{ at = "2m", do = "kill", who = "app-1" }`, "analyze", `evictions?; \d+ epoch bumps?`},
+		{
+			"a probe restart within the grace period", "client = \"streams\"\npod.liveness = { period = \"10s\", failures = 3 }",
+			`{ at = "2m", do = "pause", who = "app-2", for = "40s" }`, "run", `Fix Make the liveness probe tolerate the longest batch, stall or pause. Option`,
+		},
+		{
+			"a coordinator move that disturbs nobody", "", `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "40s" }`,
+			"analyze", `no rebalance followed. A planned broker restart needs no fix`,
 		},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

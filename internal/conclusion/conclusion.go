@@ -27,7 +27,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if best == reproduce.Helps || decided && best == reproduce.TradeOff {
 		a.Try = 0
 	}
-	if decided {
+	if decided || a.Try >= 0 && firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
 	}
 	return a
@@ -35,10 +35,19 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 
 // headlineFault returns the fault of the first cause. The only hypothesis that fits can be about a lesser cause.
 func headlineFault(r *reproduce.Reproduction) incident.FaultKind {
-	if len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 {
+	if firstCauseDecided(r) {
 		return r.Causes[0].Faults[0]
 	}
 	return r.Current[0].Fault
+}
+
+func firstCauseDecided(r *reproduce.Reproduction) bool {
+	return len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1
+}
+
+// changedSize reports whether the first cause is a change in the group's size, such as by an autoscaler.
+func changedSize(r *reproduce.Reproduction) bool {
+	return len(r.Causes) > 1 && len(r.Causes[0].Faults) == 0 && !r.Routine
 }
 
 // untested says why there is no table of fixes, or returns "".
@@ -54,8 +63,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
-	case len(r.Fixes) == 0 && len(r.Causes) > 1 && len(r.Causes[0].Faults) == 0 && !r.Routine:
-		return "No consumer setting helps with this cause."
+	case len(r.Fixes) == 0 && changedSize(r):
+		return "None was tested: the scenario has only the starts and stops. Add their cause to it, and use simulate run."
 	case r.Routine:
 		return "A planned change" + ifUnplanned
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
@@ -72,7 +81,7 @@ func untested(r *reproduce.Reproduction) string {
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
 func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
-	if len(r.Hypotheses) < 2 || r.Routine {
+	if len(r.Hypotheses) < 2 || r.Routine || len(r.Fixes) == 0 && changedSize(r) {
 		return nil
 	}
 	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
@@ -114,6 +123,8 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	text := answer.Clause(clientOf(r), id)
 	if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
+	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
+		text += ", and put a timeout on calls that can block"
 	}
 	return text
 }

@@ -65,9 +65,9 @@ func (p *page) shown() []int {
 
 func (p *page) fixTable() {
 	r, several := p.r, len(p.r.Current) > 1
-	t := textfmt.Table{Head: []string{"Fix", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
+	t := textfmt.Table{Head: []string{"Fix\n(means of runs with jitter)", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
 	if several {
-		t.Head = t.Head[:1]
+		t.Head = []string{"Fix"}
 		for _, o := range r.Current {
 			name, _, _ := strings.Cut(string(o.Fault), "-")
 			t.Head = append(t.Head, "If "+name)
@@ -91,7 +91,7 @@ func (p *page) fixTable() {
 	}
 	var notes []string
 	if several {
-		notes = append(notes, "Each cell: downtime in partition-minutes / healthy evictions / rebalances.")
+		notes = append(notes, "Each cell: mean downtime in partition-minutes / healthy evictions / rebalances.")
 	}
 	for _, i := range p.shown() {
 		for _, set := range r.Fixes[i].Outcomes[0].Set {
@@ -199,11 +199,6 @@ func (p *page) advice(i int) {
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
 	} else if len(lines) == 0 {
 		lines = []string{textfmt.Capital(f.Title) + "."}
-	}
-	if o, now := f.Outcomes[0], p.r.Current[0]; o.HealthyEvictions < now.HealthyEvictions && o.Downtime > now.Downtime {
-		notes = append([]string{"The member stays in the group, so its partitions wait for it."}, notes...)
-	} else if o.Effect == reproduce.TradeOff {
-		notes = append([]string{"Partitions wait for each restart. This pays off only if your rebalances are expensive."}, notes...)
 	}
 	p.Labelled(label, lines...)
 	p.Labelled("", textfmt.Clean(strings.Join(first(p.notes, notes), " ")))
