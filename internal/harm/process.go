@@ -239,6 +239,8 @@ func (p *process) works(e *trace.Event) {
 		p.longWork.backlogOf = previous.backlogOf
 	} else if o := g.lastTrigger(); manyRecords && o.afterCalm && e.At.Sub(p.assigned) < Noticeable {
 		p.longWork.backlogOf = o
+	} else if o := latest(p.faults, e.At.Add(-Noticeable)); manyRecords && o != nil && o.afterCalm {
+		p.longWork.backlogOf = o
 	}
 	g.longBatch = max(g.longBatch, p.work.Until)
 }

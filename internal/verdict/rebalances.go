@@ -30,6 +30,20 @@ func longestWait(fault *harm.Fault) harm.Wait {
 	return slices.MaxFunc(fault.Waits, func(a, b harm.Wait) int { return cmp.Compare(a.For(), b.For()) })
 }
 
+// stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it without a break.
+func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
+	for i, w := range fault.Waits {
+		if continues := i > 0 && fault.Waits[i-1].Until == w.Since; !continues {
+			if w.Since > around.Since {
+				break
+			}
+			total = 0
+		}
+		total += w.Stopped
+	}
+	return total
+}
+
 // isBacklog reports whether a rebalance waited for a batch that another fault made long.
 func isBacklog(w harm.Wait) bool {
 	return harm.Blocker(w.Stuck).Because == trace.CauseProcessing && w.Of.Kind != answer.SlowBatch && w.Of.Kind != answer.ListenerError
@@ -49,7 +63,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2:
-		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(w.Stopped)
+		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stoppedAround(fault, w))
 	}
 	if w.Open {
 		f.Summary += notRecovered
