@@ -101,7 +101,7 @@ var causeRules = [NumCauseKinds]causeRule{
 	NeverSynced: {says: ofGroup(func(e evidence) string { return e.causes.unsyncedSentence(e.tally, e.out) })},
 	BrokerPause: {says: ofGroup(burstSentence)},
 	Enforced: {says: ofGroup(func(e evidence) string {
-		return "a consumer requested a rebalance " + metrics.Times(max(1, e.tally.rebalances)) + stated(e.reason)
+		return "a consumer's requests led to " + metrics.Plural(max(1, e.tally.rebalances), "rebalance") + stated(e.reason)
 	})},
 	OverCapacity: {says: ofGroup(func(evidence) string { return "more consumers tried to join than the broker allows" })},
 	Admin: {says: ofGroup(func(e evidence) string {

@@ -169,9 +169,12 @@ func (s *story) attachFaults() {
 }
 
 // survives reports whether a run fits the log about as well as the best one. A race can cost a true hypothesis a
-// rebalance or two, but not an eviction.
+// rebalance or two, but not an eviction. A deployment that lacks the log's long wait does not explain it.
 func (t *trial) survives(best *trial) bool {
-	return t != nil && t.score.removals <= best.score.removals && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
+	if t == nil || t.draft.choices.kind == incident.FaultDeployment && t.score.waits > best.score.waits {
+		return false
+	}
+	return t.score.removals <= best.score.removals && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
 }
 
 func (t *trial) verdict() Verdict {

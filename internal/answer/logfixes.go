@@ -2,7 +2,7 @@ package answer
 
 // Problems that only logs show.
 var (
-	CheckRestarts = define("check-restarts", "If no deployment was running, check for crash loops and autoscaling", "")
+	CheckRestarts = define("check-restarts", "If no deployment was running, check for failed probes, crash loops and autoscaling", "")
 	KeepConsumer  = define("keep-consumer", "Keep one long-lived consumer, and look for code that keeps creating new ones", "")
 	ReachBrokers  = define("reach-brokers",
 		"Check that consumers can reach every broker: bootstrap servers, advertised.listeners, DNS and firewalls", "")
@@ -12,7 +12,7 @@ var (
 	SeparateGroups  = define("separate-groups", "Use a separate group for each application and set of topics", "")
 	SeparateConnect = define("separate-connect",
 		"Give each Connect cluster its own group.id and a single-partition config.storage.topic", "")
-	AwaitWarmUp         = define("await-warm-up", "Wait for warm-up replicas, or raise acceptable.recovery.lag", "")
+	AwaitWarmUp         = define("await-warm-up", "Wait for the warm-up replicas, or raise max.warmup.replicas to finish sooner", "")
 	KeepClaim           = define("keep-claim", "Return from ConsumeClaim only when the session ends", "")
 	AssignIncrementally = define("assign-incrementally",
 		"Call incremental_assign() and incremental_unassign() in the rebalance callback", "")

@@ -52,7 +52,7 @@ func changedSize(r *reproduce.Reproduction) bool {
 
 // untested says why there is no table of fixes, or returns "".
 func untested(r *reproduce.Reproduction) string {
-	const ifUnplanned = " needs no fix. If it was not planned, check for crash loops and autoscaling."
+	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
 	only := func(k incident.FaultKind) bool {
 		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
 	}

@@ -148,6 +148,9 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		}
 	}
 	first := &all[0]
+	if stops := d.gracefulStops(); d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
+		first.Starts[0] = stops[0].At
+	}
 	verdict := first.Findings[0].Verdict
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||

@@ -107,6 +107,9 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 		}
 	}
 	e.Cause += " If it was planned, it needs no fix."
+	if e.Name == incident.Restarts.String() && stopped < d.Members { // a deployment replaces all
+		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
+	}
 	return &e
 }
 
