@@ -151,8 +151,8 @@ func fullBatchAbovePollInterval(v *view) {
 		} else if fits > 1 {
 			fits = fits * 2 / 3 // the margin of run and tune: records may take 1.5 times as long
 		}
-		if fits > 0 {
-			of.set = s.to + maxPollRecords + "=" + strconv.FormatInt(fits, 10)
+		if i := slices.IndexFunc(answer.RoundRecords, func(n int) bool { return int64(n) <= fits }); i >= 0 {
+			of.set = s.to + maxPollRecords + "=" + strconv.Itoa(answer.RoundRecords[i])
 		}
 		v.report(s.at(maxPollRecords), of, "%s, so a full batch (%s = %d) exceeds %s (%s). With a backlog, the consumer leaves the group mid-batch and the records are redelivered", lasts(what, random.Constant(each)), maxPollRecords, c.MaxPollRecords,
 			maxPollInterval, in(c.MaxPollInterval))

@@ -181,7 +181,7 @@ func roundBetween(least, most time.Duration) []time.Duration {
 
 // fewerRecords lists round values of max.poll.records below the current one, the largest first.
 func fewerRecords(current int) (values []string) {
-	for _, n := range remedy.RoundRecords {
+	for _, n := range answer.RoundRecords {
 		if n < current {
 			values = append(values, strconv.Itoa(n))
 		}

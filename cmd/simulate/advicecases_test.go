@@ -150,6 +150,23 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "1m", do = "restart", who = "app-1", graceful = false, down = "54s" }, { at = "4m", do = "pause", who = "app-3", for = "53s" }`,
 			"run --verbose", `session.timeout.ms=1m30s[ \d.]+trade-off`,
 		},
+		{
+			"a deployment does not explain a long wait", `client = "kafka-python"`,
+			`{ at = "1m", do = "stall", who = "app-2", for = "7m" }, { at = "2m", do = "scale", who = "app", to = 5 }`,
+			"reproduce", `cooperative-sticky[ \d.]+helps`,
+		},
+		{
+			"waits that adjoin are one outage", "static = true\npod = {}\nboot = \"20s\"\nconfig.session.timeout.ms = 180000", rollout,
+			"run", `^STUCK REBALANCE: app consumed nothing for 6m`,
+		},
+		{
+			"a static member that does not restart", "static = true\nconfig.session.timeout.ms = 120000", "",
+			"tune", `Outage in a crash 1\ds Outage in a crash, no restart 2m`,
+		},
+		{
+			"one pod restarts", "", `{ at = "2m", do = "restart", who = "app-2", down = "20s" }`,
+			"analyze", `^NO PROBLEM FOUND.*check for failed liveness probes`,
+		},
 		{"tune lets a long outage fail over", `client = "franz-go"`, zoneOutage, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the network fault`},
 		{"members that expire together are one incident", `client = "franz-go"`, zoneOutage, "analyze", `^EVICTION: app lost 3 members \(`},
 		{"the same in reproduce", `client = "franz-go"`, zoneOutage, "reproduce", `^REPRODUCED: network loss or process pause in app .* 3 such events. Fix`},

@@ -6,6 +6,9 @@ import "time"
 // not outlast a dead connection.
 const DefaultSession = 45 * time.Second
 
+// RoundRecords are the values of max.poll.records that recommendations use, in descending order.
+var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
+
 // LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
 const LongestForPauses = 90 * time.Second
 

@@ -334,7 +334,7 @@ func (z *sizer) fewerRecords() Proposal {
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
 		most = batch(now) / 3
 	}
-	for _, n := range RoundRecords {
+	for _, n := range answer.RoundRecords {
 		if batch(n) <= max(batch(1), most) {
 			return when(batch(n) < batch(now) && batch(now) > most, setting(RecordsKey, strconv.Itoa(n)))
 		}

@@ -39,9 +39,6 @@ var RoundTimeouts = []time.Duration{
 	15 * time.Minute, 20 * time.Minute, 30 * time.Minute,
 }
 
-// RoundRecords are the values of max.poll.records that recommendations use, in descending order.
-var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
-
 // RoundUp returns the smallest round timeout that is at least d.
 func RoundUp(d time.Duration) time.Duration {
 	if i, _ := slices.BinarySearch(RoundTimeouts, d); i < len(RoundTimeouts) {

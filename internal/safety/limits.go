@@ -30,6 +30,8 @@ type Limits struct {
 	// The mean time for which at least one partition is not consumed.
 	Crash, Deployment, Failover time.Duration
 
+	Lost time.Duration // the session timeout, if a static member ends a crash sooner by restarting; otherwise 0
+
 	FailsFloor []string // the faults of the floor that evict healthy members
 }
 
@@ -93,6 +95,9 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
+	if f := fleets[0]; f.Static && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
+		l.Lost = f.Plan.Config.SessionTimeout
+	}
 	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment))
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l

@@ -48,7 +48,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		return nil
 	}
 	var effect, unsafe, assumed, guesses []string
-	if (a.Current.Crash - a.Chosen.Crash).Abs() >= 2*time.Second {
+	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
@@ -187,6 +187,9 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		of("Longest restart survived", func(l *safety.Limits) string { return limit(l.Restart) })
 	}
 	of("Outage in a crash", func(l *safety.Limits) string { return inSeconds(l.Crash) })
+	if a.Current.Lost+a.Chosen.Lost > 0 {
+		of("Outage in a crash, no restart", func(l *safety.Limits) string { return inSeconds(cmp.Or(l.Lost, l.Crash)) })
+	}
 	of("Outage in a deployment", func(l *safety.Limits) string { return inSeconds(l.Deployment) })
 	of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
 	if d := a.Daily; d != nil {
