@@ -50,7 +50,7 @@ func (v *view) staticAutoscaled() {
 func livenessProbeTooStrict(v *view) {
 	for i := range v.Fleets {
 		s := v.setupOf(i)
-		if s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
+		if v.probesDuringBoot(i) || s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
 			continue
 		}
 		probe := s.fleet.Pod.Liveness
@@ -63,6 +63,28 @@ func livenessProbeTooStrict(v *view) {
 			v.outlastsProbe(i, "a pause", random.Constant(pause), probe.Timeout)
 		}
 	}
+}
+
+// probesDuringBoot reports a probe that can give up before the application has booted.
+func (v *view) probesDuringBoot(fleet int) bool {
+	f := &v.Fleets[fleet]
+	if f.Pod == nil {
+		return false
+	}
+	name, probe, fix := "liveness", f.Pod.Liveness, answer.DelayProbe
+	if f.Pod.Startup != nil {
+		name, probe, fix = "startup", f.Pod.Startup, answer.LongerStartupProbe
+	}
+	if probe == nil {
+		return false
+	}
+	limit := probe.InitialDelay + time.Duration(probe.Failures-1)*probe.Period
+	if rare(f.Plan.Boot) <= limit {
+		return false
+	}
+	v.report(fleetKey(fleet, "pod."+name), cure{instead: answer.Clause(answer.Client{}, fix)},
+		"%s, but the %s probe of %s can restart the pod after %s", lasts("the boot", f.Plan.Boot), name, f.Name, in(limit))
+	return true
 }
 
 // longestTolerated returns the longest pause and stall of a fleet that end before its timeouts expire. A probe exists to

@@ -135,10 +135,10 @@ var pollRules = []Rule{
 	},
 	{
 		ID: "liveness-probe-too-strict", Severity: Warning,
-		Summary: "the liveness probe fails during a batch or a pause",
+		Summary: "a probe fails during the boot, a batch or a pause",
 		Why: "The kubelet restarts a consumer that its group would have kept. A batch that is cut short is not committed, " +
 			"so with a backlog the next process fails in the same way.",
-		Instead: "Raise failureThreshold or periodSeconds, or shorten the batch or the pause.",
+		Instead: "Raise failureThreshold or periodSeconds, or shorten the batch or the pause. For a slow boot, add a startup probe.",
 		Sources: []string{"https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/"},
 		check:   livenessProbeTooStrict,
 	},

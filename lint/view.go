@@ -219,12 +219,13 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if p.Config.ConsumerProtocol {
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
+	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
+		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
+	}
 	if v.crashes(p.Group) {
 		return cure{instead: instead + "; a longer session timeout also prolongs each crash in this scenario"}
 	}
-	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
-		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
-	} else if p.Config.ConsumerProtocol {
+	if p.Config.ConsumerProtocol {
 		first := &v.Fleets[slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Plan.Group == p.Group })]
 		return cure{instead, fleetSet(first, keyOf(p, sessionTimeout), d)}
 	}

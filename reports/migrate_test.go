@@ -62,7 +62,7 @@ event = [{ at = "20m", do = "scale", who = "a", to = 6 }]`)}
 	checkScreen(t, tuneText(t, source(`{ min = "100s", max = "140s" }`)), "RECOMMENDED", "no more healthy evictions", "session.timeout.ms=180000")
 
 	text := tuneText(t, source(`{ min = "200s", max = "280s" }`)) // too long for any reasonable timeout
-	checkScreen(t, text, "RECOMMENDED", "fewer healthy evictions", "No reasonable setting prevents")
+	checkScreen(t, text, "RECOMMENDED", "fewer healthy evictions", "No tested setting prevents")
 	checkAbsent(t, text, "no more healthy evictions")
 }
 

@@ -64,7 +64,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		} else if !slices.ContainsFunc(a.Incurable, func(fault string) bool { return !strings.HasSuffix(fault, "coordinator's broker") }) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
 		}
-		unsafe = append(unsafe, "No reasonable setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
+		unsafe = append(unsafe, "No tested setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
 	}
 	for _, g := range a.Guesses {
 		guesses = append(guesses, strings.TrimPrefix(g.What, "the ")+" ("+g.Value+")")
