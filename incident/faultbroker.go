@@ -321,6 +321,9 @@ func (c *classifier) left(f *Fault, i int) {
 		}
 		f.Symptom = SymptomPollTimeout
 		f.conclude(f.subject()+" left the group because max.poll.interval.ms expired.", FaultSlow)
+		if f.Successor == "" && own == nil {
+			f.Evidence += " This log does not show it returning, so it may be hung."
+		}
 	case strings.Contains(reason, "unsubscribed") && own != nil && c.logOf[f.Successor] == own && len(own.runs()) == 1:
 		f.Detail = DetailUnsubscribed
 		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)

@@ -167,6 +167,24 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"one pod restarts", "", `{ at = "2m", do = "restart", who = "app-2", down = "20s" }`,
 			"analyze", `^NO PROBLEM FOUND.*check for failed liveness probes`,
 		},
+		{
+			"a member that never returns", "", `{ at = "1m", do = "stall", who = "app-2", for = "2h" }, { at = "2m", do = "scale", who = "app", to = 5 }`,
+			"analyze", `so it may be hung.*Fix 1 Find what blocks`,
+		},
+		{
+			"a fix that leaves the evictions", `client = "sarama"`, `{ at = "1m", do = "pause", who = "app-3", for = "16s", every = "2m", times = 4 }`,
+			"reproduce", `pause: [^:]*If so, (remove that fault|shorten the pauses)`,
+		},
+		{
+			"tune changes nothing beside a probe that kills pods during boot",
+			"boot = { min = \"20s\", max = \"55s\" }\npod.liveness = { initial-delay = \"15s\", period = \"10s\", failures = 3 }", rollout,
+			"tune", `^KEEP THE CURRENT SETTINGS.*add a startup probe`,
+		},
+		{
+			"lint names the broker's limit beside a crash", kip848,
+			`{ at = "1m", do = "kill", who = "app-1" }, { at = "4m", do = "pause", who = "app-3", for = "75s" }`,
+			"lint", `needs a higher group.consumer.max.session.timeout.ms`,
+		},
 		{"tune lets a long outage fail over", `client = "franz-go"`, zoneOutage, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the network fault`},
 		{"members that expire together are one incident", `client = "franz-go"`, zoneOutage, "analyze", `^EVICTION: app lost 3 members \(`},
 		{"the same in reproduce", `client = "franz-go"`, zoneOutage, "reproduce", `^REPRODUCED: network loss or process pause in app .* 3 such events. Fix`},

@@ -150,7 +150,7 @@ type Candidate struct {
 	Fits         bool   // its run matches the log
 	Repair       string // a clause; "" if there is none
 	Best         int    // the best tested fix
-	TradeOff     bool   // that fix has a cost
+	Caveat       string // why that fix is no cure; "" if it is one
 }
 
 // Comparison is the answer for two runs, A and B.

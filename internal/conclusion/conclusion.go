@@ -92,14 +92,27 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
 			c.Best, c.Repair = r.BestFix(n), repair(r, h.Fault)
-			c.TradeOff = c.Best >= 0 && r.Fixes[c.Best].Outcomes[n].Effect != reproduce.Helps
-			if c.Best >= 0 && !c.TradeOff && h.Fault == incident.FaultSlow { // that fix is the repair
+			if c.Best >= 0 {
+				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
+			}
+			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow { // that fix is the repair
 				c.Repair = ""
 			}
 		}
 		all = append(all, c)
 	}
 	return all
+}
+
+// caveat says why a fix that gains under one hypothesis does not cure its fault, or returns "".
+func caveat(current, fixed reproduce.Outcome) string {
+	switch {
+	case fixed.Effect != reproduce.Helps:
+		return "trade-off"
+	case fixed.HealthyEvictions >= max(1, current.HealthyEvictions):
+		return "evictions remain"
+	}
+	return ""
 }
 
 // repairs remove the faults that a setting can only tolerate.

@@ -37,6 +37,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			return c.fixes(answer.SubscribeByName)
 		case f.Callback:
 			x.Fault, x.PollExpired = answer.SlowCallback, !blocking
+		case f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && len(d.Clients) == 0: // it may be hung
+			first = append(first, answer.RemoveStall, answer.FewerRecords)
 		case c.Records != "" && c.library != logs.Aiokafka:
 			first = append(first, answer.FewerRecords)
 		default:

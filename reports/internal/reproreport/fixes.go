@@ -167,7 +167,7 @@ func (p *page) candidates(advise bool) {
 
 // under words what to do about one candidate, or returns "".
 func (p *page) under(c answer.Candidate) string {
-	switch helps := c.Best >= 0 && !c.TradeOff; {
+	switch helps := c.Best >= 0 && c.Caveat == ""; {
 	case p.terse() && helps:
 		c.Repair = ""
 	case p.terse() && c.Repair != "":
@@ -177,8 +177,8 @@ func (p *page) under(c answer.Candidate) string {
 		return c.Repair
 	}
 	fix := p.letter(c.Best)
-	if c.TradeOff {
-		fix += " (trade-off)"
+	if c.Caveat != "" {
+		fix += " (" + c.Caveat + ")"
 	}
 	if c.Repair == "" {
 		return fix
