@@ -197,7 +197,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	callbackSeen := slices.ContainsFunc(s.draft.story.faults, func(f incident.Fault) bool { return f.Callback })
 	note(r.Kind == runner.SparesMember && has(func(a act) bool { return a.guessed }), "The fault's length is assumed: measure it first.")
 	note(r.ID == answer.ShortenCallback && !callbackSeen, "The logs do not show where the time went. A slow batch also delays the callback, so check both.")
-	note(brokersCameFirst && has(func(a act) bool { return a.do == scenario.BrokerRestart }), "No consumer setting restores consumption while brokers are down.")
+	note(brokersCameFirst && has(func(a act) bool { return a.do == scenario.BrokerRestart }),
+		"No consumer setting restores consumption while brokers are down.")
 	note(first.client.origin == assumed && (r.ID == answer.Static || r.ID == answer.Cooperative), "Check that your client library has this option.")
 	for _, v := range first.settings {
 		if v.origin == assumed && slices.Contains(sizedBy[r.ID], v.key) {

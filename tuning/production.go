@@ -308,7 +308,8 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			r.Lowest = current
 			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
 				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
-				if request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout; request < f.Plan.Config.RequestTimeout {
+				request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout
+				if request < f.Plan.Config.RequestTimeout {
 					r.Request = request
 				}
 			}
