@@ -248,7 +248,7 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 	for _, f := range remedy.Fleets(of, s.group()) {
 		x := s.expose(of, f, remedy.Usual)
 		all.Session.Transient, all.Session.Failure = all.Session.Transient || x.Session.Transient, all.Session.Failure || x.Session.Failure
-		all.Poll.Transient = all.Poll.Transient || x.Poll.Transient
+		all.Poll.Transient, all.Poll.Failure = all.Poll.Transient || x.Poll.Transient, all.Poll.Failure || x.Poll.Failure
 		all.Pause, all.Batch = max(all.Pause, x.Pause), max(all.Batch, x.Batch)
 		all.Restart, all.Repeated = max(all.Restart, x.Restart), max(all.Repeated, x.Repeated)
 	}

@@ -114,6 +114,9 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
 			metrics.Brief(a.Chosen.Pause)+".")
 	}
+	if x := s.exposure(now); s.planned && x.Poll.Failure && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
+		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
+	}
 	raisesPoll := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.RaisePoll })
 	if raisesPoll && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
 		r.Warnings = append(r.Warnings, remedy.HangWarning)

@@ -185,6 +185,14 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "1m", do = "kill", who = "app-1" }, { at = "4m", do = "pause", who = "app-3", for = "75s" }`,
 			"lint", `needs a higher group.consumer.max.session.timeout.ms`,
 		},
+		{
+			"a session timeout below the brokers' limit", kip848 + `pauses = "g1"`,
+			`{ at = "1m", do = "crash-loop", who = "app-3", up = "100s", down = "15s", until = "7m" }`, "run", `group session timeout 20s[ \d.]+trade-off`,
+		},
+		{
+			"tune asks for the rate of a hang", `per-record = "5ms"`, `{ at = "1m", do = "stall", who = "app-2", for = "2h" }`,
+			"tune", `end a hang sooner. To test one, give the stall a rate`,
+		},
 		{"tune lets a long outage fail over", `client = "franz-go"`, zoneOutage, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the network fault`},
 		{"members that expire together are one incident", `client = "franz-go"`, zoneOutage, "analyze", `^EVICTION: app lost 3 members \(`},
 		{"the same in reproduce", `client = "franz-go"`, zoneOutage, "reproduce", `^REPRODUCED: network loss or process pause in app .* 3 such events. Fix`},

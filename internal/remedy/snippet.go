@@ -197,7 +197,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 	case from.Static && !to.Static:
 		then := "Each old static member keeps its partitions until its session expires."
 		if session := to.Plan.Config.SessionTimeout; session > answer.DefaultSession && session == from.Plan.Config.SessionTimeout {
-			then = "Lower the session timeout to " + Span(answer.DefaultSession) +
+			then += " Lower the session timeout to " + Span(answer.DefaultSession) +
 				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."
 		}
 		steps = append(steps, "Remove group.instance.id. "+then)

@@ -165,6 +165,9 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case p.Undecided != "":
 		r.Effect = answer.Undecided
 		return p.Undecided, nil
+	case p.ID == answer.LowerSession && b.Shown != nil && precondition(r.Changes) != nil: // tune keeps to the brokers' limits
+		r.Effect = answer.TradeOff
+		return "It only shortens each outage, and it is below the brokers' limit.", nil
 	case b.Stressed > 0:
 		stressed, _, err := b.jitteredRuns(ctx, remedy.Stretch(b.Scenario), b.Stressed)
 		if err != nil {
