@@ -78,7 +78,7 @@ func (v *view) probesDuringBoot(fleet int) bool {
 	if probe == nil {
 		return false
 	}
-	limit := probe.InitialDelay + time.Duration(probe.Failures-1)*probe.Period
+	limit := probeLimit(probe, probe.InitialDelay)
 	if rare(f.Plan.Boot) <= limit {
 		return false
 	}
@@ -115,7 +115,7 @@ func (v *view) longestTolerated(s setup) (pause, stall time.Duration) {
 func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, allowed time.Duration) bool {
 	f := &v.Fleets[fleet]
 	probe := f.Pod.Liveness
-	limit := allowed + time.Duration(probe.Failures-1)*probe.Period
+	limit := probeLimit(probe, allowed)
 	if rare(d) <= limit {
 		return false
 	}
@@ -124,4 +124,10 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, allo
 	v.report(fleetKey(fleet, "pod.liveness"), cure{answer.Clause(answer.Client{}, answer.TolerantProbe), set},
 		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(limit))
 	return true
+}
+
+// probeLimit returns the longest fault in which a probe cannot reach its failure threshold. The first check can fail
+// once the fault has lasted for the allowed time.
+func probeLimit(probe *scenario.Liveness, allowed time.Duration) time.Duration {
+	return allowed + time.Duration(probe.Failures-1)*probe.Period
 }

@@ -80,7 +80,7 @@ func (v *view) killedByProbe(path string, f *scenario.Fleet, length time.Duratio
 	}
 	const cause, fix = "the liveness probe restarts the container, which cannot shut down in time. Then ", "relax the probe"
 	l := f.Pod.Liveness
-	detected := time.Duration(l.Failures-1)*l.Period + l.Timeout
+	detected := probeLimit(l, l.Timeout)
 	limit, _ := closeLimit(f)
 	if killed := detected + f.Pod.Grace; paused && length > killed {
 		v.returnsEarly(path, f, killed, 0, cause, fix)
