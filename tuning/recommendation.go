@@ -109,16 +109,18 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
 	}
-	lowersSession := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.LowerSession })
-	if a := r.Production; s.planned && lowersSession && s.exposure(now).Pause == 0 {
-		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
-			metrics.Brief(a.Chosen.Pause)+".")
+	applies := func(id answer.FixID) bool {
+		return slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == id })
 	}
-	if x := s.exposure(now); s.planned && x.Poll.Failure && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
+	if s.planned && applies(answer.LowerSession) && s.exposure(now).Pause == 0 {
+		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
+			metrics.Brief(r.Production.Chosen.Pause)+".")
+	}
+	stalls := s.cause != nil && s.cause.Blame.Fault == answer.Stall // only a production search has a cause
+	if stalls && s.exposure(now).Poll.Failure {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
-	raisesPoll := slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == answer.RaisePoll })
-	if raisesPoll && s.cause != nil && s.cause.Blame.Fault == answer.Stall {
+	if stalls && applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, remedy.HangWarning)
 	}
 	if objection := safety.Objection(now, then); objection != "" {

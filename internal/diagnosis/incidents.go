@@ -147,15 +147,15 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
 	}
-	first := &all[0]
-	if stops := d.gracefulStops(); d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
+	first, stops := &all[0], d.gracefulStops()
+	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
 	}
 	verdict := first.Findings[0].Verdict
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if stops := d.gracefulStops(); verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() && !isFrequent(first.Findings[0]) {
+	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() && !isFrequent(first.Findings[0]) {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
