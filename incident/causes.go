@@ -48,6 +48,7 @@ type causes struct {
 	notCoordinator bool // a rebalance began with an error that names the coordinator
 	fencedIDs      map[wire.InstanceID]int
 	errors         []string // of the store, each once
+	failedWrites   outages
 
 	fencedAfterDelay, fencedOtherwise bool // in a broker log; see followsDelayedRequest
 }
@@ -392,6 +393,7 @@ func (c *causes) migrated(e *logs.Event) { c.tallies[Migration].sign(e.Place) }
 
 func (c *causes) storeFailed(e *logs.Event) {
 	c.tallies[StoreErrors].sign(e.Place)
+	c.failedWrites.add(e.At)
 	if text := errorName(e.Text); text != "" && len(c.errors) < 3 && !slices.Contains(c.errors, text) {
 		c.errors = append(c.errors, text)
 	}

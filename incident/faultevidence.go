@@ -190,6 +190,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteRetired(all, joined)
 	noteReplacedBefore(all)
 	noteCrashLoops(all)
+	noteFailedWrites(all, g.causes.failedWrites)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {

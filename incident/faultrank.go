@@ -63,7 +63,10 @@ func Harm(faults []Fault) float64 {
 		if blocked < slowJoin {
 			blocked = 0
 		}
-		sum += max(own, blocked).Seconds() + float64(f.others)*blocked.Seconds()
+		sum += (max(own, blocked) - blocked).Seconds()
+		if sameWait := i > 0 && blocked > 0 && faults[i-1].At == f.At; !sameWait { // one wait can end with several removals
+			sum += float64(1+f.others) * blocked.Seconds()
+		}
 	}
 	return sum
 }

@@ -1,6 +1,10 @@
 package incident
 
-import "slices"
+import (
+	"slices"
+
+	"simulate/incident/logs"
+)
 
 // The rules in this file narrow the candidates of an eviction by what related faults show.
 
@@ -33,6 +37,41 @@ func suspectSlow(all []Fault) {
 		if f := &all[i]; slow[f.Client] && f.Symptom == SymptomExpired && len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow) {
 			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
 			f.Handler = false
+		}
+	}
+}
+
+// outages has the latest periods in which the writes of a group failed.
+type outages []struct{ from, to logs.Instant }
+
+func (o *outages) add(at logs.Instant) {
+	const most = 100
+	switch n := len(*o); {
+	case at == logs.NoTime:
+	case n > 0 && at.Sub((*o)[n-1].to) < DefaultStuckAfter:
+		(*o)[n-1].to = max(at, (*o)[n-1].to)
+	default:
+		*o = append((*o)[max(0, n+1-most):], struct{ from, to logs.Instant }{at, at})
+	}
+}
+
+// noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait. A member retries its offset
+// commit before it rejoins.
+func noteFailedWrites(all []Fault, failed outages) {
+	for i := range all {
+		f := &all[i]
+		from, to := f.At, f.Until
+		if f.Symptom == SymptomNotRejoined {
+			from, to = f.At.Add(-f.blocked), f.At
+		} else if f.Symptom != SymptomLateJoin {
+			continue
+		}
+		for _, o := range failed {
+			wait := elapsed(from, to)
+			if wait > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > wait && slices.Contains(f.Kinds, FaultSlow) {
+				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)
+				f.Detail, f.Since, f.Also, f.Handler = DetailWrites, from, nil, false
+			}
 		}
 	}
 }

@@ -80,6 +80,7 @@ const (
 	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
 	DetailStays                    // the framework or the application sends no LeaveGroup when it shuts down
+	DetailWrites                   // writes to __consumer_offsets failed, so the member could not commit before it rejoined
 )
 
 // Title returns the name of a kind of fault under this circumstance.
@@ -97,6 +98,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "unsubscribe() call"
 	case d == DetailCommit:
 		return "stuck offset commit"
+	case d == DetailWrites:
+		return "failed offset commits"
 	case d == DetailTopicChange:
 		return "deleted topic or slow processing"
 	}

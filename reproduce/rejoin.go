@@ -24,13 +24,7 @@ func (d *draft) placeRejoin(i int) {
 	a := act{at: d.story.at(i) - justTime, aims: i, ends: -1}
 	switch {
 	case e.Reason == trace.AppendFailed:
-		a.do, a.note = scenario.FailAppend, "the assignment could not be stored"
-		a.keys = []pair{{"error", quoted(appendError(e.Text))}, {"group", quoted(d.group())}}
-		a.at, a.lasts = a.at-20*time.Millisecond, 100*time.Millisecond
-		if next := d.story.after(i, logs.Completing); next >= 0 {
-			a.lasts = max(30*time.Millisecond, min(d.story.at(next)-a.at-justTime, a.lasts))
-		}
-		d.add(a)
+		d.placeFailedWrite(a, i)
 	case e.Reason == trace.NoReason && !d.explained(i):
 		a.do, a.note = scenario.EnforceRebalance, "assumed: the log gives no reason for this rebalance"
 		if p := d.anybody(i); p != nil {
@@ -40,6 +34,26 @@ func (d *draft) placeRejoin(i int) {
 	case !d.natural(i):
 		d.insist(i)
 	}
+}
+
+// placeFailedWrite fails the write of an assignment. Failures in successive rebalances are one outage.
+func (d *draft) placeFailedWrite(a act, i int) {
+	s := d.story
+	a.do, a.note = scenario.FailAppend, "the assignment could not be stored"
+	a.keys = []pair{{"error", quoted(appendError(s.events[i].Text))}, {"group", quoted(d.group())}}
+	a.at, a.lasts = a.at-20*time.Millisecond, 100*time.Millisecond
+	if next := s.after(i, logs.Completing); next >= 0 {
+		a.lasts = max(30*time.Millisecond, min(s.at(next)-a.at-justTime, a.lasts))
+	}
+	if before := s.before(i, logs.Preparing); before >= 0 && s.events[before].Reason == trace.AppendFailed {
+		for n, o := range slices.Backward(d.acts) {
+			if o.do == scenario.FailAppend {
+				d.acts[n].lasts = a.at + a.lasts - o.at
+				return
+			}
+		}
+	}
+	d.add(a)
 }
 
 // insist lets the member rejoin that did in the log. It reports whether there is such a member, and something makes it.

@@ -201,8 +201,7 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	case r.Verdict != NotReproduced:
 		r.Verdict = PartlyReproduced
 	}
-	// A member commits before it rejoins, so failed writes make it late.
-	waitsForWrites := f.Verdict == finding.BrokerError && len(ranked) > 0 && ranked[0][0].Symptom == incident.SymptomLateJoin
+	waitsForWrites := len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
 	return simulated || waitsForWrites
 }
 

@@ -60,3 +60,13 @@ func TestHeadlineIsNotTheGroupsTotal(t *testing.T) {
 		}
 	}
 }
+
+func TestPossibleHangKeepsTheClientsFixForLongBatches(t *testing.T) {
+	for library, want := range map[logs.Library]answer.FixID{logs.Java: answer.FewerRecords, logs.Librdkafka: answer.ShortenBatches} {
+		hang := incident.Fault{Symptom: incident.SymptomPollTimeout, Kinds: kinds{incident.FaultSlow}, Library: library}
+		d := newDiagnoser(&incident.Group{Faults: []incident.Fault{hang}}, incident.Options{})
+		if fixes := d.fixesFor(&hang, incident.FaultSlow, false); fixes[0].ID != answer.RemoveStall || fixes[1].ID != want {
+			t.Errorf("%s: got %v, want %s and then %s", library, fixes, answer.RemoveStall, want)
+		}
+	}
+}

@@ -35,14 +35,18 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		switch {
 		case f.Detail == incident.DetailCommit:
 			return c.fixes(answer.SubscribeByName)
+		case f.Detail == incident.DetailWrites:
+			return c.fixes(answer.RepairOffsets)
 		case f.Callback:
 			x.Fault, x.PollExpired = answer.SlowCallback, !blocking
-		case f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && len(d.Clients) == 0: // it may be hung
-			first = append(first, answer.RemoveStall, answer.FewerRecords)
 		case c.Records != "" && c.library != logs.Aiokafka:
 			first = append(first, answer.FewerRecords)
 		default:
 			first = append(first, answer.ShortenBatches)
+		}
+		mayBeHung := f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && len(d.Clients) == 0
+		if mayBeHung && !f.Callback {
+			first = slices.Insert(first, 0, answer.RemoveStall)
 		}
 	case incident.FaultDeployment:
 		if f.Detail == incident.DetailStays {

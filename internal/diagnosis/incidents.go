@@ -181,6 +181,9 @@ func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident 
 
 // ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
 func (d *diagnoser) ownCause(f *finding.Finding) bool {
+	if f.Rank > 0 && d.faults[f.Rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError {
+		return false
+	}
 	return f.Root || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
 }
 
@@ -269,7 +272,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			}
 			countEviction(in, f, d.lostMembers() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
-			in.MaybeBusy = in.MaybeBusy || in.Harm > stopped[i] && f.Kinds[0] == incident.FaultSlow && !f.Callback
+			inBatch := f.Kinds[0] == incident.FaultSlow && !f.Callback && f.Detail != incident.DetailWrites
+			in.MaybeBusy = in.MaybeBusy || in.Harm > stopped[i] && inBatch
 		}
 		if i+1 < len(all) && !all[i+1].Routine {
 			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays
