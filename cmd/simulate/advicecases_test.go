@@ -10,10 +10,12 @@ import (
 // Each case gives a small incident to run or tune, or its broker log to reproduce, and checks the advice on the first screen.
 func TestAdviceCases(t *testing.T) {
 	const (
-		stallAndCrash  = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
-		rollout        = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
-		hang           = `{ at = "2m", do = "stall", who = "app-1", for = "3m" }`
-		zoneOutage     = `{ at = "2m", do = "drop", who = ["app-1", "app-2", "app-4"], for = "70s" }`
+		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
+		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
+		hang          = `{ at = "2m", do = "stall", who = "app-1", for = "3m" }`
+		zoneOutage    = `{ at = "2m", do = "drop", who = ["app-1", "app-2", "app-4"], for = "70s" }`
+		failedWrites  = `{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" },
+{ at = "3m", do = "restart", who = "app-2", down = "5s" }`
 		oneAssignor    = `config.partition.assignment.strategy = "range"`
 		switchAssignor = `{ at = "2m", do = "rolling-restart", who = "app", down = "15s", gap = "40s", config.partition.assignment.strategy = "sticky" }`
 		killedByGrace  = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
@@ -206,6 +208,30 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"a coordinator move that disturbs nobody", "", `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "40s" }`,
 			"analyze", `no rebalance followed. A planned broker restart needs no fix`,
+		},
+		{
+			"evictions during failed writes are one incident", `client = "franz-go"`, failedWrites,
+			"analyze", `^BROKER ERROR.*Impact 4.0 partition-minutes of downtime; 3 healthy evictions.*__consumer_offsets. Also`,
+		},
+		{"failed writes are one event", `client = "franz-go"`, failedWrites, "reproduce", `Rebalances: 1\d\d logged, 1\d\d simulated`},
+		{"no timeout cures failed writes", `client = "franz-go"`, failedWrites, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the brokers`},
+		{"retries of one write are listed once", `client = "franz-go"`, failedWrites, "explain", `Rebalances 4 to \d+ have the same cause`},
+		{
+			"without the pauses, none remain", `pauses = { every = "20s", for = "3s" }`, `{ at = "2m", do = "pause", who = "app-2", for = "70s" }`,
+			"run", `Without the pauses: <0.1 partition-minutes`,
+		},
+		{
+			"run names the batch size that tune advises", `per-record = "800ms"` + "\nconfig.max.poll.interval.ms = 240000", "",
+			"run", `max.poll.records=20 .* A batch of 100 fits the timeout too`,
+		},
+		{
+			"a catch-up batch belongs to the fault before it", `client = "franz-go"` + "\n" + kip848 + `per-record = "60ms"`,
+			`{ at = "2m", do = "drop", who = "app-2", for = "80s" }`, "explain", `Root cause.*network fault \(app-2\)[ \d.]+startup`,
+		},
+		{
+			"a deployment is dated by its first stop", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",
+			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }, { at = "7m", do = "broker-restart", broker = "coordinator(app)", down = "45s" }`,
+			"analyze", `Deployment or shutdown \(00:02:\d\d\)`,
 		},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -197,6 +197,8 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 		return answer.Harmful
 	case stalls.After > 0.5:
 		return answer.NoGain
+	case evictions < 0 && Material(down.Before, down.After, Downtime(partitions).Noise) > 0: // in most runs, if not in all
+		return answer.TradeOff
 	case min(downtime, evictions, failures) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime:
 		return answer.Helps
 	}

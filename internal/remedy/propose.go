@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -149,7 +150,11 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.RaiseInitialDelay:
 		return when(s.Broker.InitialRebalanceDelay < kafkaDefault, initialDelay(kafkaDefault))
 	case answer.RemovePause:
-		return removal("the pauses", scenario.Pause, scenario.FreezeInAssign)
+		p := removal("the pauses", scenario.Pause, scenario.FreezeInAssign)
+		p.changes = both(p.changes, eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			return changeIf(len(f.Pauses) > 0, "fleet."+f.Name+".pauses", `{ every = "1000h", for = "10ms" }`) // the list cannot be empty
+		}))
+		return p
 	case answer.RepairNetwork:
 		return removal("the network fault", scenario.Drop, scenario.Delay, scenario.HoldLeaderSync)
 	case answer.RemoveStall:
@@ -311,16 +316,21 @@ func (z *sizer) static() Proposal {
 	return when(restarts && needed <= longestSession && !migrates, p)
 }
 
-// batchLimit returns how long a batch may take without blocking a rebalance or exceeding a timeout.
-func (z *sizer) batchLimit() time.Duration {
+// longestBatch returns how long a batch may take without exceeding a timeout.
+func (z *sizer) longestBatch() time.Duration {
 	_, tolerated, _ := z.Tolerated(z.fleet)
 	if z.SessionExpired {
-		tolerated = min(tolerated, z.Session.Tolerates)
+		return min(tolerated, z.Session.Tolerates)
 	}
+	return tolerated
+}
+
+// batchLimit returns how long a batch may take without also blocking a rebalance.
+func (z *sizer) batchLimit() time.Duration {
 	if !z.Blocking && z.Subject.Fault.Worst().Verb == string(scenario.Stall) {
-		return tolerated
+		return z.longestBatch()
 	}
-	return min(tolerated, z.Subject.Scenario.StuckAfter)
+	return min(z.longestBatch(), z.Subject.Scenario.StuckAfter)
 }
 
 // fewerRecords proposes the largest round batch that fits the limit with the margin.
@@ -334,12 +344,15 @@ func (z *sizer) fewerRecords() Proposal {
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
 		most = batch(now) / 3
 	}
-	for _, n := range answer.RoundRecords {
-		if batch(n) <= max(batch(1), most) {
-			return when(batch(n) < batch(now) && batch(now) > most, setting(RecordsKey, strconv.Itoa(n)))
-		}
+	fitting := func(limit time.Duration) int {
+		return answer.RoundRecords[slices.IndexFunc(answer.RoundRecords, func(n int) bool { return batch(n) <= max(batch(1), limit) })]
 	}
-	return Proposal{}
+	n := fitting(most)
+	p := setting(RecordsKey, strconv.Itoa(n))
+	if enough := fitting(z.longestBatch()); n < enough && enough < now && z.PollExpired { // lint and tune advise that value
+		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
+	}
+	return when(batch(n) < batch(now) && batch(now) > most, p)
 }
 
 func (z *sizer) shorterBatches() Proposal {

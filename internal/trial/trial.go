@@ -220,6 +220,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return []string{"Consumers fail with " + r.Fatal + "."}
 	case r.Effect == answer.Unreliable:
 		return []string{"The effect does not repeat with other seeds and timing."}
+	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && r.Shown != nil && r.Downtime <= before[0].Downtime:
+		return append(notes, "Fewer evictions, but with other seeds and timing it adds downtime.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions):
 		return append(notes, "Fewer evictions, but partitions wait longer for their member.")
 	case r.Effect == answer.TradeOff && fewer(impact.Rebalances):

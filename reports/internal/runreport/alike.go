@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/explain"
 	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
@@ -122,4 +123,14 @@ func alikeWords(more []metrics.Stuck) string {
 	}
 	return metrics.Plural(len(more), "similar wait") + ", " + long +
 		", starting at " + textfmt.ListedTo(maxInstants, begins)
+}
+
+// sameCause counts how many of the chains that follow have the trigger of c, and begin with the same step. A loop
+// ends the count, because it is reported as one.
+func sameCause(next []explain.Chain, c *explain.Chain) (n int) {
+	trigger := phrase.RebalanceWords(&c.Rebalance)
+	for n < len(next) && next[n].Loop == 0 && next[n].First() == c.First() && phrase.RebalanceWords(&next[n].Rebalance) == trigger {
+		n++
+	}
+	return n
 }

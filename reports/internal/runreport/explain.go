@@ -92,6 +92,10 @@ func (x explained) write(chosen Chosen) {
 		if n := x.alike(chains[i+1:], c); n > 1 {
 			x.Para("  ", "  ", fmt.Sprintf("Rebalances %d to %d repeat this loop: each causes the next.", c.Number+1, c.Number+n))
 			i += n
+		} else if n := sameCause(chains[i+1:], c); n >= firstChains && !x.All {
+			x.Para("  ", "  ", fmt.Sprintf("Rebalances %d to %d have the same cause. The last began at %s.",
+				c.Number+1, c.Number+n, phrase.Instant(chains[i+n].Rebalance.At)))
+			i += n
 		}
 	}
 }

@@ -30,7 +30,11 @@ func productionGain(a *safety.Assessment) string {
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions")
 	}
+	// The search varies the timing, so it can find evictions that the report of run does not have.
+	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
 	switch saved := a.Daily.Current - a.Daily.Chosen; {
+	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
+		return round.Tenths(saved) + " less downtime per partition a day"
 	case saved >= time.Second/2:
 		parts = append(parts, round.Tenths(saved)+" less downtime per partition a day")
 	case saved <= -time.Second/2 && parts != nil:

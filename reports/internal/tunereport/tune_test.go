@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/safety"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/reporttest"
 	"simulate/sim/metrics"
@@ -85,6 +86,17 @@ func tuned(runs int, objective float64, d *tuning.Difference, limits []float64, 
 		c.Limits = append(c.Limits, tuning.TuneLimit{Value: &x, Interval: &tuning.Interval{Low: x * 0.9, High: x * 1.1}, Holds: true})
 	}
 	return c
+}
+
+func TestVerdictSaysWhetherTheFloorFailedBefore(t *testing.T) {
+	fails := safety.Limits{FailsFloor: []string{"a network drop"}}
+	for want, current := range map[string]safety.Limits{"the safety floor still fails": fails, "the safety floor then fails": {}} {
+		search := handMadeSearches()["tune-met"]
+		search.Production = &safety.Assessment{Current: current, Chosen: fails}
+		if got := tuneVerdict(&search).Text; !strings.HasSuffix(got, want) {
+			t.Errorf("the verdict is %q, want it to end with %q", got, want)
+		}
+	}
 }
 
 // TestTuneReports compares the reports of searches with what is in testdata: no line of text is wider than a terminal,

@@ -154,7 +154,11 @@ func tuneVerdict(t *tuning.Tune) verdict {
 		v.Level, v.Text = "warn", v.Text+", if "+unknown
 	}
 	if a := t.Production; a != nil && outcome(t) == tuning.Recommended && len(a.Chosen.FailsFloor) > 0 {
-		v.Level, v.Text = "warn", v.Text+"; the safety floor still fails"
+		floor := "; the safety floor still fails"
+		if len(a.Current.FailsFloor) == 0 {
+			floor = "; the safety floor then fails"
+		}
+		v.Level, v.Text = "warn", v.Text+floor
 	}
 	if t.Margin != nil && t.Margin.FatalErrors {
 		if outcome(t) == tuning.Recommended {
