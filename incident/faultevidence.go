@@ -47,7 +47,7 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 	case logs.StaticReplaced:
 		one.member = e.Other
 	case logs.Preparing, logs.Completing, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft,
-		logs.PendingExpired, logs.NotRejoined, logs.NotSynced, logs.Fenced, logs.GroupLoaded:
+		logs.MemberIDIssued, logs.PendingExpired, logs.NotRejoined, logs.NotSynced, logs.Fenced, logs.GroupLoaded:
 	default:
 		return
 	}
@@ -57,6 +57,27 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 	for _, one.member = range e.List {
 		c.broker.add(one, r)
 	}
+}
+
+// withUnloggedJoins turns each issued member ID into a join, or drops it if another line says what became of it. Kafka 3
+// logs the join only at DEBUG, unless it starts a rebalance. It does log an ID that expires unused.
+func withUnloggedJoins(all []clue) (joined []clue) {
+	settled, completes := map[wire.MemberID]bool{}, false
+	for _, c := range slices.Backward(all) {
+		switch {
+		case c.kind == logs.MemberIDIssued && (settled[c.member] || !completes):
+			continue
+		case c.kind == logs.MemberIDIssued:
+			c.kind, c.reason = logs.MemberAdded, trace.PendingJoined
+		case c.kind == logs.MemberAdded, c.kind == logs.PendingExpired, c.kind == logs.Preparing && c.reason == trace.MemberJoined:
+			settled[c.member] = true
+		case c.kind == logs.Completing:
+			completes = true
+		}
+		joined = append(joined, c)
+	}
+	slices.Reverse(joined)
+	return joined
 }
 
 func (c *clues) fromClient(e *logs.Event, r *room) {
@@ -181,7 +202,7 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
-	c := classify(g.clues.broker.list(), clients, g.members)
+	c := classify(withUnloggedJoins(g.clues.broker.list()), clients, g.members)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)

@@ -38,6 +38,7 @@ type fleet struct {
 	asked   *process      // that was asked for last, of a dynamic member
 	askedOf wire.MemberID // of which id
 	pending int           // ids that ran out
+	issued  []Member      // IDs that were handed out, with no later line about them
 
 	newest   wire.MemberID // who came last
 	newestAt logs.Instant  // NoTime: nobody did
@@ -244,7 +245,11 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 	if e.Kind == logs.MemberIDIssued || e.Kind == logs.MemberAdded {
 		g.newest, g.newestAt = e.Member, at
 	}
+	g.issued = slices.DeleteFunc(g.issued, func(m Member) bool { return m.ID == e.Member })
 	switch e.Kind {
+	case logs.MemberIDIssued:
+		const most = 1000 // a client that never uses its IDs asks for ever more
+		g.issued = append(g.issued[max(0, len(g.issued)+1-most):], Member{ID: e.Member, Joined: at})
 	case logs.MemberAdded:
 		g.added(e, at)
 	case logs.StaticReplaced:
@@ -265,7 +270,10 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 			g.dumped(e)
 		}
 	case logs.PendingExpired:
-		g.pending++
+		if g.pending++; g.member(e.Member) != nil {
+			g.remove(g.member(e.Member)) // addIssued took it for a member
+			g.fleetCount--
+		}
 	case logs.Fenced:
 		g.causes.fenced(e)
 		if g.followsDelayedRequest(e) {
@@ -304,6 +312,14 @@ func (g *group) added(e *logs.Event, at logs.Instant) {
 	if p.live == 1 || p.live == 2 && p.leftAt != logs.NoTime { // else it may be another process with the same client id
 		g.course.watch.flapped(p.name, at)
 	}
+}
+
+// addIssued adds the members that got an ID before the end of a join phase. See withUnloggedJoins.
+func (g *group) addIssued() {
+	for _, m := range g.issued {
+		g.added(&logs.Event{Member: m.ID, Reason: trace.PendingJoined}, m.Joined)
+	}
+	g.issued = g.issued[:0]
 }
 
 // replaced takes a static member that came back with another id.

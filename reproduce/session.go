@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/trace"
 )
 
 // usualSessions are what people set session.timeout.ms to, the defaults of the libraries among them.
@@ -81,7 +82,8 @@ func (s *story) joinedAt(l *life) int {
 	}
 	for i := l.from; i < len(s.events); i++ {
 		e := &s.events[i]
-		if e.Member == l.id && l.id != "" && (e.Kind == logs.MemberAdded || e.Kind == logs.Preparing) && i >= l.from {
+		joins := e.Kind == logs.MemberAdded || e.Kind == logs.Preparing && (e.Reason == trace.MemberJoined || !l.asks)
+		if joins && e.Member == l.id && l.id != "" {
 			return i
 		}
 	}

@@ -356,8 +356,8 @@ func (s *story) startsEmpty(i int) bool {
 // joinsBetween returns when members were added in a join phase, from its beginning, but for the one that began it.
 func (s *story) joinsBetween(from, to int) []time.Duration {
 	var all []time.Duration
-	for i := from; i < to; i++ {
-		if e := &s.events[i]; e.Kind == logs.MemberAdded && e.Member != s.events[from].Member {
+	for _, l := range s.lives {
+		if i := s.joinedAt(l); l.joins && !l.pending && i > from && i < to {
 			all = append(all, s.at(i)-s.at(from))
 		}
 	}

@@ -160,8 +160,7 @@ func (s *story) note(i int) {
 	switch e.Kind {
 	case logs.MemberIDIssued:
 		l := s.begin(i, e.Member)
-		l.asks = true
-		l.pending = true
+		l.asks, l.pending = true, !s.joinsUnlogged(i)
 	case logs.MemberAdded:
 		s.added(i)
 	case logs.StaticReplaced:
@@ -197,6 +196,16 @@ func (s *story) note(i int) {
 			l.details = e.Details
 		}
 	}
+}
+
+// joinsUnlogged reports whether a member ID was used although no line says so. Kafka 3 logs such a join only at DEBUG,
+// unless it starts a rebalance. It does log an ID that expires unused.
+func (s *story) joinsUnlogged(issued int) bool {
+	settled := slices.ContainsFunc(s.events[issued+1:], func(e logs.Event) bool {
+		joins := e.Kind == logs.MemberAdded || e.Kind == logs.Preparing && e.Reason == trace.MemberJoined
+		return e.Member == s.events[issued].Member && (joins || e.Kind == logs.PendingExpired || e.Kind == logs.PendingLeft)
+	})
+	return !settled && s.after(issued, logs.Completing) >= 0
 }
 
 // begin notes a member id that comes up.
@@ -295,7 +304,7 @@ func (s *story) prepared(i int) {
 
 // joinedUnnamed takes a member that the line does not name, since it was cut, for the one that got its id a moment before.
 func (s *story) joinedUnnamed(i int) {
-	if last := len(s.lives) - 1; last >= 0 && s.lives[last].pending && s.at(i)-s.at(s.lives[last].from) < time.Second {
+	if last := len(s.lives) - 1; last >= 0 && s.lives[last].asks && s.at(i)-s.at(s.lives[last].from) < time.Second {
 		s.events[i].Member = s.lives[last].id
 		s.added(i)
 	}
