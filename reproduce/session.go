@@ -82,7 +82,7 @@ func (s *story) joinedAt(l *life) int {
 	}
 	for i := l.from; i < len(s.events); i++ {
 		e := &s.events[i]
-		joins := e.Kind == logs.MemberAdded || e.Kind == logs.Preparing && (e.Reason == trace.MemberJoined || !l.asks)
+		joins := e.Kind == logs.MemberAdded || e.Kind == logs.Preparing && (e.Reason == trace.MemberJoined || !l.joins)
 		if joins && e.Member == l.id && l.id != "" {
 			return i
 		}

@@ -357,7 +357,7 @@ func (s *story) startsEmpty(i int) bool {
 func (s *story) joinsBetween(from, to int) []time.Duration {
 	var all []time.Duration
 	for _, l := range s.lives {
-		if i := s.joinedAt(l); l.joins && !l.pending && i > from && i < to {
+		if i := s.joinedAt(l); l.joins && !l.pending && i >= from && i < to && l.id != s.events[from].Member {
 			all = append(all, s.at(i)-s.at(from))
 		}
 	}

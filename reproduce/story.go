@@ -167,6 +167,8 @@ func (s *story) note(i int) {
 		s.replace(i)
 	case logs.Preparing:
 		s.prepared(i)
+	case logs.Completing:
+		s.addUnnamedJoins(i)
 	case logs.AssignmentReceived:
 		if e.Other != "" {
 			s.seen(i, e.Other)
@@ -208,6 +210,33 @@ func (s *story) joinsUnlogged(issued int) bool {
 	return !settled && s.after(issued, logs.Completing) >= 0
 }
 
+// addUnnamedJoins adds the members that only the size of the group shows to have joined in a join phase. Kafka 2 names
+// only the member that starts a rebalance.
+func (s *story) addUnnamedJoins(completing int) {
+	prepared, previous := s.before(completing, logs.Preparing), max(s.before(completing, logs.Completing), s.before(completing, logs.EmptyGroup))
+	if prepared <= previous || s.consumer || s.unseen[completing] || s.events[prepared].Reason == trace.NoReason {
+		return
+	}
+	missing := int(s.events[completing].Members)
+	switch {
+	case previous >= 0 && s.events[previous].Members > 0 && !s.unseen[previous]:
+		missing -= int(s.events[previous].Members)
+	case !s.startsEmpty(prepared) || previous < 0 && s.events[prepared].Generation != 0:
+		return
+	}
+	for _, l := range s.lives {
+		if l.joins && !l.pending && s.joinedAt(l) > previous {
+			missing--
+		}
+		if !l.pending && l.end != stays && l.until > previous {
+			missing++
+		}
+	}
+	for range min(missing, mostEvents) {
+		s.begin(prepared, "")
+	}
+}
+
 // begin notes a member id that comes up.
 func (s *story) begin(i int, id wire.MemberID) *life {
 	l := &life{id: id, from: i, active: i, joins: true, until: -1}
@@ -243,10 +272,10 @@ func (s *story) seen(i int, id wire.MemberID) *life {
 	return l
 }
 
-// unnamed gives an id to the life of a static member whose new id was not printed; nil when there is none.
+// unnamed gives an id to the life of a member whose new id was not printed; nil when there is none.
 func (s *story) unnamed(id wire.MemberID) *life {
 	for _, l := range slices.Backward(s.lives) {
-		if l.id == "" && l.end == stays && incident.ClientOf(id) == string(l.instance) {
+		if l.id == "" && l.end == stays && (incident.ClientOf(id) == string(l.instance) || l.instance == "" && l.joins) {
 			l.id = id
 			return l
 		}
