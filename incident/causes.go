@@ -121,6 +121,9 @@ func (c *causes) behind(g *group, r *round, text string) (CauseKind, bool) {
 		if v := g.view; v != nil && r.ClientReason == "" && v.stated != "" && r.At.Sub(v.statedAt) <= lateRejoin {
 			return c.heard(v.stated), true // only some libraries send their reason to the broker
 		}
+		if g.course.heardAfter == logs.GroupLoaded && r.ClientReason == "" && r.At.Sub(g.course.heardAt) <= restartWithin {
+			return CoordinatorMoved, true // some libraries rejoin when they find a new coordinator
+		}
 		return c.rejoinedFor(r), true
 	case trace.Left:
 		if last := g.departures.last(); last != nil {

@@ -33,6 +33,7 @@ type clue struct {
 type clues struct {
 	broker, client kept[clue]
 	changes        kept[change]
+	allStatic      bool // the latest generation had only static members
 }
 
 // clueRoom bounds the clues of all groups to about 10 MB.
@@ -44,6 +45,9 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 		member: e.Member, name: string(e.Instance), text: e.ClientReason,
 	}
 	switch e.Kind {
+	case logs.AssignmentReceived:
+		c.allStatic = e.Members > 0 && e.Static == e.Members
+		return
 	case logs.StaticReplaced:
 		one.member = e.Other
 	case logs.Preparing, logs.Completing, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft,
@@ -57,6 +61,18 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 	for _, one.member = range e.List {
 		c.broker.add(one, r)
 	}
+}
+
+// ofBroker returns the broker's clues with what its log only implies.
+func (c *clues) ofBroker() []clue {
+	all := withUnloggedJoins(c.broker.list())
+	for i := range all {
+		// An eviction does not name the instance, and the member may have joined before the log. Its ID begins with the instance ID.
+		if e := &all[i]; c.allStatic && e.kind == logs.MemberFailed {
+			e.name = cmp.Or(e.name, ClientOf(e.member))
+		}
+	}
+	return all
 }
 
 // withUnloggedJoins turns each issued member ID into a join, or drops it if another line says what became of it. Kafka 3
@@ -202,7 +218,7 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
-	c := classify(withUnloggedJoins(g.clues.broker.list()), clients, g.members)
+	c := classify(g.clues.ofBroker(), clients, g.members)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)

@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -215,7 +216,7 @@ func compare(observed, simulated []moment, end time.Duration) *comparison {
 		return s.at < 0 || s.at > until+Within || s.at >= cut && (s.kind == logs.Completing || s.kind == logs.AssignmentReceived)
 	})
 	c.judge()
-	c.tally()
+	c.tally(until)
 	return c
 }
 
@@ -366,9 +367,8 @@ func (a score) less(b score) bool {
 }
 
 // tally compares the totals of both sides, whatever their order.
-func (c *comparison) tally() {
+func (c *comparison) tally(until time.Duration) {
 	surplus := map[key]int{}
-	var observed, simulated []moment
 	for _, p := range c.lines {
 		m := *c.moment(p)
 		if m.reason == trace.LeaderRejoined { // which member rejoins first is a race
@@ -376,11 +376,9 @@ func (c *comparison) tally() {
 		}
 		if p.Left >= 0 {
 			surplus[key{kind: m.kind, reason: m.reason}]++
-			observed = append(observed, c.observed[p.Left])
 		}
 		if p.Right >= 0 {
 			surplus[key{kind: m.kind, reason: m.reason}]--
-			simulated = append(simulated, c.simulated[p.Right])
 		}
 	}
 	for k, n := range surplus {
@@ -391,13 +389,15 @@ func (c *comparison) tally() {
 			c.score.removals += max(n, -n)
 		}
 	}
-	if want := longestPhase(observed); want > 0 && (want-longestPhase(simulated)).Abs() > max(incident.LateJoin, want/4) {
+	want, got := longestPhase(c.observed, math.MaxInt64), longestPhase(c.simulated, until+Within)
+	if want > 0 && (want-got).Abs() > max(incident.LateJoin, want/4) {
 		c.score.waits++
 	}
 }
 
-func longestPhase(all []moment) (longest time.Duration) {
-	all = slices.DeleteFunc(all, func(m moment) bool { return !m.state })
+// longestPhase returns the longest join phase that ends by a time.
+func longestPhase(all []moment, until time.Duration) (longest time.Duration) {
+	all = slices.DeleteFunc(slices.Clone(all), func(m moment) bool { return !m.state || m.at > until })
 	for i := 1; i < len(all); i++ {
 		if all[i-1].kind == logs.Preparing && !all[i].unseen {
 			longest = max(longest, all[i].at-all[i-1].at)

@@ -97,7 +97,7 @@ func (d *draft) onset(a *act, l, next *life) {
 	end, slow := s.at(l.until), a.fault == incident.FaultSlow
 	prepared := max(s.before(l.until, logs.Preparing), 0)
 	switch {
-	case l.end == replaced && l.consumer: // it left before the log began
+	case l.end == replaced && (l.consumer || l.until == 0): // it left before the log began
 		a.at, a.aims = -assumedRestart, -1
 	case l.end == replaced:
 		a.at, a.aims = end-min(assumedRestart, (end-s.at(l.active))/2), -1

@@ -150,7 +150,7 @@ func (x *selected) idleFrom() logs.Instant {
 
 // inherit completes the members that predate a story from the events before it, and returns the others that were left.
 func (s *story) inherit(earlier []logs.Event) (others []*life) {
-	past := &story{events: earlier}
+	past := &story{events: earlier, unseen: make([]bool, len(earlier))}
 	for i := range earlier {
 		past.note(i)
 	}

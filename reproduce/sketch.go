@@ -24,9 +24,11 @@ func needsSketch(g *incident.Group) bool {
 		slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
 }
 
-// hasTimeline reports whether the logs show a rebalance, or a change in the members of a consumer group.
+// hasTimeline reports whether the logs show a rebalance, or a change of members that needs none.
 func hasTimeline(g *incident.Group) bool {
-	return g.Count+g.EpochCount > 0 || g.Consumer && slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom >= incident.SymptomLeft })
+	return g.Count+g.EpochCount > 0 || slices.ContainsFunc(g.Faults, func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomReplaced && !g.ClientView || g.Consumer && f.Symptom >= incident.SymptomLeft
+	})
 }
 
 func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool) *story {

@@ -1,7 +1,9 @@
 package reproduce
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"simulate/incident"
@@ -99,6 +101,7 @@ func tell(group string, events, earlier []logs.Event, clients []*clientFacts, fa
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
 	s.populate(s.inherit(earlier), len(earlier) > 0)
+	s.inferInstances()
 	s.attachFaults()
 	s.giveProcesses(h)
 	return s
@@ -129,6 +132,20 @@ func (s *story) populate(known []*life, read bool) {
 		known = append(known, &life{until: -1})
 	}
 	s.lives = append(s.lives, known[:max(n, 0)]...)
+}
+
+// inferInstances makes the members from before the log static, if the first generation in it has only static members. The
+// ID of such a member begins with its instance ID.
+func (s *story) inferInstances() {
+	first := s.after(-1, logs.AssignmentReceived)
+	if first < 0 || s.events[first].Members <= 0 || s.events[first].Static != s.events[first].Members {
+		return
+	}
+	for n, l := range s.lives {
+		if !l.joins && l.instance == "" {
+			l.instance = wire.InstanceID(cmp.Or(incident.ClientOf(l.id), "unnamed-"+strconv.Itoa(n)))
+		}
+	}
 }
 
 // outlived reports whether the group still had members when a life had ended.
@@ -225,10 +242,13 @@ func (s *story) addUnnamedJoins(completing int) {
 		return
 	}
 	for _, l := range s.lives {
-		if l.joins && !l.pending && s.joinedAt(l) > previous {
+		if l.pending || l.end != stays && l.until <= previous {
+			continue
+		}
+		if l.joins && s.joinedAt(l) > previous {
 			missing--
 		}
-		if !l.pending && l.end != stays && l.until > previous {
+		if l.end != stays {
 			missing++
 		}
 	}

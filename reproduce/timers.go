@@ -120,7 +120,7 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 	switch facts := s.factsOf(l.process); {
 	case l.pending, d.fate(l) == incident.FaultCoordinator:
 		b.atLeast(known)
-	case d.fate(l) == incident.FaultDeployment && (f.static || len(l.fault.Kinds) == 1):
+	case d.fate(l) == incident.FaultDeployment && (f.static || len(l.fault.Kinds) == 1) && l.fault.Since != logs.NoTime:
 		b.atLeast(since(l.fault.Since, evicted) - heartbeat)
 		b.atMost(since(l.fault.Since, evicted) + onGrid)
 	case l.gaveUp(), d.fate(l) == incident.FaultNetwork && len(l.fault.Kinds) == 1 && l.fault.Library == logs.Librdkafka && l.fault.For > 0:
