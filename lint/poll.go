@@ -251,11 +251,14 @@ func callbackLongerThanPollInterval(v *view) {
 	for i := range v.Events {
 		if e := &v.Events[i]; e.Do == scenario.SlowRevoke {
 			for _, at := range v.fleetsOf(e.Who) {
-				v.longCallback(v.setupOf(at), eventKey(i, "for"), "onPartitionsRevoked", e.For)
+				v.longCallback(v.setupOf(at), eventKey(i, "for"), scriptedCallback, e.For)
 			}
 		}
 	}
 }
+
+// scriptedCallback names the callback of a scripted fault. Unlike a fleet's regular callback, it is nothing to wait for.
+const scriptedCallback = "onPartitionsRevoked"
 
 // longCallback reports a callback that outlasts max.poll.interval.ms.
 func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
@@ -263,7 +266,11 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 	if need < interval || !s.watchesPolls() {
 		return
 	}
-	v.report(path, cure{s.advise(answer.ShortenCallback) + ", or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need)+time.Second)},
+	fix := cure{instead: s.advise(answer.ShortenCallback)}
+	if what != scriptedCallback { // the timer starts up to one heartbeat before the callback
+		fix = cure{fix.instead + ", or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need+s.plan.Config.HeartbeatInterval)+time.Second)}
+	}
+	v.report(path, fix,
 		"%s, but %s is %s. The callback blocks the rebalance until the member is removed from the group",
 		lasts(what, d), maxPollInterval, in(interval))
 }
