@@ -201,7 +201,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
 		return false, "No: it makes no clear difference to the downtime."
 	case g.Expected > 0:
-		return false, "No: it saves " + amount + " per partition a day, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
+		return false, "No: it saves " + amount + " per partition a day over the tuned classic settings, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
 	return false, "No: it has " + amount + " more downtime per partition a day."
 }

@@ -16,6 +16,7 @@ func TestAdviceCases(t *testing.T) {
 		zoneOutage    = `{ at = "2m", do = "drop", who = ["app-1", "app-2", "app-4"], for = "70s" }`
 		failedWrites  = `{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" },
 { at = "3m", do = "restart", who = "app-2", down = "5s" }`
+		killedBroker   = `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m" }`
 		oneAssignor    = `config.partition.assignment.strategy = "range"`
 		switchAssignor = `{ at = "2m", do = "rolling-restart", who = "app", down = "15s", gap = "40s", config.partition.assignment.strategy = "sticky" }`
 		killedByGrace  = "on-revoke = \"40s\"\nboot = \"10s\"\npod.grace = \"10s\""
@@ -232,6 +233,25 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"a deployment is dated by its first stop", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }, { at = "7m", do = "broker-restart", broker = "coordinator(app)", down = "45s" }`,
 			"analyze", `Deployment or shutdown \(00:02:\d\d\)`,
+		},
+		{
+			"an autoscaler that flaps within a minute", `client = "kafka-python"
+pod = {}
+autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
+  { at = "45s", members = 10 }, { at = "90s", members = 4 }, { at = "135s", members = 10 }, { at = "180s", members = 4 },
+  { at = "225s", members = 10 }, { at = "270s", members = 4 }, { at = "315s", members = 10 }, { at = "360s", members = 4 },
+] }`, "", "analyze", `grew and shrank at least \d+ times.*autoscaling`,
+		},
+		{
+			"a wait rules out a deployment", `client = "librdkafka"`,
+			`{ at = "30s", do = "stall", who = "app-2", for = "8m" }, { at = "70s", do = "restart", who = "app-4", graceful = false, down = "3m" }`,
+			"reproduce", `Fix Downtime.*Try A Shorter batches`,
+		},
+		{"the outage of a killed broker is unknown", `client = "sarama"`, killedBroker, "analyze", `Impact Downtime unknown`},
+		{"a killed broker has a fix", `client = "sarama"`, killedBroker, "reproduce", `No consumer setting helps. Instead, check for stopped`},
+		{
+			"lint does not wait for a callback that hangs", kip848, `{ at = "1m", do = "slow-revoke", who = "app-2", for = "7m" }`,
+			"lint", `Fix: move slow work out of the rebalance callbacks \d`,
 		},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -174,10 +175,15 @@ func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) st
 	return c
 }
 
-// readLog gives the run's broker log to analyze and reproduce. Every second user names the client.
+// readLog gives the run's broker log to analyze and reproduce. Every second user names the client, and every third has a
+// log that begins after the startup.
 func (c *answerCase) readLog() {
 	log := filepath.Join(c.dir, "server.log")
-	save(c.t, log, c.must("run", c.file, "--no-verify", "--format", "broker-log"))
+	lines := c.must("run", c.file, "--no-verify", "--format", "broker-log")
+	if c.seed%3 == 0 {
+		lines = cmp.Or(afterStartup(lines), lines)
+	}
+	save(c.t, log, lines)
 	var analysis struct {
 		Groups []struct{ Findings []logFinding }
 	}

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -104,7 +105,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
 		return d.fromFault(restart, false)
-	case (c.Kind == incident.Departures || c.Kind == incident.NewMembers) && d.swings != "":
+	case isChange(c.Kind) && d.swings != "":
 		return d.autoscaling(c, stop)
 	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
 		return d.undecided(d.fromCause(c, false), stop.Kinds...)
@@ -123,33 +124,43 @@ func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding
 	return e
 }
 
-// swings describes a group that repeatedly grows by several members, keeps them for a while and shrinks again without
-// an eviction. It returns "" for any other group. Deployments and poll timeouts change the size only briefly.
+// swings describes a group that repeatedly grows by several members and shrinks again without an eviction. It returns ""
+// for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only if they are
+// many, and double the group's first size.
 func swings(g *incident.Group) string {
-	const held, leastStep, leastCycles = time.Minute, 2, 2
-	var sizes []int
+	const held, leastStep, leastCycles, leastBriefCycles = time.Minute, 2, 2, 4
+	var all, sizes []int
 	for i := range g.Rebalances {
-		r := &g.Rebalances[i]
-		if r.Members > 0 && (i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held) {
-			sizes = append(sizes, r.Members)
+		if r := &g.Rebalances[i]; r.Members > 0 {
+			if all = append(all, r.Members); i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held {
+				sizes = append(sizes, r.Members)
+			}
 		}
 	}
-	if len(sizes) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
+	if len(all) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
 		return ""
 	}
-	cycles, low, high := 0, sizes[0], sizes[0]
+	cycles := cyclesOf(sizes, leastStep)
+	if cycles < leastCycles {
+		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
+			return ""
+		}
+	}
+	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
+		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+}
+
+// cyclesOf counts how often a size rises by at least a step, and falls by as much.
+func cyclesOf(sizes []int, step int) (cycles int) {
+	low, high := math.MaxInt, 0
 	for _, size := range sizes {
-		if high = max(high, size); high-low >= leastStep && high-size >= leastStep {
+		if high = max(high, size); high-low >= step && high-size >= step {
 			cycles, low, high = cycles+1, size, size
 		} else if size < low {
 			low, high = size, size
 		}
 	}
-	if cycles < leastCycles {
-		return ""
-	}
-	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
-		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+	return cycles
 }
 
 // sampled finds trouble in scrapes of metrics and in the output of kafka-consumer-groups.

@@ -260,7 +260,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if seconds := incident.Harm(faults[i]); !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
 		}
-		if d.From != logs.NoTime {
+		// A broker that was killed does not log when the group lost its coordinator.
+		unmeasured := in.Findings[0].Verdict == finding.CoordinatorLost && !d.ClientView
+		if d.From != logs.NoTime && !unmeasured {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
 		in.AllStopped = in.Harm == stopped[i] && in.Findings[0].Verdict == finding.Stuck

@@ -83,6 +83,10 @@ func Plant(seed uint64) *Planted {
 	}
 	out.head = fmt.Sprintf("seed = %d\nduration = \"%ds\"\nbrokers.count = 3\ntopic = [{ name = \"orders\", partitions = %d%s }]\n",
 		seed, max(p.at, p.end)+p.session+p.between(70, 110), p.partitions, load)
+	// The broker log of a Kafka 3 run has no storage errors.
+	if p.IntN(3) == 0 && !p.consumer && out.Faults[0].Name != "offsets-writes" {
+		out.head += "kafka = \"3\"\n"
+	}
 	out.fleet = fmt.Sprintf("name = \"orders\"\ntopics = [\"orders\"]\nclient = %q\ncount = %d\nstatic = %v\nstart.every = %q\n%s\n",
 		p.profile.Name, p.count, p.static, p.startEvery, strings.Join(config, "\n"))
 	return out
