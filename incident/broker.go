@@ -18,11 +18,13 @@ var stateOf = [wire.Reconciling + 1]State{
 // coordinated takes what a coordinator says of a classic group.
 func (g *group) coordinated(e *logs.Event, at logs.Instant) {
 	c := &g.course
+	c.noteOmittedAssignment(e, at)
 	switch e.Kind {
 	case logs.Preparing:
 		g.preparing(e, at)
 	case logs.Completing:
 		g.completing(e, at)
+		c.assumeAssigned()
 	case logs.AssignmentReceived:
 		g.assigned(e, at)
 	case logs.EmptyGroup:

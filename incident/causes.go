@@ -85,6 +85,9 @@ func (t *tally) sign(p logs.Place) {
 func (c *causes) begun(g *group, r *round, text string) {
 	c.loop.rebalanced(r)
 	if r.Reason == trace.AppendFailed {
+		if !strings.Contains(text, "NOT_COORDINATOR") {
+			c.failedWrites.add(r.At)
+		}
 		why := storeError(text)
 		if n := len(c.errors); why == "" && n > 0 {
 			why = c.errors[n-1]

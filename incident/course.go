@@ -38,6 +38,8 @@ type course struct {
 	heardAt    logs.Instant // when the sessions of all members were last started anew
 	heardAfter logs.Kind    // by what
 
+	assignments assignmentLines
+
 	watch watch
 	stuck stuckFinder
 }

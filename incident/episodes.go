@@ -83,6 +83,7 @@ type situation struct {
 	settled        logs.Instant // when the last rebalance ended
 	size           int
 	assumed        bool
+	assignments    assignmentLines
 	epochs         epochs
 	members        []member
 	clients        []client
@@ -233,7 +234,7 @@ func (all *episodes) keep(tight bool) *episode {
 func (g *group) situation() situation {
 	s := situation{
 		owner: g.owner, state: g.course.state, generation: g.course.generation, seenGeneration: logs.Unknown,
-		settled: g.course.heardAt, size: g.members, assumed: g.assumed,
+		settled: g.course.heardAt, size: g.members, assumed: g.assumed, assignments: g.course.assignments,
 		epochs: epochs{
 			consumer: g.epochs.consumer, epoch: g.epochs.epoch, told: g.epochs.told,
 			found: Reconciliation{Clients: g.epochs.found.Clients},
@@ -271,7 +272,7 @@ func (e *episode) recreated() bool {
 // resume puts a new group into the situation in which an episode began.
 func (f *Fold) resume(g *group, e *episode) {
 	s := &e.before
-	if e.recreated() {
+	if g.course.assignments = s.assignments; e.recreated() {
 		return
 	}
 	g.epochs, g.assumed = s.epochs, s.assumed

@@ -55,22 +55,27 @@ func (o *outages) add(at logs.Instant) {
 	}
 }
 
-// noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait. A member retries its offset
-// commit before it rejoins.
+// noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
+// commit before it rejoins. It also marks the sessions that expired meanwhile, because some libraries take a new member ID
+// after a failed SyncGroup.
 func noteFailedWrites(all []Fault, failed outages) {
 	for i := range all {
 		f := &all[i]
 		from, to := f.At, f.Until
 		if f.Symptom == SymptomNotRejoined {
 			from, to = f.At.Add(-f.blocked), f.At
-		} else if f.Symptom != SymptomLateJoin {
-			continue
 		}
 		for _, o := range failed {
-			wait := elapsed(from, to)
-			if wait > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > wait && slices.Contains(f.Kinds, FaultSlow) {
+			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
+			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
+			near := elapsed(f.At, o.from) < defaultSession && elapsed(o.to, f.At) < defaultSession // a slow write fails late
+			switch {
+			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):
 				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)
 				f.Detail, f.Since, f.Also, f.Handler = DetailWrites, from, nil, false
+			case f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
+				f.Detail = DetailWrites
+				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
 			}
 		}
 	}

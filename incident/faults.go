@@ -80,7 +80,7 @@ const (
 	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
 	DetailStays                    // the framework or the application sends no LeaveGroup when it shuts down
-	DetailWrites                   // writes to __consumer_offsets failed, so the member could not commit before it rejoined
+	DetailWrites                   // writes to __consumer_offsets failed at the time, which can delay a rejoin or cost a member ID
 )
 
 // Title returns the name of a kind of fault under this circumstance.
@@ -98,7 +98,7 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "unsubscribe() call"
 	case d == DetailCommit:
 		return "stuck offset commit"
-	case d == DetailWrites:
+	case k == FaultSlow && d == DetailWrites:
 		return "failed offset commits"
 	case d == DetailTopicChange:
 		return "deleted topic or slow processing"

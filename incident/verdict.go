@@ -251,6 +251,9 @@ func (g *group) lacking(out *Group) []string {
 	if out.UnseenCount > 0 {
 		list = append(list, unseenSentence(out))
 	}
+	if g.course.assignments == assignmentsOmitted {
+		list = append(list, `the "Assignment received" lines: without them, a wait in CompletingRebalance is not seen`)
+	}
 	if n := out.ByReason[trace.NoReason]; n > 0 && !out.ClientView {
 		list = append(list, fmt.Sprintf("client logs, for the reason of %s (Kafka brokers log it since 2.1)", metrics.Plural(n, "rebalance")))
 	}

@@ -35,7 +35,7 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	if fleet := d.fleetOf(p); (f != nil && f.Callback || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
 		a.do = scenario.SlowRevoke
 	}
-	if f != nil && f.Detail == incident.DetailWrites { // the scenario has no records, so it has no commits
+	if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
 		a.do, a.note = scenario.SlowRevoke, "this stands for an offset commit that fails before the member rejoins"
 	} else if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"

@@ -91,7 +91,7 @@ func tell(group string, events, earlier []logs.Event, clients []*clientFacts, fa
 	}
 	s.start = events[0].At
 	s.length = events[len(events)-1].At.Sub(s.start)
-	for _, e := range filled(events) {
+	for _, e := range filled(leavesFirst(events)) {
 		s.events, s.unseen = append(s.events, e.Event), append(s.unseen, e.unseen)
 	}
 	for i := range s.events {
@@ -231,7 +231,8 @@ func (s *story) joinsUnlogged(issued int) bool {
 // only the member that starts a rebalance.
 func (s *story) addUnnamedJoins(completing int) {
 	prepared, previous := s.before(completing, logs.Preparing), max(s.before(completing, logs.Completing), s.before(completing, logs.EmptyGroup))
-	if prepared <= previous || s.consumer || s.unseen[completing] || s.events[prepared].Reason == trace.NoReason {
+	namesJoins := s.after(-1, logs.MemberIDIssued) >= 0
+	if namesJoins || prepared <= previous || s.consumer || s.unseen[completing] || s.events[prepared].Reason == trace.NoReason {
 		return
 	}
 	missing := int(s.events[completing].Members)
@@ -242,7 +243,8 @@ func (s *story) addUnnamedJoins(completing int) {
 		return
 	}
 	for _, l := range s.lives {
-		if l.pending || l.end != stays && l.until <= previous {
+		// A leave is logged after the end of the join phase that it causes.
+		if l.end != stays && previous >= 0 && s.at(l.until)-s.at(previous) < onGrid {
 			continue
 		}
 		if l.joins && s.joinedAt(l) > previous {

@@ -47,6 +47,24 @@ type entry struct {
 	unseen bool // nobody logged it
 }
 
+// leavesFirst moves each leave before the start of its rebalance and before the empty group that it leaves behind. Kafka 3
+// logs them in the other order than the runs do.
+func leavesFirst(events []logs.Event) []logs.Event {
+	events = slices.Clone(events)
+	for n := range events {
+		for i := n; i > 0 && events[i].Kind == logs.MemberLeft; i-- {
+			before, leave := &events[i-1], &events[i]
+			caused := before.Kind == logs.EmptyGroup || before.Kind == logs.Preparing && before.Reason == trace.Left && before.Member == leave.Member
+			if !caused || leave.At.Sub(before.At) > onGrid {
+				break
+			}
+			leave.At = before.At
+			*before, *leave = *leave, *before
+		}
+	}
+	return events
+}
+
 // filled returns events with the rebalances of which only the generations tell, as far apart from each other as from those that
 // were logged before and after. Where a coordinator loads the group, nothing is added: another one may have logged it.
 func filled(events []logs.Event) []entry {

@@ -93,8 +93,8 @@ func (s *Search) faultError() error {
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
 	cured = s.tried(s.simplified(ctx, s.cure(ctx, a)))
 	best = cured
-	if c := s.cause; c != nil && c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 {
-		return cured, best // the probe kills pods while they boot, which no client setting changes
+	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
+		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
 	}
 	exhausted := map[int]bool{}
 	for range s.Study.Params { // enough rounds to change every setting

@@ -120,7 +120,8 @@ func (s *Search) describeAdvice(best *candidate) {
 	if stalls && s.exposure(now).Poll.Failure {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
-	if stalls && applies(answer.RaisePoll) {
+	scriptsStall := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })
+	if s.cause != nil && scriptsStall && applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, remedy.HangWarning)
 	}
 	if objection := safety.Objection(now, then); objection != "" {

@@ -344,6 +344,9 @@ func (d *diagnoser) partitionsPerMember() float64 {
 
 func healthySummary(g *incident.Group) string {
 	text := "rebalanced " + metrics.Times(max(g.Count, len(g.Rebalances))+g.EpochCount)
+	if g.Count+len(g.Rebalances) == 0 { // one rebalance can span several epochs
+		text = "bumped its epoch " + metrics.Times(g.EpochCount)
+	}
 	switch none := g.Count+len(g.Rebalances)+g.EpochCount == 0; {
 	case recordedQuiet(g):
 		return "had no rebalance in " + rounded.Duration(g.To.Sub(g.From)) + " and is Stable"
