@@ -87,8 +87,11 @@ func (f *fleet) followsDelayedRequest(e *logs.Event) bool {
 
 // formerOwner returns the static instance whose former member ID a record names, or nil.
 func (f *fleet) formerOwner(e *logs.Event) *process {
-	if p := f.byName[string(e.Instance)]; p != nil && e.Member != "" && p.former == e.Member {
-		return p
+	// A member of a consumer group that joined before the log is known only by its ID.
+	for _, name := range []string{string(e.Instance), string(e.Member)} {
+		if p := f.byName[name]; p != nil && e.Member != "" && e.Instance != "" && p.former == e.Member {
+			return p
+		}
 	}
 	return nil
 }

@@ -254,6 +254,11 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"lint", `Fix: move slow work out of the rebalance callbacks \d`,
 		},
 		{
+			"a hang beside a worse fault", "config.max.poll.interval.ms = 60000",
+			`{ at = "1m", do = "rolling-restart", who = "app", graceful = false, down = "10s", gap = "50s" },
+			{ at = "6m", do = "stall", who = "app-4", for = "80s" }`, "tune", `only if the stall is slow work`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +31,9 @@ func TestIncompleteLogsGiveTheSameHeadlines(t *testing.T) {
 		{"Kafka 2", "3", func(log string) string {
 			return keepLines(log, func(line string) bool { return !strings.Contains(line, "request the member to rejoin") })
 		}, []uint64{8, 10, 13, 31, 49, 68, 88}},
+		{"filtered", "3", func(log string) string {
+			return keepLines(log, func(line string) bool { return !strings.Contains(line, "Assignment received") })
+		}, []uint64{31, 49}},
 		{"without the startup", "4", afterStartup, []uint64{34, 42, 76, 115, 150}},
 	} {
 		t.Run(variant.name, func(t *testing.T) {
@@ -53,4 +57,72 @@ func headlines(t *testing.T, seed uint64, kafka string, change func(log string) 
 	verdict, _, _ := strings.Cut(c.must("analyze", log), ":")
 	headline, _, _ := strings.Cut(c.must("reproduce", log, "--budget", "60", "-o", filepath.Join(dir, "reproduced.toml")), "\n\n")
 	return verdict + "\n" + headline
+}
+
+// Each case cuts a log as an operator would, and checks the first screen.
+func TestCutLogs(t *testing.T) {
+	const (
+		backlog = `kafka = "3"
+topic = [{ name = "t", partitions = 8, backlog = 100000 }]
+fleet = [{ name = "app", topics = ["t"], count = 4, per-record = "700ms", config.auto.offset.reset = "earliest" }]`
+		group = `brokers.count = 3
+topic = [{ name = "t", partitions = 8 }]
+[[fleet]]
+name = "app"
+topics = ["t"]
+count = 4
+`
+	)
+	event := func(keys string) string { return `event = [{ at = "2m", ` + keys + " }]\n" + group }
+	grep := func(text string) func(string) string {
+		return func(log string) string {
+			return keepLines(log, func(line string) bool { return strings.Contains(line, text) })
+		}
+	}
+	crashLoop := event(`do = "crash-loop", who = "app-2", up = "40s", down = "10s", until = "8m"`) + "static = true"
+	for _, c := range []struct {
+		name, scenario string
+		cut            func(string) string
+		command, want  string
+	}{
+		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
+		{
+			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,
+			afterStartup, "analyze", `^COORDINATOR LOST`,
+		},
+		{
+			"sessions that expire while writes fail", `kafka = "3"
+topic = [{ name = "t", partitions = 12, rate = "30/s" }]
+fleet = [{ name = "app", client = "kafka-go", topics = ["t"], count = 4, start.every = "450ms", per-record = "10ms" }]
+event = [{ at = "2m", do = "slow-append", append = "8s", for = "4m" }, { at = "3m", do = "scale", who = "app", to = 5 }]`,
+			afterStartup, "analyze", `^BROKER ERROR.*0-\d healthy evictions.*__consumer_offsets. Also`,
+		},
+		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
+		{"no assignment line", crashLoop, func(log string) string {
+			return keepLines(log, regexp.MustCompile("rebalance|Stabilized").MatchString)
+		}, "analyze", `Possible cause What would confirm it filtered log`},
+		{
+			"only the starts of rebalances", event(`do = "rolling-restart", who = "app", down = "10s", gap = "40s"`),
+			grep("Preparing to rebalance"), "analyze", `Cause Restart: 4 members left.* 9 rebalances Fix 1 If no deployment`,
+		},
+		{
+			"a late request of an evicted member", event(`do = "drop", who = "app-1", for = "70s"`) +
+				"client = \"franz-go\"\nstatic = true\nconfig.group.protocol = \"consumer\"",
+			afterStartup, "analyze", `^EVICTION`,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			run := &answerCase{t: t, Planted: &drawn.Planted{}}
+			save(t, "app.toml", "duration = \"25m\"\n"+c.scenario)
+			save(t, "server.log", c.cut(run.must("run", "app.toml", "--no-verify", "--format", "broker-log")))
+			args := []string{c.command, "server.log"}
+			if c.command == "reproduce" {
+				args = append(args, "-o", "incident.toml")
+			}
+			if text := run.must(args...); !regexp.MustCompile(c.want).MatchString(strings.Join(strings.Fields(text), " ")) {
+				t.Errorf("no match for %s in\n%s", c.want, text)
+			}
+		})
+	}
 }

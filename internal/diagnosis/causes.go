@@ -7,6 +7,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/sim/trace"
 )
 
 type (
@@ -119,6 +120,9 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 
 // missingSync returns the candidates for a leader that sends no assignment.
 func (d *diagnoser) missingSync() (e finding.Explanation) {
+	if d.Completed == 0 && !d.ClientView && d.ByReason[trace.SyncExpired] == 0 {
+		e.Candidates = []finding.Candidate{{Cause: "filtered log", Check: `the full log has "Assignment received" lines`}}
+	}
 	offer(&e, "slow leader", `the client log goes on, without "synced"`, d.client.fixes(answer.FastAssignor))
 	offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), d.client.fixes(answer.FindCrash))
 	offer(&e, incident.FaultNetwork.Title(), incident.FaultNetwork.Check(), d.client.fixes(answer.RepairNetwork))
