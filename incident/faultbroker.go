@@ -453,13 +453,8 @@ func (c *classifier) joinPhase(end int) {
 	if took <= LateJoin || begin.generation+1 != c.clues[end].generation {
 		return
 	}
-	// Brokers may log a leave after the join phase that it ended. One that starts another rebalance did not end it.
-	last := min(end+2, len(c.clues))
-	if firstClue(c.clues[end:min(end+3, len(c.clues))], func(e clue) bool { return e.reason == trace.Left && e.kind == logs.Preparing }) != nil {
-		last = end
-	}
-	for _, e := range c.clues[c.preparing+1 : last] {
-		if _, ok := e.removal(); ok && elapsed(e.at, f.Until) < BrokerLag && elapsed(f.Until, e.at) < simultaneous {
+	for _, e := range c.clues[c.preparing+1 : end] {
+		if _, ok := e.removal(); ok && elapsed(e.at, f.Until) < BrokerLag {
 			return
 		}
 	}

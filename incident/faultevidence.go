@@ -71,8 +71,10 @@ func (c *clues) ofBroker() []clue {
 		if e := &all[i]; c.allStatic && e.kind == logs.MemberFailed {
 			e.name = cmp.Or(e.name, ClientOf(e.member))
 		}
-		// Kafka 3 logs the leave of the last member after the group is empty.
-		if i > 0 && all[i].kind == logs.MemberLeft && all[i-1].kind == logs.EmptyGroup && elapsed(all[i-1].at, all[i].at) < simultaneous {
+		// Kafka 3 logs a leave after the end of the join phase that it causes. One that starts a rebalance ended none.
+		endsPhase := i > 0 && (all[i-1].kind == logs.EmptyGroup || all[i-1].kind == logs.Completing)
+		startsPhase := i+1 < len(all) && all[i+1].kind == logs.Preparing && all[i+1].reason == trace.Left
+		if all[i].kind == logs.MemberLeft && endsPhase && !startsPhase && elapsed(all[i-1].at, all[i].at) < simultaneous {
 			all[i-1], all[i] = all[i], all[i-1]
 		}
 	}

@@ -28,7 +28,7 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 			continue
 		}
 		_, static := joined[f.Client]
-		renamed := newInstances(joined, f, 2*usualGroupSession) > 0
+		renamed := newInstances(joined, f, 2*usualGroupSession+f.blocked) > 0
 		// A classic static member shuts down without a trace in the broker's log.
 		untraced := f.Protocol == wire.ClassicProtocol && f.Kinds[0] == FaultCrash && len(f.Kinds) > 2
 		switch stopped := slices.Contains(f.Kinds, FaultDeployment); {

@@ -125,7 +125,14 @@ func (s *story) consumerJoined(i int, l *life) {
 
 // populateConsumers adds the members that a log does not name because they stayed throughout.
 func (s *story) populateConsumers() {
-	n := sketchMembers
+	// If no member survived, waiting for the evicted ones would seem to cost nothing.
+	n := 1
+	for _, l := range s.lives {
+		if !l.joins && l.end == expired {
+			n++
+		}
+	}
+	n = max(n, sketchMembers)
 	if i := s.after(-1, logs.GroupLoaded, logs.EpochBumped); i >= 0 && s.events[i].Kind == logs.GroupLoaded {
 		n = min(int(s.events[i].Members), mostEvents)
 	} else if i >= 0 {

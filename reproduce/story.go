@@ -134,11 +134,17 @@ func (s *story) populate(known []*life, read bool) {
 	s.lives = append(s.lives, known[:max(n, 0)]...)
 }
 
-// inferInstances makes the members from before the log static, if the first generation in it has only static members. The
-// ID of such a member begins with its instance ID.
+// inferInstances makes the members from before the log static, if its first generation, or else every join, has only static
+// members. The ID of such a member begins with its instance ID.
 func (s *story) inferInstances() {
-	first := s.after(-1, logs.AssignmentReceived)
-	if first < 0 || s.events[first].Members <= 0 || s.events[first].Static != s.events[first].Members {
+	joins := func(static bool) bool {
+		return slices.ContainsFunc(s.lives, func(l *life) bool { return l.joins && l.instance != "" == static })
+	}
+	allStatic := !s.consumer && joins(true) && !joins(false)
+	if first := s.after(-1, logs.AssignmentReceived); first >= 0 && s.events[first].Members > 0 {
+		allStatic = s.events[first].Static == s.events[first].Members
+	}
+	if !allStatic {
 		return
 	}
 	for n, l := range s.lives {
@@ -243,8 +249,7 @@ func (s *story) addUnnamedJoins(completing int) {
 		return
 	}
 	for _, l := range s.lives {
-		// A leave is logged after the end of the join phase that it causes.
-		if l.end != stays && previous >= 0 && s.at(l.until)-s.at(previous) < onGrid {
+		if l.end != stays && l.until <= previous {
 			continue
 		}
 		if l.joins && s.joinedAt(l) > previous {

@@ -80,6 +80,8 @@ count = 4
 		}
 	}
 	crashLoop := event(`do = "crash-loop", who = "app-2", up = "40s", down = "10s", until = "8m"`) + "static = true"
+	blocked := "kafka = \"3\"\n" + event(`do = "stall", who = "app-2", for = "9m" }, { at = "3m", do = "scale", who = "app", to = 5`) +
+		`client = "librdkafka"`
 	for _, c := range []struct {
 		name, scenario string
 		cut            func(string) string
@@ -96,6 +98,20 @@ topic = [{ name = "t", partitions = 12, rate = "30/s" }]
 fleet = [{ name = "app", client = "kafka-go", topics = ["t"], count = 4, start.every = "450ms", per-record = "10ms" }]
 event = [{ at = "2m", do = "slow-append", append = "8s", for = "4m" }, { at = "3m", do = "scale", who = "app", to = 5 }]`,
 			afterStartup, "analyze", `^BROKER ERROR.*0-\d healthy evictions.*__consumer_offsets. Also`,
+		},
+		{"a leave that ends a wait", blocked, afterStartup, "analyze", `^STUCK.*Cause app-2 left without giving a reason while a rebalance was waiting`},
+		{"the same in reproduce", blocked, afterStartup, "reproduce", `^REPRODUCED: slow processing`},
+		{
+			"only evicted members are named", event(`do = "drop", who = ["app-1", "app-2", "app-3"], for = "100s"`) + `config.group.protocol = "consumer"`,
+			afterStartup, "reproduce", `network: .*If so, [^:]*A \(trade-off\)`,
+		},
+		{
+			"a log that ends during a deployment", event(`do = "rollout", who = "app", kind = "deployment"`) +
+				"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000",
+			func(log string) string {
+				log = afterStartup(log)
+				return log[:strings.Index(log, "\n[2026-01-01 00:07")+1]
+			}, "analyze", `What would confirm it deployment with new instance IDs`,
 		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {

@@ -20,6 +20,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
 			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
 	}
+	if hasDetail(r, incident.DetailRenamed) && len(r.Current) > 1 {
+		a.Unless = "If a deployment gave the consumers new instance IDs, the fix is to " + answer.Clause(clientOf(r), answer.StableInstance) + "."
+	}
 	if a.Untested != "" {
 		return a
 	}

@@ -104,7 +104,7 @@ func blocked(fault *harm.Fault) string {
 		return ""
 	}
 	r := slices.MaxFunc(long, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
-	text := startedBy(&r) + " It waited for the affected member and took " + textfmt.Duration(r.For())
+	text := startedBy(&r) + " It waited for an affected member and took " + textfmt.Duration(r.For())
 	if stopped := slices.DeleteFunc(slices.Clone(r.Stopped), func(s metrics.Stop) bool { return s.For < r.For()/2 }); len(stopped) > 0 {
 		text += "; " + metrics.Plural(len(stopped), "consumer") + " stopped meanwhile"
 	}

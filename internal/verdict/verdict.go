@@ -48,7 +48,7 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	proposals := remedy.Propose(g.subject(g.faults[i]))
 	lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
 		return slices.ContainsFunc(proposals, func(p remedy.Proposal) bool {
-			return p.ID == fix.ID && remedy.IsClientPath(p.Changes(r.Input, name)[0].Key)
+			return p.ID == fix.ID && p.ID != answer.LeaveOnClose && remedy.IsClientPath(p.Changes(r.Input, name)[0].Key)
 		})
 	})
 	return lead

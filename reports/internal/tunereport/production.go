@@ -37,6 +37,7 @@ func productionGain(a *safety.Assessment) string {
 		return round.Tenths(saved) + " less downtime per partition a day"
 	case saved >= time.Second/2:
 		parts = append(parts, round.Tenths(saved)+" less downtime per partition a day")
+	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
 	case saved <= -time.Second/2 && parts != nil:
 		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime per partition a day"
 	case saved <= -time.Second/2:
