@@ -113,7 +113,7 @@ var arrows = map[string][]string{
 
 	"cmd/simulate": {
 		"internal/project", "internal/sourcecode",
-		"internal/cluster", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/site", "internal/snapshot",
+		"internal/cluster", "internal/conclusion", "internal/diagnosis", "internal/gclog", "internal/measure", "internal/site", "internal/snapshot",
 		"internal/bounded", "internal/textfmt", "internal/verdict", "internal/progress", "advice", "check", "clientconfig", "diff", "incident", "incident/logs", "internal/runner", "lint", "reports", "reproduce", "scenarios", "sim",
 		"sim/...", "starter", "tuning",
 	},

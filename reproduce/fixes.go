@@ -139,7 +139,10 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			}
 			// The judge ignores a small share of the downtime, but an assumed timeout may have inflated that.
 			added := (fix.Outcomes[i].Downtime - current[i].Downtime).Seconds()
-			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && added > impact.Downtime(s.Group.Partitions).Noise {
+			adds := added > impact.Downtime(s.Group.Partitions).Noise
+			// A timeout that was lengthened to fit the log may be short already.
+			undoesGuess := p.ID == answer.LowerSession && s.draft.fleets[0].duration(sessionTimeout) > answer.DefaultSession
+			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && (adds || undoesGuess) {
 				fix.Outcomes[i].Effect = TradeOff
 			}
 		}
@@ -172,6 +175,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 	if first.client.origin == assumed && r.ID == answer.Cooperative {
 		r.Rollout = []string{"The rollout depends on the client: two rolling restarts in Java, a full stop in librdkafka."}
+	} else if list := first.setting(assignorList).origin; r.ID == answer.Cooperative && first.profile().OnJava() && list != observed && list != given {
+		r.Rollout = []string{"One rolling restart if the consumers list cooperative-sticky, as by default since 3.0; otherwise two."}
 	}
 	if f.ID, f.Notes = string(r.ID), slices.Clone(r.Costs); r.Effect == answer.TradeOff {
 		f.Notes = union(f.Notes, r.Notes...)

@@ -259,6 +259,16 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			{ at = "6m", do = "stall", who = "app-4", for = "80s" }`, "tune", `only if the stall is slow work`,
 		},
 		{
+			"librdkafka sends heartbeats until its poll timeout", `client = "librdkafka"`,
+			`{ at = "1m", do = "stall", who = "app-2", for = "7m" }, { at = "2m", do = "scale", who = "app", to = 5 }`,
+			"explain", `did not poll from 1m to 8m \(7m\) ended when`,
+		},
+		{
+			"logs do not show the list of assignors", "",
+			`{ at = "2m", do = "slow-append", append = "7s", for = "90s" }, { at = "130s", do = "scale", who = "app", to = 5 }`,
+			"reproduce", `One rolling restart if the consumers list cooperative-sticky`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

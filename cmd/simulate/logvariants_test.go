@@ -113,6 +113,12 @@ event = [{ at = "2m", do = "slow-append", append = "8s", for = "4m" }, { at = "3
 				return log[:strings.Index(log, "\n[2026-01-01 00:07")+1]
 			}, "analyze", `What would confirm it deployment with new instance IDs`,
 		},
+		{
+			"an assignor does not prevent evictions", event(`do = "stall", who = "app-1", for = "55s", every = "4m", times = 3`) + `client = "kafkajs"`,
+			func(log string) string {
+				return keepLines(afterStartup(log), regexp.MustCompile("Preparing to|has failed|Stabilized").MatchString)
+			}, "reproduce", `Check The logs cannot decide.*If so, .*--assume pause$`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {
 			return keepLines(log, regexp.MustCompile("rebalance|Stabilized").MatchString)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"simulate/incident/logs"
+	"simulate/internal/conclusion"
 	"simulate/internal/textfmt"
 	"simulate/reproduce"
 )
@@ -57,7 +58,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
-	case len(r.Current) > 1 && len(r.Fixes) > 0 && r.Fixes[0].Effect != reproduce.Helps && repeatable:
+	case len(r.Current) > 1 && len(r.Fixes) > 0 && conclusion.Of(r).Try < 0 && repeatable:
 		return append(f.command, "--assume "+string(r.Current[0].Fault))
 	case r.Goal == nil || len(r.Goal.Set) > mostChanges:
 		return []string{"explain", textfmt.ShellWord(f.out)}

@@ -27,7 +27,11 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		return a
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
-	if best == reproduce.Helps || decided && best == reproduce.TradeOff {
+	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
+	leavesEvictions := !decided && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
+		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
+	})
+	if best == reproduce.Helps && !leavesEvictions || decided && best == reproduce.TradeOff {
 		a.Try = 0
 	}
 	if decided || a.Try >= 0 && firstCauseDecided(r) {

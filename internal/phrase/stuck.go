@@ -250,6 +250,8 @@ func during(l *trace.Link) string {
 // session says why the session of the holder did or did not expire.
 func (t *teller) session(l *trace.Link) string {
 	switch {
+	case l.Silent && !t.stay.Open && t.stay.Freed.Reason == trace.Left && !t.expired(l) && l.Client == "librdkafka":
+		return "" // it stops its heartbeats only at the poll timeout, just before it leaves
 	case silent(l):
 		return "it " + t.tense("sent", "sends") + " no heartbeats" + t.sessionEnd(l)
 	case t.stay.State.Converging(): // librdkafka stops its heartbeats later, at the poll timeout

@@ -156,7 +156,7 @@ func (g *group) also(findings []answer.Finding) string {
 func otherFaults(findings []answer.Finding) string {
 	var names []string
 	for _, f := range findings[1:] {
-		if f.Blame != nil && f.Blame.Fault != answer.Unknown {
+		if f.Blame != nil && f.Blame.Fault != answer.Unknown && !slices.Contains(names, f.Blame.Fault.Name()) {
 			names = append(names, f.Blame.Fault.Name())
 		}
 	}

@@ -202,7 +202,12 @@ func (p *page) cause() {
 	}
 	switch {
 	case len(others) > 0:
-		texts = append(texts, textfmt.Shorten("Also: "+strings.Join(others, "; ")+".", p.characters))
+		for len(others) > 1 && len(strings.Join(others, "; ")) > p.characters {
+			others = others[:len(others)-1]
+		}
+		texts = append(texts, "Also: "+strings.Join(others, "; ")+".")
+	case texts == nil && r.Selection.Partial:
+		texts = []string{"The part of the logs that was rebuilt shows no fault."}
 	case texts == nil && r.EpochsOnly:
 		texts = []string{"The logs show no eviction or coordinator move. A member that is slow to revoke shows only in its own log, " +
 			"or in the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager."}
