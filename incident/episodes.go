@@ -272,7 +272,8 @@ func (e *episode) recreated() bool {
 // resume puts a new group into the situation in which an episode began.
 func (f *Fold) resume(g *group, e *episode) {
 	s := &e.before
-	if g.course.assignments = s.assignments; e.recreated() {
+	g.course.assignments, g.resumed = s.assignments, s.owner != nobody
+	if e.recreated() {
 		return
 	}
 	g.epochs, g.assumed = s.epochs, s.assumed

@@ -52,7 +52,8 @@ func classify(all []clue, clients []*clientLog, members int) *classifier {
 	c.index()
 	empty := false
 	for i, e := range all {
-		if e.kind == logs.Preparing && c.preparing > c.completed && all[c.preparing].generation >= 0 && e.generation > all[c.preparing].generation {
+		open := c.preparing > c.completed && all[c.preparing].generation >= 0
+		if open && e.kind == logs.Preparing && e.generation > all[c.preparing].generation {
 			c.completed, empty = c.preparing, false // the log omits the end of the previous rebalance
 		}
 		if symptom, ok := e.removal(); ok {

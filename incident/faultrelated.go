@@ -56,8 +56,8 @@ func (o *outages) add(at logs.Instant) {
 }
 
 // noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
-// commit before it rejoins. It also marks the sessions that expired meanwhile, because some libraries take a new member ID
-// after a failed SyncGroup.
+// commit before it rejoins. It also marks the undecided expiries and leaves of that time, because some libraries take a new
+// member ID after a failed write.
 func noteFailedWrites(all []Fault, failed outages) {
 	for i := range all {
 		f := &all[i]
@@ -73,7 +73,7 @@ func noteFailedWrites(all []Fault, failed outages) {
 			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):
 				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)
 				f.Detail, f.Since, f.Also, f.Handler = DetailWrites, from, nil, false
-			case f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
+			case (f.Symptom == SymptomExpired || f.Symptom == SymptomLeft) && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
 			}

@@ -27,6 +27,8 @@ type group struct {
 	members int // live ones, as far as known; logs.Unknown
 	past    past
 
+	resumed bool // it is a later episode of a log that has the earlier lines
+
 	loads      int
 	away       bool  // its coordinator gave it up, not only stopped
 	assumed    bool  // it was loaded, and no line shows a member

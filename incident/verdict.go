@@ -266,7 +266,7 @@ func (g *group) lacking(out *Group) []string {
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")
 	}
-	if out.headless() {
+	if out.headless() && !g.resumed {
 		list = append(list, "earlier lines: the group already existed when the log starts")
 	}
 	if out.Consumer && !g.epochs.told {

@@ -133,7 +133,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 				fix.describe(s, &r, changes)
 			}
 			// A longer session also prolongs the log's other faults. That is its price for avoiding the incident's evictions.
-			spares := fix.Outcomes[i].HealthyEvictions < current[i].HealthyEvictions && r.Fatal == ""
+			spares := 2*fix.Outcomes[i].HealthyEvictions <= current[i].HealthyEvictions && current[i].HealthyEvictions > 0 && r.Fatal == ""
 			if p.ID == answer.RaiseSession && len(worst) > 1 && !fix.minor && spares && r.Effect == answer.Harmful {
 				fix.Outcomes[i].Effect = TradeOff
 			}

@@ -47,26 +47,6 @@ type entry struct {
 	unseen bool // nobody logged it
 }
 
-// leavesFirst moves each leave before the changes of state that it causes. Kafka 3 logs them in the other order than the
-// runs do.
-func leavesFirst(events []logs.Event) []logs.Event {
-	events = slices.Clone(events)
-	for n := range events {
-		for i := n; i > 0 && events[i].Kind == logs.MemberLeft; i-- {
-			before, leave := &events[i-1], &events[i]
-			starts := before.Kind == logs.Preparing && before.Reason == trace.Left && before.Member == leave.Member
-			startsNext := i+1 < len(events) && events[i+1].Kind == logs.Preparing && events[i+1].Reason == trace.Left
-			ends := (before.Kind == logs.EmptyGroup || before.Kind == logs.Completing) && !startsNext
-			if !starts && !ends || leave.At.Sub(before.At) > onGrid {
-				break
-			}
-			leave.At = before.At
-			*before, *leave = *leave, *before
-		}
-	}
-	return events
-}
-
 // filled returns events with the rebalances of which only the generations tell, as far apart from each other as from those that
 // were logged before and after. Where a coordinator loads the group, nothing is added: another one may have logged it.
 func filled(events []logs.Event) []entry {

@@ -269,6 +269,12 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"reproduce", `One rolling restart if the consumers list cooperative-sticky`,
 		},
 		{
+			"the first cause keeps its fix beside a doubtful second one", `client = "kafka-go"`,
+			`{ at = "1m", do = "broker-restart", broker = "coordinator(app)", down = "2m", graceful = false },
+			{ at = "5m", do = "restart", who = "app-4", graceful = false, down = "1m" }`,
+			"reproduce", `^REPRODUCED: coordinator move.*Fix Check for stopped`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

@@ -82,6 +82,11 @@ count = 4
 	crashLoop := event(`do = "crash-loop", who = "app-2", up = "40s", down = "10s", until = "8m"`) + "static = true"
 	blocked := "kafka = \"3\"\n" + event(`do = "stall", who = "app-2", for = "9m" }, { at = "3m", do = "scale", who = "app", to = 5`) +
 		`client = "librdkafka"`
+	renamed := event(`do = "rollout", who = "app", kind = "deployment"`) +
+		"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000"
+	untilSeven := func(log string) string {
+		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
+	}
 	for _, c := range []struct {
 		name, scenario string
 		cut            func(string) string
@@ -105,19 +110,20 @@ event = [{ at = "2m", do = "slow-append", append = "8s", for = "4m" }, { at = "3
 			"only evicted members are named", event(`do = "drop", who = ["app-1", "app-2", "app-3"], for = "100s"`) + `config.group.protocol = "consumer"`,
 			afterStartup, "reproduce", `network: .*If so, [^:]*A \(trade-off\)`,
 		},
-		{
-			"a log that ends during a deployment", event(`do = "rollout", who = "app", kind = "deployment"`) +
-				"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000",
-			func(log string) string {
-				log = afterStartup(log)
-				return log[:strings.Index(log, "\n[2026-01-01 00:07")+1]
-			}, "analyze", `What would confirm it deployment with new instance IDs`,
-		},
+		{"a log that ends during a deployment", renamed, untilSeven, "analyze", `What would confirm it deployment with new instance IDs`},
+		{"the deployment in reproduce", renamed, untilSeven, "reproduce", `use a StatefulSet.*--assume deployment$`},
 		{
 			"an assignor does not prevent evictions", event(`do = "stall", who = "app-1", for = "55s", every = "4m", times = 3`) + `client = "kafkajs"`,
 			func(log string) string {
 				return keepLines(afterStartup(log), regexp.MustCompile("Preparing to|has failed|Stabilized").MatchString)
 			}, "reproduce", `Check The logs cannot decide.*If so, .*--assume pause$`,
+		},
+		{
+			"leaves while writes fail", "kafka = \"3\"\n" + `brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "40/s" }]
+fleet = [{ name = "app", client = "kafkajs", topics = ["t"], count = 4, per-record = "20ms", start.every = "500ms", pod = {} }]
+event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" }]`,
+			afterStartup, "analyze", `^BROKER ERROR.*; \d\d rebalances.*__consumer_offsets. Also`,
 		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {

@@ -31,10 +31,12 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	leavesEvictions := !decided && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
 		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
 	})
-	if best == reproduce.Helps && !leavesEvictions || decided && best == reproduce.TradeOff {
+	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
+	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
+	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || decided && best == reproduce.TradeOff {
 		a.Try = 0
 	}
-	if decided || a.Try >= 0 && firstCauseDecided(r) {
+	if decided || firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
 	}
 	return a

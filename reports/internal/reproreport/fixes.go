@@ -119,6 +119,9 @@ func (p *page) fix() {
 	p.Blank()
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
+		if a.Repair != "" {
+			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are the candidates for a lesser fault.")
+		}
 		p.candidates(true)
 		return
 	case a.Try < 0 && a.Repair != "":
