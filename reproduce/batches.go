@@ -63,7 +63,8 @@ func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incid
 func (d *draft) overruns() (all []time.Duration) {
 	for i := range d.story.faults {
 		f := &d.story.faults[i]
-		removed := f.Symptom < incident.SymptomUnusedID && d.choices.pick(f) == incident.FaultSlow && !f.Callback
+		timedOut := f.Symptom < incident.SymptomUnusedID || f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
+		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback
 		if busy := since(f.Since, f.Until); removed && busy > 0 {
 			all = append(all, busy)
 		}

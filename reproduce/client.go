@@ -1,6 +1,7 @@
 package reproduce
 
 import (
+	"slices"
 	"strings"
 
 	"simulate/incident"
@@ -51,6 +52,12 @@ func (s *story) library(p *process) setting {
 		// The ID of a Connect worker is no consumer's, and its group is rebuilt with plain consumers.
 		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" && model != consumers.KafkaConnect {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
+		}
+		timesOut := slices.ContainsFunc(s.faults, func(f incident.Fault) bool {
+			return f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
+		})
+		if l.direct && len(s.clients) == 0 && timesOut { // kafka-go has no poll timeout
+			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and seems to have a poll timeout"}
 		}
 		if l.direct && len(s.clients) == 0 {
 			return setting{"client", "kafka-go", assumed, "it joins with an old protocol version, as kafka-go does"}

@@ -275,6 +275,11 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"reproduce", `^REPRODUCED: coordinator move.*Fix Check for stopped`,
 		},
 		{
+			"a completed join phase between two waits is no recovery",
+			"client = \"spring\"\nstatic = true\npod = {}\nboot = \"spring-boot\"\nconfig.session.timeout.ms = 300000",
+			`{ at = "30s", do = "rollout", who = "app", kind = "deployment" }`, "run --set fleet.app.count=6", `consumed nothing for 8m`,
+		},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

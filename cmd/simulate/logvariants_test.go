@@ -125,6 +125,14 @@ fleet = [{ name = "app", client = "kafkajs", topics = ["t"], count = 4, per-reco
 event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" }]`,
 			afterStartup, "analyze", `^BROKER ERROR.*; \d\d rebalances.*__consumer_offsets. Also`,
 		},
+		{
+			"leaves without a reason every five minutes", strings.Replace(backlog, "count = 4", `count = 4, client = "kafka-python-2.0"`, 1),
+			strings.Clone, "reproduce", `five minutes after a rebalance.*fewer records per poll.*assumes slow-processing`,
+		},
+		{
+			"a log that begins with a graceful handover", event(`do = "broker-restart", broker = "coordinator(app)", down = "1m"`),
+			afterStartup, "analyze", `kept its members. This needs no fix`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {
 			return keepLines(log, regexp.MustCompile("rebalance|Stabilized").MatchString)

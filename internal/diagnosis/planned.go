@@ -38,7 +38,7 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 			continue
 		}
 		// A broker that was killed logs no unload, so the outage began before this span.
-		measured := i > 0 && !d.Spans[i-1].Lost && !s.Open && !s.Lost
+		measured := (i == 0 || !d.Spans[i-1].Lost) && !s.Cut && !s.Open && !s.Lost
 		if !measured || s.For() > incident.LateJoin || d.disturbed(&s) {
 			return nil
 		}

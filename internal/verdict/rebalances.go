@@ -30,10 +30,10 @@ func longestWait(fault *harm.Fault) harm.Wait {
 	return slices.MaxFunc(fault.Waits, func(a, b harm.Wait) int { return cmp.Compare(a.For(), b.For()) })
 }
 
-// stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it without a break.
+// stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it with less than a second between.
 func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
 	for i, w := range fault.Waits {
-		if continues := i > 0 && fault.Waits[i-1].Until == w.Since; !continues {
+		if continues := i > 0 && w.Since.Sub(fault.Waits[i-1].Until) < time.Second; !continues {
 			if w.Since > around.Since {
 				break
 			}
