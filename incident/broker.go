@@ -190,6 +190,7 @@ func (g *group) headless(e *logs.Event, at logs.Instant, on int32) {
 // assigned takes the leader's assignment.
 func (g *group) assigned(e *logs.Event, at logs.Instant) {
 	c := &g.course
+	c.allStatic = e.Members > 0 && e.Static == e.Members
 	switch same := e.Generation == c.generation; {
 	case same && c.state == Stable, same && c.state == PreparingRebalance:
 		return // logged twice, or after a rebalance that began in the same millisecond

@@ -48,7 +48,7 @@ type causes struct {
 	notCoordinator bool // a rebalance began with an error that names the coordinator
 	fencedIDs      map[wire.InstanceID]int
 	errors         []string // of the store, each once
-	failedWrites   outages
+	failedWrites   *outage  // the latest; nil if there is none
 
 	fencedAfterDelay, fencedOtherwise bool // in a broker log; see followsDelayedRequest
 }
@@ -86,7 +86,7 @@ func (c *causes) begun(g *group, r *round, text string) {
 	c.loop.rebalanced(r)
 	if r.Reason == trace.AppendFailed {
 		if !strings.Contains(text, "NOT_COORDINATOR") {
-			c.failedWrites.add(r.At)
+			c.failedWrites = c.failedWrites.until(r.At)
 		}
 		why := storeError(text)
 		if n := len(c.errors); why == "" && n > 0 {
@@ -399,7 +399,7 @@ func (c *causes) migrated(e *logs.Event) { c.tallies[Migration].sign(e.Place) }
 
 func (c *causes) storeFailed(e *logs.Event) {
 	c.tallies[StoreErrors].sign(e.Place)
-	c.failedWrites.add(e.At)
+	c.failedWrites = c.failedWrites.until(e.At)
 	if text := errorName(e.Text); text != "" && len(c.errors) < 3 && !slices.Contains(c.errors, text) {
 		c.errors = append(c.errors, text)
 	}

@@ -39,6 +39,7 @@ type course struct {
 	heardAfter logs.Kind    // by what
 
 	assignments assignmentLines
+	allStatic   bool // the latest generation had only static members
 
 	watch watch
 	stuck stuckFinder

@@ -33,7 +33,6 @@ type clue struct {
 type clues struct {
 	broker, client kept[clue]
 	changes        kept[change]
-	allStatic      bool // the latest generation had only static members
 }
 
 // clueRoom bounds the clues of all groups to about 10 MB.
@@ -45,9 +44,6 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 		member: e.Member, name: string(e.Instance), text: e.ClientReason,
 	}
 	switch e.Kind {
-	case logs.AssignmentReceived:
-		c.allStatic = e.Members > 0 && e.Static == e.Members
-		return
 	case logs.StaticReplaced:
 		one.member = e.Other
 	case logs.Preparing, logs.Completing, logs.EmptyGroup, logs.MemberAdded, logs.MemberFailed, logs.MemberLeft,
@@ -185,7 +181,7 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
-	c := classify(g.clues.ofBroker(), clients, g.members)
+	c := classify(g.clues.ofBroker(g.course.allStatic), clients, g.members)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)

@@ -10,11 +10,11 @@ import (
 )
 
 // ofBroker returns the broker's clues with what its log only implies.
-func (c *clues) ofBroker() []clue {
+func (c *clues) ofBroker(allStatic bool) []clue {
 	all := withUnloggedJoins(c.broker.list())
 	for i := range all {
 		// An eviction does not name the instance, and the member may have joined before the log. Its ID begins with the instance ID.
-		if e := &all[i]; c.allStatic && e.kind == logs.MemberFailed {
+		if e := &all[i]; allStatic && e.kind == logs.MemberFailed {
 			e.name = cmp.Or(e.name, ClientOf(e.member))
 		}
 		// Kafka 3 logs a leave after the end of the join phase that it causes. One that starts a rebalance ended none.

@@ -41,31 +41,39 @@ func suspectSlow(all []Fault) {
 	}
 }
 
-// outages has the latest periods in which the writes of a group failed.
-type outages []struct{ from, to logs.Instant }
+// outage is a period in which the writes of a group failed.
+type outage struct {
+	from, to logs.Instant
+	earlier  *outage
+	number   int
+}
 
-func (o *outages) add(at logs.Instant) {
+// until extends the latest outage to a failed write, or begins the next one. It returns the latest.
+func (o *outage) until(at logs.Instant) *outage {
 	const most = 100
-	switch n := len(*o); {
+	switch {
 	case at == logs.NoTime:
-	case n > 0 && at.Sub((*o)[n-1].to) < DefaultStuckAfter:
-		(*o)[n-1].to = max(at, (*o)[n-1].to)
-	default:
-		*o = append((*o)[max(0, n+1-most):], struct{ from, to logs.Instant }{at, at})
+		return o
+	case o != nil && at.Sub(o.to) < DefaultStuckAfter:
+		o.to = max(at, o.to)
+		return o
+	case o == nil || o.number == most: // the older ones are forgotten
+		return &outage{from: at, to: at}
 	}
+	return &outage{at, at, o, o.number + 1}
 }
 
 // noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
 // commit before it rejoins. It also marks the undecided expiries and leaves of that time, because some libraries take a new
 // member ID after a failed write.
-func noteFailedWrites(all []Fault, failed outages) {
+func noteFailedWrites(all []Fault, latest *outage) {
 	for i := range all {
 		f := &all[i]
 		from, to := f.At, f.Until
 		if f.Symptom == SymptomNotRejoined {
 			from, to = f.At.Add(-f.blocked), f.At
 		}
-		for _, o := range failed {
+		for o := latest; o != nil; o = o.earlier {
 			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
 			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
 			near := elapsed(f.At, o.from) < defaultSession && elapsed(o.to, f.At) < defaultSession // a slow write fails late

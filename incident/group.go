@@ -27,12 +27,11 @@ type group struct {
 	members int // live ones, as far as known; logs.Unknown
 	past    past
 
-	resumed bool // it is a later episode of a log that has the earlier lines
-
 	loads      int
 	away       bool  // its coordinator gave it up, not only stopped
 	assumed    bool  // it was loaded, and no line shows a member
 	loading    bool  // members of it were loaded, it itself not yet
+	resumed    bool  // it is a later episode of a log that has the earlier lines
 	before     int32 // its generation when loading began
 	unloadedIn State
 	unloadedAt int32 // its generation then

@@ -36,7 +36,7 @@ func TestAnswerCheck(t *testing.T) {
 	kept, byKind := 0, map[string][]uint64{}
 	for i := range *answersCount {
 		seed := *answersFrom + uint64(i)
-		c := checkAnswers(t, seed, nil)
+		c := checkAnswers(t, seed, cutEveryThirdLog(seed))
 		if len(c.breaches) == 0 {
 			kept++
 			continue
@@ -63,9 +63,19 @@ func TestAnswerCheck(t *testing.T) {
 	}
 }
 
+// cutEveryThirdLog gives analyze and reproduce a log that begins after the startup, as most production logs do.
+func cutEveryThirdLog(seed uint64) func(output, text string) string {
+	return func(output, text string) string {
+		if output != "log" || seed%3 != 0 {
+			return text
+		}
+		return cmp.Or(afterStartup(text), text)
+	}
+}
+
 func TestAnswersKeepTheLaws(t *testing.T) {
 	for seed := range testenv.Scale[uint64](6, 30) {
-		c := checkAnswers(t, seed+1, nil)
+		c := checkAnswers(t, seed+1, cutEveryThirdLog(seed+1))
 		for _, b := range c.breaches {
 			t.Errorf("seed %d (%s): %s: %s", seed+1, c.describe(), b.kind, b.detail)
 		}
@@ -175,15 +185,10 @@ func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) st
 	return c
 }
 
-// readLog gives the run's broker log to analyze and reproduce. Every second user names the client, and every third has a
-// log that begins after the startup.
+// readLog gives the run's broker log to analyze and reproduce. Every second user names the client.
 func (c *answerCase) readLog() {
 	log := filepath.Join(c.dir, "server.log")
-	lines := c.must("run", c.file, "--no-verify", "--format", "broker-log")
-	if c.seed%3 == 0 {
-		lines = cmp.Or(afterStartup(lines), lines)
-	}
-	save(c.t, log, lines)
+	save(c.t, log, c.tampered("log", c.must("run", c.file, "--no-verify", "--format", "broker-log")))
 	var analysis struct {
 		Groups []struct{ Findings []logFinding }
 	}
