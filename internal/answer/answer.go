@@ -114,6 +114,7 @@ type Blame struct {
 	Fault            Fault
 	Members          []string // the most harmful first
 	Downtime         time.Duration
+	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	HealthyEvictions int
 }
 

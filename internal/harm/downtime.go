@@ -51,6 +51,7 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 				l.fault(o)
 			}
 		}
+		l.chargeFutileWork(s.To)
 		l.chargeDowntime(s.To, func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) })
 		for _, fault := range l.faults {
 			fault.Routine = isRoutine(fault, g, f.scenario)
@@ -58,6 +59,16 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		all[g.Name] = l.ranked()
 	}
 	return all
+}
+
+// chargeFutileWork weighs the time in which a member sleeps in an error handler, or processes a batch that it cannot commit.
+// Downtime does not count it, but users wait for those records just as long.
+func (l *ledger) chargeFutileWork(end clock.Time) {
+	for _, s := range l.spans {
+		if lost := time.Duration(s.of.futile) * overlap(s.since, s.until, 0, end); lost > 0 {
+			l.charge(s.of, lost/time.Duration(max(1, l.summary.Partitions))).futile += lost
+		}
+	}
 }
 
 // chargeDowntime divides the run wherever the candidates change, and shares out the downtime of each part.

@@ -2,7 +2,7 @@
 //
 // An unconsumed partition is charged to the fault of the member that owns it. Any other is charged to the members that
 // block the current rebalance, and otherwise to whatever triggered the last one. An eviction is charged to what kept
-// the member from responding.
+// the member from responding. Faults are ranked by that harm, and by the time in which their members work in vain.
 package harm
 
 import (
@@ -37,6 +37,7 @@ type Occurrence struct {
 
 	backlogOf *Occurrence // of a long batch: the fault that let its records pile up
 	afterCalm bool        // no long batch preceded it
+	futile    int         // partitions that count as consumed meanwhile, but make no progress
 	score     time.Duration
 }
 
@@ -79,6 +80,7 @@ type Fault struct {
 	Routine     bool                // a deployment, scaling or startup that cost little
 
 	score    time.Duration
+	futile   time.Duration
 	blockers map[clock.Time][]string // the processes that each prolonged rebalance waited for, by its start
 }
 
@@ -95,7 +97,7 @@ func (f *Fault) Longest() (longest time.Duration) {
 
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
-	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime}
+	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile}
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {
 		if !seen[o.Who] {

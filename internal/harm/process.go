@@ -232,6 +232,9 @@ func (p *process) works(e *trace.Event) {
 	}
 	p.longWork = new(p.work)
 	p.halt(p.longWork, partitions)
+	if p.work.Kind == answer.ListenerError {
+		p.longWork.futile = p.held
+	}
 	if p.work.Kind != answer.SlowBatch {
 		return
 	}
@@ -265,7 +268,9 @@ func (p *process) silencer(since, until clock.Time) *Occurrence {
 			p.longWork = new(p.work)
 			p.halt(p.longWork, 0)
 		}
-		p.longWork.backlogOf = nil // a batch that exceeds a timeout is a fault of its own
+		if p.longWork.Kind == answer.SlowBatch { // it is a fault of its own now, and its records are delivered again
+			p.longWork.backlogOf, p.longWork.futile = nil, p.held
+		}
 		return p.longWork
 	}
 	recently := since.Add(-aftermath)

@@ -64,7 +64,8 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 // retrying reports Spring listeners that threw. They keep polling, so the group itself can look healthy.
 func (g *group) retrying() *answer.Finding {
 	events := slices.DeleteFunc(slices.Clone(g.Events), func(e metrics.Happening) bool { return scenario.Verb(e.Verb) != scenario.FailRecords })
-	if len(events) == 0 || g.Records == nil {
+	evicts := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return f.Kind == answer.ListenerError && len(f.Removals) > 0 })
+	if len(events) == 0 || g.Records == nil || evicts { // the finding about the evictions says more
 		return nil
 	}
 	var who []string
