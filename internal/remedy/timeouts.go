@@ -7,7 +7,6 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
-	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -176,26 +175,3 @@ func (z *sizer) poll(d time.Duration) Proposal {
 	}
 }
 
-// Applied returns the fixes of the catalogue that take a fleet from one configuration to another.
-func Applied(from, to *scenario.Fleet) []answer.Fix {
-	was, will := &from.Plan.Config, &to.Plan.Config
-	var ids []answer.FixID
-	add := func(applies bool, id answer.FixID) {
-		if applies {
-			ids = append(ids, id)
-		}
-	}
-	add(will.SessionTimeout > was.SessionTimeout, answer.RaiseSession)
-	add(will.SessionTimeout < was.SessionTimeout, answer.LowerSession)
-	add(to.Plan.RebalanceTimeout() > from.Plan.RebalanceTimeout(), answer.RaisePoll)
-	add(to.Plan.RebalanceTimeout() < from.Plan.RebalanceTimeout(), answer.LowerPoll)
-	add(will.HeartbeatInterval < was.HeartbeatInterval, answer.LowerHeartbeat)
-	add(will.RequestTimeout < was.RequestTimeout, answer.LowerRequest)
-	add(will.MaxPollRecords < was.MaxPollRecords, answer.FewerRecords)
-	add(assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors), answer.Cooperative)
-	add(to.Static && !from.Static, answer.Static)
-	add(from.Static && !to.Static, answer.Dynamic)
-	client := answer.ClientNamed(to.Plan.Client)
-	client.ConsumerProtocol = will.ConsumerProtocol
-	return answer.Describe(client, ids...)
-}

@@ -36,21 +36,17 @@ func Of(r *runner.Report) answer.Run {
 	return a
 }
 
-// RootCause returns a group's verdict for a command that tests client settings itself, so it leaves out the fixes that
-// are such settings. It returns nil if no fault harms the group.
+// RootCause returns a group's verdict for a command that tunes client settings itself, so it leaves out those fixes. Its
+// Besides names the group's other faults. It returns nil if no fault harms the group.
 func RootCause(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
-	lead := &g.answer(false).Findings[0]
-	i := slices.IndexFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })
-	if i < 0 || lead.Level == answer.Good {
+	a := g.answer(false)
+	lead := &a.Findings[0]
+	blamed := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })
+	if !blamed || lead.Level == answer.Good {
 		return nil
 	}
-	proposals := remedy.Propose(g.subject(g.faults[i]))
-	lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
-		return slices.ContainsFunc(proposals, func(p remedy.Proposal) bool {
-			return p.ID == fix.ID && p.ID != answer.LeaveOnClose && remedy.IsClientPath(p.Changes(r.Input, name)[0].Key)
-		})
-	})
+	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	return lead
 }
 
@@ -131,7 +127,11 @@ func (g *group) impact(b *answer.Blame) string {
 	case harm.StuckAtStartup(g.Group):
 		downtime += " (" + textfmt.PartitionMinutes(g.Downtime+g.StartupDowntime) + " with the startup)"
 	case b != nil && b.Downtime > 0 && b.Downtime < g.Downtime/10*9 && textfmt.PartitionMinutes(b.Downtime) != total:
-		downtime += " (" + textfmt.PartitionMinutes(b.Downtime) + " from this cause)"
+		share := textfmt.PartitionMinutes(b.Downtime) + " from this cause"
+		if b.Futile > b.Downtime { // that is why the fault comes first
+			share += ", plus " + textfmt.PartitionMinutes(b.Futile) + " without progress"
+		}
+		downtime += " (" + share + ")"
 	}
 	evictions, rebalances := metrics.Plural(g.HealthyEvictions(), "healthy eviction"), metrics.Plural(len(g.Rebalances), "rebalance")
 	return strings.Join(nonEmpty(repeated, downtime, evictions, rebalances, lag), "; ")

@@ -97,6 +97,9 @@ func cause(f *answer.Finding) string {
 	if len(f.Fixes) > 0 {
 		text += " " + phrase.FixWords(f.Fixes[0])
 	}
+	if f.Besides != "" {
+		text += " Also: " + f.Besides + "."
+	}
 	return text
 }
 

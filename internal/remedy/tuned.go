@@ -1,0 +1,49 @@
+package remedy
+
+import (
+	"slices"
+
+	"simulate/internal/answer"
+	"simulate/sim/assignors"
+	"simulate/sim/scenario"
+)
+
+// tunedFix is a fix that tune can make, and whether a change of configuration makes it.
+type tunedFix struct {
+	id   answer.FixID
+	made bool
+}
+
+func tunedFixes(from, to *scenario.Fleet) []tunedFix {
+	was, will := &from.Plan.Config, &to.Plan.Config
+	return []tunedFix{
+		{answer.RaiseSession, will.SessionTimeout > was.SessionTimeout},
+		{answer.LowerSession, will.SessionTimeout < was.SessionTimeout},
+		{answer.RaisePoll, to.Plan.RebalanceTimeout() > from.Plan.RebalanceTimeout()},
+		{answer.LowerPoll, to.Plan.RebalanceTimeout() < from.Plan.RebalanceTimeout()},
+		{answer.LowerHeartbeat, will.HeartbeatInterval < was.HeartbeatInterval},
+		{answer.LowerRequest, will.RequestTimeout < was.RequestTimeout},
+		{answer.FewerRecords, will.MaxPollRecords < was.MaxPollRecords},
+		{answer.Cooperative, assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors)},
+		{answer.Static, to.Static && !from.Static},
+		{answer.Dynamic, from.Static && !to.Static},
+	}
+}
+
+// IsTuned reports whether tune tests a fix itself.
+func IsTuned(fix answer.Fix) bool {
+	blank := new(scenario.Fleet)
+	return slices.ContainsFunc(tunedFixes(blank, blank), func(t tunedFix) bool { return t.id == fix.ID })
+}
+
+// Applied returns the fixes of the catalogue that take a fleet from one configuration to another.
+func Applied(from, to *scenario.Fleet) (fixes []answer.Fix) {
+	client := answer.ClientNamed(to.Plan.Client)
+	client.ConsumerProtocol = to.Plan.Config.ConsumerProtocol
+	for _, t := range tunedFixes(from, to) {
+		if t.made {
+			fixes = append(fixes, answer.Describe(client, t.id)...)
+		}
+	}
+	return fixes
+}
