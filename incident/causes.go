@@ -81,11 +81,14 @@ func (t *tally) sign(p logs.Place) {
 	t.line(p)
 }
 
+// movedDuringWrite reports whether the leader's assignment was not stored only because the coordinator moved.
+func movedDuringWrite(reason string) bool { return strings.Contains(reason, "NOT_COORDINATOR") }
+
 // begun takes an entry to PreparingRebalance.
 func (c *causes) begun(g *group, r *round, text string) {
 	c.loop.rebalanced(r)
 	if r.Reason == trace.AppendFailed {
-		if !strings.Contains(text, "NOT_COORDINATOR") {
+		if !movedDuringWrite(text) {
 			c.failedWrites = c.failedWrites.until(r.At)
 		}
 		why := storeError(text)
@@ -142,7 +145,7 @@ func (c *causes) behind(g *group, r *round, text string) (CauseKind, bool) {
 	case trace.StaticReplaced:
 		return Restarts, true
 	case trace.AppendFailed:
-		if strings.Contains(text, "NOT_COORDINATOR") { // it moved while the leader's assignment was stored
+		if movedDuringWrite(text) {
 			c.notCoordinator = true
 			return CoordinatorMoved, true
 		}

@@ -164,8 +164,8 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		c.succeed(&f, i)
 		c.left(&f, i)
 	default:
-		if added, ok := c.added[e.member]; ok && added > c.completed && c.preparing > c.completed && added >= c.preparing-1 && c.loaded < added {
-			return // it timed out while it waited for another member
+		if c.waitsToJoin(e.member) {
+			return
 		}
 		from := i
 		if c.preparing > c.completed {
@@ -175,6 +175,12 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		c.evicted(&f, i)
 	}
 	c.faults = append(c.faults, f)
+}
+
+// waitsToJoin reports whether a member joined in the current join phase. If it times out, another member is to blame.
+func (c *classifier) waitsToJoin(member wire.MemberID) bool {
+	added, ok := c.added[member]
+	return ok && added > c.completed && c.preparing > c.completed && added >= c.preparing-1 && c.loaded < added
 }
 
 // succeed finds the member ID with which a consumer returned: the next one in its own log, or else the first new
@@ -458,7 +464,9 @@ func (c *classifier) joinPhase(end int) {
 		return
 	}
 	for _, e := range c.clues[c.preparing+1 : end] {
-		if _, ok := e.removal(); ok && elapsed(e.at, f.Until) < BrokerLag {
+		symptom, removed := e.removal()
+		bystander := symptom == SymptomExpired && c.waitsToJoin(e.member)
+		if removed && !bystander && elapsed(e.at, f.Until) < BrokerLag {
 			return
 		}
 	}

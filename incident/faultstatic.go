@@ -62,7 +62,12 @@ func newInstances(joined map[string]logs.Instant, f *Fault, before time.Duration
 // noteRenamed finds a deployment that replaced several classic static members by as many new instance IDs. The old members
 // stay until either timeout removes them, which can take a join phase and a sync phase.
 func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
-	const longestStay = 2*defaultPollInterval + usualGroupSession
+	longestStay := 2*defaultPollInterval + usualGroupSession
+	for i := range all {
+		if all[i].ranOut() { // each such join phase renews the sessions of the old members
+			longestStay += elapsed(all[i].At, all[i].Until) + defaultPollInterval
+		}
+	}
 	var retired []*Fault
 	for i := range all {
 		f := &all[i]
@@ -74,6 +79,7 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 		}
 	}
 	if len(retired) < 2 || newInstances(joined, retired[len(retired)-1], longestStay) < len(retired) {
+		noteKept(all, joined)
 		return all
 	}
 	for _, f := range retired {
@@ -83,8 +89,7 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 	}
 	// The rebalance timeout ends a join phase without removing static members, so that wait was for them too.
 	waits := map[logs.Instant]bool{}
-	for i := range all {
-		wait := &all[i]
+	for _, wait := range slices.Backward(all) {
 		next := slices.IndexFunc(retired, func(f *Fault) bool { return f.Since == wait.Until })
 		if wait.Symptom == SymptomLateJoin && wait.Member == "" && next >= 0 {
 			retired[next].Since, waits[wait.At] = wait.Since, true
@@ -92,6 +97,40 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 		}
 	}
 	return slices.DeleteFunc(all, func(f Fault) bool { return f.Symptom == SymptomLateJoin && waits[f.At] })
+}
+
+// ranOut reports whether a timeout seems to have ended a join phase without removing the missing member. Only a static
+// member survives that.
+func (f *Fault) ranOut() bool {
+	took := elapsed(f.At, f.Until)
+	return f.Symptom == SymptomLateJoin && f.Member == "" && took >= time.Minute && took%(30*time.Second) < simultaneous
+}
+
+// noteKept finds such a deployment while the old members are still in the group. If their session timeout exceeds the
+// rebalance timeout, they block each join phase, and its end renews their sessions.
+func noteKept(all []Fault, joined map[string]logs.Instant) {
+	renamed := false
+	for i := range all {
+		wait := &all[i]
+		if !wait.ranOut() {
+			continue
+		}
+		added := 0
+		for _, at := range joined {
+			if wait.Since != logs.NoTime && at > wait.Since || wait.Since == logs.NoTime && at >= wait.At {
+				added++
+			}
+		}
+		// A hung member expires one session timeout after its poll timeout, which is also the rebalance timeout.
+		hung := slices.ContainsFunc(all, func(f Fault) bool {
+			return f.evicted() && f.At >= wait.Until && elapsed(wait.Until, f.At) < 2*usualGroupSession
+		})
+		if renamed = renamed || added > 1 && !hung; renamed {
+			wait.Detail = DetailRenamed
+			wait.conclude("A timeout ended the wait without an eviction, so a static member was missing. New instance IDs had joined.",
+				FaultDeployment, FaultSlow, FaultCrash)
+		}
+	}
 }
 
 // noteReplacedBefore adds slow processing to the candidates for a static member that was replaced and soon

@@ -59,11 +59,16 @@ func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incid
 	return all
 }
 
+// leftAtPollTimeout reports whether a poll timeout is the likeliest reason for a leave that gives none.
+func leftAtPollTimeout(f incident.Fault) bool {
+	return f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
+}
+
 // overruns returns how long members were busy from a join until they returned, each time that it cost their membership.
 func (d *draft) overruns() (all []time.Duration) {
 	for i := range d.story.faults {
 		f := &d.story.faults[i]
-		timedOut := f.Symptom < incident.SymptomUnusedID || f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
+		timedOut := f.Symptom < incident.SymptomUnusedID || leftAtPollTimeout(*f)
 		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback
 		if busy := since(f.Since, f.Until); removed && busy > 0 {
 			all = append(all, busy)

@@ -53,10 +53,7 @@ func (s *story) library(p *process) setting {
 		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" && model != consumers.KafkaConnect {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
 		}
-		timesOut := slices.ContainsFunc(s.faults, func(f incident.Fault) bool {
-			return f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
-		})
-		if l.direct && len(s.clients) == 0 && timesOut { // kafka-go has no poll timeout
+		if l.direct && len(s.clients) == 0 && slices.ContainsFunc(s.faults, leftAtPollTimeout) { // kafka-go has no poll timeout
 			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and seems to have a poll timeout"}
 		}
 		if l.direct && len(s.clients) == 0 {

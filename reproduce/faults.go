@@ -86,7 +86,10 @@ func (d *draft) placeEnd(l, next *life) {
 	case transient(kind):
 		a.lasts, a.guessed = s.length+pastLog-a.at, true
 	case next != nil && a.do == scenario.Kill && a.at > s.at(next.from)-time.Second:
-		a.at, a.aims = max(s.at(next.from)-time.Second, s.at(l.active)+justTime), -1
+		a.at, a.aims = s.at(next.from)-time.Second, -1
+		if seenAlive := l.joins || l.active > 0; seenAlive {
+			a.at = max(a.at, s.at(l.active)+justTime)
+		}
 	}
 	d.add(a)
 }

@@ -119,7 +119,7 @@ func (s *story) phase(i int) int {
 // endedBy reports whether a join phase ended because a member did no longer count.
 func (s *story) endedBy(from, to int) bool {
 	for _, l := range s.lives {
-		if l.end != stays && l.until > from && l.until <= to && s.at(to)-s.at(l.until) < incident.BrokerLag {
+		if l.end != stays && !s.neverJoined(l) && l.until > from && l.until <= to && s.at(to)-s.at(l.until) < incident.BrokerLag {
 			return true
 		}
 		if l.end == notSynced && s.before(l.until, logs.Completing) == to {

@@ -245,7 +245,8 @@ func (s *search) report(g *incident.Group, o Options, sizeChange string) Reprodu
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
-		if worst.Symptom == incident.SymptomLateJoin && len(worst.Kinds) > 1 && len(r.Causes) == 0 && sizeChange == "" {
+		unexplainedWait := worst.Symptom == incident.SymptomLateJoin && len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
+		if unexplainedWait && len(r.Causes) == 0 && sizeChange == "" {
 			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
 		}
 		r.Causes = append(r.Causes, Cause{

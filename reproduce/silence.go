@@ -105,12 +105,12 @@ func (d *draft) leads(completing int) *process {
 // was dead by then; where the log does not tell who led, whether anybody was.
 func (d *draft) leaderGone(from, to int) bool {
 	leader, silent := d.leads(from), d.neverSynced(from)
-	if leader == nil && len(silent) > 0 || slices.Contains(silent, leader) {
+	if leader == nil && len(silent) == 1 || slices.Contains(silent, leader) {
 		return true
 	}
 	return slices.ContainsFunc(d.story.lives, func(l *life) bool {
-		return l.end != stays && l.end != forgotten && l.until > from && l.until <= to+1 &&
-			(leader == nil || slices.Contains(leader.lives, l))
+		removed := l.end != stays && l.end != forgotten && l.until > from && l.until <= to+1
+		return removed && d.story.at(l.until)-d.story.at(to) < incident.BrokerLag && (leader == nil || slices.Contains(leader.lives, l))
 	})
 }
 
