@@ -74,6 +74,11 @@ func describe(c *incident.Cause) string {
 	return capitalized(text)
 }
 
+// isProbing reports whether Streams rebalances to check on its warm-up replicas.
+func isProbing(c *incident.Cause) bool {
+	return c.Kind == incident.Enforced && strings.Contains(c.Reason, "followup")
+}
+
 // behind returns the faults that can produce a cause, or else its fixes.
 func (d *diagnoser) behind(c *incident.Cause) (kinds, fixIDs) {
 	known := &knownCauses[c.Kind]
@@ -88,7 +93,7 @@ func (d *diagnoser) behind(c *incident.Cause) (kinds, fixIDs) {
 		return nil, fixIDs{answer.KeepConsumer}
 	case (c.Kind == incident.LeaderLoop || c.Kind == incident.MetadataChanges) && d.client.library == logs.Connect:
 		return nil, fixIDs{answer.SeparateConnect}
-	case c.Kind == incident.Enforced && strings.Contains(c.Reason, "followup"):
+	case isProbing(c):
 		return nil, fixIDs{answer.AwaitWarmUp}
 	case c.Kind == incident.Enforced && strings.Contains(c.Reason, "ConsumeClaim"):
 		return nil, fixIDs{answer.KeepClaim}

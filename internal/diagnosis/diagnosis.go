@@ -60,9 +60,12 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 func toCollect(g *incident.Group, worst *finding.Incident) string {
 	f, missing := &worst.Findings[0], worst.Group.Missing
 	unconfirmed := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Possible })
+	replaced := func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced && f.At == f.Until }
 	switch {
 	case g.ClientView && f.Verdict == finding.NoProblem:
 		return "The coordinator's server.log: these logs show only their own consumers."
+	case f.Verdict == finding.NoProblem && slices.ContainsFunc(g.Faults, replaced):
+		return "The group's lag: a static member's partitions wait while it restarts, and these logs do not show how long."
 	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
 		return "The group's lag: these logs do not show whether its consumers keep up."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):

@@ -104,8 +104,9 @@ func endsEmpty(g *incident.Group) bool {
 
 func (d *diagnoser) incomplete() findings {
 	doubt, e := d.doubt(), d.usualCause()
+	onlyReplaced := d.Count == 0 && !d.Consumer && !d.ClientView && d.unexplainedLeave() != nil // that needs no rebalance
 	switch {
-	case doubt == "", d.idle():
+	case doubt == "", d.idle(), onlyReplaced:
 		return nil
 	case d.seenReconciling() && (e.Cause == "" || d.Samples.Awaited != nil):
 		e = d.awaited()
@@ -126,7 +127,11 @@ func (d *diagnoser) unexplainedLeave() findings {
 	if f == nil || !slices.Contains(f.Kinds, incident.FaultSlow) || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
 		return nil
 	}
-	return found(finding.Inconclusive, "has a member that left, and the log does not say why", d.fromFault(f, false))
+	summary := "has a member that left, and the log does not say why"
+	if f.Symptom == incident.SymptomReplaced {
+		summary = "has a static member that returned; the log does not show why or how long it was away"
+	}
+	return found(finding.Inconclusive, summary, d.fromFault(f, false))
 }
 
 func (d *diagnoser) unknownState() findings {

@@ -94,7 +94,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		offer(&e, slowCallback, "a thread dump or the client log shows it running", d.client.fixes(answer.ShortenCallback))
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
-	if f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0 {
+	if f.Symptom == incident.SymptomLateJoin && detail == incident.NoDetail && !d.Consumer && len(d.Clients) == 0 {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
 	e.Fixes = append(e.Fixes, tolerate...)

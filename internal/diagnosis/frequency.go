@@ -35,8 +35,8 @@ func (d *diagnoser) dominantRebalances() findings {
 		return nil
 	}
 	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomRemoved })
-	if isChange(c.Kind) && lostMember && !d.replacedTwice() {
-		return nil // a deployment does not outrank a lost member
+	if lostMember && (isChange(c.Kind) && !d.replacedTwice() || isProbing(c)) {
+		return nil // neither a deployment nor the warm-up that follows outranks a lost member
 	}
 	return d.frequent()
 }

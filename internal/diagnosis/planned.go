@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 const (
@@ -25,10 +27,10 @@ func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d
 func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
 
 // briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat
-// interval, and none cost a member or a rebalance. Otherwise it returns nil.
+// interval, and none cost a member or a long rebalance. Otherwise it returns nil.
 func (d *diagnoser) briefMoves() *finding.Explanation {
 	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || c.Rebalances > 0 || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
+	if c == nil || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
 		return nil
 	}
 	var longest time.Duration
@@ -55,13 +57,19 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 	}
 }
 
-// disturbed reports whether a rebalance or a member's fault occurred during a span, or within a session timeout after it.
+// disturbed reports whether a member's fault or a costly rebalance occurred during a span, or within a session timeout after
+// it. Some libraries always rejoin when their coordinator moves.
 func (d *diagnoser) disturbed(s *incident.Span) bool {
 	until := s.Until.Add(time.Minute)
 	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
-	ofMember := func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator && overlaps(f.At, f.At) }
-	return slices.ContainsFunc(d.Faults, ofMember) ||
-		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return overlaps(r.At, r.Until) }) ||
+	ofMember := func(f incident.Fault) bool {
+		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && overlaps(f.At, f.At)
+	}
+	costly := func(r incident.Rebalance) bool {
+		rejoin := r.Reason == trace.MemberRejoined && r.Assigned != logs.NoTime && r.For() < d.noticeableJoin()
+		return !rejoin && overlaps(r.At, r.Until)
+	}
+	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly) ||
 		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return overlaps(e.At, e.At) })
 }
 
@@ -90,9 +98,9 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
 		}
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.fault(incident.SymptomLeft, incident.SymptomReplaced).Lines
-	case newcomers != nil && d.grew():
-		e.Name, e.Cause = newcomers.Kind.String(), "a scale-up or a gradual startup: new members joined"
-		e.Title, e.Lines = "scale-up", newcomers.Lines
+	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
+		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
+		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
 	default:
 		return d.moved
 	}
@@ -153,6 +161,12 @@ func (d *diagnoser) replacementsJoined() bool {
 		near := m.Joined > from.Add(-betweenChanges) && m.Joined < to.Add(betweenChanges)
 		return near && (m.Joined > from || m.Joined > newestStopped.Add(startTogether))
 	})
+}
+
+// onlyJoins reports whether new members explain all epochs of a consumer group. No cause counts such joins.
+func (d *diagnoser) onlyJoins() bool {
+	joined := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool { return m.Joined < d.From || m.Left != logs.NoTime })
+	return d.Consumer && len(d.Causes) == 0 && d.EpochCount > 0 && len(joined) >= d.EpochCount
 }
 
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
