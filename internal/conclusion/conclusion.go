@@ -20,10 +20,13 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
 			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
 	}
-	if hasDetail(r, incident.DetailRenamed) && len(r.Current) > 1 {
+	if hasDetail(r, incident.DetailRenamed) && len(r.Current) != 1 {
 		a.Unless = "If a deployment gave the consumers new instance IDs, the fix is to " + answer.Clause(clientOf(r), answer.StableInstance) + "."
 	}
 	if a.Untested != "" {
+		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
+			a.Repair = repair(r, headlineFault(r))
+		}
 		return a
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
@@ -69,7 +72,7 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Deserted:
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
 	case len(r.Current) == 0:
-		return "None was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
+		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
 	case len(r.Fixes) == 0 && changedSize(r):
@@ -97,13 +100,12 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 	}
 	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
 	for _, h := range r.Hypotheses {
-		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Best: -1}
+		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
 		if h.Fault == incident.FaultPause && handler {
 			c.Signs = incident.SlowHandlerCheck
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
-			c.Best, c.Repair = r.BestFix(n), repair(r, h.Fault)
-			if c.Best >= 0 {
+			if c.Best = r.BestFix(n); c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow { // that fix is the repair

@@ -110,8 +110,8 @@ func (p *page) fix() {
 	a := &p.a
 	p.Labelled("Check", a.Unless)
 	if a.Untested != "" {
-		p.Labelled("Fix", a.Untested)
-		p.candidates(false)
+		p.Labelled("Fix", textfmt.Capital(strings.TrimPrefix(a.Repair+". "+a.Untested, ". ")))
+		p.candidates(len(p.r.Current) == 0)
 		return
 	}
 	p.Blank()
@@ -157,15 +157,26 @@ func (p *page) candidates(advise bool) {
 		}
 		lines = append(lines, line)
 	}
-	if len(p.r.Causes) > 0 && p.extras > 2 {
-		for _, k := range p.r.Causes[0].Untested {
-			lines = append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
-		}
-	}
+	lines = append(lines, p.untestedFaults()...)
 	if p.All && slices.ContainsFunc(p.r.Causes, func(c reproduce.Cause) bool { return c.Handler }) {
 		lines = append(lines, "A slow handler acts like a pause in those libraries. Name yours with --client.")
 	}
 	p.Labelled("Check", lines...)
+}
+
+// untestedFaults lists the other faults that the logs allow. Without room for their signs, it only names them.
+func (p *page) untestedFaults() (lines []string) {
+	if len(p.r.Causes) == 0 {
+		return nil
+	}
+	var names []string
+	for _, k := range p.r.Causes[0].Untested {
+		names, lines = append(names, k.Title()), append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
+	}
+	if p.extras < 3 && names != nil {
+		return []string{"Not tested: " + strings.Join(names, ", ") + "."}
+	}
+	return lines
 }
 
 // under words what to do about one candidate, or returns "".

@@ -22,7 +22,7 @@ import (
 type room struct {
 	causes, characters, fixes, notes, differences int
 
-	extras int // from 2, lesser assumptions and the check beside an advised fix; from 3, untested faults
+	extras int // from 2, lesser assumptions and the check beside an advised fix; from 3, the signs of untested faults
 }
 
 // The default report should fit in a screen. It becomes terse only if it exceeds mostLines.
@@ -202,10 +202,12 @@ func (p *page) cause() {
 	}
 	switch {
 	case len(others) > 0:
-		for len(others) > 1 && len(strings.Join(others, "; ")) > p.characters {
-			others = others[:len(others)-1]
+		shown, more := others, ""
+		for len(shown) > 1 && len(strings.Join(shown, "; ")) > p.characters {
+			shown = shown[:len(shown)-1]
+			more = fmt.Sprintf("; and %d more", len(others)-len(shown))
 		}
-		texts = append(texts, "Also: "+strings.Join(others, "; ")+".")
+		texts = append(texts, "Also: "+strings.Join(shown, "; ")+more+".")
 	case texts == nil && r.Selection.Partial:
 		texts = []string{"The part of the logs that was rebuilt shows no fault."}
 	case texts == nil && r.EpochsOnly:
