@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/advice"
 	"simulate/internal/answer"
 	"simulate/internal/runner"
 	"simulate/reports"
@@ -74,5 +75,21 @@ func TestLongStallBesideACrash(t *testing.T) {
 	}
 	if !strings.HasPrefix(text.String(), "DOWNTIME") || optionNamed(t, &r, "without the stall").Effect != answer.Helps {
 		t.Errorf("the stall is not the verdict, or has no fix:\n%s", text.String())
+	}
+}
+
+// Programs written for the first release call Propose, and apply each candidate as an override.
+func TestProposedCandidatesLoad(t *testing.T) {
+	read := reader(t, "slow-poll")
+	r, s := ran(t, read)
+	g := &r.Summary.Groups[0]
+	candidates := advice.Propose(s, g, &g.Stuck[0])
+	if len(candidates) == 0 {
+		t.Fatal("no candidate for the stuck rebalance")
+	}
+	for _, c := range candidates {
+		if _, err := read(overrides(t, c.Key+"="+c.Values[0])...); err != nil || c.Member == "" {
+			t.Errorf("%+v: error %v, want a member and a change that loads", c, err)
+		}
 	}
 }

@@ -280,6 +280,16 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			`{ at = "30s", do = "rollout", who = "app", kind = "deployment" }`, "run --set fleet.app.count=6", `consumed nothing for 8m`,
 		},
 		{
+			"a back-off outranks a shorter outage", "client = \"spring\"\nconfig.back-off = \"4m\"\nconfig.max.poll.interval.ms = 180000",
+			`{ at = "1m", do = "kill", who = "app-1" }, { at = "3m", do = "fail-records", who = "app-2", for = "1m" }`,
+			"run", `Cause app-2 slept in the error handler.*from this cause, plus [\d.]+ without progress`,
+		},
+		{
+			"a loop outranks the stop that built its backlog", "per-record = \"100ms\"\nconfig.max.poll.interval.ms = 45000",
+			`{ at = "1m", do = "stop", who = "app" }, { at = "150s", do = "start", who = "app" }`, "run", `^REBALANCE LOOP`,
+		},
+		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
+		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},

@@ -84,6 +84,7 @@ count = 4
 		`client = "librdkafka"`
 	renamed := event(`do = "rollout", who = "app", kind = "deployment"`) +
 		"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000"
+	kept := strings.Replace(renamed, "280000", "600000", 1)
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
@@ -132,6 +133,59 @@ event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "
 		{
 			"a log that begins with a graceful handover", event(`do = "broker-restart", broker = "coordinator(app)", down = "1m"`),
 			afterStartup, "analyze", `kept its members. This needs no fix`,
+		},
+		{"old static members that never expire", kept, afterStartup, "analyze", `confirm it deployment with new instance IDs.*StatefulSet`},
+		{"those members in reproduce", kept, afterStartup, "reproduce", `^REPRODUCED: deployment with new instance IDs`},
+		{
+			"a leader that stops before it assigns", `seed = 25
+topic = [{ name = "p", partitions = 24, rate = "50/s" }]
+event = [{ at = "15m", do = "rollout", who = "p", kind = "deployment" }]
+fleet = [{ name = "p", client = "spring", topics = ["p"], count = 6, static = true, start.every = "300ms", boot = "4s", pod = {} }]`,
+			afterStartup, "reproduce", `^REPRODUCED: deployment with new instance IDs`,
+		},
+		{
+			"a hung static member in a scale-up",
+			event(`do = "stall", who = "app-2", for = "9m" }, { at = "121s", do = "scale", who = "app", to = 7`) + "static = true",
+			afterStartup, "analyze", `confirm it slow processing`,
+		},
+		{
+			"a static member that returns unseen", event(`do = "restart", who = "app-1", down = "30s", graceful = false`) + "static = true",
+			strings.Clone, "analyze", `^INCONCLUSIVE: app has a static member that returned`,
+		},
+		{
+			"a deployment of static members", event(`do = "rolling-restart", who = "app", down = "30s", gap = "20s"`) + "static = true",
+			strings.Clone, "analyze", `^NO PROBLEM.*partitions wait while it restarts`,
+		},
+		{
+			"a rejoin after a graceful handover", event(`do = "broker-restart", broker = "coordinator(app)", down = "1m"`) + `client = "kafka-go"`,
+			afterStartup, "analyze", `^NO PROBLEM.*kept its members`,
+		},
+		{
+			"a log that begins with the successor of a killed pod", event(`do = "kill", who = "app-2"`) +
+				"client = \"kafka-go\"\npod = {}\nconfig.session.timeout.ms = 45000",
+			afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup`,
+		},
+		{
+			"untested faults on a crowded screen", event(`do = "scale", who = "app", to = 2`) + "static = true",
+			afterStartup, "reproduce", `Not tested: deployment or shutdown`,
+		},
+		{
+			"a repair without a matching run", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m"`) + `client = "kafkajs"`,
+			afterStartup, "reproduce", `[Cc]heck for stopped or restarting brokers`,
+		},
+		{
+			"probing rebalances follow a crash", event(`do = "restart", who = "app-3", graceful = false, down = "3m"`) + `client = "streams"
+config = { restore-time = "8m", persistent-state = false, probing.rebalance.interval.ms = 60000 }`,
+			strings.Clone, "analyze", `^EVICTION`,
+		},
+		{
+			"a refused restart and its expiry are one incident", event(`do = "kill", who = "app-2"`) +
+				"static = true\npod.kind = \"statefulset\"\nconfig.group.protocol = \"consumer\"",
+			strings.Clone, "analyze", `^FENCED.*partition-minutes.*Fix 1 Find why the process died.*Also The group lost 1 member`,
+		},
+		{
+			"a scale-up of a consumer group", event(`do = "scale", who = "app", to = 7`) + `config.group.protocol = "consumer"`,
+			afterStartup, "analyze", `This looks like a scale-up`,
 		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {
