@@ -79,6 +79,7 @@ func classify(all []clue, clients []*clientLog, members int) *classifier {
 		}
 	}
 	shareSurvival(c.faults)
+	c.shareReturn()
 	suspectSlow(c.faults)
 	c.noteRollouts(members)
 	return c

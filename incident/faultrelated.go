@@ -25,6 +25,25 @@ func shareSurvival(all []Fault) {
 	}
 }
 
+// shareReturn treats members that expired together alike, if one returned and the log cannot show the return of the others.
+// Old brokers and filtered logs name only the member that starts a rebalance.
+func (c *classifier) shareReturn() {
+	if slices.ContainsFunc(c.clues, ofKind(logs.MemberAdded)) {
+		return
+	}
+	for i := range c.faults {
+		f := &c.faults[i]
+		peer := slices.IndexFunc(c.faults, func(o Fault) bool {
+			return o.Symptom == SymptomExpired && o.Successor != "" && o.Until > o.At && elapsed(o.At, f.At).Abs() < LateJoin
+		})
+		if peer >= 0 && f.Symptom == SymptomExpired && f.Successor == "" && c.logOf[f.Member] == nil {
+			o := &c.faults[peer]
+			f.Evidence = f.subject() + " was evicted together with " + o.Client + ", which returned. This log does not name all members that join."
+			f.Kinds, f.Detail, f.Until, f.Also = o.Kinds, o.Detail, o.Until, []FaultKind{FaultCrash}
+		}
+	}
+}
+
 // suspectSlow makes slow processing the first candidate for the undecided evictions of a client that also had a poll timeout.
 func suspectSlow(all []Fault) {
 	slow := map[string]bool{}

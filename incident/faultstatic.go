@@ -2,6 +2,7 @@ package incident
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -109,15 +110,19 @@ func (f *Fault) ranOut() bool {
 // noteKept finds such a deployment while the old members are still in the group. If their session timeout exceeds the
 // rebalance timeout, they block each join phase, and its end renews their sessions.
 func noteKept(all []Fault, joined map[string]logs.Instant) {
-	renamed := false
+	if len(joined) == 0 {
+		return
+	}
+	renamed, first := false, slices.Min(slices.Collect(maps.Values(joined)))
 	for i := range all {
 		wait := &all[i]
 		if !wait.ranOut() {
 			continue
 		}
-		added := 0
+		added, startupLogged := 0, first != logs.NoTime && elapsed(first, wait.At) > 2*usualGroupSession
 		for _, at := range joined {
-			if wait.Since != logs.NoTime && at > wait.Since || wait.Since == logs.NoTime && at >= wait.At {
+			afterStartup := !startupLogged || elapsed(first, at) > usualGroupSession
+			if at != logs.NoTime && afterStartup && elapsed(at, wait.At) < 2*usualGroupSession {
 				added++
 			}
 		}

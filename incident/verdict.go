@@ -261,7 +261,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, fmt.Sprintf("the other brokers' logs: this broker was not the coordinator for %s", rounded.Duration(n)))
 	}
 	if n := g.causes.tallies[SessionTimeouts].signs; n > 0 && len(out.Clients) == 0 {
-		list = append(list, "the evicted consumers' logs, to tell a crash from a pause or network loss")
+		list = append(list, "the evicted consumers' logs, to see why they fell silent")
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")

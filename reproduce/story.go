@@ -367,7 +367,7 @@ func (s *story) processFor(l *life, h hypothesis) *process {
 		return s.consumerProcess(l, h)
 	}
 	for _, p := range s.processes {
-		if f := p.lives[len(p.lives)-1].fault; f != nil && f.Successor == l.id && l.id != "" {
+		if f := p.lives[len(p.lives)-1].fault; f != nil && s.succeeds(l, f) {
 			return p
 		}
 	}
@@ -387,6 +387,14 @@ func (s *story) processFor(l *life, h hypothesis) *process {
 		}
 	}
 	return nil
+}
+
+// succeeds reports whether a life is the return of a fault's member. Only the time identifies a life without an ID.
+func (s *story) succeeds(l *life, f *incident.Fault) bool {
+	if l.id != "" {
+		return f.Successor == l.id
+	}
+	return l.joins && f.Successor == "" && f.Symptom == incident.SymptomExpired && f.Until == s.events[l.from].At
 }
 
 // lostAt returns the event with which a coordinator loaded the group without a member of which nothing was heard any more and
