@@ -13,6 +13,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // Limits beyond the anomaly thresholds. An excerpt of a loop is too short for those, and a loop with the period of
@@ -108,9 +109,45 @@ func (d *diagnoser) trigger() finding.Explanation {
 	case isChange(c.Kind) && d.swings != "":
 		return d.autoscaling(c, stop)
 	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
+		if stop.Kinds[0] == incident.FaultSlow { // its evidence says why
+			return d.fromFault(stop, false)
+		}
 		return d.undecided(d.fromCause(c, false), stop.Kinds...)
+	case c.Kind == incident.NewMembers && !d.ClientView:
+		if client, joins := d.rejoiner(); 2*joins > c.Rebalances && joins > 2 {
+			return d.rejoining(c, client, joins)
+		}
 	}
 	return d.fromCause(c, false)
+}
+
+// rejoiner returns the client ID that started the most rebalances by joining, if the log has no end of any join phase. Such a
+// log is filtered, so it may lack the evictions too.
+func (d *diagnoser) rejoiner() (client string, most int) {
+	joins := map[string]int{}
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		if _, ended := r.Join(); ended {
+			return "", 0
+		}
+		if id := incident.ClientOf(r.Member); r.Reason == trace.MemberJoined && id != "" {
+			if joins[id]++; joins[id] > most {
+				client, most = id, joins[id]
+			}
+		}
+	}
+	return client, most
+}
+
+// rejoining lists the candidates for a client ID that keeps joining in a filtered log.
+func (d *diagnoser) rejoining(c *incident.Cause, client string, joins int) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
+		"%s joined with a new member ID %s. The log seems filtered, so it may lack evictions: search for the group's name instead.",
+		client, metrics.Times(joins))}
+	offer(&e, "crash loop", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
+	offer(&e, "scale-up", "several pods share that client ID", d.client.fixes(answer.ScaleInSteps))
+	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+	return e
 }
 
 // autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.

@@ -150,6 +150,8 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first, stops := &all[0], d.gracefulStops()
 	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
+	} else if d.moved != nil && first.Title == d.moved.Title {
+		first.Starts[0] = d.fault(incident.SymptomCoordinator).At
 	}
 	verdict := first.Findings[0].Verdict
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
@@ -262,12 +264,13 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if seconds := incident.Harm(faults[i]); !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
 		}
-		// A broker that was killed does not log when the group lost its coordinator.
-		unmeasured := in.Findings[0].Verdict == finding.CoordinatorLost && !d.ClientView
+		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
+		verdict := in.Findings[0].Verdict
+		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError
 		if d.From != logs.NoTime && !unmeasured {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
-		in.AllStopped = in.Harm == stopped[i] && in.Findings[0].Verdict == finding.Stuck
+		in.AllStopped = in.Harm == stopped[i] && verdict == finding.Stuck
 		for j := range faults[i] {
 			f := &faults[i][j]
 			if f.Symptom <= incident.SymptomRemoved && f.Client != "" &&
@@ -321,6 +324,8 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
+	case f.Symptom == incident.SymptomLeft && slices.Contains(f.Kinds, incident.FaultSlow): // it may have been a poll timeout
+		in.MaybeHealthy++
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
 	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
 		in.HealthyEvictions++

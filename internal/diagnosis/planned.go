@@ -66,8 +66,9 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && overlaps(f.At, f.At)
 	}
 	costly := func(r incident.Rebalance) bool {
-		rejoin := r.Reason == trace.MemberRejoined && r.Assigned != logs.NoTime && r.For() < d.noticeableJoin()
-		return !rejoin && overlaps(r.At, r.Until)
+		rejoin := r.Reason == trace.MemberRejoined || r.Reason == trace.LeaderRejoined
+		cheap := rejoin && r.Assigned != logs.NoTime && r.For() < d.noticeableJoin()
+		return !cheap && overlaps(r.At, r.Until)
 	}
 	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly) ||
 		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return overlaps(e.At, e.At) })
