@@ -81,6 +81,18 @@ var standsFor = map[answer.Fault][]incident.FaultKind{
 	answer.SlowBatch: {incident.FaultSlow}, answer.SlowCallback: {incident.FaultSlow},
 }
 
+// addresses reports whether a proposal is for a candidate of some faults in the logs.
+func addresses(p *remedy.Proposal, same []incident.Fault) bool {
+	return slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
+		return slices.ContainsFunc(standsFor[f], func(k incident.FaultKind) bool { return slices.Contains(same[0].Kinds, k) })
+	})
+}
+
+// assumesSlow reports whether a draft takes a logged fault for slow processing. Its stalls otherwise only imitate waits.
+func (d *draft) assumesSlow() bool {
+	return slices.ContainsFunc(d.story.faults, func(f incident.Fault) bool { return d.choices.pick(&f) == incident.FaultSlow })
+}
+
 func (s subject) outcome(runs []impact.Impact, effect answer.Effect) Outcome {
 	return Outcome{
 		Fault: s.draft.choices.kind, Effect: effects[effect], Downtime: time.Duration(impact.Downtime(0).Mean(runs) * float64(time.Second)),
@@ -112,10 +124,10 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if p.Removal || p.ID == answer.LowerPoll || p.ID == answer.Static && subjects[0].Scenario.UsesConsumerProtocol() {
 			continue
 		}
-		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current)}
-		fix.minor = len(worst) > 1 && !slices.ContainsFunc(p.Faults, func(f answer.Fault) bool {
-			return slices.ContainsFunc(standsFor[f], func(k incident.FaultKind) bool { return slices.Contains(worst[0][0].Kinds, k) })
-		})
+		if len(worst) > 0 && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) && !slices.ContainsFunc(drafts, (*draft).assumesSlow) {
+			continue
+		}
+		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}
 		for i, s := range subjects {
 			changes := p.Changes(s.Scenario, s.Group.Name)
 			r, err := s.Try(ctx, &p, changes)

@@ -212,7 +212,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"evictions during failed writes are one incident", `client = "franz-go"`, failedWrites,
-			"analyze", `^BROKER ERROR.*Impact 4.0 partition-minutes of downtime; 3 healthy evictions.*__consumer_offsets. Also`,
+			"analyze", `^BROKER ERROR.*Impact Downtime unknown; 3 healthy evictions.*__consumer_offsets. Also`,
 		},
 		{"failed writes are one event", `client = "franz-go"`, failedWrites, "reproduce", `Rebalances: 1\d\d logged, 1\d\d simulated`},
 		{"no timeout cures failed writes", `client = "franz-go"`, failedWrites, "tune", `^HEALTHY CONSUMERS EVICTED.*Fix the brokers`},
@@ -287,6 +287,11 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{
 			"a loop outranks the stop that built its backlog", "per-record = \"100ms\"\nconfig.max.poll.interval.ms = 45000",
 			`{ at = "1m", do = "stop", who = "app" }, { at = "150s", do = "start", who = "app" }`, "run", `^REBALANCE LOOP`,
+		},
+		{
+			"kafkajs limits bytes, not records", "client = \"kafkajs\"\nper-record = \"120ms\"\nconfig.eachBatch = true",
+			`{ at = "2m", do = "kill", who = "app-3" }`, "tune --set topic.t.backlog=8000 --set fleet.app.config.auto.offset.reset=earliest",
+			`maxBytesPerPartition: \d+ \* 1024`,
 		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{

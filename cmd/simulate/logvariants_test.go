@@ -85,6 +85,10 @@ count = 4
 	renamed := event(`do = "rollout", who = "app", kind = "deployment"`) +
 		"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000"
 	kept := strings.Replace(renamed, "280000", "600000", 1)
+	zone := "kafka = \"3\"\n" + event(`do = "drop", who = ["app-1", "app-2", "app-3"], for = "40s"`) + `client = "sarama"`
+	phasesOnly := func(log string) string {
+		return keepLines(log, regexp.MustCompile("Preparing to|has failed|Stabilized").MatchString)
+	}
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
@@ -115,9 +119,7 @@ event = [{ at = "2m", do = "slow-append", append = "8s", for = "4m" }, { at = "3
 		{"the deployment in reproduce", renamed, untilSeven, "reproduce", `use a StatefulSet.*--assume deployment$`},
 		{
 			"an assignor does not prevent evictions", event(`do = "stall", who = "app-1", for = "55s", every = "4m", times = 3`) + `client = "kafkajs"`,
-			func(log string) string {
-				return keepLines(afterStartup(log), regexp.MustCompile("Preparing to|has failed|Stabilized").MatchString)
-			}, "reproduce", `Check The logs cannot decide.*If so, .*--assume pause$`,
+			func(log string) string { return phasesOnly(afterStartup(log)) }, "reproduce", `Check The logs cannot decide.*If so, .*--assume pause$`,
 		},
 		{
 			"leaves while writes fail", "kafka = \"3\"\n" + `brokers.count = 3
@@ -186,6 +188,25 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 		{
 			"a scale-up of a consumer group", event(`do = "scale", who = "app", to = 7`) + `config.group.protocol = "consumer"`,
 			afterStartup, "analyze", `This looks like a scale-up`,
+		},
+		{"members that expire together", zone, phasesOnly, "analyze", `^EVICTION: app lost 3 members \(.*confirm it network loss`},
+		{"their return in reproduce", zone, phasesOnly, "reproduce", `^REPRODUCED: network loss.*longer session timeout.*or the handler`},
+		{
+			"a crash loop without its evictions", event(`do = "crash-loop", who = "app-2", up = "70s", down = "20s", until = "12m"`),
+			grep("Preparing to rebalance"), "analyze", `app-2 joined with a new member ID.*filtered.*confirm it crash loop`,
+		},
+		{
+			"leaves that may be poll timeouts", strings.Replace(backlog, "count = 4", `count = 4, client = "kafka-python-2.0"`, 1),
+			afterStartup, "analyze", `five minutes after a rebalance.* 0-\d+ healthy evictions`,
+		},
+		{
+			"the time of a graceful move", event(`do = "broker-restart", broker = "coordinator(app)", down = "1m" },
+{ at = "20m", do = "rolling-restart", who = "app", down = "10s", gap = "20s"`),
+			strings.Clone, "analyze", `[Cc]oordinator move \(00:02:00\)`,
+		},
+		{
+			"no fix for a stall that only imitates a wait", kept + "\nconfig.max.poll.interval.ms = 60000",
+			afterStartup, "reproduce", `current[ \d./]+A\) [^l].*StatefulSet`,
 		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, func(log string) string {

@@ -43,7 +43,8 @@ func typedAgain(c *cobra.Command, paths []string) []string {
 func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 	const mostChanges = 3
 	repeatable := f.command != nil && len(strings.Join(f.command, " ")) <= longestRepeat
-	lacksCause := r.Blocker != nil && !r.Blocker.Simulated && len(r.Current) == 0
+	// A scenario that does not match can have the blocker, but its explanation is then about the events around it.
+	lacksCause := r.Blocker != nil && len(r.Current) == 0 && (!r.Blocker.Simulated || r.Verdict == reproduce.PartlyReproduced)
 	switch {
 	case f.out == "" && !repeatable:
 		return []string{"reproduce", "--help"}

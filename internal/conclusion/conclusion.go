@@ -20,9 +20,6 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
 			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
 	}
-	if hasDetail(r, incident.DetailRenamed) && len(r.Current) != 1 {
-		a.Unless = "If a deployment gave the consumers new instance IDs, the fix is to " + answer.Clause(clientOf(r), answer.StableInstance) + "."
-	}
 	if a.Untested != "" {
 		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))
@@ -41,6 +38,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	if decided || firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
+	}
+	// A run with assumed settings does not rule the other candidates out.
+	if fault := headlineFault(r); a.Repair != "" && len(r.Hypotheses) > 1 && !firstCauseDecided(r) {
+		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
 }
@@ -98,10 +99,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 	if len(r.Hypotheses) < 2 || r.Routine || len(r.Fixes) == 0 && changedSize(r) {
 		return nil
 	}
-	handler := slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
 	for _, h := range r.Hypotheses {
 		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
-		if h.Fault == incident.FaultPause && handler {
+		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
@@ -138,6 +138,9 @@ var repairs = map[incident.FaultKind]answer.FixID{
 // repair returns what removes a fault as part of a sentence, or "".
 func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	id, known := repairs[fault]
+	if fault == incident.FaultDeployment && hasDetail(r, incident.DetailRenamed) {
+		id, known = answer.StableInstance, true
+	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
 	staysOnClose := slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.LeaveOnClose) })
 	if !known || fault == incident.FaultRestart && staysOnClose {
@@ -151,8 +154,15 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"
+	} else if id == answer.RemovePause && mayBeHandler(r) {
+		text += " or the handler"
 	}
 	return text
+}
+
+// mayBeHandler reports whether the members' library may stop its heartbeats in a slow handler.
+func mayBeHandler(r *reproduce.Reproduction) bool {
+	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Handler })
 }
 
 func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {

@@ -111,7 +111,7 @@ func (p *page) fix() {
 	p.Labelled("Check", a.Unless)
 	if a.Untested != "" {
 		p.Labelled("Fix", textfmt.Capital(strings.TrimPrefix(a.Repair+". "+a.Untested, ". ")))
-		p.candidates(len(p.r.Current) == 0)
+		p.candidates(true)
 		return
 	}
 	p.Blank()
