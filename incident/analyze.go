@@ -222,7 +222,11 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 }
 
 // showsEnds reports whether the log tells when join phases end: where it did not once, and never did, it cannot be known.
-func (c *course) showsEnds() bool { return c.joined > 0 || c.blind == 0 }
+// A new group waits for no member, so its first join phase ends by itself.
+func (c *course) showsEnds() bool {
+	onlyStartup := c.now != nil && c.now.Old == 0 && c.now.Reason == trace.MemberJoined
+	return c.joined > 0 || c.blind == 0 && !onlyStartup
+}
 
 // finish ends what is still going on, which lasts as long as is said, if that is longer than to the last record.
 func (c *course) finish(watched logs.Instant) {

@@ -55,6 +55,7 @@ func (g *group) coordinated(e *logs.Event, at logs.Instant) {
 	default:
 		g.membership(e, at)
 	}
+	c.evicted = e.Kind == logs.MemberFailed
 }
 
 // preparing takes an entry to PreparingRebalance.

@@ -39,6 +39,7 @@ type course struct {
 	heardAfter logs.Kind    // by what
 
 	assignments assignmentLines
+	evicted     bool // the last record is a session expiry
 	allStatic   bool // the latest generation had only static members
 
 	watch watch
@@ -122,7 +123,12 @@ func (c *course) lose(at logs.Instant) {
 	case Unknown, Elsewhere, Dead:
 		return
 	case PreparingRebalance, CompletingRebalance, Reconciling:
-		at = max(c.last, c.since)
+		// An eviction is logged just before the rebalance that it starts, so it does not show that the last one went on.
+		if startsNext := c.state == PreparingRebalance && c.evicted && at.Sub(c.last) <= slack; startsNext {
+			at = c.since
+		} else {
+			at = max(c.last, c.since)
+		}
 	}
 	c.close(at, true)
 	c.state, c.since, c.cut = Unknown, at, false

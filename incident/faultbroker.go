@@ -53,7 +53,11 @@ func classify(all []clue, clients []*clientLog, members int) *classifier {
 	empty := false
 	for i, e := range all {
 		open := c.preparing > c.completed && all[c.preparing].generation >= 0
-		if open && e.kind == logs.Preparing && e.generation > all[c.preparing].generation {
+		begins := e
+		if e.kind == logs.MemberFailed && i+1 < len(all) && elapsed(e.at, all[i+1].at) < simultaneous {
+			begins = all[i+1] // an expiry is logged just before its rebalance
+		}
+		if open && begins.kind == logs.Preparing && begins.generation > all[c.preparing].generation {
 			c.completed, empty = c.preparing, false // the log omits the end of the previous rebalance
 		}
 		if symptom, ok := e.removal(); ok {

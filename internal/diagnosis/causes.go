@@ -123,9 +123,14 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 	return e
 }
 
+// mayOmitAssignments reports whether a broker's log neither has an assignment nor proves that one was missing.
+func (d *diagnoser) mayOmitAssignments() bool {
+	return d.Completed == 0 && !d.ClientView && d.ByReason[trace.SyncExpired] == 0
+}
+
 // missingSync returns the candidates for a leader that sends no assignment.
 func (d *diagnoser) missingSync() (e finding.Explanation) {
-	if d.Completed == 0 && !d.ClientView && d.ByReason[trace.SyncExpired] == 0 {
+	if d.mayOmitAssignments() {
 		e.Candidates = []finding.Candidate{{Cause: "filtered log", Check: `the full log has "Assignment received" lines`}}
 	}
 	offer(&e, "slow leader", `the client log goes on, without "synced"`, d.client.fixes(answer.FastAssignor))

@@ -235,6 +235,9 @@ func (d *diagnoser) stuck() findings {
 	e := d.explain(f, d.cause(s.Cause), true)
 	if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
 		e = d.fromCause(d.cause(incident.NeverSynced), true)
+		if !s.Open && d.mayOmitAssignments() {
+			verdict, summary = finding.Inconclusive, `has no "Assignment received" line, so the log may be filtered`
+		}
 	}
 	if d.ClientView && f != nil && slices.Contains(f.Kinds, incident.FaultCoordinator) { // the group's state is unknown then
 		verdict, summary = finding.CoordinatorLost, "had a consumer that could not rejoin for "+rounded.Duration(s.For())
@@ -306,11 +309,16 @@ func (d *diagnoser) coordinatorLost() findings {
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
-	case len(d.Clients) == 0 && d.Count+d.EpochCount == d.expectedRebalances() && d.lostMembers() == 0 && d.State == incident.Stable:
-		e.Cause += " The log does not show how long that took, but no rebalance followed. A planned broker restart needs no fix."
+	case len(d.Clients) == 0 && !slices.ContainsFunc(d.Faults, d.disruptiveMove) && (d.State == incident.Stable || d.Consumer):
+		e.Cause += " The log does not show how long that took, but the group kept its members. A planned broker restart needs no fix."
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// disruptiveMove reports whether a fault is a move of the coordinator that a member's fault or a rebalance followed.
+func (d *diagnoser) disruptiveMove(f incident.Fault) bool {
+	return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
 }
 
 func (d *diagnoser) unreachable() findings {

@@ -57,7 +57,7 @@ func (d *diagnoser) commitRejected() findings {
 }
 
 func (d *diagnoser) lateAssignment() findings {
-	if d.AnomalyCount[metrics.LongCompleting] == 0 {
+	if d.AnomalyCount[metrics.LongCompleting] == 0 || d.mayOmitAssignments() {
 		return nil
 	}
 	late := &incident.Cause{Kind: incident.NeverSynced, Possible: true, Text: "the leader's assignment came late or not at all"}
@@ -79,7 +79,8 @@ func (d *diagnoser) staticReplaced() findings {
 func (d *diagnoser) anomaly() findings {
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
-		expected := d.planned != nil && (kind == metrics.Storm || kind == metrics.GenerationLoop || kind == metrics.LeaderChurn)
+		expected := d.planned != nil && (kind == metrics.Storm || kind == metrics.GenerationLoop || kind == metrics.LeaderChurn) ||
+			kind == metrics.LongCompleting && d.mayOmitAssignments()
 		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected && !d.reconcilingClients() {
 			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}

@@ -99,6 +99,10 @@ func (d *diagnoser) unexplained() int {
 func (d *diagnoser) trigger() finding.Explanation {
 	c, stop := d.mainCause(), d.fault(incident.SymptomLeft, incident.SymptomReplaced)
 	restart := d.worst(func(f *incident.Fault) bool { return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) })
+	if left := d.cause(incident.Restarts, incident.Departures); c != nil && c.Kind == incident.NewMembers && left != nil && stop != nil &&
+		2*left.Rebalances >= c.Rebalances {
+		c = left // the new members replace those that left
+	}
 	switch {
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
 		return d.unknownTrigger()

@@ -324,7 +324,7 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
-	case f.Symptom == incident.SymptomLeft && slices.Contains(f.Kinds, incident.FaultSlow): // it may have been a poll timeout
+	case f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow && f.Detail == incident.NoDetail: // probably a poll timeout
 		in.MaybeHealthy++
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
 	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
