@@ -190,6 +190,9 @@ func (d *draft) placeWait(i int) {
 	if leader, _ := d.busyLeader(s.before(from, logs.Completing)); leader != nil {
 		return
 	}
+	if d.placeRetired(from, end) {
+		return
+	}
 	kind, p := incident.FaultSlow, d.slowest(from, end)
 	var fault *incident.Fault
 	for n := range s.faults {
@@ -215,6 +218,30 @@ func (d *draft) placeWait(i int) {
 		a.lasts = s.at(end) - a.at - justTime
 	}
 	d.add(a)
+}
+
+// placeRetired explains a long join phase by a static member that a deployment stopped, and reports whether one can be the
+// reason. The member is busy for one heartbeat and then stops, so that its session outlasts the phase without a rejoin.
+func (d *draft) placeRetired(from, end int) bool {
+	s := d.story
+	for _, l := range s.lives {
+		f := d.fleetOf(l.process)
+		retired := l.fault != nil && l.fault.Detail == incident.DetailRenamed && d.fate(l) == incident.FaultDeployment
+		stop := slices.IndexFunc(d.acts, func(a act) bool { return a.do == scenario.Stop && a.who == d.member(l.process) })
+		if !retired || stop < 0 || l.from >= from && l.joins || l.until <= end || f.duration(sessionTimeout) < s.at(end)-s.at(from)-onGrid {
+			continue
+		}
+		if at := s.at(from) + f.heartbeat() + time.Second; d.acts[stop].at > at {
+			d.acts[stop].at, d.acts[stop].earliest, d.acts[stop].aims = at, at, -1
+			begins := s.at(from) - longPoll
+			d.add(act{
+				at: begins, do: scenario.Stall, who: d.member(l.process), aims: -1, ends: -1, lasts: at - begins + justTime,
+				note: "assumed: it is shutting down and does not rejoin",
+			})
+		}
+		return true
+	}
+	return false
 }
 
 // gaveUp reports whether a client's own session timer made it rejoin before the coordinator evicted it.

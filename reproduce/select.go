@@ -159,7 +159,7 @@ func (s *story) inherit(earlier []logs.Event) (others []*life) {
 			continue
 		}
 		i := slices.IndexFunc(s.lives, func(l *life) bool {
-			return !l.joins && l.id != "" && (l.id == was.id || was.id == "" && incident.ClientOf(l.id) == string(was.instance))
+			return l.id != "" && (l.id == was.id || !l.joins && was.id == "" && incident.ClientOf(l.id) == string(was.instance))
 		})
 		l := &life{id: was.id, until: -1}
 		if i >= 0 {

@@ -51,7 +51,7 @@ type entry struct {
 // were logged before and after. Where a coordinator loads the group, nothing is added: another one may have logged it.
 func filled(events []logs.Event) []entry {
 	var all []entry
-	last := -1
+	last, filtered := -1, omitsAssignments(events)
 	for i := range events {
 		e := &events[i]
 		if e.Kind == logs.GroupLoaded || ofConsumerGroup(e) { // epochs continue the generations
@@ -60,7 +60,9 @@ func filled(events []logs.Event) []entry {
 		if now, ok := progressOf(e); ok {
 			if last >= 0 {
 				was, _ := progressOf(&events[last])
-				all = append(all, between(events, last, i, was, now)...)
+				if superseded := now == was+2 && was%stages == completing; !superseded || filtered {
+					all = append(all, between(events, last, i, was, now)...)
+				}
 			}
 			last = i
 		}
@@ -70,10 +72,24 @@ func filled(events []logs.Event) []entry {
 	return all
 }
 
+// omitsAssignments reports whether several join phases ended, and no line shows either an assignment or a wait for one.
+func omitsAssignments(events []logs.Event) bool {
+	phases := 0
+	for i := range events {
+		switch e := &events[i]; {
+		case e.Kind == logs.AssignmentReceived, e.Kind == logs.NotSynced, e.Reason == trace.SyncExpired, e.Reason == trace.AppendFailed:
+			return false
+		case e.Kind == logs.Completing:
+			phases++
+		}
+	}
+	return phases > 1
+}
+
 // between returns what a group did that was logged up to one stage and from another one on.
 func between(events []logs.Event, last, next int, was, now progress) []entry {
 	passed := now/stages - was/stages - 1 // rebalances of which nothing was logged
-	if passed > mostUnseen || now == was+2 && (was%stages == completing || events[next].Kind == logs.EmptyGroup) {
+	if passed > mostUnseen || now == was+2 && events[next].Kind == logs.EmptyGroup {
 		return nil
 	}
 	from, to := events[last].At, events[next].At

@@ -54,7 +54,8 @@ func TestFilled(t *testing.T) {
 		want []step // those that are added
 	}{
 		{"nothing is missing", []step{{p, 0}, {c, 1}, {a, 1}, {p, 1}, {e, 2}, {p, 2}, {c, 3}}, nil},
-		{"the assignment never came", []step{{c, 1}, {p, 1}, {c, 2}}, nil},
+		{"the assignment never came", []step{{c, 1}, {p, 1}, {c, 2}, {a, 2}}, nil},
+		{"the log omits all assignments", []step{{c, 1}, {p, 1}, {c, 2}}, []step{{a, 1}}},
 		{"one rebalance", []step{{a, 1}, {p, 2}}, []step{{p, 1}, {c, 2}, {a, 2}}},
 		{"the lines of a join phase", []step{{p, 1}, {a, 2}}, []step{{c, 2}}},
 		{"the beginning of a rebalance", []step{{a, 1}, {c, 2}}, []step{{p, 1}}},
