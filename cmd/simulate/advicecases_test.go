@@ -208,7 +208,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a coordinator move that disturbs nobody", "", `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "40s" }`,
-			"analyze", `no rebalance followed. A planned broker restart needs no fix`,
+			"analyze", `kept its members. A planned broker restart needs no fix`,
 		},
 		{
 			"evictions during failed writes are one incident", `client = "franz-go"`, failedWrites,
@@ -292,6 +292,10 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"kafkajs limits bytes, not records", "client = \"kafkajs\"\nper-record = \"120ms\"\nconfig.eachBatch = true",
 			`{ at = "2m", do = "kill", who = "app-3" }`, "tune --set topic.t.backlog=8000 --set fleet.app.config.auto.offset.reset=earliest",
 			`maxBytesPerPartition: \d+ \* 1024`,
+		},
+		{
+			"a short session timeout is not lowered", `client = "sarama"`, `{ at = "2m", do = "kill", who = "app-3" }`,
+			"run --no-verify", `Fix Find why the process died \([^)]*\)\. (Add|Next)`,
 		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{

@@ -74,10 +74,8 @@ count = 4
 `
 	)
 	event := func(keys string) string { return `event = [{ at = "2m", ` + keys + " }]\n" + group }
-	grep := func(text string) func(string) string {
-		return func(log string) string {
-			return keepLines(log, func(line string) bool { return strings.Contains(line, text) })
-		}
+	grep := func(pattern string) func(string) string {
+		return func(log string) string { return keepLines(log, regexp.MustCompile(pattern).MatchString) }
 	}
 	crashLoop := event(`do = "crash-loop", who = "app-2", up = "40s", down = "10s", until = "8m"`) + "static = true"
 	blocked := "kafka = \"3\"\n" + event(`do = "stall", who = "app-2", for = "9m" }, { at = "3m", do = "scale", who = "app", to = 5`) +
@@ -86,9 +84,7 @@ count = 4
 		"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000"
 	kept := strings.Replace(renamed, "280000", "600000", 1)
 	zone := "kafka = \"3\"\n" + event(`do = "drop", who = ["app-1", "app-2", "app-3"], for = "40s"`) + `client = "sarama"`
-	phasesOnly := func(log string) string {
-		return keepLines(log, regexp.MustCompile("Preparing to|has failed|Stabilized").MatchString)
-	}
+	phasesOnly := grep("Preparing to|has failed|Stabilized")
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
@@ -208,10 +204,32 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			"no fix for a stall that only imitates a wait", kept + "\nconfig.max.poll.interval.ms = 60000",
 			afterStartup, "reproduce", `current[ \d./]+A\) [^l].*StatefulSet`,
 		},
+		{
+			"expiries without the ends of rebalances", event(`do = "restart", who = "app-3", graceful = false, down = "50s", every = "150s", times = 5`),
+			grep("Preparing to rebalance|has failed"), "analyze", `^EVICTION: app lost a member 5 times.* 0-5 healthy`,
+		},
+		{
+			"a startup whose end is filtered out", event(`do = "restart", who = "app-3", down = "5s"`) + "static = true",
+			grep("(?i)rebalance"), "analyze", `^INCONCLUSIVE`,
+		},
+		{
+			"no fault for a missing assignment line", event(`do = "stall", who = "app-1", for = "55s", every = "4m", times = 3`) + `client = "kafkajs"`,
+			grep("(?i)rebalance|Stabilized"), "reproduce", `current +\d(\.\d)?/`,
+		},
+		{
+			"members that only the size of the group shows", `seed = 2
+` + event(`do = "rollout", who = "app", kind = "deployment" }, { at = "20m", do = "rollout", who = "app", kind = "deployment"`) +
+				"client = \"franz-go\"\npod = {}\nboot = \"go\"",
+			grep("Preparing to rebalance|Stabilized"), "reproduce", `deployment`,
+		},
+		{
+			"a harmless move of a consumer group",
+			event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `config.group.protocol = "consumer"`,
+			strings.Clone, "analyze", `kept its members. A planned broker restart needs no fix`,
+		},
+		{"the fix removes the imitated wait too", strings.Replace(renamed, "280000", "300000", 1), strings.Clone, "reproduce", `dynamic membership +\d\.\d `},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
-		{"no assignment line", crashLoop, func(log string) string {
-			return keepLines(log, regexp.MustCompile("rebalance|Stabilized").MatchString)
-		}, "analyze", `Possible cause What would confirm it filtered log`},
+		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{
 			"only the starts of rebalances", event(`do = "rolling-restart", who = "app", down = "10s", gap = "40s"`),
 			grep("Preparing to rebalance"), "analyze", `Cause Restart: 4 members left.* 9 rebalances Fix 1 If no deployment`,

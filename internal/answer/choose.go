@@ -30,6 +30,7 @@ type Case struct {
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
 	StaysOnClose   bool // the client sends no LeaveGroup when it closes
 	Refused        bool // a restarted process failed because its old member still had the instance ID
+	ShortSession   bool // the session timeout is too short to lower
 	NoInitialDelay bool
 	TwoPolls       bool  // a member rejoins only in its second poll
 	GraceExpired   bool  // the kubelet killed a process that was closing
@@ -57,7 +58,7 @@ func (c Case) Fixes() []FixID {
 		add(c.Returned && !c.Static && !c.Killed, CloseOnExit)
 		add(true, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired, RestartSooner)
-		add(c.SessionExpired, LowerSession)
+		add(c.SessionExpired && !c.ShortSession, LowerSession)
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
@@ -67,7 +68,7 @@ func (c Case) Fixes() []FixID {
 		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
 		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage, RaiseSession)
-		add(c.SessionExpired && c.Permanent, LowerSession)
+		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
 		add(c.Fault == Stall, RemoveStall)

@@ -96,6 +96,7 @@ func (x Subject) Case() answer.Case {
 		}
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval)
+		c.ShortSession = f.Plan.Config.SessionTimeout <= shortestSession
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""

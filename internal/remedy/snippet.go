@@ -180,7 +180,8 @@ func Rollout(from, to *scenario.Fleet) []string {
 		step = fmt.Sprintf("One rolling restart, because the consumers already list %s beside %s.",
 			Cooperative, before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
 	case !shared && len(before) > 0 && len(after) > 0:
-		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s.", after[0], before[0])
+		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s. Going straight to the final "+
+			"list makes consumers fail.", after[0], before[0])
 	}
 	steps := []string{step}
 	if to.Static && RefusedAfterCrash(to) {

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	longestSession = 5 * time.Minute // that is ever proposed
-	rebalanceKey   = "rebalance.timeout.ms"
+	shortestSession = 20 * time.Second // that is ever proposed
+	longestSession  = 5 * time.Minute  // likewise
+	rebalanceKey    = "rebalance.timeout.ms"
 )
 
 // HangWarning is the condition for a longer poll interval after a stall, which can stand for slow work or for a hang.
@@ -45,7 +46,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Cost = "A crash then takes up to " + Span(d) + " to detect."
 		return when(z.SessionExpired && !z.Permanent && d <= longestSession, p)
 	case answer.LowerSession:
-		floor := max(20*time.Second, 3*heartbeat)
+		floor := max(shortestSession, 3*heartbeat)
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession {
 			floor = max(floor, answer.DefaultSession)
 		}
@@ -174,4 +175,3 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		changes: both(fleets, overridden),
 	}
 }
-
