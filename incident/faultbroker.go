@@ -20,10 +20,11 @@ const LateJoin = 3500 * time.Millisecond
 const BrokerLag = 2 * time.Second
 
 const (
-	prompt       = 2 * time.Second        // a running, connected client reacts within this time
-	simultaneous = 200 * time.Millisecond // between two lines about the same event
-	rolloutStep  = 5 * time.Minute        // between the restarts of one deployment
-	goneForGood  = 30 * time.Minute       // a client ID that returns later is taken for a new consumer
+	prompt           = 2 * time.Second        // a running, connected client reacts within this time
+	simultaneous     = 200 * time.Millisecond // between two lines about the same event
+	rolloutStep      = 5 * time.Minute        // between the restarts of one deployment
+	newMemberTimeout = 5 * time.Minute        // for which a new member may wait in its first join phase
+	goneForGood      = 30 * time.Minute       // a client ID that returns later is taken for a new consumer
 )
 
 // classifier explains the symptoms in a broker log, with the help of client logs.
@@ -37,24 +38,26 @@ type classifier struct {
 	removed   map[wire.MemberID]bool
 	fenced    map[wire.MemberID]bool
 	reasoned  bool          // members give reasons, as only Java and franz-go do
+	filtered  bool          // the log omits the assignments, so it may omit evictions too
 	rejoin    time.Duration // how long the slowest library that the members may use takes to rejoin
 
 	completed, preparing, loaded int // the latest clue of each kind; -1
 	faults                       []Fault
 }
 
-func classify(all []clue, clients []*clientLog, members int) *classifier {
+func classify(all []clue, clients []*clientLog, members int, filtered bool) *classifier {
 	c := &classifier{
 		clues: all, clients: clients, logOf: map[wire.MemberID]*clientLog{}, added: map[wire.MemberID]int{}, newcomers: map[string][]int{},
 		reasons: map[wire.MemberID]string{}, removed: map[wire.MemberID]bool{}, fenced: map[wire.MemberID]bool{},
-		completed: -1, preparing: -1, loaded: -1,
+		completed: -1, preparing: -1, loaded: -1, filtered: filtered,
 	}
 	c.index()
 	empty := false
 	for i, e := range all {
 		open := c.preparing > c.completed && all[c.preparing].generation >= 0
 		begins := e
-		if e.kind == logs.MemberFailed && i+1 < len(all) && elapsed(e.at, all[i+1].at) < simultaneous {
+		joinTimedOut := open && (elapsed(all[c.preparing].at, e.at)-newMemberTimeout).Abs() < simultaneous
+		if e.kind == logs.MemberFailed && !joinTimedOut && i+1 < len(all) && elapsed(e.at, all[i+1].at) < simultaneous {
 			begins = all[i+1] // an expiry is logged just before its rebalance
 		}
 		if open && begins.kind == logs.Preparing && begins.generation > all[c.preparing].generation {
@@ -476,7 +479,7 @@ func (c *classifier) joinPhase(end int) {
 		}
 	}
 	f.conclude("A rebalance waited "+roughly(took)+" for a member to rejoin.", FaultSlow, FaultPause, FaultNetwork)
-	if len(c.added) == 0 && len(c.removed) == 0 && begin.member == "" { // such a log would not show an eviction
+	if c.filtered || len(c.added) == 0 && len(c.removed) == 0 && begin.member == "" { // such a log may not show an eviction
 		f.Kinds = []FaultKind{FaultSlow, FaultCrash, FaultPause}
 	}
 	for _, l := range c.clients {

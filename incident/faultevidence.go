@@ -181,7 +181,7 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
-	c := classify(g.clues.ofBroker(g.course.allStatic), clients, g.members)
+	c := classify(g.clues.ofBroker(g.course.allStatic), clients, g.members, g.course.assignments == assignmentsOmitted)
 	pending := slices.DeleteFunc(g.pendingRevocations(), func(c change) bool { return !c.blocked() })
 	all := slices.Concat(c.faults, c.consumerFaults(slices.Concat(g.clues.changes.list(), pending), g.course.last))
 	all = g.stored.revise(all, c)

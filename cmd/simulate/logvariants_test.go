@@ -228,6 +228,10 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			strings.Clone, "analyze", `kept its members. A planned broker restart needs no fix`,
 		},
 		{"the fix removes the imitated wait too", strings.Replace(renamed, "280000", "300000", 1), strings.Clone, "reproduce", `dynamic membership +\d\.\d `},
+		{
+			"a wait in a log without evictions", event(`do = "kill", who = "app-2"`) + "pod = {}",
+			grep("Preparing to rebalance|Stabilized"), "analyze", `^STUCK.*confirm it slow processing .* crash the client log ends`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{
