@@ -117,12 +117,12 @@ func (s *Search) describeAdvice(best *candidate) {
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
 	stalls := s.cause != nil && s.cause.Blame.Fault == answer.Stall // only a production search has a cause
-	if stalls && s.exposure(now).Poll.Failure {
+	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
 	scriptsStall := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })
 	if s.cause != nil && scriptsStall && applies(answer.RaisePoll) {
-		r.Warnings = append(r.Warnings, remedy.HangWarning)
+		r.Warnings = slices.Insert(r.Warnings, 0, remedy.HangWarning) // it decides whether to apply the result
 	}
 	if objection := safety.Objection(now, then); objection != "" {
 		r.Warnings = append(r.Warnings, "Unsafe: "+objection+".")

@@ -297,6 +297,10 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a short session timeout is not lowered", `client = "sarama"`, `{ at = "2m", do = "kill", who = "app-3" }`,
 			"run --no-verify", `Fix Find why the process died \([^)]*\)\. (Add|Next)`,
 		},
+		{
+			"the condition for a longer poll interval comes first", `client = "librdkafka"` + "\nconfig.max.poll.interval.ms = 120000",
+			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `Warning Raise the poll interval only if`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -232,6 +232,11 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			"a wait in a log without evictions", event(`do = "kill", who = "app-2"`) + "pod = {}",
 			grep("Preparing to rebalance|Stabilized"), "analyze", `^STUCK.*confirm it slow processing .* crash the client log ends`,
 		},
+		{
+			"members of a consumer group that expire together",
+			event(`do = "drop", who = ["app-1", "app-2"], for = "90s"`) + `config.group.protocol = "consumer"`,
+			afterStartup, "analyze", `check what they share`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{

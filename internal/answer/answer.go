@@ -126,7 +126,7 @@ type Group struct {
 	Also     string // the other findings and remarks, in brief
 	Others   string // only the names of the other faults
 	Try      int    // the index of the simulated option to try, or -1
-	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions, or -1
+	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions or fatal errors, or -1
 }
 
 // Run is the answer for a whole run.

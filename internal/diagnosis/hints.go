@@ -23,6 +23,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return ""
 	}
 	switch {
+	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
+		return "Other members expired at the same time, so check what they share: a node, a zone or the network."
 	case m.Instance == "" && d.retriedJoin(m):
 		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."
 	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow), f.UsesConsumerProtocol(),
@@ -36,6 +38,14 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
 	}
 	return ""
+}
+
+// expiredWithOthers reports whether another session expired within the default heartbeat interval of a consumer group.
+func (d *diagnoser) expiredWithOthers(f *incident.Fault) bool {
+	const heartbeatInterval = 5 * time.Second
+	return f.Symptom == incident.SymptomExpired && slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
+		return o.Symptom == f.Symptom && o.Member != f.Member && o.At.Sub(f.At).Abs() <= heartbeatInterval
+	})
 }
 
 // rebalanceAt returns the fully logged rebalance that was in progress at a time, or nil.

@@ -58,7 +58,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
 		first.Findings = slices.Clone(first.Findings)
 		first.Findings[0].Summary = healthySummary(g)
-		if len(all) > 1 { // the list of routine events says more than the cause of one
+		if len(all) > 1 && first.Findings[0].Candidates == nil { // the list of routine events says more than the cause of one
 			first.Findings[0].Cause = ""
 		}
 	}
@@ -221,6 +221,8 @@ func (d *diagnoser) title(f *finding.Finding) string {
 		return "repeated starts and stops"
 	case f.Title != "":
 		return f.Title
+	case f.Name == "" && !d.eventful() && d.fault(incident.SymptomCoordinator) != nil:
+		return incident.FaultCoordinator.Title()
 	case f.Name == "" && (!d.eventful() || d.Samples != nil && d.Samples.Rebalances+d.Count == 0):
 		return "no rebalance"
 	case f.Name == "" && f.Verdict == finding.NoProblem:

@@ -326,7 +326,7 @@ func priceWords(c *explain.Chain) string {
 		words = append(words, stopsWords(c.Rebalance.Stopped))
 	}
 	if c.Idle >= time.Second { // shorter ones come with every eager rebalance
-		words = append(words, "no consumer was working for "+textfmt.Duration(c.Idle))
+		words = append(words, "no consumer had partitions for "+textfmt.Duration(c.Idle))
 	}
 	if c.Downtime > 0 {
 		words = append(words, textfmt.PartitionMinutes(c.Downtime)+" partition-minutes of downtime")
