@@ -54,14 +54,8 @@ func classify(all []clue, clients []*clientLog, members int, filtered bool) *cla
 	c.index()
 	empty := false
 	for i, e := range all {
-		open := c.preparing > c.completed && all[c.preparing].generation >= 0
-		begins := e
-		joinTimedOut := open && (elapsed(all[c.preparing].at, e.at)-newMemberTimeout).Abs() < simultaneous
-		if e.kind == logs.MemberFailed && !joinTimedOut && i+1 < len(all) && elapsed(e.at, all[i+1].at) < simultaneous {
-			begins = all[i+1] // an expiry is logged just before its rebalance
-		}
-		if open && begins.kind == logs.Preparing && begins.generation > all[c.preparing].generation {
-			c.completed, empty = c.preparing, false // the log omits the end of the previous rebalance
+		if c.followsUnloggedEnd(i) {
+			c.completed, empty = c.preparing, false
 		}
 		if symptom, ok := e.removal(); ok {
 			c.removal(i, symptom)
@@ -90,6 +84,19 @@ func classify(all []clue, clients []*clientLog, members int, filtered bool) *cla
 	suspectSlow(c.faults)
 	c.noteRollouts(members)
 	return c
+}
+
+// followsUnloggedEnd reports whether a clue begins a rebalance although the log omits the end of the previous one.
+func (c *classifier) followsUnloggedEnd(i int) bool {
+	if c.preparing <= c.completed || c.clues[c.preparing].generation < 0 {
+		return false
+	}
+	open, e := c.clues[c.preparing], c.clues[i]
+	joinTimedOut := (elapsed(open.at, e.at) - newMemberTimeout).Abs() < simultaneous
+	if e.kind == logs.MemberFailed && !joinTimedOut && i+1 < len(c.clues) && elapsed(e.at, c.clues[i+1].at) < simultaneous {
+		e = c.clues[i+1] // an expiry is logged just before its rebalance
+	}
+	return e.kind == logs.Preparing && e.generation > open.generation
 }
 
 func (c *classifier) index() {

@@ -33,12 +33,16 @@ func (c *classifier) shareReturn() {
 	}
 	for i := range c.faults {
 		f := &c.faults[i]
+		if f.Symptom != SymptomExpired || f.Successor != "" || c.logOf[f.Member] != nil {
+			continue
+		}
 		peer := slices.IndexFunc(c.faults, func(o Fault) bool {
 			return o.Symptom == SymptomExpired && o.Successor != "" && o.Until > o.At && elapsed(o.At, f.At).Abs() < LateJoin
 		})
-		if peer >= 0 && f.Symptom == SymptomExpired && f.Successor == "" && c.logOf[f.Member] == nil {
+		if peer >= 0 {
 			o := &c.faults[peer]
-			f.Evidence = f.subject() + " was evicted together with " + o.Client + ", which returned. This log does not name all members that join."
+			f.Evidence = f.subject() + " was evicted together with " + o.Client + ", which returned. " +
+				"This log does not name all members that join."
 			f.Kinds, f.Detail, f.Until, f.Also = o.Kinds, o.Detail, o.Until, []FaultKind{FaultCrash}
 		}
 	}

@@ -228,7 +228,8 @@ func (d *draft) placeRetired(from, end int) bool {
 		f := d.fleetOf(l.process)
 		retired := l.fault != nil && l.fault.Detail == incident.DetailRenamed && d.fate(l) == incident.FaultDeployment
 		stop := slices.IndexFunc(d.acts, func(a act) bool { return a.do == scenario.Stop && a.who == d.member(l.process) })
-		if !retired || stop < 0 || l.from >= from && l.joins || l.until <= end || f.duration(sessionTimeout) < s.at(end)-s.at(from)-onGrid {
+		outlasts := (l.from < from || !l.joins) && l.until > end && f.duration(sessionTimeout) >= s.at(end)-s.at(from)-onGrid
+		if !retired || !outlasts || stop < 0 {
 			continue
 		}
 		if at := s.at(from) + f.heartbeat() + time.Second; d.acts[stop].at > at {

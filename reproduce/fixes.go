@@ -88,7 +88,7 @@ func addresses(p *remedy.Proposal, same []incident.Fault) bool {
 	})
 }
 
-// assumesSlow reports whether a draft takes a logged fault for slow processing. Its stalls otherwise only imitate waits.
+// assumesSlow reports whether a draft takes a logged fault for slow processing.
 func (d *draft) assumesSlow() bool {
 	return slices.ContainsFunc(d.story.faults, func(f incident.Fault) bool { return d.choices.pick(&f) == incident.FaultSlow })
 }
@@ -119,12 +119,13 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		return current, nil, nil
 	}
 	worst := drafts[0].story.ranked
+	stallsImitateWaits := len(worst) > 0 && !slices.ContainsFunc(drafts, (*draft).assumesSlow)
 	for _, p := range remedy.Propose(faults...) {
 		// Logs do not show how long a normal batch takes. Under the consumer protocol, a restart stops no other member.
 		if p.Removal || p.ID == answer.LowerPoll || p.ID == answer.Static && subjects[0].Scenario.UsesConsumerProtocol() {
 			continue
 		}
-		if len(worst) > 0 && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) && !slices.ContainsFunc(drafts, (*draft).assumesSlow) {
+		if stallsImitateWaits && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) {
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}

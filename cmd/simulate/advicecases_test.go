@@ -285,8 +285,9 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"run", `Cause app-2 slept in the error handler.*from this cause, plus [\d.]+ without progress`,
 		},
 		{
-			"a loop outranks the stop that built its backlog", "per-record = \"100ms\"\nconfig.max.poll.interval.ms = 45000",
-			`{ at = "1m", do = "stop", who = "app" }, { at = "150s", do = "start", who = "app" }`, "run", `^REBALANCE LOOP`,
+			"a loop outranks the stop that built its backlog", `per-record = "800ms"`,
+			`{ at = "5m", do = "stop", who = "app" }, { at = "25m", do = "start", who = "app" }`,
+			"run --no-verify --set duration=80m --set topic.t.rate=3/s", `^REBALANCE LOOP`,
 		},
 		{
 			"kafkajs limits bytes, not records", "client = \"kafkajs\"\nper-record = \"120ms\"\nconfig.eachBatch = true",

@@ -217,17 +217,34 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			grep("(?i)rebalance|Stabilized"), "reproduce", `current +\d(\.\d)?/`,
 		},
 		{
-			"members that only the size of the group shows", `seed = 2
-` + event(`do = "rollout", who = "app", kind = "deployment" }, { at = "20m", do = "rollout", who = "app", kind = "deployment"`) +
-				"client = \"franz-go\"\npod = {}\nboot = \"go\"",
-			grep("Preparing to rebalance|Stabilized"), "reproduce", `deployment`,
+			"an earlier member among unnamed joins", `brokers = { count = 3, append = "acks-all" }
+topic = [{ name = "emails", partitions = 32 }]
+event = [{ at = "2m", do = "rollout", who = "mailer", kind = "deployment", every = "20m", times = 2 }]
+fleet = [{ name = "mailer", client = "franz-go", topics = ["emails"], count = 8, boot = "go", start.every = "300ms", pod.liveness = {} }]`,
+			grep("Preparing to rebalance|Stabilized"), "reproduce", `REPRODUCED: deployment`,
 		},
 		{
 			"a harmless move of a consumer group",
 			event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `config.group.protocol = "consumer"`,
 			strings.Clone, "analyze", `kept its members. A planned broker restart needs no fix`,
 		},
-		{"the fix removes the imitated wait too", strings.Replace(renamed, "280000", "300000", 1), strings.Clone, "reproduce", `dynamic membership +\d\.\d `},
+		{
+			"the fix removes the imitated wait too", `kafka = "3"
+topic = [{ name = "ledger", partitions = 18, rate = "100/s" }]
+event = [{ at = "10m", do = "rollout", who = "posting", kind = "deployment" }]
+[[fleet]]
+name = "posting"
+client = "java-3.9"
+topics = ["ledger"]
+count = 6
+static = true
+per-record = "5ms"
+boot = "jvm-half-cpu"
+start.every = "500ms"
+pod = {}
+config.session.timeout.ms = 300000`,
+			strings.Clone, "reproduce", `dynamic membership +\d\.\d `,
+		},
 		{
 			"a wait in a log without evictions", event(`do = "kill", who = "app-2"`) + "pod = {}",
 			grep("Preparing to rebalance|Stabilized"), "analyze", `^STUCK.*confirm it slow processing .* crash the client log ends`,

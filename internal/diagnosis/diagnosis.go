@@ -309,16 +309,20 @@ func (d *diagnoser) coordinatorLost() findings {
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
-	case len(d.Clients) == 0 && !slices.ContainsFunc(d.Faults, d.disruptiveMove) && (d.State == incident.Stable || d.Consumer):
+	case f != nil && d.unharmedByMoves():
 		e.Cause += " The log does not show how long that took, but the group kept its members. A planned broker restart needs no fix."
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }
 
-// disruptiveMove reports whether a fault is a move of the coordinator that a member's fault or a rebalance followed.
-func (d *diagnoser) disruptiveMove(f incident.Fault) bool {
-	return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
+// unharmedByMoves reports whether a broker's log shows that the group kept its members and settled whenever it was loaded.
+func (d *diagnoser) unharmedByMoves() bool {
+	disruptive := func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
+	}
+	settled := d.State == incident.Stable || d.Consumer // its log does not show that state
+	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, disruptive)
 }
 
 func (d *diagnoser) unreachable() findings {

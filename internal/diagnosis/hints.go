@@ -43,7 +43,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 // expiredWithOthers reports whether another session expired within the default heartbeat interval of a consumer group.
 func (d *diagnoser) expiredWithOthers(f *incident.Fault) bool {
 	const heartbeatInterval = 5 * time.Second
-	return f.Symptom == incident.SymptomExpired && slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
+	unplanned := f.Symptom == incident.SymptomExpired && f.Kinds[0] != incident.FaultDeployment
+	return unplanned && slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
 		return o.Symptom == f.Symptom && o.Member != f.Member && o.At.Sub(f.At).Abs() <= heartbeatInterval
 	})
 }

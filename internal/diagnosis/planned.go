@@ -166,8 +166,13 @@ func (d *diagnoser) replacementsJoined() bool {
 
 // onlyJoins reports whether new members explain all epochs of a consumer group. No cause counts such joins.
 func (d *diagnoser) onlyJoins() bool {
-	joined := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool { return m.Joined < d.From || m.Left != logs.NoTime })
-	return d.Consumer && len(d.Causes) == 0 && d.EpochCount > 0 && len(joined) >= d.EpochCount
+	joins := 0
+	for i := range d.Fleet {
+		if m := &d.Fleet[i]; m.Joined >= d.From && m.Left == logs.NoTime {
+			joins++
+		}
+	}
+	return d.Consumer && len(d.Causes) == 0 && d.EpochCount > 0 && joins >= d.EpochCount
 }
 
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.

@@ -182,7 +182,8 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	a.Try = best(advice, lead, func(o runner.Option) bool { return o.Effect == answer.Helps })
 	if a.Next = a.Try; a.Try < 0 {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
-			return o.Effect == answer.TradeOff && (o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures)
+			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
+			return o.Effect == answer.TradeOff && spares
 		})
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.

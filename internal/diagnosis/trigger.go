@@ -1,0 +1,123 @@
+package diagnosis
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/sim/metrics"
+	"simulate/sim/trace"
+)
+
+// trigger explains why a group rebalances.
+func (d *diagnoser) trigger() finding.Explanation {
+	c, stop := d.mainCause(), d.fault(incident.SymptomLeft, incident.SymptomReplaced)
+	restart := d.worst(func(f *incident.Fault) bool { return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) })
+	joins, left := c != nil && c.Kind == incident.NewMembers, d.cause(incident.Restarts, incident.Departures)
+	if joins && stop != nil && left != nil && 2*left.Rebalances >= c.Rebalances {
+		c = left // the new members replace those that left
+	}
+	switch {
+	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
+		return d.unknownTrigger()
+	case c.Kind == incident.SessionTimeouts:
+		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
+	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
+		return d.fromFault(restart, false)
+	case isChange(c.Kind) && d.swings != "":
+		return d.autoscaling(c, stop)
+	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
+		if stop.Kinds[0] == incident.FaultSlow { // its evidence says why
+			return d.fromFault(stop, false)
+		}
+		return d.undecided(d.fromCause(c, false), stop.Kinds...)
+	case c.Kind == incident.NewMembers && !d.ClientView:
+		if client, n := d.rejoiner(); 2*n > c.Rebalances && n > 2 {
+			return d.rejoining(c, client, n)
+		}
+	}
+	return d.fromCause(c, false)
+}
+
+// rejoiner returns the client ID that started the most rebalances by joining, if the log has no end of any join phase. Such a
+// log is filtered, so it may lack the evictions too.
+func (d *diagnoser) rejoiner() (client string, most int) {
+	joins := map[string]int{}
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		if _, ended := r.Join(); ended {
+			return "", 0
+		}
+		if id := incident.ClientOf(r.Member); r.Reason == trace.MemberJoined && id != "" {
+			if joins[id]++; joins[id] > most {
+				client, most = id, joins[id]
+			}
+		}
+	}
+	return client, most
+}
+
+// rejoining lists the candidates for a client ID that keeps joining in a filtered log.
+func (d *diagnoser) rejoining(c *incident.Cause, client string, joins int) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
+		"%s joined with a new member ID %s. The log seems filtered, so it may lack evictions: search for the group's name instead.",
+		client, metrics.Times(joins))}
+	offer(&e, "crash loop", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
+	offer(&e, "scale-up", "several pods share that client ID", d.client.fixes(answer.ScaleInSteps))
+	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+	return e
+}
+
+// autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
+func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true}
+	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
+	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
+	}
+	offer(&e, "short-lived consumers", "new consumers in running processes", d.client.fixes(answer.KeepConsumer))
+	return e
+}
+
+// swings describes a group that repeatedly grows by several members and shrinks again without an eviction. It returns ""
+// for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only if they are
+// many, and double the group's first size.
+func swings(g *incident.Group) string {
+	const held, leastStep, leastCycles, leastBriefCycles = time.Minute, 2, 2, 4
+	var all, sizes []int
+	for i := range g.Rebalances {
+		if r := &g.Rebalances[i]; r.Members > 0 {
+			if all = append(all, r.Members); i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held {
+				sizes = append(sizes, r.Members)
+			}
+		}
+	}
+	if len(all) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
+		return ""
+	}
+	cycles := cyclesOf(sizes, leastStep)
+	if cycles < leastCycles {
+		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
+			return ""
+		}
+	}
+	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
+		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+}
+
+// cyclesOf counts how often a size rises by at least a step, and falls by as much.
+func cyclesOf(sizes []int, step int) (cycles int) {
+	low, high := math.MaxInt, 0
+	for _, size := range sizes {
+		if high = max(high, size); high-low >= step && high-size >= step {
+			cycles, low, high = cycles+1, size, size
+		} else if size < low {
+			low, high = size, size
+		}
+	}
+	return cycles
+}
