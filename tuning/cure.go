@@ -98,14 +98,17 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	return impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group())) == answer.Harmful
 }
 
-// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, or a network fault
-// so long that its partitions should fail over.
+// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a stall that
+// blocks a rebalance, or a network fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	return fault == answer.OffsetsWrites || fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
+	if fault == answer.OffsetsWrites || fault == answer.Stall && s.cause.Blame.Blocking {
+		return true
+	}
+	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
 		return e.Do == scenario.Drop && remedy.Affects(&e, f) && answer.IsOutage(e.For.Quantile(0.5), f.Plan.Config.HeartbeatInterval)
 	})
 }

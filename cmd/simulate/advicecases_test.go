@@ -97,7 +97,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"a deployment that loses members", oneAssignor, switchAssignor, "analyze", `^INCONCLUSIVE: app shrank from 4 members to 1.*new consumers fail`},
 		{"a deployment that loses members, in reproduce", oneAssignor, switchAssignor, "reproduce", `now has only 1.*logs of the new consumers`},
 		{"a stall may be a hang", kip848 + "config.max.poll.interval.ms = 60000", hang, "run", `only if the stall is slow work`},
-		{"a stall may be a hang, in tune", kip848 + "config.max.poll.interval.ms = 60000", hang, "tune", `only if the stall is slow work`},
+		{"a stall may be a hang, in tune", kip848 + "config.max.poll.interval.ms = 60000", hang, "tune", `Warning Allow .* only if the stall is slow`},
 		{
 			"an outage should fail over", "", `{ at = "2m", do = "drop", who = "app-1", for = "80s" }`,
 			"run", `Fix Fix the network fault: check firewalls, proxies and idle timeouts. Option`,
@@ -299,8 +299,8 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"run --no-verify", `Fix Find why the process died \([^)]*\)\. (Add|Next)`,
 		},
 		{
-			"the condition for a longer poll interval comes first", `client = "librdkafka"` + "\nconfig.max.poll.interval.ms = 120000",
-			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `Warning Raise the poll interval only if`,
+			"no longer poll interval for a stall that blocks a rebalance", `client = "librdkafka"` + "\nconfig.max.poll.interval.ms = 120000",
+			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `rebalances would then wait for it.* max.poll.interval.ms 2m 2m `,
 		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{

@@ -116,6 +116,7 @@ type Blame struct {
 	Downtime         time.Duration
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	HealthyEvictions int
+	Blocking         bool // a rebalance was stuck on it
 }
 
 // Group is the answer for one consumer group.

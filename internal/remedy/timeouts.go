@@ -17,7 +17,7 @@ const (
 )
 
 // HangWarning is the condition for a longer poll interval after a stall, which can stand for slow work or for a hang.
-const HangWarning = "Raise the poll interval only if the stall is slow work. " +
+const HangWarning = "Allow more time between polls only if the stall is slow work. " +
 	"If the consumer hangs, its eviction frees its partitions."
 
 // RequestKey is the setting that a short session timeout of a Java consumer needs lowered too.
