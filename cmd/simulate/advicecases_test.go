@@ -302,6 +302,19 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"no longer poll interval for a stall that blocks a rebalance", `client = "librdkafka"` + "\nconfig.max.poll.interval.ms = 120000",
 			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `rebalances would then wait for it.* max.poll.interval.ms 2m 2m `,
 		},
+		{
+			"members that retry commits have no short timeout", `client = "kafka-python"`,
+			`{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "4m" },
+{ at = "160s", do = "restart", who = "app-2", down = "10s" }`, "run", `^STUCK.* Cause Writes to __consumer_offsets`,
+		},
+		{
+			"a deployment that empties the group", "", `{ at = "2m", do = "restart", who = "app", down = "2s" }`,
+			"analyze", `took 6s in total. The group was empty in between`,
+		},
+		{
+			"a scale-up after a complete deployment", "pod = {}", `{ at = "1m", do = "rollout", who = "app", kind = "deployment" },
+{ at = "7m", do = "scale", who = "app", to = 6 }`, "analyze", `it needs no fix. (Routine|Collect)`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -254,6 +254,14 @@ config.session.timeout.ms = 300000`,
 			event(`do = "drop", who = ["app-1", "app-2"], for = "90s"`) + `config.group.protocol = "consumer"`,
 			afterStartup, "analyze", `check what they share`,
 		},
+		{
+			"an early eviction does not explain a long wait", `kafka = "3"
+topic = [{ name = "t", partitions = 8, rate = "20/s" }]
+fleet = [{ name = "app", client = "kafka-python", topics = ["t"], count = 4, start.every = "500ms", per-record = "10ms" }]
+event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "4m" },
+  { at = "160s", do = "restart", who = "app-2", down = "10s" }]`,
+			afterStartup, "analyze", `Cause A rebalance waited.*slow offset commits`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{

@@ -248,6 +248,9 @@ func (d *diagnoser) stuck() findings {
 // blocker returns the fault that a rebalance waited for: that of its last missing member, or else the most serious one meanwhile.
 func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 	var found *incident.Fault
+	endedByRejoin := !d.ClientView && slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomLateJoin && f.At == s.Since
+	})
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		during := f.At > s.Since.Add(time.Second) || f.At >= s.Since && f.Symptom >= incident.SymptomLateJoin
@@ -256,6 +259,7 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		noticedLater := showsLater && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
 		switch {
 		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
+		case endedByRejoin && removal(f) && s.Until.Sub(f.At) > s.For()/2: // most of the wait was for another member
 		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:
 			return f
 		case !during || f.At > s.Until.Add(time.Second) && !noticedLater:

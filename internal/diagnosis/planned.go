@@ -109,6 +109,9 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 	if total > 0 {
 		e.Cause += fmt.Sprintf(" The rebalances took %s in total.", rounded.Duration(total))
 	}
+	if slices.ContainsFunc(d.Rebalances, d.refills) {
+		e.Cause += " The group was empty in between, so all consumption stopped."
+	}
 	if f := d.fault(incident.SymptomReplaced); f != nil && d.LeaveCount == 0 && len(d.Clients) == 0 && !d.Consumer {
 		e.Candidates = []finding.Candidate{ // a static member also gets a new ID after a poll timeout
 			{Cause: incident.FaultDeployment.Title(), Check: incident.FaultDeployment.Check()},
@@ -116,7 +119,7 @@ func (d *diagnoser) plannedChange() *finding.Explanation {
 		}
 	}
 	e.Cause += " If it was planned, it needs no fix."
-	if e.Name == incident.Restarts.String() && stopped < d.Members { // a deployment replaces all
+	if e.Name == incident.Restarts.String() && stopped < d.Members-d.addedLater() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
 	}
 	return &e
@@ -162,6 +165,24 @@ func (d *diagnoser) replacementsJoined() bool {
 		near := m.Joined > from.Add(-betweenChanges) && m.Joined < to.Add(betweenChanges)
 		return near && (m.Joined > from || m.Joined > newestStopped.Add(startTogether))
 	})
+}
+
+// refills reports whether a rebalance forms the group again soon after its last member left.
+func (d *diagnoser) refills(r incident.Rebalance) bool {
+	return r.From == incident.Empty && slices.ContainsFunc(d.Rebalances, func(last incident.Rebalance) bool {
+		return last.Ended == metrics.Emptied && last.Until <= r.At && r.At.Sub(last.Until) < cheapChange
+	})
+}
+
+// addedLater counts the members that joined long after the last graceful stop, and so replace none.
+func (d *diagnoser) addedLater() (n int) {
+	stops := d.gracefulStops()
+	for i := range d.Fleet {
+		if d.Fleet[i].Joined > stops[len(stops)-1].At.Add(betweenChanges) {
+			n++
+		}
+	}
+	return n
 }
 
 // onlyJoins reports whether new members explain all epochs of a consumer group. No cause counts such joins.
@@ -268,7 +289,7 @@ func (d *diagnoser) rebalancingTime() (total, worst time.Duration) {
 		if i > 0 && r.At.Sub(d.Rebalances[i-1].Until) > betweenChanges {
 			series = 0
 		}
-		if !r.IsStartup() {
+		if !r.IsStartup() || d.refills(*r) {
 			total, series = total+r.For(), series+r.For()
 			worst = max(worst, series)
 		}

@@ -28,6 +28,9 @@ var linkFaults = map[string]answer.Fault{
 	trace.CauseLoading: answer.Coordinator, trace.CauseDeadBroker: answer.Coordinator,
 }
 
+// mimics has the fault that a member seems to have while a broker fault lasts. Retried commits delay its heartbeats.
+var mimics = map[answer.Fault]answer.Fault{answer.Coordinator: answer.Network, answer.OffsetsWrites: answer.ShortTimeout}
+
 // Blocker returns the link that blocked a stuck rebalance longest. It is zero if the trace does not say.
 func Blocker(s *metrics.Stuck) (longest trace.Link) {
 	type identity struct {
@@ -78,7 +81,7 @@ func (l *ledger) blocker(s *metrics.Stuck) *Occurrence {
 	if kind == answer.Startup && ownFault {
 		earlier = l.startup
 	}
-	if earlier != nil && (earlier.Kind == kind || !ownFault || kind == answer.Network && earlier.Kind == answer.Coordinator) {
+	if earlier != nil && (earlier.Kind == kind || !ownFault || mimics[earlier.Kind] == kind) {
 		return earlier
 	}
 	return &Occurrence{Kind: cmp.Or(kind, answer.Unknown), Who: link.Who, At: link.Since, Until: link.Until}
