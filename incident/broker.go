@@ -74,6 +74,8 @@ func (g *group) preparing(e *logs.Event, at logs.Instant) {
 	switch {
 	case e.Generation != logs.Unknown && known != logs.Unknown && e.Generation > known, c.state == PreparingRebalance && e.Generation == known:
 		lost = true
+	case c.state == PreparingRebalance && known == logs.Unknown && c.evicted: // an expiry starts no rebalance during another
+		lost = true
 	case c.state == CompletingRebalance && from == Stable: // it was, but the record of the assignment is missing
 		lost = true
 	case c.state == Elsewhere, c.state == Dead:

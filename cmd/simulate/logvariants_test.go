@@ -262,6 +262,26 @@ event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "
   { at = "160s", do = "restart", who = "app-2", down = "10s" }]`,
 			afterStartup, "analyze", `Cause A rebalance waited.*slow offset commits`,
 		},
+		{
+			"the lines of one member", `kafka = "3"
+topic = [{ name = "t", partitions = 8 }]
+event = [{ at = "6m", do = "pause", who = "app-3", for = "14s", every = "7m", times = 3 }]
+fleet = [{ name = "app", client = "sarama", topics = ["t"], count = 4, start.every = "300ms" }]`,
+			grep("app-3"), "analyze", `^EVICTION`,
+		},
+		{
+			"a window that begins with a missing assignment", `kafka = "3"
+topic = [{ name = "t", partitions = 8 }]
+event = [{ at = "2m", do = "freeze-in-assign", who = "app-1", for = "10m" }, { at = "121s", do = "scale", who = "app", to = 4 }]
+[[fleet]]
+name = "app"
+client = "sarama"
+topics = ["t"]
+count = 3
+start.every = "300ms"
+config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
+			afterStartup, "analyze", `^STUCK.*CompletingRebalance`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{
