@@ -282,6 +282,10 @@ start.every = "300ms"
 config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 			afterStartup, "analyze", `^STUCK.*CompletingRebalance`,
 		},
+		{
+			"epochs alone are no all-clear", event(`do = "scale", who = "app", to = 7`) + `config.group.protocol = "consumer"`,
+			strings.Clone, "reproduce", `no fault logged.*cannot show a slow revocation`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{

@@ -78,6 +78,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
 	case len(r.Fixes) == 0 && changedSize(r):
 		return "None was tested: the scenario has only the starts and stops. Add their cause to it, and use simulate run."
+	case r.Routine && r.EpochsOnly:
+		return "This log cannot show a slow revocation: check the group's lag. Otherwise, a planned change" + ifUnplanned
 	case r.Routine:
 		return "A planned change" + ifUnplanned
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:

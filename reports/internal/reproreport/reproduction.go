@@ -146,7 +146,9 @@ func headline(r *reproduce.Reproduction) string {
 			what = r.Causes[0].Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
-	if r.Routine {
+	if r.Routine && r.EpochsOnly {
+		what += " (routine, no fault logged)"
+	} else if r.Routine {
 		what += " (routine, no fault)"
 	}
 	if r.Blocker != nil {
