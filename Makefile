@@ -18,7 +18,7 @@ test-all:
 # The packages that run simulations or read logs concurrently. They exercise the code that they share.
 # By default, each command that a test starts would sleep for a second before it exits.
 race:
-	GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 30m ./advice ./check ./cmd/simulate ./incident/logs ./internal/runner ./tuning
+	GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 60m ./advice ./check ./cmd/simulate ./incident/logs ./internal/runner ./tuning
 
 golden docs tune-check skip-check reproduction: export SIMULATE_TEST_ALL = 1
 

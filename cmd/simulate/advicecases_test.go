@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // Each case gives a small incident to run or tune, or its broker log to reproduce, and checks the advice on the first screen.
@@ -30,7 +32,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 ] }`
 		kip848 = `config.group.protocol = "consumer"` + "\n"
 	)
-	for _, c := range []struct{ name, fleet, events, command, want string }{
+	for _, c := range testenv.Sample([]struct{ name, fleet, events, command, want string }{
 		{
 			"a fix is compared on runs with the incident", `client = "librdkafka"`, stallAndCrash,
 			"reproduce", `cooperative-sticky[ \d./]+helps`,
@@ -320,7 +322,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
 			"run", `^REBALANCE LOOP.*150% of capacity`,
 		},
-	} {
+	}) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir()) // long paths would crowd the screen
 			input := "app.toml"

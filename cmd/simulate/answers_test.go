@@ -113,7 +113,7 @@ func TestWrongAnswersBreakTheLaws(t *testing.T) {
 	if got := checkAnswers(t, seed, nil).breaches; got != nil {
 		t.Fatalf("seed %d breaks a law already: %v", seed, got)
 	}
-	for _, c := range []struct{ kind, output, pattern, replacement string }{
+	for _, c := range testenv.Sample([]struct{ kind, output, pattern, replacement string }{
 		{"1 run names another cause", "run.json", `"kind": "crash"`, `"kind": "pause"`},
 		{"1 run names another member", "run.json", `("members": \[\s*")orders`, `${1}payments`},
 		{"2 page and JSON differ", "run.txt", `(Downtime +)\d`, `${1}77`},
@@ -122,7 +122,7 @@ func TestWrongAnswersBreakTheLaws(t *testing.T) {
 		{"4 advised and harmful", "run.json", `"effect": "helps"`, `"effect": "harmful"`},
 		{"5 analyze states another cause", "analyze", `(?s)"cause": "[a-z-]+",(\s*"sentence": "[^\n]*\s*"candidates": )\[.*?\]`, `"cause": "duplicate-instance",$1[]`},
 		{"5 reproduce omits the cause", "reproduce", `"(crash|restart)"`, `"pause"`},
-	} {
+	}) {
 		t.Run(c.kind, func(t *testing.T) {
 			got := checkAnswers(t, seed, func(output, text string) string {
 				if output != c.output {

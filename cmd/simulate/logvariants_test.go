@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"simulate/internal/drawn"
+	"simulate/internal/testenv"
 )
 
 // keepLines returns the lines of a log that satisfy a condition.
@@ -37,7 +38,7 @@ func TestIncompleteLogsGiveTheSameHeadlines(t *testing.T) {
 		{"without the startup", "4", afterStartup, []uint64{34, 42, 76, 115, 150}},
 	} {
 		t.Run(variant.name, func(t *testing.T) {
-			for _, seed := range variant.seeds {
+			for _, seed := range testenv.Sample(variant.seeds) {
 				want := headlines(t, seed, "4", func(log string) string { return log })
 				if got := headlines(t, seed, variant.kafka, variant.change); got != want {
 					t.Errorf("seed %d: got\n%s\nwant\n%s", seed, got, want)
@@ -88,7 +89,7 @@ count = 4
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
-	for _, c := range []struct {
+	for _, c := range testenv.Sample([]struct {
 		name, scenario string
 		cut            func(string) string
 		command, want  string
@@ -297,7 +298,7 @@ config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 				"client = \"franz-go\"\nstatic = true\nconfig.group.protocol = \"consumer\"",
 			afterStartup, "analyze", `^EVICTION`,
 		},
-	} {
+	}) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			run := &answerCase{t: t, Planted: &drawn.Planted{}}
