@@ -172,16 +172,17 @@ func TestAnalyzeTellsARoutineCoordinatorMoveFromAnOutage(t *testing.T) {
 		return events
 	}
 	for _, c := range []struct {
-		name, client, config string
-		graceful, routine    bool
+		name, client, config, events string
+		routine                      bool
 	}{
-		{"graceful", "java", "", true, true},
-		{"consumer protocol", "librdkafka", consumerProtocol, true, true},
-		{"the members rejoin", "kafka-go", "", true, false},
-		{"no unload is logged", "java", "", false, false},
+		{"graceful", "java", "", eachBroker(true), true},
+		{"consumer protocol", "librdkafka", consumerProtocol, eachBroker(true), true},
+		{"the members rejoin at once", "kafka-go", "", eachBroker(true), true},
+		{"a member rejoins late", "kafka-go", "", eachBroker(true) + eventAt("6m5s", "pause", `who = "app-2"`, `for = "20s"`), false},
+		{"no unload is logged", "java", "", eachBroker(false), false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "1s", false), c.config, eachBroker(c.graceful)))
+			a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "1s", false), c.config, c.events))
 			routine := a.Verdict == "no-problem-found" && len(a.Fixes) == 0 && strings.Contains(a.screen, "no coordinator for at most")
 			if routine != c.routine || !c.routine && a.incidents == 0 {
 				t.Errorf("want routine = %t, got %+v", c.routine, a)
