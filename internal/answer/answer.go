@@ -53,6 +53,9 @@ func (f Fault) Name() string {
 // Planned reports whether operators cause this kind on purpose.
 func (f Fault) Planned() bool { return f == Deployment || f == Scaling || f == Startup }
 
+// Exits reports whether this kind consists in the exit of a process.
+func (f Fault) Exits() bool { return f.Planned() || f == Crash || f == CrashLoop || f == LivenessProbe }
+
 // Effect is the verdict on a simulated fix. It is empty for a fix that was not simulated.
 type Effect string
 

@@ -45,6 +45,7 @@ type group struct {
 	rebalances []*Occurrence // the trigger of each
 	removals   map[moment]*Occurrence
 	errors     map[moment]*Occurrence
+	stranded   map[wire.MemberID]bool // see Removal
 	slowSync   map[string]*Occurrence // faults that wait for a process's next assignment; "" stands for any leader
 
 	startup   *Occurrence
@@ -75,7 +76,7 @@ func (f *Fold) group(name string) *group {
 	if f.groups[name] == nil {
 		f.groups[name] = &group{
 			removals: map[moment]*Occurrence{}, errors: map[moment]*Occurrence{}, initial: map[string]bool{},
-			slowSync: map[string]*Occurrence{}, startup: &Occurrence{Kind: answer.Startup},
+			slowSync: map[string]*Occurrence{}, stranded: map[wire.MemberID]bool{}, startup: &Occurrence{Kind: answer.Startup},
 		}
 	}
 	return f.groups[name]
@@ -289,6 +290,9 @@ func (f *Fold) became(e *trace.Event, g *group) {
 	}
 	if n := len(g.unserved); n > 0 && e.To != wire.Dead {
 		g.unserved[n-1].Until = min(g.unserved[n-1].Until, e.At)
+	}
+	if e.To == wire.Empty && g.removed != nil { // the last member may be lost during another one's rebalance
+		g.trigger(e.At, g.removed)
 	}
 	switch {
 	case e.To == wire.Dead && e.Reason == trace.Unloaded:

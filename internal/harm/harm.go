@@ -52,7 +52,8 @@ func (o *Occurrence) For() time.Duration {
 // Removal is a member that a timeout removed. A member that left after its poll timeout has the Cause trace.Left.
 type Removal struct {
 	metrics.Eviction
-	Of *Occurrence
+	Of       *Occurrence
+	Stranded bool // its process was shut down, and the fault kept it from leaving
 }
 
 // BySession reports whether the session timeout alone removed the member.
@@ -206,7 +207,7 @@ func (l *ledger) chargeEvents() {
 		if f := l.charge(o, weight); e.Healthy && e.Cause == trace.NewMemberExpired && o.Who != "" && o.Who != e.Who {
 			f.Bystanders++
 		} else {
-			f.Removals = append(f.Removals, Removal{e, o})
+			f.Removals = append(f.Removals, Removal{e, o, l.stranded[e.Member]})
 		}
 	}
 	for _, e := range l.summary.FatalErrors() {

@@ -79,7 +79,7 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 }
 
 func (f *Fold) started(e *trace.Event, p *process) {
-	g, fleet := p.group, p.name[:max(0, strings.LastIndex(p.name, "-"))]
+	g, fleet := p.group, p.fleet()
 	g.initial[fleet] = g.initial[fleet] || g.formed == 0
 	switch event := f.events[e.Cause]; {
 	case p.exit != nil && (event == nil || event.Kind != answer.Scaling || event.Verb == string(scenario.Start)):
@@ -134,15 +134,15 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 		p.exit = nil // it was killed while it closed
 	}
 	exit, partitions := p.closing(f, e), p.owned
+	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
 	p.resume(e.At, "")
-	if o := p.keptFromLeaving(e); o != nil {
-		exit = o
-	}
+	exit = cmp.Or(obstacle, exit)
 	for _, id := range slices.Backward(p.members) {
 		if m := f.members[id]; m.gone {
 			m.ended = exit
 		} else {
 			m.outlives(p.group, id, exit, e.At, partitions)
+			p.group.stranded[id] = obstacle != nil
 			partitions = 0
 		}
 	}
@@ -150,15 +150,42 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	p.group.trigger(e.At, exit)
 }
 
-// keptFromLeaving returns the fault because of which a graceful shutdown left a stale member behind, or nil.
-func (p *process) keptFromLeaving(e *trace.Event) *Occurrence {
-	tried := p.leaving || p.stop != nil && e.At.Sub(p.stop.At) >= Noticeable
-	o := cmp.Or(latest(p.faults, e.At), latest(p.group.shared, e.At))
-	if e.Reason != trace.Stopped || !tried || o == nil || o.Kind == answer.Stall {
+// keptFromLeaving returns the fault because of which a planned shutdown left a stale member behind, or nil.
+func (p *process) keptFromLeaving(e *trace.Event, fleet *scenario.Fleet) *Occurrence {
+	c := &fleet.Plan.Config
+	leavesOnClose := !fleet.Static && (c.LeaveOnClose || c.Streams.LeaveGroup)
+	cutShort := fleet.Pod != nil && p.exit.Kind.Planned() && strings.HasSuffix(p.exit.By, gracePeriod)
+	closedSlowly := p.stop != nil && e.At.Sub(p.stop.At) >= Noticeable
+	tried := p.leaving || leavesOnClose || closedSlowly && !cutShort
+	if e.Reason != trace.Stopped && !cutShort || !tried {
 		return nil
+	}
+	// A batch, or a callback that the shutdown itself runs, only shows that the grace period is too short.
+	hung := func(s *span) bool {
+		earlierCallback := s.of.Kind == answer.SlowCallback && e.At.Sub(s.since) > fleet.Pod.Grace
+		return s.until >= e.At && (s.of.Kind == answer.Stall || earlierCallback)
+	}
+	if cutShort {
+		if i := slices.IndexFunc(p.spans, hung); i >= 0 {
+			return p.spans[i].of
+		}
+	}
+	o := cmp.Or(latest(p.faults, e.At), latest(p.group.shared, e.At))
+	if o == nil || o.Kind == answer.Stall || o.Kind == answer.TopicChange {
+		return p.blocker(e.At) // a LeaveGroup waits behind the JoinGroup
 	}
 	return o
 }
+
+// fleetOf returns the fleet of a process, or an empty one if the scenario does not have it.
+func (f *Fold) fleetOf(p *process) *scenario.Fleet {
+	if i := slices.IndexFunc(f.scenario.Fleets, func(fleet scenario.Fleet) bool { return fleet.Name == p.fleet() }); i >= 0 {
+		return &f.scenario.Fleets[i]
+	}
+	return new(scenario.Fleet)
+}
+
+func (p *process) fleet() string { return p.name[:max(0, strings.LastIndex(p.name, "-"))] }
 
 // suffers notes an event that acts on the process.
 func (p *process) suffers(o *Occurrence) {
@@ -290,7 +317,8 @@ func (p *process) blocker(now clock.Time) *Occurrence {
 		return nil
 	}
 	for _, s := range slices.Backward(p.group.spans) {
-		if s.until >= now && now.Sub(s.since) >= Noticeable && !s.joined && s.of.Who != p.name {
+		another := s.of.Who != p.name || s.member != "" // or the stale member of an earlier life
+		if s.until >= now && now.Sub(min(s.since, s.of.At)) >= Noticeable && !s.joined && another {
 			return s.of.root()
 		}
 	}

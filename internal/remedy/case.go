@@ -68,12 +68,14 @@ func (x Subject) Client() answer.Client {
 func (x Subject) Case() answer.Case {
 	fault, worst := x.Fault, x.Fault.Worst()
 	waitedLong := func(r metrics.Rebalance) bool { return r.For() >= harm.Noticeable }
+	// No timeout would have kept a member whose process was shut down.
+	removals := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Stranded })
 	c := answer.Case{
 		Fault:          fault.Kind,
-		SessionExpired: slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.BySession() }),
-		PollExpired:    slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return !r.BySession() }),
+		SessionExpired: slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.BySession() }),
+		PollExpired:    slices.ContainsFunc(removals, func(r harm.Removal) bool { return !r.BySession() }),
 		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
-		Permanent:      len(fault.Removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
+		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
 		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,
 		Returned:   worst.Returned,
 		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),

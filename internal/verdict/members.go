@@ -171,6 +171,9 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	default:
 		activity = who + " last contacted the coordinator at " + at(r.Heard) + "."
 	}
+	if r.Stranded {
+		activity += " " + who + " was shut down meanwhile and could not leave the group."
+	}
 	cause := []string{activity, g.staleMember(fault), g.expiry(r, who), g.slowRevocation(fault)}
 	if r.Cause == trace.NotRejoinedInTime && r.Of.Kind == answer.SlowBatch && g.subject(fault).Case().TwoPolls {
 		cause = append(cause, "With auto-commit, a cooperative Java consumer rejoins only in its second poll, so two batches must fit the timeout.")

@@ -79,6 +79,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		activity, ending = g.initialDelay(w.Stuck, &blocker, ending)
 	case isBacklog(w):
 		activity = happened(w.Of) + " That left a backlog: " + activity
+	case trace.IsDead(blocker.Because) && !w.Of.Kind.Exits():
+		activity = strings.TrimSpace(happened(w.Of) + " " + activity)
 	case trace.IsDead(blocker.Because) && w.Of.By != "":
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
