@@ -88,7 +88,7 @@ func (o *outage) until(at logs.Instant) *outage {
 
 // noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
 // commit before it rejoins. It also marks the undecided expiries and leaves of that time, because some libraries take a new
-// member ID after a failed write.
+// member ID after a failed write, and the restarts without LeaveGroup.
 func noteFailedWrites(all []Fault, latest *outage) {
 	for i := range all {
 		f := &all[i]
@@ -107,6 +107,9 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case (f.Symptom == SymptomExpired || f.Symptom == SymptomLeft) && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
+			case f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) && f.Detail == NoDetail && near:
+				f.Detail = DetailWrites
+				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."
 			}
 		}
 	}

@@ -37,7 +37,8 @@ func (c *classifier) noteRollouts(members int) {
 			continue
 		}
 		for _, f := range leaves {
-			if slices.Contains(f.Kinds, FaultSlow) && f.blocked < slowJoin {
+			undecided := slices.Contains(f.Kinds, FaultSlow) || slices.Equal(f.Kinds, []FaultKind{FaultCoordinator, FaultDeployment})
+			if undecided && f.blocked < slowJoin {
 				f.Evidence = f.subject() + " left the group."
 				f.conclude("The members were replaced one after another, once each.", FaultDeployment)
 				f.Also = []FaultKind{FaultSlow}

@@ -85,6 +85,8 @@ count = 4
 		"static = true\npod = {}\nboot = \"18s\"\nconfig.session.timeout.ms = 280000"
 	kept := strings.Replace(renamed, "280000", "600000", 1)
 	zone := "kafka = \"3\"\n" + event(`do = "drop", who = ["app-1", "app-2", "app-3"], for = "40s"`) + `client = "sarama"`
+	crashAndDeployment := event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m" },
+{ at = "130s", do = "rolling-restart", who = "app", down = "10s", gap = "20s"`) + `client = "aiokafka"`
 	phasesOnly := grep("Preparing to|has failed|Stabilized")
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
@@ -132,6 +134,19 @@ event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "
 		{
 			"a log that begins with a graceful handover", event(`do = "broker-restart", broker = "coordinator(app)", down = "1m"`),
 			afterStartup, "analyze", `kept its members. This needs no fix`,
+		},
+		{"a deployment after a broker's crash", crashAndDeployment, strings.Clone, "analyze", `^COORDINATOR LOST.*Routine Deployment`},
+		{"that deployment in the new coordinator's log", crashAndDeployment, afterStartup, "analyze", `^NO PROBLEM FOUND.*a deployment`},
+		{"that crash in reproduce", crashAndDeployment, strings.Clone, "reproduce", `No consumer setting helps. Instead, check`},
+		{
+			"a deployment while writes fail", event(`do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" },
+{ at = "150s", do = "rolling-restart", who = "app", down = "10s", gap = "20s"`),
+			afterStartup, "analyze", `^BROKER ERROR.*Members app-1`,
+		},
+		{
+			"one member of a deployment does not leave", event(`do = "pause", who = "app-4", for = "100s" },
+{ at = "122s", do = "rollout", who = "app", kind = "statefulset"`) + `pod.kind = "statefulset"`,
+			afterStartup, "analyze", `Other members did leave.*Fix 1 Find why`,
 		},
 		{"old static members that never expire", kept, afterStartup, "analyze", `confirm it deployment with new instance IDs.*StatefulSet`},
 		{"those members in reproduce", kept, afterStartup, "reproduce", `^REPRODUCED: deployment with new instance IDs`},

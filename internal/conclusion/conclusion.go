@@ -90,7 +90,7 @@ func untested(r *reproduce.Reproduction) string {
 		return ""
 	case only(incident.FaultDeployment):
 		return "A planned restart" + ifUnplanned
-	case only(incident.FaultCoordinator):
+	case only(incident.FaultCoordinator), firstCauseDecided(r) && headlineFault(r) == incident.FaultCoordinator:
 		return "No consumer setting helps. Instead, " + repair(r, incident.FaultCoordinator) + "."
 	}
 	return "None of the known fixes applies to this incident and client."

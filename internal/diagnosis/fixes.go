@@ -26,6 +26,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if d.replacementEvicted(f) { // a deployment without close() evicts each consumer only once
 			first = append(first, answer.FindCrash)
 		}
+		x.Killed = d.othersLeft(f)
 	case incident.FaultPause:
 		x.Fault, x.SessionExpired = answer.Pause, !d.anotherMayHaveCrashed(f)
 	case incident.FaultNetwork: // some libraries give up their member ID when the connection fails, whatever the timeout
@@ -73,6 +74,14 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	}
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool { return slices.Contains(first, id) })
 	return c.fixes(append(first, rest...)...)
+}
+
+// othersLeft reports whether other members sent LeaveGroup when they stopped, at about the time of a fault. The application
+// then does close its consumer.
+func (d *diagnoser) othersLeft(f *incident.Fault) bool {
+	return slices.ContainsFunc(d.gracefulStops(), func(o incident.Fault) bool {
+		return o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges
+	})
 }
 
 // replacementEvicted reports whether, among the faults like one, a member's replacement was soon evicted too.

@@ -46,6 +46,8 @@ func (d *diagnoser) frequent() findings {
 	switch counts, unexpected := &d.AnomalyCount, n-d.expectedRebalances(); {
 	case d.planned != nil, d.shrunk != nil: // a deployment explains them
 		return nil
+	case d.coordinatorLost() != nil && len(d.gracefulStops()) > 0 && d.plannedChange(true) != nil: // also beside a broker's failure
+		return nil
 	case d.From == logs.NoTime, d.reconcilingClients(), d.epochLoop() != nil: // not countable
 		return nil
 	case counts[metrics.Frequent] > 0 && unexpected >= d.thresholds.FrequentCount:

@@ -12,6 +12,9 @@ import (
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
 func (d *diagnoser) hint(f *incident.Fault) string {
 	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
+	if slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && f.Detail == incident.NoDetail && d.othersLeft(f) {
+		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
+	}
 	if m == nil || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
 		return ""
 	}

@@ -140,7 +140,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			i = 0
 		}
 		if i < 0 {
-			i, all, faults = len(all), append(all, d.newIncident(title, f.At)), append(faults, nil)
+			i, all, faults = len(all), append(all, d.newIncident(title, d.timeOf(&f))), append(faults, nil)
 		}
 		all[i].Findings = append(all[i].Findings, f)
 		if f.Rank > 0 && !slices.ContainsFunc(faults[i], func(o incident.Fault) bool { return d.rank(&o) == f.Rank }) {
@@ -172,6 +172,21 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all = append(all, in)
 	}
 	return all
+}
+
+// timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
+func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
+	switch {
+	case f.At != logs.NoTime || !f.Verdict.Problem():
+		return f.At
+	case f.Rank > 0:
+		return d.faults[f.Rank-1][0].At
+	case f.Verdict == finding.CoordinatorLost && d.fault(incident.SymptomCoordinator) != nil:
+		return d.fault(incident.SymptomCoordinator).At
+	case len(d.Rebalances) > 1 && d.Rebalances[0].IsStartup():
+		return d.Rebalances[1].At
+	}
+	return logs.NoTime
 }
 
 func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident {

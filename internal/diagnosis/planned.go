@@ -79,11 +79,12 @@ func isChange(k incident.CauseKind) bool {
 	return k == incident.Restarts || k == incident.Departures || k == incident.NewMembers
 }
 
-// plannedChange describes the change behind a group's rebalances if it is Planned, and otherwise returns nil.
-func (d *diagnoser) plannedChange() *finding.Explanation {
+// plannedChange describes the change behind a group's rebalances if it is Planned, and otherwise returns nil. With
+// besideMoves, the coordinator may also have moved.
+func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
-	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful() || d.replacedTwice() || d.shrunk != nil {
+	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.replacedTwice() || d.shrunk != nil {
 		return nil
 	}
 	total, worst := d.rebalancingTime()
@@ -207,12 +208,12 @@ func graceful(f *incident.Fault) bool {
 }
 
 // onlyGraceful reports whether the logs show nothing but members that start and shut down.
-func (d *diagnoser) onlyGraceful() bool {
+func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
-		briefMove := f.Symptom == incident.SymptomCoordinator && d.moved != nil
-		if !graceful(f) && !shortWait && !briefMove && !ordinaryWait(f) {
+		move := f.Symptom == incident.SymptomCoordinator && besideMoves
+		if !graceful(f) && !shortWait && !move && !ordinaryWait(f) {
 			return false
 		}
 	}
@@ -226,8 +227,8 @@ func (d *diagnoser) onlyGraceful() bool {
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
 		secondRounds := c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= changes
-		briefMoves := c.Kind == incident.CoordinatorMoved && d.moved != nil
-		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds && !briefMoves
+		moves := c.Kind == incident.CoordinatorMoved && besideMoves
+		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds && !moves
 	})
 }
 

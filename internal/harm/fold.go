@@ -56,11 +56,13 @@ type group struct {
 	unserved  []*Occurrence   // the times without a coordinator
 	syncing   *span           // the time for which a fault delays the current assignment
 	removed   *Occurrence     // the cause of the latest removal
-	holder    *member         // of the instance ID that was last refused to another member
-	began     clock.Time      // of the latest rebalance
-	longBatch clock.Time      // when the latest long batch ends
-	blips     *Occurrence     // all pauses that are too short to notice
-	blipTime  time.Duration   // their partition-time
+	evicted   *Occurrence     // the same, of a running process
+	empty     bool
+	holder    *member       // of the instance ID that was last refused to another member
+	began     clock.Time    // of the latest rebalance
+	longBatch clock.Time    // when the latest long batch ends
+	blips     *Occurrence   // all pauses that are too short to notice
+	blipTime  time.Duration // their partition-time
 }
 
 // member is a member ID, or one that was only issued.
@@ -187,6 +189,9 @@ func (g *group) blip(e *trace.Event, partitionTime time.Duration) {
 }
 
 func (g *group) trigger(at clock.Time, o *Occurrence) {
+	if g.empty && g.evicted != nil && g.evicted.Until > at && o.Kind.Planned() { // that consumer would work, but for its fault
+		o = g.evicted
+	}
 	if n := len(g.triggers); n == 0 || g.triggers[n-1].of != o {
 		g.triggers = append(g.triggers, trigger{at, o})
 	}
@@ -271,8 +276,11 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 	case e.Reason == trace.Left || e.Reason == trace.StaticReplaced || e.Reason == trace.OverCapacity:
 		p.why = p.reason(e.At)
 	case !p.timedOut:
-		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At),
+		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable),
 			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})
+	}
+	if e.Reason != trace.Left && p.why != nil && !p.why.Kind.Exits() {
+		g.evicted = p.why
 	}
 	if e.Reason != trace.StaticReplaced {
 		p.resume(e.At, "")
@@ -291,8 +299,8 @@ func (f *Fold) became(e *trace.Event, g *group) {
 	if n := len(g.unserved); n > 0 && e.To != wire.Dead {
 		g.unserved[n-1].Until = min(g.unserved[n-1].Until, e.At)
 	}
-	if e.To == wire.Empty && g.removed != nil { // the last member may be lost during another one's rebalance
-		g.trigger(e.At, g.removed)
+	if g.empty = e.To == wire.Empty; g.empty {
+		g.trigger(e.At, cmp.Or(g.removed, g.lastTrigger()))
 	}
 	switch {
 	case e.To == wire.Dead && e.Reason == trace.Unloaded:

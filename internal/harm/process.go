@@ -154,7 +154,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 func (p *process) keptFromLeaving(e *trace.Event, fleet *scenario.Fleet) *Occurrence {
 	c := &fleet.Plan.Config
 	leavesOnClose := !fleet.Static && (c.LeaveOnClose || c.Streams.LeaveGroup)
-	cutShort := fleet.Pod != nil && p.exit.Kind.Planned() && strings.HasSuffix(p.exit.By, gracePeriod)
+	cutShort := p.exit.Kind.Planned() && e.Reason == trace.Killed // by the kubelet, or by a framework's own limit
 	closedSlowly := p.stop != nil && e.At.Sub(p.stop.At) >= Noticeable
 	tried := p.leaving || leavesOnClose || closedSlowly && !cutShort
 	if e.Reason != trace.Stopped && !cutShort || !tried {
@@ -162,17 +162,15 @@ func (p *process) keptFromLeaving(e *trace.Event, fleet *scenario.Fleet) *Occurr
 	}
 	// A batch, or a callback that the shutdown itself runs, only shows that the grace period is too short.
 	hung := func(s *span) bool {
-		earlierCallback := s.of.Kind == answer.SlowCallback && e.At.Sub(s.since) > fleet.Pod.Grace
-		return s.until >= e.At && (s.of.Kind == answer.Stall || earlierCallback)
+		earlierCallback := s.of.Kind == answer.SlowCallback && fleet.Pod != nil && e.At.Sub(s.since) > fleet.Pod.Grace
+		return cutShort && s.until >= e.At && (s.of.Kind == answer.Stall || earlierCallback)
 	}
-	if cutShort {
-		if i := slices.IndexFunc(p.spans, hung); i >= 0 {
-			return p.spans[i].of
-		}
+	if i := slices.IndexFunc(p.spans, hung); i >= 0 {
+		return p.spans[i].of
 	}
 	o := cmp.Or(latest(p.faults, e.At), latest(p.group.shared, e.At))
 	if o == nil || o.Kind == answer.Stall || o.Kind == answer.TopicChange {
-		return p.blocker(e.At) // a LeaveGroup waits behind the JoinGroup
+		return p.blocker(e.At, 0) // a LeaveGroup waits behind the JoinGroup
 	}
 	return o
 }
@@ -311,14 +309,14 @@ func (p *process) silencer(since, until clock.Time) *Occurrence {
 	return nil
 }
 
-// blocker returns the fault of another member for which this process's JoinGroup has been waiting, or nil.
-func (p *process) blocker(now clock.Time) *Occurrence {
+// blocker returns the fault of another member for which this process's JoinGroup has been waiting at least that long, or nil.
+func (p *process) blocker(now clock.Time, least time.Duration) *Occurrence {
 	if !p.joining {
 		return nil
 	}
 	for _, s := range slices.Backward(p.group.spans) {
 		another := s.of.Who != p.name || s.member != "" // or the stale member of an earlier life
-		if s.until >= now && now.Sub(min(s.since, s.of.At)) >= Noticeable && !s.joined && another {
+		if s.until >= now && now.Sub(s.since) >= least && !s.joined && another {
 			return s.of.root()
 		}
 	}
@@ -366,7 +364,7 @@ func (p *process) behindError(e *trace.Event) *Occurrence {
 		timeout = p.why
 	}
 	if e.Err == wire.NetworkException || e.Err == wire.RequestTimedOut { // clients give up on a JoinGroup that takes too long
-		own = cmp.Or(p.blocker(e.At), own)
+		own = cmp.Or(p.blocker(e.At, Noticeable), own)
 	}
 	return cmp.Or(p.rival, timeout, latest(p.faults, recently), latest(p.group.shared, recently), own)
 }
