@@ -12,7 +12,6 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
-	"simulate/sim/trace"
 )
 
 const (
@@ -21,7 +20,7 @@ const (
 )
 
 // noticeableJoin returns the shortest join phase that a healthy group does not have. kafkajs takes up to 6s to rejoin.
-func (d *diagnoser) noticeableJoin() time.Duration { return max(7*time.Second, d.client.rejoin) }
+func (d *diagnoser) noticeableJoin() time.Duration { return max(10*time.Second, d.client.rejoin) }
 
 // ordinaryWait reports whether a fault is only a join phase that the members' library may always need.
 func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
@@ -63,11 +62,11 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 	until := s.Until.Add(time.Minute)
 	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
 	ofMember := func(f incident.Fault) bool {
-		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && overlaps(f.At, f.At)
+		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !graceful(&f) && overlaps(f.At, f.At)
 	}
 	costly := func(r incident.Rebalance) bool {
-		rejoin := r.Reason == trace.MemberRejoined || r.Reason == trace.LeaderRejoined
-		cheap := rejoin && r.Assigned != logs.NoTime && r.For() < d.noticeableJoin()
+		ended := r.Assigned != logs.NoTime || r.Ended == metrics.Superseded
+		cheap := ended && r.For() < d.noticeableJoin()
 		return !cheap && overlaps(r.At, r.Until)
 	}
 	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly) ||
@@ -122,6 +121,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	e.Cause += " If it was planned, it needs no fix."
 	if e.Name == incident.Restarts.String() && stopped < d.Members-d.addedLater() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
+	} else if len(d.briefReplacements()) > 0 {
+		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e
 }
@@ -242,16 +243,11 @@ func (d *diagnoser) laterJoins() (n int) {
 	return n
 }
 
-// replacedTwice reports whether a member that started after another had stopped soon stopped too, as in a restart loop.
+// replacedTwice reports whether consumers are replaced again and again, as in a restart loop. A deployment may be followed
+// by one more change, such as a rollback or a scale-down.
 func (d *diagnoser) replacedTwice() bool {
-	var stops []logs.Instant
 	last := map[string]logs.Instant{}
-	for i := range d.Faults {
-		f := &d.Faults[i]
-		if !graceful(f) {
-			continue
-		}
-		stops = append(stops, f.At)
+	for _, f := range d.gracefulStops() {
 		if f.Symptom == incident.SymptomReplaced || d.ClientView { // the new member ID is not always logged
 			if at, again := last[f.Client]; again && f.At.Sub(at) < loopPeriod {
 				return true
@@ -259,12 +255,25 @@ func (d *diagnoser) replacedTwice() bool {
 			last[f.Client] = f.At
 		}
 	}
-	return slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
+	brief := d.briefReplacements()
+	if len(brief) == 0 {
+		return false
+	}
+	firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
+	thirdLife := slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
+	allReplaced := len(d.gracefulStops())-len(brief) >= max(2, d.Members-d.addedLater())
+	return thirdLife || !allReplaced
+}
+
+// briefReplacements returns the members that started after another had stopped, and soon stopped too.
+func (d *diagnoser) briefReplacements() []incident.Member {
+	stops := d.gracefulStops()
+	return slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
 		if m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) >= loopPeriod {
-			return false
+			return true
 		}
-		i, _ := slices.BinarySearch(stops, m.Joined)
-		return i > 0 && m.Joined.Sub(stops[i-1]) < loopPeriod
+		i, _ := slices.BinarySearchFunc(stops, m.Joined, func(f incident.Fault, t logs.Instant) int { return cmp.Compare(f.At, t) })
+		return i == 0 || m.Joined.Sub(stops[i-1].At) >= loopPeriod
 	})
 }
 

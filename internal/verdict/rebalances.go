@@ -305,16 +305,26 @@ func (g *group) imbalance() *answer.Finding {
 	return f
 }
 
-// anomaly keeps a group with any other anomaly from being reported as healthy, unless all its faults are routine.
+// anomaly keeps a group with any other anomaly from being reported as healthy, unless only routine faults explain it.
 func (g *group) anomaly() *answer.Finding {
-	list := slices.DeleteFunc(slices.Clone(g.Anomalies), harm.CountsRebalances) // frequent has judged those
-	i := slices.IndexFunc(g.faults, func(f *harm.Fault) bool {
-		return !f.Routine && f.Worst().Verb+f.Worst().Who != "" || f.Kind == answer.Unknown
-	})
-	if len(list) == 0 || i < 0 {
-		return nil
+	for i := range g.Anomalies {
+		a := &g.Anomalies[i]
+		for _, fault := range g.faults {
+			unplanned := !fault.Routine && fault.Worst().Verb+fault.Worst().Who != "" && actedDuring(fault, a)
+			if !harm.CountsRebalances(*a) && (unplanned || fault.Kind == answer.Unknown) { // frequent has judged the others
+				f := g.anomalyFinding(a)
+				f.Cause, f.Blame = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame()
+				f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
+				return f
+			}
+		}
 	}
-	f, fault := g.anomalyFinding(&list[0]), g.faults[i]
-	f.Cause, f.Blame, f.Fixes = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame(), g.fixes(fault, g.fixesFor(fault)...)
-	return f
+	return nil
+}
+
+// actedDuring reports whether a fault triggered a rebalance during an anomaly, or lasted for at least a second of it.
+func actedDuring(fault *harm.Fault, a *metrics.Anomaly) bool {
+	triggered := func(r metrics.Rebalance) bool { return r.Until >= a.Since && r.At <= a.Until }
+	lasted := func(o *harm.Occurrence) bool { return min(o.Until, a.Until).Sub(max(o.At, a.Since)) >= time.Second }
+	return slices.ContainsFunc(fault.Triggered, triggered) || slices.ContainsFunc(fault.Occurrences, lasted)
 }
