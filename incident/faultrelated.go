@@ -107,6 +107,9 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case (f.Symptom == SymptomExpired || f.Symptom == SymptomLeft) && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
+			case f.Symptom == SymptomNotRejoined && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
+				f.Detail = DetailWrites
+				f.Evidence += " Writes to __consumer_offsets failed at about that time, and a member commits before it rejoins."
 			case f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."

@@ -110,7 +110,10 @@ func sessionShorterThanOutage(v *view) {
 			}
 			enough := max(seconds(need)+time.Second, answer.DefaultSession) // as in run and tune
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
-			fix = fix.onlyIf(v.isolated(e)).withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
+			if !v.isolated(e) && fix.set != "" {
+				fix = cure{instead: "shorten the interruption. Here a rebalance can overlap it, and a longer session timeout would prolong that"}
+			}
+			fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either
 				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
 			}

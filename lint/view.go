@@ -98,7 +98,7 @@ type cure struct{ instead, set string }
 // onlyIf withholds the --set unless trying it is harmless.
 func (c cure) onlyIf(harmless bool) cure {
 	if !harmless && c.set != "" {
-		return cure{instead: c.instead + "; a rebalance in the meantime then waits for this member"}
+		return cure{instead: c.instead + "; but a rebalance can overlap it here and would wait longer, so compare with simulate run"}
 	}
 	return c
 }

@@ -317,6 +317,14 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a scale-up after a complete deployment", "pod = {}", `{ at = "1m", do = "rollout", who = "app", kind = "deployment" },
 { at = "7m", do = "scale", who = "app", to = 6 }`, "analyze", `it needs no fix. (Routine|Collect)`,
 		},
+		{
+			"one pod that crashes twice", kip848, `{ at = "2m", do = "restart", who = "app-2", down = "1m", graceful = false },
+{ at = "5m", do = "restart", who = "app-2", down = "1m", graceful = false }`, "run", `^CONSUMER LOST: app-2 timed out twice`,
+		},
+		{
+			"a pause that a rebalance can overlap", "", `{ at = "2m", do = "restart", who = "app-3", down = "5s" },
+{ at = "130s", do = "pause", who = "app-1", for = "70s" }`, "lint", `Fix: shorten the interruption`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

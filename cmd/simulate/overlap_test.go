@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"simulate/internal/answer"
@@ -80,4 +81,41 @@ func firstFault(t *testing.T, scenario string) (kind answer.Fault, fixes []answe
 		fixes = append(fixes, fix.ID)
 	}
 	return report.Findings[0].Fault.Kind, fixes
+}
+
+// Two planned changes in a row are as routine as one, for run and for analyze. A third life of one consumer is a loop.
+func TestASecondPlannedChangeRaisesNoAlarm(t *testing.T) {
+	roll := func(at string) string {
+		return eventAt(at, "rolling-restart", `who = "app"`, `down = "8s"`, `gap = "20s"`)
+	}
+	scale := func(at string, to int) string { return eventAt(at, "scale", `who = "app"`, fmt.Sprint("to = ", to)) }
+	restart := func(at string) string { return eventAt(at, "restart", `who = "app-1"`, `down = "8s"`) }
+	broker := func(at string) string {
+		return eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`)
+	}
+	for _, client := range testenv.Sample([]string{"java", "spring", "franz-go"}) {
+		for _, c := range []struct {
+			name, events string
+			alarm        bool
+		}{
+			{"a rollback", roll("2m") + roll("9m"), false},
+			{"a scale-down after a deployment", roll("2m") + scale("9m", 3), false},
+			{"a deployment after a scale-up", scale("2m", 6) + roll("9m"), false},
+			{"a restart before a deployment", restart("2m") + roll("9m"), false},
+			{"a broker restart after a rollback", roll("2m") + roll("5m") + broker("12m"), false},
+			{"one consumer restarts three times after a deployment", roll("2m") + restart("6m") + restart("7m") + restart("8m"), true},
+			{"three deployments", roll("2m") + roll("6m") + roll("10m"), true},
+		} {
+			t.Run(client+"/"+c.name, func(t *testing.T) {
+				log := brokerLog(t, fleetOf(client, 4, "2s", false), "", c.events)
+				if a := answerTo(t, log); (a.Verdict == "frequent-rebalances") != c.alarm {
+					t.Errorf("want an alarm: %t, got %s", c.alarm, a.screen)
+				}
+				text, err := simulate("run", strings.TrimSuffix(log, ".log"), "--no-verify")
+				if !c.alarm && (err != nil || !strings.HasPrefix(text, "OK:")) {
+					t.Errorf("run: %v\n%s", err, text)
+				}
+			})
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/rounded"
+	"simulate/sim/metrics"
 )
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
@@ -28,6 +29,9 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	switch {
 	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
 		return "Other members expired at the same time, so check what they share: a node, a zone or the network."
+	case d.returnedUnevicted(f) > 0:
+		return capitalized(metrics.Plural(d.returnedUnevicted(f), "other client")) + " took a new member ID soon afterwards, so the log " +
+			"may lack their evictions. Check what they share: a node, a zone or the network."
 	case m.Instance == "" && d.retriedJoin(m):
 		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."
 	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow), f.UsesConsumerProtocol(),
@@ -50,6 +54,26 @@ func (d *diagnoser) expiredWithOthers(f *incident.Fault) bool {
 	return unplanned && slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
 		return o.Symptom == f.Symptom && o.Member != f.Member && o.At.Sub(f.At).Abs() <= heartbeatInterval
 	})
+}
+
+// returnedUnevicted counts the other client IDs that got a new member ID soon after an expiry, although no line removes
+// their old one. A log that is filtered for rebalances has only the eviction that started one.
+func (d *diagnoser) returnedUnevicted(f *incident.Fault) (n int) {
+	if f.Symptom != incident.SymptomExpired {
+		return 0
+	}
+	kept := map[string]bool{}
+	for i := range d.Fleet {
+		m := &d.Fleet[i]
+		switch client := incident.ClientOf(m.ID); {
+		case client == f.Client:
+		case m.Joined < f.At:
+			kept[client] = !slices.ContainsFunc(d.Faults, func(o incident.Fault) bool { return o.Member == m.ID })
+		case kept[client] && m.Joined.Sub(f.At) < betweenChanges:
+			kept[client], n = false, n+1
+		}
+	}
+	return n
 }
 
 // rebalanceAt returns the fully logged rebalance that was in progress at a time, or nil.

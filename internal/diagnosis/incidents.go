@@ -283,7 +283,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
-		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError
+		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError ||
+			verdict == finding.Inconclusive && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
 		if d.From != logs.NoTime && !unmeasured {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
@@ -341,7 +342,7 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
-	case f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow && f.Detail == incident.NoDetail: // probably a poll timeout
+	case mayBePollTimeout(f):
 		in.MaybeHealthy++
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
 	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
@@ -349,6 +350,12 @@ func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
 		in.MaybeHealthy++
 	}
+}
+
+// mayBePollTimeout reports whether a member left without a reason, so that it may have been stalled for minutes before.
+func mayBePollTimeout(f *incident.Fault) bool {
+	slow := f.Kinds[0] == incident.FaultSlow || slices.Contains(f.Kinds, incident.FaultSlow) && f.Successor != ""
+	return f.Symptom == incident.SymptomLeft && slow && f.Detail == incident.NoDetail
 }
 
 // partitionsPerMember returns the mean size of the clients' largest assignments, or 0 if the logs show none.

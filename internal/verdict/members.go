@@ -144,6 +144,9 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	if !healthy {
 		f.Title, f.Brief = "CONSUMER LOST", metrics.Plural(len(list), "unresponsive member")+" timed out"
 		f.Summary = metrics.Plural(len(list), "unresponsive member") + " of " + g.name + " timed out"
+		if len(list) > 1 && r.Who != "" && !slices.ContainsFunc(list, func(o harm.Removal) bool { return o.Who != r.Who }) {
+			f.Summary = textfmt.Short(r.Who) + " timed out " + metrics.Times(len(list)) + " in " + g.name
+		}
 	}
 	return f
 }

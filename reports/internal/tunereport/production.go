@@ -58,7 +58,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
 		effect = append(effect, fmt.Sprintf("%s would save about %s per partition a day. Such a change pays off only from %s.",
-			optionName(o), round.Tenths(o.Gain), metrics.Brief(o.Needs)))
+			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), metrics.Brief(o.Needs)))
 	}
 	if len(a.Incurable) > 0 {
 		harm, why := "healthy evictions", ""
