@@ -248,7 +248,9 @@ func (c *causes) behindRemoval(e trace.Event, who string) *Step {
 		return later(c.group(e.Group).loaded, p.rejoin)
 	}
 	silenced := c.silenced(e, p)
-	if e.Since == 0 || e.Kind == trace.PendingRemoved || silenced != nil && silenced.Kind == Rebalanced {
+	loaded := c.group(e.Group).loaded
+	sinceLoad := loaded != nil && loaded.At == e.Since // a new coordinator starts the session without hearing from the member
+	if e.Since == 0 || sinceLoad && silenced != nil || e.Kind == trace.PendingRemoved || silenced != nil && silenced.Kind == Rebalanced {
 		return silenced
 	}
 	return &Step{At: e.Since, Kind: Silent, Who: who, Member: e.Member, because: silenced}

@@ -191,6 +191,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteReplacedBefore(all)
 	noteCrashLoops(all)
 	noteFailedWrites(all, g.causes.failedWrites)
+	c.noteLongWaits(all)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {

@@ -325,6 +325,10 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a pause that a rebalance can overlap", "", `{ at = "2m", do = "restart", who = "app-3", down = "5s" },
 { at = "130s", do = "pause", who = "app-1", for = "70s" }`, "lint", `Fix: shorten the interruption`,
 		},
+		{
+			"a new coordinator does not hear from a dead member", "", killedBroker + `, { at = "122s", do = "kill", who = "app-4" }`,
+			"explain", `app-4 was killed \S+ the session of app-4 expired`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

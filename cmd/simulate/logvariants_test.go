@@ -150,7 +150,7 @@ event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "
 		},
 		{
 			"evictions that a filter hides", "kafka = \"3\"\n" + event(`do = "drop", who = "app", for = "25s"`) + "client = \"sarama\"\nstart.every = \"300ms\"",
-			grep("(?i)rebalanc|Stabilized"), "analyze", `3 other clients took a new member ID soon afterwards`,
+			grep("(?i)rebalanc|Stabilized"), "analyze", `1 other client took a new member ID soon afterwards`,
 		},
 		{
 			"one restart and a scale-up", event(`do = "restart", who = "app-1", down = "8s" }, { at = "150s", do = "scale", who = "app", to = 5`) +
@@ -162,13 +162,18 @@ event = [{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "
 		},
 		{
 			"a leave that may end a hang", event(`do = "stall", who = "app-1", for = "6m" }, { at = "9m", do = "drop", who = "app-4", for = "30s"`) +
-				`client = "kafka-python-2.0"`, strings.Clone, "analyze", `2 deployment or shutdown or slow [\d:]+ \? 0-1`,
+				`client = "kafka-python-2.0"`, strings.Clone, "analyze", `2 shutdown or slow processing [\d:]+ \? 0-1`,
 		},
 		{
 			"members that miss a rebalance just before writes fail", `topic = [{ name = "t", partitions = 8, rate = "40/s" }]
 fleet = [{ name = "app", client = "franz-go", topics = ["t"], count = 4, start.every = "300ms", per-record = "2ms" }]
 event = [{ at = "2m", do = "slow-append", append = "8s", for = "3m" }, { at = "150s", do = "restart", who = "app-3", down = "10s" }]`,
 			afterStartup, "analyze", `^BROKER ERROR.*3 healthy evictions.*__consumer_offsets. Also`,
+		},
+		{
+			"a member that hangs until a deployment stops it", event(`do = "stall", who = "app-1", for = "4m" },
+{ at = "130s", do = "rollout", who = "app", kind = "statefulset"`) + "client = \"spring\"\npod.kind = \"statefulset\"",
+			afterStartup, "analyze", `hung or busy before it stopped.*confirm it slow processing`,
 		},
 		{"old static members that never expire", kept, afterStartup, "analyze", `confirm it deployment with new instance IDs.*StatefulSet`},
 		{"those members in reproduce", kept, afterStartup, "reproduce", `^REPRODUCED: deployment with new instance IDs`},

@@ -227,7 +227,8 @@ func (d *diagnoser) stuck() findings {
 		summary = fmt.Sprintf("was stuck %s, for up to %s in %s", metrics.Times(d.StuckCount), rounded.Duration(s.For()), s.State)
 	}
 	f := d.blocker(s)
-	saysWhy := f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed)
+	hungThenStopped := f != nil && slices.Equal(f.Kinds, kinds{incident.FaultSlow, incident.FaultRestart})
+	saysWhy := hungThenStopped || f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed)
 	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy {
 		waited := *f
 		waited.Evidence += " The rebalance had to wait for it."

@@ -26,10 +26,17 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
 	if hint := d.hint(f); hint != "" {
 		e.Cause += " " + hint
-	} else if burst := d.cause(incident.BrokerPause); burst != nil && f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed {
+	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."
 	}
 	return e
+}
+
+// inBurst reports whether an undecided expiry may share its cause with others at that time.
+func (d *diagnoser) inBurst(f *incident.Fault) bool {
+	sameTime := func(e incident.Eviction) bool { return e.Member != f.Member && e.At.Sub(f.At).Abs() < incident.LateJoin }
+	undecided := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed
+	return undecided && (d.ClientView || slices.ContainsFunc(d.Evictions, sameTime))
 }
 
 func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanation {

@@ -10,11 +10,16 @@ import (
 	"simulate/sim/metrics"
 )
 
+const staticExpiry = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
 func (d *diagnoser) hint(f *incident.Fault) string {
 	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
 	if slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && f.Detail == incident.NoDetail && d.othersLeft(f) {
 		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
+	}
+	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {
+		return staticExpiry
 	}
 	if m == nil || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
 		return ""
@@ -31,14 +36,14 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return "Other members expired at the same time, so check what they share: a node, a zone or the network."
 	case d.returnedUnevicted(f) > 0:
 		return capitalized(metrics.Plural(d.returnedUnevicted(f), "other client")) + " took a new member ID soon afterwards, so the log " +
-			"may lack their evictions. Check what they share: a node, a zone or the network."
+			"may lack further evictions. Check what they share: a node, a zone or the network."
 	case m.Instance == "" && d.retriedJoin(m):
 		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."
 	case f.Library != logs.NoLibrary || slices.Contains(f.Kinds, incident.FaultSlow), f.UsesConsumerProtocol(),
 		f.Kinds[0] == incident.FaultDeployment && m.Instance != "":
 		return ""
 	case m.Instance != "" && f.Successor == "":
-		return "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+		return staticExpiry
 	case m.Instance != "":
 		return "A static member also expires if it stops polling."
 	case f.Handler:

@@ -225,11 +225,14 @@ var changes = []string{
 	incident.Startup.String(), incident.Restarts.String(), incident.Departures.String(), incident.NewMembers.String(),
 }
 
+// shortTitles keeps a list of candidates from having an "or" within an "or".
+var shortTitles = strings.NewReplacer("pause or slow handler", incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown")
+
 // title names the cause of a finding. Findings with one title are one incident.
 func (d *diagnoser) title(f *finding.Finding) string {
 	var titles []string
 	for _, c := range f.Candidates {
-		titles = append(titles, strings.Replace(c.Cause, "pause or slow handler", incident.FaultPause.Title(), 1))
+		titles = append(titles, shortTitles.Replace(c.Cause))
 	}
 	switch n := len(titles); {
 	case f.Verdict == finding.Frequent && f.Rank == 0 && slices.Contains(changes, f.Name):

@@ -32,7 +32,7 @@ var rules = []struct {
 	{root, (*diagnoser).upgradeRefused},
 	{root, (*diagnoser).duplicateInstance},
 	{root, ofCause(finding.CannotJoin, rejected, incident.NoCommonAssignor, incident.OverCapacity)},
-	{root, ofCause(finding.BrokerError, "could not be stored by its coordinator", incident.StoreErrors)},
+	{root, ofCause(finding.BrokerError, "could not be stored in __consumer_offsets", incident.StoreErrors)},
 	{root, clientErrors(true)},
 
 	{symptom, (*diagnoser).unreachable},
