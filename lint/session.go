@@ -111,7 +111,8 @@ func sessionShorterThanOutage(v *view) {
 			enough := max(seconds(need)+time.Second, answer.DefaultSession) // as in run and tune
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
 			if !v.isolated(e) && fix.set != "" {
-				fix = cure{instead: "shorten the interruption. Here a rebalance can overlap it, and a longer session timeout would prolong that"}
+				fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
+					"so compare with simulate run"}
 			}
 			fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either

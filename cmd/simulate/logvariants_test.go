@@ -175,6 +175,10 @@ event = [{ at = "2m", do = "slow-append", append = "8s", for = "3m" }, { at = "1
 { at = "130s", do = "rollout", who = "app", kind = "statefulset"`) + "client = \"spring\"\npod.kind = \"statefulset\"",
 			afterStartup, "analyze", `hung or busy before it stopped.*confirm it slow processing`,
 		},
+		{
+			"a restart with a long session", event(`do = "restart", who = "app-1", down = "5s", graceful = false`) + "config.session.timeout.ms = 180000",
+			afterStartup, "analyze", `Cause Restart without LeaveGroup`,
+		},
 		{"old static members that never expire", kept, afterStartup, "analyze", `confirm it deployment with new instance IDs.*StatefulSet`},
 		{"those members in reproduce", kept, afterStartup, "reproduce", `^REPRODUCED: deployment with new instance IDs`},
 		{

@@ -120,7 +120,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 	d.swings = swings(g)
 	d.shrunk = d.notReplaced()
 	d.moved = d.briefMoves()
-	onlyFirstLoad := d.cause(incident.CoordinatorMoved) == nil // the log of a new coordinator begins with one
+	onlyFirstLoad := !d.ClientView && d.cause(incident.CoordinatorMoved) == nil // the log of a new coordinator begins with one
 	d.planned = d.plannedChange(d.moved != nil || onlyFirstLoad)
 	return d
 }

@@ -142,7 +142,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 			m.ended = exit
 		} else {
 			m.outlives(p.group, id, exit, e.At, partitions)
-			p.group.stranded[id] = obstacle != nil
+			p.group.stranded[id] = obstacle != nil && !obstacle.Kind.Planned()
 			partitions = 0
 		}
 	}
