@@ -118,17 +118,22 @@ func noteFailedWrites(all []Fault, latest *outage) {
 	}
 }
 
-// noteLongWaits doubts a restart if a rebalance had waited for the member much longer than a session usually lasts, and long
-// before its successor joined. A member that has rejoined does not expire during the wait, so this one may have been hung.
+// noteLongWaits doubts a restart if a rebalance had waited for the member much longer than a session lasts. A member that
+// has rejoined does not expire during the wait, so this one may have been hung before it was stopped.
 func (c *classifier) noteLongWaits(all []Fault) {
 	for i := range all {
 		f := &all[i]
 		restarted := f.Symptom == SymptomExpired && f.Kinds[0] == FaultRestart && (f.Detail == NoDetail || f.Detail == DetailStays)
-		joined, replaced := c.added[f.Successor]
-		if !restarted || !replaced || f.blocked <= 2*defaultSession || c.static(f.Member) || len(c.clients) > 0 {
+		if !restarted || f.blocked <= 2*defaultSession || c.static(f.Member) || len(c.clients) > 0 {
 			continue
 		}
-		if elapsed(f.At.Add(-f.blocked), c.clues[joined].at) > defaultSession {
+		joined, replaced := c.added[f.Successor]
+		replacedLate := replaced && elapsed(f.At.Add(-f.blocked), c.clues[joined].at) > defaultSession
+		shorterSession := slices.ContainsFunc(all, func(o Fault) bool {
+			silent := elapsed(o.Since, o.At)
+			return o.Symptom == SymptomExpired && silent > 0 && 2*silent < f.blocked
+		})
+		if replacedLate || !replaced && shorterSession {
 			f.Detail, f.Also = NoDetail, nil
 			f.Evidence = f.subject() + " was replaced and expired, after a rebalance had waited " + roughly(f.blocked) + " for it."
 			f.conclude("Unless its session timeout is that long, it was hung or busy before it stopped.", FaultSlow, FaultRestart)

@@ -47,7 +47,12 @@ func (v *view) isolated(e *scenario.Event) bool {
 		other := &v.Events[i]
 		end := other.At + rare(other.Down) + detection
 		switch other.Do {
-		case scenario.Pause, scenario.Stall, scenario.Drop, scenario.Delay, scenario.SlowRevoke, scenario.SlowAssign:
+		case scenario.Pause, scenario.Drop:
+			if e.Do != scenario.Stall { // a longer poll interval does not cover these
+				continue
+			}
+			end += rare(other.For)
+		case scenario.Stall, scenario.Delay, scenario.SlowRevoke, scenario.SlowAssign:
 			continue // none starts a rebalance once the timeout covers it
 		case scenario.RollingRestart:
 			for _, at := range v.fleetsOf(other.Who) {

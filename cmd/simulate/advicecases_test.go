@@ -329,6 +329,14 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a new coordinator does not hear from a dead member", "", killedBroker + `, { at = "122s", do = "kill", who = "app-4" }`,
 			"explain", `app-4 was killed \S+ the session of app-4 expired`,
 		},
+		{
+			"a stall beside a network fault", "", `{ at = "1m", do = "drop", who = "app-1", for = "70s" },
+{ at = "70s", do = "stall", who = "app-4", for = "390s" }`, "lint", `slow work; but a rebalance can overlap it`,
+		},
+		{
+			"a hang in a deployment with new pod names", "client = \"spring\"\npod = {}\nboot = \"20s\"",
+			`{ at = "110s", do = "stall", who = "app-2", for = "4m" }, ` + rollout, "analyze", `hung or busy before it stopped`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -8,7 +8,6 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
-	"simulate/sim/wire"
 )
 
 const staticExpiry = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
@@ -68,16 +67,16 @@ func (d *diagnoser) returnedUnevicted(f *incident.Fault) (n int) {
 	if f.Symptom != incident.SymptomExpired {
 		return 0
 	}
-	kept, removed := map[string]bool{}, map[wire.MemberID]bool{}
+	kept, removed := map[string]bool{}, map[string]bool{}
 	for i := range d.Faults {
-		removed[d.Faults[i].Member] = true
+		removed[string(d.Faults[i].Member)] = true
 	}
 	for i := range d.Fleet {
 		m := &d.Fleet[i]
 		switch client := incident.ClientOf(m.ID); {
 		case client == f.Client:
 		case m.Joined < f.At:
-			kept[client] = !removed[m.ID]
+			kept[client] = !removed[string(m.ID)]
 		case kept[client] && m.Joined.Sub(f.At) < betweenChanges:
 			kept[client], n = false, n+1
 		}
