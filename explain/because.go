@@ -250,7 +250,7 @@ func (c *causes) behindRemoval(e trace.Event, who string) *Step {
 	silenced := c.silenced(e, p)
 	loaded := c.group(e.Group).loaded
 	sinceLoad := loaded != nil && loaded.At == e.Since // a new coordinator starts the session without hearing from the member
-	if e.Since == 0 || sinceLoad && silenced != nil || e.Kind == trace.PendingRemoved || silenced != nil && silenced.Kind == Rebalanced {
+	if e.Since == 0 || e.Kind == trace.PendingRemoved || silenced != nil && (sinceLoad || silenced.Kind == Rebalanced) {
 		return silenced
 	}
 	return &Step{At: e.Since, Kind: Silent, Who: who, Member: e.Member, because: silenced}

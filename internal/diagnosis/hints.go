@@ -31,11 +31,11 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		}
 		return ""
 	}
-	switch {
+	switch returned := d.returnedUnevicted(f); {
 	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
 		return "Other members expired at the same time, so check what they share: a node, a zone or the network."
-	case d.returnedUnevicted(f) > 0:
-		return capitalized(metrics.Plural(d.returnedUnevicted(f), "other client")) + " took a new member ID soon afterwards, so the log " +
+	case returned > 0:
+		return capitalized(metrics.Plural(returned, "other client")) + " took a new member ID soon afterwards, so the log " +
 			"may lack further evictions. Check what they share: a node, a zone or the network."
 	case m.Instance == "" && d.retriedJoin(m):
 		return "Its client ID joined twice in one rebalance: check that the client's request timeout exceeds the rebalance timeout."

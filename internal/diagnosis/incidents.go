@@ -176,13 +176,13 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
-	switch {
+	switch move := d.fault(incident.SymptomCoordinator); {
 	case f.At != logs.NoTime || !f.Verdict.Problem():
 		return f.At
 	case f.Rank > 0:
 		return d.faults[f.Rank-1][0].At
-	case f.Verdict == finding.CoordinatorLost && d.fault(incident.SymptomCoordinator) != nil:
-		return d.fault(incident.SymptomCoordinator).At
+	case f.Verdict == finding.CoordinatorLost && move != nil:
+		return move.At
 	case len(d.Rebalances) > 1 && d.Rebalances[0].IsStartup():
 		return d.Rebalances[1].At
 	}

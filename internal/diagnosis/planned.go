@@ -246,8 +246,8 @@ func (d *diagnoser) laterJoins() (n int) {
 // replacedTwice reports whether consumers are replaced again and again, as in a restart loop. A deployment may be followed
 // by one more change, such as a rollback or a scale-down.
 func (d *diagnoser) replacedTwice() bool {
-	last := map[string]logs.Instant{}
-	for _, f := range d.gracefulStops() {
+	stops, last := d.gracefulStops(), map[string]logs.Instant{}
+	for _, f := range stops {
 		if f.Symptom == incident.SymptomReplaced || d.ClientView { // the new member ID is not always logged
 			if at, again := last[f.Client]; again && f.At.Sub(at) < loopPeriod {
 				return true
@@ -261,7 +261,7 @@ func (d *diagnoser) replacedTwice() bool {
 	}
 	firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
 	thirdLife := slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
-	allReplaced := len(d.gracefulStops())-len(brief) >= max(2, d.Members-d.addedLater())
+	allReplaced := len(stops)-len(brief) >= max(2, d.Members-d.addedLater())
 	return thirdLife || !allReplaced
 }
 

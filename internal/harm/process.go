@@ -177,8 +177,11 @@ func (p *process) keptFromLeaving(e *trace.Event, fleet *scenario.Fleet) *Occurr
 
 // fleetOf returns the fleet of a process, or an empty one if the scenario does not have it.
 func (f *Fold) fleetOf(p *process) *scenario.Fleet {
-	if i := slices.IndexFunc(f.scenario.Fleets, func(fleet scenario.Fleet) bool { return fleet.Name == p.fleet() }); i >= 0 {
-		return &f.scenario.Fleets[i]
+	name := p.fleet()
+	for i := range f.scenario.Fleets {
+		if fleet := &f.scenario.Fleets[i]; fleet.Name == name {
+			return fleet
+		}
 	}
 	return new(scenario.Fleet)
 }

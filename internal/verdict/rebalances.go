@@ -309,9 +309,12 @@ func (g *group) imbalance() *answer.Finding {
 func (g *group) anomaly() *answer.Finding {
 	for i := range g.Anomalies {
 		a := &g.Anomalies[i]
+		if harm.CountsRebalances(*a) { // frequent has judged those
+			continue
+		}
 		for _, fault := range g.faults {
 			unplanned := !fault.Routine && fault.Worst().Verb+fault.Worst().Who != "" && actedDuring(fault, a)
-			if !harm.CountsRebalances(*a) && (unplanned || fault.Kind == answer.Unknown) { // frequent has judged the others
+			if unplanned || fault.Kind == answer.Unknown {
 				f := g.anomalyFinding(a)
 				f.Cause, f.Blame = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame()
 				f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
