@@ -276,6 +276,9 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	case logs.HeartbeatEvicted:
 		v.evicted(g, c, e, at)
 	case logs.CommitRefused:
+		if coordinatorError(e.Text) { // the client commits again to the new coordinator
+			break
+		}
 		if c.CommitsRefused++; len(v.refusals) < maxLines {
 			v.refusals = append(v.refusals, e.Place)
 		}
@@ -323,6 +326,7 @@ func (v *view) failed(g *group, c *client, e *logs.Event, at logs.Instant) {
 	v.finish(g, c)
 	c.generation = max(c.generation, e.Generation)
 	switch {
+	case unknownMember(e.Text) && c.left != logs.NoTime && at.Sub(c.left) <= time.Second: // its own LeaveGroup removed it
 	case unknownMember(e.Text):
 		v.evicted(g, c, e, at)
 	case inconsistent(e.Text):

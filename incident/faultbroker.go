@@ -77,6 +77,10 @@ func classify(all []clue, clients []*clientLog, members int, filtered bool) *cla
 			f := c.fault(i, SymptomCoordinator)
 			f.conclude("A broker loaded the group, so the coordinator moved or restarted.", FaultCoordinator)
 			c.faults = append(c.faults, f)
+		case logs.GroupUnloaded: // see lateUnload
+			if n := len(c.faults) - 1; n >= 0 && c.faults[n].Symptom == SymptomCoordinator {
+				c.faults[n].Decisive = e.place
+			}
 		}
 	}
 	shareSurvival(c.faults)
@@ -329,7 +333,7 @@ func (c *classifier) left(f *Fault, i int) {
 		f.conclude(f.subject()+" left the group and shut down.", FaultDeployment)
 	case f.behaviour().NoPollTimeout:
 		f.conclude(f.subject()+" left the group.", FaultDeployment)
-	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > LateJoin:
+	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > max(LateJoin, c.rejoin):
 		f.conclude(f.subject()+" left without giving a reason while a rebalance was waiting.", FaultSlow, FaultDeployment)
 	case elapsed(f.Since, f.At) >= defaultPollInterval && elapsed(f.Since, f.At) < defaultPollInterval+LateJoin:
 		f.conclude(f.subject()+" left without giving a reason five minutes after a rebalance, which is the default max.poll.interval.ms.",

@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident/logs"
@@ -104,27 +103,27 @@ func (l *clientLog) faults() []Fault {
 	var all []Fault
 	last, from := clue{at: logs.NoTime}, 0
 	var own wire.MemberID // the ID that a client of the consumer protocol logged last
-	consumer := false
-	for i, c := range l.clues {
+	consumer, clues := false, withoutFailuresAfterLeave(l.clues)
+	for i, c := range clues {
 		if c.consumer {
 			own = cmp.Or(c.member, own)
 		}
 		consumer = c.consumer || consumer && c.kind != logs.JoinAnswered
-		if !c.joined() && i < len(l.clues)-1 {
+		if !c.joined() && i < len(clues)-1 {
 			continue
 		}
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
 		f.Client = cmp.Or(c.name, ClientOf(last.member), ClientOf(c.member))
 		if consumer {
 			f.Member, f.Protocol = own, wire.ConsumerProtocol
-			f.consumerEpisode(l.clues[from : i+1])
+			f.consumerEpisode(clues[from : i+1])
 		} else {
 			if ClientOf(f.Member) != string(f.Member) {
 				f.Protocol = wire.ClassicProtocol
 			}
-			f.episode(l.clues[from : i+1])
+			f.episode(clues[from : i+1])
 		}
-		if f.outage(l.clues[from : i+1]); f.Kinds != nil {
+		if f.outage(clues[from : i+1]); f.Kinds != nil {
 			if f.Kinds[0] == FaultNetwork {
 				f.Kinds = append(f.Kinds, FaultCoordinator) // a broker outage looks the same to a client
 			}
@@ -134,6 +133,18 @@ func (l *clientLog) faults() []Fault {
 		last, from = c, i+1
 	}
 	return all
+}
+
+// withoutFailuresAfterLeave drops the JoinGroup or SyncGroup that fails because the client has just left.
+func withoutFailuresAfterLeave(all []clue) []clue {
+	left := logs.NoTime
+	return slices.DeleteFunc(slices.Clone(all), func(c clue) bool {
+		if c.kind == logs.LeaveSent {
+			left = c.at
+		}
+		failed := c.kind == logs.JoinFailed || c.kind == logs.SyncFailed
+		return failed && c.rejected() && left != logs.NoTime && elapsed(left, c.at) <= time.Second
+	})
 }
 
 // episode looks for the most telling symptom in a stretch of a client log.
@@ -149,7 +160,7 @@ func (f *Fault) episode(said []clue) {
 		}
 		return true
 	}
-	moved := func(c clue) bool { return strings.Contains(logs.ProtocolError(c.text), "COORDINATOR") }
+	moved := func(c clue) bool { return coordinatorError(c.text) }
 	switch {
 	case shows(SymptomFenced, func(c clue) bool { return c.kind == logs.ClientFenced || c.text == "FENCED_INSTANCE_ID" }):
 		f.conclude(f.subject()+" was fenced: another process joined with its group.instance.id.", FaultDuplicate)

@@ -59,6 +59,20 @@ func (c *clues) fromBroker(e *logs.Event, r *room) {
 	}
 }
 
+// lateUnload notes that the previous coordinator unloaded the group just after the new one had loaded it. That proves a
+// graceful move. It reports whether there was such a load.
+func (c *clues) lateUnload(e *logs.Event, r *room) (found bool) {
+	c.broker.backwards(func(earlier *clue) bool {
+		recent := e.At != logs.NoTime && elapsed(earlier.at, e.At) < prompt
+		found = recent && earlier.kind == logs.GroupLoaded
+		return recent && !found
+	})
+	if found {
+		c.broker.add(clue{kind: logs.GroupUnloaded, generation: e.Generation, at: e.At, place: e.Place}, r)
+	}
+	return found
+}
+
 func (c *clues) fromClient(e *logs.Event, r *room) {
 	kind, consumer := e.Kind, ofConsumerProtocol(e)
 	switch e.Kind {
@@ -86,6 +100,11 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 		took: max(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
 		slowPoll: e.ClientReason == logs.SlowPollHint,
 	}, r)
+}
+
+// coordinatorError reports whether an error says that a broker is not, or not yet, the coordinator.
+func coordinatorError(text string) bool {
+	return strings.Contains(logs.ProtocolError(text), "COORDINATOR")
 }
 
 // rejected reports whether the coordinator told a client that it is no longer a member.

@@ -33,12 +33,13 @@ func (c *classifier) noteRollouts(members int) {
 		return most && c.replacedInTurn(steps, restart, delay)
 	}
 	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
-		if !isRollout(leaves, restartWithin, 0) {
+		timely := slices.DeleteFunc(slices.Clone(leaves), func(f *Fault) bool { return f.blocked >= max(slowJoin, c.rejoin) })
+		if mostlyStalled := 2*len(timely) < len(leaves); mostlyStalled || !isRollout(leaves, restartWithin, 0) {
 			continue
 		}
-		for _, f := range leaves {
+		for _, f := range timely {
 			undecided := slices.Contains(f.Kinds, FaultSlow) || slices.Equal(f.Kinds, []FaultKind{FaultCoordinator, FaultDeployment})
-			if undecided && f.blocked < slowJoin {
+			if undecided {
 				f.Evidence = f.subject() + " left the group."
 				f.conclude("The members were replaced one after another, once each.", FaultDeployment)
 				f.Also = []FaultKind{FaultSlow}

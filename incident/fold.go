@@ -133,6 +133,9 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 	f.note(g, w, e)
 	g.touch(e)
+	if e.Kind == logs.GroupUnloaded && w != g.owner && slices.Contains(g.writers, w) && g.clues.lateUnload(e, &f.clueRoom) {
+		return
+	}
 	if !g.owned(f, w, e) || withoutMemberID(e) {
 		return
 	}

@@ -106,10 +106,10 @@ func (r *run) ended(runs []*run) Fault {
 		f.Decisive = closed.place
 		f.conclude(f.subject()+" shut down without LeaveGroup, as Streams does by default, and then started again.", FaultRestart)
 	case closed != nil:
-	case next != nil && (after < f.Until || f.UsesConsumerProtocol()):
+	case next != nil:
 		f.Symptom = SymptomRemoved
 		f.conclude("The log of "+f.subject()+" ends without LeaveGroup, and a new process followed.", FaultRestart, FaultDeployment)
-	case next == nil:
+	default:
 		f.Symptom = SymptomRemoved
 		f.conclude("The log of "+f.subject()+" ends without LeaveGroup, and the group went on without it. The file may be incomplete.",
 			FaultCrash, FaultPause, FaultDeployment)

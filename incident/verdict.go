@@ -57,7 +57,8 @@ func (g *group) weigh(out *Group) {
 	}
 	c.tallies[SlowRejoin].signs += c.notRejoined
 	c.tallies[BrokerPause].signs = c.bursts
-	if c.fiveMinutes > 0 && c.tallies[PollTimeouts].signs == 0 && c.tallies[Restarts].signs > 0 && !g.saidWhy() && !out.leavesExplained() {
+	periodic := c.fiveMinutes > 0 && 2*c.fiveMinutes >= out.LeaveCount // in a deployment, a few members meet that interval by chance
+	if periodic && c.tallies[PollTimeouts].signs == 0 && c.tallies[Restarts].signs > 0 && !g.saidWhy() && !out.leavesExplained() {
 		c.tallies[PollTimeouts] = tally{rebalances: c.tallies[Restarts].rebalances, signs: c.fiveMinutes, lines: c.tallies[Restarts].lines}
 	}
 	if (out.State == Empty || out.State == Dead) && out.LeaveCount > 0 && out.Count <= 2 && !c.noLeave() && c.tallies[Restarts].rebalances > 0 {
@@ -201,7 +202,8 @@ func restartSentence(c *causes, out *Group) string {
 			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded.Duration(c.wait.took)))
 	}
 	if c.returned > 0 {
-		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"), c.returned))
+		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"),
+			min(c.returned, max(1, out.LeaveCount))))
 	}
 	if c.staticReplaced > 0 {
 		parts = append(parts, "a static member rejoined with a new member ID"+repeated(c.staticReplaced))

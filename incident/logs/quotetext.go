@@ -72,7 +72,7 @@ func (f *feed) shown(r *envelope.Record) string {
 			text = f.withoutLastFields(probe, text, at, understood)
 		}
 		if begin := envelope.ContextBefore(text, at); bytes.ContainsAny(text[:begin], "=\t{") {
-			text = text[begin:]
+			text = bytes.TrimPrefix(text[begin:], []byte("] ")) // the end of "[GroupId=name]"
 		}
 	}
 	return strings.ToValidUTF8(string(text[:min(len(text), maxShown)]), "\uFFFD")
