@@ -26,7 +26,9 @@ type diagnoser struct {
 	thresholds              metrics.Thresholds
 	evictions, pollTimeouts losses
 	findings                []finding.Finding
-	planned                 *finding.Explanation // set if a cheap deployment or scaling explains all rebalances
+	leaves, stops           []incident.Fault     // the shutdowns that may be graceful, and those that certainly are
+	change                  *finding.Explanation // set if a cheap deployment or scaling can explain all rebalances
+	planned                 *finding.Explanation // the same, if the logs also rule out poll timeouts and broker failures
 	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
 	swings                  string               // set if the group keeps growing and shrinking
 	shrunk                  findings             // set if a deployment did not replace the members
@@ -117,11 +119,20 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		stuckAfter: cmp.Or(o.StuckAfter, incident.DefaultStuckAfter), thresholds: cmp.Or(o.Thresholds, metrics.Defaults()),
 	}
 	d.evictions, d.pollTimeouts = lossesOf(g)
+	d.leaves, d.stops = d.faultsThat(mayBeGraceful), d.faultsThat(graceful)
+	if d.ClientView && len(d.leaves) == 0 {
+		d.stops = loggedShutdowns(g)
+		d.leaves = d.stops
+	}
 	d.swings = swings(g)
 	d.shrunk = d.notReplaced()
 	d.moved = d.briefMoves()
-	onlyFirstLoad := !d.ClientView && d.cause(incident.CoordinatorMoved) == nil // the log of a new coordinator begins with one
-	d.planned = d.plannedChange(d.moved != nil || onlyFirstLoad)
+	// The log of a new coordinator begins with a load, which is no move.
+	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil
+	d.change = d.plannedChange(harmlessMoves || d.coordinatorLost() != nil)
+	if len(d.stops) == len(d.leaves) && d.onlyGraceful(harmlessMoves) && (!d.ClientView || d.unexplained() <= 0) {
+		d.planned = d.change
+	}
 	return d
 }
 
@@ -185,6 +196,11 @@ func (d *diagnoser) worst(matches func(*incident.Fault) bool) *incident.Fault {
 		}
 	}
 	return nil
+}
+
+// faultsThat returns the faults that match, in order of time.
+func (d *diagnoser) faultsThat(matches func(*incident.Fault) bool) []incident.Fault {
+	return slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return !matches(&f) })
 }
 
 // fault returns the worst fault with one of the symptoms, or nil.
@@ -269,7 +285,22 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 			found = f
 		}
 	}
-	return found
+	return cmp.Or(found, d.closedLast(s))
+}
+
+// closedLast returns the late rejoin of a member whose shutdown ended a wait, or nil.
+func (d *diagnoser) closedLast(s *incident.Stuck) *incident.Fault {
+	stop := first(d.stops, func(f *incident.Fault) bool {
+		return f.Symptom == incident.SymptomLeft && f.At.Sub(s.Until).Abs() < incident.BrokerLag
+	})
+	if stop == nil || s.Open || d.ClientView {
+		return nil
+	}
+	late := *stop
+	late.Symptom, late.At, late.Until = incident.SymptomLateJoin, s.Since, s.Until
+	late.Kinds, late.Also = kinds{incident.FaultSlow, incident.FaultPause}, nil
+	late.Evidence = stop.Client + " did not rejoin, and the wait ended when it shut down. Check whether a liveness probe restarted it."
+	return &late
 }
 
 // slowJoin finds a join phase that is shorter than the stuck threshold, but longer than heartbeats explain.
@@ -316,8 +347,9 @@ func (d *diagnoser) coordinatorLost() findings {
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
 	case f != nil && d.unharmedByMoves():
-		e.Cause += " The log does not show how long that took, but the group kept its members. A planned broker restart needs no fix."
+		e.Cause += " The log does not show how long that took. A planned broker restart needs no fix."
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
+		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }

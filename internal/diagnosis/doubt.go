@@ -65,7 +65,7 @@ func (d *diagnoser) lateAssignment() findings {
 }
 
 func (d *diagnoser) staticReplaced() findings {
-	if d.AnomalyCount[metrics.FlappingMember] == 0 || !d.client.static || len(d.Clients) > 0 {
+	if d.AnomalyCount[metrics.FlappingMember] == 0 || !d.client.static || len(d.Clients) > 0 || d.change != nil {
 		return nil
 	}
 	e := d.usualCause()
@@ -76,11 +76,13 @@ func (d *diagnoser) staticReplaced() findings {
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
 }
 
+// ofChanges are the anomalies that a deployment and its rollback can cause.
+var ofChanges = []metrics.AnomalyKind{metrics.Storm, metrics.GenerationLoop, metrics.LeaderChurn, metrics.FlappingMember}
+
 func (d *diagnoser) anomaly() findings {
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
-		expected := d.planned != nil && (kind == metrics.Storm || kind == metrics.GenerationLoop || kind == metrics.LeaderChurn) ||
-			kind == metrics.LongCompleting && d.mayOmitAssignments()
+		expected := d.change != nil && slices.Contains(ofChanges, kind) || kind == metrics.LongCompleting && d.mayOmitAssignments()
 		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected && !d.reconcilingClients() {
 			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}
@@ -124,11 +126,16 @@ func (d *diagnoser) incomplete() findings {
 }
 
 func (d *diagnoser) unexplainedLeave() findings {
-	f := d.fault(incident.SymptomLeft, incident.SymptomReplaced)
-	if f == nil || !slices.Contains(f.Kinds, incident.FaultSlow) || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
+	f := d.worst(func(f *incident.Fault) bool {
+		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && slices.Contains(f.Kinds, incident.FaultSlow)
+	})
+	if f == nil || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
 		return nil
 	}
 	summary := "has a member that left, and the log does not say why"
+	if n := len(d.faults[d.rank(f)-1]); n > 1 {
+		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
+	}
 	if f.Symptom == incident.SymptomReplaced {
 		summary = "has a static member that returned; the log does not show why or how long it was away"
 	}
@@ -146,8 +153,12 @@ func (d *diagnoser) unknownState() findings {
 }
 
 func (d *diagnoser) unexplainedRebalances() findings {
-	if !d.ClientView || d.reconcilingClients() || d.unexplained() <= 0 {
+	noCause := len(d.Causes) == 0 && len(d.Rebalances) > 1 // some libraries log only the assignments
+	if !d.ClientView || d.reconcilingClients() || d.unexplained() <= 0 && !noCause {
 		return nil
+	}
+	if d.change != nil {
+		return found(finding.Inconclusive, "rebalanced without delay, but these logs do not give each reason", *d.change)
 	}
 	return found(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
 }

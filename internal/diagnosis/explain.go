@@ -34,11 +34,8 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 
 // inBurst reports whether an undecided expiry may share its cause with others at that time.
 func (d *diagnoser) inBurst(f *incident.Fault) bool {
-	sameTime := func(e incident.Eviction) bool {
-		return e.Member != f.Member && e.At.Sub(f.At).Abs() < incident.LateJoin
-	}
 	undecided := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed
-	return undecided && (d.ClientView || slices.ContainsFunc(d.Evictions, sameTime))
+	return undecided && (d.ClientView || d.expiredWithOthers(f))
 }
 
 func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanation {

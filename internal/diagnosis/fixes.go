@@ -79,7 +79,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 // othersLeft reports whether other members sent LeaveGroup when they stopped, at about the time of a fault. The application
 // then does close its consumer.
 func (d *diagnoser) othersLeft(f *incident.Fault) bool {
-	return slices.ContainsFunc(d.gracefulStops(), func(o incident.Fault) bool {
+	return slices.ContainsFunc(d.stops, func(o incident.Fault) bool {
 		return o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges
 	})
 }

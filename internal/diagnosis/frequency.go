@@ -44,11 +44,7 @@ func (d *diagnoser) frequent() findings {
 	n, span := max(d.Count, len(d.Rebalances))+d.UnseenCount, d.To.Sub(d.From)
 	summary := fmt.Sprintf("rebalanced %s in %s", metrics.Times(n), rounded.Duration(span))
 	switch counts, unexpected := &d.AnomalyCount, n-d.expectedRebalances(); {
-	case d.planned != nil, d.shrunk != nil: // a deployment explains them
-		return nil
-	case d.coordinatorLost() != nil && len(d.gracefulStops()) > 0 && d.plannedChange(true) != nil: // also beside a broker's failure
-		return nil
-	case d.oneLeave():
+	case d.change != nil, d.shrunk != nil: // a deployment explains them
 		return nil
 	case d.From == logs.NoTime, d.reconcilingClients(), d.epochLoop() != nil: // not countable
 		return nil
@@ -72,16 +68,6 @@ func (d *diagnoser) frequent() findings {
 		summary += fmt.Sprintf(", %d of them within %s", burst.Count, rounded.Duration(took))
 	}
 	return foundAt(at, finding.Frequent, summary, d.trigger())
-}
-
-// oneLeave reports whether a single leave and a few joins explain all rebalances, so that nothing repeats.
-func (d *diagnoser) oneLeave() bool {
-	other := func(c incident.Cause) bool {
-		secondRounds := c.Kind == incident.MetadataChanges && c.Possible
-		return c.Rebalances > 0 && !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds
-	}
-	few := d.Count-d.expectedRebalances() < loopCount && d.UnseenCount == 0 && !d.excerpt()
-	return few && !d.ClientView && d.LeaveCount == 1 && d.lostMembers() == 0 && !slices.ContainsFunc(d.Causes, other)
 }
 
 // expectedRebalances counts those that a healthy group has too: its first, and the second round of a cooperative one.

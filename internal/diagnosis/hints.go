@@ -52,7 +52,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	return ""
 }
 
-// expiredWithOthers reports whether another session expired within the default heartbeat interval of a consumer group.
+// expiredWithOthers reports whether another session expired within the longer default heartbeat interval.
 func (d *diagnoser) expiredWithOthers(f *incident.Fault) bool {
 	const heartbeatInterval = 5 * time.Second
 	unplanned := f.Symptom == incident.SymptomExpired && f.Kinds[0] != incident.FaultDeployment

@@ -147,7 +147,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
 	}
-	first, stops := &all[0], d.gracefulStops()
+	first, stops := &all[0], d.stops
 	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
 	} else if d.moved != nil && first.Title == d.moved.Title {
@@ -214,10 +214,6 @@ func (d *diagnoser) eventful() bool {
 
 func (d *diagnoser) stillStuck() bool {
 	return slices.ContainsFunc(d.Stuck, func(s incident.Stuck) bool { return s.Open })
-}
-
-func (d *diagnoser) gracefulStops() []incident.Fault {
-	return slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return !graceful(&f) })
 }
 
 // changes are the causes that are routine unless they repeat.

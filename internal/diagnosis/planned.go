@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident"
@@ -17,6 +18,8 @@ import (
 const (
 	cheapChange    = 2 * time.Minute // spent rebalancing in one deployment or scale-up
 	betweenChanges = 5 * time.Minute
+
+	roundsAfterLeave = 3 // the rebalance for a replacement, and the second rounds of a cooperative assignor
 )
 
 // noticeableJoin returns the shortest join phase that a healthy group does not have. kafkajs takes up to 6s to rejoin.
@@ -45,14 +48,24 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 		}
 		moves, longest = moves+1, max(longest, s.For())
 	}
-	loads := slices.DeleteFunc(slices.Clone(d.Faults), func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator })
+	loads := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+	for _, f := range loads {
+		// The previous coordinator can log its unload after the load, and the history then has no gap.
+		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disturbed(&incident.Span{Since: f.At, Until: f.At}) {
+			moves++
+		}
+	}
 	if moves == 0 || moves != len(loads) {
 		return nil
 	}
+	gap := ""
+	if longest > 0 {
+		gap = "had no coordinator for at most " + rounded.Duration(longest) + " and "
+	}
 	return &finding.Explanation{
 		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: c.Lines,
-		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group had no coordinator for at most %s "+
-			"and kept its members. This needs no fix.", metrics.Times(moves), rounded.Duration(longest)),
+		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group %skept its members. This needs no fix.",
+			metrics.Times(moves), gap),
 	}
 }
 
@@ -62,15 +75,14 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 	until := s.Until.Add(time.Minute)
 	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
 	ofMember := func(f incident.Fault) bool {
-		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !graceful(&f) && overlaps(f.At, f.At)
+		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBeGraceful(&f) && overlaps(f.At, f.At)
 	}
 	costly := func(r incident.Rebalance) bool {
 		ended := r.Assigned != logs.NoTime || r.Ended == metrics.Superseded
 		cheap := ended && r.For() < d.noticeableJoin()
 		return !cheap && overlaps(r.At, r.Until)
 	}
-	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly) ||
-		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return overlaps(e.At, e.At) })
+	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly)
 }
 
 // isChange reports whether a cause is a deployment or scaling.
@@ -78,16 +90,16 @@ func isChange(k incident.CauseKind) bool {
 	return k == incident.Restarts || k == incident.Departures || k == incident.NewMembers
 }
 
-// plannedChange describes the change behind a group's rebalances if it is Planned, and otherwise returns nil. With
+// plannedChange describes the cheap deployment or scaling that can explain all of a group's rebalances, or returns nil. With
 // besideMoves, the coordinator may also have moved.
 func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
-	incomplete := d.ClientView && d.unexplained() > 0 || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
+	incomplete := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves) || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
 	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.replacedTwice() || d.shrunk != nil {
 		return nil
 	}
 	total, worst := d.rebalancingTime()
-	stopped := len(d.gracefulStops())
+	stopped := len(d.leaves)
 	newcomers := d.cause(incident.NewMembers)
 	var e finding.Explanation
 	switch {
@@ -98,7 +110,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		if newcomers != nil || d.cause(incident.Restarts) != nil || d.Consumer && d.replacementsJoined() {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
 		}
-		e.Title, e.Lines = incident.FaultDeployment.Title(), d.fault(incident.SymptomLeft, incident.SymptomReplaced).Lines
+		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
 	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
 		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
 		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
@@ -119,7 +131,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		}
 	}
 	e.Cause += " If it was planned, it needs no fix."
-	if e.Name == incident.Restarts.String() && stopped < d.Members-d.addedLater() { // a deployment replaces all
+	if e.Name == incident.Restarts.String() && stopped < d.toReplace() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
 	} else if len(d.briefReplacements()) > 0 {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
@@ -130,16 +142,17 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 // notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
 // nothing about a consumer that fails before it joins.
 func (d *diagnoser) notReplaced() findings {
-	stops, before := d.gracefulStops(), 0
-	if len(stops) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
+	if len(d.leaves) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
 		return nil
 	}
-	for i := range d.Rebalances {
-		if r := &d.Rebalances[i]; r.Until < stops[0].At {
-			before = r.Members
+	stops := d.leaves // of the last change: a scale-down may follow a deployment
+	for i := 1; i < len(d.leaves); i++ {
+		if d.leaves[i].At.Sub(d.leaves[i-1].At) > betweenChanges {
+			stops = d.leaves[i:]
 		}
 	}
-	if len(stops) < before || 2*d.Members > before {
+	before := d.sizeBefore(stops[0].At)
+	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before {
 		return nil
 	}
 	e := finding.Explanation{
@@ -152,17 +165,38 @@ func (d *diagnoser) notReplaced() findings {
 	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
 }
 
+// sizeBefore returns the members of the last generation that was complete before a time, or at most 0 if none is logged.
+func (d *diagnoser) sizeBefore(t logs.Instant) (members int) {
+	for i := range d.Rebalances {
+		if r := &d.Rebalances[i]; r.Until < t {
+			members = r.Members
+		}
+	}
+	return members
+}
+
+// toReplace returns how many members a deployment stops. It leaves out those of a later scale-up.
+func (d *diagnoser) toReplace() int {
+	n := d.Members
+	for i := range d.Fleet {
+		if d.Fleet[i].Joined > d.leaves[len(d.leaves)-1].At.Add(betweenChanges) {
+			n--
+		}
+	}
+	return n
+}
+
 // replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the
 // newest members, and a deployment the oldest. Joins to a consumer group start no rebalance, so no cause counts them.
 func (d *diagnoser) replacementsJoined() bool {
 	const startTogether = time.Minute
-	stops, newestStopped := d.gracefulStops(), logs.NoTime
+	newestStopped := logs.NoTime
 	for i := range d.Fleet {
 		if m := &d.Fleet[i]; m.Left != logs.NoTime {
 			newestStopped = max(newestStopped, m.Joined)
 		}
 	}
-	from, to := stops[0].At, stops[len(stops)-1].At
+	from, to := d.leaves[0].At, d.leaves[len(d.leaves)-1].At
 	return slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
 		near := m.Joined > from.Add(-betweenChanges) && m.Joined < to.Add(betweenChanges)
 		return near && (m.Joined > from || m.Joined > newestStopped.Add(startTogether))
@@ -174,17 +208,6 @@ func (d *diagnoser) refills(r incident.Rebalance) bool {
 	return r.From == incident.Empty && slices.ContainsFunc(d.Rebalances, func(last incident.Rebalance) bool {
 		return last.Ended == metrics.Emptied && last.Until <= r.At && r.At.Sub(last.Until) < cheapChange
 	})
-}
-
-// addedLater counts the members that joined long after the last graceful stop, and so replace none.
-func (d *diagnoser) addedLater() (n int) {
-	stops := d.gracefulStops()
-	for i := range d.Fleet {
-		if d.Fleet[i].Joined > stops[len(stops)-1].At.Add(betweenChanges) {
-			n++
-		}
-	}
-	return n
 }
 
 // onlyJoins reports whether new members explain all epochs of a consumer group. No cause counts such joins.
@@ -203,9 +226,27 @@ func (d *diagnoser) excerpt() bool {
 	return d.Generation >= highGeneration && d.To.Sub(d.From) < time.Minute && !d.Isolated
 }
 
+// mayBeGraceful reports whether a shutdown is the likeliest reason for which a member left or was replaced.
+func mayBeGraceful(f *incident.Fault) bool {
+	return f.Symptom >= incident.SymptomLeft && f.Kinds[0] == incident.FaultDeployment && f.Detail == incident.NoDetail
+}
+
+// graceful is mayBeGraceful if the logs also rule out a poll timeout.
 func graceful(f *incident.Fault) bool {
-	return f.Symptom >= incident.SymptomLeft && f.Kinds[0] == incident.FaultDeployment && f.Detail == incident.NoDetail &&
-		!slices.Contains(f.Kinds, incident.FaultSlow)
+	return mayBeGraceful(f) && !slices.Contains(f.Kinds, incident.FaultSlow)
+}
+
+// loggedShutdowns returns the leaves in clients' own logs, which have no Fault. Such a log would show a poll timeout.
+func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
+	for _, l := range g.Leaves {
+		if !l.PollTimeout && !strings.Contains(l.ClientReason, "unsubscribed") {
+			all = append(all, incident.Fault{
+				Symptom: incident.SymptomLeft, Kinds: kinds{incident.FaultDeployment}, Member: l.Member,
+				Client: incident.ClientOf(l.Member), Since: logs.NoTime, At: l.At, Until: logs.NoTime, Lines: []logs.Place{l.Line},
+			})
+		}
+	}
+	return all
 }
 
 // onlyGraceful reports whether the logs show nothing but members that start and shut down.
@@ -214,7 +255,7 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		f := &d.Faults[i]
 		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
 		move := f.Symptom == incident.SymptomCoordinator && besideMoves
-		if !graceful(f) && !shortWait && !move && !ordinaryWait(f) {
+		if !mayBeGraceful(f) && !shortWait && !move && !ordinaryWait(f) {
 			return false
 		}
 	}
@@ -246,34 +287,58 @@ func (d *diagnoser) laterJoins() (n int) {
 // replacedTwice reports whether consumers are replaced again and again, as in a restart loop. A deployment may be followed
 // by one more change, such as a rollback or a scale-down.
 func (d *diagnoser) replacedTwice() bool {
-	stops, last := d.gracefulStops(), map[string]logs.Instant{}
-	for _, f := range stops {
-		if f.Symptom == incident.SymptomReplaced || d.ClientView { // the new member ID is not always logged
-			if at, again := last[f.Client]; again && f.At.Sub(at) < loopPeriod {
-				return true
-			}
-			last[f.Client] = f.At
+	// The new member ID is not always logged, so a client ID that stops again also shows a brief life.
+	last, lives := map[string]logs.Instant{}, map[string]int{}
+	again, thirdLife := 0, false
+	for _, f := range d.leaves {
+		if f.Symptom != incident.SymptomReplaced && !d.ClientView {
+			continue
 		}
+		if at, seen := last[f.Client]; seen && f.At.Sub(at) < loopPeriod {
+			again, thirdLife = again+1, thirdLife || lives[f.Client] > 1
+		} else {
+			lives[f.Client] = 0
+		}
+		last[f.Client], lives[f.Client] = f.At, lives[f.Client]+1
 	}
-	brief := d.briefReplacements()
-	if len(brief) == 0 {
+	if brief := d.briefReplacements(); len(brief) > 0 {
+		firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
+		thirdLife = thirdLife || slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
+		// A member that no other follows was scaled away.
+		lastJoin := slices.MaxFunc(d.Fleet, func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }).Joined
+		again = max(again, len(slices.DeleteFunc(brief, func(m incident.Member) bool { return m.Left > lastJoin })))
+	}
+	if again == 0 {
+		return d.ClientView && d.newcomersLeft()
+	}
+	size := d.toReplace()
+	if before := d.sizeBefore(d.leaves[0].At); before > 0 {
+		size = min(size, before)
+	}
+	allReplaced := !d.ClientView && len(d.leaves)-again >= max(2, size)
+	return thirdLife || !allReplaced
+}
+
+// newcomersLeft reports whether clients' logs have more leaves than consumers that were running at the second leave. All
+// members rejoin after the first one, so by then each has logged a join.
+func (d *diagnoser) newcomersLeft() bool {
+	if len(d.leaves) < 2 {
 		return false
 	}
-	firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
-	thirdLife := slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
-	allReplaced := len(stops)-len(brief) >= max(2, d.Members-d.addedLater())
-	return thirdLife || !allReplaced
+	started := func(c incident.Client) bool {
+		return len(c.Joins) > 0 && max(c.Joins[0].Sent, c.Joins[0].Answered, c.Joins[0].Synced) > d.leaves[1].At
+	}
+	return len(d.leaves) > len(slices.DeleteFunc(slices.Clone(d.Clients), started))
 }
 
 // briefReplacements returns the members that started after another had stopped, and soon stopped too.
 func (d *diagnoser) briefReplacements() []incident.Member {
-	stops := d.gracefulStops()
 	return slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
 		if m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) >= loopPeriod {
 			return true
 		}
-		i, _ := slices.BinarySearchFunc(stops, m.Joined, func(f incident.Fault, t logs.Instant) int { return cmp.Compare(f.At, t) })
-		return i == 0 || m.Joined.Sub(stops[i-1].At) >= loopPeriod
+		i, _ := slices.BinarySearchFunc(d.leaves, m.Joined, func(f incident.Fault, t logs.Instant) int { return cmp.Compare(f.At, t) })
+		return i == 0 || m.Joined.Sub(d.leaves[i-1].At) >= loopPeriod
 	})
 }
 

@@ -1,0 +1,158 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// routineScenario draws a fleet with up to three planned changes, one after another.
+func routineScenario(seed uint64) string {
+	r := rand.New(rand.NewPCG(seed, 1))
+	pick := func(values ...string) string { return values[r.IntN(len(values))] }
+	client := pick("java", "java-3.9", "java-2.8", "spring", "librdkafka", "franz-go", "sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka")
+	size, head := 3+r.IntN(6), ""
+	static := r.IntN(6) == 0 && client != "kafka-go" && client != "kafkajs"
+	fleet := fleetOf(client, size, "2s", static)
+	switch modern := slices.Contains([]string{"java", "spring", "librdkafka", "franz-go"}, client); {
+	case modern && r.IntN(3) == 0:
+		fleet += "\nconfig.group.protocol = \"consumer\""
+	case modern && r.IntN(3) == 0:
+		fleet += "\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
+	case r.IntN(3) == 0:
+		head = "kafka = \"3\"\n"
+	}
+	deploy := fmt.Sprintf(`do = "rolling-restart", who = "app", down = "%ds", gap = "%ds"`, 2+r.IntN(7), 10+r.IntN(16))
+	if kind := pick("", "", "statefulset", "deployment"); kind == "statefulset" || kind != "" && !static {
+		fleet += fmt.Sprintf("\npod.kind = %q", kind)
+		deploy = fmt.Sprintf(`do = "rollout", who = "app", kind = %q`, kind)
+	}
+	at, events := 100+r.IntN(100), ""
+	for i := range 1 + r.IntN(3) {
+		event, takes := "", 10
+		switch kind := r.IntN(7); {
+		case kind < 2 && i < 2: // a third restart of one consumer is a loop
+			event, takes = deploy, 30*size
+		case kind == 2 && i < 2:
+			event = fmt.Sprintf(`do = "restart", who = "any(app)", down = "%ds"`, 2+r.IntN(7))
+		case kind == 3:
+			event = `do = "move-coordinator", group = "app"`
+		case kind == 4:
+			event, takes = fmt.Sprintf(`do = "broker-restart", broker = "coordinator(app)", down = "%ds"`, 20+r.IntN(70)), 90
+		default:
+			size = max(2, size+[]int{-2, -1, 1, 2}[r.IntN(4)])
+			event = fmt.Sprintf(`do = "scale", who = "app", to = %d`, size)
+		}
+		events += fmt.Sprintf("  { at = \"%ds\", %s },\n", at, event)
+		at += takes + []int{15, 40, 120, 400}[r.IntN(4)]
+	}
+	return fmt.Sprintf(`%sseed = %d
+duration = "%ds"
+brokers.count = 3
+topic = [{ name = "t", partitions = 24 }]
+event = [
+%s]
+[[fleet]]
+name = "app"
+topics = ["t"]
+start.every = "300ms"
+%s
+`, head, seed, at+120, events, fleet)
+}
+
+var (
+	loadLine   = regexp.MustCompile(`Loaded \w+ group |Loading group metadata `)
+	unloadLine = regexp.MustCompile(`Unload\w+ group metadata `)
+)
+
+// If run calls a series of planned changes OK, analyze reports no problem in its log. "make answer-check" draws more.
+func TestAnswerCheckOfPlannedChanges(t *testing.T) {
+	file, count := filepath.Join(t.TempDir(), "app.toml"), cmp.Or(*answersCount, testenv.Scale(12, 100))
+	checked, undecidable, alarms := 0, 0, 0
+	for i := range count {
+		seed := *answersFrom + uint64(i)
+		save(t, file, routineScenario(seed))
+		page, err := simulate("run", file, "--no-verify")
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		if !strings.HasPrefix(page, "OK:") {
+			continue
+		}
+		log, err := simulate("run", file, "--no-verify", "--format", "broker-log")
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		save(t, file+".log", log)
+		// A killed broker logs no unload, and neither does a simulated one that its successor overtakes.
+		mayBeKilled := len(loadLine.FindAllString(log, -1)) > len(unloadLine.FindAllString(log, -1))
+		switch a := answerTo(t, file+".log"); {
+		case a.Verdict == "coordinator-lost" && mayBeKilled:
+			undecidable++
+		case a.Verdict != "no-problem-found" && a.Verdict != "inconclusive":
+			alarms++
+			t.Logf("seed %d: %s", seed, a.Summary)
+			if *answersDir != "" {
+				save(t, filepath.Join(*answersDir, fmt.Sprintf("planned-%d.toml", seed)), routineScenario(seed))
+			}
+		}
+		checked++
+	}
+	t.Logf("%d false alarms and %d moves without an unload, in %d series that run calls OK", alarms, undecidable, checked)
+	if 2*checked < count || float64(checked-alarms) < answerFloor*float64(checked) {
+		t.Errorf("fewer than %.0f%% raise no alarm, or too few are OK", 100*answerFloor)
+	}
+}
+
+// These libraries give no reason when they leave, so their poll timeouts resemble planned changes.
+func TestPollTimeoutsAreNoPlannedChange(t *testing.T) {
+	stall := func(at, who string) string { return eventAt(at, "stall", fmt.Sprintf("who = %q", who), `for = "75s"`) }
+	deployment := eventAt("2m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`)
+	for _, client := range testenv.Sample([]string{"librdkafka", "java-2.8", "kafka-python", "aiokafka"}) {
+		for name, c := range map[string]struct{ events, verdict string }{
+			"two members":         {stall("2m", "app-1") + stall("210s", "app-2"), "inconclusive"},
+			"all members at once": {stall("2m", "app"), "inconclusive"},
+			"after a deployment":  {deployment + stall("12m", "app-3"), "inconclusive"},
+			"one member, thrice":  {stall("2m", "app-1") + stall("4m", "app-1") + stall("6m", "app-1"), "frequent-rebalances"},
+			"all members, thrice": {stall("2m", "app") + stall("4m", "app") + stall("6m", "app"), "frequent-rebalances"},
+		} {
+			t.Run(client+"/"+name, func(t *testing.T) {
+				a := answerTo(t, brokerLog(t, fleetOf(client, 4, "2s", false), "max.poll.interval.ms = 60000", c.events))
+				if a.Verdict != c.verdict || !strings.Contains(a.screen, "slow processing") {
+					t.Errorf("want %s with slow processing as a candidate, got %s", c.verdict, a.screen)
+				}
+			})
+		}
+	}
+}
+
+// The new coordinator can load a group before the old one logs its unload. A much later unload proves nothing.
+func TestALateUnloadShowsAGracefulMove(t *testing.T) {
+	started, err := os.ReadFile(brokerLog(t, fleetOf("java", 3, "2s", false), "", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	old := regexp.MustCompile(`\[GroupCoordinator id=(\d)[^\]]*\]`).FindStringSubmatch(string(started))
+	line := func(at, broker, text string) string {
+		prefix := strings.Replace(old[0], "id="+old[1], "id="+broker, 1)
+		return "[2026-01-01 00:05:" + at + "] INFO " + prefix + " " + text + " (org.apache.kafka.coordinator.group.GroupMetadataManager)\n"
+	}
+	for _, c := range []struct{ at, broker, verdict string }{
+		{"00,060", old[1], "no-problem-found"}, {"40,000", old[1], "coordinator-lost"}, {"00,060", "8", "coordinator-lost"},
+	} {
+		log := filepath.Join(t.TempDir(), "server.log")
+		save(t, log, string(started)+line("00,000", "9", "Loaded classic group app with 3 members.")+
+			line(c.at, c.broker, "[GroupId=app] Unloading group metadata for generation 1."))
+		if a := answerTo(t, log); a.Verdict != c.verdict {
+			t.Errorf("broker %s unloads at %s: want %s, got %s", c.broker, c.at, c.verdict, a.screen)
+		}
+	}
+}
