@@ -61,7 +61,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return []string{"check", textfmt.ShellWord(f.out)}
 	case len(r.Current) > 1 && len(r.Fixes) > 0 && conclusion.Of(r).Try < 0 && repeatable:
 		return append(f.command, "--assume "+string(r.Current[0].Fault))
-	case r.Goal == nil || len(r.Goal.Set) > mostChanges:
+	case r.Goal == nil || len(r.Goal.Set) > mostChanges || conclusion.Of(r).Try < 0:
 		return []string{"explain", textfmt.ShellWord(f.out)}
 	}
 	return append([]string{"diff", textfmt.ShellWord(f.out)}, repeatedFlag("--set-b", r.Goal.Set)...)

@@ -33,11 +33,16 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	})
 	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
-	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || decided && best == reproduce.TradeOff {
+	// Fewer rebalances alone do not pay for more downtime in a deployment.
+	fairTrade := decided && best == reproduce.TradeOff && (r.Current[0].Fault != incident.FaultDeployment || r.Current[0].HealthyEvictions > 0)
+	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || fairTrade {
 		a.Try = 0
 	}
 	if decided || firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
+	}
+	if a.Try < 0 && len(r.Hypotheses) == 1 && a.Repair == "" && headlineFault(r) == incident.FaultDeployment {
+		a.Repair = answer.Clause(clientOf(r), answer.CheckRestarts)
 	}
 	// A run with assumed settings does not rule the other candidates out.
 	if fault := headlineFault(r); a.Repair != "" && len(r.Hypotheses) > 1 && !firstCauseDecided(r) {
@@ -92,6 +97,9 @@ func untested(r *reproduce.Reproduction) string {
 		return "A planned restart" + ifUnplanned
 	case only(incident.FaultCoordinator), firstCauseDecided(r) && headlineFault(r) == incident.FaultCoordinator:
 		return "No consumer setting helps. Instead, " + repair(r, incident.FaultCoordinator) + "."
+	}
+	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
+		return "No setting was tested, because a run differs from the log. Give your client and timeouts with --from, --client or --set."
 	}
 	return "None of the known fixes applies to this incident and client."
 }

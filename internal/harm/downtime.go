@@ -237,9 +237,15 @@ func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 	case f.Kind == answer.Startup:
 		return !frequent || s.Broker.InitialRebalanceDelay > 0 || g.Consumer != nil
 	case f.Kind == answer.Scaling:
-		return !frequent || f.Worst().By == ""
+		return !frequent || f.Worst().By == "" || turns(f) < 2
 	}
 	return true
+}
+
+// turns counts how often scaling changed its direction. One scale-out and one scale-in are what an autoscaler is for.
+func turns(f *Fault) int {
+	steps := slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
+	return len(slices.CompactFunc(steps, func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
 }
 
 // CountsRebalances reports whether an anomaly is about the number of rebalances.

@@ -82,6 +82,8 @@ func (z *sizer) session(d time.Duration) Proposal {
 		p := Proposal{Title: SessionKey + "=" + Span(d), size: d}
 		if outgrowsRebalance(z.fleet, d) {
 			p.Title = "session, rebalance timeout " + Span(d)
+		} else if outgrowsPoll(z.fleet, d) {
+			p.Title = "session, poll timeout " + Span(d)
 		}
 		p.changes = eachFleet(func(f *scenario.Fleet) []scenario.Change { return setSession(f, d) })
 		return p
@@ -116,7 +118,7 @@ func Companions(f *scenario.Fleet, session time.Duration) []scenario.Change {
 	request, fits := RequestTimeout(f, session, heartbeat)
 	return slices.Concat(
 		changeIf(heartbeat != c.HeartbeatInterval, Path(f, HeartbeatKey), Span(heartbeat)),
-		changeIf(c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout), Path(f, PollKey), Span(session)),
+		changeIf(outgrowsPoll(f, session), Path(f, PollKey), Span(session)),
 		changeIf(outgrowsRebalance(f, session), Path(f, rebalanceKey), Span(session)),
 		changeIf(fits && request < c.RequestTimeout, Path(f, RequestKey), Span(request)))
 }
@@ -137,6 +139,12 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 func LeastRequestTimeout(f *scenario.Fleet) time.Duration {
 	const commit, slack = 5 * time.Second, 5 * time.Second
 	return max(commit, f.FetchMaxWait) + slack
+}
+
+// outgrowsPoll reports whether a longer session timeout exceeds max.poll.interval.ms.
+func outgrowsPoll(f *scenario.Fleet, session time.Duration) bool {
+	c := &f.Plan.Config
+	return c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout)
 }
 
 // outgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would

@@ -209,7 +209,11 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 	if len(helpful) == 0 {
 		return -1
 	}
-	top := slices.MinFunc(helpful, func(i, j int) int { return a.Options[i].HealthyEvictions - a.Options[j].HealthyEvictions })
+	top := slices.MinFunc(helpful, func(i, j int) int {
+		x, y := &a.Options[i], &a.Options[j]
+		return cmp.Or(x.HealthyEvictions-y.HealthyEvictions, impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
+			len(x.Changes)-len(y.Changes))
+	})
 	gain := func(i int) time.Duration { return max(0, a.Current.Downtime-a.Options[i].Downtime) }
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
