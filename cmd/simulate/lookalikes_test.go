@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -71,5 +72,48 @@ func TestRestartsByAProbe(t *testing.T) {
 	got := screenOf(t, "reproduce", log, "--budget", "24", "-o", filepath.Join(t.TempDir(), "incident.toml"))
 	if !strings.Contains(got, "failed probes") || strings.Contains(got, "static=true") {
 		t.Errorf("reproduce: %s", got)
+	}
+}
+
+// The broker does not log the JoinGroup that it rejects for its assignor.
+func TestAGroupThatDrainsInADeployment(t *testing.T) {
+	const cooperative = `config.partition.assignment.strategy = "cooperative-sticky"`
+	for change, want := range map[string]bool{cooperative: true, "": false} {
+		deployment := eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "40s"`, change)
+		a := answerTo(t, brokerLog(t, fleetOf("librdkafka", 4, "2s", false), `partition.assignment.strategy = "range"`, deployment))
+		if strings.Contains(a.screen, "INCONSISTENT_GROUP_PROTOCOL") != want {
+			t.Errorf("with %q: %s", change, a.screen)
+		}
+	}
+}
+
+func TestRepeatedCrashesAreALoop(t *testing.T) {
+	for times, want := range map[int]bool{2: false, 3: true} {
+		crashes := eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`, `every = "3m"`, fmt.Sprint("times = ", times))
+		log := brokerLog(t, fleetOf("java", 4, "2s", false), "", crashes)
+		if got := screenOf(t, "run", strings.TrimSuffix(log, ".log"), "--no-verify"); strings.HasPrefix(got, "CRASH LOOP") != want {
+			t.Errorf("%d crashes: %s", times, got)
+		}
+	}
+}
+
+func TestRepeatedEvictionsAreDatedFromTheFirst(t *testing.T) {
+	pauses := eventAt("2m", "pause", `who = "app-2"`, `for = "60s"`, `every = "4m"`, "times = 3")
+	a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", false), "", pauses))
+	if !regexp.MustCompile(`3 times \(00:02:\d\d to 00:10:\d\d\)`).MatchString(a.screen) {
+		t.Error(a.screen)
+	}
+}
+
+// Only a long session timeout lets a restart explain these waits. Its fix must not be advised for the likelier hang.
+func TestNoFixIsAdvisedForTheLessLikelyCause(t *testing.T) {
+	events := ""
+	for i := range 4 {
+		events += eventAt(fmt.Sprintf("%dm", 3+2*i), "stall", fmt.Sprintf(`who = "app-%d"`, i+1), `for = "4m"`)
+	}
+	log := brokerLog(t, fleetOf("java", 4, "15s", false)+"\npod.liveness.poll-within = \"60s\"", "", events)
+	got := screenOf(t, "reproduce", log, "-o", filepath.Join(t.TempDir(), "incident.toml"))
+	if !strings.Contains(got, "slow processing") || strings.Contains(got, "Close the consumer on exit") {
+		t.Error(got)
 	}
 }

@@ -68,9 +68,16 @@ func changedSize(r *reproduce.Reproduction) bool {
 	return len(r.Causes) > 1 && len(r.Causes[0].Faults) == 0 && !r.Routine
 }
 
+// missesLikeliest reports whether the only fixes are for another candidate than the first, in a run that does not match.
+func missesLikeliest(r *reproduce.Reproduction) bool {
+	undecided := len(r.Hypotheses) > 1 && len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1
+	return undecided && len(r.Current) == 1 && r.Verdict != reproduce.Reproduced && r.Current[0].Fault != r.Causes[0].Faults[0]
+}
+
 // untested says why there is no table of fixes, or returns "".
 func untested(r *reproduce.Reproduction) string {
 	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
+	const giveSettings = "Give your client and timeouts with --from, --client or --set."
 	only := func(k incident.FaultKind) bool {
 		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
 	}
@@ -91,6 +98,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "The logs show no fault that a consumer timeout would fix. They do not show whether the group keeps up."
 	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
 		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
+	case missesLikeliest(r):
+		return "The runs differ from the log, and test only a less likely cause. " + giveSettings
 	case len(r.Fixes) > 0:
 		return ""
 	case only(incident.FaultDeployment):
@@ -99,7 +108,7 @@ func untested(r *reproduce.Reproduction) string {
 		return "No consumer setting helps. Instead, " + repair(r, incident.FaultCoordinator) + "."
 	}
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
-		return "No setting was tested, because a run differs from the log. Give your client and timeouts with --from, --client or --set."
+		return "No setting was tested, because a run differs from the log. " + giveSettings
 	}
 	return "None of the known fixes applies to this incident and client."
 }
@@ -114,7 +123,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
 		}
-		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 {
+		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}

@@ -125,7 +125,9 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.leaves = d.stops
 	}
 	d.swings = swings(g)
-	d.shrunk = d.notReplaced()
+	if d.shrunk = d.drained(); d.shrunk == nil {
+		d.shrunk = d.notReplaced()
+	}
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.
 	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil
@@ -329,38 +331,6 @@ func (d *diagnoser) slowJoin() findings {
 		c = &incident.Cause{Kind: incident.SlowRejoin, Possible: true, Text: "the logs do not say which member was late"}
 	}
 	return foundAt(worst.Since, finding.Slow, "waited "+rounded.Duration(longest)+" for its members to join", d.explain(d.blocker(&worst), c, true))
-}
-
-func (d *diagnoser) coordinatorLost() findings {
-	c, f := d.cause(incident.CoordinatorMoved), d.fault(incident.SymptomCoordinator)
-	if c == nil || c.Possible || d.moved != nil {
-		return nil
-	}
-	brokersMoved := d.TimeIn[incident.Elsewhere] > 0 || d.State == incident.Elsewhere || len(d.Brokers) > 1
-	onlyLostConnections := f == nil && !brokersMoved && (c.Rebalances == 0 || c.Disconnected)
-	e := d.fromCause(c, false)
-	switch {
-	case onlyLostConnections && d.eviction() != nil:
-		return nil
-	case onlyLostConnections:
-		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
-	case f != nil && d.ClientView:
-		e = d.fromFault(f, false)
-	case f != nil && d.unharmedByMoves():
-		e.Cause += " The log does not show how long that took. A planned broker restart needs no fix."
-		e.Fixes = d.client.fixes(answer.CheckBrokers)
-		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
-	}
-	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
-}
-
-// unharmedByMoves reports whether a broker's log shows that the group kept its members and settled whenever it was loaded.
-func (d *diagnoser) unharmedByMoves() bool {
-	disruptive := func(f incident.Fault) bool {
-		return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
-	}
-	settled := d.State == incident.Stable || d.Consumer // its log does not show that state
-	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, disruptive)
 }
 
 func (d *diagnoser) unreachable() findings {

@@ -9,7 +9,6 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -27,63 +26,6 @@ func (d *diagnoser) noticeableJoin() time.Duration { return max(10*time.Second, 
 
 // ordinaryWait reports whether a fault is only a join phase that the members' library may always need.
 func ordinaryWait(f *incident.Fault) bool { return incident.Harm([]incident.Fault{*f}) < 0 }
-
-// briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat
-// interval, and none cost a member or a long rebalance. Otherwise it returns nil.
-func (d *diagnoser) briefMoves() *finding.Explanation {
-	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
-		return nil
-	}
-	var longest time.Duration
-	moves := 0
-	for i, s := range d.Spans {
-		if s.State != incident.Elsewhere {
-			continue
-		}
-		// A broker that was killed logs no unload, so the outage began before this span.
-		measured := (i == 0 || !d.Spans[i-1].Lost) && !s.Cut && !s.Open && !s.Lost
-		if !measured || s.For() > incident.LateJoin || d.disturbed(&s) {
-			return nil
-		}
-		moves, longest = moves+1, max(longest, s.For())
-	}
-	loads := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
-	for _, f := range loads {
-		// The previous coordinator can log its unload after the load, and the history then has no gap.
-		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disturbed(&incident.Span{Since: f.At, Until: f.At}) {
-			moves++
-		}
-	}
-	if moves == 0 || moves != len(loads) {
-		return nil
-	}
-	gap := ""
-	if longest > 0 {
-		gap = "had no coordinator for at most " + rounded.Duration(longest) + " and "
-	}
-	return &finding.Explanation{
-		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: c.Lines,
-		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group %skept its members. This needs no fix.",
-			metrics.Times(moves), gap),
-	}
-}
-
-// disturbed reports whether a member's fault or a costly rebalance occurred during a span, or within a session timeout after
-// it. Some libraries always rejoin when their coordinator moves.
-func (d *diagnoser) disturbed(s *incident.Span) bool {
-	until := s.Until.Add(time.Minute)
-	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
-	ofMember := func(f incident.Fault) bool {
-		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBeGraceful(&f) && overlaps(f.At, f.At)
-	}
-	costly := func(r incident.Rebalance) bool {
-		ended := r.Assigned != logs.NoTime || r.Ended == metrics.Superseded
-		cheap := ended && r.For() < d.noticeableJoin()
-		return !cheap && overlaps(r.At, r.Until)
-	}
-	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly)
-}
 
 // isChange reports whether a cause is a deployment or scaling.
 func isChange(k incident.CauseKind) bool {
@@ -137,32 +79,6 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e
-}
-
-// notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
-// nothing about a consumer that fails before it joins.
-func (d *diagnoser) notReplaced() findings {
-	if len(d.leaves) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
-		return nil
-	}
-	stops := d.leaves // of the last change: a scale-down may follow a deployment
-	for i := 1; i < len(d.leaves); i++ {
-		if d.leaves[i].At.Sub(d.leaves[i-1].At) > betweenChanges {
-			stops = d.leaves[i:]
-		}
-	}
-	before := d.sizeBefore(stops[0].At)
-	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before {
-		return nil
-	}
-	e := finding.Explanation{
-		Name: incident.Restarts.String(), Title: "members not replaced", Lines: stops[0].Lines,
-		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
-	}
-	offer(&e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
-	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
-	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
-	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
 }
 
 // sizeBefore returns the members of the last generation that was complete before a time, or at most 0 if none is logged.

@@ -58,10 +58,10 @@ func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 
 // crashLoop reports the member that crashed most harmfully.
 func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
-	if fault.Kind != answer.CrashLoop {
+	worst := fault.Worst().Who
+	if fault.Kind != answer.CrashLoop && (fault.Kind != answer.Crash || !crashesInARow(fault, worst)) {
 		return nil
 	}
-	worst := fault.Worst().Who
 	who := textfmt.Short(worst)
 	f := &answer.Finding{
 		Level: answer.Warn, Title: "CRASH LOOP", Summary: who + " kept crashing in group " + g.name, Brief: "repeated crashes of " + who,
@@ -75,10 +75,22 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		_, _, ending := phrase.StuckCause(longestWait(fault).Stuck)
 		f.Cause = append(f.Cause, ending)
 	}
-	if fleet := g.subject(fault).Fleet(); fleet != nil && fleet.Pod != nil {
+	if fleet := g.subject(fault).Fleet(); fault.Kind == answer.CrashLoop && fleet != nil && fleet.Pod != nil {
 		f.Cause = append(f.Cause, `The scripted event sets its own restart delay ("down") instead of the kubelet's back-off.`)
 	}
 	return f
+}
+
+// crashesInARow reports whether a process crashed three times within 20 minutes, which analyze also calls a loop.
+func crashesInARow(fault *harm.Fault, who string) bool {
+	own := slices.DeleteFunc(slices.Clone(fault.Occurrences), func(o *harm.Occurrence) bool { return o.Who != who })
+	slices.SortFunc(own, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
+	for i := 2; i < len(own); i++ {
+		if own[i].At.Sub(own[i-2].At) <= 20*time.Minute {
+			return true
+		}
+	}
+	return false
 }
 
 // staleMember explains why a process that shut down gracefully stayed in its group. It returns "" for other faults.

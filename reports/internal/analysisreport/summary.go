@@ -71,7 +71,7 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	return s
 }
 
-// dated returns the headline of an incident with its time. For several lost members, that is a range, because the cause
+// dated returns the headline of an incident with its time. For several evictions, that is a range, because the cause
 // describes the first of them.
 func (a *Analysis) dated(g *incident.Group, in *finding.Incident) string {
 	f := &in.Findings[0]
@@ -79,7 +79,8 @@ func (a *Analysis) dated(g *incident.Group, in *finding.Incident) string {
 		return headline(g, f)
 	}
 	when := a.second(f.At)
-	if lost := f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout; lost && len(in.Members) > 1 {
+	several := len(in.Members) > 1 || len(in.Members) == 1 && in.HealthyEvictions+in.MaybeHealthy > in.Count
+	if lost := f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout; lost && several {
 		if first := in.Members[0].At; first != logs.NoTime && first < f.At && a.second(first) != when {
 			when = a.second(first) + " to " + when
 		}

@@ -1,0 +1,103 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+func (d *diagnoser) coordinatorLost() findings {
+	c, f := d.cause(incident.CoordinatorMoved), d.fault(incident.SymptomCoordinator)
+	if c == nil || c.Possible || d.moved != nil {
+		return nil
+	}
+	brokersMoved := d.TimeIn[incident.Elsewhere] > 0 || d.State == incident.Elsewhere || len(d.Brokers) > 1
+	onlyLostConnections := f == nil && !brokersMoved && (c.Rebalances == 0 || c.Disconnected)
+	e := d.fromCause(c, false)
+	switch {
+	case onlyLostConnections && d.eviction() != nil:
+		return nil
+	case onlyLostConnections:
+		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
+	case f != nil && d.ClientView:
+		e = d.fromFault(f, false)
+	case f != nil && d.unharmedByMoves():
+		e.Cause += " The log does not show how long that took. A planned broker restart needs no fix."
+		e.Fixes = d.client.fixes(answer.CheckBrokers)
+		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
+	}
+	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// unharmedByMoves reports whether a broker's log shows that the group kept its members and settled whenever it was loaded.
+func (d *diagnoser) unharmedByMoves() bool {
+	disruptive := func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
+	}
+	settled := d.State == incident.Stable || d.Consumer // its log does not show that state
+	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, disruptive)
+}
+
+// briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat
+// interval, and none cost a member or a long rebalance. Otherwise it returns nil.
+func (d *diagnoser) briefMoves() *finding.Explanation {
+	c := d.cause(incident.CoordinatorMoved)
+	if c == nil || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
+		return nil
+	}
+	var longest time.Duration
+	moves := 0
+	for i, s := range d.Spans {
+		if s.State != incident.Elsewhere {
+			continue
+		}
+		// A broker that was killed logs no unload, so the outage began before this span.
+		measured := (i == 0 || !d.Spans[i-1].Lost) && !s.Cut && !s.Open && !s.Lost
+		if !measured || s.For() > incident.LateJoin || d.disturbed(&s) {
+			return nil
+		}
+		moves, longest = moves+1, max(longest, s.For())
+	}
+	loads := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
+	for _, f := range loads {
+		// The previous coordinator can log its unload after the load, and the history then has no gap.
+		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disturbed(&incident.Span{Since: f.At, Until: f.At}) {
+			moves++
+		}
+	}
+	if moves == 0 || moves != len(loads) {
+		return nil
+	}
+	gap := ""
+	if longest > 0 {
+		gap = "had no coordinator for at most " + rounded.Duration(longest) + " and "
+	}
+	return &finding.Explanation{
+		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: c.Lines,
+		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group %skept its members. This needs no fix.",
+			metrics.Times(moves), gap),
+	}
+}
+
+// disturbed reports whether a member's fault or a costly rebalance occurred during a span, or within a session timeout after
+// it. Some libraries always rejoin when their coordinator moves.
+func (d *diagnoser) disturbed(s *incident.Span) bool {
+	until := s.Until.Add(time.Minute)
+	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
+	ofMember := func(f incident.Fault) bool {
+		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBeGraceful(&f) && overlaps(f.At, f.At)
+	}
+	costly := func(r incident.Rebalance) bool {
+		ended := r.Assigned != logs.NoTime || r.Ended == metrics.Superseded
+		cheap := ended && r.For() < d.noticeableJoin()
+		return !cheap && overlaps(r.At, r.Until)
+	}
+	return slices.ContainsFunc(d.Faults, ofMember) || slices.ContainsFunc(d.Rebalances, costly)
+}

@@ -1,0 +1,70 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+// notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
+// nothing about a consumer that fails before it joins.
+func (d *diagnoser) notReplaced() findings {
+	if len(d.leaves) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
+		return nil
+	}
+	stops := d.leaves // of the last change: a scale-down may follow a deployment
+	for i := 1; i < len(d.leaves); i++ {
+		if d.leaves[i].At.Sub(d.leaves[i-1].At) > betweenChanges {
+			stops = d.leaves[i:]
+		}
+	}
+	before := d.sizeBefore(stops[0].At)
+	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before {
+		return nil
+	}
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "members not replaced", Lines: stops[0].Lines,
+		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
+	}
+	offer(&e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
+	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
+	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
+}
+
+// drained finds a group whose members left one by one without a replacement, and to which several joined as soon as it was
+// empty. They had been running, and a broker does not log that it rejects a JoinGroup.
+func (d *diagnoser) drained() findings {
+	const leastSpread, atOnce = 10 * time.Second, 10 * time.Second // leaves that are closer together are a full stop
+	emptied := first(d.Rebalances, func(r *incident.Rebalance) bool { return r.Ended == metrics.Emptied })
+	if emptied == nil || d.ClientView || d.replacedTwice() {
+		return nil
+	}
+	lastJoin, joined := logs.NoTime, 0
+	for i := range d.Fleet {
+		if at := d.Fleet[i].Joined; at < emptied.Until {
+			lastJoin = max(lastJoin, at)
+		} else if at.Sub(emptied.Until) < atOnce {
+			joined++
+		}
+	}
+	left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return f.At < lastJoin || f.At > emptied.Until })
+	if len(left) < 3 || joined < 2 || emptied.Until.Sub(left[0].At) < leastSpread {
+		return nil
+	}
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "members not replaced", Lines: left[0].Lines,
+		Cause: fmt.Sprintf("%d members left over %s, and none joined. As soon as the group was empty, %d joined.",
+			len(left), rounded.Duration(emptied.Until.Sub(left[0].At)), joined),
+	}
+	offer(&e, "new consumers rejected", "their logs: INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.CommonAssignor))
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "full stop and start", Check: "the deployment's strategy is Recreate"})
+	return foundAt(left[0].At, finding.Inconclusive, "got no new member until the last old one had left", e)
+}
