@@ -22,7 +22,8 @@ func TestAScaleDownAfterADeploymentIsNoFailedDeployment(t *testing.T) {
 	deployment := eventAt("2m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`)
 	for _, client := range []string{"java", "sarama"} {
 		log := brokerLog(t, fleetOf(client, 8, "2s", false), "", deployment+eventAt("14m", "scale", `who = "app"`, "to = 3"))
-		if a := answerTo(t, log); strings.Contains(a.screen, "shrank") || a.Verdict == "frequent-rebalances" {
+		if a := answerTo(t, log); strings.Contains(a.screen, "shrank") || a.Verdict == "frequent-rebalances" ||
+			client == "sarama" && !strings.Contains(a.screen, "as in a scale-down") {
 			t.Errorf("%s: %s", client, a.screen)
 		}
 	}
@@ -68,6 +69,9 @@ func TestRestartsByAProbe(t *testing.T) {
 	log := brokerLog(t, keys, "", stall("2m", "app-1")+stall("4m", "app-1")+stall("6m", "app-1")+stall("610s", "app-2")+join)
 	if a := answerTo(t, log); !strings.Contains(a.screen, "app-2 did not rejoin, and the wait ended when it shut down") {
 		t.Errorf("analyze: %s", a.screen)
+	}
+	if got := screenOf(t, "run", strings.TrimSuffix(log, ".log")); !strings.Contains(got, "Fix Find what blocks the application's poll loop") {
+		t.Errorf("run: %s", got)
 	}
 	got := screenOf(t, "reproduce", log, "--budget", "24", "-o", filepath.Join(t.TempDir(), "incident.toml"))
 	if !strings.Contains(got, "failed probes") || strings.Contains(got, "static=true") {
@@ -115,5 +119,13 @@ func TestNoFixIsAdvisedForTheLessLikelyCause(t *testing.T) {
 	got := screenOf(t, "reproduce", log, "-o", filepath.Join(t.TempDir(), "incident.toml"))
 	if !strings.Contains(got, "slow processing") || strings.Contains(got, "Close the consumer on exit") {
 		t.Error(got)
+	}
+}
+
+func TestAStaticMemberThatReturnsEveryMinuteHasProbablyCrashed(t *testing.T) {
+	crashes := eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`, `every = "70s"`, "times = 6")
+	a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", true), "", crashes))
+	if len(a.Candidates) != 3 || a.Candidates[0].Cause != "crash" {
+		t.Error(a.screen)
 	}
 }

@@ -91,7 +91,7 @@ func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		save(t, file+".log", log)
+		save(t, file+".log", cutEveryThirdLog(seed)("log", log))
 		// A killed broker logs no unload, and neither does a simulated one that its successor overtakes.
 		mayBeKilled := len(loadLine.FindAllString(log, -1)) > len(unloadLine.FindAllString(log, -1))
 		switch a := answerTo(t, file+".log"); {

@@ -35,6 +35,7 @@ type Case struct {
 	TwoPolls       bool  // a member rejoins only in its second poll
 	GraceExpired   bool  // the kubelet killed a process that was closing
 	Busy           Fault // what that process was doing
+	Hung           bool  // a liveness probe failed during a stall
 	SlowHeartbeat  bool  // members learn of a rebalance later than by default
 	Autoscaled     bool
 	StopsOthers    bool // it was costly because its rebalances took the partitions of running members away
@@ -62,6 +63,7 @@ func (c Case) Fixes() []FixID {
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
+		add(c.Hung, RemoveStall)
 		add(true, TolerantProbe)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:

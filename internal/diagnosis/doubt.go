@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -72,7 +73,13 @@ func (d *diagnoser) staticReplaced() findings {
 	if c := d.cause(incident.Restarts); c != nil && c.Text != "" { // without its title: a restart is only one candidate
 		e.Cause, e.Lines = capitalized(c.Text)+".", c.Lines
 	}
-	e = d.undecided(e, incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow)
+	likely := kinds{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
+	replaced := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
+	// Two running processes take an instance ID from each other within seconds.
+	if n := len(replaced); n > 1 && replaced[n-1].At.Sub(replaced[0].At) > time.Duration(n-1)*30*time.Second {
+		likely = kinds{incident.FaultCrash, incident.FaultSlow, incident.FaultDuplicate}
+	}
+	e = d.undecided(e, likely...)
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
 }
 
@@ -139,7 +146,12 @@ func (d *diagnoser) unexplainedLeave() findings {
 	if f.Symptom == incident.SymptomReplaced {
 		summary = "has a static member that returned; the log does not show why or how long it was away"
 	}
-	return found(finding.Inconclusive, summary, d.fromFault(f, false))
+	e := d.fromFault(f, false)
+	joinedLater := slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > f.At })
+	if f.Symptom == incident.SymptomLeft && d.change != nil && !joinedLater {
+		e.Cause += " No member joined afterwards, as in a scale-down."
+	}
+	return found(finding.Inconclusive, summary, e)
 }
 
 func (d *diagnoser) unknownState() findings {

@@ -171,7 +171,8 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		f := &d.Faults[i]
 		shortWait := f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) < d.noticeableJoin()
 		move := f.Symptom == incident.SymptomCoordinator && besideMoves
-		if !mayBeGraceful(f) && !shortWait && !move && !ordinaryWait(f) {
+		endedEarlier := unwitnessed(f) && f.At < d.From // the log of a consumer in an earlier episode
+		if !mayBeGraceful(f) && !shortWait && !move && !endedEarlier && !ordinaryWait(f) {
 			return false
 		}
 	}
@@ -228,8 +229,10 @@ func (d *diagnoser) replacedTwice() bool {
 		return d.ClientView && d.newcomersLeft()
 	}
 	size := d.toReplace()
-	if before := d.sizeBefore(d.leaves[0].At); before > 0 {
-		size = min(size, before)
+	for _, t := range []logs.Instant{d.leaves[0].At, d.leaves[len(d.leaves)-1].At.Add(time.Minute)} {
+		if logged := d.sizeBefore(t); logged > 0 {
+			size = min(size, logged)
+		}
 	}
 	allReplaced := !d.ClientView && len(d.leaves)-again >= max(2, size)
 	return thirdLife || !allReplaced

@@ -79,6 +79,7 @@ func (x Subject) Case() answer.Case {
 		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,
 		Returned:   worst.Returned,
 		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),
+		Hung:       fault.Kind == answer.LivenessProbe && worst.Detail == answer.Stall.Name(),
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly

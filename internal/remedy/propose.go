@@ -255,7 +255,7 @@ func leaveOnClose(f *scenario.Fleet) []scenario.Change {
 }
 
 func (z *sizer) closeOnExit() Proposal {
-	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill, so check the exit code first.", size: 1}
+	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill or a hang, so check the exit code first.", size: 1}
 	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
 		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true}
 	}
