@@ -126,7 +126,7 @@ func (v *view) leave(g *group, c *client, e *logs.Event, at logs.Instant, late b
 	if c.left != logs.NoTime && at.Sub(c.left) <= time.Second {
 		return
 	}
-	c.left, c.standing.left = at, true
+	c.left, c.standing.left, c.returnCounted = at, true, false
 	if len(c.leaves) < maxLines {
 		c.leaves = append(c.leaves, Leave{At: at, Member: cmp.Or(e.Member, c.Member)})
 	}

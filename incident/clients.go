@@ -82,6 +82,8 @@ type client struct {
 	alone       bool         // it leads a generation without other members
 	lateID      bool         // it read the answer with its member ID only after the shortest session timeout
 	syncErrors  int          // consecutive SyncGroup requests that failed with an unexpected error
+
+	returnCounted bool // it was counted as a restart before it had a member ID
 }
 
 // client takes what a client says.

@@ -114,8 +114,8 @@ func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
 	case g.brokered():
 		return NumCauseKinds
 	case slices.ContainsFunc(g.view.order, left):
-		if c.Member == "" { // otherwise noteReturn counts it
-			g.causes.returned++
+		if c.Member == "" && !c.returnCounted { // otherwise noteReturn counts it
+			g.causes.returned, c.returnCounted = g.causes.returned+1, true
 		}
 		return Restarts
 	case g.view.hasOthers(c) && g.view.course.completed > 0:

@@ -172,7 +172,8 @@ func (g *group) noteReturn(c *client, at logs.Instant) {
 		return
 	}
 	if p := g.process(c.Member, ""); p.leftAt != logs.NoTime && p.leftFor == Restarts && at.Sub(p.leftAt) <= restartWithin {
-		p.leftAt = logs.NoTime
-		g.causes.returned++
+		if p.leftAt = logs.NoTime; !c.returnCounted {
+			g.causes.returned++
+		}
 	}
 }

@@ -202,8 +202,7 @@ func restartSentence(c *causes, out *Group) string {
 			"(no LeaveGroup), so the coordinator waited for its session to expire", subject(c.wait.who), rounded.Duration(c.wait.took)))
 	}
 	if c.returned > 0 {
-		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"),
-			min(c.returned, max(1, out.LeaveCount))))
+		parts = append(parts, fmt.Sprintf("%s left, and %d joined with the same client ID within a minute", metrics.Plural(out.LeaveCount, "member"), c.returned))
 	}
 	if c.staticReplaced > 0 {
 		parts = append(parts, "a static member rejoined with a new member ID"+repeated(c.staticReplaced))

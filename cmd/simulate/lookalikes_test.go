@@ -70,7 +70,7 @@ func TestRestartsByAProbe(t *testing.T) {
 	if a := answerTo(t, log); !strings.Contains(a.screen, "app-2 did not rejoin, and the wait ended when it shut down") {
 		t.Errorf("analyze: %s", a.screen)
 	}
-	if got := screenOf(t, "run", strings.TrimSuffix(log, ".log")); !strings.Contains(got, "Fix Find what blocks the application's poll loop") {
+	if got := screenOf(t, "run", strings.TrimSuffix(log, ".log")); !strings.Contains(got, "Find what blocks the application's poll loop") {
 		t.Errorf("run: %s", got)
 	}
 	got := screenOf(t, "reproduce", log, "--budget", "24", "-o", filepath.Join(t.TempDir(), "incident.toml"))

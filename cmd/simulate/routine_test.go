@@ -156,3 +156,12 @@ func TestALateUnloadShowsAGracefulMove(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnloadIsQuotedWithoutItsPrefix(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "server.log")
+	save(t, log, "[2026-01-01 00:05:00,000] INFO [GroupId=app] Unloading group metadata for generation 1. "+
+		"(org.apache.kafka.coordinator.group.GroupMetadataManager)\n")
+	if a := answerTo(t, log); !strings.Contains(a.screen, "server.log:1 Unloading group") {
+		t.Error(a.screen)
+	}
+}

@@ -63,8 +63,8 @@ func (c Case) Fixes() []FixID {
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
-		add(c.Hung, RemoveStall)
 		add(true, TolerantProbe)
+		add(c.Hung, RemoveStall)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -103,5 +104,32 @@ func TestACommitErrorOfTheCoordinatorIsNoRefusal(t *testing.T) {
 		if n := a.Groups[0].Clients[0].CommitsRefused; n > 0 != refused {
 			t.Errorf("%s: %d refused commits", reason, n)
 		}
+	}
+}
+
+// A new process shows its start before it has a member ID, and again when it gets one.
+func TestARestartIsCountedOnce(t *testing.T) {
+	old, next := replaced(), javaLogs{}
+	old.closes(60, "a")
+	old.join(62, 2, "b", "c")
+	next.starts(69, "a")
+	next.say(69.5, "a", "(Re-)joining group")
+	next.join(70, 3, "a")
+	old.join(70, 3, "b", "c")
+	slices.Sort(old)
+	files := fstest.MapFS{
+		"old.log": {Data: []byte(strings.Join(old, "\n") + "\n")},
+		"new.log": {Data: []byte(strings.Join(next, "\n") + "\n")},
+	}
+	r, err := logs.Open([]string{"old.log", "new.log"}, nil, logs.Options{FS: files})
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := incident.Analyze(t.Context(), r, incident.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := a.Groups[0].Causes[0].Text; !strings.HasPrefix(got, "1 member left, and 1 joined") {
+		t.Error(got)
 	}
 }
