@@ -129,3 +129,25 @@ func TestAStaticMemberThatReturnsEveryMinuteHasProbablyCrashed(t *testing.T) {
 		t.Error(a.screen)
 	}
 }
+
+func TestAGroupWithoutMembersIsNoAllClear(t *testing.T) {
+	for down, want := range map[string]string{"5m": "inconclusive", "10s": "no-problem-found"} {
+		stop := eventAt("5m", "restart", `who = "app"`, fmt.Sprintf("down = %q", down))
+		a := answerTo(t, brokerLog(t, fleetOf("java", 4, "2s", false), "", stop))
+		if a.Verdict != want || want == "inconclusive" && !strings.Contains(a.Summary, "had no members for 5m") {
+			t.Errorf("down for %s: %s", down, a.screen)
+		}
+	}
+}
+
+func TestOneConsumerThatKeepsRestartingIsNamed(t *testing.T) {
+	loop := eventAt("2m", "restart", `who = "app-3"`, `down = "10s"`, `every = "50s"`, "times = 8")
+	log := brokerLog(t, fleetOf("sarama", 4, "2s", false), "", loop)
+	if a := answerTo(t, log); !strings.Contains(a.screen, "Only app-3 left") {
+		t.Errorf("analyze: %s", a.screen)
+	}
+	got := screenOf(t, "reproduce", log, "--budget", "24", "-o", filepath.Join(t.TempDir(), "incident.toml"))
+	if !strings.Contains(got, "what keeps restarting") {
+		t.Errorf("reproduce: %s", got)
+	}
+}

@@ -3,6 +3,7 @@
 package conclusion
 
 import (
+	"cmp"
 	"slices"
 
 	"simulate/incident"
@@ -33,8 +34,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	})
 	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
-	// Fewer rebalances alone do not pay for more downtime in a deployment.
-	fairTrade := decided && best == reproduce.TradeOff && (r.Current[0].Fault != incident.FaultDeployment || r.Current[0].HealthyEvictions > 0)
+	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || fairTrade {
 		a.Try = 0
 	}
@@ -49,6 +49,11 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
+}
+
+// onlyRestarts reports whether graceful restarts evict no consumer. Fewer rebalances then do not pay for more downtime.
+func onlyRestarts(current reproduce.Outcome) bool {
+	return current.Fault == incident.FaultDeployment && current.HealthyEvictions == 0
 }
 
 // headlineFault returns the fault of the first cause. The only hypothesis that fits can be about a lesser cause.
@@ -126,6 +131,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
+			}
+			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
+				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), answer.FindRestarts))
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow { // that fix is the repair
 				c.Repair = ""

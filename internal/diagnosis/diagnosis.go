@@ -125,9 +125,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.leaves = d.stops
 	}
 	d.swings = swings(g)
-	if d.shrunk = d.drained(); d.shrunk == nil {
-		d.shrunk = d.notReplaced()
-	}
+	d.shrunk = slices.Concat(d.drained(), d.notReplaced(), d.longEmpty())
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.
 	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil

@@ -67,7 +67,26 @@ func (d *diagnoser) frequent() findings {
 		at = burst.Since
 		summary += fmt.Sprintf(", %d of them within %s", burst.Count, rounded.Duration(took))
 	}
-	return foundAt(at, finding.Frequent, summary, d.trigger())
+	e := d.trigger()
+	if client := d.onlyLeaver(); client != "" {
+		e.Cause += " Only " + client + " left, so this is no deployment."
+	}
+	return foundAt(at, finding.Frequent, summary, e)
+}
+
+// onlyLeaver returns the client ID behind all of three or more leaves, if other members have other IDs.
+func (d *diagnoser) onlyLeaver() string {
+	if len(d.leaves) < 3 {
+		return ""
+	}
+	client := d.leaves[0].Client
+	othersLeft := slices.ContainsFunc(d.leaves, func(f incident.Fault) bool { return f.Client != client })
+	otherIDs := slices.ContainsFunc(clientIDs(d.Group), func(id string) bool { return id != client && id != "" }) ||
+		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.Leader != "" && incident.ClientOf(r.Leader) != client })
+	if othersLeft || !otherIDs {
+		return ""
+	}
+	return client
 }
 
 // expectedRebalances counts those that a healthy group has too: its first, and the second round of a cooperative one.

@@ -68,3 +68,29 @@ func (d *diagnoser) drained() findings {
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "full stop and start", Check: "the deployment's strategy is Recreate"})
 	return foundAt(left[0].At, finding.Inconclusive, "got no new member until the last old one had left", e)
 }
+
+// longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
+func (d *diagnoser) longEmpty() findings {
+	if len(d.leaves) == 0 || d.ClientView || d.replacedTwice() {
+		return nil
+	}
+	gap := first(d.Spans, func(s *incident.Span) bool {
+		return s.State == incident.Empty && s.Since >= d.leaves[0].At && !s.Open && s.For() > d.stuckAfter
+	})
+	if gap == nil || endsEmpty(d.Group) {
+		return nil
+	}
+	length := rounded.Duration(gap.For())
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "no members", Lines: d.leaves[0].Lines,
+		Cause: "All members left, and nothing was consumed for " + length + ".",
+		Candidates: []finding.Candidate{
+			{Cause: "planned stop", Check: "rollout history; the autoscaler's events"},
+			{Cause: "new consumers start late", Check: "pending pods; startup errors in their logs"},
+		},
+	}
+	if len(d.stops) < len(d.leaves) {
+		e.Candidates = append(e.Candidates, finding.Candidate{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()})
+	}
+	return foundAt(gap.Since, finding.Inconclusive, "had no members for "+length, e)
+}
