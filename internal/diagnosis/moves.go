@@ -92,7 +92,8 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 	until := s.Until.Add(time.Minute)
 	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
 	ofMember := func(f incident.Fault) bool {
-		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBeGraceful(&f) && overlaps(f.At, f.At)
+		mayBePlanned := mayBeGraceful(&f) || f.Symptom == incident.SymptomReplaced
+		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBePlanned && overlaps(f.At, f.At)
 	}
 	costly := func(r incident.Rebalance) bool {
 		ended := r.Assigned != logs.NoTime || r.Ended == metrics.Superseded

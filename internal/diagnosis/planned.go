@@ -218,12 +218,15 @@ func (d *diagnoser) replacedTwice() bool {
 		}
 		last[f.Client], lives[f.Client] = f.At, lives[f.Client]+1
 	}
-	if brief := d.briefReplacements(); len(brief) > 0 {
+	lastJoin := logs.NoTime
+	for i := range d.Fleet {
+		lastJoin = max(lastJoin, d.Fleet[i].Joined)
+	}
+	scaledAway := func(m incident.Member) bool { return m.Left > lastJoin }
+	if brief := slices.DeleteFunc(d.briefReplacements(), scaledAway); len(brief) > 0 {
 		firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
 		thirdLife = thirdLife || slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
-		// A member that no other follows was scaled away.
-		lastJoin := slices.MaxFunc(d.Fleet, func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }).Joined
-		again = max(again, len(slices.DeleteFunc(brief, func(m incident.Member) bool { return m.Left > lastJoin })))
+		again = max(again, len(brief))
 	}
 	if again == 0 {
 		return d.ClientView && d.newcomersLeft()
