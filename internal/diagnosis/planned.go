@@ -36,7 +36,8 @@ func isChange(k incident.CauseKind) bool {
 // besideMoves, the coordinator may also have moved.
 func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
-	incomplete := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves) || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
+	lacksMembers := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves)
+	incomplete := lacksMembers || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
 	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.replacedTwice() || d.shrunk != nil {
 		return nil
 	}
