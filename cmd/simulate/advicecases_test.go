@@ -210,7 +210,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a coordinator move that disturbs nobody", "", `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "40s" }`,
-			"analyze", `kept its members.* A planned broker restart needs no fix`,
+			"analyze", keptItsMembers,
 		},
 		{
 			"evictions during failed writes are one incident", `client = "franz-go"`, failedWrites,

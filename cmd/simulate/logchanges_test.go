@@ -48,6 +48,10 @@ func eventAt(at, do string, keys ...string) string {
 	return fmt.Sprintf("[[event]]\nat = %q\ndo = %q\n%s\n", at, do, strings.Join(keys, "\n"))
 }
 
+// keptItsMembers matches what analyze says about one load of a group that did no harm.
+const keptItsMembers = `got a new coordinator and kept its members Cause Coordinator moved or unavailable: a coordinator ` +
+	`loaded the group once\. The log does not show how long that took\. A planned broker restart needs no fix`
+
 // logAnswer is what analyze says about a log with one group.
 type logAnswer struct {
 	screen    string // on one line
@@ -57,10 +61,6 @@ type logAnswer struct {
 
 func answerTo(t *testing.T, log string) logAnswer {
 	t.Helper()
-	screen, err := simulate("analyze", log)
-	if err != nil {
-		t.Fatal(err)
-	}
 	text, err := simulate("analyze", log, "--format", "json")
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +74,7 @@ func answerTo(t *testing.T, log string) logAnswer {
 	if err := json.Unmarshal([]byte(text), &report); err != nil {
 		t.Fatal(err)
 	}
-	a := logAnswer{screen: strings.Join(strings.Fields(screen), " "), logFinding: report.Groups[0].Findings[0]}
+	a := logAnswer{screen: screenOf(t, "analyze", log), logFinding: report.Groups[0].Findings[0]}
 	for _, in := range report.Groups[0].Incidents {
 		if !in.Routine {
 			a.incidents++

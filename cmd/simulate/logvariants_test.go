@@ -273,7 +273,7 @@ fleet = [{ name = "mailer", client = "franz-go", topics = ["emails"], count = 8,
 		{
 			"a harmless move of a consumer group",
 			event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `config.group.protocol = "consumer"`,
-			strings.Clone, "analyze", `kept its members.* A planned broker restart needs no fix`,
+			strings.Clone, "analyze", keptItsMembers,
 		},
 		{
 			"the fix removes the imitated wait too", `kafka = "3"

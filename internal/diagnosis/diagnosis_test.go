@@ -28,7 +28,7 @@ func TestDiagnose(t *testing.T) {
 	})
 }
 
-func transcript(t *testing.T, log string) string {
+func analyzed(t *testing.T, log string) *incident.Analysis {
 	t.Helper()
 	r, err := logs.Open([]string{logs.Stdin}, strings.NewReader(log+"\n"), logs.Options{})
 	if err != nil {
@@ -38,6 +38,12 @@ func transcript(t *testing.T, log string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return a
+}
+
+func transcript(t *testing.T, log string) string {
+	t.Helper()
+	a := analyzed(t, log)
 	if len(a.Groups) == 0 {
 		return "no group\n"
 	}

@@ -93,15 +93,7 @@ func TestACommitErrorOfTheCoordinatorIsNoRefusal(t *testing.T) {
 	} {
 		log := "2026-03-01 10:00:00.000 WARN ConsumerCoordinator - [Consumer clientId=a, groupId=g] " +
 			"Offset commit failed on partition t-0 at offset 7: " + reason
-		r, err := logs.Open([]string{logs.Stdin}, strings.NewReader(log+"\n"), logs.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		a, err := incident.Analyze(t.Context(), r, incident.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if n := a.Groups[0].Clients[0].CommitsRefused; n > 0 != refused {
+		if n := analyzed(t, log).Groups[0].Clients[0].CommitsRefused; n > 0 != refused {
 			t.Errorf("%s: %d refused commits", reason, n)
 		}
 	}
