@@ -114,16 +114,19 @@ func (v *view) timedOut(g *group, c *client, e *logs.Event, at logs.Instant) {
 
 // leaves takes a LeaveGroup that goes out.
 func (v *view) leaves(g *group, c *client, e *logs.Event, at logs.Instant) {
-	if recent := c.left != logs.NoTime && at.Sub(c.left) <= time.Second; PolledLate(e.Text) && !recent {
+	if PolledLate(e.Text) && !justLeft(c.left, at) {
 		v.timedOut(g, c, e, at)
 		return
 	}
 	v.leave(g, c, e, at, false)
 }
 
+// justLeft reports whether a line still belongs to a client's last leave, which may be logs.NoTime.
+func justLeft(left, at logs.Instant) bool { return left != logs.NoTime && at.Sub(left) <= time.Second }
+
 // leave ends a client's membership, once for all records about it.
 func (v *view) leave(g *group, c *client, e *logs.Event, at logs.Instant, late bool) {
-	if c.left != logs.NoTime && at.Sub(c.left) <= time.Second {
+	if justLeft(c.left, at) {
 		return
 	}
 	c.left, c.standing.left, c.returnCounted = at, true, false

@@ -328,7 +328,7 @@ func (v *view) failed(g *group, c *client, e *logs.Event, at logs.Instant) {
 	v.finish(g, c)
 	c.generation = max(c.generation, e.Generation)
 	switch {
-	case unknownMember(e.Text) && c.left != logs.NoTime && at.Sub(c.left) <= time.Second: // its own LeaveGroup removed it
+	case unknownMember(e.Text) && justLeft(c.left, at): // its own LeaveGroup removed it
 	case unknownMember(e.Text):
 		v.evicted(g, c, e, at)
 	case inconsistent(e.Text):
@@ -384,7 +384,7 @@ func (v *view) asked(g *group, c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	v.statedReason(g, e, at)
-	if c.left == logs.NoTime || at.Sub(c.left) > time.Second { // else it is about its own end
+	if !justLeft(c.left, at) { // else it is about its own end
 		v.rebalances(g, c, e, at)
 	}
 }

@@ -143,7 +143,7 @@ func withoutFailuresAfterLeave(all []clue) []clue {
 			left = c.at
 		}
 		failed := c.kind == logs.JoinFailed || c.kind == logs.SyncFailed
-		return failed && c.rejected() && left != logs.NoTime && elapsed(left, c.at) <= time.Second
+		return failed && c.rejected() && justLeft(left, max(left, c.at))
 	})
 }
 

@@ -31,7 +31,8 @@ type diagnoser struct {
 	planned                 *finding.Explanation // the same, if the logs also rule out poll timeouts and broker failures
 	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
 	swings                  string               // set if the group keeps growing and shrinking
-	shrunk                  findings             // set if a deployment did not replace the members
+	restartLoop             bool                 // see replacedTwice
+	shrunk                  findings             // set if members that stopped were not replaced, or only late
 }
 
 // Report returns the findings for a group with the full list of its causes. Client errors come first if the verdict is one.
@@ -124,7 +125,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.stops = loggedShutdowns(g)
 		d.leaves = d.stops
 	}
-	d.swings = swings(g)
+	d.restartLoop, d.swings = d.replacedTwice(), swings(g)
 	d.shrunk = slices.Concat(d.drained(), d.notReplaced(), d.longEmpty())
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.

@@ -34,7 +34,7 @@ func (d *diagnoser) dominantRebalances() findings {
 		return nil
 	}
 	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomRemoved })
-	if lostMember && (isChange(c.Kind) && !d.replacedTwice() || isProbing(c)) {
+	if lostMember && (isChange(c.Kind) && !d.restartLoop || isProbing(c)) {
 		return nil // neither a deployment nor the warm-up that follows outranks a lost member
 	}
 	return d.frequent()

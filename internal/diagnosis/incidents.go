@@ -157,7 +157,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.replacedTwice() && !isFrequent(first.Findings[0]) {
+	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.restartLoop && !isFrequent(first.Findings[0]) {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,

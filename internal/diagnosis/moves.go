@@ -38,11 +38,13 @@ func (d *diagnoser) coordinatorLost() findings {
 
 // unharmedByMoves reports whether a broker's log shows that the group kept its members and settled whenever it was loaded.
 func (d *diagnoser) unharmedByMoves() bool {
-	disruptive := func(f incident.Fault) bool {
-		return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
-	}
 	settled := d.State == incident.Stable || d.Consumer // its log does not show that state
-	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, disruptive)
+	return len(d.Clients) == 0 && d.lostMembers() == 0 && settled && !slices.ContainsFunc(d.Faults, d.disruptiveLoad)
+}
+
+// disruptiveLoad reports whether a fault is a load of the group that disturbed it.
+func (d *diagnoser) disruptiveLoad(f incident.Fault) bool {
+	return f.Symptom == incident.SymptomCoordinator && d.disturbed(&incident.Span{Since: f.At, Until: f.At})
 }
 
 // briefMoves describes the moves of the coordinator if the logs show the length of each, all were shorter than a heartbeat
@@ -68,7 +70,7 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 	loads := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator })
 	for _, f := range loads {
 		// The previous coordinator can log its unload after the load, and the history then has no gap.
-		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disturbed(&incident.Span{Since: f.At, Until: f.At}) {
+		if unloadedLate := f.Decisive != (logs.Place{}); unloadedLate && !d.disruptiveLoad(f) {
 			moves++
 		}
 	}

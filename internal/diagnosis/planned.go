@@ -38,7 +38,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	lacksMembers := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves)
 	incomplete := lacksMembers || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
-	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.replacedTwice() || d.shrunk != nil {
+	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.restartLoop || d.shrunk != nil {
 		return nil
 	}
 	total, worst := d.rebalancingTime()
