@@ -168,14 +168,14 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	for _, f := range fleets {
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {
-			longest = max(longest, min(remedy.RoundUp(2*s.exposure(of).Batch), longestForBatch))
+			longest = max(longest, min(answer.RoundUp(2*s.exposure(of).Batch), longestForBatch))
 		}
 	}
 	_, allowed := s.sessionBounds()
 	if fleets[0].Static && remedy.RefusedAfterCrash(fleets[0]) { // no timeout prevents that error
 		add(s.knobs.static, []string{"false"})
 	}
-	add(s.knobs.poll, durations(roundBetween(poll+1, remedy.RoundTimeouts[len(remedy.RoundTimeouts)-1])))
+	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
 	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(answer.DefaultSession, allowed)), min(longest, allowed))))
 	add(s.knobs.records, fewerRecords(fleets[0].Plan.Config.MaxPollRecords))
@@ -183,7 +183,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 }
 
 func roundBetween(least, most time.Duration) []time.Duration {
-	return slices.DeleteFunc(slices.Clone(remedy.RoundTimeouts), func(d time.Duration) bool { return d < least || d > most })
+	return slices.DeleteFunc(slices.Clone(answer.RoundTimeouts), func(d time.Duration) bool { return d < least || d > most })
 }
 
 // fewerRecords lists round values of max.poll.records below the current one, the largest first.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -101,14 +102,14 @@ func migrationFix(from, to *scenario.Scenario, group string, runs []*metrics.Gro
 	var fixes []string
 	for _, f := range remedy.Fleets(from, group) {
 		if slices.ContainsFunc(runs, func(g *metrics.Group) bool { return remedy.ExpiredInBatch(from, f, g) }) {
-			need := remedy.Covering(remedy.FullBatch(from, f), f.Plan.Config.HeartbeatInterval)
+			need := answer.Covering(remedy.FullBatch(from, f), f.Plan.Config.HeartbeatInterval)
 			fixes = appendNew(fixes, fmt.Sprintf("First raise %s to %s, or shorten batches: the sessions of classic members expire during a batch.",
 				remedy.SessionKey, metrics.Brief(need)))
 		}
 	}
 	for _, f := range remedy.Fleets(to, group) {
 		if r, slow := remedy.SlowRevocation(to, f); slow {
-			need := remedy.Covering(r.Takes, f.Plan.Config.HeartbeatInterval)
+			need := answer.Covering(r.Takes, f.Plan.Config.HeartbeatInterval)
 			fixes = appendNew(fixes, fmt.Sprintf("First raise %s from %s to %s, or shorten batches (%s): "+
 				"a Java consumer needs up to three polls (%s) to revoke a partition.",
 				remedy.PollKey, metrics.Brief(r.Limit), metrics.Brief(need), remedy.RecordsKey, metrics.Brief(r.Takes.Round(time.Second))))

@@ -259,7 +259,7 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 func (s *Search) sessionForRestarts(of *scenario.Scenario) time.Duration {
 	_, longest := s.sessionBounds()
 	heartbeat := remedy.Fleets(of, s.group())[0].Plan.Config.HeartbeatInterval
-	return min(remedy.Covering(s.exposure(of).Restart, heartbeat), longest)
+	return min(answer.Covering(s.exposure(of).Restart, heartbeat), longest)
 }
 
 // withRestartCovered raises the session timeout of a group that has just become static, if its restarts need that.
@@ -319,7 +319,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	shortest, longest := s.sessionBounds()
 	if x.Pause > s.report.Production.Chosen.Pause && f.Plan.Config.SessionTimeout == longest { // no allowed value is safe
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
-			"Raise their limit to use "+remedy.Span(remedy.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
+			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	} else {
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}

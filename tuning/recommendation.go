@@ -133,7 +133,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
 		// The runs show this only if a rebalance happens to overlap the fault.
-		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < remedy.WithMargin(x.Poll.Longest()) {
+		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < answer.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s, the session timeout. During a rebalance, a shorter value evicts a slow member first.",
 				remedy.Profile(f).OwnName(x.Poll.Key), metrics.Duration(x.Session.Value)))
 		}

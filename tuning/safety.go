@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
@@ -24,7 +25,7 @@ type guard struct {
 func (s *Search) newGuard() guard {
 	g := guard{session: true, poll: true, percentile: remedy.Usual, factor: 1}
 	if s.strict {
-		g.factor = remedy.Margin
+		g.factor = answer.Margin
 	}
 	for i, e := range s.Goal.SubjectTo {
 		l, name := &s.race.limits[i], e.Query.Name

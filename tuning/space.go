@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/sim/assignors"
@@ -117,7 +118,7 @@ func (s *Search) defaultParams() []Param {
 		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
 		if profile := remedy.Profile(f); profile.Has(remedy.RecordsKey) && base.HasRecords() && (!profile.Handler || f.Plan.Config.EachBatch) {
 			records.Paths = append(records.Paths, remedy.Path(f, records.Key))
-			if fit := float64(x.Poll.Tolerates) / float64(remedy.WithMargin(x.Repeated)+1); fit < 1 {
+			if fit := float64(x.Poll.Tolerates) / float64(answer.WithMargin(x.Repeated)+1); fit < 1 {
 				batchSizes = append(batchSizes, fewerRecords(max(2, int(fit*float64(f.Plan.Config.MaxPollRecords))))[0])
 			}
 		}
@@ -130,7 +131,7 @@ func (s *Search) defaultParams() []Param {
 		}
 		static.Paths = append(static.Paths, "fleet."+f.Name+".static")
 		if (x.Session.Failure || f.Static) && x.Restart > 0 {
-			sessions = append(sessions, remedy.Covering(x.Restart, beat))
+			sessions = append(sessions, answer.Covering(x.Restart, beat))
 		}
 	}
 	var params []Param
@@ -175,18 +176,18 @@ func (s *Search) bounded(p Param, least, most time.Duration, values ...time.Dura
 // timeouts lists the round values to try for a timer. A timer that the scenario cannot decide is only raised, and only if
 // it expires today.
 func (s *Search) timeouts(t remedy.Timer, heartbeat, lowest time.Duration) []time.Duration {
-	required := t.Required(remedy.Margin)
-	highest := remedy.RoundUp(max(t.Value, required+heartbeat) + 1)
+	required := t.Required(answer.Margin)
+	highest := answer.RoundUp(max(t.Value, required+heartbeat) + 1)
 	switch {
 	case len(s.Goal.SubjectTo) > 0: // a constraint can force either direction
-		highest = max(highest, remedy.Covering(t.Longest(), heartbeat))
+		highest = max(highest, answer.Covering(t.Longest(), heartbeat))
 	case t.Undecided() == "":
 	case required > t.Tolerates:
-		return []time.Duration{remedy.RoundUp(required + heartbeat)}
+		return []time.Duration{answer.RoundUp(required + heartbeat)}
 	default:
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(remedy.RoundTimeouts), func(d time.Duration) bool { return d < lowest || d > highest })
+	return slices.DeleteFunc(slices.Clone(answer.RoundTimeouts), func(d time.Duration) bool { return d < lowest || d > highest })
 }
 
 func durations(all []time.Duration) []string {

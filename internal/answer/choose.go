@@ -1,20 +1,5 @@
 package answer
 
-import "time"
-
-// DefaultSession is Kafka's default session timeout, and the least that is advised against evictions. A shorter one may
-// not outlast a dead connection.
-const DefaultSession = 45 * time.Second
-
-// RoundRecords are the values of max.poll.records that recommendations use, in descending order.
-var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
-
-// LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
-const LongestForPauses = 90 * time.Second
-
-// IsOutage reports whether no such timeout outlasts a network fault by half, so that the partitions should fail over.
-func IsOutage(length, heartbeat time.Duration) bool { return length*3/2+heartbeat > LongestForPauses }
-
 // Case is a fault with the circumstances that decide its fixes. The zero value of a field means no, or unknown.
 type Case struct {
 	Fault Fault

@@ -107,11 +107,6 @@ func (x Subject) Case() answer.Case {
 	return c
 }
 
-// Covering returns the round timeout that outlasts a fault with the margin.
-func Covering(fault, heartbeat time.Duration) time.Duration {
-	return RoundUp(WithMargin(fault) + heartbeat)
-}
-
 // rejoinsLate reports whether a busy member of the fleet would need two polls to rejoin under a cooperative assignor.
 // Since Kafka 3.2, the first one only starts the automatic commit.
 func rejoinsLate(f *scenario.Fleet) bool {

@@ -130,7 +130,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 				return append(limit(key+".on-revoke", f.Plan.OnRevoke, quick), limit(key+".on-assign", f.Plan.OnAssign, quick)...)
 			}))}
 	case answer.RaiseGrace:
-		grace := Covering(z.Repeated, 0)
+		grace := answer.Covering(z.Repeated, 0)
 		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Pod != nil && f.Pod.Grace < grace, "fleet."+f.Name+".pod.grace", Span(grace))
 		})})
@@ -290,7 +290,7 @@ func startsAgain(s *scenario.Scenario, ended *scenario.Event) bool {
 
 // static proposes static membership, with a session timeout that outlasts a restart.
 func (z *sizer) static() Proposal {
-	needed := Covering(max(z.Subject.Fault.Longest(), z.Restart, coldStart), z.fleet.Plan.Config.HeartbeatInterval)
+	needed := answer.Covering(max(z.Subject.Fault.Longest(), z.Restart, coldStart), z.fleet.Plan.Config.HeartbeatInterval)
 	p := Proposal{Title: "static membership", size: needed}
 	if needed > z.Session.Value && !z.fleet.Plan.Config.ConsumerProtocol {
 		p.Title += ", " + Span(needed) + " session"
@@ -338,7 +338,7 @@ func (z *sizer) fewerRecords() Proposal {
 	batch := func(records int) time.Duration {
 		changed := *z.fleet
 		changed.Plan.Config.MaxPollRecords = records
-		return WithMargin(FullBatch(z.Subject.Scenario, &changed))
+		return answer.WithMargin(FullBatch(z.Subject.Scenario, &changed))
 	}
 	now, most := z.fleet.Plan.Config.MaxPollRecords, z.batchLimit()
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
@@ -372,7 +372,7 @@ func (z *sizer) tolerantProbe() Proposal {
 	if pod == nil || pod.Liveness == nil || longest == 0 {
 		return Proposal{}
 	}
-	failures := int(Covering(longest, 0)/pod.Liveness.Period) + 1
+	failures := int(answer.Covering(longest, 0)/pod.Liveness.Period) + 1
 	return Proposal{
 		Title: "liveness failureThreshold " + strconv.Itoa(failures), Cost: "A hung process is then restarted later.",
 		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
@@ -386,7 +386,7 @@ func (z *sizer) stabilize() Proposal {
 	if z.fleet.Autoscaler == nil {
 		return Proposal{}
 	}
-	window := max(5*time.Minute, RoundUp(2*z.fleet.Autoscaler.Stabilization))
+	window := max(5*time.Minute, answer.RoundUp(2*z.fleet.Autoscaler.Stabilization))
 	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
 	})}
@@ -409,7 +409,7 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.Standbys:
 		return when(c.Streams.RestoreTime > 0 && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
 	case answer.LowerTasksDelay:
-		delay := RoundUp(max(time.Minute, WithMargin(z.Restart)))
+		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
 		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))
 		p.Title = "rebalance delay of " + metrics.Duration(delay)
 		return when(delay < c.ScheduledRebalanceDelay, p)
@@ -425,8 +425,8 @@ func OutlastsShutdown(s *scenario.Scenario, f *scenario.Fleet) bool {
 
 // roundDown returns the largest round duration that stays below most with the margin, and at least a second.
 func roundDown(most time.Duration) time.Duration {
-	for _, d := range slices.Backward(append([]time.Duration{3 * time.Second, 5 * time.Second}, RoundTimeouts...)) {
-		if WithMargin(d) <= most {
+	for _, d := range slices.Backward(append([]time.Duration{3 * time.Second, 5 * time.Second}, answer.RoundTimeouts...)) {
+		if answer.WithMargin(d) <= most {
 			return d
 		}
 	}

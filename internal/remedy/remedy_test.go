@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/scenario"
 )
 
@@ -55,7 +56,7 @@ func TestSessionTimer(t *testing.T) {
 	} {
 		s, f := load(t, c.fleet, c.events)
 		timer := Expose(s, f, Usual).Session
-		if got := timer.Required(Margin).Truncate(time.Second); got != c.required {
+		if got := timer.Required(answer.Margin).Truncate(time.Second); got != c.required {
 			t.Errorf("%s: has to tolerate %v, want %v", c.name, got, c.required)
 		}
 		if got := timer.Undecided(); !strings.Contains(got, c.undecided) || (got == "") != (c.undecided == "") {

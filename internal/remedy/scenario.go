@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/lint"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -64,14 +65,11 @@ func Stretch(s *scenario.Scenario) *scenario.Scenario {
 }
 
 func stretch(d *random.Distribution) {
-	d.A, d.B, d.Cap, d.Values = WithMargin(d.A), WithMargin(d.B), WithMargin(d.Cap), slices.Clone(d.Values)
+	d.A, d.B, d.Cap, d.Values = answer.WithMargin(d.A), answer.WithMargin(d.B), answer.WithMargin(d.Cap), slices.Clone(d.Values)
 	for i, v := range d.Values {
-		d.Values[i] = WithMargin(v)
+		d.Values[i] = answer.WithMargin(v)
 	}
 }
-
-// WithMargin returns Margin times d.
-func WithMargin(d time.Duration) time.Duration { return time.Duration(Margin * float64(d)) }
 
 // CanChooseAssignor reports whether the application sets the assignor. Streams and Connect bring their own.
 func CanChooseAssignor(f *scenario.Fleet) bool {

@@ -34,7 +34,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		} else {
 			silence = max(silence, z.Session.Longest())
 		}
-		d := Covering(max(silence, z.Session.Value), heartbeat)
+		d := answer.Covering(max(silence, z.Session.Value), heartbeat)
 		if !z.Fault.Planned() {
 			d = max(d, answer.DefaultSession)
 		}
@@ -50,7 +50,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession {
 			floor = max(floor, answer.DefaultSession)
 		}
-		d := RoundUp(max(floor, z.Session.Required(Margin)+heartbeat))
+		d := answer.RoundUp(max(floor, z.Session.Required(answer.Margin)+heartbeat))
 		p := z.session(d)
 		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer. Measure your pauses first."
 		if !z.Session.Transient {
@@ -60,15 +60,15 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		return when(d < z.Session.Value && (stale || z.Blocking), p)
 	case answer.RaisePoll:
 		revocation, _ := SlowRevocation(z.Subject.Scenario, z.fleet)
-		p := z.poll(Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))
+		p := z.poll(answer.Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))
 		if z.Fault == answer.Stall {
 			p.Cost = HangWarning
 		}
 		return when(z.PollExpired && !z.Permanent, p)
 	case answer.OutlastHeartbeat:
-		return z.poll(Covering(max(2*heartbeat, z.Poll.Value), heartbeat))
+		return z.poll(answer.Covering(max(2*heartbeat, z.Poll.Value), heartbeat))
 	}
-	d := RoundUp(max(time.Minute, z.Session.Value, z.Poll.Required(Margin)+heartbeat))
+	d := answer.RoundUp(max(time.Minute, z.Session.Value, z.Poll.Required(answer.Margin)+heartbeat))
 	p := z.poll(d)
 	if p.Cost = ""; !z.Poll.Transient {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."

@@ -23,29 +23,11 @@ const (
 	Cooperative  = "cooperative-sticky"
 )
 
-// Margin is the factor by which faults may grow before a recommendation stops working.
-const Margin = 1.5
-
 // Percentiles that stand for the longest value of a distribution.
 const (
 	Usual   = 0.99    // when an occasional eviction is acceptable
 	Extreme = 0.99998 // when none is
 )
-
-// RoundTimeouts are the values that recommendations use, in ascending order.
-var RoundTimeouts = []time.Duration{
-	10 * time.Second, 15 * time.Second, 20 * time.Second, 25 * time.Second, 30 * time.Second, 45 * time.Second,
-	time.Minute, 90 * time.Second, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute,
-	15 * time.Minute, 20 * time.Minute, 30 * time.Minute,
-}
-
-// RoundUp returns the smallest round timeout that is at least d.
-func RoundUp(d time.Duration) time.Duration {
-	if i, _ := slices.BinarySearch(RoundTimeouts, d); i < len(RoundTimeouts) {
-		return RoundTimeouts[i]
-	}
-	return (d + time.Hour - 1).Truncate(time.Hour)
-}
 
 // Timer is a timeout of a fleet with both sides of its trade-off.
 type Timer struct {

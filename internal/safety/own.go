@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -134,7 +135,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 	}
 	harder := *s
 	harder.Tune = &scenario.Tune{Floor: new(s.SafetyFloor())}
-	harder.Tune.Floor.Drop = remedy.WithMargin(harder.Tune.Floor.Drop)
+	harder.Tune.Floor.Drop = answer.WithMargin(harder.Tune.Floor.Drop)
 	longer := Floor(&harder, group)
 	for i, f := range Floor(s, group) {
 		checks = append(checks, Check{Fault: f, Longer: longer[i], Runs: ProbeRuns, Floor: true})
@@ -171,7 +172,7 @@ func margin(guess *Guess) float64 {
 	if guess != nil {
 		return LengthFactor
 	}
-	return remedy.Margin
+	return answer.Margin
 }
 
 // withLongerFaults stretches the script. Events with a rate have checks of their own.
@@ -181,7 +182,7 @@ func withLongerFaults(of *scenario.Scenario, group string) (f Fault, guess *Gues
 	for i := range s.Events {
 		e := &s.Events[i]
 		if g := lengthGuess(e); g != nil && e.PerDay == 0 && !outlastsRun(of, e) {
-			const rest = LengthFactor / remedy.Margin
+			const rest = LengthFactor / answer.Margin
 			room := (s.Duration - e.At) / 2 // or it would count as a permanent failure
 			e.For, guess = random.Constant(min(rest*e.For.Quantile(remedy.Usual), max(room, e.For.A))), g
 		}

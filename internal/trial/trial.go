@@ -175,7 +175,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		}
 		if after, _, err = b.jitteredRuns(ctx, remedy.Stretch(r.Scenario), b.Stressed); err == nil && b.judge(stressed, after) == answer.Harmful {
 			r.Effect = answer.NoMargin
-			return fmt.Sprintf("Harmful if faults last %v times as long.", remedy.Margin), nil
+			return fmt.Sprintf("Harmful if faults last %v times as long.", answer.Margin), nil
 		}
 		return "", err
 	}

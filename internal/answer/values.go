@@ -1,0 +1,45 @@
+package answer
+
+import (
+	"slices"
+	"time"
+)
+
+// Margin is the factor by which faults may grow before a recommendation stops working.
+const Margin = 1.5
+
+// WithMargin returns Margin times d.
+func WithMargin(d time.Duration) time.Duration { return time.Duration(Margin * float64(d)) }
+
+// RoundTimeouts are the values that recommendations use, in ascending order.
+var RoundTimeouts = []time.Duration{
+	10 * time.Second, 15 * time.Second, 20 * time.Second, 25 * time.Second, 30 * time.Second, 45 * time.Second,
+	time.Minute, 90 * time.Second, 2 * time.Minute, 3 * time.Minute, 5 * time.Minute, 10 * time.Minute,
+	15 * time.Minute, 20 * time.Minute, 30 * time.Minute,
+}
+
+// RoundUp returns the smallest round timeout that is at least d.
+func RoundUp(d time.Duration) time.Duration {
+	if i, _ := slices.BinarySearch(RoundTimeouts, d); i < len(RoundTimeouts) {
+		return RoundTimeouts[i]
+	}
+	return (d + time.Hour - 1).Truncate(time.Hour)
+}
+
+// Covering returns the round timeout that outlasts a fault with the margin.
+func Covering(fault, heartbeat time.Duration) time.Duration {
+	return RoundUp(WithMargin(fault) + heartbeat)
+}
+
+// DefaultSession is Kafka's default session timeout, and the least that is advised against evictions. A shorter one may
+// not outlast a dead connection.
+const DefaultSession = 45 * time.Second
+
+// RoundRecords are the values of max.poll.records that recommendations use, in descending order.
+var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
+
+// LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
+const LongestForPauses = 90 * time.Second
+
+// IsOutage reports whether no such timeout outlasts a network fault by half, so that the partitions should fail over.
+func IsOutage(length, heartbeat time.Duration) bool { return WithMargin(length)+heartbeat > LongestForPauses }
