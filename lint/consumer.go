@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -289,7 +290,7 @@ func slowRevocation(v *view) {
 		what, batch := v.fullBatch(s)
 		interval, need := s.plan.Config.MaxPollInterval, rare(batch)+2*batch.Quantile(0.5)
 		if rare(batch) < interval && need >= interval {
-			v.report(s.at(maxPollInterval), cure{"shorten the batches, or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need+rare(batch)))},
+			v.report(s.at(maxPollInterval), cure{"shorten the batches, or raise " + maxPollInterval, s.set(maxPollInterval, answer.RoundUp(need+rare(batch)))},
 				"%s, and revoking a partition can take three polls (%s). The coordinator may evict the member after %s (%s)",
 				lasts(what, batch), in(need), maxPollInterval, in(interval))
 		}

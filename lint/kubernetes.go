@@ -46,6 +46,8 @@ func (v *view) staticAutoscaled() {
 	}
 }
 
+const aStall = "a stall"
+
 // livenessProbeTooStrict reports a probe that restarts a pod in a batch, stall or pause that the group would tolerate.
 func livenessProbeTooStrict(v *view) {
 	for i := range v.Fleets {
@@ -57,7 +59,7 @@ func livenessProbeTooStrict(v *view) {
 		pause, stall := v.longestTolerated(s)
 		what, batch := v.fullBatch(s)
 		if stall > rare(batch) {
-			what, batch = "a stall", random.Constant(stall)
+			what, batch = aStall, random.Constant(stall)
 		}
 		if probe.PollWithin == 0 || !v.outlastsProbe(i, what, batch, probe.PollWithin) {
 			v.outlastsProbe(i, "a pause", random.Constant(pause), probe.Timeout)
@@ -119,9 +121,13 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, allo
 	if rare(d) <= limit {
 		return false
 	}
-	failures := (rare(d)*3/2-allowed)/probe.Period + 2 // the margin of run and tune
+	failures := (answer.WithMargin(rare(d))-allowed)/probe.Period + 2
 	set := fmt.Sprintf("fleet.%s.pod.liveness.failures=%d", f.Name, failures)
-	v.report(fleetKey(fleet, "pod.liveness"), cure{answer.Clause(answer.Client{}, answer.TolerantProbe), set},
+	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
+	if what == aStall { // a probe exists to end a hang
+		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
+	}
+	v.report(fleetKey(fleet, "pod.liveness"), cure{instead, set},
 		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(limit))
 	return true
 }

@@ -118,7 +118,7 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 	if s.plan.Config.ConsumerProtocol && !s.profile().OnJava() {
 		then = "The consumer stops heartbeating and is evicted one session timeout later"
 	}
-	enough := seconds(need+s.plan.Config.HeartbeatInterval+rare(s.plan.OnRevoke)) + time.Second // to rejoin in time, too
+	enough := answer.Covering(need+rare(s.plan.OnRevoke), s.plan.Config.HeartbeatInterval) // to rejoin in time, too
 	less := "lower max.poll.records"
 	if strings.HasSuffix(what, "per-record") {
 		less = "shorten the work per record"
@@ -154,7 +154,7 @@ func fullBatchAbovePollInterval(v *view) {
 		if !s.plan.PerRecord.IsConstant() {
 			what, fits = "the average record", fits/2 // leave room for slower batches
 		} else if fits > 1 {
-			fits = fits * 2 / 3 // the margin of run and tune: records may take 1.5 times as long
+			fits = int64(float64(fits) / answer.Margin)
 		}
 		if i := slices.IndexFunc(answer.RoundRecords, func(n int) bool { return int64(n) <= fits }); i >= 0 {
 			of.set = s.to + maxPollRecords + "=" + strconv.Itoa(answer.RoundRecords[i])
@@ -232,9 +232,9 @@ func pollIntervalBelowRejoin(v *view) {
 		if evicted || need < v.rebalanceTimeout(p.Group) {
 			continue
 		}
-		enough := seconds(need) + time.Second
+		enough := answer.Covering(need-p.Config.HeartbeatInterval, p.Config.HeartbeatInterval)
 		if key == rebalanceTimeout { // these clients also finish a fetch first
-			enough = 2 * seconds(need)
+			enough = max(enough, answer.RoundUp(2*need))
 		}
 		v.report(s.at(key), cure{"raise " + key + " above the sum of heartbeat interval, batch time and callback time", s.set(key, enough)},
 			"with %s (%s), one batch and the revoke callback, a member can take %s to rejoin. The coordinator waits "+
@@ -273,7 +273,7 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 	}
 	fix := cure{instead: s.advise(answer.ShortenCallback)}
 	if what != scriptedCallback { // the timer starts up to one heartbeat before the callback
-		fix = cure{fix.instead + ", or raise " + maxPollInterval, s.set(maxPollInterval, seconds(need+s.plan.Config.HeartbeatInterval)+time.Second)}
+		fix = cure{fix.instead + ", or raise " + maxPollInterval, s.set(maxPollInterval, answer.Covering(need, s.plan.Config.HeartbeatInterval))}
 	}
 	v.report(path, fix,
 		"%s, but %s is %s. The callback blocks the rebalance until the member is removed from the group",
@@ -287,7 +287,7 @@ func processingLongerThanSession(v *view) {
 		if !s.profile().OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}
-		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, seconds(need)+time.Second),
+		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, v.sessionFor(s.plan, batch)),
 			"%s. If poll() returns during a join, heartbeats resume only %s after the next poll(). By then %s (%s) has expired", lasts("processing", s.plan.Processing), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout))
 	}
 }
@@ -326,7 +326,7 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 	if need < c.SessionTimeout || beats {
 		return
 	}
-	enough := seconds(need+c.HeartbeatInterval+c.FetchMaxWait) + time.Second
+	enough := v.sessionFor(s.plan, need+c.FetchMaxWait)
 	fix := v.longerSession(s.plan, s.advise(answer.ShortenBatches)+"; or raise the session timeout", s.to+sessionTimeout, enough)
 	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout { // any rebalance would still evict the member
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
@@ -342,7 +342,7 @@ func (v *view) silentCallback(s setup, what string, d random.Distribution) {
 	if need < c.SessionTimeout {
 		return
 	}
-	enough := seconds(need+2*c.HeartbeatInterval) + time.Second
+	enough := v.sessionFor(s.plan, need+c.HeartbeatInterval)
 	v.report(s.at(sessionTimeout), v.longerSession(s.plan, s.advise(answer.ShortenCallback)+", or raise the session timeout", s.to+sessionTimeout, enough),
 		"%s, and %s sends no heartbeats until the callback returns. The member is evicted after %s (%s) in every rebalance",
 		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout))

@@ -105,10 +105,10 @@ func sessionShorterThanOutage(v *view) {
 			if need < c.SessionTimeout {
 				continue
 			}
+			enough := v.sessionFor(&f.Plan, rare(e.For))
 			if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
-				need += rare(e.For)
+				enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
 			}
-			enough := max(seconds(need)+time.Second, answer.DefaultSession) // as in run and tune
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
 			if !v.isolated(e) && fix.set != "" {
 				fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +

@@ -78,7 +78,7 @@ func (v *view) awayTooLong(path string, f running, away time.Duration) {
 	if away+c.HeartbeatInterval < c.SessionTimeout {
 		return
 	}
-	need := seconds(away+c.HeartbeatInterval) + time.Second
+	need := v.sessionFor(&f.Plan, away)
 	instead := "restart sooner, remove group.instance.id, or raise the session timeout to " + in(need) +
 		", which leaves the member's partitions unconsumed for the whole restart"
 	v.report(path, cure{instead: v.longerSession(&f.Plan, instead, f.sessionKey, need).instead}, // a --set would add downtime

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -211,6 +212,22 @@ func setTo(key string, d time.Duration) string {
 		return ""
 	}
 	return key + "=" + metrics.Duration(d)
+}
+
+// sessionFor returns the session timeout that outlasts a silence, as run and tune choose it. The margin gives way to a
+// limit of the brokers or the client that the silence itself stays within.
+func (v *view) sessionFor(p *consumers.Plan, silence time.Duration) time.Duration {
+	c := &p.Config
+	d, most := max(answer.Covering(silence, c.HeartbeatInterval), answer.DefaultSession), v.Broker.MaxSessionTimeout
+	if c.ConsumerProtocol {
+		most = v.ConsumerBounds.MaxSessionTimeout
+	} else if c.MaxPollInterval > 0 {
+		most = min(most, c.MaxPollInterval)
+	}
+	if silence+c.HeartbeatInterval < most {
+		return min(d, most)
+	}
+	return d
 }
 
 // longerSession says to choose a longer session for a plan, and how to try it where the broker and the client take one as

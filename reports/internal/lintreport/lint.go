@@ -171,7 +171,8 @@ const lintPreface = `# Lint rules
 
 ` + "`simulate lint PATH…`" + ` finds risky or invalid settings without running the
 scenario. Each finding has a location, a reason and a fix, where possible as a
-` + "`--set`" + ` flag. Distributions are judged at their p99.9.
+` + "`--set`" + ` flag. Distributions are judged at their p99.9. As in ` + "`run` and `tune`" + `,
+a suggested session or poll timeout outlasts the fault by half, where limits allow.
 
 | Severity | Meaning | Exit code |
 |---|---|---|
