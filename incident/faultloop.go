@@ -9,7 +9,7 @@ import (
 )
 
 // detailLoop marks the evictions of a consumer that keeps restarting.
-const detailLoop = DetailWrites + 1
+const detailLoop = DetailNotReplaced + 1
 
 // longestLoopStep is the longest time between two evictions in a crash loop. Kubernetes backs off for up to 5 minutes.
 const longestLoopStep = 10 * time.Minute

@@ -81,6 +81,8 @@ const (
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
 	DetailStays                    // the framework or the application sends no LeaveGroup when it shuts down
 	DetailWrites                   // writes to __consumer_offsets failed at the time, which can delay a rejoin or cost a member ID
+	DetailAutoscaled               // the group grew and shrank repeatedly
+	DetailNotReplaced              // members left, and their replacements joined late or never
 )
 
 // Title returns the name of a kind of fault under this circumstance.

@@ -76,9 +76,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		return nil, err
 	}
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
-	sizeChange := diagnosis.SizeChange(g)
+	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
+	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)
 	// No leave from a consumer group has a reason, and a change of size explains the leaves.
-	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || sizeChange != "")
+	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || sizeChange.Evidence != "")
 	if err != nil {
 		return nil, err
 	}
@@ -231,7 +232,7 @@ func stamp(t logs.Instant) string {
 }
 
 // report says how well the best run repeats the log.
-func (s *search) report(g *incident.Group, o Options, sizeChange string) Reproduction {
+func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduction {
 	t := s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
@@ -246,7 +247,7 @@ func (s *search) report(g *incident.Group, o Options, sizeChange string) Reprodu
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
 		unexplainedWait := worst.Symptom == incident.SymptomLateJoin && len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
-		if unexplainedWait && len(r.Causes) == 0 && sizeChange == "" {
+		if unexplainedWait && len(r.Causes) == 0 && sizeChange.Evidence == "" {
 			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
 		}
 		r.Causes = append(r.Causes, Cause{
@@ -254,8 +255,8 @@ func (s *search) report(g *incident.Group, o Options, sizeChange string) Reprodu
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
 	}
-	if sizeChange != "" && len(r.Causes) > 0 {
-		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: sizeChange})
+	if sizeChange.Evidence != "" && len(r.Causes) > 0 {
+		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
 	}
 	if len(s.story.faults) == 0 {
 		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {

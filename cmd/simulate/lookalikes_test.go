@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // screenOf returns a command's output on one line.
@@ -149,5 +151,22 @@ func TestOneConsumerThatKeepsRestartingIsNamed(t *testing.T) {
 	got := screenOf(t, "reproduce", log, "--budget", "24", "-o", filepath.Join(t.TempDir(), "incident.toml"))
 	if !strings.Contains(got, "what keeps restarting") {
 		t.Errorf("reproduce: %s", got)
+	}
+}
+
+// The fix for the first cause stays on the screen, however much room a lesser fault takes.
+func TestReproduceLeadsWithTheFixForAnAutoscaler(t *testing.T) {
+	var demand []string
+	for minute := 2; minute < 14; minute += 2 {
+		demand = append(demand, fmt.Sprintf(`{ at = "%dm", members = 10 }, { at = "%dm", members = 3 }`, minute, minute+1))
+	}
+	for _, client := range testenv.Sample([]string{"franz-go", "java"}) {
+		keys := fleetOf(client, 4, "15s", false) + "\non-revoke = \"8s\"\npod.kind = \"deployment\"\n" +
+			`autoscaler = { min = 3, max = 12, stabilization = "0s", demand = [` + strings.Join(demand, ", ") + "] }"
+		log := brokerLog(t, keys, `partition.assignment.strategy = "range"`, "")
+		got := screenOf(t, "reproduce", log, "-o", log+".reproduced.toml")
+		if !strings.Contains(got, "Fix If it is an autoscaler, scale less often") {
+			t.Errorf("%s: %s", client, got)
+		}
 	}
 }

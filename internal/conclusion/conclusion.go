@@ -13,7 +13,7 @@ import (
 
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
-	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r)}
+	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r)}
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
 	}
@@ -37,6 +37,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || fairTrade {
 		a.Try = 0
+	}
+	if a.Repair != "" { // the tested fixes are for a lesser fault
+		return a
 	}
 	if decided || firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
@@ -68,9 +71,15 @@ func firstCauseDecided(r *reproduce.Reproduction) bool {
 	return len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1
 }
 
-// changedSize reports whether the first cause is a change in the group's size, such as by an autoscaler.
-func changedSize(r *reproduce.Reproduction) bool {
-	return len(r.Causes) > 1 && len(r.Causes[0].Faults) == 0 && !r.Routine
+// sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.
+func sizeRepair(r *reproduce.Reproduction) string {
+	switch {
+	case hasDetail(r, incident.DetailAutoscaled):
+		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize)
+	case hasDetail(r, incident.DetailNotReplaced):
+		return "if that is not intended, read the logs of the new consumers"
+	}
+	return ""
 }
 
 // missesLikeliest reports whether the only fixes are for another candidate than the first, in a run that does not match.
@@ -93,8 +102,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
-	case len(r.Fixes) == 0 && changedSize(r):
-		return "None was tested: the scenario has only the starts and stops. Add their cause to it, and use simulate run."
+	case len(r.Fixes) == 0 && sizeRepair(r) != "" && !r.Routine:
+		return "No setting was tested: the scenario has only the starts and stops. Add their cause to it, and use simulate run."
 	case r.Routine && r.EpochsOnly:
 		return "This log cannot show a slow revocation: check the group's lag. Otherwise, a planned change" + ifUnplanned
 	case r.Routine:
@@ -120,7 +129,7 @@ func untested(r *reproduce.Reproduction) string {
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
 func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
-	if len(r.Hypotheses) < 2 || r.Routine || len(r.Fixes) == 0 && changedSize(r) {
+	if len(r.Hypotheses) < 2 || r.Routine || len(r.Fixes) == 0 && sizeRepair(r) != "" {
 		return nil
 	}
 	for _, h := range r.Hypotheses {

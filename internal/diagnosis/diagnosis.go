@@ -12,7 +12,6 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -101,16 +100,15 @@ func Blocker(g *incident.Group) *finding.Finding {
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
 func Planned(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).planned != nil }
 
-// SizeChange describes changes in a group's size that no fault of a single member explains, and what to do first. It
-// returns "" if there are none.
-func SizeChange(g *incident.Group) string {
+// SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
+func SizeChange(g *incident.Group) (string, incident.FaultDetail) {
 	switch d := newDiagnoser(g, incident.Options{}); {
 	case d.swings != "":
-		return d.swings + " If it is one, first " + answer.Clause(answer.Client{}, answer.Stabilize) + "."
+		return d.swings, incident.DetailAutoscaled
 	case d.shrunk != nil:
-		return d.shrunk[0].Cause + " If that is not intended, read the logs of the new consumers."
+		return d.shrunk[0].Cause, incident.DetailNotReplaced
 	}
-	return ""
+	return "", incident.NoDetail
 }
 
 // newDiagnoser gathers the facts that the rules read.
