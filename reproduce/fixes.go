@@ -230,8 +230,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 	if r.ID == answer.ShortenBatches && len(s.faults) > 0 {
 		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords) {
-			if s.draft.choices.batch == 0 { // the logs cannot tell a long batch from a blocked call
-				how.Change += " if the consumer was busy, not blocked"
+			if s.draft.choices.batch == 0 {
+				how.Change += answer.IfBusy
 			}
 			f.Notes = append(f.Notes, how.Change+".")
 		}

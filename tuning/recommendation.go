@@ -84,6 +84,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
+	if len(r.Rollout) > 0 && r.Production.IsMinor() {
+		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")
+	}
 	if fatal := average(best.fresh().sample(s.column(fatalErrors))); fatal > 0 {
 		r.Margin.FatalErrors = true
 		r.Warnings = append(r.Warnings, fmt.Sprintf(`Consumers have fatal errors with these settings (%.2f per run). "simulate run" shows the cause.`, fatal))

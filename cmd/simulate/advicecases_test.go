@@ -14,6 +14,7 @@ func TestAdviceCases(t *testing.T) {
 	const (
 		stallAndCrash = `{ at = "2m", do = "stall", who = "app-1", for = "170s" }, { at = "140s", do = "kill", who = "app-3" }`
 		rollout       = `{ at = "2m", do = "rollout", who = "app", kind = "deployment" }`
+		twoRollouts   = rollout + `, { at = "6m", do = "rollout", who = "app", kind = "deployment" }`
 		hang          = `{ at = "2m", do = "stall", who = "app-1", for = "3m" }`
 		zoneOutage    = `{ at = "2m", do = "drop", who = ["app-1", "app-2", "app-4"], for = "70s" }`
 		failedWrites  = `{ at = "2m", do = "fail-append", error = "NOT_ENOUGH_REPLICAS", for = "3m" },
@@ -84,8 +85,13 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "tune", `^KEEP THE CURRENT SETTINGS.*KIP-848 No`,
 		},
 		{"an autoscaler in a broker log", flapping, "", "analyze", `grew and shrank at least twice, between 4 and 7 members.*7 rebalances.*autoscaling`},
-		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*stabilization window.*current [\d.]+/0/`},
+		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*current [\d.]+/0/.*Fix If it is an autoscaler.*stabilization window`},
 		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^KEEP THE CURRENT SETTINGS.*heartbeat.interval.ms=1s would save`},
+		{"a small gain needs no restart of its own", `pod.kind = "deployment"`, twoRollouts, "tune", `^RECOMMENDED: [1-4][.\d]*s less.*Rollout The gain is small`},
+		{
+			"a poll timeout may be a hang", "config.max.poll.interval.ms = 60000", `{ at = "2m", do = "stall", who = "app-2", for = "90s" }`,
+			"analyze", `Fix 1 Lower max.poll.records if the consumer was busy, not blocked`,
+		},
 		{"a deployment without LeaveGroup", killedByGrace, rollout, "analyze", `looks like a deployment.* 1 rebalance.*on SIGTERM`},
 		{"a deployment without LeaveGroup, in reproduce", killedByGrace, rollout, "reproduce", `looks like a deployment.*Fix Call .* on SIGTERM`},
 		{

@@ -1,5 +1,8 @@
 package answer
 
+// IfBusy qualifies FewerRecords, because logs cannot tell a long batch from a blocked call.
+const IfBusy = " if the consumer was busy, not blocked"
+
 // Problems that only logs show.
 var (
 	CheckRestarts = define("check-restarts", "If no deployment was running, check for failed probes, crash loops and autoscaling", "")

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"strings"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -73,7 +74,13 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		c.Instance = answer.ClientNamed("").Instance
 	}
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool { return slices.Contains(first, id) })
-	return c.fixes(append(first, rest...)...)
+	fixes := c.fixes(append(first, rest...)...)
+	for i := range fixes {
+		if fixes[i].ID == answer.FewerRecords {
+			fixes[i].Change += answer.IfBusy
+		}
+	}
+	return fixes
 }
 
 // othersLeft reports whether other members sent LeaveGroup when they stopped, at about the time of a fault. The application
@@ -109,8 +116,8 @@ func (d *diagnoser) anotherMayHaveCrashed(f *incident.Fault) bool {
 
 // offer adds a candidate with its fix.
 func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
-	if fixes[0].If = cause; fixes[0].ID == answer.FewerRecords { // logs cannot tell a long batch from one blocked call
-		fixes[0].Change += ", and time out slow calls"
+	if fixes[0].If = cause; fixes[0].ID == answer.FewerRecords { // the table has room for one fix, so it covers a blocked call too
+		fixes[0].Change = strings.TrimSuffix(fixes[0].Change, answer.IfBusy) + ", and time out slow calls"
 	}
 	e.Candidates, e.Fixes = append(e.Candidates, finding.Candidate{Cause: cause, Check: check}), append(e.Fixes, fixes[0])
 }

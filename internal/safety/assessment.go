@@ -31,6 +31,15 @@ type Assessment struct {
 	Undecided  *Option  // the largest gain that depends on a guess
 }
 
+// IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
+func (a *Assessment) IsMinor() bool {
+	if a.Daily == nil {
+		return false
+	}
+	saved := a.Daily.Current - a.Daily.Chosen
+	return len(a.Cured)+len(a.Incurable) == 0 && saved > 0 && saved < ForNewCode
+}
+
 // Daily is the expected downtime per partition a day.
 type Daily struct {
 	Current, Chosen time.Duration
