@@ -32,7 +32,7 @@ func write(w io.Writer, events []trace.Event, partitions int, lines func(trace.E
 		partitions = 50
 	}
 	b := bufio.NewWriter(w)
-	for _, e := range events {
+	for e := range withLateUnloads(events) {
 		for _, l := range lines(e) {
 			fmt.Fprintf(b, "[%s] %s [GroupCoordinator id=%d topic=__consumer_offsets partition=%d] %s (%s)\n",
 				stamp(e), l.Level, max(1, e.Broker), offsetsPartition(e.Group, partitions), oneLine(l.Text), l.Logger)

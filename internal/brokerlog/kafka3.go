@@ -24,7 +24,7 @@ func WriteKafka3(w io.Writer, events []trace.Event, partitions int) error {
 		}
 	}
 	pending := false // Kafka 3 logs a leave after the state changes that it causes
-	for _, e := range events {
+	for e := range withLateUnloads(events) {
 		leaves := e.Kind == trace.MemberRemoved && e.Reason == trace.Left
 		if pending && (leaves || e.At != left.At) {
 			write(left)
