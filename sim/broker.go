@@ -2,9 +2,12 @@ package sim
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"simulate/sim/clock"
 	"simulate/sim/coordinator"
+	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
 
@@ -154,7 +157,7 @@ func (w *world) takeWaiting(effects []coordinator.Effect) {
 
 // memberIDs hands out member ids: those that the scenario pins, in order, else from a stream of the
 // member's own; never one that the log has on which the run started. Where the log is from a run with the
-// same seed, it has those that come first in the stream.
+// same seed, it has those that come first in the stream. The same holds for pinned ids, so none is drawn again.
 type memberIDs struct{ w *world }
 
 func (m memberIDs) NewMemberID(r wire.Request) wire.MemberID {
@@ -170,11 +173,25 @@ func (m memberIDs) NewMemberID(r wire.Request) wire.MemberID {
 		panic(fmt.Sprintf("sim: a request from %q, which nobody is called", r.ClientID))
 	}
 	id := a.nextID(prefix)
-	for m.w.logged[id] {
+	for m.w.logged[id] || a.issued > len(a.pinned) && m.w.pinned[id] {
 		id = a.nextID(prefix)
 	}
 	m.w.given[id] = handout{to: a, life: a.life, at: m.w.now()}
 	return id
+}
+
+// pinnedIDs returns the member IDs that the fleets of a scenario reserve.
+func pinnedIDs(s *scenario.Scenario) map[wire.MemberID]bool {
+	all := map[wire.MemberID]bool{}
+	for i := range s.Fleets {
+		pins := s.Fleets[i].MemberIDs
+		for _, member := range slices.Sorted(maps.Keys(pins)) {
+			for _, id := range pins[member] {
+				all[wire.MemberID(id)] = true
+			}
+		}
+	}
+	return all
 }
 
 func (a *actor) nextID(prefix string) wire.MemberID {

@@ -44,6 +44,7 @@ type world struct {
 
 	commits func(offsetslog.Entry) // gets the records of the offsets topic, unless nil
 	logged  map[wire.MemberID]bool // ids in the log that the run starts from; for look-up only
+	pinned  map[wire.MemberID]bool // member IDs that the scenario reserves
 
 	taking *connection // whose request is being handled, nil when none is
 
@@ -108,7 +109,7 @@ func newWorldWith(s *scenario.Scenario, sink trace.Sink, o Options) *world {
 	w := &world{
 		topics:   make(map[string]assignors.Topic),
 		scenario: s, end: clock.At(s.Duration), most: mostAtOneInstant, sink: sink,
-		byName: make(map[string]*actor), given: make(map[wire.MemberID]handout),
+		byName: make(map[string]*actor), given: make(map[wire.MemberID]handout), pinned: pinnedIDs(s),
 		eventStreams: make(map[streamKey]*random.Stream),
 		cores:        make(cores, s.Cores),
 		commits:      o.Commits,
