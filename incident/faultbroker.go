@@ -213,6 +213,10 @@ func (c *classifier) succeed(f *Fault, from int) {
 	if own != nil {
 		n += max(0, slices.IndexFunc(joins[n:], func(i int) bool { return c.logOf[c.clues[i].member] == own }))
 	}
+	// A process that joined before this one was removed, and while it kept logging, only shares its client ID.
+	for own != nil && own.end > f.At && n < len(joins) && c.clues[joins[n]].at < f.At && c.logOf[c.clues[joins[n]].member] != own {
+		n++
+	}
 	if n == len(joins) || elapsed(f.At, c.clues[joins[n]].at) > goneForGood {
 		return
 	}
@@ -346,128 +350,6 @@ func (c *classifier) left(f *Fault, i int) {
 // justLoaded reports whether no rebalance has completed since a broker loaded the group a short time ago.
 func (c *classifier) justLoaded(f *Fault) bool {
 	return c.loaded > c.completed && elapsed(c.clues[c.loaded].at, f.At) <= time.Minute+prompt
-}
-
-func (c *classifier) evicted(f *Fault, i int) {
-	f.Evidence = f.subject() + " was evicted when its session expired."
-	if f.Symptom == SymptomNotRejoined {
-		f.Evidence = f.subject() + " was evicted by the rebalance timeout."
-	}
-	own, said := c.witness(f)
-	timeout, closed := firstClue(said, clue.pollTimeout), firstClue(said, clue.closing)
-	started := slices.IndexFunc(said, ofKind(logs.ClientStarted))
-	alive := slices.IndexFunc(said, func(e clue) bool { return e.rejected() || e.unreachable() || e.pollTimeout() })
-	next := c.logOf[f.Successor]
-	switch {
-	case timeout != nil && elapsed(f.At, timeout.at) < prompt:
-		f.Lines, f.Decisive = append(f.Lines, timeout.place), timeout.place
-		f.conclude("Its log shows that max.poll.interval.ms had expired.", FaultSlow)
-	case closed != nil && closed.at < f.At && c.static(f.Member):
-		f.Since, f.Decisive = closed.at, closed.place
-		f.conclude("It had shut down gracefully, but static members send no LeaveGroup.", FaultDeployment)
-	case closed != nil && closed.at < f.At && f.Successor == "" && f.behaviour().StaysOnClose:
-		f.Since, f.Decisive, f.Detail = closed.at, closed.place, DetailStays
-		f.conclude("It had shut down gracefully, but Streams sends no LeaveGroup by default.", FaultDeployment)
-	case started >= 0 && (alive < 0 || started < alive || next != own), alive < 0 && own != nil && next != nil && next != own:
-		if started >= 0 {
-			f.Decisive = said[started].place
-		}
-		f.conclude("It sent no LeaveGroup, and the client logs show a new process in its place.", FaultRestart)
-		if c.static(f.Member) && (own == nil || firstClue(own.between(logs.NoTime, f.At), clue.joined) == nil) {
-			f.conclude("As a static member, it may also have shut down gracefully.", FaultRestart, FaultDeployment)
-		}
-	case c.justLoaded(f) && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
-		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
-	case c.justLoaded(f):
-		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)
-	case f.Symptom == SymptomNotRejoined && f.heartbeating(said):
-	case alive >= 0 && (f.Successor != "" || own.end >= f.At):
-		if f.survived(said); slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork}) && c.together(i) {
-			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
-		}
-	case own != nil && f.Successor == "" && own.end < f.At && slices.ContainsFunc(c.clients, func(l *clientLog) bool { return l.end >= f.At }):
-		c.logEnded(f)
-	default:
-		c.unwitnessed(f, i)
-	}
-}
-
-// logEnded explains the eviction of a member whose log ends before it. Only a long silence rules out a pause.
-func (c *classifier) logEnded(f *Fault) {
-	f.conclude("Its log ends before that, while other clients keep logging.", FaultCrash)
-	if !slices.ContainsFunc(c.clients, func(l *clientLog) bool { return elapsed(f.At, l.end) > rolloutStep }) {
-		f.Also = []FaultKind{FaultPause}
-	}
-}
-
-func (c *classifier) static(id wire.MemberID) bool {
-	return slices.ContainsFunc(c.clues, func(e clue) bool { return e.name != "" && e.name == ClientOf(id) })
-}
-
-// unwitnessed explains an eviction from the broker log alone.
-func (c *classifier) unwitnessed(f *Fault, i int) {
-	reason := c.reasons[f.Successor]
-	back := "The same client ID rejoined " + roughly(elapsed(f.At, f.Until)) + " later."
-	if f.At == logs.NoTime {
-		back = "The same client ID rejoined later."
-	}
-	switch {
-	case f.Successor != "" && c.added[f.Successor] < i:
-		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
-		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) {
-			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
-		}
-		if c.unknownLibrary(f) { // several processes may share the client ID
-			f.Also = []FaultKind{FaultPause}
-		}
-	case reason == leftByItself:
-		f.Decisive = c.clues[c.added[f.Successor]].place
-		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
-	case strings.HasPrefix(reason, "beginning to manage"):
-		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
-	case f.Symptom == SymptomNotRejoined && f.Successor == "":
-		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
-	case f.Symptom == SymptomNotRejoined:
-		f.conclude(back, FaultSlow, FaultPause, FaultNetwork)
-	case f.Successor == "" && f.behaviour().StaysOnClose:
-		f.Detail, f.Also = DetailStays, []FaultKind{FaultPause}
-		f.conclude("It did not return in this log. It is a Streams thread, which sends no LeaveGroup when it closes.",
-			FaultDeployment, FaultCrash, FaultNetwork)
-	case f.Successor == "":
-		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
-		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
-	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
-		if f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork); c.together(i) {
-			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
-		}
-	case f.behaviour().StaysOnClose:
-		f.conclude(back+" It is a Streams thread, which sends no LeaveGroup when it closes.", FaultRestart, FaultPause, FaultNetwork)
-	case f.behaviour().HandlerHeartbeats:
-		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
-	case c.together(i):
-		f.conclude("Other members expired at the same time. "+back, FaultNetwork, FaultPause, FaultRestart)
-	default:
-		f.conclude(back, FaultPause, FaultNetwork, FaultRestart)
-	}
-	if f.Successor != "" && !c.reasoned && c.static(f.Member) && !slices.Contains(f.Kinds, FaultSlow) && f.Until > f.At {
-		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
-	}
-	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
-}
-
-func (f *Fault) behaviour() clientlib.Behaviour { return clientlib.Of(f.Library, f.Client) }
-
-// unknownLibrary reports whether no client log, default client ID or join reason narrows down a member's library.
-func (c *classifier) unknownLibrary(f *Fault) bool {
-	return !c.reasoned && f.behaviour().Name == ""
-}
-
-// together reports whether another session expired within a heartbeat interval.
-func (c *classifier) together(i int) bool {
-	const near = 4 // lines
-	return slices.ContainsFunc(c.clues[max(0, i-near):min(i+near, len(c.clues))], func(e clue) bool {
-		return e.kind == logs.MemberFailed && e.member != c.clues[i].member && elapsed(e.at, c.clues[i].at).Abs() < LateJoin
-	})
 }
 
 // joinPhase explains a long join phase that ended because the last member rejoined.

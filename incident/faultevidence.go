@@ -209,6 +209,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteRetired(all, joined)
 	noteReplacedBefore(all)
 	noteCrashLoops(all)
+	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteLongWaits(all)
 	brokerSaw := len(all) > 0

@@ -133,7 +133,8 @@ func (f *Fold) coordinator(s *source, e *logs.Event) {
 func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 	f.note(g, w, e)
 	g.touch(e)
-	if e.Kind == logs.GroupUnloaded && w != g.owner && slices.Contains(g.writers, w) && g.clues.lateUnload(e, &f.clueRoom) {
+	mayHavePreceded := w != g.owner && (len(g.writers) == 1 || slices.Contains(g.writers, w)) // the log may begin with the load
+	if e.Kind == logs.GroupUnloaded && mayHavePreceded && g.clues.lateUnload(e, &f.clueRoom) {
 		return
 	}
 	if !g.owned(f, w, e) || withoutMemberID(e) {

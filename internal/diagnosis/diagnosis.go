@@ -30,7 +30,7 @@ type diagnoser struct {
 	planned                 *finding.Explanation // the same, if the logs also rule out poll timeouts and broker failures
 	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
 	swings                  string               // set if the group keeps growing and shrinking
-	restartLoop             bool                 // see replacedTwice
+	restartLoop             bool                 // see keepsRestarting
 	shrunk                  findings             // set if members that stopped were not replaced, or only late
 }
 
@@ -123,8 +123,10 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.stops = loggedShutdowns(g)
 		d.leaves = d.stops
 	}
-	d.restartLoop, d.swings = d.replacedTwice(), swings(g)
-	d.shrunk = slices.Concat(d.drained(), d.notReplaced(), d.longEmpty())
+	d.restartLoop, d.swings = d.keepsRestarting(), swings(g)
+	if d.shrunk = d.notReplaced(); !d.restartLoop {
+		d.shrunk = slices.Concat(d.drained(), d.shrunk, d.longEmpty())
+	}
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.
 	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil

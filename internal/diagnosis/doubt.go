@@ -134,7 +134,8 @@ func (d *diagnoser) incomplete() findings {
 
 func (d *diagnoser) unexplainedLeave() findings {
 	f := d.worst(func(f *incident.Fault) bool {
-		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && slices.Contains(f.Kinds, incident.FaultSlow)
+		mayBeUnplanned := slices.Contains(f.Kinds, incident.FaultSlow) || f.Kinds[0] == incident.FaultCoordinator
+		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && mayBeUnplanned
 	})
 	if f == nil || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
 		return nil

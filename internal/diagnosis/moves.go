@@ -94,7 +94,8 @@ func (d *diagnoser) disturbed(s *incident.Span) bool {
 	until := s.Until.Add(time.Minute)
 	overlaps := func(from, to logs.Instant) bool { return from <= until && to >= s.Since }
 	ofMember := func(f incident.Fault) bool {
-		mayBePlanned := mayBeGraceful(&f) || f.Symptom == incident.SymptomReplaced
+		leftLater := f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultCoordinator && f.At.Sub(s.Until) > d.noticeableJoin()
+		mayBePlanned := mayBeGraceful(&f) || leftLater || f.Symptom == incident.SymptomReplaced
 		return f.Symptom != incident.SymptomCoordinator && !ordinaryWait(&f) && !mayBePlanned && overlaps(f.At, f.At)
 	}
 	costly := func(r incident.Rebalance) bool {

@@ -76,7 +76,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	e.Cause += " If it was planned, it needs no fix."
 	if e.Name == incident.Restarts.String() && stopped < d.toReplace() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
-	} else if len(d.briefReplacements()) > 0 {
+	} else if len(d.briefReplacements()) > 0 || d.ClientView && stopped > len(d.runningAtSecondLeave()) {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e
@@ -200,69 +200,6 @@ func (d *diagnoser) laterJoins() (n int) {
 		}
 	}
 	return n
-}
-
-// replacedTwice reports whether consumers are replaced again and again, as in a restart loop. A deployment may be followed
-// by one more change, such as a rollback or a scale-down.
-func (d *diagnoser) replacedTwice() bool {
-	// The new member ID is not always logged, so a client ID that stops again also shows a brief life.
-	last, lives := map[string]logs.Instant{}, map[string]int{}
-	again, thirdLife := 0, false
-	for _, f := range d.leaves {
-		if f.Symptom != incident.SymptomReplaced && !d.ClientView {
-			continue
-		}
-		if at, seen := last[f.Client]; seen && f.At.Sub(at) < loopPeriod {
-			again, thirdLife = again+1, thirdLife || lives[f.Client] > 1
-		} else {
-			lives[f.Client] = 0
-		}
-		last[f.Client], lives[f.Client] = f.At, lives[f.Client]+1
-	}
-	lastJoin := logs.NoTime
-	for i := range d.Fleet {
-		lastJoin = max(lastJoin, d.Fleet[i].Joined)
-	}
-	scaledAway := func(m incident.Member) bool { return m.Left > lastJoin }
-	if brief := slices.DeleteFunc(d.briefReplacements(), scaledAway); len(brief) > 0 {
-		firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
-		thirdLife = thirdLife || slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })
-		again = max(again, len(brief))
-	}
-	if again == 0 {
-		return d.ClientView && d.newcomersLeft()
-	}
-	size := d.toReplace()
-	for _, t := range []logs.Instant{d.leaves[0].At, d.leaves[len(d.leaves)-1].At.Add(time.Minute)} {
-		if logged := d.sizeBefore(t); logged > 0 {
-			size = min(size, logged)
-		}
-	}
-	allReplaced := !d.ClientView && len(d.leaves)-again >= max(2, size)
-	return thirdLife || !allReplaced
-}
-
-// newcomersLeft reports whether clients' logs have more leaves than consumers that were running at the second leave. All
-// members rejoin after the first one, so by then each has logged a join.
-func (d *diagnoser) newcomersLeft() bool {
-	if len(d.leaves) < 2 {
-		return false
-	}
-	started := func(c incident.Client) bool {
-		return len(c.Joins) > 0 && max(c.Joins[0].Sent, c.Joins[0].Answered, c.Joins[0].Synced) > d.leaves[1].At
-	}
-	return len(d.leaves) > len(slices.DeleteFunc(slices.Clone(d.Clients), started))
-}
-
-// briefReplacements returns the members that started after another had stopped, and soon stopped too.
-func (d *diagnoser) briefReplacements() []incident.Member {
-	return slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
-		if m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) >= loopPeriod {
-			return true
-		}
-		i, _ := slices.BinarySearchFunc(d.leaves, m.Joined, func(f incident.Fault, t logs.Instant) int { return cmp.Compare(f.At, t) })
-		return i == 0 || m.Joined.Sub(d.leaves[i-1].At) >= loopPeriod
-	})
 }
 
 // grew reports whether the joins came from distinct consumers. One that keeps losing its member ID also keeps joining.

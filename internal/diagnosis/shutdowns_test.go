@@ -2,6 +2,8 @@ package diagnosis
 
 import (
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -60,6 +62,36 @@ func replaced(closing ...string) (l javaLogs) {
 	return l
 }
 
+var clientID = regexp.MustCompile(`(clientId=|memberId='|Member )([a-c]x*)\b(-0{8})?`)
+
+// withOneClientID gives each process a file of its own and the default client ID.
+func withOneClientID(lines javaLogs) fstest.MapFS {
+	files := fstest.MapFS{}
+	for _, line := range lines {
+		process := clientID.FindStringSubmatch(line)[2]
+		if files[process+".log"] == nil {
+			files[process+".log"] = &fstest.MapFile{}
+		}
+		line = clientID.ReplaceAllString(line, "${1}consumer-g-1$3")
+		line = strings.ReplaceAll(line, "-00000000-0000-4", fmt.Sprintf("-%08x-0000-4", process))
+		files[process+".log"].Data = append(files[process+".log"].Data, line+"\n"...)
+	}
+	return files
+}
+
+func groupIn(t *testing.T, files fstest.MapFS) *incident.Group {
+	t.Helper()
+	r, err := logs.Open(slices.Sorted(maps.Keys(files)), nil, logs.Options{FS: files})
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := incident.Analyze(t.Context(), r, incident.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &a.Groups[0]
+}
+
 func TestShutdownsInClientLogs(t *testing.T) {
 	const unknownMember = "SyncGroup failed: The coordinator is not aware of this member. Need to re-join the group."
 	with := func(l javaLogs, second float64, client, text string) javaLogs {
@@ -71,6 +103,9 @@ func TestShutdownsInClientLogs(t *testing.T) {
 		want string
 	}{
 		"deployment":                   {replaced("a", "b", "c"), `no-problem-found: "g" rebalanced 7 times and is Stable [restarts]`},
+		"deployment and rollback":      {replaced("a", "b", "c", "ax", "bx", "cx"), "no-problem-found"},
+		"three deployments":            {replaced("a", "b", "c", "ax", "bx", "cx", "axx", "bxx", "cxx"), "frequent-rebalances"},
+		"one consumer stays":           {replaced("a", "b", "ax", "bx", "axx", "bxx"), "frequent-rebalances"},
 		"short-lived consumers":        {replaced("a", "ax", "axx", "axxx", "axxxx"), "frequent-rebalances"},
 		"SyncGroup fails after close":  {with(replaced("a", "b", "c"), 60.05, "a", unknownMember), "no-problem-found"},
 		"SyncGroup fails for a member": {with(replaced("a", "b", "c"), 60.05, "b", unknownMember), "eviction"},
@@ -78,6 +113,10 @@ func TestShutdownsInClientLogs(t *testing.T) {
 		slices.Sort(c.logs)
 		if got := transcript(t, strings.Join(c.logs, "\n")); !strings.HasPrefix(got, "java "+c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+		verdict, _, _ := strings.Cut(c.want, ":")
+		if got := Diagnose(groupIn(t, withOneClientID(c.logs)), incident.Options{})[0]; string(got.Verdict) != verdict {
+			t.Errorf("%s, with one client ID: got %s (%s), want %s", name, got.Verdict, got.Summary, verdict)
 		}
 	}
 }
@@ -113,15 +152,7 @@ func TestARestartIsCountedOnce(t *testing.T) {
 		"old.log": {Data: []byte(strings.Join(old, "\n") + "\n")},
 		"new.log": {Data: []byte(strings.Join(next, "\n") + "\n")},
 	}
-	r, err := logs.Open([]string{"old.log", "new.log"}, nil, logs.Options{FS: files})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a, err := incident.Analyze(t.Context(), r, incident.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := a.Groups[0].Causes[0].Text; !strings.HasPrefix(got, "1 member left, and 1 joined") {
+	if got := groupIn(t, files).Causes[0].Text; !strings.HasPrefix(got, "1 member left, and 1 joined") {
 		t.Error(got)
 	}
 }

@@ -44,7 +44,7 @@ func (d *diagnoser) notReplaced() findings {
 func (d *diagnoser) drained() findings {
 	const leastSpread, atOnce = 10 * time.Second, 10 * time.Second // leaves that are closer together are a full stop
 	emptied := first(d.Rebalances, func(r *incident.Rebalance) bool { return r.Ended == metrics.Emptied })
-	if emptied == nil || d.ClientView || d.restartLoop {
+	if emptied == nil || d.ClientView {
 		return nil
 	}
 	lastJoin, joined := logs.NoTime, 0
@@ -71,7 +71,7 @@ func (d *diagnoser) drained() findings {
 
 // longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
 func (d *diagnoser) longEmpty() findings {
-	if len(d.leaves) == 0 || d.ClientView || d.restartLoop {
+	if len(d.leaves) == 0 || d.ClientView {
 		return nil
 	}
 	gap := first(d.Spans, func(s *incident.Span) bool {

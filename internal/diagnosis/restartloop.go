@@ -1,0 +1,129 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+)
+
+// keepsRestarting reports whether consumers are replaced again and again. A deployment of the whole group may be followed
+// by one more change, such as a rollback or a scale-down.
+func (d *diagnoser) keepsRestarting() bool {
+	byName, byMember := d.repeatsByName(), d.repeatsByMember()
+	again := max(byName.stops, byMember.stops)
+	switch {
+	case byName.thrice || byMember.thrice:
+		return true
+	case d.ClientView:
+		running := d.runningAtSecondLeave()
+		return (again > 0 || len(d.leaves) > len(running)) && !d.replacedAtMostTwice(running)
+	}
+	return again > 0 && len(d.leaves)-again < max(2, d.smallestSize())
+}
+
+// repeats counts the stops of consumers that had replaced another shortly before.
+type repeats struct {
+	stops  int
+	thrice bool // the replacement of such a consumer stopped too
+}
+
+// repeatsByName follows instance IDs, and the consumers in clients' logs. The new member IDs of those are not always logged.
+func (d *diagnoser) repeatsByName() (r repeats) {
+	type consumer struct {
+		name string
+		log  int32 // if the name does not identify it
+	}
+	last, stops, shared := map[consumer]logs.Instant{}, map[consumer]int{}, d.sharedClientIDs()
+	for _, f := range d.leaves {
+		if f.Symptom != incident.SymptomReplaced && !d.ClientView {
+			continue
+		}
+		who := consumer{name: f.Client}
+		if shared[f.Client] && d.ClientView {
+			who.log = f.Lines[0].Source
+		}
+		if at, seen := last[who]; !seen || f.At.Sub(at) >= loopPeriod {
+			stops[who] = 0
+		}
+		if last[who], stops[who] = f.At, stops[who]+1; stops[who] > 1 {
+			r.stops, r.thrice = r.stops+1, r.thrice || stops[who] > 2
+		}
+	}
+	return r
+}
+
+// sharedClientIDs returns the client IDs of consumers whose logs show that they ran at the same time.
+func (d *diagnoser) sharedClientIDs() map[string]bool {
+	shared, busyUntil := map[string]bool{}, map[string]logs.Instant{}
+	joined := slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool { return len(c.Joins) == 0 })
+	slices.SortFunc(joined, func(a, b incident.Client) int { return cmp.Compare(joinTime(a.Joins[0]), joinTime(b.Joins[0])) })
+	for _, c := range joined {
+		id := cmp.Or(incident.ClientOf(c.Member), c.Name)
+		if until, seen := busyUntil[id]; seen && joinTime(c.Joins[0]) <= until {
+			shared[id] = true
+		}
+		busyUntil[id] = joinTime(c.Joins[len(c.Joins)-1])
+	}
+	return shared
+}
+
+func joinTime(j incident.ClientJoin) logs.Instant { return max(j.Sent, j.Answered, j.Synced) }
+
+// repeatsByMember follows member IDs. It leaves out a scale-down at the end.
+func (d *diagnoser) repeatsByMember() repeats {
+	lastJoin := logs.NoTime
+	for i := range d.Fleet {
+		lastJoin = max(lastJoin, d.Fleet[i].Joined)
+	}
+	brief := slices.DeleteFunc(d.briefReplacements(), func(m incident.Member) bool { return m.Left > lastJoin })
+	if len(brief) == 0 {
+		return repeats{}
+	}
+	firstLeft := slices.MinFunc(brief, func(a, b incident.Member) int { return cmp.Compare(a.Left, b.Left) }).Left
+	return repeats{len(brief), slices.ContainsFunc(brief, func(m incident.Member) bool { return m.Joined > firstLeft })}
+}
+
+// briefReplacements returns the members that started after another had stopped, and soon stopped too.
+func (d *diagnoser) briefReplacements() []incident.Member {
+	return slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool {
+		if m.Joined == logs.NoTime || m.Left == logs.NoTime || m.Left.Sub(m.Joined) >= loopPeriod {
+			return true
+		}
+		i, _ := slices.BinarySearchFunc(d.leaves, m.Joined, func(f incident.Fault, t logs.Instant) int { return cmp.Compare(f.At, t) })
+		return i == 0 || m.Joined.Sub(d.leaves[i-1].At) >= loopPeriod
+	})
+}
+
+// smallestSize returns the fewest members that the group had before or after its leaves.
+func (d *diagnoser) smallestSize() int {
+	size := d.toReplace()
+	for _, t := range []logs.Instant{d.leaves[0].At, d.leaves[len(d.leaves)-1].At.Add(time.Minute)} {
+		if logged := d.sizeBefore(t); logged > 0 {
+			size = min(size, logged)
+		}
+	}
+	return size
+}
+
+// runningAtSecondLeave returns the consumers in clients' logs that had started by then. All members rejoin after the first
+// leave, so by the second each has logged a join.
+func (d *diagnoser) runningAtSecondLeave() []incident.Client {
+	return slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool {
+		return len(d.leaves) > 1 && len(c.Joins) > 0 && joinTime(c.Joins[0]) > d.leaves[1].At
+	})
+}
+
+// replacedAtMostTwice reports whether clients' logs fit a deployment and its rollback: several consumers, each of which
+// closed. One of those that were running may be a replacement already.
+func (d *diagnoser) replacedAtMostTwice(running []incident.Client) bool {
+	stayed := func(c incident.Client) bool {
+		return !slices.ContainsFunc(d.leaves, func(f incident.Fault) bool {
+			sameLog := len(c.Joins) > 0 && f.Lines[0].Source == c.Joins[0].Line.Source
+			return sameLog && (c.Name == "" || c.Name == f.Client)
+		})
+	}
+	return len(running) > 2 && len(d.leaves) <= 2*(len(running)-1) && !slices.ContainsFunc(running, stayed)
+}
