@@ -32,7 +32,7 @@ var rules = []struct {
 	{root, (*diagnoser).upgradeRefused},
 	{root, (*diagnoser).duplicateInstance},
 	{root, ofCause(finding.CannotJoin, rejected, incident.NoCommonAssignor, incident.OverCapacity)},
-	{root, ofCause(finding.BrokerError, "could not be stored in __consumer_offsets", incident.StoreErrors)},
+	{root, ofCause(finding.BrokerError, "had failed writes to __consumer_offsets", incident.StoreErrors)},
 	{root, clientErrors(true)},
 
 	{symptom, (*diagnoser).unreachable},
@@ -115,6 +115,11 @@ func (d *diagnoser) apply() findings {
 		if minor := d.minorFinding(); len(list) == 0 || minor[0].Verdict.Problem() {
 			return append(minor, list...)
 		}
+		return list
+	}
+	for _, f := range d.longEmpty() { // that outage has no fault, so no other finding shows it
+		f.Verdict = finding.Anomaly
+		list = append(list, f)
 	}
 	return list
 }
