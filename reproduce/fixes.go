@@ -241,7 +241,7 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 // misplaced reports whether a fix is for another fault than that of an outcome, so that it gains only by a side effect.
 func (f *Fix) misplaced(o Outcome) bool {
 	switch answer.FixID(f.ID) {
-	case answer.Static: // for a process that keeps running, only its session timeout acts
+	case answer.Static, answer.CloseOnExit, answer.LeaveOnClose: // they act only on a process that exits
 		return transient(o.Fault)
 	case answer.LowerSession: // it evicts such a process sooner
 		return transient(o.Fault) && o.Effect == TradeOff

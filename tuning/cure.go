@@ -86,7 +86,7 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
 		return false
 	}
-	if s.causeIsOutage(now) {
+	if s.causeIsOutage(now) || s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
 		return true
 	}
 	runs := func(check safety.Check) (all []impact.Impact) {
@@ -98,14 +98,22 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	return impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group())) == answer.Harmful
 }
 
-// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a stall that
-// blocks a rebalance, or a network fault so long that its partitions should fail over.
+// toleratesLongerStall reports whether a change raises a timeout that removes a stalled member.
+func (s *Search) toleratesLongerStall(before, after *scenario.Scenario) bool {
+	was, will := remedy.Fleets(before, s.group())[0], remedy.Fleets(after, s.group())[0]
+	endsBySession := was.Static || remedy.Profile(was).HandlerSilent
+	return will.Plan.RebalanceTimeout() > was.Plan.RebalanceTimeout() ||
+		endsBySession && will.Plan.Config.SessionTimeout > was.Plan.Config.SessionTimeout
+}
+
+// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, or a network
+// fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	if fault == answer.OffsetsWrites || fault == answer.Stall && s.cause.Blame.Blocking {
+	if fault == answer.OffsetsWrites {
 		return true
 	}
 	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {

@@ -85,7 +85,11 @@ func (s *Search) describeAdvice(best *candidate) {
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
 	if len(r.Rollout) > 0 && r.Production.IsMinor() {
-		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")
+		when := "The gain is small, so this can wait for the next deployment."
+		if r.Production.Cause != nil {
+			when = "Fix the cause first: these settings gain little."
+		}
+		r.Rollout = slices.Insert(r.Rollout, 0, when)
 	}
 	if fatal := average(best.fresh().sample(s.column(fatalErrors))); fatal > 0 {
 		r.Margin.FatalErrors = true

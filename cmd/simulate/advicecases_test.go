@@ -103,7 +103,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"tune", `longest session timeout that the brokers allow.*to use 1m30s`,
 		},
 		{"a deployment that loses members", oneAssignor, switchAssignor, "analyze", `^INCONCLUSIVE: app shrank from 4 members to 1.*new consumers fail`},
-		{"a deployment that loses members, in reproduce", oneAssignor, switchAssignor, "reproduce", `now has only 1.*logs of the new consumers`},
+		{"a deployment that loses members, in reproduce", oneAssignor, switchAssignor, "reproduce", `now has only 1.*Fix If that is not intended, search the logs of the new consumers.*INCONSISTENT_GROUP_PROTOCOL`},
 		{"a stall may be a hang", kip848 + "config.max.poll.interval.ms = 60000", hang, "run", `only if the stall is slow work`},
 		{"a stall may be a hang, in tune", kip848 + "config.max.poll.interval.ms = 60000", hang, "tune", `Warning Allow .* only if the stall is slow`},
 		{

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -117,5 +118,43 @@ func TestASecondPlannedChangeRaisesNoAlarm(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// Each fault of a scenario gets its own fix, and no other fault's.
+func TestFixesStayWithTheirFault(t *testing.T) {
+	const probe = "\npod = { kind = \"deployment\", grace = \"5s\", liveness = { initial-delay = \"40s\", period = \"5s\" } }"
+	stallInScaleUp := func(length string) string {
+		return eventAt("2m", "stall", `who = "app-1"`, "for = "+length) + eventAt("140s", "scale", `who = "app"`, "to = 6")
+	}
+	pauses := eventAt("3m", "pause", `who = "any(app)"`, `for = "35s"`, `every = "4m"`, "times = 4")
+	for _, c := range testenv.Sample([]struct{ name, fleet, config, events, command, want, never string }{
+		{
+			"a stall does not forbid a longer session for a pause", fleetOf("kafka-python", 5, "6s", false), "",
+			stallInScaleUp(`"4m"`) + eventAt("12m", "pause", `who = "app-4"`, `for = "70s"`), "tune", "session_timeout_ms=90000", "Unsafe",
+		},
+		{
+			"a hang that blocks a rebalance gets no more time", fleetOf("java", 4, "6s", false), `group.protocol = "consumer"`,
+			stallInScaleUp(`"9m"`), "run", "max.poll.interval.ms=15m", "--set-b fleet.app.config.max.poll.interval.ms=15m",
+		},
+		{"a probe that fails in a pause", fleetOf("java", 6, "25s", false) + probe, "", pauses, "run", "horten the pauses", "close the consumer"},
+		{
+			"closing does not help a paused consumer", fleetOf("java", 6, "2s", false), "",
+			eventAt("3m", "pause", `who = "app-1"`, `for = "55s"`, `every = "4m"`, "times = 3") +
+				eventAt("16m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`),
+			"reproduce", `B\) close the consumer on exit[ \d./]+depends.*restart: [^:]*If so, [^:]*B\.`, `or B \(`,
+		},
+	}) {
+		t.Run(c.name, func(t *testing.T) {
+			log := brokerLog(t, c.fleet, c.config, c.events)
+			args := []string{c.command, strings.TrimSuffix(log, ".log")}
+			if c.command == "reproduce" {
+				args = []string{c.command, log, "-o", log + ".reproduced.toml"}
+			}
+			got := screenOf(t, args...)
+			if !regexp.MustCompile(c.want).MatchString(got) || regexp.MustCompile(c.never).MatchString(got) {
+				t.Errorf("want %q without %q, got %s", c.want, c.never, got)
+			}
+		})
 	}
 }

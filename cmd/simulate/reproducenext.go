@@ -45,6 +45,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 	repeatable := f.command != nil && len(strings.Join(f.command, " ")) <= longestRepeat
 	// A scenario that does not match can have the blocker, but its explanation is then about the events around it.
 	lacksCause := r.Blocker != nil && len(r.Current) == 0 && (!r.Blocker.Simulated || r.Verdict == reproduce.PartlyReproduced)
+	advice := conclusion.Of(r)
 	switch {
 	case f.out == "" && !repeatable:
 		return []string{"reproduce", "--help"}
@@ -59,9 +60,9 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
-	case len(r.Current) > 1 && len(r.Fixes) > 0 && conclusion.Of(r).Try < 0 && repeatable:
+	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && repeatable:
 		return append(f.command, "--assume "+string(r.Current[0].Fault))
-	case r.Goal == nil || len(r.Goal.Set) > mostChanges || conclusion.Of(r).Try < 0:
+	case r.Goal == nil || len(r.Goal.Set) > mostChanges || advice.Try < 0:
 		return []string{"explain", textfmt.ShellWord(f.out)}
 	}
 	return append([]string{"diff", textfmt.ShellWord(f.out)}, repeatedFlag("--set-b", r.Goal.Set)...)

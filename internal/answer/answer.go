@@ -122,6 +122,9 @@ type Blame struct {
 	Blocking         bool // a rebalance was stuck on it
 }
 
+// BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.
+func (b *Blame) BlockingStall() bool { return b.Fault == Stall && b.Blocking }
+
 // Group is the answer for one consumer group.
 type Group struct {
 	Name     string

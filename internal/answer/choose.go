@@ -20,7 +20,7 @@ type Case struct {
 	TwoPolls       bool  // a member rejoins only in its second poll
 	GraceExpired   bool  // the kubelet killed a process that was closing
 	Busy           Fault // what that process was doing
-	Hung           bool  // a liveness probe failed during a stall
+	Hung, Frozen   bool  // a liveness probe failed during a stall, or during a pause
 	SlowHeartbeat  bool  // members learn of a rebalance later than by default
 	Autoscaled     bool
 	StopsOthers    bool // it was costly because its rebalances took the partitions of running members away
@@ -50,6 +50,7 @@ func (c Case) Fixes() []FixID {
 	case LivenessProbe:
 		add(true, TolerantProbe)
 		add(c.Hung, RemoveStall)
+		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])

@@ -77,9 +77,15 @@ func sizeRepair(r *reproduce.Reproduction) string {
 	case hasDetail(r, incident.DetailAutoscaled):
 		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize)
 	case hasDetail(r, incident.DetailNotReplaced):
-		return "if that is not intended, read the logs of the new consumers"
+		return "if that is not intended, search the logs of the new consumers for startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	}
 	return ""
+}
+
+// onlySizeChanged reports whether a change in the group's size leaves no other fault to fix. It explains the shutdowns.
+func onlySizeChanged(r *reproduce.Reproduction) bool {
+	otherFault := func(c reproduce.Cause) bool { return len(c.Faults) > 0 && c.Faults[0] != incident.FaultDeployment }
+	return sizeRepair(r) != "" && (len(r.Fixes) == 0 || !slices.ContainsFunc(r.Causes, otherFault))
 }
 
 // missesLikeliest reports whether the only fixes are for another candidate than the first, in a run that does not match.
@@ -102,8 +108,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
-	case len(r.Fixes) == 0 && sizeRepair(r) != "" && !r.Routine:
-		return "No setting was tested: the scenario has only the starts and stops. Add their cause to it, and use simulate run."
+	case onlySizeChanged(r) && !r.Routine:
+		return "The scenario has only the starts and stops. To compare fixes, add their cause to it and use simulate run."
 	case r.Routine && r.EpochsOnly:
 		return "This log cannot show a slow revocation: check the group's lag. Otherwise, a planned change" + ifUnplanned
 	case r.Routine:
@@ -129,7 +135,7 @@ func untested(r *reproduce.Reproduction) string {
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
 func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
-	if len(r.Hypotheses) < 2 || r.Routine || len(r.Fixes) == 0 && sizeRepair(r) != "" {
+	if len(r.Hypotheses) < 2 || r.Routine || onlySizeChanged(r) {
 		return nil
 	}
 	for _, h := range r.Hypotheses {

@@ -80,6 +80,7 @@ func (x Subject) Case() answer.Case {
 		Returned:   worst.Returned,
 		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),
 		Hung:       fault.Kind == answer.LivenessProbe && worst.Detail == answer.Stall.Name(),
+		Frozen:     fault.Kind == answer.LivenessProbe && worst.Detail == answer.Pause.Name(),
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly

@@ -183,7 +183,8 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	if a.Next = a.Try; a.Try < 0 {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
 			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
-			return o.Effect == answer.TradeOff && spares
+			prolongsHang := lead.Blame.BlockingStall() && o.ID == answer.RaisePoll
+			return o.Effect == answer.TradeOff && spares && !prolongsHang
 		})
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
