@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -36,7 +35,7 @@ func TestAnswerCheck(t *testing.T) {
 	kept, byKind := 0, map[string][]uint64{}
 	for i := range *answersCount {
 		seed := *answersFrom + uint64(i)
-		c := checkAnswers(t, seed, cutEveryThirdLog(seed))
+		c := checkAnswers(t, seed, asInProduction(seed, drawn.Plant(seed).Client))
 		if len(c.breaches) == 0 {
 			kept++
 			continue
@@ -63,19 +62,9 @@ func TestAnswerCheck(t *testing.T) {
 	}
 }
 
-// cutEveryThirdLog gives analyze and reproduce a log that begins after the startup, as most production logs do.
-func cutEveryThirdLog(seed uint64) func(output, text string) string {
-	return func(output, text string) string {
-		if output != "log" || seed%3 != 0 {
-			return text
-		}
-		return cmp.Or(afterStartup(text), text)
-	}
-}
-
 func TestAnswersKeepTheLaws(t *testing.T) {
 	for seed := range testenv.Scale[uint64](6, 30) {
-		c := checkAnswers(t, seed+1, cutEveryThirdLog(seed+1))
+		c := checkAnswers(t, seed+1, asInProduction(seed+1, drawn.Plant(seed+1).Client))
 		for _, b := range c.breaches {
 			t.Errorf("seed %d (%s): %s: %s", seed+1, c.describe(), b.kind, b.detail)
 		}

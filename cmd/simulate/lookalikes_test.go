@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -168,5 +169,31 @@ func TestReproduceLeadsWithTheFixForAnAutoscaler(t *testing.T) {
 		if !strings.Contains(got, "Fix If it is an autoscaler, scale less often") {
 			t.Errorf("%s: %s", client, got)
 		}
+	}
+}
+
+// The members leave without a reason, so the log does not show how long each batch took. It does show the stop.
+func TestAPollLoopAfterAnOutageIsNotCheap(t *testing.T) {
+	events := eventAt("1m", "stop", `who = "app"`) + eventAt("3m", "start", `who = "app"`) +
+		eventAt("5m", "stall", `who = "app"`, `for = "75s"`, `every = "2m"`, "times = 6")
+	a := answerTo(t, brokerLog(t, fleetOf("kafka-python", 4, "2s", false), "max.poll.interval.ms = 60000", events))
+	if !strings.Contains(a.screen, "Downtime unknown") || !strings.Contains(a.screen, "had no members for 2m") {
+		t.Error(a.screen)
+	}
+}
+
+// A log that was simulated with the same seed has the member IDs that its reproduction would draw.
+func TestAPinnedMemberIDIsNotDrawnAgain(t *testing.T) {
+	memberIDs := func(keys string) (string, string) {
+		log, err := os.ReadFile(brokerLog(t, fleetOf("java", 2, "2s", false)+keys, `group.protocol = "consumer"`, ""))
+		ids := regexp.MustCompile(`Member (\S+) joins`).FindAllSubmatch(log, -1)
+		if err != nil || len(ids) != 2 {
+			t.Fatalf("%d joins (%v) in %s", len(ids), err, log)
+		}
+		return string(ids[0][1]), string(ids[1][1])
+	}
+	drawn, _ := memberIDs("")
+	if first, second := memberIDs(fmt.Sprintf("\nmember-ids.app-2 = [%q]", drawn)); first == drawn || second != drawn {
+		t.Errorf("app-2 has pinned %s, but the members are %s and %s", drawn, first, second)
 	}
 }

@@ -15,10 +15,10 @@ import (
 )
 
 // routineScenario draws a fleet with up to three planned changes, one after another.
-func routineScenario(seed uint64) string {
+func routineScenario(seed uint64) (text, client string) {
 	r := rand.New(rand.NewPCG(seed, 1))
 	pick := func(values ...string) string { return values[r.IntN(len(values))] }
-	client := pick("java", "java-3.9", "java-2.8", "spring", "librdkafka", "franz-go", "sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka")
+	client = pick("java", "java-3.9", "java-2.8", "spring", "librdkafka", "franz-go", "sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka")
 	size, head := 3+r.IntN(6), ""
 	static := r.IntN(6) == 0 && client != "kafka-go" && client != "kafkajs"
 	fleet := fleetOf(client, size, "2s", static)
@@ -65,21 +65,17 @@ name = "app"
 topics = ["t"]
 start.every = "300ms"
 %s
-`, head, seed, at+120, events, fleet)
+`, head, seed, at+120, events, fleet), client
 }
-
-var (
-	loadLine   = regexp.MustCompile(`Loaded \w+ group |Loading group metadata `)
-	unloadLine = regexp.MustCompile(`Unload\w+ group metadata `)
-)
 
 // If run calls a series of planned changes OK, analyze reports no problem in its log. "make answer-check" draws more.
 func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 	file, count := filepath.Join(t.TempDir(), "app.toml"), cmp.Or(*answersCount, testenv.Scale(12, 100))
-	checked, undecidable, alarms := 0, 0, 0
+	checked, alarms := 0, 0
 	for i := range count {
 		seed := *answersFrom + uint64(i)
-		save(t, file, routineScenario(seed))
+		text, client := routineScenario(seed)
+		save(t, file, text)
 		page, err := simulate("run", file, "--no-verify")
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
@@ -91,22 +87,17 @@ func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		save(t, file+".log", cutEveryThirdLog(seed)("log", log))
-		// A killed broker logs no unload, and neither does a simulated one that its successor overtakes.
-		mayBeKilled := len(loadLine.FindAllString(log, -1)) > len(unloadLine.FindAllString(log, -1))
-		switch a := answerTo(t, file+".log"); {
-		case a.Verdict == "coordinator-lost" && mayBeKilled:
-			undecidable++
-		case a.Verdict != "no-problem-found" && a.Verdict != "inconclusive":
+		save(t, file+".log", asInProduction(seed, client)("log", log))
+		if a := answerTo(t, file+".log"); a.Verdict != "no-problem-found" && a.Verdict != "inconclusive" {
 			alarms++
 			t.Logf("seed %d: %s", seed, a.Summary)
 			if *answersDir != "" {
-				save(t, filepath.Join(*answersDir, fmt.Sprintf("planned-%d.toml", seed)), routineScenario(seed))
+				save(t, filepath.Join(*answersDir, fmt.Sprintf("planned-%d.toml", seed)), text)
 			}
 		}
 		checked++
 	}
-	t.Logf("%d false alarms and %d moves without an unload, in %d series that run calls OK", alarms, undecidable, checked)
+	t.Logf("%d false alarms in %d series that run calls OK", alarms, checked)
 	if 2*checked < count || float64(checked-alarms) < answerFloor*float64(checked) {
 		t.Errorf("fewer than %.0f%% raise no alarm, or too few are OK", 100*answerFloor)
 	}
@@ -163,5 +154,40 @@ func TestAnUnloadIsQuotedWithoutItsPrefix(t *testing.T) {
 		"(org.apache.kafka.coordinator.group.GroupMetadataManager)\n")
 	if a := answerTo(t, log); !strings.Contains(a.screen, "server.log:1 Unloading group") {
 		t.Error(a.screen)
+	}
+}
+
+// Whichever of the two brokers is first, a graceful move has an unload in the log. A killed broker logs none.
+func TestOnlyAGracefulBrokerLogsItsUnload(t *testing.T) {
+	unload := regexp.MustCompile(`Unload\w+ group metadata `)
+	for _, protocol := range []string{"classic", "consumer"} {
+		for graceful, want := range map[bool]int{true: 12, false: 0} {
+			restarts := eventAt("1m", "broker-restart", `broker = "coordinator(app)"`, `down = "20s"`, `every = "1m"`, "times = 12",
+				fmt.Sprint("graceful = ", graceful))
+			log, err := os.ReadFile(brokerLog(t, fleetOf("java", 2, "2s", false), fmt.Sprintf("group.protocol = %q", protocol), restarts))
+			if got := len(unload.FindAll(log, -1)); err != nil || got != want {
+				t.Errorf("%s, graceful = %v: %d unloads, want %d (%v)", protocol, graceful, got, want, err)
+			}
+		}
+	}
+}
+
+func TestAGracefulMoveIsNoIncident(t *testing.T) {
+	for seed, want := range map[uint64]string{
+		20901: "no-problem-found", // the log begins with a load, and the unload follows
+		20083: "no-problem-found", // a late unload in the wording of Kafka 3
+		20257: "inconclusive",     // a member leaves without a reason 50s after the move
+	} {
+		file := filepath.Join(t.TempDir(), "app.toml")
+		text, client := routineScenario(seed)
+		save(t, file, text)
+		log, err := simulate("run", file, "--no-verify", "--format", "broker-log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		save(t, file+".log", asInProduction(seed, client)("log", log))
+		if a := answerTo(t, file+".log"); a.Verdict != want {
+			t.Errorf("seed %d: want %s, got %s", seed, want, a.screen)
+		}
 	}
 }
