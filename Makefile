@@ -24,7 +24,7 @@ golden docs tune-check skip-check reproduction: export SIMULATE_TEST_ALL = 1
 
 # Writes the expected outputs anew; commit only the differences that you understand.
 golden:
-	go test ./cmd/simulate ./reports/internal/*report ./scenarios ./sim/scenario -update
+	go test -timeout 60m ./cmd/simulate ./reports/internal/*report ./scenarios ./sim/scenario -update
 	go test ./advice ./internal/runner ./clientconfig ./incident/logs ./incident/logs/internal/messages ./internal/fidelity ./lint ./reproduce ./sim $(dir $(wildcard ./sim/consumers/internal/*/testdata)) ./sim/coordinator ./sim/metrics ./sim/offsetslog ./sim/scenario ./starter ./timeline ./tuning -rewrite
 
 # FUZZTIME=10m make fuzz
