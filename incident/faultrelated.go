@@ -67,7 +67,9 @@ func suspectSlow(all []Fault) {
 // noteSharedClientIDs doubts a single restart that rests on a join with the evicted member's client ID. Processes often
 // share one. If it joined again later and replaced no member, the first join may have been another consumer's.
 func (c *classifier) noteSharedClientIDs(all []Fault) {
-	replacedEarly := func(f *Fault) bool { return f.evicted() && f.Kinds[0] == FaultRestart && f.Successor != "" && f.Until < f.At }
+	replacedEarly := func(f *Fault) bool {
+		return f.evicted() && f.Kinds[0] == FaultRestart && f.Successor != "" && f.Until < f.At
+	}
 	for _, series := range inSeries(all, replacedEarly) {
 		f := series[0]
 		joinedAgain := slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {

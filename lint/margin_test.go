@@ -11,18 +11,18 @@ import (
 	"simulate/sim/scenario"
 )
 
-// findingOf returns what a rule reports for a scenario, or nil.
-func findingOf(t rapid.TB, rule, text string, changes ...scenario.Override) *lint.Finding {
+// findingOf returns the first finding of a rule for a scenario. It is zero if there is none.
+func findingOf(t rapid.TB, rule, text string, changes ...scenario.Override) lint.Finding {
 	s, _, err := scenario.Load("app.toml", []byte(text), changes...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range lint.Check(s, []byte(text)) {
 		if f.Rule.ID == rule {
-			return &f
+			return f
 		}
 	}
-	return nil
+	return lint.Finding{}
 }
 
 const oneFleet = `duration = "2h"
@@ -49,14 +49,14 @@ func TestSuggestedTimeoutsHaveTheMargin(t *testing.T) {
 		t.Run(c.rule, rapid.MakeCheck(func(t *rapid.T) {
 			length := rapid.IntRange(c.least, c.most).Draw(t, "seconds")
 			f := findingOf(t, c.rule, oneFleet+fmt.Sprintf(c.keys, length))
-			if f == nil {
-				t.Fatal("no finding")
+			if f.Set == "" {
+				t.Fatalf("no value to set in %+v", f)
 			}
 			set, err := scenario.ParseOverride(f.Set)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if again := findingOf(t, c.rule, oneFleet+fmt.Sprintf(c.keys, length*3/2-1), set); again != nil {
+			if again := findingOf(t, c.rule, oneFleet+fmt.Sprintf(c.keys, length*3/2-1), set); again.Text != "" {
 				t.Errorf("with %s: %s", f.Set, again.Text)
 			}
 		}))
@@ -69,7 +69,7 @@ func TestAProbeIsNotRelaxedForAHang(t *testing.T) {
 		`processing = "3m"`: false, "[[event]]\nat = \"1m\"\nwho = \"w-1\"\ndo = \"stall\"\nfor = \"3m\"": true,
 	} {
 		f := findingOf(t, "liveness-probe-too-strict", oneFleet+probe+keys)
-		if f == nil || strings.Contains(f.Instead, "only if the stall is slow work") != wantsCondition {
+		if f.Text == "" || strings.Contains(f.Instead, "only if the stall is slow work") != wantsCondition {
 			t.Errorf("%s: got %+v", keys, f)
 		}
 	}

@@ -42,4 +42,6 @@ var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
 const LongestForPauses = 90 * time.Second
 
 // IsOutage reports whether no such timeout outlasts a network fault by half, so that the partitions should fail over.
-func IsOutage(length, heartbeat time.Duration) bool { return WithMargin(length)+heartbeat > LongestForPauses }
+func IsOutage(length, heartbeat time.Duration) bool {
+	return WithMargin(length)+heartbeat > LongestForPauses
+}
