@@ -14,8 +14,8 @@ func (c *clues) ofBroker(allStatic bool) []clue {
 	all := withUnloggedJoins(c.broker.list())
 	for i := range all {
 		// An eviction does not name the instance, and the member may have joined before the log. Its ID begins with the instance ID.
-		if e := &all[i]; allStatic && e.kind == logs.MemberFailed {
-			e.name = cmp.Or(e.name, ClientOf(e.member))
+		if symptom, _ := all[i].removal(); allStatic && (all[i].kind == logs.MemberFailed || symptom == SymptomNotRejoined) {
+			all[i].name = cmp.Or(all[i].name, ClientOf(all[i].member))
 		}
 		// Kafka 3 logs a leave after the end of the join phase that it causes. One that starts a rebalance ended none.
 		endsPhase := i > 0 && (all[i-1].kind == logs.EmptyGroup || all[i-1].kind == logs.Completing)

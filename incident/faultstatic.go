@@ -93,7 +93,9 @@ func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
 	for _, wait := range slices.Backward(all) {
 		next := slices.IndexFunc(retired, func(f *Fault) bool { return f.Since == wait.Until })
 		if wait.Symptom == SymptomLateJoin && wait.Member == "" && next >= 0 {
-			retired[next].Since, waits[wait.At] = wait.Since, true
+			if retired[next].Since, waits[wait.At] = wait.Since, true; wait.Since == logs.NoTime { // the log begins with the wait
+				retired[next].Since = wait.At
+			}
 			retired[next].blocked += elapsed(wait.At, wait.Until)
 		}
 	}

@@ -96,6 +96,10 @@ count = 4
 		cut            func(string) string
 		command, want  string
 	}{
+		{
+			"old instance IDs that the sync timeout removes", renamed + "\nclient = \"franz-go\"", afterStartup,
+			"analyze", `static members were evicted for good, and new instance IDs joined`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,
