@@ -212,7 +212,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"epochs are not rebalances", kip848, `{ at = "2m", do = "kill", who = "app-1" }`, "analyze", `evictions?; \d+ epoch bumps?`},
 		{
 			"a probe restart within the grace period", "client = \"streams\"\npod.liveness = { period = \"10s\", failures = 3 }",
-			`{ at = "2m", do = "pause", who = "app-2", for = "40s" }`, "run", `Fix Make the liveness probe tolerate the longest batch, stall or pause. Option`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "40s" }`, "run", `Fix Make the liveness probe tolerate the longest batch, stall or pause. Shorten the pauses \(GC, CPU throttling, swap\). Option`,
 		},
 		{
 			"a coordinator move that disturbs nobody", "", `{ at = "2m", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "40s" }`,
