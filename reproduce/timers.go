@@ -73,6 +73,9 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 		if l.end == notRejoined && d.fate(l) != incident.FaultSlow {
 			needed = max(needed, s.deaf(l)+heartbeat)
 		}
+		if joinEnded := s.before(l.until, logs.Completing); l.end == notSynced && d.fate(l) != incident.FaultSlow {
+			needed = max(needed, s.at(l.until)-s.at(max(joinEnded, 0))+heartbeat) // or its session had expired first
+		}
 		if l.end == expired && d.fate(l) == incident.FaultRestart { // it had exited when its successor joined
 			needed = max(needed, since(l.fault.Until, l.fault.At)+time.Second)
 		}

@@ -256,6 +256,10 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 			afterStartup, "reproduce", `current[ \d./]+A\) [^l].*StatefulSet`,
 		},
 		{
+			"a session that outlasts the sync timeout", kept + "\nconfig.max.poll.interval.ms = 60000",
+			strings.Clone, "reproduce", `A\) dynamic membership .* session.timeout.ms=1m30s`,
+		},
+		{
 			"expiries without the ends of rebalances", event(`do = "restart", who = "app-3", graceful = false, down = "50s", every = "150s", times = 5`),
 			grep("Preparing to rebalance|has failed"), "analyze", `^EVICTION: app lost a member 5 times.* 0-5 healthy`,
 		},
