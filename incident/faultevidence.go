@@ -212,6 +212,8 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteLongWaits(all)
+	c.noteUnloggedLoad(all)
+	c.noteOpenJoin(all)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {

@@ -91,6 +91,18 @@ count = 4
 	untilSeven := func(log string) string {
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
+	hangAndCrash := event(`do = "stall", who = "app-2", for = "8m" }, { at = "3m", do = "restart", who = "app-3", graceful = false, down = "15s"`)
+	const otherLine = "[2026-01-01 00:05:00,000] INFO [Broker id=1] Rolled new log segment (kafka.log.LocalLog)\n"
+	until := func(minute, last string) func(string) string {
+		return func(log string) string {
+			return keepLines(log, func(line string) bool { return line < "[2026-01-01 "+minute }) + last
+		}
+	}
+	failover := event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m"`) + `client = "kafka-go"`
+	afterLoad := func(log string) string {
+		_, rest, _ := strings.Cut(log[strings.LastIndex(log, "Loaded"):], "\n")
+		return rest
+	}
 	for _, c := range testenv.Sample([]struct {
 		name, scenario string
 		cut            func(string) string
@@ -258,6 +270,14 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 		{
 			"a session that outlasts the sync timeout", kept + "\nconfig.max.poll.interval.ms = 60000",
 			strings.Clone, "reproduce", `A\) dynamic membership .* session.timeout.ms=1m30s`,
+		},
+		{"a join phase that outlasts an eviction", hangAndCrash, until("00:05", otherLine), "analyze", `another member has not rejoined.*slow proc`},
+		{"a log that ends with an eviction", hangAndCrash, until("00:05", ""), "reproduce", `did not end then.*thread dumps`},
+		{"a failover before the log", failover, afterLoad, "analyze", `as after a coordinator failover.* coordinator move a broker logs`},
+		{"fixes for a possible failover", failover, afterLoad, "reproduce", `Check If a broker loaded the group .* do not apply`},
+		{
+			"no open join phase if all ends are filtered out", event(`do = "restart", who = "app-3", graceful = false, down = "15s"`),
+			grep("Preparing to rebalance|has failed"), "analyze", `^EVICTION.* waited for that\. Evidence`,
 		},
 		{
 			"expiries without the ends of rebalances", event(`do = "restart", who = "app-3", graceful = false, down = "50s", every = "150s", times = 5`),

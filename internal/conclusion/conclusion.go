@@ -21,6 +21,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
 			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
 	}
+	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
+		a.Unless = "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, " +
+			repair(r, incident.FaultCoordinator) + "."
+	}
 	if a.Untested != "" {
 		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))

@@ -244,9 +244,15 @@ func (d *diagnoser) stuck() findings {
 		summary = fmt.Sprintf("was stuck %s, for up to %s in %s", metrics.Times(d.StuckCount), rounded.Duration(s.For()), s.State)
 	}
 	f := d.blocker(s)
+	if f != nil && d.outlastedRemovals(s) {
+		f = &incident.Fault{
+			Symptom: incident.SymptomLateJoin, At: s.Since, Lines: f.Lines, Kinds: kinds{incident.FaultSlow, incident.FaultPause},
+			Evidence: "The rebalance went on after the last eviction, so another member has not rejoined. The log does not name it.",
+		}
+	}
 	hungThenStopped := f != nil && slices.Equal(f.Kinds, kinds{incident.FaultSlow, incident.FaultRestart})
 	saysWhy := hungThenStopped || f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed)
-	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy {
+	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy && !s.Open {
 		waited := *f
 		waited.Evidence += " The rebalance had to wait for it."
 		f = &waited
@@ -262,6 +268,13 @@ func (d *diagnoser) stuck() findings {
 		verdict, summary = finding.CoordinatorLost, "had a consumer that could not rejoin for "+rounded.Duration(s.For())
 	}
 	return foundAt(s.Since, verdict, summary, e)
+}
+
+// outlastedRemovals reports whether a join phase is still open well after the last member was removed from it.
+func (d *diagnoser) outlastedRemovals(s *incident.Stuck) bool {
+	removed := d.faultsThat(func(f *incident.Fault) bool { return removal(f) && f.At > s.Since })
+	return s.Open && s.State == incident.PreparingRebalance && !d.ClientView && len(removed) > 0 &&
+		s.Until.Sub(removed[len(removed)-1].At) > d.noticeableJoin()
 }
 
 // blocker returns the fault that a rebalance waited for: that of its last missing member, or else the most serious one meanwhile.

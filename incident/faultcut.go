@@ -1,0 +1,57 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+)
+
+// The rules in this file say what a log leaves open because of where it begins or ends.
+
+// noteUnloggedLoad adds a coordinator failover to the candidates of members that expired at one instant, early in the log.
+// A load restarts all sessions together, and some libraries give up their member ID while they have no coordinator.
+func (c *classifier) noteUnloggedLoad(all []Fault) {
+	const oneInstant = 20 * time.Millisecond
+	abandonedID := func(f *Fault) bool {
+		returnedFirst := f.Symptom == SymptomExpired && f.Successor != "" && f.Until < f.At
+		early := f.Since == logs.NoTime && elapsed(c.clues[0].at, f.At) <= time.Minute
+		return returnedFirst && early && len(f.Kinds) > 1 && f.Detail == NoDetail && !slices.Contains(f.Kinds, FaultCoordinator)
+	}
+	if len(c.clues) == 0 || len(c.clients) > 0 {
+		return
+	}
+	for i := range all {
+		f := &all[i]
+		sameInstant := func(o Fault) bool {
+			return o.Member != f.Member && abandonedID(&o) && elapsed(o.At, f.At).Abs() < oneInstant
+		}
+		if abandonedID(f) && slices.ContainsFunc(all, sameInstant) {
+			f.Evidence = f.subject() + " and others took new member IDs and expired at one instant, as after a coordinator failover. " +
+				"Check the log's previous minute."
+			f.Also = append([]FaultKind{FaultCoordinator}, f.Also...)
+		}
+	}
+}
+
+// noteOpenJoin qualifies the evictions in a join phase that has no end in the log. The coordinator ends the phase as soon
+// as it removes the last missing member.
+func (c *classifier) noteOpenJoin(all []Fault) {
+	if c.filtered || c.preparing <= c.completed || c.preparing < c.loaded || c.omitsEnds() {
+		return
+	}
+	for i := range all {
+		if f := &all[i]; f.evicted() && f.blocked > LateJoin && f.At > c.clues[c.preparing].at {
+			f.Evidence += " The rebalance did not end then. Unless the log is cut or filtered there, another member has not " +
+				"rejoined: take thread dumps of the others first."
+		}
+	}
+}
+
+// omitsEnds reports whether the log has several starts of rebalances and the end of none.
+func (c *classifier) omitsEnds() bool {
+	has := func(clues []clue, kind logs.Kind) bool {
+		return slices.ContainsFunc(clues, func(e clue) bool { return e.kind == kind })
+	}
+	return has(c.clues[:c.preparing], logs.Preparing) && !has(c.clues, logs.Completing)
+}
