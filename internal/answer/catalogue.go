@@ -158,6 +158,8 @@ func Describe(c Client, ids ...FixID) []Fix {
 		}
 		f := Fix{ID: id, Change: os.Expand(catalogue[id].change, name), Cost: os.Expand(catalogue[id].cost, name)}
 		switch {
+		case c.StaysOnClose && id == Dynamic:
+			f.Change += ". " + c.Close + " too"
 		case c.ConsumerProtocol && id == RaiseSession:
 			f.Cost += ". Beyond 60s, first raise the brokers' group.consumer.max.session.timeout.ms"
 		case c.ConsumerProtocol && id == LowerSession:

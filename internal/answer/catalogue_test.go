@@ -31,3 +31,11 @@ func TestClientsGetOnlyFixesThatTheyAllow(t *testing.T) {
 		}
 	}
 }
+
+func TestDynamicStreamsMembersLeaveOnClose(t *testing.T) {
+	for library, want := range map[string]bool{"streams": true, "streams-3.9": true, "java": false} {
+		if got := Describe(ClientNamed(library), Dynamic)[0].Change; strings.Contains(got, "CloseOptions") != want {
+			t.Errorf("%s: %q", library, got)
+		}
+	}
+}

@@ -20,6 +20,7 @@ type Client struct {
 	Cooperative string // how to switch to cooperative rebalancing
 	Switch      string // how to roll that out
 
+	StaysOnClose     bool // it sends no LeaveGroup when it closes, unless it is told to
 	ConsumerProtocol bool // KIP-848: the group owns the session timeout and the heartbeat interval
 }
 
@@ -88,7 +89,7 @@ var clients = map[string]Client{
 func ClientNamed(library string) Client {
 	c := cmp.Or(clients[library], clients["java"])
 	if strings.HasPrefix(library, "streams") {
-		c.Cooperative, c.Close = "", "Close Streams with CloseOptions that leave the group"
+		c.Cooperative, c.Close, c.StaysOnClose = "", "Close Streams with CloseOptions that leave the group", true
 	}
 	return c
 }

@@ -105,9 +105,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Static:
 		return z.static()
 	case answer.Dynamic:
-		return Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.Static, "fleet."+f.Name+".static", "false")
-		})}
+		return z.dynamic()
 	case answer.UniqueInstance:
 		return Proposal{Title: "use unique instance IDs", changes: eachEvent(func(e *scenario.Event) (string, string) {
 			if e.Instance == nil || len(e.Who) != 1 || e.Who[0].Kind != scenario.ByMember {
@@ -252,6 +250,20 @@ func removal(fault string, verbs ...scenario.Verb) Proposal {
 
 func leaveOnClose(f *scenario.Fleet) []scenario.Change {
 	return changeIf(LeaveKey(f) != "", Path(f, LeaveKey(f)), "true")
+}
+
+// dynamic also makes the members leave on close: without a LeaveGroup, a dynamic member keeps its partitions too.
+func (z *sizer) dynamic() Proposal {
+	p := Proposal{Title: "dynamic membership", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		if !f.Static {
+			return nil
+		}
+		return append(changeIf(true, "fleet."+f.Name+".static", "false"), leaveOnClose(f)...)
+	})}
+	if LeaveKey(z.fleet) != "" {
+		p.Title = "dynamic, leave on close"
+	}
+	return p
 }
 
 func (z *sizer) closeOnExit() Proposal {
