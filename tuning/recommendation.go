@@ -139,6 +139,9 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
+		if warning := remedy.JoinWarning(f); warning != "" {
+			r.Warnings = appendNew(r.Warnings, warning)
+		}
 		// The runs show this only if a rebalance happens to overlap the fault.
 		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < answer.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s, the session timeout. During a rebalance, a shorter value evicts a slow member first.",

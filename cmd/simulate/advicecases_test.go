@@ -130,6 +130,15 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"run", `dynamic membership[ \d.<]+helps.*Lower the session timeout to 45s too`,
 		},
 		{
+			"dynamic Streams members have to leave", "client = \"streams\"\nstatic = true\npod.kind = \"statefulset\"\nboot = \"70s\"",
+			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`,
+			"run", `A\) dynamic, leave on close[ \d.<]+helps.*CloseOptions.*if they have state, set restore-time`,
+		},
+		{
+			"a session timeout above Sarama's read timeout", `client = "sarama"`, `{ at = "2m", do = "pause", who = "app-1", for = "25s" }`,
+			"tune", `JoinGroup fails after 30s. Raise Net.ReadTimeout`,
+		},
+		{
 			"a restart that is refused", kip848 + "static = true\npod = {}", `{ at = "2m", do = "kill", who = "app-2" }`,
 			"run", `dynamic membership[ \d.<]+helps`,
 		},

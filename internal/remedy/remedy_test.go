@@ -154,3 +154,16 @@ func TestKafkaGoRequestTimeoutIsAComment(t *testing.T) {
 		t.Errorf("got %q", lines)
 	}
 }
+
+func TestJoinWarning(t *testing.T) {
+	for fleet, warns := range map[string]bool{
+		`client = "sarama"`: false,
+		`client = "sarama"` + "\nconfig.session.timeout.ms = 45000":   true,
+		`client = "aiokafka"` + "\nconfig.session.timeout.ms = 45000": true,
+		`config.session.timeout.ms = 45000`:                           false, // Java waits for the rebalance timeout
+	} {
+		if _, f := load(t, fleet, ""); (JoinWarning(f) != "") != warns {
+			t.Errorf("%s: the warning is %q", fleet, JoinWarning(f))
+		}
+	}
+}

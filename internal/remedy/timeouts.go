@@ -135,6 +135,17 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 	return room, room >= LeastRequestTimeout(f)
 }
 
+// JoinWarning returns a warning if the client abandons its JoinGroup before a crashed member's session expires, or "".
+// Sarama and aiokafka wait for that response only as long as for any other.
+func JoinWarning(f *scenario.Fleet) string {
+	c, client := &f.Plan.Config, Profile(f)
+	if !slices.Contains([]string{"sarama", "aiokafka"}, client.Name) || c.SessionTimeout <= c.RequestTimeout {
+		return ""
+	}
+	return "A rebalance can wait " + Span(c.SessionTimeout) + " for a crashed member, but JoinGroup fails after " +
+		Span(c.RequestTimeout) + ". Raise " + client.OwnName(RequestKey) + " above the session and rebalance timeouts too."
+}
+
 // LeastRequestTimeout outlasts a commit (offsets.commit.timeout.ms) and a fetch that the broker holds.
 func LeastRequestTimeout(f *scenario.Fleet) time.Duration {
 	const commit, slack = 5 * time.Second, 5 * time.Second
