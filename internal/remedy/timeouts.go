@@ -143,7 +143,7 @@ func JoinWarning(f *scenario.Fleet) string {
 		return ""
 	}
 	return "A rebalance can wait " + Span(c.SessionTimeout) + " for a crashed member, but JoinGroup fails after " +
-		Span(c.RequestTimeout) + ". Raise " + client.OwnName(RequestKey) + " above the session and rebalance timeouts too."
+		Span(c.RequestTimeout) + ". A longer " + client.OwnName(RequestKey) + " avoids that error, but tolerates shorter network drops."
 }
 
 // LeastRequestTimeout outlasts a commit (offsets.commit.timeout.ms) and a fetch that the broker holds.
