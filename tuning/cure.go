@@ -80,10 +80,13 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 }
 
 // harmful reports whether the judge of all commands rejects a cure for the scenario's script. It cannot weigh rates, and
-// the other checks are for ordinary trouble that a timeout has to tolerate.
+// the other checks are for ordinary trouble that a timeout has to tolerate, except during a crash loop.
 func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	now := from.cell.Loaded.Scenario
-	if s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
+	if s.cause != nil && s.cause.Blame.Fault == answer.CrashLoop { // the group would pay for the cure in every crash
+		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
+	}
+	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
 		return false
 	}
 	if s.causeIsOutage(now) || s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {

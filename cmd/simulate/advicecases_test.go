@@ -136,7 +136,11 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a session timeout above Sarama's read timeout", `client = "sarama"`, `{ at = "2m", do = "pause", who = "app-1", for = "25s" }`,
-			"tune", `JoinGroup fails after 30s. Raise Net.ReadTimeout`,
+			"tune", `JoinGroup fails after 30s. A longer Net.ReadTimeout`,
+		},
+		{
+			"no longer session timeout during a crash loop", `client = "sarama"`, `{ at = "1m", do = "crash-loop", who = "app-1", up = "50s" }`,
+			"tune", `Stop the crash loop.* session.timeout.ms 10s 10s `,
 		},
 		{
 			"a restart that is refused", kip848 + "static = true\npod = {}", `{ at = "2m", do = "kill", who = "app-2" }`,
