@@ -52,6 +52,11 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"reproduce", `slow offset commits`,
 		},
 		{
+			"a long wait is a pause only with a long session timeout", "",
+			`{ at = "2m", do = "stall", who = "app-2", for = "4m" }, { at = "3m", do = "scale", who = "app", to = 5 }`,
+			"analyze", `process pause only with a session timeout above 3m`,
+		},
+		{
 			"a late rejoin may be a slow commit, in analyze", "",
 			`{ at = "2m", do = "slow-append", append = "7s", for = "90s" }, { at = "130s", do = "scale", who = "app", to = 5 }`,
 			"analyze", `assumes .*that all members stopped.*slow offset commits commit-latency-max`,

@@ -79,6 +79,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		switch {
 		case kind == incident.FaultRestart && f.Symptom == incident.SymptomExpired && f.Successor == "" && kind != f.Kinds[0]:
 			title, check = "shutdown without LeaveGroup", incident.FaultDeployment.Check()
+		case transient(kind) && !f.Handler && d.outlastedSession(f):
+			check = "only with a session timeout above " + rounded.Duration(f.Until.Sub(f.At))
 		case kind == incident.FaultPause && f.Handler:
 			title, check = "pause or slow handler", incident.SlowHandlerCheck
 			fixes[0].Change += ", or the handler"
@@ -105,6 +107,12 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
+}
+
+// outlastedSession reports whether a member held up a join phase for longer than a default session lasts without heartbeats.
+func (d *diagnoser) outlastedSession(f *incident.Fault) bool {
+	lateJoin := f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0
+	return lateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) > answer.WithMargin(answer.DefaultSession)
 }
 
 // sizePause adds the length of a pause, and a session timeout that would outlast it.
