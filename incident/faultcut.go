@@ -37,11 +37,16 @@ func (c *classifier) noteUnloggedLoad(all []Fault) {
 // noteOpenJoin qualifies the evictions in a join phase that has no end in the log. The coordinator ends the phase as soon
 // as it removes the last missing member.
 func (c *classifier) noteOpenJoin(all []Fault) {
-	if c.filtered || c.preparing <= c.completed || c.preparing < c.loaded || c.omitsEnds() {
+	if c.filtered || c.preparing <= c.completed || c.preparing < c.loaded {
 		return
 	}
+	omitsEnds := c.omitsEnds()
 	for i := range all {
-		if f := &all[i]; f.evicted() && f.blocked > LateJoin && f.At > c.clues[c.preparing].at {
+		switch f := &all[i]; {
+		case !f.evicted():
+		case omitsEnds:
+			f.Evidence += ` Add the log's "Stabilized group" lines: without them, a longer wait for another member is not seen.`
+		case f.blocked > LateJoin && f.At > c.clues[c.preparing].at:
 			f.Evidence += " The rebalance did not end then. Unless the log is cut or filtered there, another member has not " +
 				"rejoined: take thread dumps of the others first."
 		}
