@@ -55,8 +55,5 @@ func (c *classifier) noteOpenJoin(all []Fault) {
 
 // omitsEnds reports whether the log has several starts of rebalances and the end of none.
 func (c *classifier) omitsEnds() bool {
-	has := func(clues []clue, kind logs.Kind) bool {
-		return slices.ContainsFunc(clues, func(e clue) bool { return e.kind == kind })
-	}
-	return has(c.clues[:c.preparing], logs.Preparing) && !has(c.clues, logs.Completing)
+	return slices.ContainsFunc(c.clues[:c.preparing], ofKind(logs.Preparing)) && !slices.ContainsFunc(c.clues, ofKind(logs.Completing))
 }

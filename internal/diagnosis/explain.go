@@ -102,17 +102,21 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		offer(&e, slowCallback, "a thread dump or the client log shows it running", d.client.fixes(answer.ShortenCallback))
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
-	if f.Symptom == incident.SymptomLateJoin && detail == incident.NoDetail && !d.Consumer && len(d.Clients) == 0 {
+	if d.lateJoinInBrokerLog(f) && detail == incident.NoDetail {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
 }
 
+// lateJoinInBrokerLog reports whether a classic group waited for a member, and no client log says why.
+func (d *diagnoser) lateJoinInBrokerLog(f *incident.Fault) bool {
+	return f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0
+}
+
 // outlastedSession reports whether a member held up a join phase for longer than a default session lasts without heartbeats.
 func (d *diagnoser) outlastedSession(f *incident.Fault) bool {
-	lateJoin := f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0
-	return lateJoin && f.Until != logs.NoTime && f.Until.Sub(f.At) > answer.WithMargin(answer.DefaultSession)
+	return d.lateJoinInBrokerLog(f) && f.Until != logs.NoTime && f.Until.Sub(f.At) > answer.WithMargin(answer.DefaultSession)
 }
 
 // sizePause adds the length of a pause, and a session timeout that would outlast it.
