@@ -2,12 +2,10 @@ package reproduce
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/align"
 	"simulate/sim/trace"
@@ -165,7 +163,7 @@ func (l lasted) apart() time.Duration { return (l.observed - l.simulated).Abs() 
 type score struct {
 	removals   int           // by how many the evictions and leaves differ
 	miscount   int           // by how many the rebalances of each reason differ
-	waits      int           // 1 if the longest join phase has a clearly different length
+	waits      int           // 1 if a join phase has a clearly different length
 	rebalances int           // that are on one side only
 	changes    int           // of the state, likewise
 	off        int           // stays whose length differs by more than Within
@@ -216,7 +214,10 @@ func compare(observed, simulated []moment, end time.Duration) *comparison {
 		return s.at < 0 || s.at > until+Within || s.at >= cut && (s.kind == logs.Completing || s.kind == logs.AssignmentReceived)
 	})
 	c.judge()
-	c.tally(until)
+	c.tally()
+	if c.waitsDiffer(until, end+tail) {
+		c.score.waits++
+	}
 	return c
 }
 
@@ -367,7 +368,7 @@ func (a score) less(b score) bool {
 }
 
 // tally compares the totals of both sides, whatever their order.
-func (c *comparison) tally(until time.Duration) {
+func (c *comparison) tally() {
 	surplus := map[key]int{}
 	for _, p := range c.lines {
 		m := *c.moment(p)
@@ -389,19 +390,4 @@ func (c *comparison) tally(until time.Duration) {
 			c.score.removals += max(n, -n)
 		}
 	}
-	want, got := longestPhase(c.observed, math.MaxInt64), longestPhase(c.simulated, until+Within)
-	if want > 0 && (want-got).Abs() > max(incident.LateJoin, want/4) {
-		c.score.waits++
-	}
-}
-
-// longestPhase returns the longest join phase that ends by a time.
-func longestPhase(all []moment, until time.Duration) (longest time.Duration) {
-	all = slices.DeleteFunc(slices.Clone(all), func(m moment) bool { return !m.state || m.at > until })
-	for i := 1; i < len(all); i++ {
-		if all[i-1].kind == logs.Preparing && !all[i].unseen {
-			longest = max(longest, all[i].at-all[i-1].at)
-		}
-	}
-	return longest
 }

@@ -1,0 +1,60 @@
+package reproduce
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+)
+
+// waitsDiffer reports whether the run lacks the log's longest join phase, or waits where the log does not. Either
+// would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
+func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
+	want, got := longestPhase(c.observed, math.MaxInt64), longestPhase(c.simulated, until+Within)
+	if want == 0 {
+		return false
+	}
+	tolerance := max(incident.LateJoin, want/4)
+	for _, p := range c.lines {
+		if p.Left < 0 || p.Right < 0 {
+			continue
+		}
+		logged, known := phaseAt(c.observed, p.Left)
+		if !known || c.observed[p.Left].unseen {
+			continue
+		}
+		simulated, ended := phaseAt(c.simulated, p.Right)
+		if !ended {
+			simulated = runEnd - c.simulated[p.Right].at
+		}
+		if simulated-logged > tolerance {
+			return true
+		}
+	}
+	return (want - got).Abs() > tolerance
+}
+
+// phaseAt returns the length of the join phase that a moment begins, if it begins one whose end is known.
+func phaseAt(all []moment, i int) (length time.Duration, known bool) {
+	if all[i].kind != logs.Preparing {
+		return 0, false
+	}
+	later := all[i+1:]
+	end := slices.IndexFunc(later, func(m moment) bool { return m.state })
+	if end < 0 || later[end].unseen {
+		return 0, false
+	}
+	return later[end].at - all[i].at, true
+}
+
+// longestPhase returns the longest join phase that ends by a time.
+func longestPhase(all []moment, until time.Duration) (longest time.Duration) {
+	for i := range all {
+		if length, known := phaseAt(all, i); known && all[i].at+length <= until {
+			longest = max(longest, length)
+		}
+	}
+	return longest
+}
