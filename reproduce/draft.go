@@ -69,6 +69,7 @@ type act struct {
 	guessed  bool               // the log does not show how long it lasts
 	group    []string           // all members, if it affects several
 	lengths  []time.Duration    // of its repetitions, if they vary
+	followUp bool               // a rejoin that an earlier rebalance caused, but the simulated client did not make
 }
 
 // pair is a key of an event in a scenario, and its value as TOML.

@@ -105,7 +105,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 	var subjects []subject
 	var faults []remedy.Subject
 	for _, d := range drafts {
-		s, err := newSubject(ctx, d)
+		s, err := newSubject(ctx, d.withoutFollowUps())
 		if err != nil {
 			return nil, nil, err
 		}

@@ -67,8 +67,19 @@ func (d *draft) insist(i int) bool {
 	if !d.rejoins(&a, p, e) {
 		return false
 	}
+	if a.followUp = a.do == scenario.EnforceRebalance && d.natural(i); a.followUp {
+		a.note += ". An earlier rebalance caused this one, so fixes are tested without it"
+	}
 	d.add(a)
 	return true
+}
+
+// withoutFollowUps returns the draft on which fixes are tested. A scripted follow-up would happen even if a fix
+// prevented its cause, and would then wait for a member that is still paused.
+func (d *draft) withoutFollowUps() *draft {
+	d = d.clone()
+	d.take(func(a act) bool { return a.followUp })
+	return d
 }
 
 // natural reports whether a member rejoins because of what happened before.

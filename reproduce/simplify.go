@@ -191,7 +191,8 @@ func (d *draft) foldSimultaneous() {
 
 // foldRecurring replaces three or more acts of one kind by a repeating one.
 func (d *draft) foldRecurring(verb scenario.Verb) {
-	d.foldSeries(func(a act) bool { return a.do == verb && a.group == nil }, func([]act, act) bool { return true }, func(series []act) []act {
+	recurs := func(a act) bool { return a.do == verb && a.group == nil && !a.followUp }
+	d.foldSeries(recurs, func([]act, act) bool { return true }, func(series []act) []act {
 		if len(series) < 3 {
 			return series
 		}
