@@ -361,6 +361,20 @@ config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 			"epochs alone are no all-clear", event(`do = "scale", who = "app", to = 7`) + `config.group.protocol = "consumer"`,
 			strings.Clone, "reproduce", `no fault logged.*cannot show a slow revocation`,
 		},
+		{
+			"a scale-up and a later scale-down", event(`do = "scale", who = "app", to = 7 }, { at = "12m", do = "scale", who = "app", to = 4`),
+			afterStartup, "analyze", `^NO PROBLEM.*looks like scaling.*3 members left.*liveness`,
+		},
+		{
+			"no wait that the log lacks", event(`do = "drop", who = ["app-1", "app-2"], for = "35s"`) + "client = \"sarama\"\nstart.every = \"370ms\"",
+			strings.Clone, "reproduce", `^REPRODUCED: network loss.*current +1\.\d/2/3 .*client=sarama`,
+		},
+		{
+			"no follow-up of a prevented eviction", `topic = [{ name = "t", partitions = 16, rate = "200/s" }]
+fleet = [{ name = "app", client = "streams", topics = ["t"], count = 4, per-record = "3ms", start.every = "370ms" }]
+event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
+			strings.Clone, "reproduce", `A\) longer session timeout +[\d.]+/0/1 .*or A \(trade-off\)`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{

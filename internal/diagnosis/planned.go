@@ -50,8 +50,11 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		return nil
 	case stopped > 0:
 		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
-		if newcomers != nil || d.cause(incident.Restarts) != nil || d.Consumer && d.replacementsJoined() {
+		joined := newcomers != nil || d.Consumer
+		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
+		} else if newcomers != nil {
+			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
 		}
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
 	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
@@ -74,7 +77,10 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		}
 	}
 	e.Cause += " If it was planned, it needs no fix."
-	if e.Name == incident.Restarts.String() && stopped < d.toReplace() { // a deployment replaces all
+	isRestart := e.Name == incident.Restarts.String()
+	if stopped > 0 && newcomers != nil && !isRestart {
+		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
+	} else if isRestart && stopped < d.toReplace() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
 	} else if len(d.briefReplacements()) > 0 || d.ClientView && stopped > len(d.runningAtSecondLeave()) {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
