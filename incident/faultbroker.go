@@ -337,7 +337,7 @@ func (c *classifier) left(f *Fault, i int) {
 		f.conclude(f.subject()+" left the group and shut down.", FaultDeployment)
 	case f.behaviour().NoPollTimeout:
 		f.conclude(f.subject()+" left the group.", FaultDeployment)
-	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > max(LateJoin, c.rejoin):
+	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > max(slowJoin, c.rejoin):
 		f.conclude(f.subject()+" left without giving a reason while a rebalance was waiting.", FaultSlow, FaultDeployment)
 	case elapsed(f.Since, f.At) >= defaultPollInterval && elapsed(f.Since, f.At) < defaultPollInterval+LateJoin:
 		f.conclude(f.subject()+" left without giving a reason five minutes after a rebalance, which is the default max.poll.interval.ms.",

@@ -25,6 +25,9 @@ func (g *group) abandon() {
 
 func (c *course) abandon() {
 	if c.rebalancing() {
+		if next := c.expected(); next != c.generation { // the join phase probably ended, so the next generation is no gap
+			c.generation, c.unsure = next, true
+		}
 		c.end(metrics.Abandoned, c.last, true)
 		c.lose(c.last)
 	}

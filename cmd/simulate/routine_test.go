@@ -68,10 +68,12 @@ start.every = "300ms"
 `, head, seed, at+120, events, fleet), client
 }
 
-// If run calls a series of planned changes OK, analyze reports no problem in its log. "make answer-check" draws more.
+// If run calls a series of planned changes OK, analyze reports no problem in its log, whole or filtered. "make
+// answer-check" draws more.
 func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 	file, count := filepath.Join(t.TempDir(), "app.toml"), cmp.Or(*answersCount, testenv.Scale(12, 100))
-	checked, alarms := 0, 0
+	filters := []string{"", "Preparing to rebalance"}
+	checked, alarms := map[string]int{}, map[string]int{}
 	for i := range count {
 		seed := *answersFrom + uint64(i)
 		text, client := routineScenario(seed)
@@ -87,19 +89,28 @@ func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		save(t, file+".log", asInProduction(seed, client)("log", log))
-		if a := answerTo(t, file+".log"); a.Verdict != "no-problem-found" && a.Verdict != "inconclusive" {
-			alarms++
-			t.Logf("seed %d: %s", seed, a.Summary)
-			if *answersDir != "" {
-				save(t, filepath.Join(*answersDir, fmt.Sprintf("planned-%d.toml", seed)), text)
+		for _, filter := range filters {
+			kept := keepLines(asInProduction(seed, client)("log", log), func(line string) bool { return strings.Contains(line, filter) })
+			if kept == "" { // the consumer protocol has no such line
+				continue
 			}
+			save(t, file+".log", kept)
+			if a := answerTo(t, file+".log"); a.Verdict != "no-problem-found" && a.Verdict != "inconclusive" {
+				alarms[filter]++
+				t.Logf("seed %d, lines with %q: %s", seed, filter, a.Summary)
+				if *answersDir != "" {
+					save(t, filepath.Join(*answersDir, fmt.Sprintf("planned-%d.toml", seed)), text)
+				}
+			}
+			checked[filter]++
 		}
-		checked++
 	}
-	t.Logf("%d false alarms in %d series that run calls OK", alarms, checked)
-	if 2*checked < count || float64(checked-alarms) < answerFloor*float64(checked) {
-		t.Errorf("fewer than %.0f%% raise no alarm, or too few are OK", 100*answerFloor)
+	for _, filter := range filters {
+		n := checked[filter]
+		t.Logf("lines with %q: %d false alarms in %d series that run calls OK", filter, alarms[filter], n)
+		if 2*n < count || float64(n-alarms[filter]) < answerFloor*float64(n) {
+			t.Errorf("fewer than %.0f%% raise no alarm, or too few are OK", 100*answerFloor)
+		}
 	}
 }
 

@@ -70,6 +70,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag: a static member's partitions wait while it restarts, and these logs do not show how long."
 	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
 		return "The group's lag: these logs do not show whether its consumers keep up."
+	case omitsEnds(g):
+		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		return capitalized(missing[0]) + "."
 	case f.Verdict == finding.Inconclusive:
@@ -98,7 +100,9 @@ func Blocker(g *incident.Group) *finding.Finding {
 }
 
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
-func Planned(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).planned != nil }
+func Planned(g *incident.Group) bool {
+	return newDiagnoser(g, incident.Options{}).planned != nil && !omitsEnds(g)
+}
 
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
 func SizeChange(g *incident.Group) (string, incident.FaultDetail) {

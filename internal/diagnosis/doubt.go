@@ -206,6 +206,13 @@ func recordedQuiet(g *incident.Group) bool {
 	return g.Recorded && g.State == incident.Stable && g.Count+g.EpochCount+len(g.Rebalances) == 0 && g.To > g.From
 }
 
+// omitsEnds reports whether a broker's log has the starts of several rebalances and the end of none, as after a search
+// for "Preparing to rebalance".
+func omitsEnds(g *incident.Group) bool {
+	hasEnd := func(r incident.Rebalance) bool { return r.Prepared != logs.NoTime || r.Assigned != logs.NoTime }
+	return !g.ClientView && len(g.Rebalances) > 1 && !slices.ContainsFunc(g.Rebalances, hasEnd)
+}
+
 // doubt says why the logs cannot clear the group, or returns "".
 func (d *diagnoser) doubt() string {
 	untimed := func(r incident.Rebalance) bool { return r.Lost || r.At == logs.NoTime }
@@ -229,6 +236,8 @@ func (d *diagnoser) doubt() string {
 		return "uses the consumer protocol; its rebalances can be judged only from the coordinator's DEBUG log"
 	case d.From == logs.NoTime:
 		return "has no timestamps, so durations are unknown"
+	case omitsEnds(d.Group):
+		return "rebalanced " + metrics.Times(d.Count) + ", but the log is filtered and does not show for how long"
 	case d.State == incident.PreparingRebalance, d.State == incident.CompletingRebalance, d.State == incident.Reconciling:
 		return "began a rebalance, and the log does not show its end"
 	case d.moved == nil && slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.HeartbeatsFailed > 0 }):

@@ -26,6 +26,9 @@ func (d *diagnoser) coordinatorLost() findings {
 		return nil
 	case onlyLostConnections:
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)
+	case f == nil && len(d.Clients) == 0 && d.lostMembers() == 0 && c.Rebalances == 0 && d.TimeIn[incident.Elsewhere] == 0:
+		e.Fixes = nil // only the broker IDs show the move
+		return found(finding.Inconclusive, "got a new coordinator, but the log does not show why or how long that took", e)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
 	case f != nil && d.unharmedByMoves():

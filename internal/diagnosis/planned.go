@@ -222,8 +222,11 @@ func (d *diagnoser) grew() bool {
 	return len(seen) > 0 && (len(seen) == len(d.Fleet) || allStayed)
 }
 
-// rebalancingTime returns the time in rebalances after startup: in all, and in the most expensive series.
+// rebalancingTime returns the known time in rebalances after startup: in all, and in the most expensive series.
 func (d *diagnoser) rebalancingTime() (total, worst time.Duration) {
+	if omitsEnds(d.Group) {
+		return 0, 0
+	}
 	var series time.Duration
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]

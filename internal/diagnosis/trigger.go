@@ -34,8 +34,12 @@ func (d *diagnoser) trigger() finding.Explanation {
 		if stop.Kinds[0] == incident.FaultSlow { // its evidence says why
 			return d.fromFault(stop, false)
 		}
-		return d.undecided(d.fromCause(c, false), stop.Kinds...)
-	case c.Kind == incident.NewMembers && !d.ClientView:
+		e := d.fromCause(c, false)
+		if c.Kind == incident.Departures && len(d.leaves) > 0 && d.replacementsJoined() {
+			e.Cause += " Other members joined at about that time."
+		}
+		return d.undecided(e, stop.Kinds...)
+	case c.Kind == incident.NewMembers && omitsEnds(d.Group):
 		if client, n := d.rejoiner(); 2*n > c.Rebalances && n > 2 {
 			return d.rejoining(c, client, n)
 		}
@@ -43,15 +47,11 @@ func (d *diagnoser) trigger() finding.Explanation {
 	return d.fromCause(c, false)
 }
 
-// rejoiner returns the client ID that started the most rebalances by joining, if the log has no end of any join phase. Such a
-// log is filtered, so it may lack the evictions too.
+// rejoiner returns the client ID that started the most rebalances by joining.
 func (d *diagnoser) rejoiner() (client string, most int) {
 	joins := map[string]int{}
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
-		if _, ended := r.Join(); ended {
-			return "", 0
-		}
 		if id := incident.ClientOf(r.Member); r.Reason == trace.MemberJoined && id != "" {
 			if joins[id]++; joins[id] > most {
 				client, most = id, joins[id]
