@@ -164,7 +164,20 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		}
 	}
 	slices.SortStableFunc(fixes, byBenefit)
+	oneGap := len(worst) > 0 && len(worst[0]) == 1 && drafts[0].choices.batch == 0
+	if f := drafts[0].fleets[0]; oneGap && f.client.origin != assumed && f.profile().OnJava() { // others need a full stop
+		preferCooperative(fixes)
+	}
 	return current, fixes, nil
+}
+
+// preferCooperative puts cooperative rebalancing before shorter batches if both help. A single gap between polls may be
+// a blocked call, which shorter batches do not end.
+func preferCooperative(fixes []Fix) {
+	helps := func(i int, id answer.FixID) bool { return fixes[i].ID == string(id) && fixes[i].Effect == Helps }
+	if len(fixes) > 1 && helps(0, answer.ShortenBatches) && helps(1, answer.Cooperative) {
+		fixes[0], fixes[1] = fixes[1], fixes[0]
+	}
 }
 
 // sizedBy has the timeouts from which the value of a fix is derived.

@@ -92,6 +92,9 @@ count = 4
 		return keepLines(afterStartup(log), func(line string) bool { return line < "[2026-01-01 00:07" })
 	}
 	hangAndCrash := event(`do = "stall", who = "app-2", for = "8m" }, { at = "3m", do = "restart", who = "app-3", graceful = false, down = "15s"`)
+	hangInScaleUp := event(`do = "stall", who = "app-2", for = "8m" }, { at = "3m", do = "scale", who = "app", to = 6 },
+{ at = "18m", do = "kill", who = "app-3"`)
+	killLoop := event(`do = "kill", who = "app-2", every = "100s", times = 8`) + "pod = {}\nconfig.group.protocol = \"consumer\""
 	const otherLine = "[2026-01-01 00:05:00,000] INFO [Broker id=1] Rolled new log segment (kafka.log.LocalLog)\n"
 	until := func(minute, last string) func(string) string {
 		return func(log string) string {
@@ -375,11 +378,17 @@ fleet = [{ name = "app", client = "streams", topics = ["t"], count = 4, per-reco
 event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
 			strings.Clone, "reproduce", `A\) longer session timeout +[\d.]+/0/1 .*or A \(trade-off\)`,
 		},
+		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
+		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
+		{
+			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",
+			grep("Preparing to rebalance"), "analyze", `^INCONCLUSIVE: .* is filtered.* Collect Every line that names the group`,
+		},
 		{"static members that restart", crashLoop, afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup.*If restart`},
 		{"no assignment line", crashLoop, grep("rebalance|Stabilized"), "analyze", `Possible cause What would confirm it filtered log`},
 		{
 			"only the starts of rebalances", event(`do = "rolling-restart", who = "app", down = "10s", gap = "40s"`),
-			grep("Preparing to rebalance"), "analyze", `Cause Restart: 4 members left.* 9 rebalances Fix 1 If no deployment`,
+			grep("Preparing to rebalance"), "analyze", `^INCONCLUSIVE: app rebalanced 9 times.* a deployment: 4 members stopped`,
 		},
 		{
 			"a late request of an evicted member", event(`do = "drop", who = "app-1", for = "70s"`) +

@@ -159,6 +159,7 @@ type Candidate struct {
 	Repair       string // a clause; "" if there is none
 	Best         int    // the best tested fix
 	Caveat       string // why that fix is no cure; "" if it is one
+	Premise      string // what that fix needs that the logs do not show; "" if nothing
 }
 
 // Comparison is the answer for two runs, A and B.

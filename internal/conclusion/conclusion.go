@@ -5,6 +5,7 @@ package conclusion
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -17,14 +18,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
 	}
-	if hasDetail(r, incident.DetailTopicChange) {
-		a.Unless = `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow ` +
-			"processing. Instead, " + answer.Clause(clientOf(r), answer.SubscribeByName) + "."
-	}
-	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
-		a.Unless = "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, " +
-			repair(r, incident.FaultCoordinator) + "."
-	}
+	a.Unless = reservations(r)
 	if a.Untested != "" {
 		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))
@@ -33,7 +27,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	best, decided := r.Fixes[0].Effect, len(r.Current) == 1
 	// If the logs cannot decide, finding the fault comes before a fix that only softens its evictions.
-	leavesEvictions := !decided && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
+	causeOpen := !decided && !slowComesFirst(r)
+	leavesEvictions := causeOpen && slices.ContainsFunc(r.Current, func(now reproduce.Outcome) bool {
 		return slices.ContainsFunc(r.Fixes[0].Outcomes, func(o reproduce.Outcome) bool { return o.Fault == now.Fault && caveat(now, o) != "" })
 	})
 	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
@@ -58,6 +53,28 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
+// reservations names the causes for which the tested fixes do not apply, or returns "".
+func reservations(r *reproduce.Reproduction) string {
+	var all []string
+	if hasDetail(r, incident.DetailTopicChange) {
+		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
+			"processing. Instead, "+answer.Clause(clientOf(r), answer.SubscribeByName)+".")
+	} else if slowComesFirst(r) && slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) }) {
+		all = append(all, "The logs cannot tell a long batch from a blocked call: take a thread dump. "+
+			"Shorter batches do not help a blocked consumer.")
+	}
+	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
+		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
+			repair(r, incident.FaultCoordinator)+".")
+	}
+	return strings.Join(all, " ")
+}
+
+// assumesBusy reports whether a fix takes a gap between polls for a long batch, although it may be a blocked call.
+func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
+	return f.ID == string(answer.ShortenBatches) && r.Batch == 0
+}
+
 // onlyRestarts reports whether graceful restarts evict no consumer. Fewer rebalances then do not pay for more downtime.
 func onlyRestarts(current reproduce.Outcome) bool {
 	return current.Fault == incident.FaultDeployment && current.HealthyEvictions == 0
@@ -73,6 +90,11 @@ func headlineFault(r *reproduce.Reproduction) incident.FaultKind {
 
 func firstCauseDecided(r *reproduce.Reproduction) bool {
 	return len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1
+}
+
+// slowComesFirst reports whether slow processing is the only candidate for the first cause.
+func slowComesFirst(r *reproduce.Reproduction) bool {
+	return firstCauseDecided(r) && headlineFault(r) == incident.FaultSlow
 }
 
 // sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.
@@ -157,6 +179,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow { // that fix is the repair
 				c.Repair = ""
 			}
+			if c.Best >= 0 && c.Caveat == "" {
+				c.Premise = premise(r, r.Fixes[c.Best], h.Fault)
+			}
 		}
 		all = append(all, c)
 	}
@@ -170,6 +195,18 @@ func caveat(current, fixed reproduce.Outcome) string {
 		return "trade-off"
 	case fixed.HealthyEvictions >= max(1, current.HealthyEvictions):
 		return "evictions remain"
+	}
+	return ""
+}
+
+// premise says what a fix needs that the logs do not show, or returns "".
+func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
+	repeats := len(r.Causes) > 0 && r.Causes[0].Count > 2 // as in a loop of OOM kills
+	switch {
+	case fault == incident.FaultSlow && assumesBusy(r, f):
+		return "if busy, not blocked"
+	case fault == incident.FaultRestart && repeats && f.ID == string(answer.CloseOnExit) && !hasDetail(r, incident.DetailStays):
+		return "not if killed"
 	}
 	return ""
 }

@@ -193,6 +193,8 @@ func (p *page) under(c answer.Candidate) string {
 	fix := p.letter(c.Best)
 	if c.Caveat != "" {
 		fix += " (" + c.Caveat + ")"
+	} else if c.Premise != "" && !p.terse() {
+		fix += " (" + c.Premise + ")"
 	}
 	if c.Repair == "" {
 		return fix

@@ -309,9 +309,9 @@ func (p *page) match() {
 	case r.Verdict == reproduce.Approximated && r.Routine:
 		text += " Timing changes this count."
 	case r.Verdict == reproduce.Approximated && r.Batch > 0:
-		text = fmt.Sprintf("The same symptom, in all %d members of an assumed group. Add the coordinator's log.", r.Members)
+		text = fmt.Sprintf("The same symptom, in all %d members of an assumed group. Add the coordinator's whole log.", r.Members)
 	case r.Verdict == reproduce.Approximated:
-		text = "The same symptom, in an assumed group. Add the coordinator's log."
+		text = "The same symptom, in an assumed group. Add the coordinator's whole log."
 	case r.ClientView:
 		text += " Client logs do not show reasons."
 	case verdict(r) == reproduce.Reproduced:
