@@ -201,11 +201,10 @@ func caveat(current, fixed reproduce.Outcome) string {
 
 // premise says what a fix needs that the logs do not show, or returns "".
 func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
-	repeats := len(r.Causes) > 0 && r.Causes[0].Count > 2 // as in a loop of OOM kills
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && repeats && f.ID == string(answer.CloseOnExit) && !hasDetail(r, incident.DetailStays):
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, incident.):
 		return "not if killed"
 	}
 	return ""
