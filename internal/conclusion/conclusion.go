@@ -201,10 +201,11 @@ func caveat(current, fixed reproduce.Outcome) string {
 
 // premise says what a fix needs that the logs do not show, or returns "".
 func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
+	mayBeLoop := len(r.Causes) > 0 && r.Causes[0].Detail != incident.NoDetail && !hasDetail(r, incident.DetailStays)
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, incident.):
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeLoop:
 		return "not if killed"
 	}
 	return ""
