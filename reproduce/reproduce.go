@@ -259,7 +259,11 @@ func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduc
 		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
 	}
 	if len(s.story.faults) == 0 {
-		if cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause; cause != "" {
+		cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause
+		if diagnosis.EndsInJoinPhase(g) {
+			cause = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + cause)
+		}
+		if cause != "" {
 			r.Causes = []Cause{{Faults: []incident.FaultKind{}, Count: 1, Evidence: cause}}
 		}
 	}

@@ -101,6 +101,7 @@ count = 4
 			return keepLines(log, func(line string) bool { return line < "[2026-01-01 "+minute }) + last
 		}
 	}
+	duringWait := func(log string) string { return afterStartup(until("00:05", "")(log)) }
 	failover := event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m"`) + `client = "kafka-go"`
 	afterLoad := func(log string) string {
 		_, rest, _ := strings.Cut(log[strings.LastIndex(log, "Loaded"):], "\n")
@@ -379,6 +380,8 @@ event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
 			strings.Clone, "reproduce", `A\) longer session timeout +[\d.]+/0/1 .*or A \(trade-off\)`,
 		},
 		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
+		{"a log that ends in a join phase", hangInScaleUp, duringWait, "reproduce", `^[^(]*Cause The log ends during a rebalance, which may be stuck`},
+		{"the lines that it lacks", hangInScaleUp, duringWait, "analyze", `^INCONCLUSIVE.*new members joined\. Evidence.*Collect Later lines`},
 		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
 		{
 			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",

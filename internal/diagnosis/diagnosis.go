@@ -72,6 +72,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag: these logs do not show whether its consumers keep up."
 	case omitsEnds(g):
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
+	case f.Verdict == finding.Inconclusive && EndsInJoinPhase(g):
+		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		return capitalized(missing[0]) + "."
 	case f.Verdict == finding.Inconclusive:
@@ -101,7 +103,12 @@ func Blocker(g *incident.Group) *finding.Finding {
 
 // Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
 func Planned(g *incident.Group) bool {
-	return newDiagnoser(g, incident.Options{}).planned != nil && !omitsEnds(g)
+	return newDiagnoser(g, incident.Options{}).planned != nil && !omitsEnds(g) && !EndsInJoinPhase(g)
+}
+
+// EndsInJoinPhase reports whether a broker's log ends while the group waits for members. The wait can be of any length.
+func EndsInJoinPhase(g *incident.Group) bool {
+	return !g.ClientView && g.State == incident.PreparingRebalance
 }
 
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.

@@ -39,6 +39,8 @@ func (d *diagnoser) usualCause() finding.Explanation {
 		return *d.moved
 	case c == nil:
 		return finding.Explanation{}
+	case d.change != nil && c.Kind == incident.NewMembers && omitsEnds(d.Group): // the filter hides most leaves
+		return *d.change
 	case c.Kind == incident.Startup:
 		return d.fromCause(c, false)
 	}

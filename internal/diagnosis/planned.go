@@ -76,6 +76,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 			{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()},
 		}
 	}
+	if mayBeStuck := EndsInJoinPhase(d.Group) && !omitsEnds(d.Group); mayBeStuck {
+		return &e
+	}
 	e.Cause += " If it was planned, it needs no fix."
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
