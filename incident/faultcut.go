@@ -55,5 +55,6 @@ func (c *classifier) noteOpenJoin(all []Fault) {
 
 // omitsEnds reports whether the log has several starts of rebalances and the end of none.
 func (c *classifier) omitsEnds() bool {
-	return slices.ContainsFunc(c.clues[:c.preparing], ofKind(logs.Preparing)) && !slices.ContainsFunc(c.clues, ofKind(logs.Completing))
+	hasEnd := slices.ContainsFunc(c.clues, ofKind(logs.Completing)) || slices.ContainsFunc(c.clues, ofKind(logs.EmptyGroup))
+	return !hasEnd && slices.ContainsFunc(c.clues[:c.preparing], ofKind(logs.Preparing))
 }

@@ -116,6 +116,12 @@ count = 4
 			"old instance IDs that the sync timeout removes", renamed + "\nclient = \"franz-go\"", afterStartup,
 			"analyze", `static members were evicted for good, and new instance IDs joined`,
 		},
+		{
+			"a rebalance that empties the group has an end",
+			strings.Replace(event(`do = "stop", who = "app" }, { at = "5m", do = "start", who = "app" }, { at = "8m", do = "stop", who = "app"`),
+				"count = 4", "count = 1", 1),
+			grep("(?i)leave|empty"), "analyze", `^INCONCLUSIVE: app had rebalances that the log does not cover completely`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,

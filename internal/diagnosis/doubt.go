@@ -211,7 +211,9 @@ func recordedQuiet(g *incident.Group) bool {
 // omitsEnds reports whether a broker's log has the starts of several rebalances and the end of none, as after a search
 // for "Preparing to rebalance".
 func omitsEnds(g *incident.Group) bool {
-	hasEnd := func(r incident.Rebalance) bool { return r.Prepared != logs.NoTime || r.Assigned != logs.NoTime }
+	hasEnd := func(r incident.Rebalance) bool {
+		return r.Prepared != logs.NoTime || r.Assigned != logs.NoTime || r.Ended == metrics.Emptied
+	}
 	return !g.ClientView && len(g.Rebalances) > 1 && !slices.ContainsFunc(g.Rebalances, hasEnd)
 }
 
