@@ -43,7 +43,7 @@ var arrows = map[string][]string{
 	"timeline":  {"sim/clock", "sim/trace", "sim/wire"},
 	"diff":      {"sim/clock", "sim/metrics", "sim/trace"},
 	"explain":   {"sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire"},
-	"lint":      {"internal/answer", "sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
+	"lint":      {"internal/answer", "internal/liveness", "sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
 	"check":     {"internal/progress", "diff", "explain", "internal/runner", "sim/..."},
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
@@ -85,18 +85,19 @@ var arrows = map[string][]string{
 	"internal/progress":          {},
 	"internal/rounded":           {},
 
-	"internal/answer": {},
-	"internal/harm":   {"internal/answer", "sim/..."},
-	"internal/impact": {"internal/answer", "internal/harm", "sim/..."},
-	"internal/remedy": {"internal/answer", "internal/harm", "lint", "sim/..."},
-	"internal/trial":  {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
+	"internal/answer":   {},
+	"internal/harm":     {"internal/answer", "sim/..."},
+	"internal/impact":   {"internal/answer", "internal/harm", "sim/..."},
+	"internal/liveness": {"internal/answer", "sim/scenario"},
+	"internal/remedy":   {"internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
+	"internal/trial":    {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
 	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
 	"internal/picture/logged": {"incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
-	"internal/safety": {"internal/answer", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
+	"internal/safety": {"internal/answer", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
-	"tuning": {"internal/answer", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"internal/answer", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"internal/sourcecode": {},

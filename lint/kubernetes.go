@@ -3,9 +3,11 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
@@ -55,14 +57,13 @@ func livenessProbeTooStrict(v *view) {
 		if v.probesDuringBoot(i) || s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
 			continue
 		}
-		probe := s.fleet.Pod.Liveness
 		pause, stall := v.longestTolerated(s)
 		what, batch := v.fullBatch(s)
 		if stall > rare(batch) {
 			what, batch = aStall, random.Constant(stall)
 		}
-		if probe.PollWithin == 0 || !v.outlastsProbe(i, what, batch, probe.PollWithin) {
-			v.outlastsProbe(i, "a pause", random.Constant(pause), probe.Timeout)
+		if !v.outlastsProbe(i, what, batch, liveness.InBatch(s.fleet)) {
+			v.outlastsProbe(i, "a pause", random.Constant(pause), liveness.InPause(s.fleet))
 		}
 	}
 }
@@ -77,15 +78,12 @@ func (v *view) probesDuringBoot(fleet int) bool {
 	if f.Pod.Startup != nil {
 		name, probe, fix = "startup", f.Pod.Startup, answer.LongerStartupProbe
 	}
-	if probe == nil {
-		return false
-	}
-	limit := probeLimit(probe, probe.InitialDelay)
-	if rare(f.Plan.Boot) <= limit {
+	check := liveness.InBoot(probe)
+	if !check.Restarts(rare(f.Plan.Boot)) {
 		return false
 	}
 	v.report(fleetKey(fleet, "pod."+name), cure{instead: answer.Clause(answer.Client{}, fix)},
-		"%s, but the %s probe of %s can restart the pod after %s", lasts("the boot", f.Plan.Boot), name, f.Name, in(limit))
+		"%s, but the %s probe of %s can restart the pod after %s", lasts("the boot", f.Plan.Boot), name, f.Name, in(check.Limit()))
 	return true
 }
 
@@ -112,28 +110,28 @@ func (v *view) longestTolerated(s setup) (pause, stall time.Duration) {
 	return pause, stall
 }
 
-// outlastsProbe reports a fault in which a fleet's liveness probe can fail for good. One probe tolerates a fault of the
-// allowed length.
-func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, allowed time.Duration) bool {
+// outlastsProbe reports a fault in which a fleet's liveness probe can restart the pod.
+func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, check liveness.Check) bool {
 	f := &v.Fleets[fleet]
-	probe := f.Pod.Liveness
-	limit := probeLimit(probe, allowed)
-	if rare(d) <= limit {
+	if !check.Restarts(rare(d)) {
 		return false
 	}
-	failures := (answer.WithMargin(rare(d))-allowed)/probe.Period + 2
-	set := fmt.Sprintf("fleet.%s.pod.liveness.failures=%d", f.Name, failures)
+	set := fmt.Sprintf("%s=%d", liveness.ThresholdKey(f), check.Threshold(rare(d)))
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
 	if what == aStall { // a probe exists to end a hang
 		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
 	}
 	v.report(fleetKey(fleet, "pod.liveness"), cure{instead, set},
-		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(limit))
+		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(check.Limit()))
 	return true
 }
 
-// probeLimit returns the longest fault in which a probe cannot reach its failure threshold. The first check can fail
-// once the fault has lasted for the allowed time.
-func probeLimit(probe *scenario.Liveness, allowed time.Duration) time.Duration {
-	return allowed + time.Duration(probe.Failures-1)*probe.Period
+// withProbe qualifies the advice to outlast a fault with a longer timeout, if the liveness probe would end the fault first.
+// The advice loses its --set, which alone would not keep the member.
+func (c cure) withProbe(check liveness.Check, fault time.Duration) cure {
+	if !check.Restarts(fault) || !strings.Contains(c.instead, "raise") {
+		return c
+	}
+	return cure{instead: fmt.Sprintf("%s. The liveness probe can restart the pod after %s, so a longer timeout also needs "+
+		"a failureThreshold of %d", c.instead, in(check.Limit()), check.Threshold(fault))}
 }

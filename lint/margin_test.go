@@ -43,7 +43,7 @@ func TestSuggestedTimeoutsHaveTheMargin(t *testing.T) {
 		{"poll-interval-below-processing", event + `"stall"`, 300, 1000},
 		{"poll-interval-below-processing", `processing = "%ds"`, 300, 1000},
 		{"callback-longer-than-poll-interval", `on-revoke = "%ds"`, 300, 1000},
-		{"session-shorter-than-outage", event + `"pause"`, 45, 190},
+		{"session-shorter-than-outage", event + `"pause"`, 45, 119},
 		{"handler-longer-than-session", "client = \"kafkajs\"\nprocessing = \"%ds\"", 30, 50},
 	} {
 		t.Run(c.rule, rapid.MakeCheck(func(t *rapid.T) {
@@ -61,6 +61,16 @@ func TestSuggestedTimeoutsHaveTheMargin(t *testing.T) {
 			}
 		}))
 	}
+}
+
+// As in run and tune, no session timeout is advised for a pause of two minutes or more.
+func TestALongPauseShouldFailOver(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		pause := fmt.Sprintf("[[event]]\nat = \"1m\"\nwho = \"w-1\"\ndo = \"pause\"\nfor = \"%ds\"", rapid.IntRange(120, 900).Draw(t, "seconds"))
+		if f := findingOf(t, "session-shorter-than-outage", oneFleet+pause); f.Set != "" || !strings.HasPrefix(f.Instead, "shorten the pause:") {
+			t.Errorf("got %+v", f)
+		}
+	})
 }
 
 func TestAProbeIsNotRelaxedForAHang(t *testing.T) {

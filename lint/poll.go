@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/random"
@@ -131,7 +132,7 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
 		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
 	}
-	v.report(path, fix.onlyIf(harmless),
+	v.report(path, fix.onlyIf(harmless).withProbe(liveness.InBatch(s.fleet), need),
 		"%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
 }
 

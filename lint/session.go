@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -117,6 +118,12 @@ func sessionShorterThanOutage(v *view) {
 			fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
 			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either
 				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
+			}
+			if !cut {
+				fix = fix.withProbe(liveness.InPause(f.Fleet), rare(e.For))
+			}
+			if !cut && e.For.Quantile(0.5) >= answer.HangingPause {
+				fix = cure{instead: "shorten the pause: a session timeout that outlasts it would delay every failover"}
 			}
 			if cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval) {
 				fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}

@@ -3,6 +3,7 @@ package lint
 import (
 	"time"
 
+	"simulate/internal/liveness"
 	"simulate/sim/scenario"
 )
 
@@ -80,7 +81,7 @@ func (v *view) killedByProbe(path string, f *scenario.Fleet, length time.Duratio
 	}
 	const cause, fix = "the liveness probe restarts the container, which cannot shut down in time. Then ", "relax the probe"
 	l := f.Pod.Liveness
-	detected := probeLimit(l, l.Timeout)
+	detected := liveness.InPause(f).Limit()
 	limit, _ := closeLimit(f)
 	if killed := detected + f.Pod.Grace; paused && length > killed {
 		v.returnsEarly(path, f, killed, 0, cause, fix)

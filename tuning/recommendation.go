@@ -149,23 +149,13 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	for _, f := range s.findings(then) {
-		r.Warnings = append(r.Warnings, sentence(then, remedy.Warning(then, f)))
+		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
-}
-
-// sentence capitalises a text, unless it begins with a setting or a name.
-func sentence(s *scenario.Scenario, text string) string {
-	first, _, _ := strings.Cut(text, " ")
-	isName := func(f scenario.Fleet) bool { return f.Name == first || f.Plan.Group == first || f.Plan.Client == first }
-	if strings.ContainsFunc(first, func(r rune) bool { return r < 'a' || r > 'z' }) || slices.ContainsFunc(s.Fleets, isName) {
-		return text
-	}
-	return strings.ToUpper(text[:1]) + text[1:]
 }
 
 // describeUndecided names the searched timeouts for which the scenario has only one side of the trade-off.

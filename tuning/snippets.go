@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
@@ -19,10 +20,11 @@ import (
 func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Change) (all []Snippet, rest []scenario.Change) {
 	for _, c := range changes {
 		where, lines, other := remedy.Snippet(f, []scenario.Change{c})
-		if rest = append(rest, other...); len(lines) == 0 {
+		if c.Key == liveness.ThresholdKey(f) {
+			where, lines = "the container's livenessProbe", []string{"failureThreshold: " + c.Value}
+		} else if rest = append(rest, other...); len(lines) == 0 {
 			continue
-		}
-		if origin, linked := now.LinkedAt(c.Key); linked {
+		} else if origin, linked := now.LinkedAt(c.Key); linked {
 			where, lines = inLinkedFile(now, f, c, origin, Snippet{where, lines})
 		}
 		if len(now.Fleets) > 1 {

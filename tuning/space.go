@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/sim/assignors"
@@ -98,6 +100,7 @@ func (s *Search) defaultParams() []Param {
 	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
 	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
 	records, request := Param{Key: remedy.RecordsKey}, Param{Key: remedy.RequestKey}
+	var probe Param
 	var sessions, polls []time.Duration
 	var batchSizes []string
 	cooperative, eager := true, false
@@ -124,6 +127,9 @@ func (s *Search) defaultParams() []Param {
 		}
 		if remedy.Profile(f).OnJava() {
 			request.Paths = append(request.Paths, remedy.Path(f, request.Key))
+		}
+		if x.ProbeThreshold(f, math.MaxInt64, math.MaxInt64) > 0 {
+			probe.Paths = append(probe.Paths, liveness.ThresholdKey(f))
 		}
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
 			s.report.Untested = appendNew(s.report.Untested, obstacle)
@@ -157,6 +163,10 @@ func (s *Search) defaultParams() []Param {
 	}
 	if request.Paths != nil && session.Paths != nil { // withCompanions sets it
 		params = append(params, withCurrent(base, request))
+	}
+	if probe.Paths != nil { // likewise
+		probe.Key = probe.Paths[0]
+		params = append(params, withCurrent(base, probe))
 	}
 	return params
 }

@@ -31,7 +31,9 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
   { at = "30s", members = 7 }, { at = "2m", members = 4 }, { at = "210s", members = 7 }, { at = "5m", members = 4 },
   { at = "390s", members = 7 }, { at = "8m", members = 4 },
 ] }`
-		kip848 = `config.group.protocol = "consumer"` + "\n"
+		probed    = "client = \"kafka-python\"\nboot = \"8s\"\npod.liveness = {}"
+		longPause = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
+		kip848    = `config.group.protocol = "consumer"` + "\n"
 	)
 	for _, c := range testenv.Sample([]struct{ name, fleet, events, command, want string }{
 		{
@@ -76,6 +78,12 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"reproduce", `Fix Find why the process died.*Try A`,
 		},
 		{"a broker log cannot show lag", `per-record = "200ms"`, "", "analyze", `^NO PROBLEM FOUND.*whether its consumers keep up`},
+		{"a longer session needs a longer probe", probed, longPause, "run", `failureThreshold too.*session.timeout.ms=1m30s.*liveness.failures=9`},
+		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 0 errors`},
+		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
+		{"a probe that ends short pauses", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "run", `failureThreshold 6 .*helps Try A`},
+		{"a pause of minutes should fail over", "", `{ at = "2m", do = "pause", who = "app-1", for = "4m" }`, "run", `Fix Shorten the pauses \([^)]*\)\. Without`},
+		{"a pause of minutes should fail over, in lint", "", `{ at = "2m", do = "pause", who = "app-1", for = "4m" }`, "lint", `would delay every failover`},
 		{
 			"the liveness probe limits a stall", `pod.liveness = { poll-within = "20s" }`,
 			`{ at = "2m", do = "stall", who = "app-2", for = "90s" }`, "tune", `stall takes 1m30s, but the liveness probe of app can restart the pod after 40s`,

@@ -165,6 +165,9 @@ func Describe(c Client, ids ...FixID) []Fix {
 		case c.ConsumerProtocol && id == LowerSession:
 			f.Cost += ". Below 45s, first lower the brokers' group.consumer.min.session.timeout.ms"
 		}
+		if c.Probed && (id == RaiseSession || id == RaisePoll) {
+			f.Change += ", and the liveness probe's failureThreshold too"
+		}
 		if allowed {
 			fixes = append(fixes, f)
 		}

@@ -10,7 +10,7 @@ type Case struct {
 	Returned       bool // a process that exited started again
 	Killed         bool // it had no chance to close
 	Permanent      bool // no removed member ever resumed
-	Outage         bool // see IsOutage
+	Outage         bool // see IsOutage and HangingPause
 	Static         bool // the members have instance IDs
 	Renamed        bool // a replacement gets another instance ID, as in a Deployment
 	StaysOnClose   bool // the client sends no LeaveGroup when it closes

@@ -21,6 +21,7 @@ type Client struct {
 	Switch      string // how to roll that out
 
 	StaysOnClose     bool // it sends no LeaveGroup when it closes, unless it is told to
+	Probed           bool // a liveness probe restarts it during the fault, whatever its timeouts
 	ConsumerProtocol bool // KIP-848: the group owns the session timeout and the heartbeat interval
 }
 

@@ -41,6 +41,9 @@ var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
 // LongestForPauses is the longest session timeout that is a reasonable cure for a pause or a network fault.
 const LongestForPauses = 90 * time.Second
 
+// HangingPause is the length from which a pause should fail over like a crash.
+const HangingPause = 2 * time.Minute
+
 // IsOutage reports whether no such timeout outlasts a network fault by half, so that the partitions should fail over.
 func IsOutage(length, heartbeat time.Duration) bool {
 	return WithMargin(length)+heartbeat > LongestForPauses

@@ -61,6 +61,7 @@ func (x Subject) Client() answer.Client {
 	if !f.Static && StaticObstacle(x.Scenario, f) != "" {
 		c.Instance = ""
 	}
+	c.Probed = x.Fault != nil && probeCheck(f, x.Fault.Kind).Restarts(x.Fault.Longest())
 	return c
 }
 
@@ -99,7 +100,8 @@ func (x Subject) Case() answer.Case {
 			c.Blocking = false // only the silent member's own partitions wait
 		}
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
-		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval)
+		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
+			fault.Kind == answer.Pause && fault.Longest() >= answer.HangingPause
 		c.ShortSession = f.Plan.Config.SessionTimeout <= shortestSession
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault

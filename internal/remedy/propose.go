@@ -51,8 +51,8 @@ func Propose(subjects ...Subject) []Proposal {
 			if p.changes == nil || len(p.Changes(x.Scenario, x.Group.Name)) == 0 {
 				continue
 			}
-			p.ID, p.Faults = id, []answer.Fault{x.Fault.Kind}
-			i := slices.IndexFunc(all, func(other Proposal) bool { return other.ID == id })
+			p.ID, p.Faults = id, append([]answer.Fault{x.Fault.Kind}, p.Faults...)
+			i := slices.IndexFunc(all, func(other Proposal) bool { return other.ID == id || other.Title == p.Title })
 			if i < 0 {
 				all = append(all, p)
 				continue
@@ -376,22 +376,6 @@ func (z *sizer) shorterBatches() Proposal {
 		p.changes = limitEvents(most, scenario.Stall)
 	}
 	return p
-}
-
-// tolerantProbe proposes a failure threshold that outlasts the longest pause or batch.
-func (z *sizer) tolerantProbe() Proposal {
-	pod, longest := z.fleet.Pod, max(z.Pause, z.Batch)
-	if pod == nil || pod.Liveness == nil || longest == 0 {
-		return Proposal{}
-	}
-	failures := int(answer.Covering(longest, 0)/pod.Liveness.Period) + 1
-	return Proposal{
-		Title: "liveness failureThreshold " + strconv.Itoa(failures), Cost: "A hung process is then restarted later.",
-		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			stricter := f.Pod != nil && f.Pod.Liveness != nil && f.Pod.Liveness.Failures < failures
-			return changeIf(stricter, "fleet."+f.Name+".pod.liveness.failures", strconv.Itoa(failures))
-		}),
-	}
 }
 
 func (z *sizer) stabilize() Proposal {

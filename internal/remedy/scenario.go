@@ -118,7 +118,17 @@ func Warning(s *scenario.Scenario, f lint.Finding) string {
 				c.HeartbeatInterval+c.RequestTimeout+c.ReconnectMax, request.Milliseconds())
 		}
 	}
-	return text + " [" + f.Rule.ID + "]"
+	return sentence(s, text) + " [" + f.Rule.ID + "]"
+}
+
+// sentence capitalises a text, unless it begins with a setting or a name.
+func sentence(s *scenario.Scenario, text string) string {
+	first, _, _ := strings.Cut(text, " ")
+	isName := func(f scenario.Fleet) bool { return f.Name == first || f.Plan.Group == first || f.Plan.Client == first }
+	if strings.ContainsFunc(first, func(r rune) bool { return r < 'a' || r > 'z' }) || slices.ContainsFunc(s.Fleets, isName) {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
 }
 
 // Introduced returns the findings of after whose rules do not appear in before.

@@ -34,17 +34,11 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		} else {
 			silence = max(silence, z.Session.Longest())
 		}
-		d := answer.Covering(max(silence, z.Session.Value), heartbeat)
-		if !z.Fault.Planned() {
-			d = max(d, answer.DefaultSession)
+		p := z.longerSession(silence)
+		if z.Subject.Client().Probed {
+			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
 		}
-		most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
-		if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
-			d = min(d, most) // this spares a restart of the brokers
-		}
-		p := z.session(d)
-		p.Cost = "A crash then takes up to " + Span(d) + " to detect."
-		return when(z.SessionExpired && !z.Permanent && d <= longestSession, p)
+		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
 	case answer.LowerSession:
 		floor := max(shortestSession, 3*heartbeat)
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession {
@@ -64,7 +58,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if z.Fault == answer.Stall {
 			p.Cost = HangWarning
 		}
-		return when(z.PollExpired && !z.Permanent, p)
+		return when(z.PollExpired && !z.Permanent, p.withProbe("poll", z.relaxProbe(0, p.size)))
 	case answer.OutlastHeartbeat:
 		return z.poll(answer.Covering(max(2*heartbeat, z.Poll.Value), heartbeat))
 	}
@@ -74,6 +68,22 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
 	}
 	return when(d < z.Poll.Value, p)
+}
+
+// longerSession proposes the session timeout that outlasts a silence.
+func (z *sizer) longerSession(silence time.Duration) Proposal {
+	heartbeat := z.fleet.Plan.Config.HeartbeatInterval
+	d := answer.Covering(max(silence, z.Session.Value), heartbeat)
+	if !z.Fault.Planned() {
+		d = max(d, answer.DefaultSession)
+	}
+	most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
+	if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
+		d = min(d, most) // this spares a restart of the brokers
+	}
+	p := z.session(d)
+	p.Cost = "A crash then takes up to " + Span(d) + " to detect."
+	return p
 }
 
 // session proposes a session timeout for the members that use the protocol of the subject's fleet.

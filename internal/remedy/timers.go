@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -92,7 +93,8 @@ type Exposure struct {
 
 	Repeated time.Duration // the longest batch that can occur several times in a row, unlike a stall
 
-	silentBatch bool // some batch blocks heartbeats
+	silentBatch      bool            // some batch blocks heartbeats
+	freezes, batches []time.Duration // the faults that a liveness probe can notice
 }
 
 // Tolerated returns the longest pause, batch and restart that a member of the fleet survives. A dynamic member survives no
@@ -118,7 +120,6 @@ func silentInHandler(f *scenario.Fleet) bool {
 const (
 	raisablePause = 35 * time.Second  // fits a 1m session timeout with the margin
 	raisableStall = 195 * time.Second // fits the default max.poll.interval.ms with the margin
-	outage        = 2 * time.Minute   // a pause this long should fail over like a crash
 )
 
 // Expose reads a fleet's faults from the scenario. Random lengths count with the given percentile.
@@ -138,7 +139,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	x.Repeated = batch
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
-		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile))
+		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile), scenario.Pause)
 	}
 	for i := range s.Events {
 		if e := &s.Events[i]; Affects(e, f) || affectsWorker(s, e, f) {
@@ -168,10 +169,10 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 	boot := f.Plan.Boot.Quantile(Usual)
 	switch e.Do {
 	case scenario.Pause, scenario.Drop, scenario.FreezeInAssign:
-		if median >= min(remaining, max(outage, x.Session.Tolerates)) {
+		if median >= min(remaining, max(answer.HangingPause, x.Session.Tolerates)) {
 			x.Session.Failure = true
 		} else {
-			x.addPause(length)
+			x.addPause(length, e.Do)
 		}
 	case scenario.Stall, scenario.SlowRevoke, scenario.SlowAssign:
 		if median >= min(remaining, max(raisableStall, x.Poll.Tolerates)) {
@@ -197,7 +198,10 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 	}
 }
 
-func (x *Exposure) addPause(length time.Duration) {
+func (x *Exposure) addPause(length time.Duration, verb scenario.Verb) {
+	if verb != scenario.Drop {
+		x.freezes = append(x.freezes, length)
+	}
 	x.Pause, x.Session.Transient = max(x.Pause, length), true
 	x.Session.faults = append(x.Session.faults, length)
 	x.Poll.faults = append(x.Poll.faults, length)
@@ -208,7 +212,7 @@ func (x *Exposure) addBatch(length time.Duration, silent bool) {
 	if length == 0 {
 		return
 	}
-	x.Batch, x.Poll.Transient = max(x.Batch, length), true
+	x.Batch, x.Poll.Transient, x.batches = max(x.Batch, length), true, append(x.batches, length)
 	x.Poll.faults = append(x.Poll.faults, length)
 	if silent {
 		x.silentBatch, x.Session.Transient = true, x.Session.Transient || length >= time.Second

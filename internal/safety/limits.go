@@ -8,6 +8,7 @@ import (
 	"sort"
 	"time"
 
+	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -26,6 +27,8 @@ type Limits struct {
 	Pause, Drop, Batch, Restart time.Duration
 
 	Batches time.Duration // the longest of several batches in a row, if that is shorter than Batch; otherwise 0
+
+	ProbedPause, ProbedBatch time.Duration // the longest that no liveness probe ends; 0 if no probe is stricter than Kafka
 
 	// The mean time for which at least one partition is not consumed.
 	Crash, Deployment, Failover time.Duration
@@ -82,6 +85,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if slices.ContainsFunc(fleets, remedy.RevokesInThreePolls) && l.Batch != Unlimited {
 		l.Batches = (l.Batch / 3).Truncate(time.Second)
 	}
+	l.ProbedPause, l.ProbedBatch = probeLimit(fleets, liveness.InPause, l.Pause), probeLimit(fleets, liveness.InBatch, l.Batch)
 	for _, f := range Floor(s, group) {
 		if r.Harms(ctx, f, ProbeRuns) {
 			l.FailsFloor = append(l.FailsFloor, f.Name)
@@ -101,6 +105,16 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment))
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l
+}
+
+// probeLimit returns the lowest limit of the fleets' liveness probes, or 0 if none is below Kafka's limit.
+func probeLimit(fleets []*scenario.Fleet, in func(*scenario.Fleet) liveness.Check, kafka time.Duration) (lowest time.Duration) {
+	for _, f := range fleets {
+		if check := in(f); check.Restarts(cmp.Or(lowest, kafka)) {
+			lowest = check.Limit()
+		}
+	}
+	return lowest
 }
 
 // ownOr returns the scenario's first event of a kind, alone, or else a standard one.

@@ -164,6 +164,14 @@ func costs(t *tuning.Tune) (texts []string) {
 
 func optionName(o *safety.Option) string { return settingName(o.Change) }
 
+// probedLimit words the limit of a liveness probe if there is one, and otherwise Kafka's.
+func probedLimit(kafka, probe time.Duration) string {
+	if probe > 0 {
+		return limit(probe) + " (probe)"
+	}
+	return limit(kafka)
+}
+
 func inSeconds(d time.Duration) string { return textfmt.Duration(d.Round(time.Second)) }
 
 // survivalTable compares what the current and the recommended settings survive. A brief one has only the two timeouts
@@ -185,9 +193,9 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		}
 	}
 	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0 && len(a.Incurable) == 0
-	of("Longest pause survived", func(l *safety.Limits) string { return limit(l.Pause) })
+	of("Longest pause survived", func(l *safety.Limits) string { return probedLimit(l.Pause, l.ProbedPause) })
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
-	of("Longest batch survived", func(l *safety.Limits) string { return limit(l.Batch) })
+	of("Longest batch survived", func(l *safety.Limits) string { return probedLimit(l.Batch, l.ProbedBatch) })
 	if a.Current.Batches+a.Chosen.Batches > 0 {
 		of("Longest batch, three in a row", func(l *safety.Limits) string { return limit(l.Consecutive()) })
 	}
@@ -273,15 +281,17 @@ type productionJSON struct {
 }
 
 type limitsJSON struct {
-	Pause      *jsonfmt.Millis `json:"survives_pause_ms"`
-	Drop       *jsonfmt.Millis `json:"survives_network_drop_ms"`
-	Batch      *jsonfmt.Millis `json:"survives_batch_ms"`
-	Restart    *jsonfmt.Millis `json:"survives_restart_ms"`
-	Crash      jsonfmt.Millis  `json:"crash_outage_ms"`
-	Deployment jsonfmt.Millis  `json:"deployment_outage_ms"`
-	Failover   jsonfmt.Millis  `json:"failover_outage_ms"`
-	Daily      *jsonfmt.Millis `json:"downtime_per_partition_day_ms,omitempty"`
-	FailsFloor []string        `json:"fails_floor"`
+	Pause       *jsonfmt.Millis `json:"survives_pause_ms"`
+	Drop        *jsonfmt.Millis `json:"survives_network_drop_ms"`
+	Batch       *jsonfmt.Millis `json:"survives_batch_ms"`
+	Restart     *jsonfmt.Millis `json:"survives_restart_ms"`
+	ProbedPause jsonfmt.Millis  `json:"liveness_pause_ms,omitempty"`
+	ProbedBatch jsonfmt.Millis  `json:"liveness_batch_ms,omitempty"`
+	Crash       jsonfmt.Millis  `json:"crash_outage_ms"`
+	Deployment  jsonfmt.Millis  `json:"deployment_outage_ms"`
+	Failover    jsonfmt.Millis  `json:"failover_outage_ms"`
+	Daily       *jsonfmt.Millis `json:"downtime_per_partition_day_ms,omitempty"`
+	FailsFloor  []string        `json:"fails_floor"`
 }
 
 type rangeJSON struct {
@@ -311,6 +321,7 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 	limits := func(l *safety.Limits) limitsJSON {
 		return limitsJSON{
 			Pause: finite(l.Pause), Drop: finite(l.Drop), Batch: finite(l.Batch), Restart: finite(l.Restart),
+			ProbedPause: mean(l.ProbedPause), ProbedBatch: mean(l.ProbedBatch),
 			Crash: mean(l.Crash), Deployment: mean(l.Deployment), Failover: mean(l.Failover), FailsFloor: notNull(l.FailsFloor),
 		}
 	}

@@ -1,0 +1,73 @@
+package remedy
+
+import (
+	"math"
+	"strconv"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/liveness"
+	"simulate/sim/scenario"
+)
+
+// ProbeThreshold returns the failureThreshold that a fleet's liveness probe needs for the pauses below a session timeout
+// and the batches below a poll interval. It returns 0 if the probe restarts the pod in none of them.
+func (x *Exposure) ProbeThreshold(f *scenario.Fleet, session, poll time.Duration) int {
+	return max(liveness.InPause(f).Threshold(longestBelow(x.freezes, session)),
+		liveness.InBatch(f).Threshold(longestBelow(x.batches, poll)))
+}
+
+func longestBelow(lengths []time.Duration, limit time.Duration) (longest time.Duration) {
+	for _, d := range lengths {
+		if d < limit {
+			longest = max(longest, d)
+		}
+	}
+	return longest
+}
+
+// relaxProbe returns the proposal to raise each fleet's threshold to ProbeThreshold. It is zero if the subject's will do.
+func (z *sizer) relaxProbe(session, poll time.Duration) Proposal {
+	needed := z.ProbeThreshold(z.fleet, session, poll)
+	return when(needed > 0, Proposal{
+		Title: "liveness failureThreshold " + strconv.Itoa(needed),
+		Cost:  "With failureThreshold " + strconv.Itoa(needed) + ", a hung pod restarts later.",
+		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			stricter := f.Pod != nil && f.Pod.Liveness != nil && f.Pod.Liveness.Failures < needed
+			return changeIf(stricter, liveness.ThresholdKey(f), strconv.Itoa(needed))
+		}),
+	})
+}
+
+// withProbe adds the result of relaxProbe, which may be zero, to the proposal of a longer timeout.
+func (p Proposal) withProbe(timeout string, probe Proposal) Proposal {
+	if probe.changes != nil {
+		p.Title = timeout + " " + Span(p.size) + ", longer probe"
+		p.Cost, p.changes = p.Cost+" "+probe.Cost, both(p.changes, probe.changes)
+	}
+	return p
+}
+
+// tolerantProbe proposes a threshold that outlasts every transient fault. The session timeout has to outlast a pause too,
+// or it evicts the member that the probe has spared.
+func (z *sizer) tolerantProbe() Proposal {
+	p := z.relaxProbe(math.MaxInt64, math.MaxInt64)
+	if pause := longestBelow(z.freezes, math.MaxInt64); p.changes != nil && z.Frozen && pause > z.Session.Tolerates {
+		p = z.longerSession(pause).withProbe("session", p)
+	}
+	if z.Frozen { // the restarts are part of the pauses' harm
+		p.Faults = []answer.Fault{answer.Pause}
+	}
+	return p
+}
+
+// probeCheck returns the way in which a kind of fault fails a fleet's liveness probe.
+func probeCheck(f *scenario.Fleet, kind answer.Fault) liveness.Check {
+	switch kind {
+	case answer.Pause:
+		return liveness.InPause(f)
+	case answer.Stall, answer.SlowBatch, answer.SlowCallback, answer.ListenerError:
+		return liveness.InBatch(f)
+	}
+	return liveness.Check{}
+}
