@@ -76,11 +76,12 @@ var arrows = map[string][]string{
 	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
 
 	"incident/logs": {"internal/progress", "internal/snapshot", "incident/logs/internal/...", "sim/trace", "sim/wire"},
-	"incident":      {"internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
+	"incident":      {"internal/faultdetail", "internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
 	"internal/clientlib":         {"incident/logs"},
 	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/rounded", "sim/metrics", "sim/trace"},
+	"internal/faultdetail":       {},
 	"internal/bounded":           {},
 	"internal/progress":          {},
 	"internal/rounded":           {},
@@ -106,9 +107,9 @@ var arrows = map[string][]string{
 	"clientconfig": {"internal/project", "internal/sourcecode", "internal/textfmt", "sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
 
-	"reproduce": {"clientconfig", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"clientconfig", "internal/faultdetail", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
-	"internal/conclusion": {"incident", "internal/answer", "reproduce"},
+	"internal/conclusion": {"incident", "internal/faultdetail", "internal/answer", "reproduce"},
 
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 

@@ -5,11 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/faultdetail"
 	"simulate/sim/wire"
 )
-
-// detailLoop marks the evictions of a consumer that keeps restarting.
-const detailLoop = DetailNotReplaced + 1
 
 // longestLoopStep is the longest time between two evictions in a crash loop. Kubernetes backs off for up to 5 minutes.
 const longestLoopStep = 10 * time.Minute
@@ -73,6 +71,6 @@ func concludeLoop(loop []*Fault, restart Fault) {
 	evidence += ". The consumer" + keeps + " restarting without LeaveGroup."
 	kinds := slices.DeleteFunc(slices.Clone(restart.Kinds), func(k FaultKind) bool { return k == FaultCrash })
 	for _, f := range loop {
-		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = detailLoop, evidence, kinds, restart.Also, false
+		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = faultdetail.Loop, evidence, kinds, restart.Also, false
 	}
 }

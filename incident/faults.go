@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/wire"
 )
 
@@ -94,8 +95,10 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "deployment with new instance IDs"
 	case k == FaultDeployment && d == DetailStays:
 		return "shutdown without LeaveGroup"
-	case k == FaultRestart && d == detailLoop:
+	case k == FaultRestart && d == faultdetail.Loop:
 		return "crash loop"
+	case k == FaultDeployment && d == faultdetail.Loop:
+		return "repeated restarts of one consumer"
 	case d == DetailUnsubscribed:
 		return "unsubscribe() call"
 	case d == DetailCommit:

@@ -325,8 +325,14 @@ func sign[N float64 | time.Duration](difference, tolerance N) int {
 // BestFix returns the index of the best fix under one hypothesis, by its index in Current, or -1 if none helps.
 func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{}, -1
+	var evictions float64
+	if hypothesis < len(r.Current) { // no fix was tested otherwise
+		evictions = r.Current[hypothesis].HealthyEvictions
+	}
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
+		// A fix that leaves every eviction only softens the incident.
+		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= evictions
 		if (f.Effect == Helps || f.Effect == TradeOff) && !f.misplaced(f.Outcomes[0]) && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}

@@ -24,6 +24,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	meter "simulate/internal/progress"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -257,6 +258,12 @@ func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduc
 	}
 	if sizeChange.Evidence != "" && len(r.Causes) > 0 {
 		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
+	} else if len(r.Causes) == 1 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment}) && o.Assume == "" {
+		if text, restarts := diagnosis.BeyondDeployment(g); restarts {
+			r.Causes[0].Evidence, r.Causes[0].Detail = text, faultdetail.Loop
+		} else if text != "" {
+			r.Causes[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}
+		}
 	}
 	if len(s.story.faults) == 0 {
 		cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause

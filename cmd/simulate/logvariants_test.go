@@ -122,6 +122,25 @@ count = 4
 				"count = 4", "count = 1", 1),
 			grep("(?i)leave|empty"), "analyze", `^INCONCLUSIVE: app had rebalances that the log does not cover completely`,
 		},
+		{
+			"a deployment that waits when the log ends",
+			event(`do = "stall", who = "app-1", for = "8m" }, { at = "3m", do = "rollout", who = "app", kind = "statefulset"`) +
+				"pod.kind = \"statefulset\"\nboot = \"15s\"",
+			func(log string) string { return afterStartup(until("00:05", otherLine)(log)) },
+			"reproduce", `Cause The group is still in PreparingRebalance`,
+		},
+		{
+			"repeated leaves without a reason may be evictions", `topic = [{ name = "t", partitions = 12, rate = "5/s", backlog = 6000 }]
+[[fleet]]
+name = "app"
+client = "kafka-python"
+topics = ["t"]
+count = 4
+per-record = "400ms"
+start.every = "300ms"
+config = { "max.poll.interval.ms" = 120000, "auto.offset.reset" = "earliest", "enable.auto.commit" = false }`,
+			grep(""), "analyze", `0-2\d healthy evictions`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,

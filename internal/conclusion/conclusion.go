@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
 
@@ -148,6 +149,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "The runs differ from the log, and test only a less likely cause. " + giveSettings
 	case len(r.Fixes) > 0:
 		return ""
+	case only(incident.FaultDeployment) && hasDetail(r, faultdetail.Loop):
+		return "No consumer setting helps. Instead, " + answer.Clause(clientOf(r), answer.FindRestarts) + "."
 	case only(incident.FaultDeployment):
 		return "A planned restart" + ifUnplanned
 	case only(incident.FaultCoordinator), firstCauseDecided(r) && headlineFault(r) == incident.FaultCoordinator:
@@ -201,11 +204,10 @@ func caveat(current, fixed reproduce.Outcome) string {
 
 // premise says what a fix needs that the logs do not show, or returns "".
 func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
-	mayBeLoop := len(r.Causes) > 0 && r.Causes[0].Detail != incident.NoDetail && !hasDetail(r, incident.DetailStays)
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeLoop:
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, faultdetail.Loop):
 		return "not if killed"
 	}
 	return ""

@@ -111,6 +111,19 @@ func EndsInJoinPhase(g *incident.Group) bool {
 	return !g.ClientView && g.State == incident.PreparingRebalance
 }
 
+// BeyondDeployment describes what a deployment does not explain in a group whose only faults are shutdowns: a rebalance
+// that does not end, or a consumer that keeps restarting. It returns "" if there is nothing.
+func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
+	d := diagnose(g, incident.Options{})
+	switch lead, client := &d.findings[0], d.onlyLeaver(); {
+	case lead.Verdict == finding.Stuck && EndsInJoinPhase(g):
+		return "The group " + lead.Summary + ". A member is slow or has crashed: add the later lines.", false
+	case lead.Verdict == finding.Frequent && client != "":
+		return "Only " + client + " left, so this is no deployment.", true
+	}
+	return "", false
+}
+
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
 func SizeChange(g *incident.Group) (string, incident.FaultDetail) {
 	switch d := newDiagnoser(g, incident.Options{}); {

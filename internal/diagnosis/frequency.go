@@ -70,6 +70,9 @@ func (d *diagnoser) frequent() findings {
 	e := d.trigger()
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " Only " + client + " left, so this is no deployment."
+		if len(e.Candidates) == 0 {
+			e.Fixes = d.client.fixes(answer.FindRestarts)
+		}
 	}
 	return foundAt(at, finding.Frequent, summary, e)
 }

@@ -307,6 +307,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
 	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
+		if isFrequent(headline) { // each leave without a reason may be a poll timeout
+			first.MaybeHealthy += len(d.leaves) - len(d.stops)
+		}
 	}
 }
 
