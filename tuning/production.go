@@ -13,6 +13,7 @@ import (
 	"simulate/internal/runner"
 	"simulate/internal/safety"
 	"simulate/internal/verdict"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
 
@@ -157,6 +158,11 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 		if m.to.rejected = o.reason; o.reason != "" && o.guess == nil {
 			continue
 		}
+		if s.faults.NeedsOverlap(ctx, from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario, s.group()) {
+			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
+				" gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)")
+			continue
+		}
 		if o.guess == nil && robust {
 			var worth bool
 			if m.gain, worth = s.confirmedGain(ctx, from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario); worth {
@@ -235,7 +241,11 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, x.Repeated.Seconds())); n < c.MaxPollRecords/2 {
 		add(k.records, fewerRecords(max(n, 1) + 1)[0])
 	}
-	add(k.assignor, remedy.Cooperative)
+	// If the script switches the assignor itself, starting with the new one would only hide the cost of that switch.
+	switches := func(p *consumers.Plan) bool { return !slices.Equal(p.Config.Assignors, c.Assignors) }
+	if !slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Plan != nil && remedy.Affects(&e, f) && switches(e.Plan) }) {
+		add(k.assignor, remedy.Cooperative)
+	}
 	// A script without a harmful fault lacks the crashes in which static membership pays off.
 	if harmless := !safety.HasRates(of) && s.cause == nil; !f.Static || !harmless {
 		add(k.static, strconv.FormatBool(!f.Static))

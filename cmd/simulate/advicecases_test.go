@@ -31,9 +31,12 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
   { at = "30s", members = 7 }, { at = "2m", members = 4 }, { at = "210s", members = 7 }, { at = "5m", members = 4 },
   { at = "390s", members = 7 }, { at = "8m", members = 4 },
 ] }`
-		probed    = "client = \"kafka-python\"\nboot = \"8s\"\npod.liveness = {}"
-		longPause = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
-		kip848    = `config.group.protocol = "consumer"` + "\n"
+		probed        = "client = \"kafka-python\"\nboot = \"8s\"\npod.liveness = {}"
+		statefulSet   = "pod.kind = \"statefulset\"\nboot = \"15s\""
+		hangInRollout = `{ at = "1m", do = "stall", who = "app-1", for = "7m" }, { at = "2m", do = "rollout", who = "app", kind = "statefulset" }`
+		oneFreezes    = `{ at = "1m", do = "pause", who = "app-2", for = "38s", every = "3m", times = 3 }`
+		longPause     = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
+		kip848        = `config.group.protocol = "consumer"` + "\n"
 	)
 	for _, c := range testenv.Sample([]struct{ name, fleet, events, command, want string }{
 		{
@@ -81,6 +84,24 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"a longer session needs a longer probe", probed, longPause, "run", `failureThreshold too.*session.timeout.ms=1m30s.*liveness.failures=9`},
 		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 0 errors`},
 		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
+		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold of 6`},
+		{"one pod that keeps closing", "pod.liveness = {}", oneFreezes, "reproduce", `^REPRODUCED: repeated restarts.*Only app-2 left.*Instead, find what keeps restarting`},
+		{"one pod that keeps closing, in analyze", "pod.liveness = {}", oneFreezes, "analyze", `no deployment.*Fix Find what keeps restarting[^.]*\. Next`},
+		{
+			"a probe that ends a stall", `pod = { grace = "5s", liveness.poll-within = "30s" }`, `{ at = "2m", do = "stall", who = "app-2", for = "100s" }`,
+			"run", `Fix Find what blocks.*only if the stall is slow work`,
+		},
+		{"evicting a hung consumer is a trade-off", statefulSet, hangInRollout, "run", `max.poll.interval.ms=1m [\d. ]+trade-off`},
+		{"a gain that needs two events to overlap", statefulSet, hangInRollout, "tune", `^KEEP THE CURRENT SETTINGS`},
+		{
+			"tune does not recommend the switch that fails", oneAssignor + "\npod = {}\nboot = \"20s\"",
+			`{ at = "2m", do = "rollout", who = "app", kind = "deployment", config.partition.assignment.strategy = "cooperative-sticky" }`,
+			"tune", `^CONSUMERS FAIL.*no change is recommended.*Keep one assignor`,
+		},
+		{
+			"a fix that ends the evictions comes first", `client = "sarama"`, `{ at = "1m", do = "pause", who = "app-2", for = "14s", every = "2m", times = 4 }`,
+			"reproduce", `A\) longer session timeout.*pause: [^:]* or A \(trade-off\)`,
+		},
 		{"a probe that ends short pauses", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "run", `failureThreshold 6 .*helps Try A`},
 		{"a pause of minutes should fail over", "", `{ at = "2m", do = "pause", who = "app-1", for = "4m" }`, "run", `Fix Shorten the pauses \([^)]*\)\. Without`},
 		{"a pause of minutes should fail over, in lint", "", `{ at = "2m", do = "pause", who = "app-1", for = "4m" }`, "lint", `would delay every failover`},

@@ -48,8 +48,8 @@ func (c Case) Fixes() []FixID {
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
-		add(true, TolerantProbe)
 		add(c.Hung, RemoveStall)
+		add(true, TolerantProbe)
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:

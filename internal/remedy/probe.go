@@ -55,6 +55,9 @@ func (z *sizer) tolerantProbe() Proposal {
 	if pause := longestBelow(z.freezes, math.MaxInt64); p.changes != nil && z.Frozen && pause > z.Session.Tolerates {
 		p = z.longerSession(pause).withProbe("session", p)
 	}
+	if z.Hung {
+		p.Cost = "Relax the probe only if the stall is slow work: a hung pod then restarts later."
+	}
 	if z.Frozen { // the restarts are part of the pauses' harm
 		p.Faults = []answer.Fault{answer.Pause}
 	}

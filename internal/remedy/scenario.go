@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/lint"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -110,6 +111,9 @@ func Lint(s *scenario.Scenario) []lint.Finding {
 // Warning words a finding for a recommendation. If the request timeout is too long, it gives the value that fits.
 func Warning(s *scenario.Scenario, f lint.Finding) string {
 	text := strings.TrimSuffix(f.Text, ".") + "."
+	if _, threshold, found := strings.Cut(f.Set, liveness.ThresholdSuffix+"="); found {
+		text += " A failureThreshold of " + threshold + " outlasts it."
+	}
 	for i := range s.Fleets {
 		c := &s.Fleets[i].Plan.Config
 		request, fits := RequestTimeout(&s.Fleets[i], c.SessionTimeout, c.HeartbeatInterval)

@@ -79,6 +79,27 @@ func Shortens(before, after *scenario.Scenario) bool {
 	return false
 }
 
+// NeedsOverlap reports whether a change adds much downtime once a script's events happen one at a time. Its gain then
+// rests on a coincidence in that script.
+func (r *Runner) NeedsOverlap(ctx context.Context, before, after *scenario.Scenario, group string) bool {
+	if HasRates(before) || len(before.Events) < 2 {
+		return false
+	}
+	var added time.Duration
+	for i, e := range before.Events {
+		if !concerns(before, group, &e) {
+			continue
+		} else if !isDeployment(&e) && !isCrash(&e) && e.For.Quantile(0.5) == 0 || e.Plan != nil {
+			return false // it may depend on an earlier event, as a start does on a stop
+		}
+		was := r.Sample(ctx, alone(before, group, e), ScreeningRuns)
+		for run, will := range r.Sample(ctx, alone(after, group, after.Events[i]), len(was)) {
+			added += (will.Downtime - was[run].Downtime) / ScreeningRuns
+		}
+	}
+	return added/time.Duration(Partitions(before, group)) > ForFullStop
+}
+
 // ScreeningRuns is how many runs of each fault give a first estimate of a change.
 const ScreeningRuns = 4
 

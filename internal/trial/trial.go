@@ -113,6 +113,9 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		}
 	}
 	r.Effect = combined(r.Effect, b.judge(before, after))
+	if r.Effect == answer.Harmful && b.endsHang(p, before, after) {
+		r.Effect = answer.TradeOff
+	}
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
 	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
@@ -124,6 +127,14 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 
 func (b *Bench) judge(before, after []impact.Impact) answer.Effect {
 	return impact.Judge(before, after, b.Group.Partitions)
+}
+
+// endsHang reports whether a shorter poll interval saves downtime by evicting a stalled member, and does no other harm.
+// That eviction counts as a healthy one, but it is what the interval is for.
+func (b *Bench) endsHang(p *remedy.Proposal, before, after []impact.Impact) bool {
+	trend := func(m impact.Measure) int { return impact.Trend(before, after, m) }
+	return p.ID == answer.LowerPoll && slices.Equal(p.Faults, []answer.Fault{answer.Stall}) &&
+		trend(impact.Downtime(b.Group.Partitions)) < 0 && max(trend(impact.Failures), trend(impact.Stalls)) <= 0
 }
 
 // combined returns the effect over all runs, unless that would contradict the run that the report shows.
@@ -220,6 +231,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return []string{"Consumers fail with " + r.Fatal + "."}
 	case r.Effect == answer.Unreliable:
 		return []string{"The effect does not repeat with other seeds and timing."}
+	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
+		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && r.Shown != nil && r.Downtime <= before[0].Downtime:
 		return append(notes, "Fewer evictions, but with other seeds and timing it adds downtime.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions):
@@ -228,6 +241,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return append(notes, "Fewer rebalances, but partitions wait longer for their member.")
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Stalls) > 0:
 		return []string{"The group does not recover by the end of the run."}
+	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime < before[0].Downtime && r.HealthyEvictions > before[0].HealthyEvictions:
+		return []string{"Less downtime, but it evicts more healthy consumers."}
 	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime <= before[0].Downtime && r.HealthyEvictions <= before[0].HealthyEvictions:
 		return []string{"It adds lag, or with other seeds and timing it adds downtime or evictions."}
 	}
