@@ -35,6 +35,8 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		statefulSet   = "pod.kind = \"statefulset\"\nboot = \"15s\""
 		hangInRollout = `{ at = "1m", do = "stall", who = "app-1", for = "7m" }, { at = "2m", do = "rollout", who = "app", kind = "statefulset" }`
 		oneFreezes    = `{ at = "1m", do = "pause", who = "app-2", for = "38s", every = "3m", times = 3 }`
+		slowBoot      = `boot = { min = "35s", max = "55s" }` + "\n" + `pod = { readiness = "none", liveness.initial-delay = "20s" }`
+		lateRollout   = `{ at = "5m", do = "rollout", who = "app", kind = "deployment" }`
 		longPause     = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
 		kip848        = `config.group.protocol = "consumer"` + "\n"
 	)
@@ -85,6 +87,14 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 0 errors`},
 		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
 		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold of 6`},
+		{"an early probe ranks by its harm", kip848 + slowBoot, lateRollout, "run", `^DOWNTIME.*during boot.*Fix [^.]*add a readiness probe`},
+		{"a consumer group that was empty", kip848 + slowBoot, lateRollout, "analyze", `^INCONCLUSIVE: app had no members for`},
+		{
+			"removing a fault comes before a faster restore",
+			"client = \"streams\"\nboot = \"20s\"\nconfig = { restore-time = \"60s\", persistent-state = false }\npod.liveness.initial-delay = \"40s\"",
+			`{ at = "3m", do = "pause", who = "app-2", for = "38s" }`, "run", `Fix [^.]*(liveness probe|pauses).*A\) liveness failureThreshold.*Try A`,
+		},
+		{"new partitions", "config.auto.offset.reset = \"earliest\"", `{ at = "1m", do = "partitions", topic = "t", count = 12 }`, "run", `metadata.max.age.ms=30s [\d. ]+helps`},
 		{"one pod that keeps closing", "pod.liveness = {}", oneFreezes, "reproduce", `^REPRODUCED: repeated restarts.*Only app-2 left.*Instead, find what keeps restarting`},
 		{"one pod that keeps closing, in analyze", "pod.liveness = {}", oneFreezes, "analyze", `no deployment.*Fix Find what keeps restarting[^.]*\. Next`},
 		{

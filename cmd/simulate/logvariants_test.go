@@ -141,6 +141,20 @@ start.every = "300ms"
 config = { "max.poll.interval.ms" = 120000, "auto.offset.reset" = "earliest", "enable.auto.commit" = false }`,
 			grep(""), "analyze", `0-2\d healthy evictions`,
 		},
+		{
+			"one member starts two second rounds in a deployment", `topic = [{ name = "clicks", partitions = 32, rate = "2000/s" }]
+event = [{ at = "6m", do = "rollout", who = "clicks", kind = "deployment" }]
+[[fleet]]
+name = "clicks"
+client = "franz-go"
+topics = ["clicks"]
+count = 8
+start.every = "200ms"
+boot = "2s"
+per-record = "1ms"
+pod.liveness = {}`,
+			grep(""), "analyze", `^NO PROBLEM FOUND.*looks like a deployment`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,

@@ -108,7 +108,8 @@ func (d *diagnoser) idle() bool {
 func endsEmpty(g *incident.Group) bool {
 	for _, s := range slices.Backward(g.Spans) {
 		if s.State != incident.Unknown && s.State != incident.Elsewhere {
-			return s.State == incident.Empty || s.State == incident.Dead
+			refilled := g.Consumer && g.Members > 0 // joins to a consumer group leave its state unknown
+			return (s.State == incident.Empty || s.State == incident.Dead) && !refilled
 		}
 	}
 	return false

@@ -193,9 +193,11 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		}
 	}
 	changes = max(changes, d.laterJoins()) // a join during a rebalance starts none, but still moves partitions
+	loggedSecond := len(slices.DeleteFunc(slices.Clone(d.Rebalances), func(r incident.Rebalance) bool { return !secondRound(r) }))
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
-		secondRounds := c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= changes
+		mayBeSecond := c.Kind == incident.MetadataChanges && c.Possible || c.Kind == incident.LeaderLoop && c.Rebalances <= loggedSecond
+		secondRounds := mayBeSecond && c.Rebalances <= changes
 		moves := c.Kind == incident.CoordinatorMoved && besideMoves
 		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds && !moves
 	})

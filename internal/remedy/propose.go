@@ -100,6 +100,9 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 			p.Undecided = p.Cost
 		}
 		return p
+	case answer.RefreshMetadata:
+		const maxAge = 30 * time.Second
+		return when(c.MetadataMaxAge > maxAge, setting("metadata.max.age.ms", Span(maxAge)))
 	case answer.ManualCommit:
 		return setting("enable.auto.commit", "false")
 	case answer.Static:

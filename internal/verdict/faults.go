@@ -70,7 +70,11 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
-	f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
+	if slices.Contains(own, answer.PersistState) && !fault.Kind.Planned() && fault.Kind != answer.Crash {
+		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
+	} else {
+		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
+	}
 	return f
 }
 

@@ -78,17 +78,26 @@ func found(candidates ...*answer.Finding) (all []answer.Finding) {
 
 func (g *group) answer(alerted bool) answer.Group {
 	// These conditions keep the group from working whatever its faults cost.
-	findings, overloaded := found(g.earlyProbe(), g.neverFormed()), g.overloaded()
+	findings, overloaded, probe := found(g.neverFormed()), g.overloaded(), g.earlyProbe()
+	if probe != nil && (probe.Level == answer.Bad || len(findings) > 0) {
+		findings, probe = append(found(probe), findings...), nil
+	}
 	if !g.has(metrics.ViciousCircle) { // a loop commits nothing, which is worse and has a fix of its own
 		findings, overloaded = append(findings, found(overloaded)...), nil
 	}
 	var byHarm []answer.Finding
 	var worst answer.Level
 	for _, fault := range g.faults {
-		if f := g.harmOf(fault); f != nil {
+		f := g.harmOf(fault)
+		if probe != nil && f != nil && fault.Kind == answer.LivenessProbe && fault.Worst().Detail == "" {
+			probe.Level, probe.Blame.Members = max(probe.Level, f.Level), f.Blame.Members
+			f, probe = probe, nil // a probe that kills only some pods ranks by its harm
+		}
+		if f != nil {
 			byHarm, worst = append(byHarm, *f), max(worst, f.Level)
 		}
 	}
+	byHarm = append(byHarm, found(probe)...)
 	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
 	slices.SortStableFunc(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
