@@ -155,6 +155,11 @@ per-record = "1ms"
 pod.liveness = {}`,
 			grep(""), "analyze", `^NO PROBLEM FOUND.*looks like a deployment`,
 		},
+		{
+			"kafka-go rejoins at each new coordinator", event(`do = "move-coordinator", group = "app" },
+{ at = "3m", do = "move-coordinator", group = "app" }, { at = "4m", do = "scale", who = "app", to = 5`) + `client = "kafka-go"`,
+			grep("Preparing to rebalance"), "analyze", `^INCONCLUSIVE: app got a new coordinator`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 func (d *diagnoser) coordinatorLost() findings {
@@ -37,6 +38,22 @@ func (d *diagnoser) coordinatorLost() findings {
 		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// rejoinsAtNewBroker counts the rebalances that a member started without a reason, as the first on another broker. Some
+// libraries always rejoin when their coordinator moves, and a filtered log lacks the move.
+func (d *diagnoser) rejoinsAtNewBroker() (n int) {
+	if !omitsEnds(d.Group) {
+		return 0
+	}
+	for i := 1; i < len(d.Rebalances); i++ {
+		r, previous := &d.Rebalances[i], d.Rebalances[i-1].Broker
+		rejoined := (r.Reason == trace.LeaderRejoined || r.Reason == trace.MemberRejoined) && r.ClientReason == ""
+		if rejoined && r.Broker != previous && min(r.Broker, previous) != logs.Unknown {
+			n++
+		}
+	}
+	return n
 }
 
 // unharmedByMoves reports whether a broker's log shows that the group kept its members and settled whenever it was loaded.

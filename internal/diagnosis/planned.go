@@ -193,6 +193,9 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		}
 	}
 	changes = max(changes, d.laterJoins()) // a join during a rebalance starts none, but still moves partitions
+	if besideMoves {
+		changes += d.rejoinsAtNewBroker()
+	}
 	loggedSecond := len(slices.DeleteFunc(slices.Clone(d.Rebalances), func(r incident.Rebalance) bool { return !secondRound(r) }))
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
