@@ -22,6 +22,7 @@ import (
 	"simulate/clientconfig"
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
@@ -117,6 +118,9 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
+		}
+		if diagnosis.ClosesConsumers(g) {
+			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.CloseOnExit) })
 		}
 	}
 	d := chosen.best.draft

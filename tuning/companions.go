@@ -7,13 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
 
 // knobs holds the index of each default parameter, or -1 if the group lacks it.
-type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe int }
+type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe, leave int }
 
 func knobsOf(params []Param, poll string) knobs {
 	index := func(suffix string) int {
@@ -22,7 +23,7 @@ func knobsOf(params []Param, poll string) knobs {
 	return knobs{
 		session: index(remedy.SessionKey), heartbeat: index(remedy.HeartbeatKey), poll: index(poll), assignor: index(remedy.AssignorKey),
 		static: index(".static"), records: index(remedy.RecordsKey), request: index(remedy.RequestKey),
-		probe: index(liveness.ThresholdSuffix),
+		probe: index(liveness.ThresholdSuffix), leave: index("close"),
 	}
 }
 
@@ -42,10 +43,8 @@ func (s *Search) withCompanions(at Point) Point {
 		return at
 	}
 	p, k, base := slices.Clone(at), &s.knobs, s.Study.Base.Scenario
-	for _, companion := range []int{k.request, k.probe} {
-		if companion >= 0 {
-			p[companion] = ""
-		}
+	if k.request >= 0 {
+		p[k.request] = ""
 	}
 	changed := false
 	for i, value := range p {
@@ -81,4 +80,21 @@ func (s *Search) withCompanions(at Point) Point {
 		p[k.probe] = strconv.Itoa(threshold)
 	}
 	return p
+}
+
+// withTolerantProbe returns the current settings with a liveness probe that outlasts the pauses which the session timeout
+// tolerates. Any other change would only soften the restarts.
+func (s *Search) withTolerantProbe() *candidate {
+	if s.knobs.probe < 0 || s.cause == nil || s.cause.Blame.Fault != answer.LivenessProbe && s.cause.Blame.Fault != answer.Pause {
+		return s.present
+	}
+	base, threshold := s.Study.Base.Scenario, 0
+	for _, f := range remedy.Fleets(base, s.group()) {
+		x := remedy.Expose(base, f, remedy.Usual)
+		threshold = max(threshold, x.ProbeThreshold(f, x.Session.Tolerates, 0))
+	}
+	if threshold == 0 {
+		return s.present
+	}
+	return cmp.Or(s.step(s.present, s.knobs.probe, strconv.Itoa(threshold)).to, s.present)
 }

@@ -20,7 +20,7 @@ const longestForBatch = 5 * time.Minute
 
 // cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
 func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
-	c := s.present
+	c := s.withTolerantProbe()
 	for i := range s.checks(c) {
 		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil || !s.fails(ctx, c, i) {
 			continue
@@ -83,7 +83,8 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 // the other checks are for ordinary trouble that a timeout has to tolerate, except during a crash loop.
 func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	now := from.cell.Loaded.Scenario
-	if s.cause != nil && s.cause.Blame.Fault == answer.CrashLoop { // the group would pay for the cure in every crash
+	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
+	if loops { // the group would pay for the cure in every crash
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
@@ -98,7 +99,8 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 		}
 		return all
 	}
-	return impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group())) == answer.Harmful
+	effect := impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group()))
+	return effect == answer.Harmful || loops && effect == answer.TradeOff
 }
 
 // toleratesLongerStall reports whether a change raises a timeout that removes a stalled member.

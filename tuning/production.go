@@ -246,6 +246,7 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	if !slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Plan != nil && remedy.Affects(&e, f) && switches(e.Plan) }) {
 		add(k.assignor, remedy.Cooperative)
 	}
+	add(k.leave, "true")
 	// A script without a harmful fault lacks the crashes in which static membership pays off.
 	if harmless := !safety.HasRates(of) && s.cause == nil; !f.Static || !harmless {
 		add(k.static, strconv.FormatBool(!f.Static))
@@ -375,6 +376,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		a.Separable = s.separable(ctx, a.Daily.Current)
 		s.assessCures(ctx, a)
 		a.Cause = s.cause
+		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
 }
 

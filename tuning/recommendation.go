@@ -67,7 +67,7 @@ func (s *Search) describeAdvice(best *candidate) {
 			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
 				"If you have none, use simulate sweep --param group.remote.assignor=range,uniform")
 		}
-		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic {
+		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic && !s.searches(key) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
 		}
 	}
@@ -156,6 +156,10 @@ func (s *Search) describeAdvice(best *candidate) {
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
+}
+
+func (s *Search) searches(key string) bool {
+	return slices.ContainsFunc(s.Study.Params, func(p Param) bool { return p.Key == key })
 }
 
 // describeUndecided names the searched timeouts for which the scenario has only one side of the trade-off.

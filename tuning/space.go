@@ -55,12 +55,13 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 		goal.Minimise = &scenario.Metric{Text: q.String(), Query: q, Type: metrics.PartitionSeconds}
 	}
 	if s.automatic {
+		s.planned = goal.Minimise.Query.Name == "downtime" && len(goal.SubjectTo) == 0
 		s.Study.Params = s.defaultParams()
 		if len(s.Study.Params) == 0 {
 			return 0, fmt.Errorf("%s: group %s has no fleet to tune; name a fleet's group in --minimise", s.Study.Base.Name, s.group())
 		}
 		s.knobs = knobsOf(s.Study.Params, remedy.Profile(remedy.Fleets(base, s.group())[0]).RebalanceTimeoutKey())
-		if s.planned = goal.Minimise.Query.Name == "downtime" && len(goal.SubjectTo) == 0; !s.planned {
+		if !s.planned {
 			s.Points, err = Grid(s.Study.Params)
 		}
 		return events, err
@@ -100,7 +101,7 @@ func (s *Search) defaultParams() []Param {
 	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
 	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
 	records, request := Param{Key: remedy.RecordsKey}, Param{Key: remedy.RequestKey}
-	var probe Param
+	var probe, leave Param
 	var sessions, polls []time.Duration
 	var batchSizes []string
 	cooperative, eager := true, false
@@ -130,6 +131,9 @@ func (s *Search) defaultParams() []Param {
 		}
 		if x.ProbeThreshold(f, math.MaxInt64, math.MaxInt64) > 0 {
 			probe.Paths = append(probe.Paths, liveness.ThresholdKey(f))
+		}
+		if key := remedy.LeaveKey(f); key != "" && !f.Static {
+			leave.Key, leave.Paths = key, append(leave.Paths, remedy.Path(f, key))
 		}
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
 			s.report.Untested = appendNew(s.report.Untested, obstacle)
@@ -163,6 +167,9 @@ func (s *Search) defaultParams() []Param {
 	}
 	if request.Paths != nil && session.Paths != nil { // withCompanions sets it
 		params = append(params, withCurrent(base, request))
+	}
+	if leave.Paths != nil && s.planned {
+		params = append(params, withCurrent(base, leave, "false", "true"))
 	}
 	if probe.Paths != nil { // likewise
 		probe.Key = probe.Paths[0]

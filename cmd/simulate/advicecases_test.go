@@ -37,6 +37,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		oneFreezes    = `{ at = "1m", do = "pause", who = "app-2", for = "38s", every = "3m", times = 3 }`
 		slowBoot      = `boot = { min = "35s", max = "55s" }` + "\n" + `pod = { readiness = "none", liveness.initial-delay = "20s" }`
 		lateRollout   = `{ at = "5m", do = "rollout", who = "app", kind = "deployment" }`
+		loopAndPause  = `{ at = "1m", do = "kill", who = "app-2", every = "90s", times = 3 }, { at = "7m", do = "pause", who = "app-4", for = "55s" }`
 		longPause     = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
 		kip848        = `config.group.protocol = "consumer"` + "\n"
 	)
@@ -86,7 +87,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{"a longer session needs a longer probe", probed, longPause, "run", `failureThreshold too.*session.timeout.ms=1m30s.*liveness.failures=9`},
 		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 0 errors`},
 		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
-		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold of 6`},
+		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold: 6`},
 		{"an early probe ranks by its harm", kip848 + slowBoot, lateRollout, "run", `^DOWNTIME.*during boot.*Fix [^.]*add a readiness probe`},
 		{"a consumer group that was empty", kip848 + slowBoot, lateRollout, "analyze", `^INCONCLUSIVE: app had no members for`},
 		{
@@ -95,6 +96,24 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "3m", do = "pause", who = "app-2", for = "38s" }`, "run", `Fix [^.]*(liveness probe|pauses).*A\) liveness failureThreshold.*Try A`,
 		},
 		{"new partitions", "config.auto.offset.reset = \"earliest\"", `{ at = "1m", do = "partitions", topic = "t", count = 12 }`, "run", `metadata.max.age.ms=30s [\d. ]+helps`},
+		{
+			"the probe is relaxed before static membership goes",
+			"static = true\nboot = \"70s\"\n" + `pod = { kind = "statefulset", startup.failures = 18, liveness.period = "3s" }`,
+			`{ at = "3m", do = "pause", who = "app-2", for = "15s" }`, "tune", `day\)\. Set in the container's livenessProbe: failureThreshold: 9 Current`,
+		},
+		{
+			"a grace period does not help a static member",
+			"client = \"librdkafka\"\nstatic = true\nboot = \"5s\"\npod = {}\n" +
+				`config = { session.timeout.ms = 180000, partition.assignment.strategy = "cooperative-sticky" }`,
+			strings.Replace(rollout, "2m", "1m", 1), "run", `Fix Use a StatefulSet.*dynamic membership [\d. ]+helps`,
+		},
+		{"a crash loop pays for no longer session", kip848 + "pod = {}", loopAndPause, "tune", `^HEALTHY CONSUMERS EVICTED.*Cause Crash`},
+		{"a pause rules out a shorter session", kip848 + "pod = {}", loopAndPause, "run", `Fix Find why the process died \([^)]*\)\. (Option|Without|--verbose)`},
+		{"tune lets Streams leave on close", "client = \"streams\"\npod = {}", rollout, "tune", `^RECOMMENDED.*LEAVE_GROUP`},
+		{
+			"an application that closes its other consumers", "client = \"spring\"\nconfig.concurrency = 2\npod.liveness.poll-within = \"30s\"",
+			`{ at = "2m", do = "stall", who = "app-3", for = "4m" }`, "reproduce", `current [\d. ]+A\) (static|cooperative|shorter)`,
+		},
 		{"one pod that keeps closing", "pod.liveness = {}", oneFreezes, "reproduce", `^REPRODUCED: repeated restarts.*Only app-2 left.*Instead, find what keeps restarting`},
 		{"one pod that keeps closing, in analyze", "pod.liveness = {}", oneFreezes, "analyze", `no deployment.*Fix Find what keeps restarting[^.]*\. Next`},
 		{
@@ -207,7 +226,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"the liveness probe limits a pause", `pod.liveness = { period = "5s", failures = 3 }`,
-			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `pause takes 25s, but the liveness probe of app can restart the pod after 11s`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `^RECOMMENDED: fewer restarts by the liveness probe.*failureThreshold: 9.*11s \(probe\)`,
 		},
 		{
 			"tune drops the long session timeout with the instance IDs", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,

@@ -124,6 +124,13 @@ func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
 	return "", false
 }
 
+// ClosesConsumers reports whether the worst fault is an exit without LeaveGroup, while other members did leave. The
+// application then closes its consumers already.
+func ClosesConsumers(g *incident.Group) bool {
+	d := newDiagnoser(g, incident.Options{})
+	return len(d.faults) > 0 && slices.Equal(d.faults[0][0].Kinds, kinds{incident.FaultRestart}) && d.othersLeft(&d.faults[0][0])
+}
+
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
 func SizeChange(g *incident.Group) (string, incident.FaultDetail) {
 	switch d := newDiagnoser(g, incident.Options{}); {

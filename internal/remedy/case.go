@@ -102,10 +102,14 @@ func (x Subject) Case() answer.Case {
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
 			fault.Kind == answer.Pause && fault.Longest() >= answer.HangingPause
-		c.ShortSession = f.Plan.Config.SessionTimeout <= shortestSession
+		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
+		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses)
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
+		// More time to close gains nothing if the member keeps its place anyway.
+		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
+		c.GraceExpired = c.GraceExpired && !keepsPlace
 	}
 	return c
 }

@@ -24,6 +24,7 @@ type Assessment struct {
 	Incurable  []string // faults that do so with every reasonable setting
 	Fatal      string   // the first fatal error in those faults; "" if they only evict
 	OnlyErrors bool     // the first of Cured causes fatal errors, and no evictions
+	Relaxed    bool     // the chosen liveness probe outlasts faults in which the current one restarts the pod
 	Costly     bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
 	Separable  *Option  // a recommended change with a harder rollout, and what the others save without it
 	Doubt      *Doubt   // the first eviction that only a guess causes
@@ -37,7 +38,7 @@ func (a *Assessment) IsMinor() bool {
 		return false
 	}
 	saved := a.Daily.Current - a.Daily.Chosen
-	return len(a.Cured)+len(a.Incurable) == 0 && saved > 0 && saved < ForNewCode
+	return len(a.Cured)+len(a.Incurable) == 0 && !a.Relaxed && saved > 0 && saved < ForNewCode
 }
 
 // Daily is the expected downtime per partition a day.

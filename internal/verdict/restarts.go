@@ -102,6 +102,8 @@ func (g *group) staleMember(fault *harm.Fault) string {
 		return "A Deployment gives each new pod a new group.instance.id; a StatefulSet keeps the ID."
 	case c.Static:
 		return "A static member keeps its place when it closes."
+	case c.Autoscaled:
+		return "They exited without leaving the group."
 	}
 	return "It exited without leaving the group."
 }

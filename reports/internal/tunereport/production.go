@@ -29,6 +29,8 @@ func productionGain(a *safety.Assessment) string {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions")
+	} else if a.Relaxed {
+		parts = append(parts, "fewer restarts by the liveness probe")
 	}
 	// The search varies the timing, so it can find evictions that the report of run does not have.
 	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
