@@ -209,7 +209,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 	f.Notes = append(f.Notes, r.Rollout...)
 	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
-		f.Notes = slices.Insert(f.Notes, 0, "It needs a session timeout of at least "+remedy.Span(session)+"; keep yours if it is longer.")
+		f.Notes = slices.Insert(f.Notes, 0, "It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+
+			remedy.Span(session)+"; keep yours if it is longer.")
 	}
 	if f.minor {
 		f.Notes = slices.Insert(f.Notes, 0, "This addresses one of the lesser faults, not the first cause.")

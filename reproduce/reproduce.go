@@ -119,8 +119,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
-		if diagnosis.ClosesConsumers(g) {
-			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.CloseOnExit) })
+		if diagnosis.ClosesConsumers(g) { // the process hung or was killed, so the fixes for a routine restart miss the cause
+			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.CloseOnExit) || f.ID == string(answer.Static) })
 		}
 	}
 	d := chosen.best.draft

@@ -160,6 +160,10 @@ pod.liveness = {}`,
 { at = "3m", do = "move-coordinator", group = "app" }, { at = "4m", do = "scale", who = "app", to = 5`) + `client = "kafka-go"`,
 			grep("Preparing to rebalance"), "analyze", `^INCONCLUSIVE: app got a new coordinator`,
 		},
+		{
+			"a fix that leaves most evictions does not decide the cause", strings.Replace(renamed, "280000", "180000", 1) + "\nclient = \"librdkafka\"",
+			phasesOnly, "reproduce", `The logs cannot decide`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,

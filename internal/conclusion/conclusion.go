@@ -196,7 +196,7 @@ func caveat(current, fixed reproduce.Outcome) string {
 	switch {
 	case fixed.Effect != reproduce.Helps:
 		return "trade-off"
-	case fixed.HealthyEvictions >= max(1, current.HealthyEvictions):
+	case fixed.HealthyEvictions >= 1 && 2*fixed.HealthyEvictions > current.HealthyEvictions:
 		return "evictions remain"
 	}
 	return ""

@@ -94,7 +94,9 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		b.Runs++
 		r.Shown, r.Impact = &run, impact.Of(&run, b.Group.Name, b.Startup)
 		before, after = []impact.Impact{impact.Of(b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
-		if r.Effect = b.judge(before, after); r.Effect == answer.NoGain || p.Removal {
+		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
+		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1
+		if r.Effect = b.judge(before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			return r, nil
 		}
 	}
@@ -196,7 +198,11 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
 	rated, needs := safety.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
-	for _, m := range []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Stuck, impact.Rebalances} {
+	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Stuck}
+	if hidesLoop := r.ID == answer.Static && slices.Contains(r.Faults, answer.CrashLoop); !hidesLoop {
+		harms = append(harms, impact.Rebalances)
+	}
+	for _, m := range harms {
 		if impact.Trend(baseline, r.Jittered, m) < 0 {
 			return answer.Helps, ""
 		}
