@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 	"strings"
 
 	"simulate/incident/logs"
@@ -44,6 +45,10 @@ func (c *classifier) evicted(f *Fault, i int) {
 		}
 	case c.justLoaded(f) && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
+	case c.justLoaded(f) && c.leftBeforeLoad():
+		f.Also = []FaultKind{FaultDeployment}
+		f.conclude("Other members left just before the coordinator moved, so it may have shut down when no broker could take its "+
+			"LeaveGroup.", FaultCrash, FaultNetwork)
 	case c.justLoaded(f):
 		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)
 	case f.Symptom == SymptomNotRejoined && f.heartbeating(said):
@@ -56,6 +61,13 @@ func (c *classifier) evicted(f *Fault, i int) {
 	default:
 		c.unwitnessed(f, i)
 	}
+}
+
+// leftBeforeLoad reports whether a member sent LeaveGroup within a minute before the latest load, as in a deployment.
+func (c *classifier) leftBeforeLoad() bool {
+	return slices.ContainsFunc(c.clues[:c.loaded], func(e clue) bool {
+		return e.kind == logs.MemberLeft && !e.slowPoll && elapsed(e.at, c.clues[c.loaded].at) < time.Minute
+	})
 }
 
 // logEnded explains the eviction of a member whose log ends before it. Only a long silence rules out a pause.

@@ -164,6 +164,11 @@ pod.liveness = {}`,
 			"a fix that leaves most evictions does not decide the cause", strings.Replace(renamed, "280000", "180000", 1) + "\nclient = \"librdkafka\"",
 			phasesOnly, "reproduce", `The logs cannot decide`,
 		},
+		{
+			"a broker crashes during a deployment", "kafka = \"3\"\n" + event(`do = "rollout", who = "app", kind = "deployment" },
+{ at = "128s", do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "90s"`) + "client = \"sarama\"\nboot = \"2s\"\npod = {}",
+			grep(""), "analyze", `may have shut down when no broker.*deployment or shutdown`,
+		},
 		{"a loop of poll timeouts", backlog, afterStartup, "reproduce", `each batch take 5m50s`},
 		{
 			"a rejoin after a load", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "1m"`) + `client = "sarama"`,
