@@ -2,8 +2,8 @@ package incident
 
 import (
 	"slices"
-	"time"
 	"strings"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
