@@ -63,7 +63,7 @@ var arrows = map[string][]string{
 	"internal/textfmt":                {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
 	"reports/internal/tunereport":     renderer("internal/rounded", "internal/safety", "tuning"),
-	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/phrase", "internal/remedy", "internal/runner", "internal/textfmt", "sim/..."},
+	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/liveness", "internal/phrase", "internal/remedy", "internal/runner", "internal/textfmt", "sim/..."},
 
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},

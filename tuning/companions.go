@@ -54,7 +54,6 @@ func (s *Search) withCompanions(at Point) Point {
 		d, _ := scenario.ParseDuration(p[param])
 		return cmp.Or(d, current)
 	}
-	threshold := 0
 	for _, current := range remedy.Fleets(base, s.group()) {
 		f := *current
 		f.Plan.Config.HeartbeatInterval = valueOf(k.heartbeat, f.Plan.Config.HeartbeatInterval)
@@ -64,35 +63,44 @@ func (s *Search) withCompanions(at Point) Point {
 				p[i] = c.Value
 			}
 		}
-		if k.probe < 0 {
-			continue
-		}
-		x := remedy.Expose(base, current, remedy.Usual)
-		raised := func(param int, from time.Duration) time.Duration { // 0 if the timeout does not grow
-			if d := valueOf(param, from); d > from {
-				return d
-			}
-			return 0
-		}
-		threshold = max(threshold, x.ProbeThreshold(current, raised(k.session, x.Session.Value), raised(k.poll, x.Poll.Value)))
 	}
+	raised := func(param int, t remedy.Timer) time.Duration { // 0 if the timeout does not grow
+		if d := valueOf(param, t.Value); d > t.Value {
+			return d
+		}
+		return 0
+	}
+	threshold := s.probeThreshold(func(x *remedy.Exposure) (session, poll time.Duration) {
+		return raised(k.session, x.Session), raised(k.poll, x.Poll)
+	})
 	if threshold > 0 {
 		p[k.probe] = strconv.Itoa(threshold)
 	}
 	return p
 }
 
+// probeThreshold returns the failureThreshold that outlasts each fleet's faults below two limits, or 0 if the current
+// one does.
+func (s *Search) probeThreshold(limits func(*remedy.Exposure) (session, poll time.Duration)) (threshold int) {
+	if s.knobs.probe < 0 {
+		return 0
+	}
+	base := s.Study.Base.Scenario
+	for _, f := range remedy.Fleets(base, s.group()) {
+		x := remedy.Expose(base, f, remedy.Usual)
+		session, poll := limits(&x)
+		threshold = max(threshold, x.ProbeThreshold(f, session, poll))
+	}
+	return threshold
+}
+
 // withTolerantProbe returns the current settings with a liveness probe that outlasts the pauses which the session timeout
 // tolerates. Any other change would only soften the restarts.
 func (s *Search) withTolerantProbe() *candidate {
-	if s.knobs.probe < 0 || s.cause == nil || s.cause.Blame.Fault != answer.LivenessProbe && s.cause.Blame.Fault != answer.Pause {
+	if s.cause == nil || s.cause.Blame.Fault != answer.LivenessProbe && s.cause.Blame.Fault != answer.Pause {
 		return s.present
 	}
-	base, threshold := s.Study.Base.Scenario, 0
-	for _, f := range remedy.Fleets(base, s.group()) {
-		x := remedy.Expose(base, f, remedy.Usual)
-		threshold = max(threshold, x.ProbeThreshold(f, x.Session.Tolerates, 0))
-	}
+	threshold := s.probeThreshold(func(x *remedy.Exposure) (session, poll time.Duration) { return x.Session.Tolerates, 0 })
 	if threshold == 0 {
 		return s.present
 	}

@@ -171,7 +171,7 @@ func (s *Search) defaultParams() []Param {
 	if leave.Paths != nil && s.planned {
 		params = append(params, withCurrent(base, leave, "false", "true"))
 	}
-	if probe.Paths != nil { // likewise
+	if probe.Paths != nil { // withCompanions and withTolerantProbe set it
 		probe.Key = probe.Paths[0]
 		params = append(params, withCurrent(base, probe))
 	}

@@ -119,7 +119,7 @@ func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
 	case lead.Verdict == finding.Stuck && EndsInJoinPhase(g):
 		return "The group " + lead.Summary + ". A member is slow or has crashed: add the later lines.", false
 	case lead.Verdict == finding.Frequent && client != "":
-		return "Only " + client + " left, so this is no deployment.", true
+		return noDeployment(client), true
 	}
 	return "", false
 }
@@ -128,7 +128,7 @@ func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
 // application then closes its consumers already.
 func ClosesConsumers(g *incident.Group) bool {
 	d := newDiagnoser(g, incident.Options{})
-	return len(d.faults) > 0 && slices.Equal(d.faults[0][0].Kinds, kinds{incident.FaultRestart}) && d.othersLeft(&d.faults[0][0])
+	return len(d.faults) > 0 && d.failedToLeave(&d.faults[0][0])
 }
 
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.

@@ -91,6 +91,11 @@ func (d *diagnoser) othersLeft(f *incident.Fault) bool {
 	})
 }
 
+// failedToLeave reports whether a fault is certainly a restart without LeaveGroup, although other members left.
+func (d *diagnoser) failedToLeave(f *incident.Fault) bool {
+	return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && d.othersLeft(f)
+}
+
 // replacementEvicted reports whether, among the faults like one, a member's replacement was soon evicted too.
 func (d *diagnoser) replacementEvicted(f *incident.Fault) bool {
 	rank := d.rank(f)

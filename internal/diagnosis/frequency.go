@@ -69,12 +69,16 @@ func (d *diagnoser) frequent() findings {
 	}
 	e := d.trigger()
 	if client := d.onlyLeaver(); client != "" {
-		e.Cause += " Only " + client + " left, so this is no deployment."
+		e.Cause += " " + noDeployment(client)
 		if len(e.Candidates) == 0 {
 			e.Fixes = d.client.fixes(answer.FindRestarts)
 		}
 	}
 	return foundAt(at, finding.Frequent, summary, e)
+}
+
+func noDeployment(onlyLeaver string) string {
+	return "Only " + onlyLeaver + " left, so this is no deployment."
 }
 
 // onlyLeaver returns the client ID behind all of three or more leaves, if other members have other IDs.

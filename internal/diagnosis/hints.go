@@ -15,7 +15,7 @@ const staticExpiry = "A static member also expires if it stops polling, shuts do
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
 func (d *diagnoser) hint(f *incident.Fault) string {
 	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
-	if slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && f.Detail == incident.NoDetail && d.othersLeft(f) {
+	if f.Detail == incident.NoDetail && d.failedToLeave(f) {
 		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
 	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {

@@ -26,7 +26,7 @@ func tunedFixes(from, to *scenario.Fleet) []tunedFix {
 		{answer.FewerRecords, will.MaxPollRecords < was.MaxPollRecords},
 		{answer.Cooperative, assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors)},
 		{answer.Static, to.Static && !from.Static},
-		{answer.LeaveOnClose, from.Plan.Client != "" && LeaveKey(from) != "" && LeaveKey(to) == ""},
+		{answer.LeaveOnClose, LeaveKey(from) != "" && LeaveKey(to) == ""},
 		{answer.Dynamic, from.Static && !to.Static},
 	}
 }

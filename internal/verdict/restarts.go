@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/liveness"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
@@ -25,7 +26,7 @@ func (g *group) earlyProbe() *answer.Finding {
 		if fleet.Pod.Startup != nil {
 			probe, l, fix = "startup probe", fleet.Pod.Startup, answer.LongerStartupProbe
 		}
-		earliest := l.InitialDelay + time.Duration(l.Failures-1)*l.Period
+		earliest := liveness.InBoot(l).Limit()
 		latest := earliest + l.Period // the first probe falls anywhere in one period
 		if boot.Quantile(0.5) <= earliest || g.report.At.SinceStart() < fleet.StartAt+latest {
 			continue
