@@ -3,7 +3,6 @@ package lint
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/internal/answer"
@@ -129,7 +128,7 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 // withProbe qualifies the advice to outlast a fault with a longer timeout, if the liveness probe would end the fault first.
 // The advice loses its --set, which alone would not keep the member.
 func (c cure) withProbe(check liveness.Check, fault time.Duration) cure {
-	if !check.Restarts(fault) || !strings.Contains(c.instead, "raise") {
+	if !check.Restarts(fault) {
 		return c
 	}
 	return cure{instead: fmt.Sprintf("%s. The liveness probe can restart the pod after %s, so a longer timeout also needs "+

@@ -129,11 +129,11 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 		less = s.advise(answer.RemoveStall)
 		fix.instead = less + "; raise " + maxPollInterval + " only if the stall is slow work"
 	}
+	fix = fix.onlyIf(harmless).withProbe(liveness.InBatch(s.fleet), need)
 	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
 		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
 	}
-	v.report(path, fix.onlyIf(harmless).withProbe(liveness.InBatch(s.fleet), need),
-		"%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
+	v.report(path, fix, "%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
 }
 
 // fullBatchAbovePollInterval reports consumers that do not get through max.poll.records in time, once there is a backlog.

@@ -111,25 +111,23 @@ func sessionShorterThanOutage(v *view) {
 				enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
 			}
 			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
-			if !v.isolated(e) && fix.set != "" {
+			switch probe := liveness.InPause(f.Fleet); {
+			case cut && f.Plan.Client == "kafka-go":
+				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
+			case cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval):
+				fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}
+			case !cut && e.For.Quantile(0.5) >= answer.HangingPause:
+				fix = cure{instead: "shorten the pause: a session timeout that outlasts it would delay every failover"}
+			case !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval: // a paused consumer does not poll either
+				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
+				fix = fix.withProbe(probe, rare(e.For))
+			case !v.isolated(e) && fix.set != "":
 				fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
 					"so compare with simulate run"}
-			}
-			fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough))
-			if !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval { // a paused consumer does not poll either
-				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
-			}
-			if !cut {
-				fix = fix.withProbe(liveness.InPause(f.Fleet), rare(e.For))
-			}
-			if !cut && e.For.Quantile(0.5) >= answer.HangingPause {
-				fix = cure{instead: "shorten the pause: a session timeout that outlasts it would delay every failover"}
-			}
-			if cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval) {
-				fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}
-			}
-			if cut && f.Plan.Client == "kafka-go" {
-				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
+			default:
+				if fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough)); !cut {
+					fix = fix.withProbe(probe, rare(e.For))
+				}
 			}
 			v.report(eventKey(i, "for"), fix,
 				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. %s",

@@ -52,10 +52,11 @@ func (l losses) finding(v finding.Verdict, e finding.Explanation) findings {
 		which = " that stopped polling,"
 	}
 	ids := slices.Compact(slices.Sorted(slices.Values(l.clientIDs)))
+	f := finding.Finding{Verdict: v, Summary: "lost a member" + which + " " + metrics.Times(l.count), At: l.last, Explanation: e, CountsLost: true}
 	if n := max(1, l.count); n == 1 || len(ids) == n && ids[0] != "" {
-		return foundAt(l.last, v, "lost "+metrics.Plural(n, "member")+strings.TrimSuffix(which, ","), e)
+		f.Summary = "lost " + metrics.Plural(n, "member") + strings.TrimSuffix(which, ",")
 	}
-	return foundAt(l.last, v, "lost a member"+which+" "+metrics.Times(l.count), e)
+	return findings{f}
 }
 
 func (d *diagnoser) lostMembers() int { return d.evictions.count + d.pollTimeouts.count }
@@ -179,9 +180,7 @@ func limitHeadline(all []finding.Incident) {
 	lostMembers := func(in finding.Incident) bool {
 		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
 	}
-	f := &all[0].Findings[0]
-	countsLost := (f.Verdict == finding.Eviction || f.Verdict == finding.PollTimeout) && strings.HasPrefix(f.Summary, "lost ")
-	if countsLost && slices.ContainsFunc(all[1:], lostMembers) {
+	if f := &all[0].Findings[0]; f.CountsLost && slices.ContainsFunc(all[1:], lostMembers) {
 		f.Summary += " in one incident"
 	}
 }

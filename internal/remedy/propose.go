@@ -48,11 +48,17 @@ func Propose(subjects ...Subject) []Proposal {
 		z := sizer{Subject: x, Case: x.Case(), fleet: f, Exposure: Expose(x.Scenario, f, Usual)}
 		for _, id := range z.Candidates() {
 			p := z.propose(id)
-			if p.changes == nil || len(p.Changes(x.Scenario, x.Group.Name)) == 0 {
+			if p.changes == nil {
+				continue
+			}
+			changes := p.Changes(x.Scenario, x.Group.Name)
+			if len(changes) == 0 {
 				continue
 			}
 			p.ID, p.Faults = id, append([]answer.Fault{x.Fault.Kind}, p.Faults...)
-			i := slices.IndexFunc(all, func(other Proposal) bool { return other.ID == id || other.Title == p.Title })
+			i := slices.IndexFunc(all, func(other Proposal) bool {
+				return other.ID == id || other.Removal == p.Removal && slices.Equal(other.Changes(x.Scenario, x.Group.Name), changes)
+			})
 			if i < 0 {
 				all = append(all, p)
 				continue

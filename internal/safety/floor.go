@@ -2,6 +2,7 @@ package safety
 
 import (
 	"context"
+	"slices"
 
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -10,6 +11,13 @@ import (
 
 // ProbeRuns is how many jittered runs a group has to survive to pass a short fault.
 const ProbeRuns = 24
+
+const brokerCrash, brokerRestart = "a crash of the coordinator's broker", "a restart of the coordinator's broker"
+
+// OfBrokers reports whether all of some named faults are the floor's failovers of the coordinator.
+func OfBrokers(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return name != brokerCrash && name != brokerRestart })
+}
 
 // Floor returns the ordinary trouble that any group meets in production, whatever its scenario holds.
 func Floor(s *scenario.Scenario, group string) (faults []Fault) {
@@ -22,9 +30,9 @@ func Floor(s *scenario.Scenario, group string) (faults []Fault) {
 	}
 	if floor.BrokerRestart > 0 {
 		restart := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(floor.BrokerRestart)}
-		faults = append(faults, probe(s, group, "a crash of the coordinator's broker", restart))
+		faults = append(faults, probe(s, group, brokerCrash, restart))
 		restart.Graceful = true
-		faults = append(faults, probe(s, group, "a restart of the coordinator's broker", restart))
+		faults = append(faults, probe(s, group, brokerRestart, restart))
 	}
 	return faults
 }

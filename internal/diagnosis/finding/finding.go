@@ -118,7 +118,8 @@ type Finding struct {
 	At      logs.Instant // when the wait began, or the last member was lost; logs.NoTime
 	Explanation
 
-	Inferred bool // the verdict rests on commit times, and no log confirms it
+	CountsLost bool // the summary counts the members that this incident lost
+	Inferred   bool // the verdict rests on commit times, and no log confirms it
 }
 
 // Label returns the label of the verdict, qualified if that is inferred.

@@ -135,7 +135,7 @@ func htmlOptions(o *options) []htmlOption {
 		for j := 1; j < len(row); j++ {
 			rows[i].Cells.Add(strings.ReplaceAll(o.Table.Head[j], "\n", " "), row[j])
 		}
-		if letter := string(rune('A' + i - 1)); strings.HasPrefix(o.Try, "Try "+letter) {
+		if i > 0 && i == o.Best {
 			rows[i].Class = "best"
 		} else if o.Harmful[i] {
 			rows[i].Class = "fail"

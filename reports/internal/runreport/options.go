@@ -16,6 +16,7 @@ import (
 type options struct {
 	Table   textfmt.Table // no rows if nothing was simulated
 	Harmful []bool        // one for each row
+	Best    int           // the row to try; 0 is the current settings, and stands for none
 	Notes   []string
 	Try     string   // "Try A: "; empty if no option helps
 	Command []string // the parts of the command, quoted for a shell
@@ -92,6 +93,9 @@ func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Gr
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
 	}
 	label := letter + ") "
+	if try {
+		o.Best = len(o.Table.Rows) - 1
+	}
 	switch {
 	case try && o.inNext && len(notes)+len(option.Rollout) == 0:
 		label, notes = "Try "+letter+": ", []string{option.Name + "."}

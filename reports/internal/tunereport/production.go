@@ -68,7 +68,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 			harm = "fatal errors (" + a.Fatal + ")"
 		} else if a.Costly {
 			why = " A longer timeout would, but rebalances would then wait for it."
-		} else if !slices.ContainsFunc(a.Incurable, func(fault string) bool { return !strings.HasSuffix(fault, "coordinator's broker") }) {
+		} else if safety.OfBrokers(a.Incurable) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
 		}
 		unsafe = append(unsafe, "No tested setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
