@@ -192,12 +192,12 @@ func storeSentence(e evidence) string {
 	return text
 }
 
-const selfFencing = "A consumer can fence itself if its requests arrive late after a network fault"
+const selfFencing = "Requests that arrive late after a network fault can cause that without a duplicate"
 
 func duplicateSentence(e evidence) string {
 	id := "group.instance.id" + instances(e.causes.fencedIDs)
 	if e.causes.maybeSelfFenced() {
-		return "a member was fenced right after a request from an evicted member with the same " + id + ". " + selfFencing
+		return "a member was fenced after a late request from a former member with the same " + id + ". " + selfFencing
 	}
 	if !e.refusedInstance(e.out) {
 		return "a member was fenced because another consumer joined with the same " + id + "; logged " + metrics.Times(e.most())

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/sim/trace"
 )
 
 // The rules in this file say what a log leaves open because of where it begins or ends.
@@ -49,6 +51,29 @@ func (c *classifier) noteOpenJoin(all []Fault) {
 		case f.blocked > LateJoin && f.At > c.clues[c.preparing].at:
 			f.Evidence += " The rebalance did not end then. Unless the log is cut or filtered there, another member has not " +
 				"rejoined: take thread dumps of the others first."
+		}
+	}
+}
+
+// noteHiddenEvictions adds the causes of an eviction to the candidates of a long wait, if a filter has removed all evictions
+// from the log. The removal of a stale member ends a join phase just as a late rejoin does.
+func (c *classifier) noteHiddenEvictions(all []Fault, hasAssignments bool) {
+	has := func(is func(clue) bool) bool { return slices.ContainsFunc(c.clues, is) }
+	newInstance := has(func(e clue) bool { return e.reason == trace.MemberJoined && e.name != "" && e.generation > 0 })
+	onlyPhases := !has(func(e clue) bool { return !ofKind(logs.Preparing, logs.Completing, logs.EmptyGroup)(e) })
+	filtered := c.filtered || onlyPhases && (!hasAssignments || newInstance)
+	if !filtered || len(c.clients) > 0 || has(ofKind(logs.MemberFailed)) {
+		return
+	}
+	stale := FaultRestart
+	if newInstance {
+		stale = FaultDeployment
+	}
+	for i := range all {
+		if f := &all[i]; f.Symptom == SymptomLateJoin && f.Detail == NoDetail && len(f.Kinds) > 1 && !f.ordinaryWait() {
+			f.Detail, f.Also = faultdetail.Filtered, []FaultKind{stale, FaultNetwork}
+			f.Kinds = []FaultKind{FaultSlow, FaultCrash, FaultPause}
+			f.Evidence += " The log seems filtered, so it does not show whether an eviction ended the wait."
 		}
 	}
 }

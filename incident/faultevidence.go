@@ -211,9 +211,10 @@ func (g *group) faults(f *Fold) []Fault {
 	noteCrashLoops(all)
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
-	c.noteLongWaits(all)
+	c.noteHangs(all)
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)
+	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {
@@ -236,7 +237,7 @@ func (g *group) faults(f *Fold) []Fault {
 	for i := range all {
 		all[i].notePause(clients)
 		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {
-			f.Evidence = f.subject() + " was fenced right after a request with its evicted member ID."
+			f.Evidence = f.subject() + " was fenced after a late request with its former member ID."
 			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)
 		}
 		if !all[i].UsesConsumerProtocol() {

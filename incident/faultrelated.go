@@ -84,6 +84,7 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 			kinds = []FaultKind{FaultSlow, FaultRestart, FaultPause}
 		}
 		f.conclude("Several consumers have that client ID, so the log does not show whether this one restarted or returned.", kinds...)
+		f.Handler = kinds[0] != FaultSlow && c.unknownLibrary(f)
 	}
 }
 
@@ -137,29 +138,6 @@ func noteFailedWrites(all []Fault, latest *outage) {
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."
 			}
-		}
-	}
-}
-
-// noteLongWaits doubts a restart if a rebalance had waited for the member much longer than a session lasts. A member that
-// has rejoined does not expire during the wait, so this one may have been hung before it was stopped.
-func (c *classifier) noteLongWaits(all []Fault) {
-	for i := range all {
-		f := &all[i]
-		restarted := f.Symptom == SymptomExpired && f.Kinds[0] == FaultRestart && (f.Detail == NoDetail || f.Detail == DetailStays)
-		if !restarted || f.blocked <= 2*defaultSession || c.static(f.Member) || len(c.clients) > 0 {
-			continue
-		}
-		joined, replaced := c.added[f.Successor]
-		replacedLate := replaced && elapsed(f.At.Add(-f.blocked), c.clues[joined].at) > defaultSession
-		shorterSession := slices.ContainsFunc(all, func(o Fault) bool {
-			silent := elapsed(o.Since, o.At)
-			return o.Symptom == SymptomExpired && silent > 0 && 2*silent < f.blocked
-		})
-		if replacedLate || !replaced && shorterSession {
-			f.Detail, f.Also = NoDetail, nil
-			f.Evidence = f.subject() + " was replaced and expired, after a rebalance had waited " + roughly(f.blocked) + " for it."
-			f.conclude("Unless its session timeout is that long, it was hung or busy before it stopped.", FaultSlow, FaultRestart)
 		}
 	}
 }

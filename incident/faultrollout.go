@@ -55,7 +55,7 @@ func (c *classifier) noteRollouts(members int) {
 		for _, f := range stops {
 			f.Evidence = fmt.Sprintf("%d members expired one after another while as many new ones joined.", len(stops))
 			f.conclude("This looks like a deployment whose consumers stop without LeaveGroup.", FaultRestart)
-			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork}
+			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
 		}
 	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {

@@ -91,9 +91,9 @@ func (d FaultDetail) Title(k FaultKind) string {
 	switch {
 	case k == FaultDeployment && d == DetailRetired:
 		return "scale-down or shutdown"
-	case k == FaultDeployment && d == DetailRenamed:
+	case k == FaultDeployment && (d == DetailRenamed || d == faultdetail.Filtered):
 		return "deployment with new instance IDs"
-	case k == FaultDeployment && d == DetailStays:
+	case k == FaultDeployment && d == DetailStays, k == FaultRestart && d == faultdetail.Filtered:
 		return "shutdown without LeaveGroup"
 	case k == FaultRestart && d == faultdetail.Loop:
 		return "crash loop"

@@ -55,7 +55,8 @@ type process struct {
 	former  wire.MemberID // of a static member: the last ID that was replaced or removed
 	removed bool          // that ID was removed, so its successor displaced no running process
 
-	delayedAt logs.Instant // when a request with a removed ID last arrived; 0
+	replacedAt logs.Instant // when a new member ID last displaced the former one; 0
+	delayedAt  logs.Instant // when a request with a removed ID last arrived; 0
 }
 
 // knowsMember reports whether a record names a current member, or the former ID of a static one.
@@ -79,10 +80,14 @@ func withoutMemberID(e *logs.Event) bool {
 }
 
 // followsDelayedRequest reports whether a fencing may be the result of delayed requests. If a JoinGroup is among them, it
-// replaces the member with which the same process has rejoined.
+// replaces the member with which the same process has rejoined. A duplicate that is running is fenced at its next heartbeat.
 func (f *fleet) followsDelayedRequest(e *logs.Event) bool {
 	p := f.byName[string(e.Instance)]
-	return p != nil && p.delayedAt != 0 && e.At.Sub(p.delayedAt) <= defaultSession
+	if p == nil {
+		return false
+	}
+	silentSinceReplaced := p.former == e.Member && !p.removed && p.replacedAt != 0 && elapsed(p.replacedAt, e.At) > 2*longWait
+	return silentSinceReplaced || p.delayedAt != 0 && e.At.Sub(p.delayedAt) <= defaultSession
 }
 
 // formerOwner returns the static instance whose former member ID a record names, or nil.
@@ -336,7 +341,7 @@ func (g *group) replaced(e *logs.Event, at logs.Instant) {
 	g.causes.tallies[Restarts].sign(e.Place)
 	if e.Instance != "" {
 		p := g.process(e.Other, e.Instance)
-		p.former, p.removed = e.Other, false
+		p.former, p.removed, p.replacedAt = e.Other, false, at
 		g.course.watch.flapped(string(e.Instance), at)
 	}
 	if e.Member != "" {

@@ -91,7 +91,23 @@ func (d *draft) placeEnd(l, next *life) {
 			a.at = max(a.at, s.at(l.active)+justTime)
 		}
 	}
+	if d.hangs(l) {
+		stall := d.faultAct(incident.FaultSlow, l.fault, l.process)
+		stall.at = s.beforePhase(max(s.before(l.until, logs.Preparing), 0))
+		stall.lasts, stall.guessed = max(a.at-stall.at, 0)+time.Second, true
+		a.note = "assumed: the hung process is killed"
+		d.add(stall)
+	}
 	d.add(a)
+}
+
+// beforePhase returns a time at which a member has to stall, so that it misses the join phase that an event begins.
+func (s *story) beforePhase(preparing int) time.Duration {
+	at := s.at(preparing) - longPoll
+	if assigned := s.before(preparing, logs.AssignmentReceived); assigned >= 0 && s.at(assigned) > at {
+		return (s.at(assigned) + s.at(preparing)) / 2
+	}
+	return at
 }
 
 // onset sets when a fault must have begun for the membership to end when it did.
@@ -210,10 +226,7 @@ func (d *draft) placeWait(i int) {
 	if fault == nil || fault.Member == "" {
 		a.note += "; the log does not name the member that rejoined late"
 	}
-	a.at, a.ends = s.at(from)-longPoll, end
-	if assigned := s.before(from, logs.AssignmentReceived); assigned >= 0 && s.at(assigned) > a.at {
-		a.at = (s.at(assigned) + s.at(from)) / 2
-	}
+	a.at, a.ends = s.beforePhase(from), end
 	if transient(kind) {
 		a.lasts = s.at(end) - a.at - justTime
 	}

@@ -129,6 +129,9 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}
+		if slices.ContainsFunc(drafts[0].story.lives, drafts[0].hangs) { // the kill only ends the hang
+			fix.minor = !slices.Contains(p.Faults, answer.SlowBatch)
+		}
 		for i, s := range subjects {
 			changes := p.Changes(s.Scenario, s.Group.Name)
 			r, err := s.Try(ctx, &p, changes)

@@ -8,6 +8,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/faultdetail"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
@@ -141,12 +142,19 @@ func (h hypothesis) kinds(ranked [][]incident.Fault) []incident.FaultKind {
 // fate returns the fault that ends a membership in this draft.
 func (d *draft) fate(l *life) incident.FaultKind {
 	switch {
+	case d.hangs(l):
+		return incident.FaultCrash
 	case l.fault != nil:
 		return d.choices.pick(l.fault)
 	case l.end == left || l.end == vanished || l.end == replaced:
 		return incident.FaultDeployment
 	}
 	return incident.FaultCrash
+}
+
+// hangs reports whether a member stops polling in this draft, and is killed while a rebalance waits for it.
+func (d *draft) hangs(l *life) bool {
+	return l.fault != nil && l.fault.Detail == faultdetail.Hung && d.choices.pick(l.fault) == incident.FaultSlow
 }
 
 // attachFaults links each membership to the fault that ended it.

@@ -28,10 +28,11 @@ func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 		return s.at(last) + time.Millisecond
 	}
 	// It rejoined but did not sync: the answer to that begins a session.
+	stoppedOnPurpose := d.fate(l) == incident.FaultDeployment || slices.ContainsFunc(s.lives, d.hangs)
 	switch prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l); {
 	case joined >= prepared-1:
 		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
-	case d.waitedFor(prepared) == last, d.fate(l) == incident.FaultDeployment && s.at(last)-s.at(prepared) > incident.LateJoin:
+	case d.waitedFor(prepared) == last, stoppedOnPurpose && s.at(last)-s.at(prepared) > incident.LateJoin:
 		return s.at(last) - time.Second/2 // while it waited for others
 	case d.leads(last) == l.process && s.neverAssigned(last):
 		d.add(act{

@@ -119,7 +119,9 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 		return 0
 	}
 	b.atMost(known)
-	b.atLeast(s.deaf(l) - heartbeat)
+	if !d.hangs(l) {
+		b.atLeast(s.deaf(l) - heartbeat)
+	}
 	switch facts := s.factsOf(l.process); {
 	case l.pending, d.fate(l) == incident.FaultCoordinator:
 		b.atLeast(known)

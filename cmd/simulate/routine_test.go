@@ -22,9 +22,12 @@ func routineScenario(seed uint64) (text, client string) {
 	size, head := 3+r.IntN(6), ""
 	static := r.IntN(6) == 0 && client != "kafka-go" && client != "kafkajs"
 	fleet := fleetOf(client, size, "2s", static)
+	migration := ""
 	switch modern := slices.Contains([]string{"java", "spring", "librdkafka", "franz-go"}, client); {
 	case modern && r.IntN(3) == 0:
 		fleet += "\nconfig.group.protocol = \"consumer\""
+	case modern && !static && seed%4 == 0:
+		migration = `, config = { "group.protocol" = "consumer" }`
 	case modern && r.IntN(3) == 0:
 		fleet += "\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
 	case r.IntN(3) == 0:
@@ -40,7 +43,7 @@ func routineScenario(seed uint64) (text, client string) {
 		event, takes := "", 10
 		switch kind := r.IntN(7); {
 		case kind < 2 && i < 2: // a third restart of one consumer is a loop
-			event, takes = deploy, 30*size
+			event, takes = deploy+migration, 30*size
 		case kind == 2 && i < 2:
 			event = fmt.Sprintf(`do = "restart", who = "any(app)", down = "%ds"`, 2+r.IntN(7))
 		case kind == 3:
@@ -95,7 +98,10 @@ func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 				continue
 			}
 			save(t, file+".log", kept)
-			if a := answerTo(t, file+".log"); a.Verdict != "no-problem-found" && a.Verdict != "inconclusive" {
+			a := answerTo(t, file+".log")
+			if a.Verdict == "no-problem-found" {
+				reproduceAdvisesNothing(t, seed, file+".log")
+			} else if a.Verdict != "inconclusive" {
 				alarms[filter]++
 				t.Logf("seed %d, lines with %q: %s", seed, filter, a.Summary)
 				if *answersDir != "" {
@@ -111,6 +117,17 @@ func TestAnswerCheckOfPlannedChanges(t *testing.T) {
 		if 2*n < count || float64(n-alarms[filter]) < answerFloor*float64(n) {
 			t.Errorf("fewer than %.0f%% raise no alarm, or too few are OK", 100*answerFloor)
 		}
+	}
+}
+
+var reproduceAdvice = regexp.MustCompile(`(?m)^(Try|Option) [A-Z]|Instead,|The logs cannot decide`)
+
+// Where analyze finds no problem, reproduce has nothing to repair.
+func reproduceAdvisesNothing(t *testing.T, seed uint64, log string) {
+	t.Helper()
+	page, err := simulate("reproduce", log, "--budget", "6", "-o", filepath.Join(t.TempDir(), "incident.toml"))
+	if page == "" || reproduceAdvice.MatchString(page) {
+		t.Errorf("seed %d: analyze finds no problem, but reproduce says (%v):\n%s", seed, err, page)
 	}
 }
 

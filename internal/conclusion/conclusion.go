@@ -19,8 +19,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
 	}
-	a.Unless = reservations(r)
 	if a.Untested != "" {
+		a.Unless = reservations(r, -1)
 		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))
 		}
@@ -34,10 +34,13 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	})
 	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
+	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
+	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
-	if best == reproduce.Helps && !leavesEvictions && !mayBeRenamed || fairTrade {
+	if best == reproduce.Helps && !leavesEvictions && !findFirst || fairTrade {
 		a.Try = 0
 	}
+	a.Unless = reservations(r, a.Try)
 	if a.Repair != "" { // the tested fixes are for a lesser fault
 		return a
 	}
@@ -54,13 +57,14 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
-// reservations names the causes for which the tested fixes do not apply, or returns "".
-func reservations(r *reproduce.Reproduction) string {
+// reservations names the causes for which the tested fixes do not apply, or returns "". try is the advised fix, or -1.
+func reservations(r *reproduce.Reproduction, try int) string {
 	var all []string
+	busy := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) })
 	if hasDetail(r, incident.DetailTopicChange) {
 		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
 			"processing. Instead, "+answer.Clause(clientOf(r), answer.SubscribeByName)+".")
-	} else if slowComesFirst(r) && slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) }) {
+	} else if busy >= 0 && (busy == try || slowComesFirst(r)) {
 		all = append(all, "The logs cannot tell a long batch from a blocked call: take a thread dump. "+
 			"Shorter batches do not help a blocked consumer.")
 	}
@@ -74,6 +78,13 @@ func reservations(r *reproduce.Reproduction) string {
 // assumesBusy reports whether a fix takes a gap between polls for a long batch, although it may be a blocked call.
 func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
 	return f.ID == string(answer.ShortenBatches) && r.Batch == 0
+}
+
+func firstDetail(r *reproduce.Reproduction) incident.FaultDetail {
+	if len(r.Causes) == 0 {
+		return incident.NoDetail
+	}
+	return r.Causes[0].Detail
 }
 
 // onlyRestarts reports whether graceful restarts evict no consumer. Fewer rebalances then do not pay for more downtime.
@@ -131,6 +142,8 @@ func untested(r *reproduce.Reproduction) string {
 	switch {
 	case r.Deserted:
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
+	case len(r.Current) == 0 && hasDetail(r, faultdetail.Filtered):
+		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
 	case r.Routine && only(incident.FaultCoordinator):
@@ -171,6 +184,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
 		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
+		} else if h.Fault == incident.FaultSlow && firstDetail(r) == faultdetail.Hung {
+			c.Signs = faultdetail.HungCheck
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 {
@@ -179,7 +194,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
 				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), answer.FindRestarts))
 			}
-			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow { // that fix is the repair
+			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
 				c.Repair = ""
 			}
 			if c.Best >= 0 && c.Caveat == "" {
@@ -223,19 +238,25 @@ var repairs = map[incident.FaultKind]answer.FixID{
 // repair returns what removes a fault as part of a sentence, or "".
 func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	id, known := repairs[fault]
-	if fault == incident.FaultDeployment && hasDetail(r, incident.DetailRenamed) {
+	filtered := hasDetail(r, faultdetail.Filtered)
+	if fault == incident.FaultDeployment && (hasDetail(r, incident.DetailRenamed) || filtered && r.Assumed == fault) {
 		id, known = answer.StableInstance, true
+	}
+	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
+		id, known = answer.UniqueInstance, true
 	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
 	staysOnClose := slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.LeaveOnClose) })
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
-	if fault == incident.FaultRestart && hasDetail(r, incident.DetailStays) {
+	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || filtered && r.Assumed == fault) {
 		id = answer.CloseOnExit
 	}
 	text := answer.Clause(clientOf(r), id)
-	if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
+	if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {
+		text = answer.Clause(clientOf(r), answer.RemoveStall)
+	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"

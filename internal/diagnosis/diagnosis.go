@@ -13,6 +13,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -72,6 +73,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag: these logs do not show whether its consumers keep up."
 	case omitsEnds(g):
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
+	case slices.ContainsFunc(worst.Group.Faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Filtered }):
+		return "Every line that names the group: this log lacks the evictions during rebalances."
 	case f.Verdict == finding.Inconclusive && EndsInJoinPhase(g):
 		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
@@ -101,9 +104,13 @@ func Blocker(g *incident.Group) *finding.Finding {
 	return nil
 }
 
-// Planned reports whether graceful deployments and scaling explain all rebalances of a group, at little cost.
+// Planned reports whether graceful changes explain all rebalances of a group, at little cost. That includes every group whose
+// faults are no problem for Diagnose.
 func Planned(g *incident.Group) bool {
-	return newDiagnoser(g, incident.Options{}).planned != nil && !omitsEnds(g) && !EndsInJoinPhase(g)
+	d := diagnose(g, incident.Options{})
+	lead := &d.findings[0]
+	harmless := lead.Verdict == finding.NoProblem && len(lead.Fixes) == 0 && len(g.Faults) > 0 && d.faults[0][0].Detail == incident.NoDetail
+	return harmless || d.planned != nil && !omitsEnds(g) && !EndsInJoinPhase(g)
 }
 
 // EndsInJoinPhase reports whether a broker's log ends while the group waits for members. The wait can be of any length.
@@ -281,8 +288,7 @@ func (d *diagnoser) stuck() findings {
 			Evidence: "The rebalance went on after the last eviction, so another member has not rejoined. The log does not name it.",
 		}
 	}
-	hungThenStopped := f != nil && slices.Equal(f.Kinds, kinds{incident.FaultSlow, incident.FaultRestart})
-	saysWhy := hungThenStopped || f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed)
+	saysWhy := f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed || f.Detail == faultdetail.Hung)
 	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy && !s.Open {
 		waited := *f
 		waited.Evidence += " The rebalance had to wait for it."

@@ -10,11 +10,12 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
 
-const slowCallback = "slow revoke callback"
+const slowCallback, hungTitle = "slow revoke callback", "slow processing, then a kill"
 
 func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
@@ -79,6 +80,10 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		switch {
 		case kind == incident.FaultRestart && f.Symptom == incident.SymptomExpired && f.Successor == "" && kind != f.Kinds[0]:
 			title, check = "shutdown without LeaveGroup", incident.FaultDeployment.Check()
+		case kind == incident.FaultRestart && detail == faultdetail.Filtered:
+			check = incident.FaultDeployment.Check()
+		case kind == incident.FaultSlow && d.mayHaveHung(f):
+			title, check, fixes = hungTitle, faultdetail.HungCheck, d.client.fixes(answer.RemoveStall)
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
 			check = "only with a session timeout above " + rounded.Duration(f.Until.Sub(f.At))
 		case kind == incident.FaultPause && f.Handler:
@@ -102,11 +107,18 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		offer(&e, slowCallback, "a thread dump or the client log shows it running", d.client.fixes(answer.ShortenCallback))
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
-	if d.lateJoinInBrokerLog(f) && detail == incident.NoDetail {
+	if d.lateJoinInBrokerLog(f) && (detail == incident.NoDetail || detail == faultdetail.Filtered) {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
+}
+
+// mayHaveHung reports whether slow processing can explain an expiry only together with a kill. The poll timeout of a dynamic
+// member makes it leave.
+func (d *diagnoser) mayHaveHung(f *incident.Fault) bool {
+	dynamicExpiry := f.Symptom == incident.SymptomExpired && !f.UsesConsumerProtocol() && !d.client.static
+	return f.Detail == faultdetail.Hung || dynamicExpiry && slices.Contains(f.Also, incident.FaultSlow)
 }
 
 // lateJoinInBrokerLog reports whether a classic group waited for a member, and no client log says why.

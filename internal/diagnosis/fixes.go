@@ -8,6 +8,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 )
 
 // fixes words the fixes of the catalogue that the client allows.
@@ -54,7 +55,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if f.Detail == incident.DetailStays {
 			return c.fixes(answer.CloseOnExit)
 		}
-		x.Fault, x.Renamed, x.Returned = answer.Deployment, f.Detail == incident.DetailRenamed, f.Detail != incident.DetailRetired
+		x.Fault, x.Returned = answer.Deployment, f.Detail != incident.DetailRetired
+		x.Renamed = f.Detail == incident.DetailRenamed || f.Detail == faultdetail.Filtered
 		x.Static = c.static || x.Renamed || !x.Returned
 		if !x.Returned { // the candidates' table shows only the first fix
 			first = append(first, answer.RemoveMember)

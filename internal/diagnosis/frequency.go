@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -33,7 +34,9 @@ func (d *diagnoser) dominantRebalances() findings {
 	if c == nil || c.Rebalances <= 2*(d.lostMembers()+1) || c.Kind == incident.CoordinatorMoved {
 		return nil
 	}
-	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Symptom <= incident.SymptomRemoved })
+	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
+		return f.Symptom <= incident.SymptomRemoved || f.Detail == faultdetail.Filtered
+	})
 	if lostMember && (isChange(c.Kind) && !d.restartLoop || isProbing(c)) {
 		return nil // neither a deployment nor the warm-up that follows outranks a lost member
 	}

@@ -12,6 +12,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -222,7 +223,9 @@ var changes = []string{
 }
 
 // shortTitles keeps a list of candidates from having an "or" within an "or".
-var shortTitles = strings.NewReplacer("pause or slow handler", incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown")
+var shortTitles = strings.NewReplacer(
+	"pause or slow handler", incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown", hungTitle, "hang",
+)
 
 // title names the cause of a finding. Findings with one title are one incident.
 func (d *diagnoser) title(f *finding.Finding) string {
@@ -344,7 +347,7 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
 	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
 	switch {
-	case mayBePollTimeout(f):
+	case mayBePollTimeout(f), f.Detail == faultdetail.Filtered:
 		in.MaybeHealthy++
 	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
 	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:

@@ -64,6 +64,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		return d.moved
 	}
 	e.Cause = "This looks like " + e.Cause + "."
+	if d.cause(incident.Migration) != nil {
+		e.Cause += " The log also shows a migration of the rebalance protocol."
+	}
 	if total > 0 {
 		e.Cause += fmt.Sprintf(" The rebalances took %s in total.", rounded.Duration(total))
 	}
@@ -202,7 +205,8 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		mayBeSecond := c.Kind == incident.MetadataChanges && c.Possible || c.Kind == incident.LeaderLoop && c.Rebalances <= loggedSecond
 		secondRounds := mayBeSecond && c.Rebalances <= changes
 		moves := c.Kind == incident.CoordinatorMoved && besideMoves
-		return c.NoLeave || !isChange(c.Kind) && c.Kind != incident.Startup && !secondRounds && !moves
+		planned := isChange(c.Kind) || c.Kind == incident.Startup || c.Kind == incident.Migration
+		return c.NoLeave || !planned && !secondRounds && !moves
 	})
 }
 

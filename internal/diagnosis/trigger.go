@@ -39,7 +39,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 			e.Cause += " Other members joined at about that time."
 		}
 		return d.undecided(e, stop.Kinds...)
-	case c.Kind == incident.NewMembers && omitsEnds(d.Group):
+	case c.Kind == incident.NewMembers && (omitsEnds(d.Group) || d.mayOmitAssignments()):
 		if client, n := d.rejoiner(); 2*n > c.Rebalances && n > 2 {
 			return d.rejoining(c, client, n)
 		}

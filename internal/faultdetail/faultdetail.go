@@ -4,3 +4,12 @@ package faultdetail
 
 // Loop marks the evictions or shutdowns of a consumer that keeps restarting.
 const Loop = 255
+
+// Filtered marks a wait in a log that omits evictions, so that one may have ended it.
+const Filtered = 254
+
+// Hung marks the expiry of a member that kept sending heartbeats without rejoining, and then stopped.
+const Hung = 253
+
+// HungCheck is what confirms such a hang. It can end before the client logs a poll timeout.
+const HungCheck = "exit code 137 at shutdown; a thread dump"

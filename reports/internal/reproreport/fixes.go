@@ -171,7 +171,7 @@ func (p *page) untestedFaults() (lines []string) {
 	}
 	var names []string
 	for _, k := range p.r.Causes[0].Untested {
-		names, lines = append(names, k.Title()), append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
+		names, lines = append(names, p.r.Causes[0].Detail.Title(k)), append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
 	}
 	if p.extras < 3 && names != nil {
 		return []string{"Not tested: " + strings.Join(names, ", ") + "."}
