@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
 	"internal/clientlib":         {"incident/logs"},
-	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/rounded", "sim/metrics", "sim/trace"},
+	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/faultdetail", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/faultdetail":       {},
 	"internal/bounded":           {},
 	"internal/progress":          {},

@@ -16,7 +16,8 @@ func (c *classifier) noteHangs(all []Fault) {
 		f := &all[i]
 		mayHaveExited := slices.Contains(f.Kinds, FaultCrash) || slices.Contains(f.Kinds, FaultRestart)
 		plain := (f.Detail == NoDetail || f.Detail == DetailStays) && !f.UsesConsumerProtocol() && !c.static(f.Member)
-		if !f.evicted() || !mayHaveExited || !plain {
+		committedUntilSilent := f.Inferred && f.Symptom == SymptomExpired
+		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent {
 			continue
 		}
 		othersLeft := slices.ContainsFunc(all, func(o Fault) bool {
@@ -25,7 +26,9 @@ func (c *classifier) noteHangs(all []Fault) {
 		waited := f.subject() + " expired after a rebalance had waited " + roughly(f.blocked) + " for it."
 		switch undecided := len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow); {
 		case f.Symptom == SymptomNotRejoined: // it was still sending heartbeats, unless its session timeout is the longer one
-			if undecided {
+			if undecided && f.Kinds[0] == FaultRestart { // its successor had joined, which stays the likeliest explanation
+				f.Also = append([]FaultKind{FaultSlow}, f.Also...)
+			} else if undecided {
 				f.Kinds, f.Also = []FaultKind{FaultSlow, f.Kinds[0], f.Kinds[1]}, slices.Concat(f.Kinds[2:], f.Also)
 			}
 		case c.outlastedSession(f, all):
