@@ -1,6 +1,8 @@
 package incident
 
 import (
+	"slices"
+
 	"simulate/incident/logs"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -59,7 +61,9 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 			m.beat, m.polled = at, at
 		} else {
 			g.noteSameID(e)
-			g.joins(e, at, trace.NewDynamic)
+			if m := g.joins(e, at, trace.NewDynamic); g.rejoinsAsClassic(e) {
+				m.Joined = logs.NoTime
+			}
 		}
 	case logs.EpochBumped:
 		if e.Generation <= 2 && e.Generation < g.epochs.epoch-1 {
@@ -86,6 +90,13 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		g.evicts(e.Member, max(e.Reason, trace.SessionExpired), e, at)
 		g.settle(at)
 	}
+}
+
+// rejoinsAsClassic reports whether a join comes from a classic member that is older than the log. Such a member joins again at
+// every epoch, and a new one is first issued its ID.
+func (g *group) rejoinsAsClassic(e *logs.Event) bool {
+	issued := slices.ContainsFunc(g.issued, func(m Member) bool { return m.ID == e.Member })
+	return e.Text == wire.ClassicProtocol && e.Instance == "" && e.Details == nil && !issued
 }
 
 // bumped takes an epoch, from the first record that names it.

@@ -106,6 +106,7 @@ func TestDisguisedFaults(t *testing.T) {
 	hang := rolloutOf("deployment") + eventAt("290s", "stall", `who = "app-1"`, `for = "9m"`)
 	migration := eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "30s"`, `config = { "group.protocol" = "consumer" }`) +
 		eventAt("12m", "broker-restart", `broker = "coordinator(app)"`, `down = "1m"`)
+	restart := eventAt("275s", "restart", `who = "app-1"`, `down = "3s"`)
 	cutOff := eventAt("341s", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`) +
 		eventAt("329s", "drop", `who = "app-3"`, `for = "75s"`)
 	const phases, session = "Preparing to rebalance|Stabilized", "session.timeout.ms = 120000"
@@ -128,6 +129,10 @@ func TestDisguisedFaults(t *testing.T) {
 		{
 			"a restart of Streams in a filtered log", fleetOf("streams", 4, "15s", false), "", rolloutOf("statefulset"), phases, "analyze",
 			`shutdown without LeaveGroup`, "Scale in",
+		},
+		{
+			"a migration of members that are older than the log", fleetOf("librdkafka", 6, "2s", false), "", restart + migration, "^.2026-01-01 00:(0[2-9]|[1-9])",
+			"analyze", `^(NO PROBLEM|INCONCLUSIVE)`, "no deployment\\.",
 		},
 		{"a migration and a broker restart", java, "", migration, "", "analyze", `^NO PROBLEM.*a migration`, "Fix"},
 		{"that migration in reproduce", java, "", migration, "", "reproduce", `routine, no fault`, "restarting brokers"},

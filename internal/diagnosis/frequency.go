@@ -91,7 +91,10 @@ func (d *diagnoser) onlyLeaver() string {
 	}
 	client := d.leaves[0].Client
 	othersLeft := slices.ContainsFunc(d.leaves, func(f incident.Fault) bool { return f.Client != client })
-	otherIDs := slices.ContainsFunc(clientIDs(d.Group), func(id string) bool { return id != client && id != "" }) ||
+	isOther := func(id string) bool { // a member ID of the consumer protocol has no client ID in it
+		return id != client && id != "" && !slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return string(m.ID) == id })
+	}
+	otherIDs := slices.ContainsFunc(clientIDs(d.Group), isOther) ||
 		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.Leader != "" && incident.ClientOf(r.Leader) != client })
 	if othersLeft || !otherIDs {
 		return ""
