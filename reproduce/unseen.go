@@ -93,6 +93,9 @@ func between(events []logs.Event, last, next int, was, now progress) []entry {
 		return nil
 	}
 	from, to := events[last].At, events[next].At
+	if was%stages == preparing && passed <= 0 {
+		from = lastRemoval(events[last:next], &events[next])
+	}
 	like := typical(events, last, next)
 	var all []entry
 	for p := was + 1; p < now; p++ {
@@ -117,6 +120,21 @@ func between(events []logs.Event, last, next int, was, now progress) []entry {
 		all = append(all, entry{e, true})
 	}
 	return all
+}
+
+// lastRemoval returns the time until which the join phase that begins the events must have lasted. A removal after its end
+// would have started another rebalance.
+func lastRemoval(events []logs.Event, next *logs.Event) logs.Instant {
+	at := events[0].At
+	for i := range events {
+		e := &events[i]
+		removal := e.Kind == logs.MemberFailed || e.Kind == logs.MemberLeft || e.Kind == logs.NotRejoined
+		startsNext := next.Kind == logs.Preparing && next.At.Sub(e.At) < time.Second
+		if removal && !startsNext {
+			at = e.At
+		}
+	}
+	return at
 }
 
 // typical returns an event for the reason that the rebalances between two others are taken to have: that of the next one, or of

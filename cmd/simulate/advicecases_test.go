@@ -251,6 +251,11 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"run", `^STUCK REBALANCE: app consumed nothing for 6m`,
 		},
 		{
+			"an outage lasts through the rebalances that fail", `client = "kafka-python"`,
+			`{ at = "1m", do = "slow-append", append = "8s", for = "3m" }, { at = "90s", do = "scale", who = "app", to = 5 }`,
+			"run", `^STUCK REBALANCE: app consumed nothing for 2m`,
+		},
+		{
 			"a static member that does not restart", "static = true\nconfig.session.timeout.ms = 120000", "",
 			"tune", `Outage in a crash 1\ds Outage in a crash, no restart 2m`,
 		},

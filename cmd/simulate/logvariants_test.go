@@ -285,7 +285,7 @@ fleet = [{ name = "p", client = "spring", topics = ["p"], count = 6, static = tr
 		},
 		{
 			"untested faults on a crowded screen", event(`do = "scale", who = "app", to = 2`) + "static = true",
-			afterStartup, "reproduce", `Not tested: deployment or shutdown`,
+			afterStartup, "reproduce", `Not tested: scale-down or shutdown`,
 		},
 		{
 			"a repair without a matching run", event(`do = "broker-restart", broker = "coordinator(app)", graceful = false, down = "2m"`) + `client = "kafkajs"`,
@@ -435,6 +435,16 @@ event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
 		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
 		{"a log that ends in a join phase", hangInScaleUp, duringWait, "reproduce", `^[^(]*Cause The log ends during a rebalance, which may be stuck`},
 		{"the lines that it lacks", hangInScaleUp, duringWait, "analyze", `^INCONCLUSIVE.*new members joined\. Evidence.*Collect Later lines`},
+		{
+			"evictions during join phases whose ends are filtered out",
+			event(`do = "kill", who = "app-3", every = "2m", times = 5`) + "client = \"kafkajs\"\npod = {}\nboot = \"5s\"",
+			grep("has failed|Preparing to rebalance"), "reproduce", `find why the process died.* Closing the consumer helps only.*timeout.ms=[34]\ds`,
+		},
+		{
+			"a scale-up long after the startup",
+			event(`do = "broker-restart", broker = "coordinator(app)", down = "40s" }, { at = "5m", do = "scale", who = "app", to = 6`),
+			strings.Clone, "analyze", `Scale-up \(00:05:0\d\)`,
+		},
 		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
 		{
 			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",

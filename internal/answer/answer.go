@@ -148,6 +148,7 @@ type Incident struct {
 	Unless     string // a cause for which the tested fixes do not apply
 	Untested   string // why there is no fix to compare
 	Try        int    // the fix that gains under every hypothesis
+	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Candidates []Candidate
 }

@@ -36,8 +36,15 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
 	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
+	// A process in a crash loop is usually killed, and then it cannot close its consumer.
+	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.Loop
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
-	if best == reproduce.Helps && !leavesEvictions && !findFirst || fairTrade {
+	switch helps := best == reproduce.Helps; {
+	case helps && killed:
+		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
+	case helps && (leavesEvictions || findFirst):
+		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
+	case helps || fairTrade:
 		a.Try = 0
 	}
 	a.Unless = reservations(r, a.Try)

@@ -178,7 +178,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 	switch move := d.fault(incident.SymptomCoordinator); {
-	case f.At != logs.NoTime || !f.Verdict.Problem():
+	case f.At != logs.NoTime || !f.Verdict.Problem() && f.Name != incident.NewMembers.String():
 		return f.At
 	case f.Rank > 0:
 		return d.faults[f.Rank-1][0].At

@@ -44,6 +44,19 @@ func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
 	return total
 }
 
+// stoppedThrough returns how long all the consumers that a superseded rebalance stopped were without partitions together. Their
+// pause goes on through the rebalances that follow.
+func stoppedThrough(r *metrics.Rebalance) time.Duration {
+	if r == nil || r.Ended != metrics.Superseded || len(r.Stopped) == 0 {
+		return 0
+	}
+	from, to := r.Stopped[0].At, r.Stopped[0].At.Add(r.Stopped[0].For)
+	for _, s := range r.Stopped {
+		from, to = max(from, s.At), min(to, s.At.Add(s.For))
+	}
+	return to.Sub(from)
+}
+
 // isBacklog reports whether a rebalance waited for a batch that another fault made long.
 func isBacklog(w harm.Wait) bool {
 	return harm.Blocker(w.Stuck).Because == trace.CauseProcessing && w.Of.Kind != answer.SlowBatch && w.Of.Kind != answer.ListenerError
@@ -54,6 +67,12 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		return nil
 	}
 	w := longestWait(fault)
+	var during *metrics.Rebalance
+	for i := range g.Rebalances {
+		if r := &g.Rebalances[i]; r.At <= w.Since && w.Since < r.Until {
+			during = r
+		}
+	}
 	length := textfmt.Duration(w.For())
 	f := &answer.Finding{
 		Level: answer.Bad, Title: "STUCK REBALANCE", Summary: g.name + " was in " + phrase.StuckState(w.Stuck) + " for " + length,
@@ -63,7 +82,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2:
-		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stoppedAround(fault, w))
+		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(max(stoppedAround(fault, w), stoppedThrough(during)))
 	}
 	if w.Open {
 		f.Summary += notRecovered
@@ -87,10 +106,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		activity = strings.TrimSpace(happened(w.Of) + " " + activity)
 	}
 	f.Cause = []string{activity, "", g.heartbeatsStopped(w.Stuck) + ending}
-	for i := range g.Rebalances {
-		if r := &g.Rebalances[i]; r.At <= w.Since && w.Since < r.Until {
-			f.Cause[1] = startedBy(r)
-		}
+	if during != nil {
+		f.Cause[1] = startedBy(during)
 	}
 	if w.Of.At >= w.Since { // tell it in order of time
 		f.Cause[0], f.Cause[1] = f.Cause[1], f.Cause[0]

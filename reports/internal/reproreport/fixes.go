@@ -124,6 +124,8 @@ func (p *page) fix() {
 		}
 		p.candidates(true)
 		return
+	case a.Withheld != "":
+		p.Labelled("Fix", textfmt.Capital(strings.TrimPrefix(a.Repair+". "+a.Withheld, ". ")))
 	case a.Try < 0 && a.Repair != "":
 		p.Labelled("Fix", "No tested change helps with this incident. Instead, "+a.Repair+".")
 	case a.Try < 0:
