@@ -170,7 +170,8 @@ func noReasonGiven(e evidence) bool { return e.signs == 0 && e.causes.unsaid >= 
 
 func departureSentence(e evidence) string {
 	text := metrics.Plural(e.most(), "member") + " left"
-	if e.out.Consumer { // its member IDs have no client ID to match a replacement by
+	// A member ID of the consumer protocol has no client ID to match a replacement by, and a filter may have removed all joins.
+	if e.out.Consumer || e.out.Count == 0 && len(e.out.Rebalances) > 1 {
 		return text
 	}
 	return text + ", and the logs show no replacement with the same client ID within a minute"

@@ -3,6 +3,7 @@ package incident
 import (
 	"slices"
 
+	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
 )
 
@@ -11,6 +12,10 @@ import (
 func (c *classifier) noteHangs(all []Fault) {
 	if len(c.clients) > 0 {
 		return
+	}
+	rolloutLasts := 2 * defaultSession
+	if hidesWaits := !slices.ContainsFunc(c.clues, ofKind(logs.Preparing)); hidesWaits {
+		rolloutLasts += defaultPollInterval
 	}
 	for i := range all {
 		f := &all[i]
@@ -21,7 +26,7 @@ func (c *classifier) noteHangs(all []Fault) {
 			continue
 		}
 		othersLeft := slices.ContainsFunc(all, func(o Fault) bool {
-			return o.Symptom == SymptomLeft && o.Kinds[0] == FaultDeployment && o.At <= f.At && elapsed(o.At, f.At) < 2*defaultSession
+			return o.Symptom == SymptomLeft && o.Kinds[0] == FaultDeployment && o.At <= f.At && elapsed(o.At, f.At) < rolloutLasts
 		})
 		waited := f.subject() + " expired after a rebalance had waited " + roughly(f.blocked) + " for it."
 		switch undecided := len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow); {

@@ -160,6 +160,8 @@ func (l *Log) usable(g *incident.Group) error {
 			name, mostEvents, stamp(g.From))
 	case g.To.Sub(g.From) > mostTime || g.To.Sub(g.From) < 0:
 		return fmt.Errorf("not reproduced: the logs of group %s cover more than %d days; select the incident with --since", name, mostTime/(24*time.Hour))
+	case diagnosis.OmitsStarts(g) && !hasTimeline(g) && !needsSketch(g):
+		return fmt.Errorf(`not reproduced: the log lacks the lines "Preparing to rebalance" of group %s; add every line that names it`, name)
 	case (!hasTimeline(g) || !g.ClientView && len(l.events[g.Name]) == 0) && !needsSketch(g):
 		return fmt.Errorf("not reproduced: the logs show no fault and no rebalance of group %s; add broker or client logs at INFO level", name)
 	}

@@ -59,7 +59,7 @@ var wordsFor = map[answer.Fault]*regexp.Regexp{
 // answer-check" draws more.
 func TestAnswerCheckOfOverlaps(t *testing.T) {
 	file, count := filepath.Join(t.TempDir(), "app.log"), cmp.Or(*answersCount, testenv.Scale(12, 150))
-	filters := []string{"", "Preparing to rebalance|Stabilized"}
+	filters := []string{"", "Preparing to rebalance|Stabilized", "has failed|has left|Stabilized"}
 	problems, omissions := map[string]int{}, map[string]int{}
 	for i := range count {
 		seed := *answersFrom + uint64(i)
@@ -109,7 +109,8 @@ func TestDisguisedFaults(t *testing.T) {
 	restart := eventAt("275s", "restart", `who = "app-1"`, `down = "3s"`)
 	cutOff := eventAt("341s", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`) +
 		eventAt("329s", "drop", `who = "app-3"`, `for = "75s"`)
-	const phases, session = "Preparing to rebalance|Stabilized", "session.timeout.ms = 120000"
+	slowWrites := eventAt("8m", "slow-append", `append = "8s"`, `for = "3m"`) + eventAt("510s", "restart", `who = "app-1"`, `down = "5s"`)
+	const phases, ends, session = "Preparing to rebalance|Stabilized", "has failed|has left|Stabilized", "session.timeout.ms = 120000"
 	java, static := fleetOf("java", 4, "15s", false), fleetOf("java", 4, "15s", true)
 	for _, c := range testenv.Sample([]struct{ name, fleet, config, events, filter, command, want, never string }{
 		{"a hang in a rollout", java, "", hang, "", "analyze", `probably hung.*then a kill exit code 137`, "stop without LeaveGroup"},
@@ -134,6 +135,11 @@ func TestDisguisedFaults(t *testing.T) {
 			"a migration of members that are older than the log", fleetOf("librdkafka", 6, "2s", false), "", restart + migration, "^.2026-01-01 00:(0[2-9]|[1-9])",
 			"analyze", `^(NO PROBLEM|INCONCLUSIVE)`, "no deployment\\.",
 		},
+		{
+			"slow writes in a log without the starts of rebalances", fleetOf("kafka-go", 4, "2s", false), "", slowWrites, ends, "analyze",
+			`rebalanced \d\d times.*seems filtered.*broker fault.*Collect Every line`, "no replacement|Next: simulate reproduce",
+		},
+		{"a hang in such a log", java, "", hang, ends, "analyze", `then a kill`, "Fix 1"},
 		{"a migration and a broker restart", java, "", migration, "", "analyze", `^NO PROBLEM.*a migration`, "Fix"},
 		{"that migration in reproduce", java, "", migration, "", "reproduce", `routine, no fault`, "restarting brokers"},
 		{

@@ -73,10 +73,14 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag: these logs do not show whether its consumers keep up."
 	case omitsEnds(g):
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
+	case OmitsStarts(g):
+		return "Every line that names the group: this log lacks the starts of rebalances, which give their reasons."
 	case slices.ContainsFunc(worst.Group.Faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Filtered }):
 		return "Every line that names the group: this log lacks the evictions during rebalances."
 	case f.Verdict == finding.Inconclusive && EndsInJoinPhase(g):
 		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
+	case f.Verdict == finding.Inconclusive && len(f.Candidates) > 0 && g.Consumer && g.LeaveCount > 0 && len(g.Clients) == 0:
+		return "The consumers' logs, to see why they left."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		return capitalized(missing[0]) + "."
 	case f.Verdict == finding.Inconclusive:
@@ -178,8 +182,12 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := newDiagnoser(g, o)
 	d.findings = d.apply()
+	onlyLeaves := !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
 	for i := range d.findings {
 		d.findings[i].Inferred = d.inferred(&d.findings[i])
+		if onlyLeaves && OmitsStarts(g) { // reproduce has neither a timeline nor a fault to rebuild
+			d.findings[i].Simulated = false
+		}
 	}
 	return d
 }

@@ -218,6 +218,12 @@ func omitsEnds(g *incident.Group) bool {
 	return !g.ClientView && len(g.Rebalances) > 1 && !slices.ContainsFunc(g.Rebalances, hasEnd)
 }
 
+// OmitsStarts reports whether a broker's log has the ends of several rebalances and the start of none, as after a search for
+// "Stabilized". Only a start has the reason.
+func OmitsStarts(g *incident.Group) bool {
+	return !g.ClientView && !g.Recorded && g.Count == 0 && len(g.Rebalances) > 1
+}
+
 // doubt says why the logs cannot clear the group, or returns "".
 func (d *diagnoser) doubt() string {
 	untimed := func(r incident.Rebalance) bool { return r.Lost || r.At == logs.NoTime }

@@ -71,6 +71,10 @@ func (d *diagnoser) frequent() findings {
 		summary += fmt.Sprintf(", %d of them within %s", burst.Count, rounded.Duration(took))
 	}
 	e := d.trigger()
+	if OmitsStarts(d.Group) && len(e.Candidates) > 0 {
+		e.Cause += " The log seems filtered, so it does not show the reasons of the rebalances."
+		e.Candidates = append(e.Candidates, finding.Candidate{Cause: "broker fault", Check: `the reasons in the "Preparing to rebalance" lines`})
+	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
 		if len(e.Candidates) == 0 {

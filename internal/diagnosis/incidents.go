@@ -259,7 +259,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
-		if countsAll || headline.Verdict == finding.Stuck && headline.At == r.At {
+		if waited := headline.Verdict == finding.Stuck || headline.Verdict == finding.Slow; countsAll || waited && headline.At == r.At {
 			nearest, gap = 0, 0 // the headline is about this rebalance
 		}
 		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
@@ -276,6 +276,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 	}
 	all[0].Rebalances += max(0, d.Count-len(d.Rebalances)) + d.EpochCount - len(d.Epochs)
+	if countsAll {
+		all[0].Rebalances += d.UnseenCount
+	}
 	partitions := cmp.Or(d.PartitionsPerMember, d.partitionsPerMember())
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
