@@ -209,6 +209,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 	if f.ID, f.Notes = string(r.ID), slices.Clone(r.Costs); r.Effect == answer.TradeOff {
 		f.Notes = union(f.Notes, r.Notes...)
+	} else if r.Effect == answer.Helps { // the table does not show every gain
+		f.Notes = union(slices.Clone(r.Notes), f.Notes...)
 	}
 	f.Notes = append(f.Notes, r.Rollout...)
 	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {

@@ -251,6 +251,18 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"run", `^STUCK REBALANCE: app consumed nothing for 6m`,
 		},
 		{
+			"a kill ends a stall", "static = true\npod.kind = \"statefulset\"\npod.liveness.poll-within = \"60s\"", `{ at = "1m", do = "stall", who = "app-2", for = "4m" }`,
+			"run --verbose", `stopped polling from 1m00s until it exited at [23]m`,
+		},
+		{
+			"a member that shut down is not unresponsive", "static = true\npod.kind = \"statefulset\"\nboot = \"60s\"",
+			`{ at = "3m", do = "rollout", who = "app", kind = "statefulset" }`, "run", `stopped members of app timed out`,
+		},
+		{
+			"a gain that the table lacks", "client = \"librdkafka\"\nstatic = true\nboot = \"3s\"\nconfig.group.protocol = \"consumer\"",
+			`{ at = "2m", do = "restart", who = "app-2", graceful = false, down = "5s" }`, "reproduce", `Fatal errors fall`,
+		},
+		{
 			"an outage lasts through the rebalances that fail", `client = "kafka-python"`,
 			`{ at = "1m", do = "slow-append", append = "8s", for = "3m" }, { at = "90s", do = "scale", who = "app", to = 5 }`,
 			"run", `^STUCK REBALANCE: app consumed nothing for 2m`,

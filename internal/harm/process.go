@@ -135,6 +135,11 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	}
 	exit, partitions := p.closing(f, e), p.owned
 	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
+	for _, s := range p.spans {
+		if halted := s.of.Kind == answer.Stall || s.of.Kind == answer.Pause; halted && s.until > e.At && s.of.For() > 0 {
+			s.of.CutShort = e.At
+		}
+	}
 	p.resume(e.At, "")
 	exit = cmp.Or(obstacle, exit)
 	for _, id := range slices.Backward(p.members) {

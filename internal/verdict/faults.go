@@ -155,7 +155,9 @@ func earliest(fault *harm.Fault) *harm.Occurrence {
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.
 func happened(o *harm.Occurrence) string {
 	who, span, event := phrase.NameOf(o.Who, ""), " from "+at(o.At), textfmt.Clean(o.Verb)
-	if o.For() > 0 {
+	if o.CutShort > 0 {
+		span += " until it exited at " + at(o.CutShort)
+	} else if o.For() > 0 {
 		span = " for " + textfmt.Duration(o.For()) + span
 	}
 	if o.By != "" {

@@ -142,8 +142,12 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	f.Title, f.Summary = evictedTitle, g.name+" had "+count
 	f.Brief = metrics.Plural(len(list), "healthy eviction")
 	if !healthy {
-		f.Title, f.Brief = "CONSUMER LOST", metrics.Plural(len(list), "unresponsive member")+" timed out"
-		f.Summary = metrics.Plural(len(list), "unresponsive member") + " of " + g.name + " timed out"
+		lost := metrics.Plural(len(list), "unresponsive member")
+		if fault.Kind.Planned() {
+			lost = metrics.Plural(len(list), "stopped member")
+		}
+		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
+		f.Summary = lost + " of " + g.name + " timed out"
 		if len(list) > 1 && r.Who != "" && !slices.ContainsFunc(list, func(o harm.Removal) bool { return o.Who != r.Who }) {
 			f.Summary = textfmt.Short(r.Who) + " timed out " + metrics.Times(len(list)) + " in " + g.name
 		}
