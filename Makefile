@@ -17,8 +17,11 @@ test-all:
 
 # The packages that run simulations or read logs concurrently. They exercise the code that they share.
 # By default, each command that a test starts would sleep for a second before it exits.
+# The scripts of cmd/simulate run every command. Its tables of answers repeat those code paths, ten times slower here.
+RACE = GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 60m
 race:
-	GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 60m ./advice ./check ./cmd/simulate ./incident/logs ./internal/runner ./tuning
+	$(RACE) ./advice ./check ./incident/logs ./internal/runner ./tuning
+	$(RACE) ./cmd/simulate -run 'Scripts|SameBytes|Interrupt|Follow|BrokenPipe|Sweep|Status|Recording|Edits|InitKeeps'
 
 golden docs tune-check skip-check reproduction: export SIMULATE_TEST_ALL = 1
 
