@@ -215,7 +215,8 @@ var staticRules = []Rule{
 		Summary: "a static member's restart outlasts its session timeout",
 		Why: "A static member that returns within its session timeout keeps its partitions without a rebalance. A " +
 			"slower restart causes two rebalances, as it does for a dynamic member.",
-		Instead: "Set session.timeout.ms above the slowest restart, measured from the last heartbeat to the JoinGroup.",
+		Instead: "Set session.timeout.ms above the slowest restart, measured from the last heartbeat to the JoinGroup. " +
+			"That prolongs the outage after a crash.",
 		Sources: []string{consumerKey + "group.instance.id", kip345, "https://www.engineering-notes.com/posts/kafka-rebalance-static-membership.html"},
 		check:   staticSessionBelowRestart,
 	},

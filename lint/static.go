@@ -46,7 +46,7 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 func staticSessionBelowRestart(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f running) {
 		if f.Static && !leaves(e, f.Fleet) && !renamesPods(e) {
-			v.awayTooLong(eventKey(i, "down"), f, rare(e.Down)+rare(f.Plan.Boot))
+			v.awayTooLong(eventKey(i, "down"), e, f, rare(e.Down)+rare(f.Plan.Boot))
 		}
 	})
 	for i := range v.Events {
@@ -56,7 +56,7 @@ func staticSessionBelowRestart(v *view) {
 		}
 		for _, f := range v.targets(e) {
 			if back := v.comesBack(e); back >= 0 && f.Static && !leaves(e, f.Fleet) {
-				v.awayTooLong(eventKey(back, "at"), f, v.Events[back].At-e.At+rare(f.Plan.Boot))
+				v.awayTooLong(eventKey(back, "at"), e, f, v.Events[back].At-e.At+rare(f.Plan.Boot))
 			}
 		}
 	}
@@ -73,7 +73,7 @@ func (v *view) comesBack(end *scenario.Event) int {
 }
 
 // awayTooLong reports a static member that comes back after its session.
-func (v *view) awayTooLong(path string, f running, away time.Duration) {
+func (v *view) awayTooLong(path string, end *scenario.Event, f running, away time.Duration) {
 	c := f.Plan.Config
 	if away+c.HeartbeatInterval < c.SessionTimeout {
 		return
@@ -81,7 +81,12 @@ func (v *view) awayTooLong(path string, f running, away time.Duration) {
 	need := v.sessionFor(&f.Plan, away)
 	instead := "restart sooner, remove group.instance.id, or raise the session timeout to " + in(need) +
 		", which leaves the member's partitions unconsumed for the whole restart"
-	v.report(path, cure{instead: v.longerSession(&f.Plan, instead, f.sessionKey, need).instead}, // a --set would add downtime
+	instead = v.longerSession(&f.Plan, instead, f.sessionKey, need).instead
+	if killed := end.Do != scenario.Stop && !end.Graceful || end.Do == scenario.Kill; killed {
+		instead = "find why the process dies, and restart it sooner; the expiry frees its partitions, so a longer session timeout " +
+			"would prolong the outage"
+	}
+	v.report(path, cure{instead: instead}, // a --set would add downtime
 		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
 		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))

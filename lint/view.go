@@ -239,19 +239,19 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
 	}
+	profile, _ := consumers.FindProfile(p.Client)
+	if most := p.Config.MaxPollInterval; !p.Config.ConsumerProtocol && profile.PollCoversSession && d > most {
+		return cure{instead: instead + "; a longer session timeout needs a higher " + maxPollInterval + " (" + in(most) + ")"}
+	}
+	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
+		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
+	}
 	if v.crashes(p.Group) {
 		return cure{instead: instead + "; a longer session timeout also prolongs each crash in this scenario"}
 	}
 	if p.Config.ConsumerProtocol {
 		first := &v.Fleets[slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Plan.Group == p.Group })]
 		return cure{instead, fleetSet(first, keyOf(p, sessionTimeout), d)}
-	}
-	profile, _ := consumers.FindProfile(p.Client)
-	if most := p.Config.MaxPollInterval; profile.PollCoversSession && d > most {
-		return cure{instead: instead + "; a longer session timeout needs a higher " + maxPollInterval + " (" + in(most) + ")"}
-	}
-	if most := v.Broker.MaxSessionTimeout; d > most {
-		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
 	return cure{instead, setTo(key, d)}
 }

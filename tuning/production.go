@@ -332,6 +332,9 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	} else {
+		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
+			longest = min(longest, f.Plan.Config.MaxPollInterval)
+		}
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}
 	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
