@@ -43,6 +43,10 @@ func (c *classifier) evicted(f *Fault, i int) {
 		if c.static(f.Member) && (own == nil || firstClue(own.between(logs.NoTime, f.At), clue.joined) == nil) {
 			f.conclude("As a static member, it may also have shut down gracefully.", FaultRestart, FaultDeployment)
 		}
+	case c.justLoaded(f) && f.Successor != "" && f.Until > f.At && own == nil && !c.together(i):
+		f.Also = []FaultKind{FaultRestart}
+		f.conclude("A broker had just loaded the group, and only this member did not reach it in time. It returned later.",
+			FaultPause, FaultNetwork, FaultCoordinator)
 	case c.justLoaded(f) && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
 	case c.justLoaded(f) && c.leftBeforeLoad():

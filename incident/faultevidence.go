@@ -208,6 +208,9 @@ func (g *group) faults(f *Fold) []Fault {
 	all = noteRenamed(all, joined)
 	noteRetired(all, joined)
 	noteReplacedBefore(all)
+	if len(g.stored.removals.list()) == 0 { // records do not tell a leave from an eviction
+		noteSameDelay(all)
+	}
 	noteCrashLoops(all)
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)

@@ -1,7 +1,9 @@
 package incident
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 )
@@ -60,6 +62,35 @@ func suspectSlow(all []Fault) {
 		if f := &all[i]; slow[f.Client] && f.Symptom == SymptomExpired && len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow) {
 			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
 			f.Handler = false
+		}
+	}
+}
+
+// noteSameDelay makes slow processing the first candidate for leaves without a reason that come equally long after three or more
+// rebalances. A poll timeout has a fixed length, and a deployment does not keep time with the group.
+func noteSameDelay(all []Fault) {
+	const leastRounds, shortestTimeout = 3, 10 * time.Second
+	delayOf := func(f *Fault) time.Duration {
+		if f.Symptom != SymptomLeft || f.Detail != NoDetail || !slices.Contains(f.Kinds, FaultSlow) || f.UsesConsumerProtocol() {
+			return 0
+		}
+		return elapsed(f.Since, f.At).Round(time.Second)
+	}
+	rounds := map[time.Duration]map[logs.Instant]bool{}
+	for i := range all {
+		if delay := delayOf(&all[i]); delay >= shortestTimeout {
+			if rounds[delay] == nil {
+				rounds[delay] = map[logs.Instant]bool{}
+			}
+			rounds[delay][all[i].Since] = true
+		}
+	}
+	for i := range all {
+		f := &all[i]
+		if delay := delayOf(f); len(rounds[delay]) >= leastRounds && f.Kinds[0] != FaultSlow {
+			f.Evidence = f.subject() + " left the group without giving a reason."
+			f.conclude(fmt.Sprintf("Members left %s after each of %d rebalances, as after a poll timeout of that length.",
+				roughly(delay), len(rounds[delay])), FaultSlow, FaultDeployment)
 		}
 	}
 }

@@ -263,6 +263,11 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "2m", do = "restart", who = "app-2", graceful = false, down = "5s" }`, "reproduce", `Fatal errors fall`,
 		},
 		{
+			"a longer session does not mend a crash", "static = true",
+			`{ at = "1m", do = "kill", who = "app-2" }, { at = "4m", do = "start", who = "app-2" }`, "lint", `Fix: find why the process dies`,
+		},
+		{"a range that the client accepts", `client = "librdkafka"`, "", "tune", `session.timeout.ms 45s \w+ to 5m `},
+		{
 			"an outage lasts through the rebalances that fail", `client = "kafka-python"`,
 			`{ at = "1m", do = "slow-append", append = "8s", for = "3m" }, { at = "90s", do = "scale", who = "app", to = 5 }`,
 			"run", `^STUCK REBALANCE: app consumed nothing for 2m`,

@@ -445,6 +445,29 @@ event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
 			event(`do = "broker-restart", broker = "coordinator(app)", down = "40s" }, { at = "5m", do = "scale", who = "app", to = 6`),
 			strings.Clone, "analyze", `Scale-up \(00:05:0\d\)`,
 		},
+		{
+			"a pause during a failover",
+			event(`do = "pause", who = "app-2", for = "70s" }, { at = "130s", do = "broker-restart", broker = "coordinator(app)", `+
+				`down = "90s", graceful = false`) + "static = true",
+			strings.Clone, "analyze", `confirm it process pause.*coordinator move`,
+		},
+		{
+			"leaves at a fixed time after each rebalance", `topic = [{ name = "t", partitions = 12, rate = "20/s" }]
+event = [{ at = "2m", do = "stop", who = "app" }, { at = "7m", do = "start", who = "app" }]
+[[fleet]]
+name = "app"
+client = "kafka-python"
+topics = ["t"]
+count = 3
+per-record = "100ms"
+config = { max.poll.interval.ms = 30000, enable.auto.commit = false }`,
+			strings.Clone, "analyze", `30s after each of \d+ rebalances.*Downtime unknown.*confirm it slow processing`,
+		},
+		{
+			"the time of a consumer group's scale-up",
+			event(`do = "scale", who = "app", to = 6 }, { at = "22m", do = "move-coordinator", group = "app"`) + "config.group.protocol = \"consumer\"",
+			strings.Clone, "analyze", `[Ss]cale-up \(00:02:0\d\)`,
+		},
 		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
 		{
 			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",

@@ -177,7 +177,7 @@ func untested(r *reproduce.Reproduction) string {
 		return "No consumer setting helps. Instead, " + repair(r, incident.FaultCoordinator) + "."
 	}
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
-		return "No setting was tested, because a run differs from the log. " + giveSettings
+		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
 	}
 	return "None of the known fixes applies to this incident and client."
 }

@@ -91,6 +91,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 			fixes[0].Change += ", or the handler"
 		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
 			check, fixes = "librdkafka only: MAXPOLL in the client log", answer.Describe(answer.ClientNamed("librdkafka"), answer.ShortenBatches)
+		case kind == incident.FaultSlow && d.lateJoinInBrokerLog(f) && detail == incident.NoDetail: // no timeout has expired
+			check = "duration of a batch or a revoke callback"
 		case kind == incident.FaultSlow:
 			check = cmp.Or(d.client.slowSign, check)
 		}

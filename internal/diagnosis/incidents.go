@@ -186,6 +186,8 @@ func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 		return move.At
 	case len(d.Rebalances) > 1 && d.Rebalances[0].IsStartup():
 		return d.Rebalances[1].At
+	case !f.Verdict.Problem() && d.Consumer && len(d.Epochs) > 0 && d.Epochs[0].Epoch <= 2:
+		return d.firstLateJoin()
 	}
 	return logs.NoTime
 }

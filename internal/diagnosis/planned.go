@@ -17,6 +17,7 @@ import (
 const (
 	cheapChange    = 2 * time.Minute // spent rebalancing in one deployment or scale-up
 	betweenChanges = 5 * time.Minute
+	startTogether  = time.Minute
 
 	roundsAfterLeave = 3 // the rebalance for a replacement, and the second rounds of a cooperative assignor
 )
@@ -60,6 +61,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
 		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
 		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
+		if d.Consumer && len(d.Epochs) > 0 && d.Epochs[0].Epoch <= 2 && d.firstLateJoin() == logs.NoTime {
+			e.Title = knownCauses[incident.Startup].title
+		}
 	default:
 		return d.moved
 	}
@@ -94,6 +98,14 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	return &e
 }
 
+// firstLateJoin returns when the first member joined that did not start together with the group, or logs.NoTime.
+func (d *diagnoser) firstLateJoin() logs.Instant {
+	if m := first(d.Fleet, func(m *incident.Member) bool { return m.Joined > d.From.Add(startTogether) }); m != nil {
+		return m.Joined
+	}
+	return logs.NoTime
+}
+
 // sizeBefore returns the members of the last generation that was complete before a time, or at most 0 if none is logged.
 func (d *diagnoser) sizeBefore(t logs.Instant) (members int) {
 	for i := range d.Rebalances {
@@ -118,7 +130,6 @@ func (d *diagnoser) toReplace() int {
 // replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the
 // newest members, and a deployment the oldest. Joins to a consumer group start no rebalance, so no cause counts them.
 func (d *diagnoser) replacementsJoined() bool {
-	const startTogether = time.Minute
 	newestStopped := logs.NoTime
 	for i := range d.Fleet {
 		if m := &d.Fleet[i]; m.Left != logs.NoTime {
