@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/wire"
 )
 
 // The rules in this file narrow the candidates of an eviction by what related faults show.
@@ -66,31 +67,37 @@ func suspectSlow(all []Fault) {
 	}
 }
 
-// noteSameDelay makes slow processing the first candidate for leaves without a reason that come equally long after three or more
-// rebalances. A poll timeout has a fixed length, and a deployment does not keep time with the group.
+// noteSameDelay makes slow processing the first candidate for consumers that keep leaving together without a reason, equally long
+// after each rebalance. A poll timeout has a fixed length. A deployment can be as regular, but it stops each consumer once, and
+// a liveness probe usually restarts a single one.
 func noteSameDelay(all []Fault) {
 	const leastRounds, shortestTimeout = 3, 10 * time.Second
-	delayOf := func(f *Fault) time.Duration {
-		if f.Symptom != SymptomLeft || f.Detail != NoDetail || !slices.Contains(f.Kinds, FaultSlow) || f.UsesConsumerProtocol() {
-			return 0
-		}
-		return elapsed(f.Since, f.At).Round(time.Second)
+	type round struct {
+		since logs.Instant
+		delay time.Duration
 	}
-	rounds := map[time.Duration]map[logs.Instant]bool{}
-	for i := range all {
-		if delay := delayOf(&all[i]); delay >= shortestTimeout {
-			if rounds[delay] == nil {
-				rounds[delay] = map[logs.Instant]bool{}
-			}
-			rounds[delay][all[i].Since] = true
-		}
-	}
+	returned, leavers := map[wire.MemberID]bool{}, map[round][]*Fault{}
 	for i := range all {
 		f := &all[i]
-		if delay := delayOf(f); len(rounds[delay]) >= leastRounds && f.Kinds[0] != FaultSlow {
-			f.Evidence = f.subject() + " left the group without giving a reason."
-			f.conclude(fmt.Sprintf("Members left %s after each of %d rebalances, as after a poll timeout of that length.",
-				roughly(delay), len(rounds[delay])), FaultSlow, FaultDeployment)
+		undecided := f.Symptom == SymptomLeft && f.Detail == NoDetail && slices.Contains(f.Kinds, FaultSlow) && !f.UsesConsumerProtocol()
+		if r := (round{f.Since, elapsed(f.Since, f.At).Round(time.Second)}); undecided && returned[f.Member] && r.delay >= shortestTimeout {
+			leavers[r] = append(leavers[r], f)
+		}
+		returned[f.Successor] = true
+	}
+	rounds := map[time.Duration]int{}
+	for r, together := range leavers {
+		if len(together) > 1 {
+			rounds[r.delay]++
+		}
+	}
+	for r, together := range leavers {
+		for _, f := range together {
+			if rounds[r.delay] >= leastRounds && f.Kinds[0] != FaultSlow {
+				f.Evidence = f.subject() + " left the group without giving a reason."
+				f.conclude(fmt.Sprintf("Members left together %s after each of %d rebalances, as after a poll timeout of that length.",
+					roughly(r.delay), rounds[r.delay]), FaultSlow, FaultDeployment)
+			}
 		}
 	}
 }
