@@ -223,6 +223,10 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	if r.Effect == answer.NoMargin {
 		f.Notes = slices.Concat(r.Notes, f.Notes)
 	}
+	stalls := slices.ContainsFunc(s.draft.acts, func(a act) bool { return a.do == scenario.Stall })
+	if r.ID == answer.Cooperative && stalls && s.draft.choices.batch == 0 { // with a backlog, its second rounds can time out
+		f.Notes = slices.Insert(f.Notes, 0, "Tested without load. It can harm a group with long batches: add your load and test again.")
+	}
 	note := func(applies bool, text string) {
 		if applies {
 			f.Notes = append(f.Notes, text)

@@ -468,6 +468,13 @@ config = { max.poll.interval.ms = 30000, enable.auto.commit = false }`,
 			event(`do = "scale", who = "app", to = 6 }, { at = "22m", do = "move-coordinator", group = "app"`) + "config.group.protocol = \"consumer\"",
 			strings.Clone, "analyze", `[Ss]cale-up \(00:02:0\d\)`,
 		},
+		{"the premise of a new assignor", hangInScaleUp, strings.Clone, "reproduce", `Try A.*Tested without load`},
+		{
+			"slow restarts of static members in a consumer group",
+			event(`do = "rollout", who = "app", kind = "statefulset"`) +
+				"static = true\npod.kind = \"statefulset\"\nboot = \"70s\"\nconfig.group.protocol = \"consumer\"",
+			strings.Clone, "analyze", `Fix 2 Remove group.instance.id`,
+		},
 		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
 		{
 			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",

@@ -75,7 +75,11 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	if x.Static && c.Instance == "" { // the library is not the one that was guessed
 		c.Instance = answer.ClientNamed("").Instance
 	}
-	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool { return slices.Contains(first, id) })
+	// A longer session saves the rebalances of a deployment and costs downtime. Under the consumer protocol they stop no one.
+	cheapRebalances := kind == incident.FaultDeployment && c.ConsumerProtocol
+	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
+		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession
+	})
 	fixes := c.fixes(append(first, rest...)...)
 	for i := range fixes {
 		if fixes[i].ID == answer.FewerRecords {
