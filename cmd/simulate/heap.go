@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"runtime/debug"
 	"sync/atomic"
 )
@@ -17,6 +18,8 @@ func reserveHeap(command string) {
 	case "run", "check", "explain", "diff", "reproduce":
 		ballast.Store(make([]byte, 12<<20))
 	case "analyze": // it keeps much and allocates little
-		debug.SetGCPercent(50)
+		if os.Getenv("GOGC") == "" {
+			debug.SetGCPercent(50)
+		}
 	}
 }
