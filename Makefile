@@ -17,7 +17,7 @@ test-all:
 
 # The packages that run simulations or read logs concurrently. They exercise the code that they share.
 # By default, each command that a test starts would sleep for a second before it exits.
-# The scripts of cmd/simulate run every command. Its tables of answers repeat those code paths, ten times slower here.
+# The scripts of cmd/simulate run every command. Its tables of answers repeat those code paths, and are too slow here.
 RACE = GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 60m
 race:
 	$(RACE) ./advice ./check ./incident/logs ./internal/runner ./tuning
