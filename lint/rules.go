@@ -216,7 +216,7 @@ var staticRules = []Rule{
 		Why: "A static member that returns within its session timeout keeps its partitions without a rebalance. A " +
 			"slower restart causes two rebalances, as it does for a dynamic member.",
 		Instead: "Set session.timeout.ms above the slowest restart, measured from the last heartbeat to the JoinGroup. " +
-			"That prolongs the outage after a crash.",
+			"That prolongs the outage after a crash. With the consumer protocol, restart sooner or remove group.instance.id instead.",
 		Sources: []string{consumerKey + "group.instance.id", kip345, "https://www.engineering-notes.com/posts/kafka-rebalance-static-membership.html"},
 		check:   staticSessionBelowRestart,
 	},

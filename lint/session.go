@@ -60,7 +60,7 @@ func sessionBelowRequestTimeout(v *view) {
 	for _, s := range v.setups(sessionTimeout, requestTimeout, heartbeat) {
 		c := s.plan.Config
 		noticed := c.HeartbeatInterval + c.RequestTimeout
-		need := seconds(noticed + c.ReconnectMax)
+		need := answer.RoundUp(noticed + c.ReconnectMax)
 		if !s.profile().OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
@@ -110,7 +110,7 @@ func sessionShorterThanOutage(v *view) {
 			if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
 				enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
 			}
-			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough), f.sessionKey, enough)
+			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
 			switch probe := liveness.InPause(f.Fleet); {
 			case cut && f.Plan.Client == "kafka-go":
 				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}

@@ -78,13 +78,15 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	if away+c.HeartbeatInterval < c.SessionTimeout {
 		return
 	}
-	need := v.sessionFor(&f.Plan, away)
-	instead := "restart sooner, remove group.instance.id, or raise the session timeout to " + in(need) +
-		", which leaves the member's partitions unconsumed for the whole restart"
-	instead = v.longerSession(&f.Plan, instead, f.sessionKey, need).instead
-	if killed := end.Do != scenario.Stop && !end.Graceful || end.Do == scenario.Kill; killed {
+	instead := "restart sooner, or remove group.instance.id"
+	switch {
+	case kills(end):
 		instead = "find why the process dies, and restart it sooner; the expiry frees its partitions, so a longer session timeout " +
 			"would prolong the outage"
+	case !c.ConsumerProtocol: // there, the rebalances that a longer session avoids do not stop the other members
+		need := v.sessionFor(&f.Plan, away)
+		instead = v.longerSession(&f.Plan, "restart sooner, remove group.instance.id, or raise the session timeout to "+in(need)+
+			", which leaves the member's partitions unconsumed for the whole restart", f.sessionKey, need).instead
 	}
 	v.report(path, cure{instead: instead}, // a --set would add downtime
 		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+

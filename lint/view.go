@@ -259,10 +259,14 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 // crashes reports whether an event kills a member of a group.
 func (v *view) crashes(group string) bool {
 	return slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
-		restarts := e.Do == scenario.Restart || e.Do == scenario.RollingRestart
-		kills := e.Do == scenario.Kill || e.Do == scenario.CrashLoop || restarts && !e.Graceful
-		return kills && slices.ContainsFunc(v.fleetsOf(e.Who), func(i int) bool { return v.Fleets[i].Plan.Group == group })
+		return kills(&e) && slices.ContainsFunc(v.fleetsOf(e.Who), func(i int) bool { return v.Fleets[i].Plan.Group == group })
 	})
+}
+
+// kills reports whether an event ends processes without letting them close.
+func kills(e *scenario.Event) bool {
+	restarts := e.Do == scenario.Restart || e.Do == scenario.RollingRestart
+	return e.Do == scenario.Kill || e.Do == scenario.CrashLoop || restarts && !e.Graceful
 }
 
 // fleetSet is a --set of a time of Kafka's in a fleet.
