@@ -95,8 +95,8 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 // rejoinsAsClassic reports whether a join comes from a classic member that is older than the log. Such a member joins again at
 // every epoch, and a new one is first issued its ID.
 func (g *group) rejoinsAsClassic(e *logs.Event) bool {
-	issued := slices.ContainsFunc(g.issued, func(m Member) bool { return m.ID == e.Member })
-	return e.Text == wire.ClassicProtocol && e.Instance == "" && e.Details == nil && !issued
+	return e.Text == wire.ClassicProtocol && e.Instance == "" && e.Details == nil &&
+		!slices.ContainsFunc(g.issued, func(m Member) bool { return m.ID == e.Member })
 }
 
 // bumped takes an epoch, from the first record that names it.

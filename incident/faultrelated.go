@@ -9,7 +9,7 @@ import (
 	"simulate/sim/wire"
 )
 
-// The rules in this file narrow the candidates of an eviction by what related faults show.
+// The rules in this file narrow the candidates of an eviction or a leave by what related faults show.
 
 // shareSurvival gives members that expired together the candidates of one that is known to have survived. A broker logs the
 // join reason of only the first member that returns.

@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/sim/scenario"
 )
 
@@ -20,8 +21,7 @@ const (
 
 // needsSketch reports whether the logs show a fault but no rebalance from a broker.
 func needsSketch(g *incident.Group) bool {
-	return (g.ClientView || !hasTimeline(g) || g.From == logs.NoTime) &&
-		slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
+	return (g.ClientView || !hasTimeline(g) || g.From == logs.NoTime) && diagnosis.ShowsFault(g)
 }
 
 // hasTimeline reports whether the logs show a rebalance, or a change of members that needs none.

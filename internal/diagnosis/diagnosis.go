@@ -131,6 +131,8 @@ func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
 		return "The group " + lead.Summary + ". A member is slow or has crashed: add the later lines.", false
 	case lead.Verdict == finding.Frequent && client != "":
 		return noDeployment(client), true
+	case lead.Title == repeatedRestart:
+		return lead.Cause, true
 	}
 	return "", false
 }
@@ -182,10 +184,9 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := newDiagnoser(g, o)
 	d.findings = d.apply()
-	onlyLeaves := !slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
 	for i := range d.findings {
 		d.findings[i].Inferred = d.inferred(&d.findings[i])
-		if onlyLeaves && OmitsStarts(g) { // reproduce has neither a timeline nor a fault to rebuild
+		if OmitsStarts(g) && !ShowsFault(g) { // reproduce has neither a timeline nor a fault to rebuild
 			d.findings[i].Simulated = false
 		}
 	}

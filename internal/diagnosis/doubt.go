@@ -21,7 +21,7 @@ import (
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
 		d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
-		d.idleConsumer, d.incomplete, d.unexplainedLeave, d.unknownState, d.unexplainedRebalances,
+		d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
 	} {
 		if f := find(); f != nil {
 			return f
@@ -267,4 +267,9 @@ func (d *diagnoser) doubt() string {
 		return "shows no problem, but sarama logs neither generations nor cooperative rebalances"
 	}
 	return ""
+}
+
+// ShowsFault reports whether the logs show more trouble than members that leave.
+func ShowsFault(g *incident.Group) bool {
+	return slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom < incident.SymptomLeft })
 }

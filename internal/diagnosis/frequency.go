@@ -88,9 +88,9 @@ func noDeployment(onlyLeaver string) string {
 	return "Only " + onlyLeaver + " left, so this is no deployment."
 }
 
-// onlyLeaver returns the client ID behind all of three or more leaves, if other members have other IDs.
+// onlyLeaver returns the client ID behind all leaves, if other members have other IDs. Two leaves count only if they are close.
 func (d *diagnoser) onlyLeaver() string {
-	if len(d.leaves) < 3 {
+	if len(d.leaves) < 2 || len(d.leaves) == 2 && !d.restartLoop {
 		return ""
 	}
 	client := d.leaves[0].Client

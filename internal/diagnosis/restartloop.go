@@ -2,11 +2,16 @@ package diagnosis
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
 )
 
 // keepsRestarting reports whether consumers are replaced again and again. A deployment of the whole group may be followed
@@ -126,4 +131,20 @@ func (d *diagnoser) replacedAtMostTwice(running []incident.Client) bool {
 		})
 	}
 	return len(running) > 2 && len(d.leaves) <= 2*(len(running)-1) && !slices.ContainsFunc(running, stayed)
+}
+
+const repeatedRestart = "repeated restart"
+
+// restartedAgain reports one consumer that was restarted soon after its last restart, while the others kept running.
+func (d *diagnoser) restartedAgain() findings {
+	client := d.onlyLeaver()
+	if !d.restartLoop || client == "" {
+		return nil
+	}
+	first, last := d.leaves[0], d.leaves[len(d.leaves)-1]
+	return foundAt(first.At, finding.Inconclusive, "has a consumer that stopped more than once, and the log does not say why", finding.Explanation{
+		Name: incident.Restarts.String(), Title: repeatedRestart, Lines: last.Lines, Fixes: d.client.fixes(answer.FindRestarts),
+		Cause: fmt.Sprintf("%s shut down %s within %s, and no other member did.",
+			client, metrics.Times(len(d.leaves)), rounded.Duration(last.At.Sub(first.At))),
+	})
 }
