@@ -158,14 +158,20 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 		if m.to.rejected = o.reason; o.reason != "" && o.guess == nil {
 			continue
 		}
-		if s.faults.NeedsOverlap(ctx, from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario, s.group()) {
+		was, will := from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario
+		if s.cause != nil && safety.StopsForCrashes(was, will, s.cause.Blame.Fault) {
+			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
+				" needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)")
+			continue
+		}
+		if s.faults.NeedsOverlap(ctx, was, will, s.group()) {
 			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
 				" gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)")
 			continue
 		}
 		if o.guess == nil && robust {
 			var worth bool
-			if m.gain, worth = s.confirmedGain(ctx, from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario); worth {
+			if m.gain, worth = s.confirmedGain(ctx, was, will); worth {
 				return m.to
 			}
 		}

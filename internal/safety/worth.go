@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/sim/assignors"
@@ -49,6 +50,14 @@ func LeastGain(before, after *scenario.Scenario) time.Duration {
 		}
 	}
 	return ForRollout(before, after) + unseen
+}
+
+// StopsForCrashes reports whether a change needs a full stop only to soften crashes. Without a rate, they are an incident
+// that ends when the process is mended.
+func StopsForCrashes(before, after *scenario.Scenario, faults ...answer.Fault) bool {
+	crashes := []answer.Fault{answer.Crash, answer.CrashLoop, answer.LivenessProbe}
+	other := func(f answer.Fault) bool { return !slices.Contains(crashes, f) }
+	return ForRollout(before, after) == ForFullStop && !HasRates(before) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
 }
 
 func restartsGracefully(s *scenario.Scenario, group string) bool {

@@ -175,6 +175,9 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case b.leavesSlowRevocation(r.Scenario):
 		r.Effect = answer.Undecided
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
+	case safety.StopsForCrashes(b.Scenario, r.Scenario, p.Faults...):
+		r.Effect = answer.Undecided
+		return "It needs a full stop, which pays off only if the crashes go on.", nil
 	case p.Undecided != "":
 		r.Effect = answer.Undecided
 		return p.Undecided, nil
