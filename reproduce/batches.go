@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/remedy"
+	"simulate/sim/scenario"
 )
 
 // A stall counts as downtime, but a long batch does not: its records are being processed. If members keep missing their
@@ -77,11 +78,24 @@ func (d *draft) overruns() (all []time.Duration) {
 	return all
 }
 
+// hidesLongBatches reports whether stalls stand in for several slow members. Their batches are then probably long all the time,
+// and the second round of a cooperative rebalance can time out in a way that no run without load shows.
+func (d *draft) hidesLongBatches() bool {
+	slow := map[string]bool{}
+	for _, a := range d.acts {
+		if a.do == scenario.Stall {
+			slow[a.who] = true
+		}
+	}
+	return d.choices.batch == 0 && len(slow) > 1
+}
+
 // tryBatches prefers ordinary batches to stalls if they fit the log as well.
 func (s *search) tryBatches() {
 	d := s.best.draft
 	busy := d.overruns()
-	unbatched := slices.ContainsFunc(d.fleets, func(f *fleet) bool { return !f.profile().Has(remedy.RecordsKey) })
+	// An assumed library may stand for one that has batches.
+	unbatched := slices.ContainsFunc(d.fleets, func(f *fleet) bool { return !f.profile().Has(remedy.RecordsKey) && f.client.origin != assumed })
 	if len(busy) < leastOverruns || unbatched && !d.choices.pollLoop {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident"
@@ -161,6 +160,9 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && (adds || undoesGuess) {
 				fix.Outcomes[i].Effect = TradeOff
 			}
+			if p.ID == answer.Cooperative && fix.Outcomes[i].Effect == Helps && s.draft.hidesLongBatches() {
+				fix.Outcomes[i].Effect = Depends
+			}
 		}
 		if fix.Effect = fix.overall(); fix.ID != "" {
 			fixes = append(fixes, fix)
@@ -180,84 +182,6 @@ func preferCooperative(fixes []Fix) {
 	helps := func(i int, id answer.FixID) bool { return fixes[i].ID == string(id) && fixes[i].Effect == Helps }
 	if len(fixes) > 1 && helps(0, answer.ShortenBatches) && helps(1, answer.Cooperative) {
 		fixes[0], fixes[1] = fixes[1], fixes[0]
-	}
-}
-
-// sizedBy has the timeouts from which the value of a fix is derived.
-var sizedBy = map[answer.FixID][]string{
-	answer.RaiseSession: {sessionTimeout, groupSession}, answer.LowerSession: {sessionTimeout, groupSession},
-	answer.RaisePoll: {maxPollInterval, rebalanceTimeout}, answer.ShortenBatches: {maxPollInterval, rebalanceTimeout},
-	answer.FewerRecords: {maxPollInterval, remedy.RecordsKey},
-}
-
-func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change) {
-	syntax, first := r.Scenario.Fleets[0], s.draft.fleets[0]
-	if first.client.origin == assumed && !first.profile().OnJava() {
-		syntax.Plan.Client = "librdkafka" // which uses Kafka's names without Java's classes
-	}
-	_, f.Config, _ = remedy.Snippet(&syntax, changes)
-	command, _ := remedy.GroupCommand(r.Scenario, s.Group.Name, changes)
-	for _, line := range command { // the report indents them, and a wrapped line would break the command
-		line = strings.Replace(line, " --entity-type", " \\\n  --entity-type", 1)
-		line = strings.Replace(line, " --add-config \\", " \\\n  --add-config \\", 1)
-		f.Config = append(f.Config, strings.Split(line, "\n")...)
-	}
-	if first.client.origin == assumed && r.ID == answer.Cooperative {
-		r.Rollout = []string{"The rollout depends on the client: two rolling restarts in Java, a full stop in librdkafka."}
-	} else if list := first.setting(assignorList).origin; r.ID == answer.Cooperative && first.profile().OnJava() && list != observed && list != given {
-		r.Rollout = []string{"One rolling restart if the consumers list cooperative-sticky, as by default since 3.0; otherwise two."}
-	}
-	if f.ID, f.Notes = string(r.ID), slices.Clone(r.Costs); r.Effect == answer.TradeOff {
-		f.Notes = union(f.Notes, r.Notes...)
-	} else if r.Effect == answer.Helps { // the table does not show every gain
-		f.Notes = union(slices.Clone(r.Notes), f.Notes...)
-	}
-	f.Notes = append(f.Notes, r.Rollout...)
-	if session := r.Scenario.Fleets[0].Plan.Config.SessionTimeout; r.ID == answer.Static && first.setting(sessionTimeout).origin == assumed {
-		f.Notes = slices.Insert(f.Notes, 0, "It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+
-			remedy.Span(session)+"; keep yours if it is longer.")
-	}
-	if f.minor {
-		f.Notes = slices.Insert(f.Notes, 0, "This addresses one of the lesser faults, not the first cause.")
-	}
-	if r.Effect == answer.NoMargin {
-		f.Notes = slices.Concat(r.Notes, f.Notes)
-	}
-	stalls := slices.ContainsFunc(s.draft.acts, func(a act) bool { return a.do == scenario.Stall })
-	if r.ID == answer.Cooperative && stalls && s.draft.choices.batch == 0 { // with a backlog, its second rounds can time out
-		f.Notes = slices.Insert(f.Notes, 0, "Tested without load. It can harm a group with long batches: add your load and test again.")
-	}
-	note := func(applies bool, text string) {
-		if applies {
-			f.Notes = append(f.Notes, text)
-		}
-	}
-	has := func(is func(act) bool) bool { return slices.ContainsFunc(s.draft.acts, is) }
-	worst := s.draft.story.ranked
-	brokersCameFirst := len(worst) > 0 && slices.Contains(worst[0][0].Kinds, incident.FaultCoordinator)
-	callbackSeen := slices.ContainsFunc(s.draft.story.faults, func(f incident.Fault) bool { return f.Callback })
-	note(r.Kind == runner.SparesMember && has(func(a act) bool { return a.guessed }), "The fault's length is assumed: measure it first.")
-	note(r.ID == answer.ShortenCallback && !callbackSeen, "The logs do not show where the time went. A slow batch also delays the callback, so check both.")
-	note(brokersCameFirst && has(func(a act) bool { return a.do == scenario.BrokerRestart }),
-		"No consumer setting restores consumption while brokers are down.")
-	note(first.client.origin == assumed && (r.ID == answer.Static || r.ID == answer.Cooperative), "Check that your client library has this option.")
-	for _, v := range first.settings {
-		if v.origin == assumed && slices.Contains(sizedBy[r.ID], v.key) {
-			if f.Guess = v.key + "=" + v.value; strings.HasSuffix(v.key, ".ms") {
-				f.Guess = v.key + "=" + remedy.Span(v.duration())
-			}
-		}
-	}
-	if r.ID == answer.LowerSession && f.Guess != "" { // the report then leaves out the cost that quotes a value
-		f.Notes = slices.Insert(f.Notes, 0, "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
-	}
-	if r.ID == answer.ShortenBatches && len(s.faults) > 0 {
-		for _, how := range answer.Describe(s.faults[0].Client(), answer.FewerRecords) {
-			if s.draft.choices.batch == 0 {
-				how.Change += answer.IfBusy
-			}
-			f.Notes = append(f.Notes, how.Change+".")
-		}
 	}
 }
 

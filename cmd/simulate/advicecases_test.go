@@ -39,6 +39,8 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		lateRollout   = `{ at = "5m", do = "rollout", who = "app", kind = "deployment" }`
 		loopAndPause  = `{ at = "1m", do = "kill", who = "app-2", every = "90s", times = 3 }, { at = "7m", do = "pause", who = "app-4", for = "55s" }`
 		longPause     = `{ at = "1m", do = "pause", who = "any(app)", for = "50s", every = "150s", times = 3 }`
+		crashingPods  = "client = \"librdkafka\"\nboot = \"8s\"\npod.kind = \"deployment\""
+		oneKeepsDying = `{ at = "1m", do = "kill", who = "app-2", every = "100s", times = 4 }`
 		kip848        = `config.group.protocol = "consumer"` + "\n"
 	)
 	for _, c := range testenv.Sample([]struct{ name, fleet, events, command, want string }{
@@ -444,6 +446,17 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{
 			"a hang in a deployment with new pod names", "client = \"spring\"\npod = {}\nboot = \"20s\"",
 			`{ at = "110s", do = "stall", who = "app-2", for = "4m" }, ` + rollout, "analyze", `hung or busy before it stopped`,
+		},
+		{"no full stop for a crash loop", crashingPods, oneKeepsDying, "run", `cooperative-sticky[ \d.]+undecided`},
+		{"no full stop for a crash loop, in tune", crashingPods, oneKeepsDying, "tune", `^KEEP THE CURRENT SETTINGS`},
+		{
+			"no longer session for a static KIP-848 restart", kip848 + "static = true", `{ at = "2m", do = "restart", who = "app-2", down = "50s" }`,
+			"lint", `Fix: restart sooner, or remove group.instance.id 0 errors`,
+		},
+		{
+			"several slow members and no load", "per-record = \"200ms\"\nconfig = { enable.auto.commit = false, max.poll.records = 200 }",
+			`{ at = "1m", do = "stall", who = "app-3", for = "7m" }, { at = "2m", do = "rolling-restart", who = ["app-1", "app-2"], down = "10s", gap = "30s" }`,
+			"reproduce --verbose", `cooperative-sticky[ \d./]+depends`,
 		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{

@@ -75,6 +75,9 @@ count = 4
 `
 	)
 	event := func(keys string) string { return `event = [{ at = "2m", ` + keys + " }]\n" + group }
+	restarts := func(second string) string {
+		return event(`do = "restart", who = "app-2", down = "20s" }, { at = "11m", do = "restart", who = "` + second + `", down = "20s"`)
+	}
 	grep := func(pattern string) func(string) string {
 		return func(log string) string { return keepLines(log, regexp.MustCompile(pattern).MatchString) }
 	}
@@ -433,6 +436,27 @@ event = [{ at = "10m15s", do = "pause", who = "app-3", for = "70s" }]`,
 			strings.Clone, "reproduce", `A\) longer session timeout +[\d.]+/0/1 .*or A \(trade-off\)`,
 		},
 		{"a blocked call", hangInScaleUp, strings.Clone, "reproduce", `Check .* blocked call.* A\) cooperative-sticky.*Try A.*Next: .*cooperative-sticky$`},
+		{
+			"long batches of an unknown client are no downtime", `topic = [{ name = "t", partitions = 8, rate = "2/s", backlog = 40000 }]
+[[fleet]]
+name = "app"
+client = "kafka-python"
+topics = ["t"]
+count = 4
+start.every = "300ms"
+per-record = "700ms"
+config = { auto.offset.reset = "earliest", enable.auto.commit = false }`,
+			strings.Clone, "reproduce", `current +\d\.\d/.*a backlog that makes each batch take 5m50s`,
+		},
+		{
+			"a fix for one fault is not the cure of another", event(`do = "slow-revoke", who = "app-1", for = "100s" },
+{ at = "3m", do = "scale", who = "app", to = 6 }, { at = "12m", do = "drop", who = "app-3", for = "70s"`) +
+				`config = { group.protocol = "consumer", max.poll.interval.ms = 60000 }`,
+			strings.Clone, "reproduce", `out of the rebalance callbacks.*network: [^:]* or A \(for another fault\)`,
+		},
+		{"one consumer restarts twice", restarts("app-2"), afterStartup, "analyze", `^INCONCLUSIVE.*app-2 shut down twice within 9m.*liveness probe`},
+		{"its restarts in reproduce", restarts("app-2"), afterStartup, "reproduce", `^REPRODUCED: repeated restarts.*app-2 shut down twice`},
+		{"two consumers restart once each", restarts("app-3"), afterStartup, "analyze", `^NO PROBLEM`},
 		{"a log that ends in a join phase", hangInScaleUp, duringWait, "reproduce", `^[^(]*Cause The log ends during a rebalance, which may be stuck`},
 		{"the lines that it lacks", hangInScaleUp, duringWait, "analyze", `^INCONCLUSIVE.*new members joined\. Evidence.*Collect Later lines`},
 		{

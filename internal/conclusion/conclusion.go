@@ -87,6 +87,12 @@ func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
 	return f.ID == string(answer.ShortenBatches) && r.Batch == 0
 }
 
+func shortensWork(f reproduce.Fix) bool {
+	return slices.Contains([]answer.FixID{answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords}, answer.FixID(f.ID))
+}
+
+func shortensCallback(f reproduce.Fix) bool { return f.ID == string(answer.ShortenCallback) }
+
 func firstDetail(r *reproduce.Reproduction) incident.FaultDetail {
 	if len(r.Causes) == 0 {
 		return incident.NoDetail
@@ -195,7 +201,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			c.Signs = faultdetail.HungCheck
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
-			if c.Best = r.BestFix(n); c.Best >= 0 {
+			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {
+				c.Caveat = "for another fault"
+			} else if c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}
 			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
@@ -265,6 +273,8 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text = answer.Clause(clientOf(r), answer.RemoveStall)
 	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
+	} else if id == answer.ShortenBatches && slices.ContainsFunc(r.Fixes, shortensCallback) {
+		text += ", and " + answer.Clause(clientOf(r), answer.ShortenCallback)
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"
 	} else if id == answer.RemovePause && mayBeHandler(r) {

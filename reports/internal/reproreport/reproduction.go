@@ -202,6 +202,11 @@ func (p *page) cause() {
 			others = append(others, title)
 		}
 	}
+	if len(others) > 1 { // each can be a list of its own
+		for i := range others {
+			others[i] = fmt.Sprintf("(%d) %s", i+1, others[i])
+		}
+	}
 	switch {
 	case len(others) > 0:
 		shown, more := others, ""
