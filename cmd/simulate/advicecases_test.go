@@ -357,7 +357,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{
 			"a wait rules out a deployment", `client = "librdkafka"`,
 			`{ at = "30s", do = "stall", who = "app-2", for = "8m" }, { at = "70s", do = "restart", who = "app-4", graceful = false, down = "3m" }`,
-			"reproduce", `Fix Downtime.*Try A Shorter batches`,
+			"reproduce", `Fix Down or busy.*Try A Shorter batches`,
 		},
 		{"the outage of a killed broker is unknown", `client = "sarama"`, killedBroker, "analyze", `Impact Downtime unknown`},
 		{"a killed broker has a fix", `client = "sarama"`, killedBroker, "reproduce", `No consumer setting helps. Instead, check for stopped`},

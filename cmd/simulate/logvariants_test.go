@@ -457,6 +457,17 @@ config = { auto.offset.reset = "earliest", enable.auto.commit = false }`,
 		{"one consumer restarts twice", restarts("app-2"), afterStartup, "analyze", `^INCONCLUSIVE.*app-2 shut down twice within 9m.*liveness probe`},
 		{"its restarts in reproduce", restarts("app-2"), afterStartup, "reproduce", `^REPRODUCED: repeated restarts.*app-2 shut down twice`},
 		{"two consumers restart once each", restarts("app-3"), afterStartup, "analyze", `^NO PROBLEM`},
+		{
+			"an expiry that may end a hang", hangInScaleUp + "client = \"librdkafka\"\nconfig.group.protocol = \"consumer\"",
+			strings.Clone, "analyze", `downtime assumes [^.]* no hang before the expiry`,
+		},
+		{
+			"no close() while the logs allow another fault",
+			event(`do = "stall", who = "any(app)", for = "2m", every = "4m", times = 3`) +
+				"client = \"librdkafka\"\nboot = \"8s\"\npod.liveness.poll-within = \"20s\"",
+			strings.Clone, "reproduce", `Closing the consumer helps only.*Next: simulate explain`,
+		},
+		{"a gap between polls is not all downtime", event(`do = "stall", who = "app-2", for = "6m"`), strings.Clone, "reproduce", `Down or busy`},
 		{"a log that ends in a join phase", hangInScaleUp, duringWait, "reproduce", `^[^(]*Cause The log ends during a rebalance, which may be stuck`},
 		{"the lines that it lacks", hangInScaleUp, duringWait, "analyze", `^INCONCLUSIVE.*new members joined\. Evidence.*Collect Later lines`},
 		{

@@ -60,7 +60,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
-	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && repeatable:
+	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && !advice.BesideCause && repeatable:
 		return append(f.command, "--assume "+string(r.Current[0].Fault))
 	case r.Goal == nil || len(r.Goal.Set) > mostChanges || advice.Try < 0:
 		return []string{"explain", textfmt.ShellWord(f.out)}

@@ -151,6 +151,9 @@ type Incident struct {
 	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Candidates []Candidate
+
+	BesideCause bool // no run tests Repair, so the tested fixes are for a lesser fault
+	MaybeBusy   bool // the downtime includes gaps between polls, which may be long batches
 }
 
 // Candidate is one of several faults that the logs allow, with what to do about it.

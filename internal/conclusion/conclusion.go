@@ -16,6 +16,8 @@ import (
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r)}
+	a.BesideCause = a.Repair != ""
+	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
 	}
@@ -36,8 +38,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
 	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
-	// A process in a crash loop is usually killed, and then it cannot close its consumer.
-	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.Loop
+	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
+	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && (firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1)
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	switch helps := best == reproduce.Helps; {
 	case helps && killed:
@@ -48,7 +50,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Try = 0
 	}
 	a.Unless = reservations(r, a.Try)
-	if a.Repair != "" { // the tested fixes are for a lesser fault
+	if a.BesideCause {
 		return a
 	}
 	if decided || firstCauseDecided(r) {

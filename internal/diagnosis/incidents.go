@@ -81,7 +81,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum := &folded[i]
 		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
-		sum.AllStopped = sum.AllStopped || in.AllStopped
+		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
@@ -309,6 +309,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			}
 			countEviction(in, f, d.lostMembers() > 0)
 			in.DefaultTimeouts = in.DefaultTimeouts || f.For == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout)
+			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0
+			in.KeptPolling = in.KeptPolling || mayHaveHung
 			inBatch := f.Kinds[0] == incident.FaultSlow && !f.Callback && f.Detail != incident.DetailWrites
 			in.MaybeBusy = in.MaybeBusy || in.Harm > stopped[i] && inBatch
 		}

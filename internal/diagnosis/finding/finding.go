@@ -38,6 +38,7 @@ type Incident struct {
 	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one
 	DefaultTimeouts  bool          // Downtime rests on timeouts that the logs do not show
 	AllStopped       bool          // Downtime is mostly a long rebalance, and assumes that it stopped every member
+	KeptPolling      bool          // Downtime leaves out a hang that may have come before an expiry
 	MaybeBusy        bool          // Downtime includes time between polls, in which a member may have been processing
 	HealthyEvictions int
 	MaybeHealthy     int // further evictions, of members that may have been dead

@@ -236,6 +236,9 @@ func impact(in *finding.Incident) []string {
 		if in.AllStopped {
 			assumed = append(assumed, "that all members stopped")
 		}
+		if in.KeptPolling {
+			assumed = append(assumed, "no hang before the expiry")
+		}
 		if assumed != nil {
 			note = "The downtime assumes " + textfmt.Listed(assumed)
 		}
