@@ -226,7 +226,7 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 		partitions, _ := source.Subscription(g.Name)
 		s.subscribed = cmp.Or(s.subscribed, partitions)
 	}
-	s.ranked = x.ranked(s.faults)
+	s.ranked = x.ranked(s.faults, c.kind)
 	s.vague, s.clients, s.routine = g.ClientView, clients, diagnosis.Planned(g)
 	return s
 }

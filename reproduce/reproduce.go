@@ -82,7 +82,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)
 	// No leave from a consumer group has a reason. A change of size explains the leaves, as does the rollout that ends a hang.
 	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Hung })
-	all, err := hypotheses(x.ranked(faults), o.Assume, g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung)
+	all, err := hypotheses(x.ranked(faults, o.Assume), o.Assume, g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung)
 	if err != nil {
 		return nil, err
 	}

@@ -117,7 +117,13 @@ func (x *selected) reread(ctx context.Context, open func() (incident.Source, err
 }
 
 // ranked groups faults as analyze does. The group of the incident's own fault comes first.
-func (x *selected) ranked(faults []incident.Fault) [][]incident.Fault {
+func (x *selected) ranked(faults []incident.Fault, assume incident.FaultKind) [][]incident.Fault {
+	isMove := func(f incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator }
+	others := slices.DeleteFunc(slices.Clone(faults), isMove)
+	besideOthers := len(others) > 0 && len(others) < len(faults) && assume != incident.FaultCoordinator
+	if besideOthers && diagnosis.MovesHarmless(x.group) && !diagnosis.Planned(x.group) {
+		faults = others // the scenario still has the moves, but they are no cause of the trouble
+	}
 	all := incident.GroupFaults(faults)
 	i := slices.IndexFunc(all, func(same []incident.Fault) bool {
 		return x.lead != nil && slices.ContainsFunc(same, func(f incident.Fault) bool {

@@ -456,6 +456,27 @@ config = { auto.offset.reset = "earliest", enable.auto.commit = false }`,
 		},
 		{"one consumer restarts twice", restarts("app-2"), afterStartup, "analyze", `^INCONCLUSIVE.*app-2 shut down twice within 9m.*liveness probe`},
 		{"its restarts in reproduce", restarts("app-2"), afterStartup, "reproduce", `^REPRODUCED: repeated restarts.*app-2 shut down twice`},
+		{
+			"a harmless coordinator move does not hide them",
+			strings.Replace(restarts("app-2"), "event = [", `event = [{ at = "7m", do = "move-coordinator", group = "app" }, `, 1),
+			strings.Clone, "reproduce", `^REPRODUCED: repeated restarts`,
+		},
+		{
+			"no advice from a run that differs", `topic = [{ name = "t", partitions = 24, rate = "60/s" }]
+[[fleet]]
+name = "app"
+client = "kafka-python"
+topics = ["t"]
+count = 4
+start.every = "300ms"
+boot = "10s"
+per-record = "100ms"
+on-revoke = "20s"
+config.max.poll.records = 100
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 16, lag = 200, stabilization = "30s" }`,
+			strings.Clone, "reproduce", `^NOT FULLY REPRODUCED.*so confirm that first`,
+		},
 		{"two consumers restart once each", restarts("app-3"), afterStartup, "analyze", `^NO PROBLEM`},
 		{
 			"an expiry that may end a hang", hangInScaleUp + "client = \"librdkafka\"\nconfig.group.protocol = \"consumer\"",

@@ -38,6 +38,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
 	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
+	// A run that differs from the log is no evidence for its fault.
+	findFirst = findFirst || len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced && decided
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && (firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1)
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])

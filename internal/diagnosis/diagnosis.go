@@ -144,6 +144,9 @@ func ClosesConsumers(g *incident.Group) bool {
 	return len(d.faults) > 0 && d.failedToLeave(&d.faults[0][0])
 }
 
+// MovesHarmless reports whether the coordinator moved, and each move was too brief to disturb the group.
+func MovesHarmless(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).moved != nil }
+
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
 func SizeChange(g *incident.Group) (string, incident.FaultDetail) {
 	switch d := newDiagnoser(g, incident.Options{}); {
