@@ -458,6 +458,10 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			`{ at = "1m", do = "stall", who = "app-3", for = "7m" }, { at = "2m", do = "rolling-restart", who = ["app-1", "app-2"], down = "10s", gap = "30s" }`,
 			"reproduce --verbose", `cooperative-sticky[ \d./]+depends`,
 		},
+		{
+			"a rollout kills a hung consumer", "pod = {}\nboot = \"30s\"",
+			`{ at = "110s", do = "stall", who = "app-2", for = "20m" }, ` + rollout, "run", `Cause app-2 stopped polling from 1m50s until it exited at \S+ A rebalance`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",

@@ -104,6 +104,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:
 		activity = strings.TrimSpace(happened(w.Of) + " " + activity)
+	case w.Of.CutShort > 0 && w.Of.CutShort < w.Until: // the blocker's link has the planned end of the fault
+		activity = happened(w.Of)
 	}
 	f.Cause = []string{activity, "", g.heartbeatsStopped(w.Stuck) + ending}
 	if during != nil {
