@@ -219,3 +219,31 @@ func TestAGracefulMoveIsNoIncident(t *testing.T) {
 		}
 	}
 }
+
+// A scale-up long after the startup is an episode of its own, whose first rebalance also has a second round.
+func TestLateCooperativeScaleUpIsRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := 1; seed <= 8; seed++ {
+		save(t, "app.toml", fmt.Sprintf(`seed = %d
+duration = "65m"
+topic = [{ name = "t", partitions = 24 }]
+[[fleet]]
+name = "app"
+topics = ["t"]
+count = 3
+client = "librdkafka"
+start.every = "300ms"
+pod.kind = "deployment"
+autoscaler = { min = 3, max = 6, demand = [{ at = "20m", members = 6 }, { at = "55m", members = 3 }] }
+config.partition.assignment.strategy = "cooperative-sticky"
+`, seed))
+		log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		save(t, "server.log", log)
+		if text, err := simulate("analyze", "server.log"); err != nil || !strings.Contains(text, "Routine  Scale-up") {
+			t.Errorf("seed %d: the scale-up is not routine (%v):\n%s", seed, err, text)
+		}
+	}
+}

@@ -210,10 +210,11 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 	if besideMoves {
 		changes += d.rejoinsAtNewBroker()
 	}
-	loggedSecond := len(slices.DeleteFunc(slices.Clone(d.Rebalances), func(r incident.Rebalance) bool { return !secondRound(r) }))
+	otherReason := func(r incident.Rebalance) bool { return r.ClientReason != "" && !secondRound(r) }
+	possibleSecond := len(slices.DeleteFunc(slices.Clone(d.Rebalances), otherReason))
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
-		mayBeSecond := c.Kind == incident.MetadataChanges && c.Possible || c.Kind == incident.LeaderLoop && c.Rebalances <= loggedSecond
+		mayBeSecond := c.Kind == incident.MetadataChanges && c.Possible || c.Kind == incident.LeaderLoop && c.Rebalances <= possibleSecond
 		secondRounds := mayBeSecond && c.Rebalances <= changes
 		moves := c.Kind == incident.CoordinatorMoved && besideMoves
 		planned := isChange(c.Kind) || c.Kind == incident.Startup || c.Kind == incident.Migration
@@ -221,10 +222,14 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 	})
 }
 
-// laterJoins counts the members that joined after the first logged rebalance.
+// laterJoins counts the members that joined after the group's startup, or from the first rebalance of a later episode.
 func (d *diagnoser) laterJoins() (n int) {
+	if len(d.Rebalances) == 0 {
+		return 0
+	}
+	first := &d.Rebalances[0]
 	for i := range d.Fleet {
-		if len(d.Rebalances) > 0 && d.Fleet[i].Joined > d.Rebalances[0].Until {
+		if joined := d.Fleet[i].Joined; joined > first.Until || joined >= first.At && d.Isolated && !first.IsStartup() {
 			n++
 		}
 	}
