@@ -329,7 +329,7 @@ func (c *causes) evicted(g *group, ev *Eviction) {
 	case ev.Cause == trace.SyncExpired || g.course.state == CompletingRebalance:
 		c.noSync++
 		c.tallies[NeverSynced].sign(ev.Line)
-	case ev.After == logs.GroupLoaded:
+	case ev.missedLoad():
 		c.afterLoad++
 		c.tallies[CoordinatorMoved].sign(ev.Line)
 	case ev.Replaced:

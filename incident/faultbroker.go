@@ -349,8 +349,14 @@ func (c *classifier) left(f *Fault, i int) {
 
 // justLoaded reports whether no rebalance has completed since a broker loaded the group a short time ago.
 func (c *classifier) justLoaded(f *Fault) bool {
-	return c.loaded > c.completed && elapsed(c.clues[c.loaded].at, f.At) <= time.Minute+prompt
+	return c.loaded > c.completed && elapsed(c.clues[c.loaded].at, f.At) <= soonAfterLoad
 }
+
+// soonAfterLoad is the time in which a member that never reaches a new coordinator expires, with a usual session timeout.
+const soonAfterLoad = time.Minute + prompt
+
+// missedLoad reports whether a member expired so soon after a load that it probably never reached the new coordinator.
+func (e *Eviction) missedLoad() bool { return e.After == logs.GroupLoaded && e.Silent <= soonAfterLoad }
 
 // joinPhase explains a long join phase that ended because the last member rejoined.
 func (c *classifier) joinPhase(end int) {

@@ -154,7 +154,7 @@ func errorsOf(out *Group) string {
 func silentAfterLoad(out *Group) time.Duration {
 	shortest := time.Duration(0)
 	for i := range out.Evictions {
-		if e := &out.Evictions[i]; e.After == logs.GroupLoaded && e.Silent > 0 && (shortest == 0 || e.Silent < shortest) {
+		if e := &out.Evictions[i]; e.missedLoad() && e.Silent > 0 && (shortest == 0 || e.Silent < shortest) {
 			shortest = e.Silent
 		}
 	}

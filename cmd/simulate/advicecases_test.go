@@ -462,6 +462,10 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			"a rollout kills a hung consumer", "pod = {}\nboot = \"30s\"",
 			`{ at = "110s", do = "stall", who = "app-2", for = "20m" }, ` + rollout, "run", `Cause app-2 stopped polling from 1m50s until it exited at \S+ A rebalance`,
 		},
+		{
+			"an expiry long after a move is another fault", kip848, `{ at = "1m", do = "move-coordinator", group = "app" },
+{ at = "7m", do = "pause", who = "app-2", for = "70s" }`, "analyze --verbose", `All causes.*Session (timeout|expired)`,
+		},
 		{"tune names the lesser fault too", "", hang + `, { at = "6m", do = "kill", who = "app-3" }`, "tune", `Cause Stall.*Also: crash`},
 		{
 			"a loop under overload", "per-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000", "",
