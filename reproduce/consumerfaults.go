@@ -122,7 +122,7 @@ func (d *draft) sketchConsumerFault(a act, fault *incident.Fault, f *fleet) bool
 	at, rest, timer := a.at, since(fault.At, fault.Until), f.duration(f.profile().RebalanceTimeoutKey())
 	switch {
 	case fault.Symptom == incident.SymptomFenced && a.fault == incident.FaultRestart:
-		if slices.ContainsFunc(d.acts, func(b act) bool { return b.do == scenario.Kill && at-b.at < f.duration(groupSession) }) {
+		if d.has(func(b act) bool { return b.do == scenario.Kill && at-b.at < f.duration(groupSession) }) {
 			return true // another attempt of the same restart
 		}
 		a.at -= assumedRestart

@@ -75,6 +75,9 @@ type act struct {
 // pair is a key of an event in a scenario, and its value as TOML.
 type pair struct{ key, value string }
 
+// has reports whether any of the draft's acts matches.
+func (d *draft) has(is func(act) bool) bool { return slices.ContainsFunc(d.acts, is) }
+
 // clone returns a draft that can be changed without changing d.
 func (d *draft) clone() *draft {
 	c := *d

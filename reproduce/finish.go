@@ -142,14 +142,10 @@ func (d *draft) that(metric string) string {
 
 // doubts say what the draft takes for what the log leaves open.
 func (d *draft) doubts() []string {
-	var all []string
-	note := func(has bool, text string) {
-		if has {
-			all = append(all, text)
-		}
-	}
-	note(slices.ContainsFunc(d.acts, func(a act) bool { return a.guessed }), "how long the fault lasted")
-	note(slices.ContainsFunc(d.acts, func(a act) bool { return a.do == scenario.EnforceRebalance }), "what made a member rejoin (the scenario calls enforceRebalance())")
+	var all noteList
+	note := all.add
+	note(d.has(func(a act) bool { return a.guessed }), "how long the fault lasted")
+	note(d.has(func(a act) bool { return a.do == scenario.EnforceRebalance }), "what made a member rejoin (the scenario calls enforceRebalance())")
 	if n := d.story.passed(); n > 0 {
 		note(true, "the time and reason of "+metrics.Plural(n, "missing rebalance")+" (spread evenly)")
 	}

@@ -54,8 +54,6 @@ func (n *noteList) add(applies bool, text string) {
 	}
 }
 
-func (d *draft) has(is func(act) bool) bool { return slices.ContainsFunc(d.acts, is) }
-
 // premises returns what a fix rests on that the logs do not show. The report puts that before its other notes.
 func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	// The report then leaves out the cost that quotes a value.

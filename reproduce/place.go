@@ -262,7 +262,7 @@ func (f *fleet) patience() time.Duration {
 // lateAlready reports whether a process is late before the end of a join phase, or may still be from the one before: it does
 // not stall before its poll() returns.
 func (d *draft) lateAlready(p *process, from, to int) bool {
-	return slices.ContainsFunc(d.acts, func(a act) bool {
+	return d.has(func(a act) bool {
 		return (a.do == scenario.Stall || a.do == scenario.Pause) && a.who == d.member(p) &&
 			a.at < d.story.at(to) && a.at+a.lasts+pollTimeoutAssumed > d.story.at(from)-longPoll
 	})

@@ -246,7 +246,7 @@ func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduc
 		Routine: s.story.routine && o.Assume == "", Batch: t.draft.choices.batch,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
-	slowRevoke := slices.ContainsFunc(t.draft.acts, func(a act) bool { return a.do == scenario.SlowRevoke })
+	slowRevoke := t.draft.has(func(a act) bool { return a.do == scenario.SlowRevoke })
 	for _, same := range s.story.ranked {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {

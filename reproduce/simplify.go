@@ -147,7 +147,7 @@ func (d *draft) foldRollout(f *fleet) {
 	stops := other.take(func(a act) bool { return a.do == scenario.Stop && ofFleet(a) })
 	starts := other.take(func(a act) bool { return a.do == scenario.Start && ofFleet(a) })
 	n := len(stops)
-	if n < 2 || len(starts) != 2*n || starts[n-1].at > stops[0].at || slices.ContainsFunc(other.acts, ofFleet) {
+	if n < 2 || len(starts) != 2*n || starts[n-1].at > stops[0].at || other.has(ofFleet) {
 		return
 	}
 	// The first wave shows how many members may be missing, and how many replacements start at once.

@@ -160,7 +160,7 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 			d.add(d.newcomer(f, a.at+time.Second)) // only a rebalance can remove such a member
 		}
 	}
-	if slices.ContainsFunc(d.acts, func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }) {
+	if d.has(func(b act) bool { return b.do == a.do && b.who == a.who && a.at < b.at+max(b.lasts, gather) }) {
 		return // another report of the same fault
 	}
 	if d.add(a); kind == incident.FaultRestart || kind == incident.FaultDeployment && fault.Until != logs.NoTime {

@@ -39,14 +39,14 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
 	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
 	// A run that differs from the log is no evidence for its fault.
-	findFirst = findFirst || len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced && decided
+	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && (firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1)
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	switch helps := best == reproduce.Helps; {
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
-	case helps && (leavesEvictions || findFirst):
+	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
 		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
 	case helps || fairTrade:
 		a.Try = 0
@@ -95,7 +95,9 @@ func shortensWork(f reproduce.Fix) bool {
 	return slices.Contains([]answer.FixID{answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords}, answer.FixID(f.ID))
 }
 
-func shortensCallback(f reproduce.Fix) bool { return f.ID == string(answer.ShortenCallback) }
+func tested(r *reproduce.Reproduction, id answer.FixID) bool {
+	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(id) })
+}
 
 func firstDetail(r *reproduce.Reproduction) incident.FaultDetail {
 	if len(r.Causes) == 0 {
@@ -265,7 +267,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		id, known = answer.UniqueInstance, true
 	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
-	staysOnClose := slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(answer.LeaveOnClose) })
+	staysOnClose := tested(r, answer.LeaveOnClose)
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
@@ -277,7 +279,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text = answer.Clause(clientOf(r), answer.RemoveStall)
 	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
-	} else if id == answer.ShortenBatches && slices.ContainsFunc(r.Fixes, shortensCallback) {
+	} else if id == answer.ShortenBatches && tested(r, answer.ShortenCallback) {
 		text += ", and " + answer.Clause(clientOf(r), answer.ShortenCallback)
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"
