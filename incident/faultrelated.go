@@ -158,6 +158,8 @@ func noteFailedWrites(all []Fault, latest *outage) {
 		if f.Symptom == SymptomNotRejoined {
 			from, to = f.At.Add(-f.blocked), f.At
 		}
+		exitedSilently := f.evicted() && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) &&
+			(f.Detail == NoDetail || f.Detail == DetailStays)
 		for o := latest; o != nil; o = o.earlier {
 			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
 			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
@@ -172,7 +174,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case f.Symptom == SymptomNotRejoined && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets failed at about that time, and a member commits before it rejoins."
-			case f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) && f.Detail == NoDetail && near:
+			case exitedSilently && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."
 			}

@@ -98,7 +98,7 @@ func (d FaultDetail) Title(k FaultKind) string {
 	case k == FaultRestart && d == faultdetail.Loop:
 		return "crash loop"
 	case k == FaultDeployment && d == faultdetail.Loop:
-		return "repeated restarts of one consumer"
+		return "repeated restarts"
 	case d == DetailUnsubscribed:
 		return "unsubscribe() call"
 	case d == DetailCommit:

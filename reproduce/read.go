@@ -227,7 +227,7 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 		s.subscribed = cmp.Or(s.subscribed, partitions)
 	}
 	s.ranked = x.ranked(s.faults, c.kind)
-	s.vague, s.clients, s.routine = g.ClientView, clients, diagnosis.Planned(g)
+	s.vague, s.clients, s.routine = g.ClientView, clients, x.planned()
 	return s
 }
 

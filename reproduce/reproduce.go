@@ -109,7 +109,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err := chosen.best.draft.unused(); err != nil {
 		return nil, err
 	}
-	r := chosen.report(g, o, sizeChange)
+	r := chosen.report(x, o, sizeChange)
 	drafts := r.weigh(all, searches, chosen)
 	blocked := r.noteBlocker(g, chosen.story.ranked)
 	r.Selection = x.Selection
@@ -238,8 +238,8 @@ func stamp(t logs.Instant) string {
 }
 
 // report says how well the best run repeats the log.
-func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduction {
-	t := s.best
+func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
+	g, t := x.group, s.best
 	r := Reproduction{
 		Group: g.Name, From: stamp(s.story.start), To: stamp(s.story.start.Add(s.story.length)), ClientView: g.ClientView,
 		Scenario: o.File, Within: Within, Verdict: t.verdict(), Assumed: o.Assume, ClientModel: t.clientModel, Protocol: s.story.protocol(), EpochsOnly: s.story.epochsOnly(),
@@ -264,7 +264,7 @@ func (s *search) report(g *incident.Group, o Options, sizeChange Cause) Reproduc
 	if sizeChange.Evidence != "" && len(r.Causes) > 0 {
 		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
 	} else if len(r.Causes) == 1 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment}) && o.Assume == "" {
-		if text, restarts := diagnosis.BeyondDeployment(g); restarts {
+		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
 			r.Causes[0].Evidence, r.Causes[0].Detail = text, faultdetail.Loop
 		} else if text != "" {
 			r.Causes[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}

@@ -9,6 +9,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/diagnosis/finding"
 	"simulate/sim/scenario"
 )
 
@@ -30,6 +31,8 @@ type selected struct {
 	log   *Log
 	group *incident.Group // the history of that part
 	lead  *incident.Fault // the fault that analyze reports first; nil
+
+	incident *finding.Incident // as analyze reports it; the worst one, if the whole log is rebuilt
 }
 
 // choose returns the incident that the options ask for, or else the worst one of the worst group.
@@ -51,9 +54,9 @@ func (l *Log) choose(ctx context.Context, o *Options) (*selected, error) {
 	if o.Incident > max(1, x.Incidents) {
 		return nil, fmt.Errorf(`--incident %d: group %s has %d; "simulate analyze" lists them`, o.Incident, scenario.Brief(g.Name), x.Incidents)
 	}
-	if o.Incident != WholeLog {
+	x.incident = &all[max(1, o.Incident)-1]
+	if chosen := x.incident; o.Incident != WholeLog {
 		x.Incident = max(1, o.Incident)
-		chosen := &all[x.Incident-1]
 		x.group, x.Partial = chosen.Group, chosen.From > g.From || chosen.To < g.To
 		if chosen.Findings[0].Rank > 0 {
 			x.lead = &incident.GroupFaults(x.group.Faults)[chosen.Findings[0].Rank-1][0]
@@ -134,6 +137,12 @@ func (x *selected) ranked(faults []incident.Fault, assume incident.FaultKind) []
 		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
+}
+
+// planned reports whether graceful changes explain the incident. Restarts that recur in other episodes may not be planned.
+func (x *selected) planned() bool {
+	_, keepsRestarting := diagnosis.BeyondDeployment(x.incident)
+	return !keepsRestarting && diagnosis.Planned(x.group)
 }
 
 // idleFrom returns when the group lost its last member, if the log then shows none for longer than any timeout lasts.

@@ -122,12 +122,11 @@ func EndsInJoinPhase(g *incident.Group) bool {
 	return !g.ClientView && g.State == incident.PreparingRebalance
 }
 
-// BeyondDeployment describes what a deployment does not explain in a group whose only faults are shutdowns: a rebalance
-// that does not end, or a consumer that keeps restarting. It returns "" if there is nothing.
-func BeyondDeployment(g *incident.Group) (text string, restarts bool) {
-	d := diagnose(g, incident.Options{})
-	switch lead, client := &d.findings[0], d.onlyLeaver(); {
-	case lead.Verdict == finding.Stuck && EndsInJoinPhase(g):
+// BeyondDeployment describes what a deployment does not explain in an incident whose only faults are shutdowns: a rebalance
+// that does not end, or consumers that keep restarting. It returns "" if there is nothing.
+func BeyondDeployment(in *finding.Incident) (text string, restarts bool) {
+	switch lead, client := &in.Findings[0], newDiagnoser(in.Group, incident.Options{}).onlyLeaver(); {
+	case lead.Verdict == finding.Stuck && EndsInJoinPhase(in.Group):
 		return "The group " + lead.Summary + ". A member is slow or has crashed: add the later lines.", false
 	case lead.Verdict == finding.Frequent && client != "":
 		return noDeployment(client), true

@@ -32,7 +32,9 @@ func Worst(a *incident.Analysis, o incident.Options) (*incident.Group, finding.I
 // Incidents returns the incidents of a group, the worst first and routine ones last. There is always at least one.
 func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	if g.Episodes == nil {
-		return diagnose(g, o).incidents(true)
+		all := diagnose(g, o).incidents(true)
+		noteScatteredRestarts(&all[0])
+		return all
 	}
 	var all []finding.Incident
 	for i := range g.Episodes {
@@ -42,7 +44,9 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 			f := &in.Findings[0]
 			in.Routine = in.Routine || !last && f.Verdict == finding.Inconclusive && f.Rank == 0 && slices.Contains(changes, f.Name)
 			if e.Count > 1 {
-				in.Count, in.Starts = e.Count, e.Starts
+				if in.Count, in.Starts = e.Count, e.Starts; len(in.Restarts) > 0 {
+					in.Restarts = e.Starts
+				}
 			}
 			all = append(all, in)
 		}
@@ -54,6 +58,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 		slices.Sort(all[i].Starts)
 		all[i].Pattern = pattern(all[i].Starts)
 		noteScheduledExit(&all[i])
+		noteScatteredRestarts(&all[i])
 	}
 	slices.SortStableFunc(all, byHarm)
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
@@ -82,6 +87,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
+		sum.Restarts = append(sum.Restarts, in.Restarts...)
 		sum.Harm += time.Duration(in.Count) * in.Harm
 		sum.Downtime += time.Duration(in.Count) * in.Downtime
 		sum.HealthyEvictions += in.Count * in.HealthyEvictions
@@ -151,6 +157,9 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first, stops := &all[0], d.stops
 	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
+		if first.Title == partialRestart {
+			first.Restarts = d.partialRestarts()
+		}
 	} else if d.moved != nil && first.Title == d.moved.Title {
 		first.Starts[0] = d.fault(incident.SymptomCoordinator).At
 	}

@@ -52,12 +52,15 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	case stopped > 0:
 		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
 		joined := newcomers != nil || d.Consumer
+		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
 		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() {
 			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
+			if d.partialRestarts() != nil {
+				e.Title, e.Cause = partialRestart, "a "+partialRestart+": "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
+			}
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
 		}
-		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
 	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
 		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
 		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
@@ -90,7 +93,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
-	} else if isRestart && stopped < d.toReplace() { // a deployment replaces all
+	} else if e.Title == partialRestart || isRestart && stopped < d.toReplace() { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
 	} else if len(d.briefReplacements()) > 0 || d.ClientView && stopped > len(d.runningAtSecondLeave()) {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."

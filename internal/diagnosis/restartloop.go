@@ -135,16 +135,32 @@ func (d *diagnoser) replacedAtMostTwice(running []incident.Client) bool {
 
 const repeatedRestart = "repeated restart"
 
-// restartedAgain reports one consumer that was restarted soon after its last restart, while the others kept running.
+// restartedAgain reports consumers that were restarted soon after their last restart, too rarely for frequent rebalances.
 func (d *diagnoser) restartedAgain() findings {
 	client := d.onlyLeaver()
-	if !d.restartLoop || client == "" {
+	if !d.restartLoop || client == "" && d.ClientView {
 		return nil
 	}
 	first, last := d.leaves[0], d.leaves[len(d.leaves)-1]
+	n, within := len(d.leaves), rounded.Duration(last.At.Sub(first.At))
+	if client == "" {
+		cause := fmt.Sprintf("%d members left within %s. Some had only just replaced another.", n, within)
+		all := d.client.keepRestarting(first.At, last.Lines, cause)
+		if slices.Contains(last.Also, incident.FaultSlow) {
+			offer(&all[0].Explanation, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.client.fixes(answer.ShortenBatches))
+		}
+		return all
+	}
 	return foundAt(first.At, finding.Inconclusive, "has a consumer that stopped more than once, and the log does not say why", finding.Explanation{
 		Name: incident.Restarts.String(), Title: repeatedRestart, Lines: last.Lines, Fixes: d.client.fixes(answer.FindRestarts),
-		Cause: fmt.Sprintf("%s shut down %s within %s, and no other member did.",
-			client, metrics.Times(len(d.leaves)), rounded.Duration(last.At.Sub(first.At))),
+		Cause: fmt.Sprintf("%s shut down %s within %s, and no other member did.", client, metrics.Times(n), within),
 	})
+}
+
+// keepRestarting returns the finding for graceful restarts of several members that no single deployment explains.
+func (c client) keepRestarting(at logs.Instant, lines []logs.Place, cause string) findings {
+	e := finding.Explanation{Name: incident.Restarts.String(), Title: repeatedRestart, Lines: lines, Cause: cause}
+	offer(&e, "failed liveness probes", "the pods' restart counts and events", c.fixes(answer.FindRestarts))
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "planned changes", Check: "node drains; rollout history; autoscaler events"})
+	return foundAt(at, finding.Inconclusive, "has members that keep restarting, and the log does not say why", e)
 }

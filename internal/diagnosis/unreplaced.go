@@ -19,12 +19,8 @@ func (d *diagnoser) notReplaced() findings {
 	if len(d.leaves) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
 		return nil
 	}
-	stops := d.leaves // of the last change: a scale-down may follow a deployment
-	for i := 1; i < len(d.leaves); i++ {
-		if d.leaves[i].At.Sub(d.leaves[i-1].At) > betweenChanges {
-			stops = d.leaves[i:]
-		}
-	}
+	series := d.stopSeries()
+	stops := series[len(series)-1] // a scale-down may follow a deployment
 	before := d.sizeBefore(stops[0].At)
 	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before {
 		return nil

@@ -33,6 +33,8 @@ type Incident struct {
 	Starts  []logs.Instant // of those, in order; incomplete in a very long log
 	Pattern string         // Daily, or such as "every 1h00m"; "" if there is none
 
+	Restarts []logs.Instant // of each graceful change that replaced only some members
+
 	// The impact of all occurrences.
 	Downtime         time.Duration // partition-time, estimated; 0 if unknown
 	OnePartition     bool          // the logs do not show how many partitions a member has, so Downtime counts one

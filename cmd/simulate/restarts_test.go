@@ -1,0 +1,91 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const tenHours = `duration = "10h"
+topic = [{ name = "t", partitions = 12 }]`
+
+// saveLog saves the broker log of one fleet as server.log.
+func saveLog(t *testing.T, head, fleet, events string) {
+	t.Helper()
+	save(t, "app.toml", fmt.Sprintf(`%s
+[[fleet]]
+name = "app"
+topics = ["t"]
+start.every = "300ms"
+%s
+%s`, head, fleet, events))
+	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+}
+
+// A liveness probe restarts single members gracefully. At the same times, deployments of the whole group are routine.
+func TestScatteredRestartsAreNoDeployment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range uint64(testenv.Scale(2, 8)) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		client := []string{"java", "java-3.9", "spring", "franz-go"}[seed%4]
+		size, minute, occasions := 4+r.IntN(4), 0, 3+r.IntN(3)
+		var restarts, deployments string
+		for i := range occasions {
+			minute += []int{16, 40, 100}[r.IntN(3)]
+			at := fmt.Sprintf("%dm", minute)
+			restarts += eventAt(at, "restart", fmt.Sprintf(`who = "app-%d"`, 1+i%3), `down = "10s"`)
+			deployments += eventAt(at, "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "10s"`)
+		}
+		saveLog(t, tenHours, fleetOf(client, size, "2s", false), restarts)
+		want := fmt.Sprintf("On %d separate occasions", occasions)
+		if a := answerTo(t, "server.log"); a.Verdict != "inconclusive" || !strings.Contains(a.screen, want) {
+			t.Errorf("seed %d, analyze: %s", seed, a.screen)
+		}
+		if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, want) {
+			t.Errorf("seed %d, reproduce: %s", seed, page)
+		}
+		saveLog(t, tenHours, fleetOf(client, size, "2s", false), deployments)
+		if a := answerTo(t, "server.log"); a.Verdict != "no-problem-found" || strings.Contains(a.screen, "some members") {
+			t.Errorf("seed %d, deployments: %s", seed, a.screen)
+		}
+	}
+}
+
+func TestRestartsWithinOneEpisode(t *testing.T) {
+	restarts := func(members ...int) (events string) {
+		for i, m := range members {
+			events += eventAt(fmt.Sprintf("%dm", 2+8*i), "restart", fmt.Sprintf(`who = "app-%d"`, m), `down = "10s"`)
+		}
+		return events
+	}
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ name, events, want string }{
+		{"one member stays", restarts(2, 3, 4, 2, 3), "INCONCLUSIVE: app has members that keep restarting"},
+		{"two restarts", restarts(2, 3), "This looks like a restart of some members"},
+		{"a slow rollout", restarts(4, 3, 2, 1), "This looks like a deployment"},
+	} {
+		saveLog(t, tenHours, fleetOf("java", 4, "2s", false), c.events)
+		if a := answerTo(t, "server.log"); !strings.Contains(a.screen, c.want) {
+			t.Errorf("%s: %s", c.name, a.screen)
+		}
+	}
+}
+
+// Consumers cannot finish their last commit, so they are killed before they leave.
+func TestARolloutDuringFailedWritesIsOneIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := rolloutOf("deployment") + eventAt("270s", "slow-append", `append = "8s"`, `for = "3m"`)
+	saveLog(t, `duration = "12m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "100/s" }]`, fleetOf("java", 4, "10s", false)+"\nper-record = \"3ms\"", events)
+	if a := answerTo(t, "server.log"); a.Verdict != "broker-error" || a.incidents != 1 || !strings.Contains(a.screen, "lost 4 members") {
+		t.Error(a.screen)
+	}
+}

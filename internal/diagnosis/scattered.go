@@ -1,0 +1,77 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
+)
+
+// A failed liveness probe shuts a consumer down as gracefully as a deployment does, but a deployment replaces every member.
+const (
+	partialRestart = "restart of some members"
+
+	scatteredCount  = 3 // partial restarts within scatteredPeriod that are no longer routine
+	scatteredPeriod = 24 * time.Hour
+)
+
+// stopSeries splits the shutdowns into those of separate changes.
+func (d *diagnoser) stopSeries() (all [][]incident.Fault) {
+	for i, f := range d.leaves {
+		if i == 0 || f.At.Sub(d.leaves[i-1].At) > betweenChanges {
+			all = append(all, nil)
+		}
+		all[len(all)-1] = append(all[len(all)-1], f)
+	}
+	return all
+}
+
+// partialRestarts returns the start of each change that replaced only some members, unless most changes are of another kind.
+func (d *diagnoser) partialRestarts() (starts []logs.Instant) {
+	if len(d.leaves) == 0 || d.ClientView {
+		return nil
+	}
+	if slowRollout := len(d.leaves) == d.toReplace() && !d.sparesMember(d.leaves); slowRollout {
+		return nil
+	}
+	series := d.stopSeries()
+	for _, stops := range series {
+		from, to := stops[0].At, stops[len(stops)-1].At.Add(betweenChanges)
+		replaced := slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return from <= m.Joined && m.Joined < to })
+		if replaced && d.sparesMember(stops) {
+			starts = append(starts, from)
+		}
+	}
+	if 2*len(starts) <= len(series) {
+		return nil
+	}
+	return starts
+}
+
+// sparesMember reports whether a member ran before a series of shutdowns and was not stopped by it.
+func (d *diagnoser) sparesMember(stops []incident.Fault) bool {
+	from, to := stops[0].At, stops[len(stops)-1].At
+	return len(stops) < d.sizeBefore(from.Add(-betweenChanges)) || slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
+		isSurge := m.Joined > from.Add(-betweenChanges) && m.Joined > d.From.Add(startTogether)
+		return m.Joined < from && !isSurge && (m.Left == logs.NoTime || m.Left > to)
+	})
+}
+
+// noteScatteredRestarts takes partial restarts out of the routine events if they keep occurring.
+func noteScatteredRestarts(in *finding.Incident) {
+	slices.Sort(in.Restarts)
+	recurs := false
+	for i := scatteredCount - 1; i < len(in.Restarts); i++ {
+		recurs = recurs || in.Restarts[i].Sub(in.Restarts[i+1-scatteredCount]) < scatteredPeriod
+	}
+	if !recurs {
+		return
+	}
+	in.Routine, in.Count, in.Starts = false, max(in.Count, len(in.Restarts)), in.Restarts
+	in.Findings = clientOf(in.Group).keepRestarting(in.Starts[0], in.Findings[0].Lines, fmt.Sprintf(
+		"On %d separate occasions, some members shut down gracefully and were replaced. A deployment would replace all of them.",
+		in.Count))
+}
