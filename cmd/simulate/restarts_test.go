@@ -89,3 +89,17 @@ topic = [{ name = "t", partitions = 12, rate = "100/s" }]`, fleetOf("java", 4, "
 		t.Error(a.screen)
 	}
 }
+
+// When a database hangs, all consumers reach max.poll.interval.ms together. Only some libraries say so when they leave.
+func TestAnEmptiedGroupNeedsAReason(t *testing.T) {
+	hang, stop := eventAt("2m", "stall", `who = "app"`, `for = "30m"`), eventAt("2m", "stop", `who = "app"`)
+	for _, c := range []struct{ client, events, verdict string }{
+		{"kafka-python", hang, "inconclusive"}, {"librdkafka", hang, "inconclusive"}, {"java-2.8", hang, "inconclusive"},
+		{"java", hang, "poll-timeout"}, {"java", stop, "no-problem-found"},
+	} {
+		a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "2s", false), "max.poll.interval.ms = 90000", c.events))
+		if a.Verdict != c.verdict || c.verdict == "inconclusive" && !strings.Contains(a.screen, "slow processing") {
+			t.Errorf("%s: want %s, got %s", c.client, c.verdict, a.screen)
+		}
+	}
+}

@@ -140,7 +140,7 @@ func (d *diagnoser) unexplainedLeave() findings {
 		mayBeUnplanned := slices.Contains(f.Kinds, incident.FaultSlow) || f.Kinds[0] == incident.FaultCoordinator
 		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && mayBeUnplanned
 	})
-	if f == nil || d.cause(incident.Shutdown) != nil && d.LeaveCount > 1 {
+	if f == nil {
 		return nil
 	}
 	summary := "has a member that left, and the log does not say why"

@@ -54,10 +54,14 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		joined := newcomers != nil || d.Consumer
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
 		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() {
-			e.Name, e.Cause = incident.Restarts.String(), "a deployment: "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
-			if d.partialRestarts() != nil {
-				e.Title, e.Cause = partialRestart, "a "+partialRestart+": "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
+			what, partial := "deployment", len(d.partialRestarts())
+			if partial > 0 {
+				e.Title = partialRestart
 			}
+			if partial > 1 || partial == stopped { // one series of several stops may be a deployment that is still running
+				what = partialRestart
+			}
+			e.Name, e.Cause = incident.Restarts.String(), "a "+what+": "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
 		}
