@@ -49,6 +49,14 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"reproduce", `cooperative-sticky[ \d./]+helps`,
 		},
 		{
+			"no setting is advised for a hang that a deployment ends", "pod.kind = \"deployment\"\nboot = \"10s\"",
+			`{ at = "1m", do = "stall", who = "app-2", for = "20m" }, ` + rollout, "reproduce", `poll loop.* so confirm that first\. Assumed`,
+		},
+		{
+			"a small gain under every fault does not hide a cure for the likeliest", "static = true\npod.kind = \"statefulset\"\nboot = \"55s\"",
+			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "reproduce", `B\) dynamic membership.*cannot decide.*history\. If so, B\.`,
+		},
+		{
 			"--assume leaves a lesser fault alone", `client = "librdkafka"`, stallAndCrash,
 			"reproduce --assume slow-processing", `^REPRODUCED: slow processing.*[Cc]rash, process pause`,
 		},

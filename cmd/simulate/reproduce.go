@@ -231,7 +231,8 @@ func (f *reproduceFlags) options() (reproduce.Options, error) {
 		wrong = append(wrong, fmt.Errorf("--expect %s: use incident or goal", scenario.Brief(f.expect)))
 	}
 	if f.out != "" && filepath.Ext(f.out) != ".toml" {
-		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml", scenario.Brief(f.out)))
+		wrong = append(wrong, fmt.Errorf("--output %s: the file name must end in .toml, because it gets the scenario. "+
+			"To save the report, redirect standard output", scenario.Brief(f.out)))
 	}
 	for _, s := range f.sets {
 		key, value, ok := strings.Cut(s, "=")

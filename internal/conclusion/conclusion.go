@@ -37,7 +37,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	// The log may end before the stale members of a deployment expire, and any other fix then seems to gain too much.
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
-	findFirst := mayBeRenamed || !decided && firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered && r.Assumed == ""
+	mayMislead := firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered
+	findFirst := mayBeRenamed || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
 	// A run that differs from the log is no evidence for its fault.
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
@@ -66,6 +67,16 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
+}
+
+// outdone reports whether the first fix leaves most of the downtime under the likeliest fault, and another removes it.
+func outdone(r *reproduce.Reproduction) bool {
+	best := r.BestFix(0)
+	if best <= 0 {
+		return false
+	}
+	left := r.Fixes[0].Outcomes[0].Downtime
+	return 2*left > r.Current[0].Downtime && 4*r.Fixes[best].Outcomes[0].Downtime < left
 }
 
 // reservations names the causes for which the tested fixes do not apply, or returns "". try is the advised fix, or -1.

@@ -233,6 +233,7 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
 	}
+	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {
 	case reason != "":
 		return append(notes, reason)
@@ -242,6 +243,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return []string{"The effect does not repeat with other seeds and timing."}
 	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
 		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
+	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && onlyOtherSeeds:
+		return append(notes, "With other seeds and timing it avoids evictions, but partitions wait longer for their member.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && r.Shown != nil && r.Downtime <= before[0].Downtime:
 		return append(notes, "Fewer evictions, but with other seeds and timing it adds downtime.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions):
