@@ -22,41 +22,54 @@ func noteCrashLoops(all []Fault) {
 			open[f.Member] = f
 		}
 	}
+	var loops [][]*Fault
 	for i := range all {
 		var chain []*Fault
 		for f := &all[i]; f != nil && open[f.Member] == f; f = open[f.Successor] {
-			if len(chain) > 0 && elapsed(chain[len(chain)-1].At, f.At) > longestLoopStep {
+			// Members that expire together show no loop of their own, but several consumers in a loop can stay in step.
+			together := f.Kinds[0] == FaultNetwork && !isLoop(chain)
+			if together || len(chain) > 0 && elapsed(chain[len(chain)-1].At, f.At) > longestLoopStep {
 				break
 			}
 			chain = append(chain, f)
 			delete(open, f.Member)
 		}
-		restarts := slices.DeleteFunc(slices.Clone(chain), func(f *Fault) bool { return f.Kinds[0] != FaultRestart })
-		if len(chain) < leastLoop || len(restarts) < 2 {
+		if !isLoop(chain) {
 			continue
 		}
 		// Several stale members of one consumer can overlap, so the chain skips some.
 		var loop []*Fault
 		for j := i; j < len(all); j++ {
 			f := &all[j]
-			same := open[f.Member] == f && f.Client == chain[0].Client && elapsed(chain[len(chain)-1].At, f.At) < usualGroupSession
+			same := open[f.Member] == f && f.Client == chain[0].Client && f.Kinds[0] != FaultNetwork &&
+				elapsed(chain[len(chain)-1].At, f.At) < usualGroupSession
 			if same || slices.Contains(chain, f) {
 				loop = append(loop, f)
 				delete(open, f.Member)
 			}
 		}
-		concludeLoop(loop, *restarts[0])
+		loops = append(loops, loop)
 	}
+	for _, loop := range loops {
+		concludeLoop(loop, slices.ContainsFunc(loops, func(other []*Fault) bool { return other[0].Client != loop[0].Client }))
+	}
+}
+
+func looksLikeRestart(f *Fault) bool { return f.Kinds[0] == FaultRestart }
+
+func isLoop(chain []*Fault) bool {
+	first := slices.IndexFunc(chain, looksLikeRestart)
+	return len(chain) >= leastLoop && first >= 0 && slices.ContainsFunc(chain[first+1:], looksLikeRestart)
 }
 
 func (f *Fault) mayHaveExited() bool {
 	exits := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
-	shared := f.Kinds[0] == FaultNetwork // other members expired with it, which one consumer's loop does not explain
-	return exits && !shared && f.evicted() && f.Member != "" && f.Detail == NoDetail
+	return exits && f.evicted() && f.Member != "" && f.Detail == NoDetail
 }
 
 // concludeLoop gives all evictions of a loop the candidates of one that looks like a restart.
-func concludeLoop(loop []*Fault, restart Fault) {
+func concludeLoop(loop []*Fault, othersLoop bool) {
+	restart := *loop[slices.IndexFunc(loop, looksLikeRestart)]
 	evidence := fmt.Sprintf("%s was evicted %d times", loop[0].subject(), len(loop))
 	if loop[0].Client != loop[1].Client { // member IDs of the consumer protocol name no client
 		evidence = fmt.Sprintf("A member and its replacements were evicted %d times", len(loop))
@@ -69,6 +82,9 @@ func concludeLoop(loop []*Fault, restart Fault) {
 		keeps = " probably keeps"
 	}
 	evidence += ". The consumer" + keeps + " restarting without LeaveGroup."
+	if othersLoop && loop[0].Client == loop[1].Client {
+		evidence += " So do other members."
+	}
 	kinds := slices.DeleteFunc(slices.Clone(restart.Kinds), func(k FaultKind) bool { return k == FaultCrash })
 	for _, f := range loop {
 		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = faultdetail.Loop, evidence, kinds, restart.Also, false

@@ -191,7 +191,7 @@ func (d *diagnoser) healthy() findings {
 		e.Fixes, e.Simulated = nil, false
 	}
 	if d.idle() {
-		e.Title = "no members"
+		e.Title = noMembers
 	}
 	return found(finding.NoProblem, healthySummary(d.Group), e)
 }

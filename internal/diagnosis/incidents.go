@@ -39,10 +39,12 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	var all []finding.Incident
 	for i := range g.Episodes {
 		e, last := &g.Episodes[i], i == len(g.Episodes)-1
-		for _, in := range diagnose(&e.Group, o).incidents(last) {
+		d := diagnose(&e.Group, o)
+		for _, in := range d.incidents(last) {
 			// An earlier start or stop that is logged only in part did no harm that the log would show.
 			f := &in.Findings[0]
-			in.Routine = in.Routine || !last && f.Verdict == finding.Inconclusive && f.Rank == 0 && slices.Contains(changes, f.Name)
+			partlyLogged := f.Verdict == finding.Inconclusive && f.Rank == 0 && d.shrunk == nil && !d.restartLoop
+			in.Routine = in.Routine || !last && partlyLogged && slices.Contains(changes, f.Name)
 			if e.Count > 1 {
 				if in.Count, in.Starts = e.Count, e.Starts; len(in.Restarts) > 0 {
 					in.Restarts = e.Starts
@@ -176,6 +178,9 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all, faults = append(all, in), append(faults, stops)
 	}
 	d.measure(all, faults)
+	if first.Title == noMembers && verdict == finding.Inconclusive && d.emptyGap() != nil { // so that the longest one is shown
+		all[0].Harm += d.emptyGap().For()
+	}
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)
 		in.Routine, in.Findings = true, foundAt(in.Starts[0], finding.NoProblem, "got a new coordinator", *d.moved)

@@ -65,20 +65,27 @@ func (d *diagnoser) drained() findings {
 	return foundAt(left[0].At, finding.Inconclusive, "got no new member until the last old one had left", e)
 }
 
-// longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
-func (d *diagnoser) longEmpty() findings {
-	if len(d.leaves) == 0 || d.ClientView {
+const noMembers = "no members"
+
+// emptyGap returns the first long time without members after a shutdown, or nil.
+func (d *diagnoser) emptyGap() *incident.Span {
+	if len(d.leaves) == 0 || d.ClientView || endsEmpty(d.Group) {
 		return nil
 	}
-	gap := first(d.Spans, func(s *incident.Span) bool {
+	return first(d.Spans, func(s *incident.Span) bool {
 		return s.State == incident.Empty && s.Since >= d.leaves[0].At && !s.Open && s.For() > d.stuckAfter
 	})
-	if gap == nil || endsEmpty(d.Group) {
+}
+
+// longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
+func (d *diagnoser) longEmpty() findings {
+	gap := d.emptyGap()
+	if gap == nil {
 		return nil
 	}
 	length := rounded.Duration(gap.For())
 	e := finding.Explanation{
-		Name: incident.Restarts.String(), Title: "no members", Lines: d.leaves[0].Lines,
+		Name: incident.Restarts.String(), Title: noMembers, Lines: d.leaves[0].Lines,
 		Cause: "All members left, and nothing was consumed for " + length + ".",
 		Candidates: []finding.Candidate{
 			{Cause: "planned stop", Check: "rollout history; the autoscaler's events"},
