@@ -85,6 +85,16 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	return all
 }
 
+// preferShutdowns makes a shutdown the likeliest cause of each leave that can be one. Under an autoscaler, some leaves have
+// the timing of a poll timeout by chance.
+func preferShutdowns(faults []incident.Fault) {
+	for i := range faults {
+		if f := &faults[i]; f.Symptom == incident.SymptomLeft && slices.Contains(f.Kinds, incident.FaultDeployment) {
+			f.Kinds = union([]incident.FaultKind{incident.FaultDeployment}, f.Kinds...)
+		}
+	}
+}
+
 // hypotheses returns one hypothesis for each candidate of the most serious undecided fault. With plainLeaves, the
 // doubt about leaves does not displace a member's real fault.
 func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeaves bool) ([]hypothesis, error) {

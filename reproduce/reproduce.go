@@ -80,6 +80,9 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
 	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)
+	if sizeChange.Detail == incident.DetailAutoscaled {
+		preferShutdowns(faults)
+	}
 	// No leave from a consumer group has a reason. A change of size explains the leaves, as does the rollout that ends a hang.
 	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Hung })
 	all, err := hypotheses(x.ranked(faults, o.Assume), o.Assume, g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung)

@@ -144,11 +144,15 @@ func sizeRepair(r *reproduce.Reproduction) string {
 	switch {
 	case hasDetail(r, incident.DetailAutoscaled):
 		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize)
+	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
+		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	case hasDetail(r, incident.DetailNotReplaced):
 		return "if that is not intended, search the logs of the new consumers for startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	}
 	return ""
 }
+
+func mayBeSlow(c reproduce.Cause) bool { return slices.Contains(c.Faults, incident.FaultSlow) }
 
 // onlySizeChanged reports whether a change in the group's size leaves no other fault to fix. It explains the shutdowns.
 func onlySizeChanged(r *reproduce.Reproduction) bool {
@@ -254,7 +258,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, faultdetail.Loop):
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit):
 		return "not if killed"
 	}
 	return ""

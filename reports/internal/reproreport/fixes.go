@@ -187,7 +187,7 @@ func (p *page) untestedFaults() (lines []string) {
 // under words what to do about one candidate, or returns "".
 func (p *page) under(c answer.Candidate) string {
 	switch helps := c.Best >= 0 && c.Caveat == ""; {
-	case p.terse() && helps:
+	case p.terse() && helps && c.Premise == "":
 		c.Repair = ""
 	case p.terse() && c.Repair != "":
 		c.Repair = "remove that fault"
@@ -198,7 +198,7 @@ func (p *page) under(c answer.Candidate) string {
 	fix := p.letter(c.Best)
 	if c.Caveat != "" {
 		fix += " (" + c.Caveat + ")"
-	} else if c.Premise != "" && !p.terse() {
+	} else if c.Premise != "" {
 		fix += " (" + c.Premise + ")"
 	}
 	if c.Repair == "" {
