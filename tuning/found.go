@@ -52,6 +52,7 @@ func (s *Search) describe(best *candidate) {
 		}
 	}
 	s.describeAdvice(best)
+	s.describeScope()
 	s.describeEquals(best, defaults)
 	r.Back, r.Beside = s.steps(s.back(best), best), s.steps(s.beside(best), best)
 	r.Curve = s.curve(best)

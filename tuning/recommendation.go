@@ -57,6 +57,16 @@ type Snippet struct {
 	Lines []string `json:"lines"`
 }
 
+// describeScope warns that the verdict says nothing about the scenario's other groups.
+func (s *Search) describeScope() {
+	others := slices.DeleteFunc(s.Study.Base.Scenario.Groups(), func(g string) bool { return g == s.group() })
+	if s.automatic && len(others) > 0 {
+		text := fmt.Sprintf("Only group %s was tuned; for another, add --minimise 'downtime(%s)'.", s.group(), others[0])
+		// The first screen has room for two warnings, and the first may decide whether to apply the result.
+		s.report.Warnings = slices.Insert(s.report.Warnings, min(1, len(s.report.Warnings)), text)
+	}
+}
+
 // describeAdvice adds what an operator needs to apply the result, and every reason to doubt it.
 func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
@@ -73,9 +83,6 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	r.ClientModel = then.ClientEvidence()
 	s.describeUndecided(best)
-	if others := slices.DeleteFunc(now.Groups(), func(g string) bool { return g == s.group() }); s.automatic && len(others) > 0 {
-		r.Untested = append(r.Untested, fmt.Sprintf("only group %s was tuned; for another, add --minimise 'downtime(%s)'", s.group(), others[0]))
-	}
 	if mixesProtocols(now, s.group()) {
 		r.Untested = append(r.Untested, "this group uses both protocols; settings and margins are for the one that each fleet starts with")
 	}

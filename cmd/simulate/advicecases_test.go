@@ -53,8 +53,17 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			`{ at = "1m", do = "stall", who = "app-2", for = "20m" }, ` + rollout, "reproduce", `poll loop.* so confirm that first\. Assumed`,
 		},
 		{
-			"a small gain under every fault does not hide a cure for the likeliest", "static = true\npod.kind = \"statefulset\"\nboot = \"55s\"",
-			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`, "reproduce", `B\) dynamic membership.*cannot decide.*history\. If so, B\.`,
+			"a small gain under every fault does not hide a cure for the likeliest",
+			"static = true\nboot = \"10s\"\npod = { kind = \"statefulset\", scheduling = \"50s\" }",
+			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`,
+			"reproduce", `B\) dynamic membership.*rebalances\. Check The logs cannot decide.*history\. If so, B\.`,
+		},
+		{
+			"a longer poll interval is only for slow work", "config.max.poll.interval.ms = 60000", hang,
+			"run", `Raise max.poll.interval.ms [a-z ]+, if the stall is slow work\.`,
+		},
+		{
+			"tune says why it skips a full stop", crashingPods, oneKeepsDying, "tune --verbose", `needs a full stop, which pays off only`,
 		},
 		{
 			"--assume leaves a lesser fault alone", `client = "librdkafka"`, stallAndCrash,

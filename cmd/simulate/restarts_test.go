@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -100,6 +101,74 @@ func TestAnEmptiedGroupNeedsAReason(t *testing.T) {
 		a := answerTo(t, brokerLog(t, fleetOf(c.client, 3, "2s", false), "max.poll.interval.ms = 90000", c.events))
 		if a.Verdict != c.verdict || c.verdict == "inconclusive" && !strings.Contains(a.screen, "slow processing") {
 			t.Errorf("%s: want %s, got %s", c.client, c.verdict, a.screen)
+		}
+	}
+}
+
+// Each outage is an episode of its own. The earlier ones are no more routine than the last.
+func TestEveryOutageOfAGroupCounts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events string
+	for i, length := range []string{"6m", "8m", "7m"} {
+		events += eventAt(fmt.Sprintf("%dh", 1+i), "stall", `who = "app"`, fmt.Sprintf("for = %q", length))
+	}
+	saveLog(t, tenHours, fleetOf("librdkafka", 4, "2s", false), events)
+	if a := answerTo(t, "server.log"); !regexp.MustCompile(`no members for (3m0|2m5).*Repeats 3 times`).MatchString(a.screen) {
+		t.Error(a.screen)
+	}
+	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, "poll timeouts") {
+		t.Error(page)
+	}
+}
+
+func TestConsumersThatCrashInStepAreOneIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(2, 6) {
+		saveLog(t, fmt.Sprintf(`seed = %d
+duration = "30m"
+topic = [{ name = "t", partitions = 6, rate = "3/s", backlog = 15000 }]`, seed+1), `client = "spring"
+count = 3
+boot = "spring-boot"
+per-record = "200ms"
+pod.liveness = { initial-delay = "30s", poll-within = "30s" }
+config.auto.offset.reset = "earliest"`, "")
+		if a := answerTo(t, "server.log"); a.incidents != 1 || !strings.Contains(a.screen, "So do other members") {
+			t.Errorf("seed %d: %s", seed+1, a.screen)
+		}
+		if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.HasPrefix(page, "REBALANCE LOOP: a liveness probe") {
+			t.Errorf("seed %d: %s", seed+1, page)
+		}
+	}
+}
+
+// The cycles last about five minutes, so some leaves have the timing of a poll timeout.
+func TestReproduceInventsNoStallsUnderAnAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var demand string
+	for at := 120; at < 1500; at += 300 {
+		demand += fmt.Sprintf(`{ at = "%ds", members = 8 }, { at = "%ds", members = 3 }, `, at, at+150)
+	}
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 24 }]", fleetOf("kafkajs", 3, "3s", false)+`
+pod.kind = "deployment"
+autoscaler = { min = 3, max = 8, stabilization = "30s", demand = [`+demand+"] }", "")
+	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	if !strings.Contains(page, "stabilization window") || strings.Contains(page, "horter batches") {
+		t.Error(page)
+	}
+}
+
+func TestASecondApplicationIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ group, command, want string }{
+		{"app", "run", `job shares the group with app, which reads other topics.*Use a separate group`},
+		{"job", "tune", `Only group (app|job) was tuned`},
+	} {
+		save(t, "app.toml", fmt.Sprintf(`duration = "5m"
+topic = [{ name = "t", partitions = 4 }, { name = "u", partitions = 2 }]
+fleet = [{ name = "app", topics = ["t"], count = 2 }, { name = "job", group = %q, topics = ["u"], count = 2 }]
+event = [{ at = "2m", do = "kill", who = "job-1" }]`, c.group))
+		if page := screenOf(t, c.command, "app.toml"); !regexp.MustCompile(c.want).MatchString(page) {
+			t.Errorf("%s: %s", c.command, page)
 		}
 	}
 }

@@ -30,8 +30,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if fault.Kind == answer.Deployment && !fault.Flaps() { // a deployment always causes many rebalances
 		frequent = nil
 	}
-	symptoms := found(g.failed(fault), g.pollLoop(fault), g.crashLoop(fault), first, second, g.evicted(fault, false),
-		g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
+	symptoms := found(g.failed(fault), g.pollLoop(fault), g.probeLoop(fault), g.crashLoop(fault), first, second,
+		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
 	if errors := found(g.threw(fault)); fault.Kind == answer.ClientError && len(fault.Failures) == 0 {
 		symptoms = append(errors, symptoms...)
 	} else {
@@ -75,7 +75,30 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
 	}
+	if other := g.otherApplication(fault); other != "" {
+		f.Cause, f.Fixes = append(f.Cause, other), append(f.Fixes, g.fixes(fault, answer.SeparateGroups)...)
+	}
+	for i := range f.Fixes {
+		if fix := &f.Fixes[i]; fault.Kind == answer.Stall && fix.ID == answer.RaisePoll {
+			fix.Change += ", if the stall is slow work"
+		}
+	}
 	return f
+}
+
+// otherApplication says that a fault's member shares no topic with another fleet that it rebalanced, or returns "".
+func (g *group) otherApplication(fault *harm.Fault) string {
+	own := g.subject(fault).Fleet()
+	if own == nil || fault.Worst().Who == "" || len(fault.Triggered) == 0 {
+		return ""
+	}
+	for _, other := range g.fleets {
+		byName := len(own.Plan.Topics) > 0 && len(other.Plan.Topics) > 0
+		if byName && !slices.ContainsFunc(own.Plan.Topics, func(t string) bool { return slices.Contains(other.Plan.Topics, t) }) {
+			return textfmt.Short(own.Name) + " shares the group with " + textfmt.Short(other.Name) + ", which reads other topics."
+		}
+	}
+	return ""
 }
 
 // fixesFor returns the catalogue's fixes for a fault, unless the run shows a more specific one.

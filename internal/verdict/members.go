@@ -137,7 +137,7 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	f := &answer.Finding{Level: answer.Bad, Cause: g.removal(fault, r)}
 	count := metrics.Plural(len(list), "eviction")
 	if all := len(harm.Timeouts(g.Group)); all > len(list) {
-		count = fmt.Sprintf("%d evictions, %d of this kind", all, len(list))
+		count = fmt.Sprintf("%d evictions, %d from this cause", all, len(list))
 	}
 	f.Title, f.Summary = evictedTitle, g.name+" had "+count
 	f.Brief = metrics.Plural(len(list), "healthy eviction")

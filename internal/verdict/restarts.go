@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/impact"
 	"simulate/internal/liveness"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
@@ -54,6 +55,20 @@ func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 	brief := textfmt.Short(fault.Worst().Who) + " was restarted"
 	return &answer.Finding{
 		Level: answer.Warn, Title: "PROBE FAILED", Summary: brief + " by its liveness probe", Brief: brief, Cause: []string{happened(fault.Worst())},
+	}
+}
+
+// probeLoop reports a liveness probe that keeps restarting consumers before they can commit.
+func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
+	const leastRestarts = 3
+	repeatsWork := g.Records != nil && g.Records.Redelivered > 1 && impact.Stalled(g.Group, g.report.At)
+	if fault.Kind != answer.LivenessProbe || len(fault.Occurrences) < leastRestarts || !repeatsWork {
+		return nil
+	}
+	return &answer.Finding{
+		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "restart loop",
+		Summary: "a liveness probe restarted consumers of " + g.name + " " + metrics.Times(len(fault.Occurrences)),
+		Cause:   []string{happened(fault.Worst()), "Each new process reads the uncommitted records again."},
 	}
 }
 
