@@ -11,9 +11,19 @@ import (
 	"simulate/sim/wire"
 )
 
-// scalesToZero reports whether autoscalers may remove all members of the group.
+// scalesToZero reports whether the group is meant to be without members at times.
 func (g *group) scalesToZero() bool {
-	return len(g.fleets) > 0 && g.all(func(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.ScalesToZero() })
+	return g.scheduled() || g.all(func(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.ScalesToZero() })
+}
+
+// scheduled reports whether the group is a job: it is stopped and started again and again, and is mostly not running.
+func (g *group) scheduled() bool {
+	count := map[scenario.Verb]int{}
+	for _, e := range g.Events {
+		count[scenario.Verb(e.Verb)]++
+	}
+	idle := g.TimeIn[wire.Empty] + g.TimeIn[wire.NoGroup]
+	return count[scenario.Stop] > 1 && count[scenario.Start] > 0 && len(count) == 2 && 2*idle > g.report.At.SinceStart()
 }
 
 // idle reports whether such a group was Empty for most of an outage.
@@ -27,7 +37,7 @@ func (g *group) idle(o *metrics.Outage) bool {
 		if i+1 < len(g.Transitions) {
 			until = min(until, g.Transitions[i+1].At)
 		}
-		if t.To == wire.Empty {
+		if t.To == wire.Empty || t.To == wire.NoGroup {
 			empty += max(0, until.Sub(max(t.At, o.Since)))
 		}
 	}
@@ -48,11 +58,14 @@ func (g *group) scaledToZero() *answer.Finding {
 	if g.idleDowntime() == 0 {
 		return nil
 	}
-	empty := textfmt.Duration(g.TimeIn[wire.Empty])
+	empty, why := textfmt.Duration(g.TimeIn[wire.Empty]), "The autoscaler removes all pods while there is no lag."
+	if g.scheduled() {
+		empty, why = textfmt.Duration(g.TimeIn[wire.Empty]+g.TimeIn[wire.NoGroup]), "The consumers run as a scheduled job, and stop between its runs."
+	}
 	return &answer.Finding{
 		Title: "SCALED TO ZERO", Summary: g.name + " had no members for " + empty,
 		Brief: "scaled to zero for " + empty + ", which counts as downtime",
-		Cause: []string{"The autoscaler removes all pods while there is no lag. That time counts as downtime."},
+		Cause: []string{why + " That time counts as downtime."},
 	}
 }
 

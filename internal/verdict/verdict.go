@@ -261,9 +261,11 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 	for _, fault := range g.faults {
 		n, each := len(fault.Triggered), fault.Downtime/max(1, time.Duration(g.Partitions))
 		if n > 0 && len(g.Rebalances) > 1 || each >= time.Second {
-			cost := metrics.Plural(n, "rebalance")
-			if each >= 100*time.Millisecond {
-				cost += " and " + textfmt.Duration(each) + " of downtime per partition"
+			cost, downtime := metrics.Plural(n, "rebalance"), textfmt.Duration(each)+" of downtime per partition"
+			if n == 0 {
+				cost = downtime + " in all"
+			} else if each >= 100*time.Millisecond {
+				cost += " and " + downtime
 			}
 			f.Cause = append(f.Cause, textfmt.Capital(fault.Kind.Name())+": "+cost+".")
 		}
