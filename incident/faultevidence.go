@@ -215,6 +215,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteHangs(all)
+	c.noteSlowCallbacks(all)
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)

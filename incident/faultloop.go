@@ -77,14 +77,14 @@ func concludeLoop(loop []*Fault, othersLoop bool) {
 	if took := elapsed(loop[0].At, loop[len(loop)-1].At); took > 0 {
 		evidence += ", about every " + roughly(took/time.Duration(len(loop)-1))
 	}
-	keeps := " keeps"
-	if len(restart.Kinds) > 1 {
-		keeps = " probably keeps"
-	}
-	evidence += ". The consumer" + keeps + " restarting without LeaveGroup."
+	who, keep := "The consumer", " keeps"
 	if othersLoop && loop[0].Client == loop[1].Client {
-		evidence += " So do other members."
+		who, keep = "Several consumers", " keep"
 	}
+	if len(restart.Kinds) > 1 {
+		who += " probably"
+	}
+	evidence += ". " + who + keep + " restarting without LeaveGroup."
 	kinds := slices.DeleteFunc(slices.Clone(restart.Kinds), func(k FaultKind) bool { return k == FaultCrash })
 	for _, f := range loop {
 		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = faultdetail.Loop, evidence, kinds, restart.Also, false

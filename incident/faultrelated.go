@@ -28,6 +28,31 @@ func shareSurvival(all []Fault) {
 	}
 }
 
+// noteSlowCallbacks points to the rebalance callback if members keep expiring at the end of a long join phase and return soon.
+// A pause or a network fault would not follow the rebalances.
+func (c *classifier) noteSlowCallbacks(all []Fault) {
+	followsRebalance := func(f *Fault) bool {
+		returnsSoon := f.Successor != "" && f.Until > f.At && elapsed(f.At, f.Until) < defaultSession
+		return f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail && f.blocked >= slowJoin && returnsSoon
+	}
+	phases, last := 0, logs.NoTime
+	for i := range all {
+		if f := &all[i]; followsRebalance(f) && (phases == 0 || elapsed(last, f.At) > slowJoin) {
+			phases, last = phases+1, f.At
+		}
+	}
+	for i := range all {
+		if f := &all[i]; phases >= leastLoop && followsRebalance(f) && c.mayBeKafkaPython(f) {
+			f.Evidence = fmt.Sprintf("Members expired in %d rebalances and soon returned. "+
+				"Time the revoke callback: kafka-python sends no heartbeats in it.", phases)
+		}
+	}
+}
+
+func (c *classifier) mayBeKafkaPython(f *Fault) bool {
+	return c.unknownLibrary(f) || f.behaviour().Library == logs.KafkaPython
+}
+
 // shareReturn treats members that expired together alike, if one returned and the log cannot show the return of the others.
 // Old brokers and filtered logs name only the member that starts a rebalance.
 func (c *classifier) shareReturn() {

@@ -3,11 +3,13 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
+	"simulate/sim/trace"
 )
 
 const tenHours = `duration = "10h"
@@ -132,7 +134,7 @@ boot = "spring-boot"
 per-record = "200ms"
 pod.liveness = { initial-delay = "30s", poll-within = "30s" }
 config.auto.offset.reset = "earliest"`, "")
-		if a := answerTo(t, "server.log"); a.incidents != 1 || !strings.Contains(a.screen, "So do other members") {
+		if a := answerTo(t, "server.log"); a.incidents != 1 || !strings.Contains(a.screen, "Several consumers keep restarting") {
 			t.Errorf("seed %d: %s", seed+1, a.screen)
 		}
 		if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.HasPrefix(page, "REBALANCE LOOP: a liveness probe") {
@@ -169,6 +171,52 @@ fleet = [{ name = "app", topics = ["t"], count = 2 }, { name = "job", group = %q
 event = [{ at = "2m", do = "kill", who = "job-1" }]`, c.group))
 		if page := screenOf(t, c.command, "app.toml"); !regexp.MustCompile(c.want).MatchString(page) {
 			t.Errorf("%s: %s", c.command, page)
+		}
+	}
+}
+
+func TestConnectTasksWaitForTheDelay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for delay, want := range map[string]string{"5m": "slow-rebalance", "0s": "no-problem-found"} {
+		saveLog(t, tenHours, fleetOf("connect", 3, "15s", false)+fmt.Sprintf("\nconfig.scheduled.rebalance.max.delay.ms = %q", delay),
+			eventAt("1h", "restart", `who = "app-3"`, `down = "90s"`))
+		log, err := os.ReadFile("server.log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, reason := range []string{trace.ScheduledRebalance, "connect worker requested rejoin"} { // the second is Kafka's
+			save(t, "server.log", strings.ReplaceAll(string(log), trace.ScheduledRebalance, reason))
+			a, page := answerTo(t, "server.log"), screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+			if a.Verdict != want || strings.Contains(page, "Lower scheduled.rebalance.max.delay.ms") != (delay == "5m") {
+				t.Errorf("delay %s, reason %q: %s\n%s", delay, reason, a.screen, page)
+			}
+		}
+	}
+}
+
+func TestAScheduledJobIsNoOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for stop, want := range map[string]string{"8m": "SCALED TO ZERO", "58m": "DOWNTIME"} {
+		saveLog(t, tenHours, fleetOf("librdkafka", 2, "1s", false),
+			eventAt(stop, "stop", `who = "app"`, `every = "1h"`)+eventAt("1h", "start", `who = "app"`, `every = "1h"`))
+		if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.HasPrefix(page, want) {
+			t.Errorf("stop at %s: %s", stop, page)
+		}
+	}
+}
+
+func TestAnalyzePointsToWhatMembersShare(t *testing.T) {
+	const callback, dependency = "Time the revoke callback", "check what they share"
+	scaleUp, stall := eventAt("2m", "scale", `who = "app"`, "to = 8"), `for = "6m"`
+	for _, c := range []struct{ fleet, events, want string }{
+		{fleetOf("kafka-python", 4, "2s", false) + "\non-revoke = \"50s\"", scaleUp, callback},
+		{fleetOf("kafka-python", 4, "2s", false), eventAt("2m", "pause", `who = "any(app)"`, `for = "60s"`, `every = "3m"`), ""},
+		{fleetOf("java", 4, "2s", false), eventAt("2m", "stall", `who = "app"`, stall), dependency},
+		{fleetOf("java", 4, "2s", false), eventAt("2m", "stall", `who = "app-1"`, stall), ""},
+	} {
+		a := answerTo(t, brokerLog(t, c.fleet, "", c.events))
+		if got := regexp.MustCompile(callback + "|" + dependency).FindString(a.screen); got != c.want {
+			t.Errorf("want %q in %s", c.want, a.screen)
 		}
 	}
 }

@@ -99,7 +99,7 @@ func Blocker(g *incident.Group) *finding.Finding {
 	for i, f := range Diagnose(g, incident.Options{}) {
 		// The fixes for the other faults must not hide a duplicate instance ID.
 		duplicate := f.Name == incident.DuplicateInstance.String() && len(f.Candidates) == 0 && len(incident.GroupFaults(g.Faults)) > 1
-		outsideGroup := f.Verdict == finding.Unreachable || f.Verdict == finding.BrokerError
+		outsideGroup := f.Verdict == finding.Unreachable || f.Verdict == finding.BrokerError || f.Title == unassignedTasks
 		onlyError := f.Verdict == finding.ClientError && len(g.Faults) == 0
 		if f.Root || duplicate || f.Verdict == finding.CannotJoin || i == 0 && (outsideGroup || onlyError) {
 			return &f

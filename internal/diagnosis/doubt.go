@@ -20,7 +20,7 @@ import (
 // minorFinding returns the finding of the first rule that applies.
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
-		d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
+		d.delayedTasks, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
 		d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
 	} {
 		if f := find(); f != nil {

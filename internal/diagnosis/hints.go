@@ -33,7 +33,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	switch returned := d.returnedUnevicted(f); {
 	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
-		return "Other members expired at the same time, so check what they share: a node, a zone or the network."
+		return "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
 	case returned > 0:
 		return capitalized(metrics.Plural(returned, "other client")) + " took a new member ID soon afterwards, so the log " +
 			"may lack further evictions. Check what they share: a node, a zone or the network."

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -95,8 +96,19 @@ func (d *diagnoser) pollTimeout() findings {
 	if f != nil && (f.Callback || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
 		e = d.fromFault(f, false)
 	}
+	if d.timedOutTogether() {
+		e.Cause += " Most members timed out at the same time, so check what they share, such as a database or a burst of records."
+	}
 	e.Rank = d.rank(f)
 	return d.pollTimeouts.finding(finding.PollTimeout, e)
+}
+
+// timedOutTogether reports whether most members of the group had their first poll timeout within a few seconds.
+func (d *diagnoser) timedOutTogether() bool {
+	const least, within = 3, 10 * time.Second
+	all := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomPollTimeout && f.At != logs.NoTime })
+	together := slices.DeleteFunc(slices.Clone(all), func(f incident.Fault) bool { return f.At.Sub(all[0].At) > within })
+	return len(together) >= least && 2*len(together) > max(d.Members, d.sizeBefore(all[0].At))
 }
 
 func (d *diagnoser) eviction() findings {

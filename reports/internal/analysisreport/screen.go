@@ -290,7 +290,11 @@ func (a *Analysis) often(in *finding.Incident) string {
 }
 
 func (a *Analysis) repeats(in *finding.Incident) string {
-	return textfmt.Capital(a.often(in)) + ", since " + a.second(in.Starts[0]) + ". The worst is shown; the impact is the sum."
+	text := textfmt.Capital(a.often(in)) + ", since " + a.second(in.Starts[0]) + "."
+	if in.Findings[0].Verdict.Problem() { // no other verdict has an impact
+		text += " The worst is shown; the impact is the sum."
+	}
+	return text
 }
 
 func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
