@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -391,10 +392,25 @@ func (z *sizer) stabilize() Proposal {
 	if z.fleet.Autoscaler == nil {
 		return Proposal{}
 	}
-	window := max(5*time.Minute, answer.RoundUp(2*z.fleet.Autoscaler.Stabilization))
+	now := z.fleet.Autoscaler.Stabilization
+	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.longestDip())))
 	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
 	})}
+}
+
+// longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.
+func (z *sizer) longestDip() (longest time.Duration) {
+	const brief = 15 * time.Minute
+	steps := slices.SortedStableFunc(slices.Values(z.Subject.Fault.Occurrences), func(a, b *harm.Occurrence) int {
+		return cmp.Compare(a.At, b.At)
+	})
+	for i := 1; i < len(steps); i++ {
+		if dip := steps[i].At.Sub(steps[i-1].At); steps[i].Returned && !steps[i-1].Returned && dip <= brief {
+			longest = max(longest, dip)
+		}
+	}
+	return longest
 }
 
 // framework proposes changes to the settings of Spring, Streams and Connect.

@@ -75,6 +75,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
 	}
+	if slices.Contains(own, answer.LowerTasksDelay) { // the tasks wait whenever the replacement starts
+		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.StaggerRollout })
+	}
 	if other := g.otherApplication(fault); other != "" {
 		f.Cause, f.Fixes = append(f.Cause, other), append(f.Fixes, g.fixes(fault, answer.SeparateGroups)...)
 	}
@@ -136,7 +139,7 @@ func blocked(fault *harm.Fault) string {
 		text += "; " + metrics.Plural(len(stopped), "consumer") + " stopped meanwhile"
 	}
 	if len(long) > 1 {
-		text += fmt.Sprintf(". In all, %d rebalances waited like this", len(long))
+		text += fmt.Sprintf(". %d rebalances waited like this", len(long))
 	}
 	return text + "."
 }
