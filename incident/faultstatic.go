@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"simulate/incident/logs"
@@ -46,6 +48,35 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 			f.Evidence += " Its instance ID did not return in this log."
 		}
 	}
+}
+
+// noteScaleDown recognises several static members that were evicted for good and had the highest ordinals. A StatefulSet
+// removes those first.
+func noteScaleDown(all []Fault, remaining int) {
+	var gone []*Fault
+	for i := range all {
+		if f := &all[i]; f.Detail == DetailRetired && f.Kinds[0] == FaultCrash {
+			gone = append(gone, f)
+		}
+	}
+	// Ordinals count from 0, or from 1 if the StatefulSet says so.
+	endsAt := func(highest int) bool {
+		return !slices.ContainsFunc(gone, func(f *Fault) bool { return ordinal(f.Client) <= highest-len(gone) || ordinal(f.Client) > highest })
+	}
+	if size := remaining + len(gone); len(gone) < 2 || remaining <= 0 || !endsAt(size-1) && !endsAt(size) {
+		return
+	}
+	for _, f := range gone {
+		f.Handler, f.Also = false, []FaultKind{FaultNetwork, FaultPause}
+		f.Evidence = fmt.Sprintf("%d static members with high, consecutive ordinals expired and did not return.", len(gone))
+		f.conclude("This looks like a scale-down of a StatefulSet.", FaultDeployment, FaultCrash)
+	}
+}
+
+// ordinal returns the number after the last hyphen of an instance ID, or 0.
+func ordinal(instance string) int {
+	n, _ := strconv.Atoi(instance[strings.LastIndexByte(instance, '-')+1:])
+	return n
 }
 
 // newInstances counts the instance IDs that are younger than that of a fault, and joined up to a time before it or soon after.

@@ -125,7 +125,7 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 	switch facts := s.factsOf(l.process); {
 	case l.pending, d.fate(l) == incident.FaultCoordinator:
 		b.atLeast(known)
-	case d.fate(l) == incident.FaultDeployment && (f.static || len(l.fault.Kinds) == 1) && l.fault.Since != logs.NoTime:
+	case d.fate(l) == incident.FaultDeployment && showsStop(l.fault, f.static):
 		b.atLeast(since(l.fault.Since, evicted) - heartbeat)
 		b.atMost(since(l.fault.Since, evicted) + onGrid)
 	case l.gaveUp(), d.fate(l) == incident.FaultNetwork && len(l.fault.Kinds) == 1 && l.fault.Library == logs.Librdkafka && l.fault.For > 0:
@@ -142,6 +142,13 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 		}
 	}
 	return known
+}
+
+// showsStop reports whether the last sign of a member that shut down is the time of that shutdown. A static member that is
+// not replaced may have been silent in the log for hours.
+func showsStop(f *incident.Fault, static bool) bool {
+	untraced := f.Detail == incident.DetailRetired && len(f.Kinds) > 1 || since(f.Since, f.At) > longestSession
+	return f.Since != logs.NoTime && (len(f.Kinds) == 1 || static && !untraced)
 }
 
 // fitting counts the evictions that come one session timeout after a regular heartbeat.

@@ -220,3 +220,47 @@ func TestAnalyzePointsToWhatMembersShare(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHighestOrdinalsSuggestAScaleDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for events, want := range map[string]bool{
+		eventAt("2h", "scale", `who = "app"`, "to = 3"):   true,
+		eventAt("2h", "kill", `who = ["app-2", "app-5"]`): false,
+		eventAt("2h", "kill", `who = "app-5"`):            false,
+	} {
+		saveLog(t, tenHours, fleetOf("java", 5, "2s", true), events)
+		for _, page := range []string{screenOf(t, "analyze", "server.log"), screenOf(t, "reproduce", "server.log", "-o", "incident.toml")} {
+			if strings.Contains(page, "scale-down of a StatefulSet") != want || strings.Contains(page, "If it was crash") && want {
+				t.Errorf("%s: %s", events, page)
+			}
+		}
+	}
+}
+
+func TestTheWindowOutlastsTheDips(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, dip := range []int{3, 7, 12} {
+		var demand string
+		for at := 5; at < 110; at += dip + 3 {
+			demand += fmt.Sprintf(`{ at = "%dm", members = 9 }, { at = "%dm", members = 4 }, `, at, at+3)
+		}
+		saveLog(t, "duration = \"2h\"\ntopic = [{ name = \"t\", partitions = 18 }]", fleetOf("java", 4, "4s", false)+`
+on-revoke = "5s"
+pod.kind = "deployment"
+autoscaler = { min = 4, max = 9, stabilization = "60s", demand = [`+demand+"] }", "")
+		if page := screenOf(t, "run", "app.toml"); !strings.Contains(page, "Try A: autoscaler.stabilization=") {
+			t.Errorf("dips of %dm: %s", dip, page)
+		}
+	}
+}
+
+// A request from before the outage arrives late and fences the consumer's new member.
+func TestAConsumerThatFencedItselfHasNoDuplicate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"9m\"\ntopic = [{ name = \"t\", partitions = 8 }]", fleetOf("librdkafka", 4, "0s", true)+`
+pod.kind = "statefulset"
+config.partition.assignment.strategy = "cooperative-sticky"`, eventAt("2m", "drop", `who = ["app-2", "app-4"]`, `for = "100s"`))
+	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, "Fix If it was network loss, fix") {
+		t.Error(page)
+	}
+}

@@ -38,13 +38,23 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayBeRenamed := !decided && hasDetail(r, incident.DetailRenamed)
 	// No setting ends a hang, and one that helps with a late rejoin may do nothing for an eviction that a filter hides.
 	mayMislead := firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered
-	findFirst := mayBeRenamed || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
+	// A fix for one scale-down may cost more in every later deployment, which the scenario lacks.
+	mayBeScaleDown := !decided && firstDetail(r) == incident.DetailRetired && r.Current[0].Fault == incident.FaultDeployment
+	findFirst := mayBeRenamed || mayBeScaleDown || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
 	// A run that differs from the log is no evidence for its fault.
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && (firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1)
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
+	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.
+	inventsProcess := decided && r.Assumed == "" && r.Current[0].Fault == incident.FaultDuplicate &&
+		len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, incident.FaultDuplicate) > 0
 	switch helps := best == reproduce.Helps; {
+	case inventsProcess:
+		likeliest := r.Causes[0].Faults[0]
+		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
+		a.Withheld = "The table holds only if a second process had the same instance ID."
+		return a
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
@@ -277,6 +287,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	filtered := hasDetail(r, faultdetail.Filtered)
 	if fault == incident.FaultDeployment && (hasDetail(r, incident.DetailRenamed) || filtered && r.Assumed == fault) {
 		id, known = answer.StableInstance, true
+	}
+	if fault == incident.FaultDeployment && firstDetail(r) == incident.DetailRetired {
+		id, known = answer.RemoveMember, true
 	}
 	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
 		id, known = answer.UniqueInstance, true

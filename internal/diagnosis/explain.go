@@ -25,7 +25,10 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		return d.fromCause(c, blocking)
 	}
 	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
-	if hint := d.hint(f); hint != "" {
+	hint := d.hint(f)
+	if first, rest, ok := strings.Cut(e.Cause, ". "); ok && hint == expiredTogether { // a full screen omits the last sentences
+		e.Cause = first + ". " + hint + " " + rest
+	} else if hint != "" {
 		e.Cause += " " + hint
 	} else if burst := d.cause(incident.BrokerPause); burst != nil && d.inBurst(f) {
 		e.Cause += " " + burst.Text + "."

@@ -10,7 +10,10 @@ import (
 	"simulate/sim/metrics"
 )
 
-const staticExpiry = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+const (
+	staticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+	expiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
+)
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
 func (d *diagnoser) hint(f *incident.Fault) string {
@@ -33,7 +36,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	switch returned := d.returnedUnevicted(f); {
 	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
-		return "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
+		return expiredTogether
 	case returned > 0:
 		return capitalized(metrics.Plural(returned, "other client")) + " took a new member ID soon afterwards, so the log " +
 			"may lack further evictions. Check what they share: a node, a zone or the network."

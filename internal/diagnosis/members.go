@@ -9,6 +9,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -141,13 +142,13 @@ func (d *diagnoser) eviction() findings {
 
 // otherFaults gives a finding to each fault of a member whose cause no finding names yet.
 func (d *diagnoser) otherFaults(reported []result) findings {
-	var named []kinds
+	var named []*incident.Fault
 	slowListed := false
 	for _, r := range reported {
 		slowListed = slowListed || r.Verdict == finding.PollTimeout || r.Name == incident.FaultSlow.String() ||
 			slices.ContainsFunc(r.Candidates, func(c finding.Candidate) bool { return c.Cause == incident.FaultSlow.Title() })
 		if r.Rank > 0 && r.Verdict != finding.Frequent {
-			named = append(named, d.faults[r.Rank-1][0].Kinds)
+			named = append(named, &d.faults[r.Rank-1][0])
 		}
 	}
 	var all findings
@@ -157,10 +158,12 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 			f.Until != logs.NoTime && f.Until.Sub(f.At) >= d.noticeableJoin()
 		// Old libraries give no reason for a leave, so a member that left and returned may have had a poll timeout.
 		maybeSlow := f.Symptom == incident.SymptomLeft && f.Successor != "" && slices.Contains(f.Kinds, incident.FaultSlow) && !slowListed
-		isNew := !slices.ContainsFunc(named, func(k kinds) bool { return slices.Equal(k, f.Kinds) })
+		isNew := !slices.ContainsFunc(named, func(o *incident.Fault) bool {
+			return slices.Equal(o.Kinds, f.Kinds) && (f.Detail != faultdetail.Loop || o.Detail == f.Detail)
+		})
 		harmful := removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout
 		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && harmful) {
-			all, named = append(all, d.faultFinding(same)...), append(named, f.Kinds)
+			all, named = append(all, d.faultFinding(same)...), append(named, f)
 		}
 	}
 	return all

@@ -353,7 +353,7 @@ func difference(d *reproduce.Remaining) string {
 func (p *page) scenario() {
 	r := p.r
 	text := cmp.Or(textfmt.Clean(r.Scenario), "standard output")
-	if len(r.Hypotheses) > 1 && !r.Routine {
+	if len(r.Hypotheses) > 1 && !r.Routine && (r.Blocker == nil || len(r.Current) > 0) {
 		text += " (assumes " + string(r.Hypotheses[0].Fault) + ")"
 	}
 	switch {
