@@ -207,7 +207,7 @@ func (g *group) faults(f *Fold) []Fault {
 	joined := firstJoins(c.clues, g.clues.changes.list())
 	all = noteRenamed(all, joined)
 	noteRetired(all, joined)
-	noteScaleDown(all, g.members)
+	g.noteScaleDown(all)
 	noteReplacedBefore(all)
 	if len(g.stored.removals.list()) == 0 { // records do not tell a leave from an eviction
 		noteSameDelay(all)

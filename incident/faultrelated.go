@@ -28,24 +28,29 @@ func shareSurvival(all []Fault) {
 	}
 }
 
-// noteSlowCallbacks points to the rebalance callback if members keep expiring at the end of a long join phase and return soon.
-// A pause or a network fault would not follow the rebalances.
+// noteSlowCallbacks points to the revoke callback if several members keep expiring at the end of a long join phase and return
+// soon. A pause or a network fault would not follow the rebalances.
 func (c *classifier) noteSlowCallbacks(all []Fault) {
-	followsRebalance := func(f *Fault) bool {
+	var expired []*Fault
+	phases := 0
+	for i := range all {
+		f := &all[i]
+		undecided := f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail
 		returnsSoon := f.Successor != "" && f.Until > f.At && elapsed(f.At, f.Until) < defaultSession
-		return f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail && f.blocked >= slowJoin && returnsSoon
-	}
-	phases, last := 0, logs.NoTime
-	for i := range all {
-		if f := &all[i]; followsRebalance(f) && (phases == 0 || elapsed(last, f.At) > slowJoin) {
-			phases, last = phases+1, f.At
+		if !undecided || !returnsSoon || f.blocked < slowJoin || !c.mayBeKafkaPython(f) {
+			continue
 		}
-	}
-	for i := range all {
-		if f := &all[i]; phases >= leastLoop && followsRebalance(f) && c.mayBeKafkaPython(f) {
-			f.Evidence = fmt.Sprintf("Members expired in %d rebalances and soon returned. "+
-				"Time the revoke callback: kafka-python sends no heartbeats in it.", phases)
+		if phases == 0 || elapsed(expired[len(expired)-1].At, f.At) > slowJoin {
+			phases++
 		}
+		expired = append(expired, f)
+	}
+	if phases < leastLoop || len(expired) < 2*phases {
+		return
+	}
+	for _, f := range expired {
+		f.Evidence = fmt.Sprintf("Members expired in %d rebalances. If the client is kafka-python, time the revoke callback, "+
+			"which stops heartbeats. %s", phases, f.Evidence)
 	}
 }
 

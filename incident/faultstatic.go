@@ -52,18 +52,24 @@ func noteRetired(all []Fault, joined map[string]logs.Instant) {
 
 // noteScaleDown recognises several static members that were evicted for good and had the highest ordinals. A StatefulSet
 // removes those first.
-func noteScaleDown(all []Fault, remaining int) {
+func (g *group) noteScaleDown(all []Fault) {
 	var gone []*Fault
+	var ordinals []int
 	for i := range all {
 		if f := &all[i]; f.Detail == DetailRetired && f.Kinds[0] == FaultCrash {
-			gone = append(gone, f)
+			gone, ordinals = append(gone, f), append(ordinals, ordinal(f.Client))
 		}
 	}
-	// Ordinals count from 0, or from 1 if the StatefulSet says so.
-	endsAt := func(highest int) bool {
-		return !slices.ContainsFunc(gone, func(f *Fault) bool { return ordinal(f.Client) <= highest-len(gone) || ordinal(f.Client) > highest })
+	if len(gone) < 2 || g.members <= 0 || elapsed(gone[0].At, gone[len(gone)-1].At) > time.Duration(len(gone))*usualGroupSession {
+		return
 	}
-	if size := remaining + len(gone); len(gone) < 2 || remaining <= 0 || !endsAt(size-1) && !endsAt(size) {
+	// Ordinals count from 0 or 1. After a coordinator move, only the number of the remaining members is known.
+	lowest := slices.Min(ordinals)
+	highest := lowest >= g.members && slices.Max(ordinals) == lowest+len(gone)-1
+	for id := range g.live {
+		highest = highest && ordinal(ClientOf(id)) < lowest
+	}
+	if !highest {
 		return
 	}
 	for _, f := range gone {

@@ -61,18 +61,21 @@ func TestScatteredRestartsAreNoDeployment(t *testing.T) {
 	}
 }
 
-func TestRestartsWithinOneEpisode(t *testing.T) {
-	restarts := func(members ...int) (events string) {
+func TestStagedRestarts(t *testing.T) {
+	restarts := func(minutesApart int, members ...int) (events string) {
 		for i, m := range members {
-			events += eventAt(fmt.Sprintf("%dm", 2+8*i), "restart", fmt.Sprintf(`who = "app-%d"`, m), `down = "10s"`)
+			events += eventAt(fmt.Sprintf("%dm", 2+minutesApart*i), "restart", fmt.Sprintf(`who = "app-%d"`, m), `down = "10s"`)
 		}
 		return events
 	}
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ name, events, want string }{
-		{"one member stays", restarts(2, 3, 4, 2, 3), "INCONCLUSIVE: app has members that keep restarting"},
-		{"two restarts", restarts(2, 3), "This looks like a restart of some members"},
-		{"a slow rollout", restarts(4, 3, 2, 1), "This looks like a deployment"},
+		{"one member stays", restarts(8, 2, 3, 4, 2, 3), "INCONCLUSIVE: app has members that keep restarting"},
+		{"two restarts", restarts(8, 2, 3), "This looks like a restart of some members"},
+		{"a slow rollout", restarts(8, 4, 3, 2, 1), "This looks like a deployment"},
+		{"a rollout over several episodes", restarts(20, 4, 3, 2, 1), "NO PROBLEM FOUND"},
+		{"as many restarts as members", restarts(20, 4, 3, 2, 3), "INCONCLUSIVE: app has members that keep restarting"},
+		{"a slow rollout and a scale-down", restarts(6, 4, 3, 2, 1) + eventAt("30m", "scale", `who = "app"`, "to = 3"), "NO PROBLEM FOUND"},
 	} {
 		saveLog(t, tenHours, fleetOf("java", 4, "2s", false), c.events)
 		if a := answerTo(t, "server.log"); !strings.Contains(a.screen, c.want) {
@@ -196,21 +199,30 @@ func TestConnectTasksWaitForTheDelay(t *testing.T) {
 
 func TestAScheduledJobIsNoOutage(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for stop, want := range map[string]string{"8m": "SCALED TO ZERO", "58m": "DOWNTIME"} {
-		saveLog(t, tenHours, fleetOf("librdkafka", 2, "1s", false),
-			eventAt(stop, "stop", `who = "app"`, `every = "1h"`)+eventAt("1h", "start", `who = "app"`, `every = "1h"`))
+	runs := func(stop, repeat string) string {
+		return eventAt(stop, "stop", `who = "app"`, `every = "1h"`) + eventAt("1h", "start", `who = "app"`, `every = "1h"`, repeat)
+	}
+	for events, want := range map[string]string{
+		runs("8m", ""): "SCALED TO ZERO", runs("58m", ""): "DOWNTIME", runs("8m", "times = 3"): "DOWNTIME",
+	} {
+		saveLog(t, tenHours, fleetOf("librdkafka", 2, "1s", false), events)
 		if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.HasPrefix(page, want) {
-			t.Errorf("stop at %s: %s", stop, page)
+			t.Errorf("%s: %s", events, page)
 		}
 	}
 }
 
 func TestAnalyzePointsToWhatMembersShare(t *testing.T) {
-	const callback, dependency = "Time the revoke callback", "check what they share"
+	const callback, dependency = "time the revoke callback", "check what they share"
 	scaleUp, stall := eventAt("2m", "scale", `who = "app"`, "to = 8"), `for = "6m"`
+	dropsInScaleUps := eventAt("2m", "drop", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 3")
+	for i := range 3 {
+		dropsInScaleUps += eventAt(fmt.Sprintf("%ds", 122+240*i), "scale", `who = "app"`, fmt.Sprint("to = ", 5+i))
+	}
 	for _, c := range []struct{ fleet, events, want string }{
 		{fleetOf("kafka-python", 4, "2s", false) + "\non-revoke = \"50s\"", scaleUp, callback},
 		{fleetOf("kafka-python", 4, "2s", false), eventAt("2m", "pause", `who = "any(app)"`, `for = "60s"`, `every = "3m"`), ""},
+		{fleetOf("librdkafka", 4, "2s", false), dropsInScaleUps, ""},
 		{fleetOf("java", 4, "2s", false), eventAt("2m", "stall", `who = "app"`, stall), dependency},
 		{fleetOf("java", 4, "2s", false), eventAt("2m", "stall", `who = "app-1"`, stall), ""},
 	} {
@@ -226,6 +238,7 @@ func TestTheHighestOrdinalsSuggestAScaleDown(t *testing.T) {
 	for events, want := range map[string]bool{
 		eventAt("2h", "scale", `who = "app"`, "to = 3"):   true,
 		eventAt("2h", "kill", `who = ["app-2", "app-5"]`): false,
+		eventAt("2h", "kill", `who = ["app-3", "app-4"]`): false,
 		eventAt("2h", "kill", `who = "app-5"`):            false,
 	} {
 		saveLog(t, tenHours, fleetOf("java", 5, "2s", true), events)

@@ -1,13 +1,13 @@
 package diagnosis
 
 import (
-	"slices"
 	"time"
 
 	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
+	"simulate/sim/metrics"
 	"simulate/sim/trace"
 )
 
@@ -17,23 +17,35 @@ const unassignedTasks = "unassigned Connect tasks"
 // gives the same reason for a changed connector, so only the default delay can be recognised.
 func (d *diagnoser) delayedTasks() findings {
 	const requested, defaultDelay, tolerance = "connect worker requested rejoin", 5 * time.Minute, 15 * time.Second
+	var left *incident.Fault
+	var wait time.Duration
+	count := 0
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		if r.ClientReason != requested && r.ClientReason != trace.ScheduledRebalance {
 			continue
 		}
-		left := slices.IndexFunc(d.leaves, func(f incident.Fault) bool { return (r.At.Sub(f.At) - defaultDelay).Abs() < tolerance })
-		if left < 0 {
+		f := first(d.leaves, func(f *incident.Fault) bool { return (r.At.Sub(f.At) - defaultDelay).Abs() < tolerance })
+		if f == nil {
 			continue
 		}
-		f := &d.leaves[left]
-		wait := rounded.Duration(r.At.Sub(f.At))
-		return foundAt(f.At, finding.Slow, "probably left the tasks of a stopped worker unassigned for "+wait, finding.Explanation{
-			Name: incident.Restarts.String(), Title: unassignedTasks, Lines: f.Lines,
-			Cause: "A Connect worker left, and " + wait + " later another asked to rebalance. Connect waits for " +
-				"scheduled.rebalance.max.delay.ms (5m by default) before it assigns the tasks, even if the worker returns sooner.",
-			Fixes: d.client.fixes(answer.LowerTasksDelay),
-		})
+		if count++; left == nil {
+			left, wait = f, r.At.Sub(f.At)
+		}
 	}
-	return nil
+	if left == nil {
+		return nil
+	}
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: unassignedTasks, Lines: left.Lines, Fixes: d.client.fixes(answer.LowerTasksDelay),
+		Cause: "A Connect worker left, and " + rounded.Duration(wait) + " later another asked to rebalance. Connect waits for " +
+			"scheduled.rebalance.max.delay.ms (5m by default) before it assigns the tasks, even if the worker returns sooner.",
+	}
+	if count > 1 {
+		e.Cause += " This happened " + metrics.Times(count) + "."
+	}
+	if d.onlyLeaver() != "" {
+		e.Fixes = append(d.client.fixes(answer.FindRestarts), e.Fixes...)
+	}
+	return foundAt(left.At, finding.Slow, "probably left the tasks of a stopped worker unassigned for "+rounded.Duration(wait), e)
 }

@@ -33,7 +33,7 @@ func Worst(a *incident.Analysis, o incident.Options) (*incident.Group, finding.I
 func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	if g.Episodes == nil {
 		all := diagnose(g, o).incidents(true)
-		noteScatteredRestarts(&all[0])
+		noteScatteredRestarts(&all[0], g)
 		return all
 	}
 	var all []finding.Incident
@@ -60,7 +60,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 		slices.Sort(all[i].Starts)
 		all[i].Pattern = pattern(all[i].Starts)
 		noteScheduledExit(&all[i])
-		noteScatteredRestarts(&all[i])
+		noteScatteredRestarts(&all[i], g)
 	}
 	slices.SortStableFunc(all, byHarm)
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
@@ -309,7 +309,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
-		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || in.Title == unassignedTasks ||
+		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError ||
+			in.Title == unassignedTasks ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
 		if d.From != logs.NoTime && !unmeasured {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0

@@ -61,7 +61,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 			if partial > 1 || partial == stopped { // one series of several stops may be a deployment that is still running
 				what = partialRestart
 			}
-			e.Name, e.Cause = incident.Restarts.String(), "a "+what+": "+metrics.Plural(stopped, "member")+" stopped, and new ones joined"
+			e.Name = incident.Restarts.String()
+			e.Cause = "a " + what + ": " + metrics.Plural(stopped, "member") + " stopped, and new ones joined"
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
 		}

@@ -161,6 +161,7 @@ func (d *diagnoser) restartedAgain() findings {
 func (c client) keepRestarting(at logs.Instant, lines []logs.Place, cause string) findings {
 	e := finding.Explanation{Name: incident.Restarts.String(), Title: repeatedRestart, Lines: lines, Cause: cause}
 	offer(&e, "failed liveness probes", "the pods' restart counts and events", c.fixes(answer.FindRestarts))
-	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "planned changes", Check: "node drains; rollout history; autoscaler events"})
+	planned := finding.Candidate{Cause: "planned changes", Check: "node drains; rollout history; autoscaler events"}
+	e.Candidates = append(e.Candidates, planned)
 	return foundAt(at, finding.Inconclusive, "has members that keep restarting, and the log does not say why", e)
 }

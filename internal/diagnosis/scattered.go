@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -34,9 +35,6 @@ func (d *diagnoser) partialRestarts() (starts []logs.Instant) {
 	if len(d.leaves) == 0 || d.ClientView {
 		return nil
 	}
-	if slowRollout := len(d.leaves) == d.toReplace() && !d.sparesMember(d.leaves); slowRollout {
-		return nil
-	}
 	series := d.stopSeries()
 	for _, stops := range series {
 		from, to := stops[0].At, stops[len(stops)-1].At.Add(betweenChanges)
@@ -45,10 +43,30 @@ func (d *diagnoser) partialRestarts() (starts []logs.Instant) {
 			starts = append(starts, from)
 		}
 	}
-	if 2*len(starts) <= len(series) {
+	if 2*len(starts) <= len(series) || d.rollsOut(starts) {
 		return nil
 	}
 	return starts
+}
+
+// rollsOut reports whether the changes that start at some times are the stages of slow deployments, each of which replaces
+// every member once.
+func (d *diagnoser) rollsOut(starts []logs.Instant) bool {
+	var stops []incident.Fault
+	for _, series := range d.stopSeries() {
+		if slices.Contains(starts, series[0].At) {
+			stops = append(stops, series...)
+		}
+	}
+	if len(stops) == 0 {
+		return false
+	}
+	from := stops[0].At // a deployment may add members before it stops any
+	size := cmp.Or(max(0, d.sizeBefore(from.Add(-betweenChanges))), max(0, d.sizeBefore(from)), d.Members)
+	if size <= 0 || len(stops)%size != 0 {
+		return false
+	}
+	return !slices.ContainsFunc(slices.Collect(slices.Chunk(stops, size)), d.sparesMember)
 }
 
 // sparesMember reports whether a member ran before a series of shutdowns and was not stopped by it.
@@ -60,18 +78,18 @@ func (d *diagnoser) sparesMember(stops []incident.Fault) bool {
 	})
 }
 
-// noteScatteredRestarts takes partial restarts out of the routine events if they keep occurring.
-func noteScatteredRestarts(in *finding.Incident) {
+// noteScatteredRestarts takes partial restarts out of the routine events if they keep occurring. g is the whole log.
+func noteScatteredRestarts(in *finding.Incident, g *incident.Group) {
 	slices.Sort(in.Restarts)
 	recurs := false
 	for i := scatteredCount - 1; i < len(in.Restarts); i++ {
 		recurs = recurs || in.Restarts[i].Sub(in.Restarts[i+1-scatteredCount]) < scatteredPeriod
 	}
-	if !recurs {
+	if !recurs || newDiagnoser(g, incident.Options{}).rollsOut(in.Restarts) {
 		return
 	}
 	in.Routine, in.Count, in.Starts = false, max(in.Count, len(in.Restarts)), in.Restarts
 	in.Findings = clientOf(in.Group).keepRestarting(in.Starts[0], in.Findings[0].Lines, fmt.Sprintf(
-		"On %d separate occasions, some members shut down gracefully and were replaced. A deployment would replace all of them.",
-		in.Count))
+		"On %d separate occasions, some members shut down gracefully and were replaced. "+
+			"That fits failed probes or node drains better than a deployment.", in.Count))
 }

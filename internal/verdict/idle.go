@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"simulate/internal/answer"
@@ -16,14 +17,31 @@ func (g *group) scalesToZero() bool {
 	return g.scheduled() || g.all(func(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.ScalesToZero() })
 }
 
-// scheduled reports whether the group is a job: it is stopped and started again and again, and is mostly not running.
+// scheduled reports whether the group is a job: events stop and start it, it is mostly not running, and no run is overdue.
 func (g *group) scheduled() bool {
-	count := map[scenario.Verb]int{}
-	for _, e := range g.Events {
-		count[scenario.Verb(e.Verb)]++
+	otherEvent := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool {
+		return e.Verb != string(scenario.Stop) && e.Verb != string(scenario.Start)
+	})
+	var longestGap, gap time.Duration
+	for i, t := range g.Transitions {
+		until := g.report.At
+		if i+1 < len(g.Transitions) {
+			until = g.Transitions[i+1].At
+		}
+		if withoutMembers(t.To) {
+			gap += until.Sub(t.At)
+		} else {
+			longestGap, gap = max(longestGap, gap), 0
+		}
 	}
-	idle := g.TimeIn[wire.Empty] + g.TimeIn[wire.NoGroup]
-	return count[scenario.Stop] > 1 && count[scenario.Start] > 0 && len(count) == 2 && 2*idle > g.report.At.SinceStart()
+	overdue := gap > longestGap+time.Minute
+	return len(g.Events) > 2 && !otherEvent && !overdue && 2*g.timeWithoutMembers() > g.report.At.SinceStart()
+}
+
+func withoutMembers(s wire.GroupState) bool { return s == wire.Empty || s == wire.NoGroup }
+
+func (g *group) timeWithoutMembers() time.Duration {
+	return g.TimeIn[wire.Empty] + g.TimeIn[wire.NoGroup]
 }
 
 // idle reports whether such a group was Empty for most of an outage.
@@ -37,7 +55,7 @@ func (g *group) idle(o *metrics.Outage) bool {
 		if i+1 < len(g.Transitions) {
 			until = min(until, g.Transitions[i+1].At)
 		}
-		if t.To == wire.Empty || t.To == wire.NoGroup {
+		if withoutMembers(t.To) {
 			empty += max(0, until.Sub(max(t.At, o.Since)))
 		}
 	}
@@ -60,7 +78,7 @@ func (g *group) scaledToZero() *answer.Finding {
 	}
 	empty, why := textfmt.Duration(g.TimeIn[wire.Empty]), "The autoscaler removes all pods while there is no lag."
 	if g.scheduled() {
-		empty, why = textfmt.Duration(g.TimeIn[wire.Empty]+g.TimeIn[wire.NoGroup]), "The consumers run as a scheduled job, and stop between its runs."
+		empty, why = textfmt.Duration(g.timeWithoutMembers()), "The consumers run as a scheduled job, and stop between its runs."
 	}
 	return &answer.Finding{
 		Title: "SCALED TO ZERO", Summary: g.name + " had no members for " + empty,

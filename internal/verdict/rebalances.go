@@ -284,7 +284,7 @@ func (g *group) shortOutages(fault *harm.Fault) *answer.Finding {
 
 // unsettled reports a group that is not Stable when the run ends.
 func (g *group) unsettled() *answer.Finding {
-	if g.State == wire.Stable || !g.Assigned || (g.State == wire.Empty || g.State == wire.NoGroup) && g.scalesToZero() {
+	if g.State == wire.Stable || !g.Assigned || withoutMembers(g.State) && g.scalesToZero() {
 		return nil
 	}
 	state := "is in " + g.State.String()
