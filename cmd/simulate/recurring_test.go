@@ -277,3 +277,30 @@ config.partition.assignment.strategy = "cooperative-sticky"`, eventAt("2m", "dro
 		t.Error(page)
 	}
 }
+
+func TestOneUnluckyPodIsNoCrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crashes := func(at, who, every string, times int) string {
+		return eventAt(at, "restart", fmt.Sprintf("who = %q", who), "graceful = false", `down = "2m"`,
+			fmt.Sprintf("every = %q", every), fmt.Sprint("times = ", times))
+	}
+	loop := crashes("4h", "app-4", "5m", 3)
+	for events, want := range map[string]string{
+		loop + crashes("1h", "app-1", "1h", 2):                                    `^CRASH LOOP: app-4 .* From 4h00m, app-4`,
+		loop + crashes("1h", "app-1", "1h", 2) + crashes("90m", "app-2", "1h", 2): `^CONSUMER LOST: 7 `,
+	} {
+		saveLog(t, tenHours, fleetOf("java", 4, "2s", false), events)
+		if page := screenOf(t, "run", "app.toml", "--no-verify"); !regexp.MustCompile(want).MatchString(page) {
+			t.Errorf("no match for %s in %s", want, page)
+		}
+	}
+}
+
+func TestAnEvictionAfterADeploymentIsNoRestartLoop(t *testing.T) {
+	events := eventAt("5m", "rolling-restart", `who = "app"`, `down = "3s"`, `gap = "8s"`) +
+		eventAt("10m", "drop", `who = "app-2"`, `for = "30s"`)
+	a := answerTo(t, brokerLog(t, fleetOf("sarama", 7, "1s", false), "", events))
+	if a.Verdict != "eviction" || a.incidents != 1 {
+		t.Error(a.screen)
+	}
+}

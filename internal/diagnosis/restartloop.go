@@ -77,13 +77,16 @@ func (d *diagnoser) sharedClientIDs() map[string]bool {
 
 func joinTime(j incident.ClientJoin) logs.Instant { return max(j.Sent, j.Answered, j.Synced) }
 
-// repeatsByMember follows member IDs. It leaves out a scale-down at the end.
+// repeatsByMember follows member IDs. It leaves out a scale-down at the end, and evictions, which have their own cause.
 func (d *diagnoser) repeatsByMember() repeats {
 	lastJoin := logs.NoTime
 	for i := range d.Fleet {
 		lastJoin = max(lastJoin, d.Fleet[i].Joined)
 	}
-	brief := slices.DeleteFunc(d.briefReplacements(), func(m incident.Member) bool { return m.Left > lastJoin })
+	brief := slices.DeleteFunc(d.briefReplacements(), func(m incident.Member) bool {
+		evicted := slices.ContainsFunc(d.Evictions, func(e incident.Eviction) bool { return e.Member == m.ID })
+		return m.Left > lastJoin || evicted
+	})
 	if len(brief) == 0 {
 		return repeats{}
 	}
