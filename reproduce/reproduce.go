@@ -199,7 +199,9 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	if f == nil {
 		return false
 	}
-	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced ||
+	delaysTasks := f.Fixes[len(f.Fixes)-1].ID == answer.LowerTasksDelay &&
+		slices.ContainsFunc(r.Settings, func(s Inferred) bool { return s.Key == "client" && s.Value == "connect" })
+	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced || delaysTasks ||
 		f.Verdict == finding.BrokerError && g.ByReason[trace.AppendFailed] > 0
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}
 	switch {

@@ -287,7 +287,7 @@ fleet = [{ name = "p", client = "spring", topics = ["p"], count = 6, static = tr
 			afterStartup, "reproduce", `^REPRODUCED: restart without LeaveGroup`,
 		},
 		{
-			"untested faults on a crowded screen", event(`do = "scale", who = "app", to = 2`) + "static = true",
+			"untested faults on a crowded screen", event(`do = "scale", who = "app", to = 3`) + "static = true",
 			afterStartup, "reproduce", `Not tested: scale-down or shutdown`,
 		},
 		{
