@@ -188,9 +188,9 @@ func noteFailedWrites(all []Fault, latest *outage) {
 		if f.Symptom == SymptomNotRejoined {
 			from, to = f.At.Add(-f.blocked), f.At
 		}
-		exitedSilently := f.evicted() && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) &&
-			(f.Detail == NoDetail || f.Detail == DetailStays)
 		for o := latest; o != nil; o = o.earlier {
+			exitedSilently := f.evicted() && slices.Equal(f.Kinds, []FaultKind{FaultRestart}) &&
+				(f.Detail == NoDetail || f.Detail == DetailStays)
 			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
 			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
 			near := elapsed(f.At, o.from) < defaultSession && elapsed(o.to, f.At) < defaultSession // a slow write fails late
