@@ -178,8 +178,8 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all, faults = append(all, in), append(faults, stops)
 	}
 	d.measure(all, faults)
-	if first.Title == noMembers && verdict == finding.Inconclusive && d.emptyGap() != nil { // so that the longest one is shown
-		all[0].Harm += d.emptyGap().For()
+	if gap := d.emptyGap(); gap != nil && first.Title == noMembers && verdict == finding.Inconclusive {
+		all[0].Harm += gap.For() // so that the longest one is shown
 	}
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)

@@ -242,10 +242,14 @@ func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 	return true
 }
 
+// InOrder returns a copy of the occurrences in order of time.
+func (f *Fault) InOrder() []*Occurrence {
+	return slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
+}
+
 // turns counts how often scaling changed its direction. One scale-out and one scale-in are what an autoscaler is for.
 func turns(f *Fault) int {
-	steps := slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
-	return len(slices.CompactFunc(steps, func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
+	return len(slices.CompactFunc(f.InOrder(), func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
 }
 
 // CountsRebalances reports whether an anomaly is about the number of rebalances.

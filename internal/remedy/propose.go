@@ -1,7 +1,6 @@
 package remedy
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -402,9 +401,7 @@ func (z *sizer) stabilize() Proposal {
 // longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.
 func (z *sizer) longestDip() (longest time.Duration) {
 	const brief = 15 * time.Minute
-	steps := slices.SortedStableFunc(slices.Values(z.Subject.Fault.Occurrences), func(a, b *harm.Occurrence) int {
-		return cmp.Compare(a.At, b.At)
-	})
+	steps := z.Subject.Fault.InOrder()
 	for i := 1; i < len(steps); i++ {
 		if dip := steps[i].At.Sub(steps[i-1].At); steps[i].Returned && !steps[i-1].Returned && dip <= brief {
 			longest = max(longest, dip)

@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/textfmt"
+	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/wire"
@@ -22,20 +23,27 @@ func (g *group) scheduled() bool {
 	otherEvent := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool {
 		return e.Verb != string(scenario.Stop) && e.Verb != string(scenario.Start)
 	})
+	if len(g.Events) <= 2 || otherEvent || 2*g.timeWithoutMembers() <= g.report.At.SinceStart() {
+		return false
+	}
 	var longestGap, gap time.Duration
 	for i, t := range g.Transitions {
-		until := g.report.At
-		if i+1 < len(g.Transitions) {
-			until = g.Transitions[i+1].At
-		}
 		if withoutMembers(t.To) {
-			gap += until.Sub(t.At)
+			gap += g.endOfState(i, g.report.At).Sub(t.At)
 		} else {
 			longestGap, gap = max(longestGap, gap), 0
 		}
 	}
 	overdue := gap > longestGap+time.Minute
-	return len(g.Events) > 2 && !otherEvent && !overdue && 2*g.timeWithoutMembers() > g.report.At.SinceStart()
+	return !overdue
+}
+
+// endOfState returns when the state that a transition began ended, but no later than a limit.
+func (g *group) endOfState(transition int, limit clock.Time) clock.Time {
+	if transition+1 < len(g.Transitions) {
+		return min(limit, g.Transitions[transition+1].At)
+	}
+	return limit
 }
 
 func withoutMembers(s wire.GroupState) bool { return s == wire.Empty || s == wire.NoGroup }
@@ -51,12 +59,8 @@ func (g *group) idle(o *metrics.Outage) bool {
 	}
 	var empty time.Duration
 	for i, t := range g.Transitions {
-		until := o.Until
-		if i+1 < len(g.Transitions) {
-			until = min(until, g.Transitions[i+1].At)
-		}
 		if withoutMembers(t.To) {
-			empty += max(0, until.Sub(max(t.At, o.Since)))
+			empty += max(0, g.endOfState(i, o.Until).Sub(max(t.At, o.Since)))
 		}
 	}
 	return empty > o.For()/2

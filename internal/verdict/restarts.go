@@ -99,9 +99,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 
 // crashesOf returns the crashes of one process in order of time.
 func crashesOf(fault *harm.Fault, who string) []*harm.Occurrence {
-	own := slices.DeleteFunc(slices.Clone(fault.Occurrences), func(o *harm.Occurrence) bool { return o.Who != who })
-	slices.SortFunc(own, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
-	return own
+	return slices.DeleteFunc(fault.InOrder(), func(o *harm.Occurrence) bool { return o.Who != who })
 }
 
 // scattered reports whether most crashes are of processes that are in no loop, as when nodes are reclaimed.
