@@ -278,7 +278,12 @@ func (f *Fold) resume(g *group, e *episode) {
 	}
 	g.epochs, g.assumed = s.epochs, s.assumed
 	if i := slices.IndexFunc(e.events, func(r record) bool { return r.writer != nobody }); i >= 0 && s.owner != nobody {
-		g.owns(f, e.events[i].writer) // a move during the quiet period did no harm
+		// A move during the quiet period did no harm. A load is a move now, even if the old coordinator logged no unload.
+		owner := e.events[i].writer
+		if kind := e.events[i].Kind; kind == logs.GroupLoaded || kind == logs.MemberLoaded {
+			owner = s.owner
+		}
+		g.owns(f, owner)
 		g.members, g.course.heardAt, g.course.heardAfter = s.size, s.settled, logs.AssignmentReceived
 		g.course.resume(s.state, s.generation, e.from)
 		slices.SortFunc(s.members, func(a, b member) int { return cmp.Compare(a.ID, b.ID) })

@@ -95,7 +95,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	}
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
-		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that.", FaultRestart)
+		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that eviction.", FaultRestart)
 		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) {
 			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
 		}

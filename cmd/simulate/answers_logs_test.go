@@ -3,6 +3,7 @@ package main
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/internal/drawn"
 )
@@ -96,6 +97,20 @@ func (c *answerCase) logShowsFault(g *runGroup) bool {
 	return g.removals() > 0
 }
 
+func isAlarm(verdict string) bool { return verdict != "no-problem-found" && verdict != "inconclusive" }
+
+// withQuietHours delays the lines from a time on by two hours. In production, a fault seldom follows the startup closely.
+func withQuietHours(log string, from time.Duration) string {
+	const day = "[2026-01-01 "
+	first, lines := day+time.Time{}.Add(from).Format(time.TimeOnly), strings.SplitAfter(log, "\n")
+	for i, line := range lines {
+		if rest, ok := strings.CutPrefix(line, day+"00"); ok && line >= first {
+			lines[i] = day + "02" + rest
+		}
+	}
+	return strings.Join(lines, "")
+}
+
 // Law 5: analyze and reproduce, on the run's own broker log, list the planted cause and state no other as fact.
 func (c *answerCase) logsNameTheCause() {
 	var listed []string
@@ -110,7 +125,16 @@ func (c *answerCase) logsNameTheCause() {
 		}
 	}
 	first := c.analysis[0]
-	alarm := first.Verdict != "no-problem-found" && first.Verdict != "inconclusive"
+	alarm := isAlarm(first.Verdict)
+	if causes := c.repro.Causes; len(causes) > 0 && len(causes[0].Faults) > 0 && !c.Faults[0].Planned &&
+		!slices.ContainsFunc(causes[0].Faults, func(kind string) bool { return kind == "deployment" || slices.Contains(listed, kind) }) {
+		c.broke("5 analyze omits the cause of reproduce", "%v, but analyze says %s", causes[0].Faults, first.Summary)
+	}
+	// A consumer that is overloaded from the start has no calm in which to insert hours.
+	if late := c.lateAnalysis[0]; alarm != isAlarm(late.Verdict) && c.Faults[0].Name != "overload" {
+		kind := map[bool]string{true: "5 quiet hours hide the fault", false: "5 quiet hours raise an alarm"}[alarm]
+		c.broke(kind, "%q becomes %q", first.Summary, late.Summary)
+	}
 	switch {
 	case c.omitsCause(listed):
 		c.broke("5 analyze omits the cause", "%s: %s %v", first.Summary, first.Sentence, listed)

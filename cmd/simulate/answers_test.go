@@ -110,6 +110,8 @@ func TestWrongAnswersBreakTheLaws(t *testing.T) {
 		{"3 option does harm", "run.json", `("changes": \[)[^\]]*`, `$1"fleet.orders.config.session.timeout.ms=1m", "event.1.down=10m"`},
 		{"4 advised and harmful", "run.json", `"effect": "helps"`, `"effect": "harmful"`},
 		{"5 analyze states another cause", "analyze", `(?s)"cause": "[a-z-]+",(\s*"sentence": "[^\n]*\s*"candidates": )\[.*?\]`, `"cause": "duplicate-instance",$1[]`},
+		{"5 analyze omits the cause of reproduce", "reproduce", `"(crash|restart|pause|network)"`, `"duplicate-instance"`},
+		{"5 quiet hours hide the fault", "late", `"verdict": "[a-z-]+"`, `"verdict": "no-problem-found"`},
 		{"5 reproduce omits the cause", "reproduce", `"(crash|restart)"`, `"pause"`},
 	}) {
 		t.Run(c.kind, func(t *testing.T) {
@@ -144,6 +146,8 @@ type answerCase struct {
 	repro    reproduceAnswer
 	breaches []breach
 
+	lateAnalysis []logFinding // of the same log with quiet hours after the startup
+
 	unchanged *outcome // the baseline, once it is measured
 }
 
@@ -176,16 +180,11 @@ func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) st
 
 // readLog gives the run's broker log to analyze and reproduce. Every second user names the client.
 func (c *answerCase) readLog() {
-	log := filepath.Join(c.dir, "server.log")
-	save(c.t, log, c.tampered("log", c.must("run", c.file, "--no-verify", "--format", "broker-log")))
-	var analysis struct {
-		Groups []struct{ Findings []logFinding }
-	}
-	c.decode(c.tampered("analyze", c.must("analyze", log, "--format", "json")), &analysis)
-	if len(analysis.Groups) != 1 {
-		c.t.Fatalf("seed %d: analyze found %d groups", c.seed, len(analysis.Groups))
-	}
-	c.analysis = analysis.Groups[0].Findings
+	log, late := filepath.Join(c.dir, "server.log"), filepath.Join(c.dir, "late.log")
+	lines := c.tampered("log", c.must("run", c.file, "--no-verify", "--format", "broker-log"))
+	save(c.t, log, lines)
+	save(c.t, late, withQuietHours(lines, c.Calm))
+	c.analysis, c.lateAnalysis = c.analyze("analyze", log), c.analyze("late", late)
 	args := []string{"reproduce", log, "--format", "json", "--budget", "24", "-o", filepath.Join(c.dir, "reproduced.toml")}
 	if c.seed%2 == 0 {
 		args = append(args, "--client", c.Client)
@@ -196,6 +195,17 @@ func (c *answerCase) readLog() {
 		return
 	}
 	c.decode(c.tampered("reproduce", text), &c.repro)
+}
+
+func (c *answerCase) analyze(output, log string) []logFinding {
+	var analysis struct {
+		Groups []struct{ Findings []logFinding }
+	}
+	c.decode(c.tampered(output, c.must("analyze", log, "--format", "json")), &analysis)
+	if len(analysis.Groups) != 1 {
+		c.t.Fatalf("seed %d: analyze found %d groups", c.seed, len(analysis.Groups))
+	}
+	return analysis.Groups[0].Findings
 }
 
 func (c *answerCase) describe() string {

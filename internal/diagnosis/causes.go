@@ -49,7 +49,7 @@ var knownCauses = [incident.NumCauseKinds]struct {
 	incident.Enforced:         {title: "requested rebalance", fixes: fixIDs{answer.StopForcing}},
 	incident.OverCapacity:     {title: "group full", fixes: fixIDs{answer.RaiseMaxSize}},
 	incident.NeverSynced:      {title: "missing SyncGroup"},
-	incident.Startup:          {title: "normal startup"},
+	incident.Startup:          {title: finding.Startup},
 	incident.Shutdown:         {title: "normal shutdown"},
 	incident.Admin:            {title: "administrative action"},
 	incident.Migration:        {title: "protocol migration"},

@@ -116,6 +116,9 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 // returned finds a poll timeout in a broker log, where a leave has no reason under this protocol.
 func (d *diagnoser) returned() findings {
 	lines, f := d.Reconciliation.Returned, d.fault(incident.SymptomPollTimeout)
+	if f != nil && lines == nil && f.Member != "" && f.Successor == f.Member { // the history lists only dynamic members
+		lines = f.Lines
+	}
 	if lines == nil || f == nil {
 		return nil
 	}

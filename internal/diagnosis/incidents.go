@@ -135,6 +135,9 @@ func pattern(starts []logs.Instant) string {
 	case (usual - 24*time.Hour).Abs() <= tolerance:
 		return finding.Daily
 	}
+	if regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50) { // no schedule varies that much
+		return "about every " + rounded.Duration(usual.Round(time.Minute))
+	}
 	return "every " + rounded.Duration(usual.Round(time.Minute))
 }
 
@@ -192,10 +195,10 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 	switch move := d.fault(incident.SymptomCoordinator); {
+	case f.At == logs.NoTime && f.Rank > 0:
+		return d.faults[f.Rank-1][0].At
 	case f.At != logs.NoTime || !f.Verdict.Problem() && f.Name != incident.NewMembers.String():
 		return f.At
-	case f.Rank > 0:
-		return d.faults[f.Rank-1][0].At
 	case f.Verdict == finding.CoordinatorLost && move != nil:
 		return move.At
 	case len(d.Rebalances) > 1 && d.Rebalances[0].IsStartup():

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -190,12 +191,19 @@ func (d *diagnoser) faultFinding(same []incident.Fault) findings {
 	}
 }
 
-// limitHeadline keeps the count of the worst incident from reading as the group's total, if others lost members too.
+// limitHeadline keeps the counts of the worst incident from reading as the group's total, if it lost members at other
+// times too.
 func limitHeadline(all []finding.Incident) {
 	lostMembers := func(in finding.Incident) bool {
 		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
 	}
-	if f := &all[0].Findings[0]; f.CountsLost && slices.ContainsFunc(all[1:], lostMembers) {
-		f.Summary += " in one incident"
+	for i := range all[0].Findings {
+		switch f := &all[0].Findings[i]; {
+		case !f.CountsLost:
+		case all[0].Count > 1:
+			f.Summary += fmt.Sprintf(" in 1 of %d occurrences", all[0].Count)
+		case i == 0 && slices.ContainsFunc(all[1:], lostMembers):
+			f.Summary += " in one incident"
+		}
 	}
 }

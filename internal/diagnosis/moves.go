@@ -33,7 +33,12 @@ func (d *diagnoser) coordinatorLost() findings {
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
 	case f != nil && d.unharmedByMoves():
-		e.Cause += " The log does not show how long that took. A planned broker restart needs no fix."
+		e.Cause += " The log does not show how long that took."
+		if len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && f.Decisive == (logs.Place{}) {
+			e.Cause += " The old coordinator logged no unload, so it crashed or its lines are missing."
+		} else {
+			e.Cause += " A planned broker restart needs no fix."
+		}
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
 		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}

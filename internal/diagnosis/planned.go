@@ -70,7 +70,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
 		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
 		if d.hasFirstEpoch() && d.firstLateJoin() == logs.NoTime {
-			e.Title = knownCauses[incident.Startup].title
+			e.Title = finding.Startup
 		}
 	default:
 		return d.moved

@@ -74,7 +74,8 @@ func (d *diagnoser) sparesMember(stops []incident.Fault) bool {
 	from, to := stops[0].At, stops[len(stops)-1].At
 	return len(stops) < d.sizeBefore(from.Add(-betweenChanges)) || slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
 		isSurge := m.Joined > from.Add(-betweenChanges) && m.Joined > d.From.Add(startTogether)
-		return m.Joined < from && !isSurge && (m.Left == logs.NoTime || m.Left > to)
+		stopped := slices.ContainsFunc(stops, func(f incident.Fault) bool { return f.Member == m.ID }) // a static member stays
+		return m.Joined < from && !isSurge && !stopped && (m.Left == logs.NoTime || m.Left > to)
 	})
 }
 

@@ -15,6 +15,7 @@ type Planted struct {
 	Client   string
 	Consumer bool // the fleet uses the consumer protocol
 	Faults   []Fault
+	Calm     time.Duration // the startup is over by then, and no event has begun
 
 	head, fleet string
 }
@@ -65,6 +66,7 @@ func Plant(seed uint64) *Planted {
 	config := p.drawFleet()
 	out := &Planted{Client: p.profile.Name, Consumer: p.consumer}
 	p.at = p.between(70, 130)
+	out.Calm = time.Duration(p.at-1) * time.Second
 	switch n := p.IntN(12); {
 	case n < 3:
 		out.Faults = []Fault{p.draw(changeMakers)}

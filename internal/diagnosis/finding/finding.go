@@ -59,6 +59,9 @@ type Member struct {
 // Daily is the Pattern of an incident that repeats at one time of day.
 const Daily = "daily"
 
+// Startup is the Title of a group's first rebalances.
+const Startup = "normal startup"
+
 // Compare orders incidents, the worst first. analyze and reproduce rank both incidents and groups by it.
 func Compare(a, b *Incident) int {
 	level := func(i *Incident) int {
@@ -66,9 +69,14 @@ func Compare(a, b *Incident) int {
 		return slices.Index([]bool{i.Ongoing, verdict.Problem(), !i.Routine, verdict == NoProblem, true}, true)
 	}
 	urgency := func(i *Incident) int { return slices.Index(Verdicts(), i.Findings[0].Verdict) }
+	// Of incidents without a problem, one that may be a fault says the most about the group, and its startup the least.
+	interest := func(i *Incident) int {
+		f := &i.Findings[0]
+		return slices.Index([]bool{f.Verdict.Problem() || f.Rank > 0, i.Title != Startup, true}, true)
+	}
 	return cmp.Or(
 		cmp.Compare(level(a), level(b)), cmp.Compare(b.Harm, a.Harm), cmp.Compare(urgency(a), urgency(b)),
-		cmp.Compare(b.Rebalances, a.Rebalances))
+		cmp.Compare(interest(a), interest(b)), cmp.Compare(b.Rebalances, a.Rebalances))
 }
 
 // Cause is an entry in the full list of a group's causes and client errors.
