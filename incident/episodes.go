@@ -131,7 +131,7 @@ func (f *Fold) note(g *group, writer int32, e *logs.Event) {
 	case now == nil:
 		f.nextEpisode(g, e.At)
 	case elapsed(now.active, e.At) >= quietPeriod && elapsed(now.to, e.At) >= time.Minute &&
-		(!g.waiting(c) || beginsAnew(e, c.generation)):
+		(!g.waiting(c) || beginsAnew(e, c.generation)) && (writer == nobody || !g.endsAbsence(e)):
 		all.split = true
 		g.abandon()
 		f.nextEpisode(g, e.At)
@@ -280,7 +280,7 @@ func (f *Fold) resume(g *group, e *episode) {
 	if i := slices.IndexFunc(e.events, func(r record) bool { return r.writer != nobody }); i >= 0 && s.owner != nobody {
 		// A move during the quiet period did no harm. A load is a move now, even if the old coordinator logged no unload.
 		owner := e.events[i].writer
-		if kind := e.events[i].Kind; kind == logs.GroupLoaded || kind == logs.MemberLoaded {
+		if isLoad(&e.events[i].Event) {
 			owner = s.owner
 		}
 		g.owns(f, owner)

@@ -24,7 +24,6 @@ const (
 	simultaneous     = 200 * time.Millisecond // between two lines about the same event
 	rolloutStep      = 5 * time.Minute        // between the restarts of one deployment
 	newMemberTimeout = 5 * time.Minute        // for which a new member may wait in its first join phase
-	goneForGood      = 30 * time.Minute       // a client ID that returns later is taken for a new consumer
 )
 
 // classifier explains the symptoms in a broker log, with the help of client logs.
@@ -217,7 +216,7 @@ func (c *classifier) succeed(f *Fault, from int) {
 	for own != nil && own.end > f.At && n < len(joins) && c.clues[joins[n]].at < f.At && c.logOf[c.clues[joins[n]].member] != own {
 		n++
 	}
-	if n == len(joins) || elapsed(f.At, c.clues[joins[n]].at) > goneForGood {
+	if n == len(joins) || elapsed(f.At, c.clues[joins[n]].at) > longestAbsence {
 		return
 	}
 	next := c.clues[joins[n]]

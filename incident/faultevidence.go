@@ -216,6 +216,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteHangs(all)
+	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)

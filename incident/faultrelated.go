@@ -14,16 +14,32 @@ import (
 // shareSurvival gives members that expired together the candidates of one that is known to have survived. A broker logs the
 // join reason of only the first member that returns.
 func shareSurvival(all []Fault) {
-	survived := []FaultKind{FaultNetwork, FaultPause}
+	survived, slow := []FaultKind{FaultNetwork, FaultPause}, []FaultKind{FaultSlow}
 	for i := range all {
 		f := &all[i]
 		if f.Symptom != SymptomExpired || !slices.Equal(f.Kinds, []FaultKind{FaultNetwork, FaultPause, FaultRestart}) {
 			continue
 		}
-		if slices.ContainsFunc(all, func(o Fault) bool {
-			return o.Symptom == SymptomExpired && slices.Equal(o.Kinds, survived) && elapsed(o.At, f.At).Abs() < LateJoin
-		}) {
+		hasPeer := func(kinds []FaultKind) bool {
+			return slices.ContainsFunc(all, func(o Fault) bool {
+				return o.Symptom == SymptomExpired && slices.Equal(o.Kinds, kinds) && elapsed(o.At, f.At).Abs() < LateJoin
+			})
+		}
+		if hasPeer(survived) {
 			f.Kinds, f.Also = survived, append(f.Also, FaultRestart)
+		} else if hasPeer(slow) {
+			f.Evidence = f.evictedBy()
+			f.conclude("So was another member, which had exceeded max.poll.interval.ms.", FaultSlow)
+		}
+	}
+}
+
+// doubtLongPauses makes a pause the last candidate for a member that stayed away for longer than pauses usually last.
+func doubtLongPauses(all []Fault) {
+	const longestPause = 5 * time.Minute
+	for i := range all {
+		if f := &all[i]; f.evicted() && f.Kinds[0] == FaultPause && elapsed(f.At, f.Until) > longestPause {
+			f.Kinds = slices.Concat(f.Kinds[1:], f.Kinds[:1])
 		}
 	}
 }
@@ -141,7 +157,7 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 	for _, series := range inSeries(all, replacedEarly) {
 		f := series[0]
 		joinedAgain := slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
-			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < goneForGood
+			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < longestAbsence
 		})
 		if len(series) > 1 || !joinedAgain || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member) {
 			continue

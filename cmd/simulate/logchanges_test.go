@@ -48,9 +48,9 @@ func eventAt(at, do string, keys ...string) string {
 	return fmt.Sprintf("[[event]]\nat = %q\ndo = %q\n%s\n", at, do, strings.Join(keys, "\n"))
 }
 
-// keptItsMembers matches what analyze says about one load of a group that did no harm.
+// keptItsMembers matches what analyze says about a crash of the coordinator that did no harm.
 const keptItsMembers = `got a new coordinator and kept its members Cause Coordinator moved or unavailable: a coordinator ` +
-	`loaded the group once\. The log does not show how long that took\. A planned broker restart needs no fix`
+	`loaded the group once\. The old coordinator logged no unload, so it crashed or its lines are missing\. The log does not show how long`
 
 // logAnswer is what analyze says about a log with one group.
 type logAnswer struct {

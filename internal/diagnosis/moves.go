@@ -33,16 +33,29 @@ func (d *diagnoser) coordinatorLost() findings {
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
 	case f != nil && d.unharmedByMoves():
-		e.Cause += " The log does not show how long that took."
-		if len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && f.Decisive == (logs.Place{}) {
-			e.Cause += " The old coordinator logged no unload, so it crashed or its lines are missing."
-		} else {
-			e.Cause += " A planned broker restart needs no fix."
-		}
+		e.Cause += " " + d.describeGap(f)
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
 		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// describeGap says what the logs show of the time before a broker loaded the group.
+func (d *diagnoser) describeGap(load *incident.Fault) string {
+	var longest time.Duration
+	for _, s := range d.Spans {
+		if s.State == incident.Elsewhere && !s.Cut && !s.Open && !s.Lost {
+			longest = max(longest, s.For())
+		}
+	}
+	switch {
+	case longest > incident.LateJoin:
+		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". That needs no fix only if another " +
+			"broker took over, as in a planned restart."
+	case len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && load.Decisive == (logs.Place{}):
+		return "The old coordinator logged no unload, so it crashed or its lines are missing. The log does not show how long that took."
+	}
+	return "The log does not show how long that took. A planned broker restart needs no fix."
 }
 
 // rejoinsAtNewBroker counts the rebalances that a member started without a reason, as the first on another broker. Some

@@ -1,0 +1,51 @@
+package incident
+
+import (
+	"cmp"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/sim/trace"
+)
+
+// longestAbsence is the longest outage that stays in one episode. A client ID that returns later is taken for a new
+// consumer. A service that is stopped overnight is away for longer.
+const longestAbsence = 4 * time.Hour
+
+func isLoad(e *logs.Event) bool { return e.Kind == logs.GroupLoaded || e.Kind == logs.MemberLoaded }
+
+func isJoin(e *logs.Event) bool {
+	return e.Kind == logs.MemberIDIssued || e.Kind == logs.MemberAdded || e.Kind == logs.ConsumerJoined ||
+		e.Kind == logs.Preparing && e.Reason == trace.MemberJoined
+}
+
+// endsAbsence reports whether a broker's event brings back the coordinator or a member that the current episode has lost.
+// The log is silent during an outage, so that silence must not separate its start from its end.
+func (g *group) endsAbsence(e *logs.Event) bool {
+	now := g.episodes.now
+	absence := elapsed(now.active, e.At)
+	switch {
+	case absence > longestAbsence:
+		return false
+	case isLoad(e):
+		return g.course.state == Elsewhere && g.unloadedIn != Empty && g.hasMembers()
+	case !isJoin(e):
+		return false
+	case g.course.state == Empty:
+		return g.ranLongerThan(absence) // a scheduled job waits for longer than it runs
+	}
+	p := g.byName[cmp.Or(string(e.Instance), ClientOf(e.Member))]
+	isAway := p != nil && p.live == 0 && p.leftAt >= now.from
+	shrank := len(g.live) < len(now.before.members) || g.members != logs.Unknown && g.members < now.before.size
+	return now.trouble > 0 && (isAway || shrank) || isAway && p.former == e.Member
+}
+
+// ranLongerThan reports whether a member that went in the current episode had been in the group for more than a time.
+func (g *group) ranLongerThan(d time.Duration) (ran bool) {
+	g.gone.backwards(func(m *Member) bool {
+		inEpisode := m.Left >= g.episodes.now.from
+		ran = inEpisode && (m.Joined == logs.NoTime || elapsed(m.Joined, m.Left) > d)
+		return inEpisode && !ran
+	})
+	return ran
+}
