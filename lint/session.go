@@ -9,6 +9,7 @@ import (
 	"simulate/internal/liveness"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
+	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
@@ -96,43 +97,58 @@ func (v *view) happensTo(f *scenario.Fleet, matches func(scenario.Event) bool) b
 func sessionShorterThanOutage(v *view) {
 	for i := range v.Events {
 		e := &v.Events[i]
-		cut := e.Do == scenario.Drop && e.Direction != scenario.In && (e.Broker == 0 || v.Brokers == 1)
-		if e.Do != scenario.Pause && !cut {
+		if cut := e.Do == scenario.Drop && e.Direction != scenario.In && (e.Broker == 0 || v.Brokers == 1); cut || e.Do == scenario.Pause {
+			v.outlastsSession(e, eventKey(i, "for"), lasts("this "+string(e.Do), e.For))
+		}
+	}
+	for i := range v.Fleets {
+		var longest time.Duration
+		for _, p := range v.Fleets[i].Pauses {
+			longest = max(longest, p.For.Quantile(0.99)) // as run and tune size a timeout for random pauses
+		}
+		who := []scenario.Selector{{Kind: scenario.ByFleet, Name: v.Fleets[i].Name}}
+		if longest > 0 {
+			v.outlastsSession(&scenario.Event{Do: scenario.Pause, Who: who, For: random.Constant(longest)},
+				fleetKey(i, "pauses"), "p99 of these pauses is "+in(longest))
+		}
+	}
+}
+
+// outlastsSession reports a pause or a network drop in which a session can expire. what gives its length in words.
+func (v *view) outlastsSession(e *scenario.Event, path, what string) {
+	cut := e.Do == scenario.Drop
+	for _, f := range v.targets(e) {
+		c := f.Plan.Config
+		need := rare(e.For) + c.HeartbeatInterval
+		if need < c.SessionTimeout {
 			continue
 		}
-		for _, f := range v.targets(e) {
-			c := f.Plan.Config
-			need := rare(e.For) + c.HeartbeatInterval
-			if need < c.SessionTimeout {
-				continue
-			}
-			enough := v.sessionFor(&f.Plan, rare(e.For))
-			if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
-				enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
-			}
-			fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
-			switch probe := liveness.InPause(f.Fleet); {
-			case cut && f.Plan.Client == "kafka-go":
-				fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
-			case cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval):
-				fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}
-			case !cut && e.For.Quantile(0.5) >= answer.HangingPause:
-				fix = cure{instead: "shorten the pause: a session timeout that outlasts it would delay every failover"}
-			case !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval: // a paused consumer does not poll either
-				fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
-				fix = fix.withProbe(probe, rare(e.For))
-			case !v.isolated(e) && fix.set != "":
-				fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
-					"so compare with simulate run"}
-			default:
-				if fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough)); !cut {
-					fix = fix.withProbe(probe, rare(e.For))
-				}
-			}
-			v.report(eventKey(i, "for"), fix,
-				"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. %s",
-				lasts("this "+string(e.Do), e.For), in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name, v.afterEviction(e, &f.Plan))
+		enough := v.sessionFor(&f.Plan, rare(e.For))
+		if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
+			enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
 		}
+		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
+		switch probe := liveness.InPause(f.Fleet); {
+		case cut && f.Plan.Client == "kafka-go":
+			fix = cure{instead: "shorten the outage: kafka-go gives up its member ID when it cannot reconnect, whatever the session timeout"}
+		case cut && answer.IsOutage(rare(e.For), c.HeartbeatInterval):
+			fix = cure{instead: "fix the network fault: a session timeout that outlasts it would delay every failover"}
+		case !cut && e.For.Quantile(0.5) >= answer.HangingPause:
+			fix = cure{instead: "shorten the pause: a session timeout that outlasts it would delay every failover"}
+		case !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval: // a paused consumer does not poll either
+			fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
+			fix = fix.withProbe(probe, rare(e.For))
+		case !v.isolated(e) && fix.set != "":
+			fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
+				"so compare with simulate run"}
+		default:
+			if fix = fix.withoutSetIf(v.silentFor(f.Fleet, &f.Plan, enough)); !cut {
+				fix = fix.withProbe(probe, rare(e.For))
+			}
+		}
+		v.report(path, fix,
+			"%s, and the last heartbeat can be %s older. That reaches %s (%s) of %s. %s",
+			what, in(c.HeartbeatInterval), keyOf(&f.Plan, sessionTimeout), in(c.SessionTimeout), f.Name, v.afterEviction(e, &f.Plan))
 	}
 }
 
