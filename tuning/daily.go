@@ -45,6 +45,7 @@ func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safet
 			d.Unrated++
 		}
 	}
+	d.Repeating = safety.ImpliedRate(now, s.group())
 	return d
 }
 

@@ -192,18 +192,18 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
-	amount := rounded.Tenths(seconds(math.Abs(g.Expected)))
+	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(safety.HasRates(classic))
 	switch {
 	case worth:
-		return true, "Yes: it has " + amount + " less downtime per partition a day."
+		return true, "Yes: it has " + amount + " less downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
-		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime per partition a day."
+		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
 	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
 		return false, "No: it makes no clear difference to the downtime."
 	case g.Expected > 0:
-		return false, "No: it saves " + amount + " per partition a day over the tuned classic settings, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
+		return false, "No: it saves " + amount + unit + " over the tuned classic settings, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
-	return false, "No: it has " + amount + " more downtime per partition a day."
+	return false, "No: it has " + amount + " more downtime" + unit + "."
 }
 
 // baseline chooses between the eager and the cooperative row. The group's own protocol gives way only to one that has less

@@ -246,7 +246,7 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	if s.HasRecords() {
 		batch += p.PerRecord.Quantile(rare)
 		if profile.Has(RecordsKey) && (!profile.Handler || p.Config.EachBatch) {
-			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(mean(p.PerRecord))
+			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(Mean(p.PerRecord))
 			if profile.Framework == consumers.Streams { // a stream thread polls in the middle of a longer batch
 				others = min(others, float64(p.Config.MaxPollInterval/2))
 			}
@@ -274,7 +274,7 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 	for _, t := range s.Topics {
 		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
 			partitions += t.Partitions
-			busy += float64(t.Rate.Records) * float64(mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
+			busy += float64(t.Rate.Records) * float64(Mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
 		}
 	}
 	if f.Plan.Client == "sarama" { // one goroutine per partition
@@ -283,8 +283,8 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 	return busy / float64(max(1, min(members, partitions)))
 }
 
-// mean integrates the quantile function, which also covers caps.
-func mean(d random.Distribution) time.Duration {
+// Mean integrates the quantile function, which also covers caps.
+func Mean(d random.Distribution) time.Duration {
 	const steps = 200
 	var sum time.Duration
 	for i := range steps {

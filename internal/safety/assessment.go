@@ -46,7 +46,19 @@ type Daily struct {
 	Current, Chosen time.Duration
 	Unrated         int // events that count once a day, because they have no rate
 	Rated           int
+	Repeating       string // the --set that gives a repeating event the rate at which it repeats; "" if there is none
 }
+
+// Period names the time that the figures cover. Without a rate, a day is unknown.
+func Period(rated bool) string {
+	if rated {
+		return "a day"
+	}
+	return "in one run"
+}
+
+// Unit follows an amount of downtime.
+func (d *Daily) Unit() string { return "per partition " + Period(d != nil && d.Rated > 0) }
 
 // Range holds the round values of a timeout that pass the floor and the scenario's faults, with their margin.
 type Range struct {
@@ -73,6 +85,7 @@ type Doubt struct {
 // Profile shows what one timeout decides, with the other chosen settings.
 type Profile struct {
 	Key             string
+	Period          string // that the figures of a point cover
 	Current, Chosen time.Duration
 	Points          []Point // in ascending order
 }

@@ -1,7 +1,10 @@
 package safety
 
 import (
+	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,6 +61,17 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 // HasRates reports whether some event says how often it happens.
 func HasRates(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
+}
+
+// ImpliedRate returns the --set that rates the group's first event that repeats without end and has no rate, or "".
+func ImpliedRate(s *scenario.Scenario, group string) string {
+	for i, e := range s.Events {
+		if endless := e.Every != nil && e.Times == 0 && e.Until == 0; endless && e.PerDay == 0 && concerns(s, group, &e) {
+			perDay := 24 / max(time.Second, remedy.Mean(*e.Every)).Hours()
+			return fmt.Sprintf("event.%d.per-day=%s", i+1, strconv.FormatFloat(max(0.1, math.Round(perDay*10)/10), 'f', -1, 64))
+		}
+	}
+	return ""
 }
 
 // HasDeployment reports whether the scenario restarts the group's members one after another.

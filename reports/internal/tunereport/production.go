@@ -36,14 +36,14 @@ func productionGain(a *safety.Assessment) string {
 	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
 	switch saved := a.Daily.Current - a.Daily.Chosen; {
 	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
-		return round.Tenths(saved) + " less downtime per partition a day"
+		return round.Tenths(saved) + " less downtime " + a.Daily.Unit()
 	case saved >= time.Second/2:
-		parts = append(parts, round.Tenths(saved)+" less downtime per partition a day")
+		parts = append(parts, round.Tenths(saved)+" less downtime " + a.Daily.Unit())
 	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
 	case saved <= -time.Second/2 && parts != nil:
-		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime per partition a day"
+		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime " + a.Daily.Unit()
 	case saved <= -time.Second/2:
-		parts = append(parts, round.Tenths(-saved)+" more downtime per partition a day")
+		parts = append(parts, round.Tenths(-saved)+" more downtime " + a.Daily.Unit())
 	}
 	return strings.Join(parts, "; ")
 }
@@ -59,8 +59,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
-		effect = append(effect, fmt.Sprintf("%s would save about %s per partition a day. Such a change pays off only from %s.",
-			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), metrics.Brief(o.Needs)))
+		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change pays off only from %s.",
+			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}
 	if len(a.Incurable) > 0 {
 		harm, why := "healthy evictions", ""
@@ -85,6 +85,9 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		assumed = append(assumed, "One run counts as a day, because no event has a rate (per-day).")
 	default:
 		assumed = append(assumed, "Events without a rate (per-day) count once a day.")
+	}
+	if a.Daily != nil && a.Daily.Repeating != "" {
+		assumed[len(assumed)-1] += " If the repeats go on all day, add --set " + a.Daily.Repeating + "."
 	}
 	return labels(labelled{"Cause", []string{cause(a.Cause)}}, labelled{"Effect", effect}, labelled{"Unsafe", unsafe},
 		labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
@@ -113,7 +116,7 @@ func measurement(a *safety.Assessment) []string {
 	case a.Doubt != nil:
 		g, decides = a.Doubt.Guess, "whether healthy members are evicted"
 	case o != nil:
-		g, decides = o.Guess, fmt.Sprintf("on %s, which would save about %s per partition a day", optionName(o), round.Tenths(o.Gain))
+		g, decides = o.Guess, fmt.Sprintf("on %s, which would save about %s %s", optionName(o), round.Tenths(o.Gain), a.Daily.Unit())
 	default:
 		return nil
 	}
@@ -151,7 +154,8 @@ func simpler(t *tuning.Tune) []string {
 		return nil
 	}
 	o := t.Production.Separable
-	return []string{"To avoid the full stop, leave out " + optionName(o) + ". The rest saves " + round.Tenths(o.Gain) + " per partition a day."}
+	return []string{fmt.Sprintf("To avoid the full stop, leave out %s. The rest saves %s %s.",
+		optionName(o), round.Tenths(o.Gain), t.Production.Daily.Unit())}
 }
 
 // costs lists what the catalogue says against the recommended changes.
@@ -211,7 +215,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	of("Outage in a deployment", func(l *safety.Limits) string { return inSeconds(l.Deployment) })
 	of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
 	if d := a.Daily; d != nil {
-		add("Downtime per partition a day", round.Tenths(d.Current), round.Tenths(d.Chosen))
+		add("Downtime "+d.Unit(), round.Tenths(d.Current), round.Tenths(d.Chosen))
 	}
 	of("Safety floor", func(l *safety.Limits) string {
 		if len(l.FailsFloor) > 0 {

@@ -71,8 +71,8 @@ func profilePlot(of *safety.Profile) plotfmt.Plot {
 	key := p.shadeUnsafe()
 	downtime := func(x safety.Point) float64 { return x.Downtime.Seconds() }
 	evictions, inFloor := func(x safety.Point) float64 { return x.Evictions }, func(x safety.Point) float64 { return x.InFloor }
-	p.series(downtimePanel, p.panel(downtimePanel, "Downtime, seconds per partition a day", downtime), downtime, lineColour)
-	most := p.panel(evictionsPanel, "Healthy evictions a day, and in one fault of the floor", evictions, inFloor)
+	p.series(downtimePanel, p.panel(downtimePanel, "Downtime, seconds per partition "+of.Period, downtime), downtime, lineColour)
+	most := p.panel(evictionsPanel, "Healthy evictions "+of.Period+", and in one fault of the floor", evictions, inFloor)
 	p.series(evictionsPanel, most, inFloor, floorColour)
 	p.series(evictionsPanel, most, evictions, lineColour)
 	if of.Chosen == of.Current {

@@ -76,7 +76,10 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	}
 	undecided := slices.DeleteFunc(slices.Clone(t.Undecided), func(text string) bool { return slices.Contains(t.Warnings, text) })
 	for _, text := range t.Untested {
-		undecided = append(undecided, textfmt.Capital(text)+".")
+		if first, _, _ := strings.Cut(text, " "); !strings.Contains(first, "=") { // a setting keeps its case
+			text = textfmt.Capital(text)
+		}
+		undecided = append(undecided, text+".")
 	}
 	migration := ""
 	if c := t.Protocols; c != nil && c.Skipped != "" {
