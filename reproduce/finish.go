@@ -25,7 +25,7 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	b.WriteByte('\n')
 	b.Write(d.text())
 	if r.Goal != nil {
-		if r.Goal.write(&b); r.Goal.Written {
+		if r.Goal.write(&b, r.goalFix()); r.Goal.Written {
 			return []byte(b.String()), nil
 		}
 	}

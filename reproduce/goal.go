@@ -3,6 +3,7 @@ package reproduce
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,16 +19,22 @@ type Goal struct {
 	Written bool     // the scenario expects it, instead of the incident
 }
 
-// goal derives the goal from the best fix under the draft's hypothesis. It is nil if no fix reaches one.
-func (d *draft) goal(ctx context.Context, r *Reproduction) *Goal {
-	best := r.BestFix(0)
+// goalFix returns the best fix under the scenario's hypothesis, or nil.
+func (r *Reproduction) goalFix() *Fix {
 	if len(r.Fixes) > 0 && r.Fixes[0].Effect == Helps { // under every hypothesis
-		best = 0
+		return &r.Fixes[0]
+	} else if best := r.BestFix(0); best >= 0 {
+		return &r.Fixes[best]
 	}
-	if best < 0 {
+	return nil
+}
+
+// goal derives the goal from goalFix. It is nil if no fix reaches one.
+func (d *draft) goal(ctx context.Context, r *Reproduction) *Goal {
+	if r.goalFix() == nil {
 		return nil
 	}
-	set := r.Fixes[best].Outcomes[0].Set
+	set := r.goalFix().Outcomes[0].Set
 	before, after := d.measure(ctx, nil), d.measure(ctx, set)
 	if before == nil || after == nil {
 		return nil
@@ -65,9 +72,14 @@ func (d *draft) measure(ctx context.Context, set []string) *metrics.Group {
 }
 
 // write adds the goal to a scenario: as its expectation, or else as a comment.
-func (g *Goal) write(b *strings.Builder) {
+func (g *Goal) write(b *strings.Builder, fix *Fix) {
 	b.WriteByte('\n')
 	comment(b, "The goal. It fails as the scenario stands, and passes with "+plain(strings.Join(g.Set, ", "))+".")
+	if slices.ContainsFunc(fix.Outcomes, func(o Outcome) bool { return o.Effect == Harmful }) {
+		comment(b, "Confirm the fault first: that change does harm under another fault that the logs allow.")
+	} else if fix.Outcomes[0].Effect == TradeOff {
+		comment(b, "That change is a trade-off: it adds downtime.")
+	}
 	prefix := ""
 	if !g.Written {
 		comment(b, "For a regression test, use it instead of the expectations below, as reproduce --expect goal does.")

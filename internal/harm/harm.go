@@ -34,6 +34,7 @@ type Occurrence struct {
 	Restored  bool         // a new coordinator loaded the member although it had left
 	Busy      answer.Fault // the work that kept the process from closing within its grace period
 	CutShort  clock.Time   // when the process exited, if that ended a stall or a pause early; otherwise 0
+	Probed    bool         // a liveness probe caused that exit
 	Downtime  time.Duration
 
 	backlogOf *Occurrence // of a long batch: the fault that let its records pile up

@@ -137,7 +137,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
 	for _, s := range p.spans {
 		if halted := s.of.Kind == answer.Stall || s.of.Kind == answer.Pause; halted && s.until > e.At && s.of.For() > 0 {
-			s.of.CutShort = e.At
+			s.of.CutShort, s.of.Probed = e.At, exit.Kind == answer.LivenessProbe
 		}
 	}
 	p.resume(e.At, "")

@@ -15,7 +15,7 @@ import (
 // StuckCause summarizes a stuck rebalance in rounded times: the link that blocked it longest, what that did, and what
 // ended the wait. The link is zero and the activity empty if the trace does not say.
 func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) {
-	ending = "The group waited until " + FreedWords(s) + " at " + textfmt.Duration(s.Until.SinceStart()) + "."
+	ending = "The group waited until " + FreedWords(s) + " at " + At(s.Until) + "."
 	if s.Open {
 		ending = "The group is still waiting; " + deadlineWords(s) + "."
 	}

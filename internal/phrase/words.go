@@ -30,6 +30,15 @@ func NameOf(who string, member wire.MemberID) string {
 // Instant writes an instant to the millisecond, as logs do.
 func Instant(t clock.Time) string { return metrics.Duration(t.SinceStart().Truncate(time.Millisecond)) }
 
+// At writes a time of a run for a summary. It keeps the seconds in a long run, where a timeout lies between two times.
+func At(t clock.Time) string {
+	d := t.SinceStart()
+	if seconds := d.Round(time.Second) % time.Minute; d >= time.Hour && seconds > 0 {
+		return fmt.Sprintf("%s%02ds", textfmt.Duration(d.Round(time.Second)-seconds), seconds/time.Second)
+	}
+	return textfmt.Duration(d)
+}
+
 // RebalanceWords says why a rebalance began, as a sentence without a full stop.
 func RebalanceWords(r *metrics.Rebalance) string {
 	name := NameOf(r.Who, r.Member)

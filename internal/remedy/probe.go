@@ -55,10 +55,11 @@ func (z *sizer) tolerantProbe() Proposal {
 	if pause := longestBelow(z.freezes, math.MaxInt64); p.changes != nil && z.Frozen && pause > z.Session.Tolerates {
 		p = z.longerSession(pause).withProbe("session", p)
 	}
+	// The restarts are part of the harm of what failed the probe.
 	if z.Hung {
+		p.Faults = []answer.Fault{answer.Stall}
 		p.Cost = "Relax the probe only if the stall is slow work: a hung pod then restarts later."
-	}
-	if z.Frozen { // the restarts are part of the pauses' harm
+	} else if z.Frozen {
 		p.Faults = []answer.Fault{answer.Pause}
 	}
 	return p

@@ -159,11 +159,12 @@ func stillBusy(o *harm.Occurrence) string {
 	}[o.Busy]
 }
 
-// recurrence names the other members with the same fault, or counts the crashes of one.
+// recurrence names the other members with the same fault, or counts the crashes or stalls of one.
 func recurrence(fault *harm.Fault) string {
 	members := fault.Blame().Members
-	if n := len(fault.Occurrences); fault.Kind == answer.Crash && len(members) == 1 && n > 1 {
-		return "In all, " + textfmt.Short(members[0]) + " crashed " + metrics.Times(n) + "."
+	verb := map[answer.Fault]string{answer.Crash: " crashed ", answer.Stall: " stalled "}[fault.Kind]
+	if n := len(fault.Occurrences); verb != "" && len(members) == 1 && n > 1 {
+		return "In all, " + textfmt.Short(members[0]) + verb + metrics.Times(n) + "."
 	}
 	if len(members) < 2 || fault.Kind.Planned() {
 		return ""
@@ -181,7 +182,9 @@ func earliest(fault *harm.Fault) *harm.Occurrence {
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.
 func happened(o *harm.Occurrence) string {
 	who, span, event := phrase.NameOf(o.Who, ""), " from "+at(o.At), textfmt.Clean(o.Verb)
-	if o.CutShort > 0 {
+	if o.Probed {
+		span += " until its liveness probe ended the process at " + at(o.CutShort)
+	} else if o.CutShort > 0 {
 		span += " until it exited at " + at(o.CutShort)
 	} else if o.For() > 0 {
 		span = " for " + textfmt.Duration(o.For()) + span

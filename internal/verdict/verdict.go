@@ -192,7 +192,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	if a.Next = a.Try; a.Try < 0 {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
 			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
-			prolongsHang := lead.Blame.BlockingStall() && o.ID == answer.RaisePoll
+			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
 			return o.Effect == answer.TradeOff && spares && !prolongsHang
 		})
 	} else {
@@ -310,4 +310,4 @@ func alerts(r *runner.Report) []answer.Finding {
 	return all
 }
 
-func at(t clock.Time) string { return textfmt.Duration(t.SinceStart()) }
+func at(t clock.Time) string { return phrase.At(t) }

@@ -218,7 +218,7 @@ func (p *page) advice(i int) {
 		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(title(f)), key)}
 		notes = slices.DeleteFunc(slices.Clone(notes), func(note string) bool { return !p.All && strings.ContainsAny(note, "0123456789") })
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
-	} else if len(lines) == 0 {
+	} else if len(lines) == 0 || answer.FixID(f.ID) == answer.Dynamic && len(lines) == 1 { // a note says what to remove
 		lines = []string{textfmt.Capital(f.Title) + "."}
 	}
 	p.Labelled(label, lines...)

@@ -291,7 +291,7 @@ func (p *page) assumed() {
 func otherAssumptions(r *reproduce.Reproduction) string {
 	text, faults := "", []string{}
 	for i, h := range r.Hypotheses {
-		if len(h.Assumes) == 0 {
+		if len(h.Assumes) == 0 || r.Blocker != nil && len(r.Current) == 0 { // the report then names no hypothesis
 			continue
 		}
 		faults = append(faults, string(h.Fault))
@@ -315,6 +315,8 @@ func (p *page) match() {
 		text += " Timing changes this count."
 	case r.Verdict == reproduce.Approximated && r.Batch > 0:
 		text = fmt.Sprintf("The same symptom, in all %d members of an assumed group. Add the coordinator's whole log.", r.Members)
+	case r.Verdict == reproduce.Approximated && !r.ClientView && r.Selection.Partial && r.Rebalances.Logged == 0:
+		text = "The same symptom, in an assumed group. The incident has no rebalance to compare."
 	case r.Verdict == reproduce.Approximated:
 		text = "The same symptom, in an assumed group. Add the coordinator's whole log."
 	case r.ClientView:

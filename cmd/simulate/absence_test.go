@@ -1,0 +1,118 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const withKIP848 = "\nconfig.group.protocol = \"consumer\""
+
+// A log is silent during an outage. One that outlasts the quiet period between episodes is still the same incident.
+func TestALongOutageGetsTheAnswerOfAShortOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	java, static := fleetOf("java", 4, "2s", false), fleetOf("java", 4, "2s", true)
+	fleets := []string{static, java, java + withKIP848, static + withKIP848, fleetOf("librdkafka", 4, "2s", false)}
+	for _, fault := range [][]string{
+		{"drop", `who = "app-2"`, `for = "%s"`},
+		{"stall", `who = "app"`, `for = "%s"`},
+		{"restart", `who = "app"`, `down = "%s"`},
+		{"restart", `who = "app-2"`, "graceful = false", `down = "%s"`},
+		{"broker-restart", "broker = 1", `down = "%s"`},
+	} {
+		for _, fleet := range fleets[:testenv.Scale(2, len(fleets))] {
+			answer := func(length string) string {
+				event := fmt.Sprintf(eventAt("3h", fault[0], fault[1:]...), length)
+				saveLog(t, tenHours, fleet, event)
+				a := answerTo(t, "server.log")
+				return fmt.Sprintf("%s, %s, %v in %d incidents", a.Verdict, a.Cause, a.Candidates, a.incidents)
+			}
+			if short, long := answer("12m"), answer("100m"); short != long {
+				t.Errorf("%v in\n%s\n12 minutes: %s\n100 minutes: %s", fault, fleet, short, long)
+			}
+		}
+	}
+}
+
+func TestIncidentsInALongLog(t *testing.T) {
+	t.Chdir(t.TempDir())
+	java, static := fleetOf("java", 4, "2s", false), fleetOf("java", 4, "2s", true)
+	crash := func(keys ...string) string {
+		return eventAt("1h", "restart", append(keys, `who = "app-2"`, "graceful = false")...)
+	}
+	for _, c := range []struct{ name, head, fleet, events, want string }{
+		{
+			"the coordinator crashes", "\nbrokers.count = 3", java,
+			eventAt("1h", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "1m"`), keptItsMembers,
+		},
+		{
+			"the coordinator moves", "\nbrokers.count = 3", java,
+			eventAt("1h", "broker-restart", `broker = "coordinator(app)"`, `down = "1m"`), `^NO PROBLEM FOUND`,
+		},
+		{
+			"the only broker is down", "", java, eventAt("1h", "broker-restart", "broker = 1", `down = "40m"`),
+			`^COORDINATOR LOST.*No broker in these logs had the group for 40m`,
+		},
+		{"a long absence is hardly a pause", "", java, crash(`down = "20m"`), `rejoined 19m.*confirm it network loss.*restart.*process pause`},
+		{
+			"static members stall together", "", static, eventAt("1h", "stall", `who = "app"`, `for = "8m"`),
+			`^EVICTION: app lost 4 members \(\S+ to \S+\) Cause Slow processing`,
+		},
+		{
+			"a static librdkafka member stalls", "", fleetOf("librdkafka", 4, "2s", true) + withKIP848 + "\nconfig.max.poll.interval.ms = 60000",
+			eventAt("1h", "stall", `who = "app-2"`, `for = "79s"`), `^POLL TIMEOUT`,
+		},
+		{
+			"all static members restart", "", static + withKIP848, eventAt("1h", "rolling-restart", `who = "app"`, `down = "4s"`, `gap = "24s"`),
+			`This looks like a deployment: 4 members stopped, and new ones joined\. If it was planned, it needs no fix\. Evidence`,
+		},
+		{
+			"an unexplained leave before a scale-up", "", java + withKIP848,
+			eventAt("2m", "scale", `who = "app"`, "to = 3") + eventAt("2h", "scale", `who = "app"`, "to = 7"), `^INCONCLUSIVE: app has a member that left`,
+		},
+		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in 1 of 9 occurrences.*9 times, every 1h00m`},
+		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
+		{"a restart may be an OOM kill", "", fleetOf("librdkafka", 4, "2s", false), crash(`down = "5s"`), `no help after an OOM kill`},
+	} {
+		saveLog(t, tenHours+c.head, c.fleet, c.events)
+		if a := answerTo(t, "server.log"); !regexp.MustCompile(c.want).MatchString(a.screen) {
+			t.Errorf("%s: %s", c.name, a.screen)
+		}
+	}
+}
+
+func TestAnswersAboutALongRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	java := fleetOf("java", 3, "30s", false)
+	kills := eventAt("70m", "restart", `who = "any(app)"`, "graceful = false", `down = "1s"`, `every = "2h"`)
+	for _, c := range []struct{ name, fleet, events, command, want string }{
+		{
+			"a probe ends a stall", java + "\npod.liveness = { initial-delay = \"60s\", poll-within = \"60s\" }",
+			eventAt("30m", "stall", `who = "app-2"`, `for = "2m"`, `every = "3h"`), "run",
+			`until its liveness probe ended the process.*stalled 4 times.*A\) liveness failureThreshold.*Try A`,
+		},
+		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
+		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},
+		{"a run is no day", java, kills, "tune", `add --set event.1.per-day=12\..*Downtime per partition in one run`},
+		{"a rate gives a day", java, kills + "per-day = 12", "tune", `Downtime per partition a day`},
+	} {
+		saveLog(t, tenHours, c.fleet, c.events)
+		if page := screenOf(t, c.command, "app.toml"); !regexp.MustCompile(c.want).MatchString(page) {
+			t.Errorf("%s: %s", c.name, page)
+		}
+	}
+}
+
+func TestAGoalNamesTheRiskOfItsFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, tenHours, fleetOf("kafka-go", 6, "2s", false), eventAt("1h", "restart", `who = "app-2"`, "graceful = false", `down = "170s"`))
+	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	text, err := os.ReadFile("incident.toml")
+	if err != nil || !strings.Contains(page, "CAN HARM") || !strings.Contains(string(text), "# Confirm the fault first") {
+		t.Errorf("%v\n%s\n%s", err, page, text)
+	}
+}
