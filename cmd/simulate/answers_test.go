@@ -15,12 +15,14 @@ import (
 
 	"simulate/internal/drawn"
 	"simulate/internal/testenv"
+	"simulate/sim/scenario"
 )
 
 var (
 	answersFrom  = flag.Uint64("answers-from", 1, "Start TestAnswerCheck at this seed")
 	answersCount = flag.Int("answers-count", 0, "Check this many scenarios in TestAnswerCheck")
 	answersTune  = flag.Uint64("answers-tune", 4, "Also ask tune about each seed that is a multiple of this")
+	answersOf    = flag.String("answers-of", "", "Skip the seeds whose description does not match this regular expression")
 	answersDir   = flag.String("answers-dir", "", "Save the scenarios that break a law in this directory")
 )
 
@@ -33,8 +35,11 @@ func TestAnswerCheck(t *testing.T) {
 		t.Skip("run make answer-check")
 	}
 	kept, byKind := 0, map[string][]uint64{}
-	for i := range *answersCount {
-		seed := *answersFrom + uint64(i)
+	seed := *answersFrom - 1
+	for range *answersCount {
+		for seed++; !regexp.MustCompile(*answersOf).MatchString((&answerCase{Planted: drawn.Plant(seed)}).describe()); {
+			seed++
+		}
 		c := checkAnswers(t, seed, asInProduction(seed, drawn.Plant(seed).Client))
 		if len(c.breaches) == 0 {
 			kept++
@@ -68,6 +73,28 @@ func TestAnswersKeepTheLaws(t *testing.T) {
 		for _, b := range c.breaches {
 			t.Errorf("seed %d (%s): %s: %s", seed+1, c.describe(), b.kind, b.detail)
 		}
+	}
+}
+
+// A fault that never takes effect would keep every law.
+func TestPlantedScalingChangesTheGroup(t *testing.T) {
+	scaled := 0
+	for seed := range uint64(200) {
+		s, _, err := scenario.Load("orders.toml", []byte(drawn.Plant(seed).Text()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, e := range s.Events {
+			if e.Do != scenario.Scale {
+				continue
+			}
+			if scaled++; e.To == s.Fleets[0].Count {
+				t.Errorf("seed %d scales the fleet to the %d members that it has", seed, e.To)
+			}
+		}
+	}
+	if scaled == 0 {
+		t.Error("no scenario scales its fleet")
 	}
 }
 

@@ -157,8 +157,7 @@ func (p *planter) lasting(verb, who string, lasts int) string {
 
 // join adds a member, so that a rebalance meets the fault.
 func (p *planter) join() string {
-	p.count++
-	return p.event(p.between(4, 8), 0, `do = "scale", who = "orders", to = %d`, p.count)
+	return p.event(p.between(4, 8), 0, `do = "scale", who = "orders", to = %d`, p.count+1)
 }
 
 func (p *planter) hasCallbacks() bool { return !slices.Contains(p.profile.Inert, "on-revoke") }
