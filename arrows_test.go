@@ -109,7 +109,7 @@ var arrows = map[string][]string{
 
 	"reproduce": {"clientconfig", "internal/faultdetail", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
-	"internal/conclusion": {"incident", "internal/faultdetail", "internal/answer", "reproduce"},
+	"internal/conclusion": {"incident", "internal/diagnosis", "internal/faultdetail", "internal/answer", "reproduce"},
 
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 

@@ -289,8 +289,13 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 		return
 	}
 	f.Since = max(f.Since, e.heard)
+	refused := e.previous >= 0 && k.changes[e.previous].kind == logs.Fenced && elapsed(k.changes[e.previous].at, f.At) < rolloutStep
 	switch {
-	case e.previous >= 0 && k.changes[e.previous].kind == logs.Fenced && elapsed(k.changes[e.previous].at, f.At) < rolloutStep:
+	case refused && k.changes[e.previous].member == f.Member:
+		f.Detail = DetailWrites
+		f.conclude("It had retried a join that was already accepted, and got UNRELEASED_INSTANCE_ID. That answer waits for a write "+
+			"to __consumer_offsets, so first rule out slow offset commits.", FaultNetwork, FaultPause)
+	case refused:
 		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID until then.", FaultRestart)
 	case firstClue(said, func(c clue) bool { return c.rejected() && c.at >= f.At.Add(-prompt) }) != nil, own != nil && f.Successor == f.Member && len(said) > 0:
 		f.outlived(said)
@@ -378,7 +383,7 @@ func (k *consumerClassifier) slowRevocation(f *Fault, i int) {
 func (k *consumerClassifier) refusal(f *Fault, i int) {
 	e := &k.changes[i]
 	j := k.next(i, func(o *change) bool { return o.member == e.other })
-	if j >= 0 && k.changes[j].reason == trace.SessionExpired && elapsed(f.At, k.changes[j].at) < rolloutStep {
+	if e.member == e.other || j >= 0 && k.changes[j].reason == trace.SessionExpired && elapsed(f.At, k.changes[j].at) < rolloutStep {
 		return
 	}
 	f.Symptom = SymptomFenced

@@ -217,6 +217,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteHangs(all)
 	doubtLongPauses(all)
+	c.noteRebalanceWork(all, g.course.rounds.list(), g.course.assignments == assignmentsLogged)
 	c.noteSlowCallbacks(all)
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)

@@ -81,7 +81,7 @@ const (
 	DetailCommit                   // the auto-commit before a revocation was retried until it timed out
 	DetailTopicChange              // no join or leave caused the revocation, so it may be DetailCommit
 	DetailStays                    // the framework or the application sends no LeaveGroup when it shuts down
-	DetailWrites                   // writes to __consumer_offsets failed at the time, which can delay a rejoin or cost a member ID
+	DetailWrites                   // writes to __consumer_offsets failed or may have been slow, which can delay a rejoin or cost a member ID
 	DetailAutoscaled               // the group grew and shrank repeatedly
 	DetailNotReplaced              // members left, and their replacements joined late or never
 )
@@ -89,6 +89,10 @@ const (
 // Title returns the name of a kind of fault under this circumstance.
 func (d FaultDetail) Title(k FaultKind) string {
 	switch {
+	case k == FaultSlow && d == faultdetail.Assigning:
+		return "slow assignor"
+	case k == FaultSlow && d == faultdetail.Revoking:
+		return "slow revoke callback"
 	case k == FaultDeployment && d == DetailRetired:
 		return "scale-down or shutdown"
 	case k == FaultDeployment && (d == DetailRenamed || d == faultdetail.Filtered):

@@ -79,6 +79,10 @@ func withoutMemberID(e *logs.Event) bool {
 	return e.Kind == logs.Fenced && !Unreleased(e) && e.Member == "" && e.Other != ""
 }
 
+// refusedByItself reports whether a static member was refused because its own member ID had its instance ID. It retried a
+// join that the coordinator had accepted. That is no second process.
+func refusedByItself(e *logs.Event) bool { return Unreleased(e) && e.Member == e.Other }
+
 // followsDelayedRequest reports whether a fencing may be the result of delayed requests. If a JoinGroup is among them, it
 // replaces the member with which the same process has rejoined. A duplicate that is running is fenced at its next heartbeat.
 func (f *fleet) followsDelayedRequest(e *logs.Event) bool {
@@ -283,6 +287,9 @@ func (g *group) membership(e *logs.Event, at logs.Instant) {
 			g.fleetCount--
 		}
 	case logs.Fenced:
+		if refusedByItself(e) {
+			return
+		}
 		g.causes.fenced(e)
 		if g.followsDelayedRequest(e) {
 			g.causes.fencedAfterDelay = true

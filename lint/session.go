@@ -74,9 +74,13 @@ func sessionBelowRequestTimeout(v *view) {
 
 // expiresAnyway reports whether an event outlasts a session timeout, so that raising it only delays the eviction.
 func (v *view) expiresAnyway(s setup, session time.Duration) bool {
-	return v.silentFor(s.fleet, s.plan, session) || s.fleet.Static && v.happensTo(s.fleet, func(e scenario.Event) bool {
+	keepsPlace := s.fleet.Static && v.happensTo(s.fleet, func(e scenario.Event) bool {
 		return slices.Contains([]scenario.Verb{scenario.Stop, scenario.Scale, scenario.Rollout, scenario.Stall}, e.Do)
 	})
+	holdsRebalance := slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
+		return slices.Contains([]scenario.Verb{scenario.SlowAssign, scenario.SlowAppend, scenario.FailAppend}, e.Do) && rare(e.For) >= session
+	})
+	return v.silentFor(s.fleet, s.plan, session) || keepsPlace || holdsRebalance
 }
 
 // silentFor reports whether a pause or a network drop keeps a member from heartbeating for a whole session timeout.

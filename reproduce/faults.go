@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/scenario"
 )
 
@@ -32,7 +33,7 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 		a.note = "from the logs: " + kind.Title()
 	}
 	// franz-go revokes without a poll, so only its callback can delay a consumer group.
-	if fleet := d.fleetOf(p); (f != nil && f.Callback || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
+	if fleet := d.fleetOf(p); (f != nil && (f.Callback || f.Detail == faultdetail.Revoking) || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
 		a.do = scenario.SlowRevoke
 	}
 	if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
@@ -128,6 +129,12 @@ func (d *draft) onset(a *act, l, next *life) {
 		}
 	case s.endsInConsumerGroup(l) && l.end != left:
 		d.consumerOnset(a, l)
+	case l.end == expired && slow && l.fault != nil && l.fault.Detail == faultdetail.Assigning:
+		completing := max(s.before(l.until, logs.Completing), 0)
+		a.do, a.aims, a.at = scenario.SlowAssign, -1, s.at(max(s.before(completing, logs.Preparing), 0))+time.Millisecond
+		a.delay = s.at(completing) - a.at
+	case l.end == expired && a.do == scenario.SlowRevoke && l.fault != nil && l.fault.Detail == faultdetail.Revoking:
+		a.at, a.aims, a.delay = s.beforePhase(prepared), -1, end-f.duration(sessionTimeout)-s.beforePhase(prepared)
 	case l.end == expired:
 		a.at = d.silentSince(f, l)
 		if slow && f.static && f.profile().Has(maxPollInterval) {

@@ -71,6 +71,12 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 			f.Kinds, f.Also = slices.Concat([]incident.FaultKind{incident.FaultDeployment}, f.Kinds[:2]), slices.Concat(f.Kinds[2:], f.Also)
 			f.Detail = incident.DetailStays
 		}
+		extra := extra
+		if f.Detail == faultdetail.Revoking && o.Client != "" && !profile.CallbackSilent {
+			f.Detail, f.Also = incident.NoDetail, slices.DeleteFunc(slices.Clone(f.Also), func(k incident.FaultKind) bool { return k == incident.FaultSlow })
+		} else if f.Detail == faultdetail.Revoking && profile.CallbackSilent && o.Assume == "" {
+			extra = incident.FaultSlow
+		}
 		silenced := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 2 && slices.Contains(silencers, extra)
 		unlikely := slices.Contains(f.Also, extra) && (o.Assume != "" || f.Symptom != incident.SymptomLeft)
 		if (silenced || unlikely) && !slices.Contains(f.Kinds, extra) {

@@ -257,7 +257,11 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
 			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
 		}
-		unexplainedWait := worst.Symptom == incident.SymptomLateJoin && len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
+		if worst.Detail == incident.DetailWrites && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}) {
+			worst.Kinds = []incident.FaultKind{} // the member waited for the brokers
+		}
+		unexplainedWait := (worst.Symptom == incident.SymptomLateJoin || diagnosis.MissedTogether(g, &worst)) &&
+			len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
 		if unexplainedWait && len(r.Causes) == 0 && sizeChange.Evidence == "" {
 			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
 		}
@@ -276,13 +280,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		}
 	}
 	if len(s.story.faults) == 0 {
-		cause := diagnosis.Diagnose(g, incident.Options{})[0].Cause
-		if diagnosis.EndsInJoinPhase(g) {
-			cause = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + cause)
-		}
-		if cause != "" {
-			r.Causes = []Cause{{Faults: []incident.FaultKind{}, Count: 1, Evidence: cause}}
-		}
+		r.Causes = causeWithoutFault(g)
 	}
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
@@ -294,6 +292,21 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		r.Settings = append(r.Settings, Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 	}
 	return r
+}
+
+// causeWithoutFault returns what analyze says about a log in which no member has a fault, or nil.
+func causeWithoutFault(g *incident.Group) []Cause {
+	f := diagnosis.Diagnose(g, incident.Options{})[0]
+	c := Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause}
+	if diagnosis.EndsInJoinPhase(g) {
+		c.Evidence = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + c.Evidence)
+	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
+		c.Faults, c.Detail = []incident.FaultKind{incident.FaultSlow, incident.FaultNetwork}, faultdetail.Assigning
+	}
+	if c.Evidence == "" {
+		return nil
+	}
+	return []Cause{c}
 }
 
 // usualWait reports whether the longest of some waits may be the time that the client always takes to rejoin. A healthy

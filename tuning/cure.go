@@ -111,14 +111,15 @@ func (s *Search) toleratesLongerStall(before, after *scenario.Scenario) bool {
 		endsBySession && will.Plan.Config.SessionTimeout > was.Plan.Config.SessionTimeout
 }
 
-// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, or a network
-// fault so long that its partitions should fail over.
+// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a scripted delay
+// in a rebalance, for which the whole group waits, or a network fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	if fault == answer.OffsetsWrites {
+	scripted := slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
+	if fault == answer.OffsetsWrites || fault == answer.SlowAssignor || fault == answer.SlowCallback && scripted {
 		return true
 	}
 	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {

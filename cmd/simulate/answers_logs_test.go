@@ -57,6 +57,7 @@ func candidateKinds(title string) []string {
 	for word, kind := range map[string]string{
 		"crash": "crash", "restart": "restart", "pause": "pause", "network": "network", "slow": slowProcessing, "deployment": "deployment",
 		"shutdown": "deployment", "coordinator": "coordinator-move", "duplicate": "duplicate-instance",
+		"offset commits": "store-errors",
 	} {
 		if strings.Contains(title, word) {
 			kinds = append(kinds, kind)
@@ -153,6 +154,9 @@ func (c *answerCase) reproduceNamesTheCause() {
 	}
 	for _, cause := range c.repro.Causes {
 		kinds := slices.Concat(cause.Faults, cause.Untested)
+		if strings.Contains(cause.Evidence, "rule out slow offset commits") {
+			kinds = append(kinds, "store-errors")
+		}
 		if cause.Handler {
 			kinds = append(kinds, slowProcessing)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
@@ -198,6 +199,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "This log cannot show a slow revocation: check the group's lag. Otherwise, a planned change" + ifUnplanned
 	case r.Routine:
 		return "A planned change" + ifUnplanned
+	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:
+		return "No timeout shortens that wait. Check the leader's log and network. If it is busy, " + repair(r, incident.FaultSlow) + "."
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
 		return "The logs show no fault that a consumer timeout would fix. They do not show whether the group keeps up."
 	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
@@ -228,8 +231,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
 		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
-		} else if h.Fault == incident.FaultSlow && firstDetail(r) == faultdetail.Hung {
-			c.Signs = faultdetail.HungCheck
+		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {
+			c.Signs = work.Check
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {
@@ -293,6 +296,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	}
 	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
 		id, known = answer.UniqueInstance, true
+	}
+	if work, isWork := diagnosis.SlowWork[firstDetail(r)]; fault == incident.FaultSlow && isWork {
+		id = work.Fix
 	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
 	staysOnClose := tested(r, answer.LeaveOnClose)

@@ -128,13 +128,20 @@ func (d *diagnoser) mayOmitAssignments() bool {
 	return d.Completed == 0 && !d.ClientView && d.ByReason[trace.SyncExpired] == 0
 }
 
+// LeaderSurvived reports whether a broker's log shows that the group became Stable without losing a member.
+func LeaderSurvived(g *incident.Group) bool {
+	return !g.ClientView && g.State == incident.Stable && len(g.Evictions)+g.LeaveCount == 0
+}
+
 // missingSync returns the candidates for a leader that sends no assignment.
 func (d *diagnoser) missingSync() (e finding.Explanation) {
 	if d.mayOmitAssignments() {
 		e.Candidates = []finding.Candidate{{Cause: "filtered log", Check: `the full log has "Assignment received" lines`}}
 	}
 	offer(&e, "slow leader", `the client log goes on, without "synced"`, d.client.fixes(answer.FastAssignor))
-	offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), d.client.fixes(answer.FindCrash))
+	if !LeaderSurvived(d.Group) {
+		offer(&e, incident.FaultCrash.Title(), incident.FaultCrash.Check(), d.client.fixes(answer.FindCrash))
+	}
 	offer(&e, incident.FaultNetwork.Title(), incident.FaultNetwork.Check(), d.client.fixes(answer.RepairNetwork))
 	return e
 }

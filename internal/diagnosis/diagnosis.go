@@ -306,7 +306,10 @@ func (d *diagnoser) stuck() findings {
 		f = &waited
 	}
 	e := d.explain(f, d.cause(s.Cause), true)
-	if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
+	leader := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == faultdetail.Assigning && f.At > s.Since })
+	if s.State == incident.CompletingRebalance && leader != nil && leader.At.Sub(s.Until) < time.Minute {
+		e = d.explain(leader, nil, true)
+	} else if s.State == incident.CompletingRebalance && (f == nil || len(f.Kinds) > 1) {
 		e = d.fromCause(d.cause(incident.NeverSynced), true)
 		if !s.Open && d.mayOmitAssignments() {
 			verdict, summary = finding.Inconclusive, `has no "Assignment received" line, so the log may be filtered`

@@ -80,13 +80,15 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	var tolerate []answer.Fix // a longer session timeout, unless the member more likely exited
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		title, check, fixes := detail.Title(kind), kind.Check(), d.fixesFor(f, kind, blocking)
-		switch {
+		switch work, isWork := SlowWork[detail]; {
 		case kind == incident.FaultRestart && f.Symptom == incident.SymptomExpired && f.Successor == "" && kind != f.Kinds[0]:
 			title, check = "shutdown without LeaveGroup", incident.FaultDeployment.Check()
 		case kind == incident.FaultRestart && detail == faultdetail.Filtered:
 			check = incident.FaultDeployment.Check()
 		case kind == incident.FaultSlow && d.mayHaveHung(f):
 			title, check, fixes = hungTitle, faultdetail.HungCheck, d.client.fixes(answer.RemoveStall)
+		case kind == incident.FaultSlow && isWork:
+			check, fixes = work.Check, d.client.fixes(work.Fix)
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
 			check = "only with a session timeout above " + rounded.Duration(f.Until.Sub(f.At))
 		case kind == incident.FaultPause && f.Handler:
@@ -112,7 +114,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		offer(&e, slowCallback, "a thread dump or the client log shows it running", d.client.fixes(answer.ShortenCallback))
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
-	if d.lateJoinInBrokerLog(f) && (detail == incident.NoDetail || detail == faultdetail.Filtered) {
+	late := (d.lateJoinInBrokerLog(f) || MissedTogether(d.Group, f)) && (detail == incident.NoDetail || detail == faultdetail.Filtered)
+	if late || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
@@ -123,12 +126,18 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 // member makes it leave.
 func (d *diagnoser) mayHaveHung(f *incident.Fault) bool {
 	dynamicExpiry := f.Symptom == incident.SymptomExpired && !f.UsesConsumerProtocol() && !d.client.static
-	return f.Detail == faultdetail.Hung || dynamicExpiry && slices.Contains(f.Also, incident.FaultSlow)
+	return f.Detail == faultdetail.Hung || dynamicExpiry && f.Detail != faultdetail.Revoking && slices.Contains(f.Also, incident.FaultSlow)
 }
 
 // lateJoinInBrokerLog reports whether a classic group waited for a member, and no client log says why.
 func (d *diagnoser) lateJoinInBrokerLog(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0
+}
+
+// MissedTogether reports whether the rebalance timeout removed another member with this one, and no client log says why.
+func MissedTogether(g *incident.Group, f *incident.Fault) bool {
+	return f.Symptom == incident.SymptomNotRejoined && !g.Consumer && len(g.Clients) == 0 &&
+		slices.ContainsFunc(g.Faults, func(o incident.Fault) bool { return o.Symptom == f.Symptom && o.At == f.At && o.Member != f.Member })
 }
 
 // outlastedSession reports whether a member held up a join phase for longer than a default session lasts without heartbeats.

@@ -14,6 +14,19 @@ import (
 // fixes words the fixes of the catalogue that the client allows.
 func (c *client) fixes(ids ...answer.FixID) []answer.Fix { return answer.Describe(c.Client, ids...) }
 
+// Work is what confirms slow processing outside a batch, and what removes it.
+type Work struct {
+	Check string
+	Fix   answer.FixID
+}
+
+// SlowWork has the details under which slow processing is no long batch.
+var SlowWork = map[incident.FaultDetail]Work{
+	faultdetail.Hung:      {faultdetail.HungCheck, answer.RemoveStall},
+	faultdetail.Assigning: {"a thread dump of the leader shows its assignor", answer.FastAssignor},
+	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
+}
+
 // fixesFor returns at least one fix for a candidate of a fault, the best first. blocking says that a rebalance waited.
 func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blocking bool) []answer.Fix {
 	c, expired := d.client, d.fault(incident.SymptomExpired) != nil

@@ -13,3 +13,9 @@ const Hung = 253
 
 // HungCheck is what confirms such a hang. It can end before the client logs a poll timeout.
 const HungCheck = "exit code 137 at shutdown; a thread dump"
+
+// Assigning marks a leader that sent its assignment late or never.
+const Assigning = 252
+
+// Revoking marks an expiry in a join phase, if the library may send no heartbeats during its revoke callback.
+const Revoking = 251

@@ -137,6 +137,8 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		o.Kind = answer.Crash
 	case kind == answer.OffsetsWrites && e.Cause > 0:
 		o.Rejects = verb == scenario.FailAppend || f.scenario.Events[e.Cause-1].Append.Quantile(0.5) >= f.scenario.Broker.CommitTimeout
+	case kind == answer.SlowAssignor && e.Cause > 0 && f.scenario.Events[e.Cause-1].For.IsConstant():
+		o.scripted = f.scenario.Events[e.Cause-1].For.Quantile(0.5)
 	case e.Until == clock.Never && (kind == answer.ForcedRebalance || kind == answer.UnusedID):
 		o.Until = e.At
 	}

@@ -41,6 +41,7 @@ type Occurrence struct {
 	afterCalm bool        // no long batch preceded it
 	futile    int         // partitions that count as consumed meanwhile, but make no progress
 	score     time.Duration
+	scripted  time.Duration // of a slow assignor, which runs on after the group has stopped waiting for it
 }
 
 // For returns the length of the occurrence, or 0 if it has no end.

@@ -236,6 +236,9 @@ func (p *process) assigns(at clock.Time) {
 		if o := g.slowSync[who]; o != nil {
 			delete(g.slowSync, who)
 			o.Who, o.At, o.Until = p.name, at, clock.Never
+			if o.scripted > 0 {
+				o.Until = at.Add(o.scripted)
+			}
 			g.syncing = &span{of: o, since: at, until: clock.Never}
 			g.spans, p.faults = append(g.spans, g.syncing), append(p.faults, o)
 			return

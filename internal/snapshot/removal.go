@@ -98,6 +98,9 @@ func (c *Change) Exit(in Circumstances) (Exit, string) {
 		return Blocked, "It had been told to revoke partitions " + seconds(c.AtMs-c.RevokingSinceMs) + " earlier."
 	case c.Observed && c.Member.Instance == "":
 		return Undecided, "It was missing from the next sample of the group."
+	case !c.Observed && tooSoon && c.Member.Instance != "" && c.Protocol != wire.ClassicProtocol:
+		// After a slow write, the coordinator repeats an expiry although the member has rejoined.
+		return Undecided, "It was active " + seconds(unseen) + " earlier, but static members do not normally leave."
 	case !c.Observed && tooSoon && !waitedOut && !mayHaveWaited:
 		return Left, "It was active " + seconds(unseen) + " earlier, too recently for its session to expire."
 	case c.Member.Instance != "":

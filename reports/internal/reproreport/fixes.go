@@ -3,6 +3,7 @@ package reproreport
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -184,13 +185,16 @@ func (p *page) untestedFaults() (lines []string) {
 	return lines
 }
 
+// elaboration matches what follows the main clause of a repair.
+var elaboration = regexp.MustCompile(`(:|,| \().*`)
+
 // under words what to do about one candidate, or returns "".
 func (p *page) under(c answer.Candidate) string {
 	switch helps := c.Best >= 0 && c.Caveat == ""; {
 	case p.terse() && helps && c.Premise == "":
 		c.Repair = ""
-	case p.terse() && c.Repair != "":
-		c.Repair = "remove that fault"
+	case p.terse():
+		c.Repair = elaboration.ReplaceAllString(c.Repair, "")
 	}
 	if c.Best < 0 {
 		return c.Repair

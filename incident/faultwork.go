@@ -1,0 +1,48 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+)
+
+// noteRebalanceWork adds the rebalance's own work as a candidate for a member that fell silent in it and returned. A leader
+// sends no heartbeats while it assigns, and kafka-python none in its revoke callback.
+func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignmentsLogged bool) {
+	for i := range all {
+		f := &all[i]
+		mayHaveSurvived := f.Successor != "" && slices.Contains(f.Kinds, FaultPause) && len(f.Kinds) > 1
+		if f.Symptom != SymptomExpired || f.Detail != NoDetail || !mayHaveSurvived || slices.Contains(f.Kinds, FaultSlow) {
+			continue
+		}
+		switch {
+		case assignmentsLogged && owedAssignment(f, rebalances):
+			f.Also = slices.DeleteFunc(slices.Concat(f.Kinds, f.Also), func(k FaultKind) bool { return k != FaultRestart })
+			f.Detail, f.Handler = faultdetail.Assigning, false
+			rest := strings.TrimPrefix(f.Evidence, f.evictedBy())
+			f.Evidence = f.evictedBy()
+			f.conclude("The group had been waiting for its leader's assignment."+rest, FaultSlow, FaultPause, FaultNetwork)
+		case f.blocked >= slowJoin && c.mayBeKafkaPython(f) && !slices.Contains(f.Also, FaultSlow):
+			f.Detail, f.Also = faultdetail.Revoking, append(f.Also, FaultSlow)
+		}
+	}
+}
+
+// owedAssignment reports whether a member led the last generation before its eviction, and the group waited in vain for the
+// assignment. A log that begins late does not name the leader, but only a silent leader causes such a wait.
+func owedAssignment(f *Fault, rebalances []round) (owed bool) {
+	leads := true
+	for i := range rebalances {
+		r := &rebalances[i]
+		if r.Prepared == logs.NoTime || elapsed(r.Prepared, f.At) < prompt {
+			continue
+		}
+		if r.Leader != "" {
+			leads = r.Leader == f.Member
+		}
+		owed = r.Assigned == logs.NoTime && elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < defaultSession
+	}
+	return owed && leads
+}
