@@ -38,7 +38,7 @@ func (c *classifier) noteHangs(all []Fault) {
 			}
 		case c.outlastedSession(f, all):
 			f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Hung, nil, false, waited
-			f.conclude("Other sessions expired sooner, so it was probably hung or busy before it stopped.", FaultSlow, FaultRestart)
+			f.conclude("Other sessions expired after a shorter wait, so it was probably hung or busy before it stopped.", FaultSlow, FaultRestart)
 		case f.Kinds[0] == FaultRestart && f.blocked > 2*defaultSession && c.replacedLate(f):
 			f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Hung, nil, false, waited
 			f.conclude("Unless its session timeout is that long, it was hung or busy before it stopped.", FaultSlow, FaultRestart)

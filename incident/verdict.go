@@ -262,7 +262,7 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, fmt.Sprintf("the other brokers' logs: this broker was not the coordinator for %s", rounded.Duration(n)))
 	}
 	if n := g.causes.tallies[SessionTimeouts].signs; n > 0 && len(out.Clients) == 0 {
-		list = append(list, "the evicted consumers' logs, to see why they fell silent")
+		list = append(list, "the evicted consumers' logs, to see why their heartbeats stopped")
 	}
 	if t := &g.causes.tallies[SlowRejoin]; t.signs+t.stays > 0 && len(out.Clients) == 0 {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")

@@ -63,7 +63,8 @@ func assignmentLongerThanTimeouts(v *view) {
 			switch {
 			case c.ConsumerProtocol: // the broker assigns
 			case need >= c.SessionTimeout:
-				fix := cure{instead: "speed up the assignor. With a longer session timeout, the whole group waits for it"}
+				remove := map[scenario.Verb]string{scenario.SlowAssign: "speed up the assignor", scenario.FreezeInAssign: "shorten the pause"}[e.Do]
+				fix := cure{instead: remove + ". With a longer session timeout, the whole group waits for it"}
 				v.report(eventKey(i, "for"), fix,
 					"%s, and the leader sends no heartbeats meanwhile. It is evicted after %s (%s), before it can send the assignment",
 					lasts("the assignment", e.For), sessionTimeout, in(c.SessionTimeout))

@@ -129,7 +129,7 @@ func (d *draft) onset(a *act, l, next *life) {
 		}
 	case s.endsInConsumerGroup(l) && l.end != left:
 		d.consumerOnset(a, l)
-	case l.end == expired && slow && l.fault != nil && l.fault.Detail == faultdetail.Assigning:
+	case slow && l.assigns():
 		completing := max(s.before(l.until, logs.Completing), 0)
 		a.do, a.aims, a.at = scenario.SlowAssign, -1, s.at(max(s.before(completing, logs.Preparing), 0))+time.Millisecond
 		a.delay = s.at(completing) - a.at
@@ -263,6 +263,11 @@ func (d *draft) placeRetired(from, end int) bool {
 		return true
 	}
 	return false
+}
+
+// assigns reports whether a member expired while the group waited for its assignment.
+func (l *life) assigns() bool {
+	return l.end == expired && l.fault != nil && l.fault.Detail == faultdetail.Assigning
 }
 
 // gaveUp reports whether a client's own session timer made it rejoin before the coordinator evicted it.

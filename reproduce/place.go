@@ -59,7 +59,11 @@ func (d *draft) placeProcess(p *process) {
 		case l.joins:
 			d.placeStart(l)
 		default:
-			d.add(d.placeBefore(who))
+			a := d.placeBefore(who)
+			if !l.assigns() && slices.ContainsFunc(d.story.lives, (*life).assigns) && a.aims < 0 {
+				a.at += shortJoin // the first member to join leads
+			}
+			d.add(a)
 		}
 		d.placeEnd(l, l.next())
 	}

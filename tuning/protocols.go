@@ -195,7 +195,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(safety.HasRates(classic))
 	switch {
 	case worth:
-		return true, "Yes: it has " + amount + " less downtime" + unit + "."
+		return true, "Yes: it has " + amount + " less downtime" + unit + " than the tuned classic settings."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
 	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:

@@ -60,7 +60,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 		{"a long absence is hardly a pause", "", java, crash(`down = "20m"`), `rejoined 19m.*confirm it network loss.*restart.*process pause`},
 		{
 			"static members stall together", "", static, eventAt("1h", "stall", `who = "app"`, `for = "8m"`),
-			`^EVICTION: app lost 4 members \(\S+ to \S+\) Cause Slow processing`,
+			`^EVICTION: app lost 4 members and was empty for 2m1\ds \(\S+ to \S+\) Cause Slow processing`,
 		},
 		{
 			"a static librdkafka member stalls", "", fleetOf("librdkafka", 4, "2s", true) + withKIP848 + "\nconfig.max.poll.interval.ms = 60000",
@@ -73,6 +73,20 @@ func TestIncidentsInALongLog(t *testing.T) {
 		{
 			"an unexplained leave before a scale-up", "", java + withKIP848,
 			eventAt("2m", "scale", `who = "app"`, "to = 3") + eventAt("2h", "scale", `who = "app"`, "to = 7"), `^INCONCLUSIVE: app has a member that left`,
+		},
+		{
+			"an empty group consumes nothing", "", java, eventAt("1h", "drop", `who = "app"`, `for = "35m"`, "held = true"),
+			`^EVICTION: app lost 4 members and was empty for 34m.*Impact 1[34]\d\.\d partition-minutes`,
+		},
+		{
+			"a deployment adds a pod first", "", java + withKIP848 + "\npod.kind = \"deployment\"",
+			eventAt("1h", "rollout", `who = "app"`, `kind = "deployment"`),
+			`This looks like a deployment: 4 members stopped, and new ones joined\. If it was planned, it needs no fix\. Evidence`,
+		},
+		{
+			"one outage outlasts an episode's room", "", fleetOf("librdkafka", 4, "2s", false),
+			eventAt("1h", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "25m"`) + eventAt("62m", "scale", `who = "app"`, "to = 5"),
+			`^BROKER ERROR.* rebalances Fix `,
 		},
 		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in 1 of 9 occurrences.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
@@ -94,6 +108,11 @@ func TestAnswersAboutALongRun(t *testing.T) {
 			"a probe ends a stall", java + "\npod.liveness = { initial-delay = \"60s\", poll-within = \"60s\" }",
 			eventAt("30m", "stall", `who = "app-2"`, `for = "2m"`, `every = "3h"`), "run",
 			`until its liveness probe ended the process.*stalled 4 times.*A\) liveness failureThreshold.*Try A`,
+		},
+		{
+			"a rollout reuses the names of removed pods", java + withKIP848 + "\npod.kind = \"deployment\"\n" +
+				`autoscaler = { min = 3, max = 9, demand = [{ at = "1h", members = 5 }, { at = "2h", members = 8 }, { at = "3h", members = 3 }] }`,
+			eventAt("4h", "rollout", `who = "app"`, `kind = "deployment"`), "run", `^OK.*Scaling: 3 rebalances`,
 		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},

@@ -160,6 +160,7 @@ type Incident struct {
 type Candidate struct {
 	Fault, Signs string
 	Fits         bool   // its run matches the log
+	Likeliest    bool   // by the logs alone
 	Repair       string // a clause; "" if there is none
 	Best         int    // the best tested fix
 	Caveat       string // why that fix is no cure; "" if it is one

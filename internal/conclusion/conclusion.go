@@ -219,7 +219,7 @@ func untested(r *reproduce.Reproduction) string {
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
 		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
 	}
-	return "None of the known fixes applies to this incident and client."
+	return "No consumer setting applies to this incident and client."
 }
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
@@ -229,6 +229,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 	}
 	for _, h := range r.Hypotheses {
 		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
+		c.Likeliest = len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, h.Fault) == 0
 		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
 		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {

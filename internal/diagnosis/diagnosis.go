@@ -186,6 +186,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := newDiagnoser(g, o)
 	d.findings = d.apply()
+	d.noteEmptied(&d.findings[0])
 	for i := range d.findings {
 		d.findings[i].Inferred = d.inferred(&d.findings[i])
 		if OmitsStarts(g) && !ShowsFault(g) { // reproduce has neither a timeline nor a fault to rebuild

@@ -45,6 +45,11 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 			f := &in.Findings[0]
 			partlyLogged := f.Verdict == finding.Inconclusive && f.Rank == 0 && d.shrunk == nil && !d.restartLoop
 			in.Routine = in.Routine || !last && partlyLogged && slices.Contains(changes, f.Name)
+			// A busy incident is too long for one episode.
+			in.Continues = i > 0 && e.Count == 1 && e.From.Sub(g.Episodes[i-1].To) < time.Minute &&
+				slices.ContainsFunc(all, func(o finding.Incident) bool {
+					return o.Title == in.Title && o.Routine == in.Routine && o.To == g.Episodes[i-1].To
+				})
 			if e.Count > 1 {
 				if in.Count, in.Starts = e.Count, e.Starts; len(in.Restarts) > 0 {
 					in.Restarts = e.Starts
@@ -86,7 +91,10 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 			i, folded = len(folded), append(folded, empty)
 		}
 		sum := &folded[i]
-		sum.Count, sum.Starts, sum.OnePartition = sum.Count+in.Count, append(sum.Starts, in.Starts...), sum.OnePartition || in.OnePartition
+		if !in.Continues {
+			sum.Count, sum.Starts = sum.Count+in.Count, append(sum.Starts, in.Starts...)
+		}
+		sum.OnePartition = sum.OnePartition || in.OnePartition
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
 		sum.Restarts = append(sum.Restarts, in.Restarts...)
@@ -309,6 +317,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		in.Harm = stopped[i]
 		if seconds := incident.Harm(faults[i]); !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
+		}
+		for _, gap := range d.emptiedBy(faults[i]) {
+			in.Harm += gap.For() * time.Duration(gap.members)
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict

@@ -97,3 +97,43 @@ func (d *diagnoser) longEmpty() findings {
 	}
 	return foundAt(gap.Since, finding.Inconclusive, "had no members for "+length, e)
 }
+
+// emptying is a time without members, and how many members timeouts had removed just before it.
+type emptying struct {
+	incident.Span
+	members int
+}
+
+// emptiedBy returns the long times for which some faults left the group without members.
+func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
+	for _, s := range d.Spans {
+		if s.State != incident.Empty || s.Open || s.Lost || s.For() <= d.stuckAfter || d.ClientView {
+			continue
+		}
+		gap := emptying{Span: s}
+		for i := range faults {
+			f := &faults[i]
+			if before := s.Since.Sub(f.At); (removal(f) || f.Symptom == incident.SymptomPollTimeout) && before >= 0 && before < time.Minute {
+				gap.members++
+			}
+		}
+		if gap.members > 0 {
+			all = append(all, gap)
+		}
+	}
+	return all
+}
+
+// noteEmptied adds to a finding about removed members for how long that left the group without any.
+func (d *diagnoser) noteEmptied(f *finding.Finding) {
+	if !f.CountsLost || f.Rank == 0 {
+		return
+	}
+	var total time.Duration
+	for _, gap := range d.emptiedBy(d.Faults) {
+		total += gap.For()
+	}
+	if total > 0 {
+		f.Summary += " and was empty for " + rounded.Duration(total)
+	}
+}

@@ -81,8 +81,10 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 func (f *Fold) started(e *trace.Event, p *process) {
 	g, fleet := p.group, p.fleet()
 	g.initial[fleet] = g.initial[fleet] || g.formed == 0
-	switch event := f.events[e.Cause]; {
-	case p.exit != nil && (event == nil || event.Kind != answer.Scaling || event.Verb == string(scenario.Start)):
+	event := f.events[e.Cause]
+	reusesName := p.exit != nil && event != nil && event.Verb == string(scenario.Rollout) && p.exit.At < event.At
+	switch {
+	case p.exit != nil && !reusesName && (event == nil || event.Kind != answer.Scaling || event.Verb == string(scenario.Start)):
 		p.why, p.exit.Returned, p.exit.Until = p.exit, true, e.At
 	case e.Cause != 0 && event != nil && g.formed > 0:
 		p.why = &Occurrence{Kind: event.Kind, Who: p.name, At: e.At, Until: e.At, Verb: event.Verb, By: event.By, Returned: true}

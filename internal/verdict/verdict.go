@@ -267,7 +267,11 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 			} else if each >= 100*time.Millisecond {
 				cost += " and " + downtime
 			}
-			f.Cause = append(f.Cause, textfmt.Capital(fault.Kind.Name())+": "+cost+".")
+			name := textfmt.Capital(fault.Kind.Name())
+			if fault.Kind == answer.Pause && fault.Worst().Who == "" {
+				name = "Many short pauses"
+			}
+			f.Cause = append(f.Cause, name+": "+cost+".")
 		}
 	}
 	if g.report.Replicated.Planned > 1 {

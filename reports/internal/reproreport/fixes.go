@@ -154,7 +154,7 @@ func (p *page) candidates(advise bool) {
 	for _, c := range p.a.Candidates {
 		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
 		switch advice := p.under(c); {
-		case !c.Fits && p.extras < 2:
+		case !c.Fits && !c.Likeliest && p.extras < 2:
 			continue
 		case !c.Fits:
 			line += " Its run did not match the log."

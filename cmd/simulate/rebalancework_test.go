@@ -1,0 +1,54 @@
+package main
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+)
+
+// Each of these faults acts only while a rebalance runs, so a fifth member joins.
+func TestFaultsThatMeetARebalance(t *testing.T) {
+	const head = "duration = \"70m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"5/s\" }]"
+	java, join := fleetOf("java", 4, "2s", false), eventAt("3605s", "scale", `who = "app"`, "to = 5")
+	slowAssignor := func(length string) string {
+		return eventAt("1h", "slow-assign", `who = "leader(app)"`, `for = "`+length+`"`)
+	}
+	slowWrites := func(length string) string { return eventAt("1h", "slow-append", `append = "7s"`, `for = "`+length+`"`) }
+	staticConsumer := fleetOf("librdkafka", 4, "2s", true) + withKIP848
+	analyze, reproduce := []string{"analyze", "server.log"}, []string{"reproduce", "server.log", "-o", "incident.toml"}
+	run, lint, tune := []string{"run", "app.toml"}, []string{"lint", "app.toml"}, []string{"tune", "app.toml"}
+	with := func(client string) []string { return slices.Concat(reproduce, []string{"--client", client}) }
+	for _, c := range []struct {
+		name, fleet, events string
+		command             []string
+		want                string
+	}{
+		{"the leader expires", java, slowAssignor("55s"), analyze, `leader's assignment.*confirm it slow assignor.*Also The group lost 1 member`},
+		{"the leader expires", java, slowAssignor("55s"), reproduce, `^REPRODUCED: slow assignor.*If slow.*speed up the assignor`},
+		{"the leader expires", java, slowAssignor("55s"), run, `The next rebalance waited for app-\d again`},
+		{"the leader expires", java, slowAssignor("55s"), lint, `speed up the assignor\. With a longer session timeout, the whole group waits for it 0 errors`},
+		{"the leader expires", java, slowAssignor("55s"), tune, `session.timeout.ms 45s 45s`},
+		{"the assignor outlasts the wait", fleetOf("kafkajs", 4, "2s", false), slowAssignor("50s"), run, `assignor for 50s|\(50s\)`},
+		{"the assignment is late", fleetOf("franz-go", 4, "2s", false), slowAssignor("35s"), reproduce, `^REPRODUCED: slow assignor or network loss`},
+		{
+			"a callback stops heartbeats", fleetOf("kafka-python-2.0", 4, "2s", false), eventAt("1h", "slow-revoke", `who = "app-2"`, `for = "40s"`),
+			with("kafka-python-2.0"), `REPRODUCED: slow revoke callback.*limit callbacks`,
+		},
+		{
+			"sarama does not leave when it stalls", fleetOf("sarama", 4, "2s", false),
+			eventAt("1h", "stall", `who = "app-2"`, `for = "4m"`) + eventAt("3602s", "restart", `who = "app-4"`, `down = "8s"`),
+			with("sarama"), `If slow If pause`,
+		},
+		{"a static member retries its join", staticConsumer, slowWrites("90s"), analyze, `^BROKER ERROR`},
+		{"a static member retries its join", staticConsumer, slowWrites("90s"), run, `retried a join.*Fix the brokers`},
+		{"no failed write is logged", staticConsumer, slowWrites("30s"), analyze, `^EVICTION.*retried a join.*slow offset commits commit-latency-max`},
+	} {
+		t.Run(c.name+"/"+c.command[0], func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveLog(t, head, c.fleet, c.events+join)
+			if page := screenOf(t, c.command...); !regexp.MustCompile(c.want).MatchString(page) {
+				t.Error(page)
+			}
+		})
+	}
+}
