@@ -8,9 +8,12 @@ import (
 	"simulate/sim/trace"
 )
 
-// longestAbsence is the longest outage that stays in one episode. A client ID that returns later is taken for a new
-// consumer. A service that is stopped overnight is away for longer.
-const longestAbsence = 4 * time.Hour
+const (
+	// longestAbsence is the longest outage that stays in one episode. A service that is stopped overnight is away for longer.
+	longestAbsence = 4 * time.Hour
+	// goneForGood is the time after which a join with a shared client ID is taken for a new consumer.
+	goneForGood = 30 * time.Minute
+)
 
 func isLoad(e *logs.Event) bool { return e.Kind == logs.GroupLoaded || e.Kind == logs.MemberLoaded }
 
@@ -40,12 +43,12 @@ func (g *group) endsAbsence(e *logs.Event) bool {
 	return now.trouble > 0 && (isAway || shrank) || isAway && p.former == e.Member
 }
 
-// ranLongerThan reports whether a member that went in the current episode had been in the group for more than a time.
+// ranLongerThan reports whether one of the members that went last had been in the group for more than a time.
 func (g *group) ranLongerThan(d time.Duration) (ran bool) {
 	g.gone.backwards(func(m *Member) bool {
-		inEpisode := m.Left >= g.episodes.now.from
-		ran = inEpisode && (m.Joined == logs.NoTime || elapsed(m.Joined, m.Left) > d)
-		return inEpisode && !ran
+		wentLast := elapsed(m.Left, g.episodes.now.active) < rolloutStep
+		ran = wentLast && (m.Joined == logs.NoTime || elapsed(m.Joined, m.Left) > d)
+		return wentLast && !ran
 	})
 	return ran
 }

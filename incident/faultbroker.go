@@ -216,10 +216,19 @@ func (c *classifier) succeed(f *Fault, from int) {
 	for own != nil && own.end > f.At && n < len(joins) && c.clues[joins[n]].at < f.At && c.logOf[c.clues[joins[n]].member] != own {
 		n++
 	}
-	if n == len(joins) || elapsed(f.At, c.clues[joins[n]].at) > longestAbsence {
+	if n == len(joins) {
 		return
 	}
 	next := c.clues[joins[n]]
+	stayed := func(join int) bool {
+		return !slices.ContainsFunc(c.clues[join:joins[n]], func(e clue) bool {
+			_, ends := e.removal()
+			return ends && e.member == c.clues[join].member
+		})
+	}
+	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && slices.ContainsFunc(joins[:n], stayed) {
+		return
+	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)
 	c.newcomers[f.Client] = slices.Delete(joins, n, n+1)
 }

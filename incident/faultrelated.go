@@ -28,7 +28,7 @@ func shareSurvival(all []Fault) {
 		if hasPeer(survived) {
 			f.Kinds, f.Also = survived, append(f.Also, FaultRestart)
 		} else if hasPeer(slow) {
-			f.Evidence = f.evictedBy()
+			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultNetwork, FaultRestart}
 			f.conclude("So was another member, which had exceeded max.poll.interval.ms.", FaultSlow)
 		}
 	}
@@ -157,7 +157,7 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 	for _, series := range inSeries(all, replacedEarly) {
 		f := series[0]
 		joinedAgain := slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
-			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < longestAbsence
+			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < goneForGood
 		})
 		if len(series) > 1 || !joinedAgain || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member) {
 			continue

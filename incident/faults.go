@@ -97,7 +97,7 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "scale-down or shutdown"
 	case k == FaultDeployment && (d == DetailRenamed || d == faultdetail.Filtered):
 		return "deployment with new instance IDs"
-	case k == FaultDeployment && d == DetailStays, k == FaultRestart && d == faultdetail.Filtered:
+	case k == FaultDeployment && d == DetailStays, k == FaultRestart && (d == faultdetail.Filtered || d == faultdetail.Scheduled):
 		return "shutdown without LeaveGroup"
 	case k == FaultRestart && d == faultdetail.Loop:
 		return "crash loop"

@@ -19,11 +19,15 @@ func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignme
 		}
 		switch {
 		case assignmentsLogged && owedAssignment(f, rebalances):
-			f.Also = slices.DeleteFunc(slices.Concat(f.Kinds, f.Also), func(k FaultKind) bool { return k != FaultRestart })
+			kinds := []FaultKind{FaultSlow, FaultPause, FaultNetwork}
+			f.Also = slices.DeleteFunc(f.Also, func(k FaultKind) bool { return k == FaultSlow })
+			if slices.Contains(f.Kinds, FaultRestart) { // a pause has the effect of a slow assignor, so it needs no run of its own
+				kinds, f.Also = []FaultKind{FaultSlow, FaultNetwork, FaultRestart}, []FaultKind{FaultPause}
+			}
 			f.Detail, f.Handler = faultdetail.Assigning, false
 			rest := strings.TrimPrefix(f.Evidence, f.evictedBy())
 			f.Evidence = f.evictedBy()
-			f.conclude("The group had been waiting for its leader's assignment."+rest, FaultSlow, FaultPause, FaultNetwork)
+			f.conclude("The group had been waiting for its leader's assignment."+rest, kinds...)
 		case f.blocked >= slowJoin && c.mayBeKafkaPython(f) && !slices.Contains(f.Also, FaultSlow):
 			f.Detail, f.Also = faultdetail.Revoking, append(f.Also, FaultSlow)
 		}

@@ -102,7 +102,7 @@ func sessionShorterThanOutage(v *view) {
 	for i := range v.Events {
 		e := &v.Events[i]
 		if cut := e.Do == scenario.Drop && e.Direction != scenario.In && (e.Broker == 0 || v.Brokers == 1); cut || e.Do == scenario.Pause {
-			v.outlastsSession(e, eventKey(i, "for"), lasts("this "+string(e.Do), e.For))
+			v.outlastsSession(e, eventKey(i, "for"), lasts("this "+string(e.Do), e.For), v.isolated(e))
 		}
 	}
 	for i := range v.Fleets {
@@ -113,13 +113,13 @@ func sessionShorterThanOutage(v *view) {
 		who := []scenario.Selector{{Kind: scenario.ByFleet, Name: v.Fleets[i].Name}}
 		if longest > 0 {
 			v.outlastsSession(&scenario.Event{Do: scenario.Pause, Who: who, For: random.Constant(longest)},
-				fleetKey(i, "pauses"), "p99 of these pauses is "+in(longest))
+				fleetKey(i, "pauses"), "p99 of these pauses is "+in(longest), true)
 		}
 	}
 }
 
 // outlastsSession reports a pause or a network drop in which a session can expire. what gives its length in words.
-func (v *view) outlastsSession(e *scenario.Event, path, what string) {
+func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bool) {
 	cut := e.Do == scenario.Drop
 	for _, f := range v.targets(e) {
 		c := f.Plan.Config
@@ -142,7 +142,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string) {
 		case !cut && c.MaxPollInterval > 0 && rare(e.For) >= c.MaxPollInterval: // a paused consumer does not poll either
 			fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
 			fix = fix.withProbe(probe, rare(e.For))
-		case !v.isolated(e) && fix.set != "":
+		case !isolated && fix.set != "":
 			fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
 				"so compare with simulate run"}
 		default:

@@ -71,10 +71,6 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 			f.Kinds, f.Also = slices.Concat([]incident.FaultKind{incident.FaultDeployment}, f.Kinds[:2]), slices.Concat(f.Kinds[2:], f.Also)
 			f.Detail = incident.DetailStays
 		}
-		if staysWhenStalled := o.Client != "" && !profile.Has(maxPollInterval); staysWhenStalled && f.Symptom == incident.SymptomLeft &&
-			slices.Equal(f.Kinds, []incident.FaultKind{incident.FaultDeployment, incident.FaultSlow}) {
-			f.Kinds = f.Kinds[:1:1]
-		}
 		extra := extra
 		if f.Detail == faultdetail.Revoking && o.Client != "" && !profile.CallbackSilent {
 			f.Detail, f.Also = incident.NoDetail, slices.DeleteFunc(slices.Clone(f.Also), func(k incident.FaultKind) bool { return k == incident.FaultSlow })

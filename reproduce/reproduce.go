@@ -27,6 +27,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
 	meter "simulate/internal/progress"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
@@ -77,6 +78,13 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Only the whole log shows a schedule.
+	isJob := x.incident.Title == diagnosis.ScheduledExit && o.Assume == "" && slices.ContainsFunc(g.Faults, func(f incident.Fault) bool {
+		return slices.Contains(f.Kinds, incident.FaultRestart) || slices.Contains(f.Also, incident.FaultRestart)
+	})
+	if isJob {
+		o.Assume = incident.FaultRestart
+	}
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
 	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)
@@ -85,7 +93,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	// No leave from a consumer group has a reason. A change of size explains the leaves, as does the rollout that ends a hang.
 	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Hung })
-	all, err := hypotheses(x.ranked(faults, o.Assume), o.Assume, g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung)
+	profile, named := consumers.FindProfile(o.Client)
+	staysWhenStalled := named && !profile.Has(maxPollInterval)
+	minorLeaves := g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung || staysWhenStalled
+	all, err := hypotheses(x.ranked(faults, o.Assume), o.Assume, minorLeaves)
 	if err != nil {
 		return nil, err
 	}
@@ -118,6 +129,11 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	r.Selection = x.Selection
 	if worst := chosen.story.ranked; len(worst) > 0 && worst[0][0].Symptom <= incident.SymptomRemoved && x.idleFrom() != logs.NoTime {
 		r.Deserted = !slices.ContainsFunc(worst[0], func(f incident.Fault) bool { return f.Until != logs.NoTime && f.Until < x.idleFrom() })
+	}
+	if isJob {
+		restart := []incident.FaultKind{incident.FaultRestart}
+		r.Causes = []Cause{{Faults: restart, Count: x.incident.Count, Evidence: x.incident.Findings[0].Cause, Detail: faultdetail.Scheduled}}
+		r.Assumed, r.Deserted, blocked = "", false, true
 	}
 	if r.Verdict != NotReproduced && !r.Deserted && !blocked && !o.skipFixes {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {

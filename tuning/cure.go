@@ -84,13 +84,15 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	now := from.cell.Loaded.Scenario
 	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
-	if loops { // the group would pay for the cure in every crash
+	curesScript := i >= 0 && s.checks(from)[i].Name == safety.WholeScenario
+	if loops || s.causeHoldsRebalance(now) { // the group would pay for the cure in every crash, or in every rebalance
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
 		return false
 	}
-	if s.causeIsOutage(now) || s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
+	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) ||
+		s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
 		return true
 	}
 	runs := func(check safety.Check) (all []impact.Impact) {
@@ -111,15 +113,20 @@ func (s *Search) toleratesLongerStall(before, after *scenario.Scenario) bool {
 		endsBySession && will.Plan.Config.SessionTimeout > was.Plan.Config.SessionTimeout
 }
 
-// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a scripted delay
-// in a rebalance, for which the whole group waits, or a network fault so long that its partitions should fail over.
+// causeHoldsRebalance reports whether the script's cause is a scripted delay within a rebalance. The whole group waits for it.
+func (s *Search) causeHoldsRebalance(of *scenario.Scenario) bool {
+	scripted := slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
+	return s.cause != nil && (s.cause.Blame.Fault == answer.SlowAssignor || s.cause.Blame.Fault == answer.SlowCallback && scripted)
+}
+
+// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, or a network
+// fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	scripted := slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
-	if fault == answer.OffsetsWrites || fault == answer.SlowAssignor || fault == answer.SlowCallback && scripted {
+	if fault == answer.OffsetsWrites {
 		return true
 	}
 	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {

@@ -55,7 +55,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 		},
 		{
 			"the only broker is down", "", java, eventAt("1h", "broker-restart", "broker = 1", `down = "40m"`),
-			`^COORDINATOR LOST.*No broker in these logs had the group for 40m`,
+			`^COORDINATOR LOST.*No broker in these logs had the group for 40m.*The other brokers' logs`,
 		},
 		{"a long absence is hardly a pause", "", java, crash(`down = "20m"`), `rejoined 19m.*confirm it network loss.*restart.*process pause`},
 		{
@@ -88,7 +88,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 			eventAt("1h", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "25m"`) + eventAt("62m", "scale", `who = "app"`, "to = 5"),
 			`^BROKER ERROR.* rebalances Fix `,
 		},
-		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in 1 of 9 occurrences.*9 times, every 1h00m`},
+		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in the worst of 9 occurrences.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
 		{"a restart may be an OOM kill", "", fleetOf("librdkafka", 4, "2s", false), crash(`down = "5s"`), `no help after an OOM kill`},
 	} {
@@ -133,5 +133,42 @@ func TestAGoalNamesTheRiskOfItsFix(t *testing.T) {
 	text, err := os.ReadFile("incident.toml")
 	if err != nil || !strings.Contains(page, "CAN HARM") || !strings.Contains(string(text), "# Confirm the fault first") {
 		t.Errorf("%v\n%s\n%s", err, page, text)
+	}
+}
+
+// The log of a job can begin during a run, and a run can be longer than the wait for the next one.
+func TestAScheduledJobIsNoOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, runs := range []int{10, 35} {
+		for _, since := range []string{"2026-01-01 00:00", "2026-01-01 00:05"} {
+			job := func(graceful bool) {
+				saveLog(t, tenHours, fleetOf("java", 2, "0s", false), eventAt(fmt.Sprint(runs, "m"), "restart", `who = "app"`,
+					fmt.Sprintf("graceful = %t\ndown = \"%dm\"", graceful, 60-runs), `every = "1h"`))
+			}
+			job(true)
+			if page := screenOf(t, "analyze", "server.log", "--since", since); !strings.HasPrefix(page, "NO PROBLEM FOUND") {
+				t.Errorf("%d minutes, since %s: %s", runs, since, page)
+			}
+			job(false)
+			for _, command := range [][]string{{"analyze"}, {"reproduce", "-o", t.TempDir() + "/incident.toml"}} {
+				page := screenOf(t, append(command, "server.log", "--since", since)...)
+				if !strings.Contains(page, "looks like a job") || strings.Contains(page, "network") {
+					t.Errorf("%d minutes, since %s: %s", runs, since, page)
+				}
+			}
+		}
+	}
+}
+
+func TestALaterJoinWithASharedClientIDIsNoReturn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, tenHours, fleetOf("librdkafka", 4, "2s", false), eventAt("1h", "kill", `who = "app-2"`)+eventAt("3h", "scale", `who = "app"`, "to = 6"))
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", regexp.MustCompile(`app-\d-`).ReplaceAllString(string(log), "rdkafka-"))
+	if a := answerTo(t, "server.log"); a.Cause != "crash" {
+		t.Error(a.screen)
 	}
 }

@@ -185,6 +185,8 @@ func untested(r *reproduce.Reproduction) string {
 		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
 	}
 	switch {
+	case hasDetail(r, faultdetail.Scheduled):
+		return "No setting is needed."
 	case r.Deserted:
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
 	case len(r.Current) == 0 && hasDetail(r, faultdetail.Filtered):
@@ -224,7 +226,7 @@ func untested(r *reproduce.Reproduction) string {
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
 func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
-	if len(r.Hypotheses) < 2 || r.Routine || onlySizeChanged(r) {
+	if len(r.Hypotheses) < 2 || r.Routine || onlySizeChanged(r) || hasDetail(r, faultdetail.Scheduled) {
 		return nil
 	}
 	for _, h := range r.Hypotheses {
@@ -306,7 +308,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
-	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || filtered && r.Assumed == fault) {
+	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault) {
 		id = answer.CloseOnExit
 	}
 	text := answer.Clause(clientOf(r), id)

@@ -71,6 +71,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag: a static member's partitions wait while it restarts, and these logs do not show how long."
 	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
 		return "The group's lag: these logs do not show whether its consumers keep up."
+	case f.Verdict == finding.CoordinatorLost && len(g.Brokers) == 1 && worst.Group.TimeIn[incident.Elsewhere] > 0:
+		return "The other brokers' logs, to see whether one of them took the group over."
 	case omitsEnds(g):
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
 	case OmitsStarts(g):

@@ -125,6 +125,9 @@ func (d *diagnoser) incomplete() findings {
 		e = d.awaited()
 	case d.reconcilingClients():
 		e = finding.Explanation{}
+	case e.Cause == "" && !d.eventful() && !d.ClientView && d.fault(incident.SymptomCoordinator) != nil:
+		load := d.fault(incident.SymptomCoordinator)
+		e = finding.Explanation{Name: incident.CoordinatorMoved.String(), Title: incident.FaultCoordinator.Title(), Cause: load.Evidence, Lines: load.Lines}
 	case e.Cause != "", d.UsedConsumerProtocol():
 	case d.State == incident.CompletingRebalance:
 		e = d.missingSync()

@@ -10,7 +10,6 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
@@ -37,6 +36,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 		return all
 	}
 	var all []finding.Incident
+	isJob := runsOnSchedule(g)
 	for i := range g.Episodes {
 		e, last := &g.Episodes[i], i == len(g.Episodes)-1
 		d := diagnose(&e.Group, o)
@@ -45,6 +45,9 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 			f := &in.Findings[0]
 			partlyLogged := f.Verdict == finding.Inconclusive && f.Rank == 0 && d.shrunk == nil && !d.restartLoop
 			in.Routine = in.Routine || !last && partlyLogged && slices.Contains(changes, f.Name)
+			if isJob {
+				noteScheduledExit(&in)
+			}
 			// A busy incident is too long for one episode.
 			in.Continues = i > 0 && e.Count == 1 && e.From.Sub(g.Episodes[i-1].To) < time.Minute &&
 				slices.ContainsFunc(all, func(o finding.Incident) bool {
@@ -64,7 +67,6 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	for i := range all {
 		slices.Sort(all[i].Starts)
 		all[i].Pattern = pattern(all[i].Starts)
-		noteScheduledExit(&all[i])
 		noteScatteredRestarts(&all[i], g)
 	}
 	slices.SortStableFunc(all, byHarm)
@@ -105,23 +107,6 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		sum.Rebalances += in.Count * in.Rebalances
 	}
 	return folded
-}
-
-// noteScheduledExit recognises a job that runs on a schedule and exits without LeaveGroup. No consumer waits for it.
-func noteScheduledExit(in *finding.Incident) {
-	g, f := in.Group, in.Findings[0]
-	returns := slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Successor != "" })
-	if in.Pattern == "" || f.Verdict != finding.Eviction || returns || g.ClientView || !endsEmpty(g) {
-		return
-	}
-	c := clientOf(g)
-	f.Explanation = finding.Explanation{
-		Name: incident.FaultRestart.String(), Lines: f.Lines, Rank: f.Rank, Fixes: c.fixes(answer.CloseOnExit),
-		Cause: "The session expires on a schedule, and the group is empty afterwards. This looks like a job that exits " +
-			"without LeaveGroup. No other consumer waits for it.",
-	}
-	in.Title, in.Findings = "scheduled job exits without LeaveGroup", findings{f}
-	in.Harm, in.Downtime, in.MaybeHealthy = 0, 0, 0
 }
 
 // pattern returns the interval of times that follow a schedule, or "". A few may be skipped, such as weekends.

@@ -21,9 +21,10 @@ func (d *diagnoser) trigger() finding.Explanation {
 	if joins && stop != nil && left != nil && 2*left.Rebalances >= c.Rebalances {
 		c = left // the new members replace those that left
 	}
-	writesFailed := d.ByReason[trace.AppendFailed] > 0 || d.worst(func(f *incident.Fault) bool { return f.Detail == incident.DetailWrites }) != nil
+	duringWrites := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailWrites })
+	mostlyWrites := 2*int(d.ByReason[trace.AppendFailed]) > d.Count || 2*len(duringWrites) >= len(d.Faults)
 	switch store := d.cause(incident.StoreErrors); {
-	case store != nil && writesFailed: // clients then rejoin in ways that look like restarts and slow processing
+	case store != nil && mostlyWrites: // clients then rejoin in ways that look like restarts and slow processing
 		return d.fromCause(store, false)
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
 		return d.unknownTrigger()

@@ -19,3 +19,6 @@ const Assigning = 252
 
 // Revoking marks an expiry in a join phase, if the library may send no heartbeats during its revoke callback.
 const Revoking = 251
+
+// Scheduled marks the evictions that end the runs of a scheduled job.
+const Scheduled = 250

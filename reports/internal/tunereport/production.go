@@ -38,12 +38,12 @@ func productionGain(a *safety.Assessment) string {
 	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
 		return round.Tenths(saved) + " less downtime " + a.Daily.Unit()
 	case saved >= time.Second/2:
-		parts = append(parts, round.Tenths(saved)+" less downtime " + a.Daily.Unit())
+		parts = append(parts, round.Tenths(saved)+" less downtime "+a.Daily.Unit())
 	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
 	case saved <= -time.Second/2 && parts != nil:
 		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime " + a.Daily.Unit()
 	case saved <= -time.Second/2:
-		parts = append(parts, round.Tenths(-saved)+" more downtime " + a.Daily.Unit())
+		parts = append(parts, round.Tenths(-saved)+" more downtime "+a.Daily.Unit())
 	}
 	return strings.Join(parts, "; ")
 }
