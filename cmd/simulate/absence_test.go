@@ -137,7 +137,7 @@ func TestAGoalNamesTheRiskOfItsFix(t *testing.T) {
 }
 
 // The log of a job can begin during a run, and a run can be longer than the wait for the next one.
-func TestAScheduledJobIsNoOutage(t *testing.T) {
+func TestTheScheduleOfAJobOutweighsItsWaits(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, runs := range []int{10, 35} {
 		for _, since := range []string{"2026-01-01 00:00", "2026-01-01 00:05"} {

@@ -23,7 +23,7 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		command             []string
 		want                string
 	}{
-		{"the leader expires", java, slowAssignor("55s"), analyze, `leader's assignment.*confirm it slow assignor.*Also The group lost 1 member`},
+		{"the leader expires", java, slowAssignor("55s"), analyze, `leader's assignment.*confirm it slow assignor.*CPU throttling (Also|Routine)`},
 		{"the leader expires", java, slowAssignor("55s"), reproduce, `^REPRODUCED: slow assignor.*If slow.*speed up the assignor`},
 		{"the leader expires", java, slowAssignor("55s"), run, `The next rebalance waited for app-\d again`},
 		{"the leader expires", java, slowAssignor("55s"), lint, `speed up the assignor\. With a longer session timeout, the whole group waits for it 0 errors`},
