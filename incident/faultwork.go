@@ -46,7 +46,10 @@ func owedAssignment(f *Fault, rebalances []round) (owed bool) {
 		if r.Leader != "" {
 			leads = r.Leader == f.Member
 		}
-		owed = r.Assigned == logs.NoTime && elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < defaultSession
+		waited := elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < defaultSession
+		// A join can end that wait early. The leader's session then still dates from the end of the join phase.
+		neverSynced := (elapsed(r.Prepared, f.At) - defaultSession).Abs() < simultaneous
+		owed = r.Assigned == logs.NoTime && (waited || neverSynced)
 	}
 	return owed && leads
 }

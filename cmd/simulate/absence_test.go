@@ -88,6 +88,11 @@ func TestIncidentsInALongLog(t *testing.T) {
 			eventAt("1h", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "25m"`) + eventAt("62m", "scale", `who = "app"`, "to = 5"),
 			`^BROKER ERROR.* rebalances Fix `,
 		},
+		{
+			"a loop follows a planned stop", "", fleetOf("kafka-python", 3, "2s", false),
+			eventAt("1h", "restart", `who = "app"`, `down = "40m"`) + eventAt("102m", "stall", `who = "app"`, `for = "6m"`, `every = "7m"`, "times = 9"),
+			`^FREQUENT REBALANCES.*slow processing`,
+		},
 		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in the worst of 9 occurrences.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
 		{"a restart may be an OOM kill", "", fleetOf("librdkafka", 4, "2s", false), crash(`down = "5s"`), `no help after an OOM kill`},
@@ -113,6 +118,11 @@ func TestAnswersAboutALongRun(t *testing.T) {
 			"a rollout reuses the names of removed pods", java + withKIP848 + "\npod.kind = \"deployment\"\n" +
 				`autoscaler = { min = 3, max = 9, demand = [{ at = "1h", members = 5 }, { at = "2h", members = 8 }, { at = "3h", members = 3 }] }`,
 			eventAt("4h", "rollout", `who = "app"`, `kind = "deployment"`), "run", `^OK.*Scaling: 3 rebalances`,
+		},
+		{
+			"late requests do no harm", fleetOf("java", 5, "0s", true) + "\nconfig.session.timeout.ms = 600000",
+			eventAt("3h", "drop", `who = "app-3"`, `for = "35m"`) + eventAt("181m", "scale", `who = "app"`, "to = 6"), "run",
+			`session.timeout.ms=45s [\d. ]+(helps|trade-off|undecided)`,
 		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},

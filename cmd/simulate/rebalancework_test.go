@@ -28,6 +28,10 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		{"the leader expires", java, slowAssignor("55s"), run, `The next rebalance waited for app-\d again`},
 		{"the leader expires", java, slowAssignor("55s"), lint, `speed up the assignor\. With a longer session timeout, the whole group waits for it 0 errors`},
 		{"the leader expires", java, slowAssignor("55s"), tune, `session.timeout.ms 45s 45s`},
+		{
+			"a second join ends the wait", java, slowAssignor("55s") + eventAt("3609s", "scale", `who = "app"`, "to = 6"), analyze,
+			`waited 4\ds in PreparingRebalance.*confirm it slow assignor`,
+		},
 		{"the assignor outlasts the wait", fleetOf("kafkajs", 4, "2s", false), slowAssignor("50s"), run, `assignor for 50s|\(50s\)`},
 		{"the assignment is late", fleetOf("franz-go", 4, "2s", false), slowAssignor("35s"), reproduce, `^REPRODUCED: slow assignor or network loss`},
 		{

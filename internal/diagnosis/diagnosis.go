@@ -173,7 +173,9 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 	}
 	d.restartLoop, d.swings = d.keepsRestarting(), swings(g)
 	if d.shrunk = d.notReplaced(); !d.restartLoop {
-		d.shrunk = slices.Concat(d.drained(), d.shrunk, d.longEmpty())
+		if d.shrunk = slices.Concat(d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
+			d.shrunk = append(d.shrunk, d.longEmpty()...)
+		}
 	}
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.

@@ -21,7 +21,7 @@ import (
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
 		d.delayedTasks, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
-		d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
+		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
 	} {
 		if f := find(); f != nil {
 			return f

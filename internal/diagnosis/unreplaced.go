@@ -77,6 +77,17 @@ func (d *diagnoser) emptyGap() *incident.Span {
 	})
 }
 
+// keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
+func (d *diagnoser) keepsRebalancingAfterGap() bool {
+	gap, later := d.emptyGap(), 0
+	for i := range d.Rebalances {
+		if gap != nil && d.Rebalances[i].At > gap.Until.Add(betweenChanges) {
+			later++
+		}
+	}
+	return later >= d.thresholds.FrequentCount
+}
+
 // longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
 func (d *diagnoser) longEmpty() findings {
 	gap := d.emptyGap()

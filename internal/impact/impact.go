@@ -170,7 +170,8 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 	lag, rebalances, down, stalls := shift(peakLag), shift(Rebalances), shift(Downtime(partitions)), shift(Stalls)
 	downtime, evictions, wait := down.Trend, trend(HealthyEvictions), trend(longestWait)
 	failures, stuck, progress := trend(Failures), trend(Stuck), -stalls.Trend
-	if failures == 0 {
+	// An evicted static member's late requests are fenced too. If no consumer fails, that does not outweigh a large gain.
+	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(fenced) < 0 || !halvesDowntime) {
 		failures = trend(fenced)
 	}
 	// Lag that doubles shows harm that downtime misses, such as batches that are never committed.
