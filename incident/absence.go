@@ -31,7 +31,7 @@ func (g *group) endsAbsence(e *logs.Event) bool {
 	case absence > longestAbsence:
 		return false
 	case isLoad(e):
-		return g.course.state == Elsewhere && g.unloadedIn != Empty && g.hasMembers()
+		return (g.course.state == Elsewhere && g.unloadedIn != Empty || g.course.rebalancing()) && g.hasMembers()
 	case !isJoin(e):
 		return false
 	case g.course.state == Empty:

@@ -60,7 +60,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 		{"a long absence is hardly a pause", "", java, crash(`down = "20m"`), `rejoined 19m.*confirm it network loss.*restart.*process pause`},
 		{
 			"static members stall together", "", static, eventAt("1h", "stall", `who = "app"`, `for = "8m"`),
-			`^EVICTION: app lost 4 members and was empty for 2m1\ds \(\S+ to \S+\) Cause Slow processing`,
+			`^EVICTION: app lost 4 members, and was empty for 2m1\ds \(\S+ to \S+\) Cause Slow processing`,
 		},
 		{
 			"a static librdkafka member stalls", "", fleetOf("librdkafka", 4, "2s", true) + withKIP848 + "\nconfig.max.poll.interval.ms = 60000",
@@ -76,7 +76,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 		},
 		{
 			"an empty group consumes nothing", "", java, eventAt("1h", "drop", `who = "app"`, `for = "35m"`, "held = true"),
-			`^EVICTION: app lost 4 members and was empty for 34m.*Impact 1[34]\d\.\d partition-minutes`,
+			`^EVICTION: app lost 4 members, and was empty for 34m.*Impact 1[34]\d\.\d partition-minutes`,
 		},
 		{
 			"a deployment adds a pod first", "", java + withKIP848 + "\npod.kind = \"deployment\"",
@@ -92,6 +92,20 @@ func TestIncidentsInALongLog(t *testing.T) {
 			"a loop follows a planned stop", "", fleetOf("kafka-python", 3, "2s", false),
 			eventAt("1h", "restart", `who = "app"`, `down = "40m"`) + eventAt("102m", "stall", `who = "app"`, `for = "6m"`, `every = "7m"`, "times = 9"),
 			`^FREQUENT REBALANCES.*slow processing`,
+		},
+		{
+			"a rebalance waits for a dead static member", "", static + "\nconfig.session.timeout.ms = 1800000",
+			crash(`down = "12m"`) + eventAt("64m", "scale", `who = "app"`, "to = 5"), `static member app-2 returned.*confirm it static member down`,
+		},
+		{
+			"the only broker crashes in a rebalance", "\nkafka = \"3\"", fleetOf("kafka-python", 4, "0s", false),
+			eventAt("50m", "scale", `who = "app"`, "to = 5") + eventAt("50m1s", "broker-restart", "broker = 1", "graceful = false", `down = "22m"`),
+			`^COORDINATOR LOST`,
+		},
+		{
+			"members rejoin late after a crash of the broker", "\nkafka = \"3\"", fleetOf("kafka-python", 4, "0s", false),
+			eventAt("50m", "scale", `who = "app"`, "to = 5") + eventAt("50m1s", "broker-restart", "broker = 1", "graceful = false", `down = "8m"`),
+			`had just loaded the group.*confirm it coordinator move`,
 		},
 		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in the worst of 9 occurrences.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},

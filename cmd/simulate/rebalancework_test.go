@@ -45,6 +45,10 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		},
 		{"a static member retries its join", staticConsumer, slowWrites("90s"), analyze, `^BROKER ERROR`},
 		{"a static member retries its join", staticConsumer, slowWrites("90s"), run, `retried a join.*Fix the brokers`},
+		{
+			"no rebalance completes", fleetOf("librdkafka", 6, "4s", false) + "\nper-record = \"5ms\"\npod = {}",
+			slowWrites("8m") + eventAt("62m", "rollout", `who = "app"`, `kind = "deployment"`), run, `^STUCK REBALANCE: app consumed nothing for [5-8]m`,
+		},
 		{"no failed write is logged", staticConsumer, slowWrites("30s"), analyze, `^EVICTION.*retried a join.*slow offset commits commit-latency-max`},
 	} {
 		t.Run(c.name+"/"+c.command[0], func(t *testing.T) {

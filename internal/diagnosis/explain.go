@@ -77,6 +77,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if detail == incident.DetailDowngraded {
 		e.Fixes[0].If, e.Fixes[1].If = "any of these", "any of these"
 	}
+	if d.lateJoinInBrokerLog(f) && detail == incident.NoDetail {
+		d.offerAbsences(&e, f)
+	}
 	var tolerate []answer.Fix // a longer session timeout, unless the member more likely exited
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		title, check, fixes := detail.Title(kind), kind.Check(), d.fixesFor(f, kind, blocking)

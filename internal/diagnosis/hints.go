@@ -6,6 +6,8 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -53,6 +55,26 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
 	}
 	return ""
+}
+
+// offerAbsences adds the candidates for a late rejoin in which the coordinator or a static member was down.
+func (d *diagnoser) offerAbsences(e *finding.Explanation, late *incident.Fault) {
+	load := first(d.Faults, func(f *incident.Fault) bool {
+		return f.Symptom == incident.SymptomCoordinator && f.At <= late.At && late.At.Sub(f.At) < time.Minute
+	})
+	if load != nil && late.At != logs.NoTime {
+		e.Cause += " A broker had just loaded the group, so check how long it had no coordinator."
+		offer(e, incident.FaultCoordinator.Title(), "the brokers' start and stop times", d.client.fixes(answer.CheckBrokers))
+	}
+	returned := first(d.Faults, func(f *incident.Fault) bool {
+		return f.Symptom == incident.SymptomReplaced && f.At != logs.NoTime && slices.ContainsFunc(d.Stuck, func(s incident.Stuck) bool {
+			return !s.Open && s.Until.Sub(f.At).Abs() < time.Second && s.Since >= late.At
+		})
+	})
+	if returned != nil {
+		e.Cause += " The wait ended when the static member " + returned.Client + " returned with a new member ID."
+		offer(e, "static member down", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
+	}
 }
 
 // expiredWithOthers reports whether another session expired within the longer default heartbeat interval.

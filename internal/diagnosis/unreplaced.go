@@ -145,6 +145,6 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 		total += gap.For()
 	}
 	if total > 0 {
-		f.Summary += " and was empty for " + rounded.Duration(total)
+		f.Summary += ", and was empty for " + rounded.Duration(total)
 	}
 }

@@ -82,7 +82,11 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2:
-		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(max(stoppedAround(fault, w), stoppedThrough(during)))
+		stopped, o := max(stoppedAround(fault, w), stoppedThrough(during)), g.worstOutage(fault)
+		if total := o.Downtime >= o.For()*time.Duration(g.Partitions)/100*95; total && o.For() > 2*stopped && !o.Open {
+			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
+		}
+		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stopped)
 	}
 	if w.Open {
 		f.Summary += notRecovered
