@@ -45,10 +45,6 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		},
 		{"a static member retries its join", staticConsumer, slowWrites("90s"), analyze, `^BROKER ERROR`},
 		{"a static member retries its join", staticConsumer, slowWrites("90s"), run, `retried a join.*Fix the brokers`},
-		{
-			"no rebalance completes", fleetOf("librdkafka", 6, "4s", false) + "\nper-record = \"5ms\"\npod = {}",
-			slowWrites("8m") + eventAt("62m", "rollout", `who = "app"`, `kind = "deployment"`), run, `^STUCK REBALANCE: app consumed nothing for [5-8]m`,
-		},
 		{"no failed write is logged", staticConsumer, slowWrites("30s"), analyze, `^EVICTION.*retried a join.*slow offset commits commit-latency-max`},
 	} {
 		t.Run(c.name+"/"+c.command[0], func(t *testing.T) {
@@ -58,5 +54,16 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 				t.Error(page)
 			}
 		})
+	}
+}
+
+// One rebalance is stuck for 46s. The others fail too quickly to count as stuck.
+func TestTheHeadlineHasTheWholeOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"20m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 18, rate = \"90/s\" }]",
+		fleetOf("librdkafka", 6, "4s", false)+"\nper-record = \"5ms\"\npod = {}",
+		eventAt("2m", "slow-append", `append = "8s"`, `for = "9m"`)+eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+	if page := screenOf(t, "run", "app.toml", "--no-verify"); !regexp.MustCompile(`^STUCK REBALANCE: app consumed nothing for [5-9]m`).MatchString(page) {
+		t.Error(page)
 	}
 }
