@@ -271,7 +271,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a kill ends a stall", "static = true\npod.kind = \"statefulset\"\npod.liveness.poll-within = \"60s\"", `{ at = "1m", do = "stall", who = "app-2", for = "4m" }`,
-			"run --verbose", `stopped polling from 1m00s until it exited at [23]m`,
+			"run --verbose", `stopped polling from 1m00s until its liveness probe ended the process at [23]m`,
 		},
 		{
 			"a member that shut down is not unresponsive", "static = true\npod.kind = \"statefulset\"\nboot = \"60s\"",

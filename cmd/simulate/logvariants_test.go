@@ -337,7 +337,7 @@ config = { restore-time = "8m", persistent-state = false, probing.rebalance.inte
 		{"fixes for a possible failover", failover, afterLoad, "reproduce", `Check If a broker loaded the group .* do not apply`},
 		{
 			"no open join phase if all ends are filtered out", event(`do = "restart", who = "app-3", graceful = false, down = "15s"`),
-			grep("Preparing to rebalance|has failed"), "analyze", `^EVICTION.* waited for that\. Add the log's "Stabilized group" lines`,
+			grep("Preparing to rebalance|has failed"), "analyze", `^EVICTION.* waited for that eviction\. Add the log's "Stabilized group" lines`,
 		},
 		{
 			"expiries without the ends of rebalances", event(`do = "restart", who = "app-3", graceful = false, down = "50s", every = "150s", times = 5`),
