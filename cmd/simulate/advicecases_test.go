@@ -305,7 +305,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a fix that leaves the evictions", `client = "sarama"`, `{ at = "1m", do = "pause", who = "app-3", for = "16s", every = "2m", times = 4 }`,
-			"reproduce", `pause: [^:]*If so, (remove that fault|shorten the pauses)`,
+			"reproduce", `pause: [^:]*If so, shorten the pauses`,
 		},
 		{
 			"tune changes nothing beside a probe that kills pods during boot",

@@ -3,6 +3,7 @@ package main
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -64,6 +65,17 @@ func TestTheHeadlineHasTheWholeOutage(t *testing.T) {
 		fleetOf("librdkafka", 6, "4s", false)+"\nper-record = \"5ms\"\npod = {}",
 		eventAt("2m", "slow-append", `append = "8s"`, `for = "9m"`)+eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
 	if page := screenOf(t, "run", "app.toml", "--no-verify"); !regexp.MustCompile(`^STUCK REBALANCE: app consumed nothing for [5-9]m`).MatchString(page) {
+		t.Error(page)
+	}
+}
+
+// The removal that ends one rebalance can start the next. That one has not timed out.
+func TestALongWaitIsNoShortTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, tenHours, fleetOf("java", 5, "0s", true)+"\nconfig.session.timeout.ms = 1800000\nconfig.max.poll.interval.ms = 600000",
+		eventAt("1h", "restart", `who = "app-3"`, "graceful = false", `down = "40m"`)+eventAt("65m", "scale", `who = "app"`, "to = 6"))
+	page := screenOf(t, "analyze", "server.log", "--verbose")
+	if !strings.Contains(page, "evicted by the rebalance timeout") || strings.Contains(page, "too soon for a healthy member") {
 		t.Error(page)
 	}
 }

@@ -31,7 +31,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	if f.Symptom == incident.SymptomNotRejoined {
 		const heartbeatInterval = 3 * time.Second
-		if r := d.rebalanceAt(f.At); r != nil && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
+		// A rebalance that begins with the removal is its result, not the one that timed out.
+		if r := d.rebalanceAt(f.At); r != nil && r.At < f.At && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
 			return "That timeout expired after only " + rounded.Duration(f.At.Sub(r.At)) + ", too soon for a healthy member. Raise it first."
 		}
 		return ""
