@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -178,6 +179,10 @@ func (e *episode) describe(event *logs.Event, c *course) {
 	case logs.MemberLeft, logs.ConsumerLeft:
 		if PolledLate(event.ClientReason) {
 			e.shape.pollTimeout = true
+			e.trouble++
+		}
+	case logs.Preparing:
+		if event.Reason == trace.SyncExpired { // the only line about that eviction at INFO level
 			e.trouble++
 		}
 	case logs.MemberFailed, logs.NotRejoined, logs.NotSynced, logs.Fenced, logs.ConsumerFenced, logs.PollTimeout,

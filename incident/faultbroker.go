@@ -169,7 +169,7 @@ func (c *classifier) removal(i int, symptom Symptom) {
 	}
 	c.removed[e.member] = e.member != ""
 	f := c.fault(i, symptom)
-	if c.preparing > c.completed && symptom != SymptomReplaced {
+	if c.preparing > c.completed && (symptom != SymptomReplaced || c.endsJoinPhase(i)) {
 		f.blocked = elapsed(c.clues[c.preparing].at, f.At)
 	}
 	switch symptom {
@@ -193,6 +193,12 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		c.evicted(&f, i)
 	}
 	c.faults = append(c.faults, f)
+}
+
+// endsJoinPhase reports whether the join phase ends right after a clue.
+func (c *classifier) endsJoinPhase(i int) bool {
+	end := firstClue(c.clues[i:], ofKind(logs.Completing))
+	return end != nil && elapsed(c.clues[i].at, end.at) < BrokerLag
 }
 
 // waitsToJoin reports whether a member joined in the current join phase. If it times out, another member is to blame.
@@ -226,7 +232,8 @@ func (c *classifier) succeed(f *Fault, from int) {
 			return ends && e.member == c.clues[join].member
 		})
 	}
-	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && slices.ContainsFunc(joins[:n], stayed) {
+	sharedID := func() bool { return next.name == "" && slices.ContainsFunc(joins[:n], stayed) }
+	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && sharedID() {
 		return
 	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)

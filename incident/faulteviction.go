@@ -105,6 +105,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case reason == leftByItself:
 		f.Decisive = c.clues[c.added[f.Successor]].place
 		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
+		if elapsed(f.At, f.Until) > defaultPollInterval-defaultSession { // a frozen process does not poll either
+			f.Also = []FaultKind{FaultPause}
+		}
 	case strings.HasPrefix(reason, "beginning to manage"):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":

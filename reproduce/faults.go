@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
 	"simulate/sim/scenario"
 )
@@ -117,6 +118,8 @@ func (d *draft) onset(a *act, l, next *life) {
 	end, slow := s.at(l.until), a.fault == incident.FaultSlow
 	prepared := max(s.before(l.until, logs.Preparing), 0)
 	switch {
+	case l.absent():
+		a.at, a.aims = end-l.fault.For-longPoll, -1
 	case l.end == replaced && (l.consumer || l.until == 0): // it left before the log began
 		a.at, a.aims = -assumedRestart, -1
 	case l.end == replaced:
@@ -213,7 +216,11 @@ func (d *draft) placeWait(i int) {
 	if leader, _ := d.busyLeader(s.before(from, logs.Completing)); leader != nil {
 		return
 	}
-	if d.placeRetired(from, end) {
+	// One event covers all the join phases that a static member misses.
+	covered := func(f incident.Fault) bool {
+		return diagnosis.AbsentAt(&f, s.events[end].At) && (f.Symptom != incident.SymptomLateJoin || f.Until != s.events[end].At)
+	}
+	if slices.ContainsFunc(s.faults, covered) || d.placeRetired(from, end) {
 		return
 	}
 	kind, p := incident.FaultSlow, d.slowest(from, end)
@@ -234,8 +241,14 @@ func (d *draft) placeWait(i int) {
 		a.note += "; the log does not name the member that rejoined late"
 	}
 	a.at, a.ends = s.beforePhase(from), end
+	if fault != nil && fault.Detail == faultdetail.Absent {
+		a.at = fault.At.Sub(s.start) - longPoll
+	}
 	if transient(kind) {
 		a.lasts = s.at(end) - a.at - justTime
+	}
+	if stillAway := fault != nil && fault.Kinds[0] == incident.FaultCrash; stillAway && transient(kind) {
+		a.ends, a.lasts, a.guessed = -1, s.length+pastLog-a.at, true
 	}
 	d.add(a)
 }
@@ -270,9 +283,12 @@ func (l *life) assigns() bool {
 	return l.end == expired && l.fault != nil && l.fault.Detail == faultdetail.Assigning
 }
 
+// absent reports whether a static member missed join phases before its membership ended.
+func (l *life) absent() bool { return l.fault != nil && l.fault.Detail == faultdetail.Absent }
+
 // gaveUp reports whether a client's own session timer made it rejoin before the coordinator evicted it.
 func (l *life) gaveUp() bool {
-	return l.fault != nil && l.fault.For > 0 && since(l.fault.Until, l.fault.At) > 0
+	return l.fault != nil && !l.absent() && l.fault.For > 0 && since(l.fault.Until, l.fault.At) > 0
 }
 
 // overlap returns how long a member outlived its successor's join, if the draft explains that by network loss, or 0.

@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/faultdetail"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	fixtrial "simulate/internal/trial"
@@ -37,7 +38,16 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		r.Rollout = []string{"One rolling restart if the consumers list cooperative-sticky, as by default since 3.0; otherwise two."}
 	}
 	f.ID, f.Guess = string(r.ID), first.guessFor(r.ID)
+	if r.ID == answer.LowerSession && s.draft.story.provesLongSession() {
+		f.Guess = ""
+	}
 	f.Notes = slices.Concat(f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
+}
+
+// provesLongSession reports whether a silent static member would have had to outlast a long join phase.
+func (s *story) provesLongSession() bool {
+	absent := func(f incident.Fault) bool { return f.Detail == faultdetail.Absent }
+	return slices.ContainsFunc(s.faults, absent) && s.longestWait() > answer.HangingPause
 }
 
 func (f *fleet) assignorUnknown() bool {

@@ -10,6 +10,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
@@ -165,6 +166,16 @@ func (s *story) longestJoin() (time.Duration, string) {
 			if i := s.before(l.until, logs.Completing); i >= 0 {
 				return roundUsual(s.at(l.until) - s.at(i)), fmt.Sprintf("%s was removed because it did not sync", incident.ClientOf(l.id))
 			}
+		}
+	}
+	for i := range s.events {
+		began := s.before(i, logs.Preparing)
+		missed := func(f incident.Fault) bool { return diagnosis.AbsentAt(&f, s.events[i].At.Add(incident.BrokerLag)) }
+		if s.events[i].Kind != logs.Completing || !slices.ContainsFunc(s.faults, missed) || began < 0 {
+			continue
+		}
+		if took := roundUsual(s.at(i) - s.at(began)); took != newMemberTimeout {
+			return took, "a join phase ended without a static member"
 		}
 	}
 	return 0, ""

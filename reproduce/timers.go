@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/metrics"
 )
 
@@ -86,7 +87,13 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 		}
 	}
 	for i := range s.faults {
-		if late := &s.faults[i]; late.Symptom == incident.SymptomLateJoin && d.choices.pick(late) != incident.FaultSlow {
+		late := &s.faults[i]
+		slow := d.choices.pick(late) == incident.FaultSlow
+		if late.Detail == faultdetail.Absent { // a stalled member is silent too, once its poll timeout has passed
+			if !slow || max(late.For, since(late.At, late.Until)) > f.patience()+usual+2*heartbeat {
+				needed = max(needed, s.longestWait()+2*heartbeat)
+			}
+		} else if late.Symptom == incident.SymptomLateJoin && !slow {
 			needed = max(needed, since(late.At, late.Until)+heartbeat)
 		}
 	}
@@ -111,6 +118,13 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 	evicted, heard := s.events[l.until].At, s.lastHeard(l)
 	if heard >= 0 {
 		known = s.at(l.until) - s.at(heard)
+	}
+	if l.absent() && known > 0 && s.events[heard].Kind != logs.GroupLoaded { // the end of the last join phase began its session
+		b.atMost(known)
+		if d.fate(l) != incident.FaultSlow || l.fault.For-known >= f.patience() {
+			b.atLeast(known - heartbeat)
+		}
+		return 0
 	}
 	if d.fate(l) == incident.FaultSlow && f.static {
 		if known > 0 {

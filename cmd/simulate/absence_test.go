@@ -95,7 +95,8 @@ func TestIncidentsInALongLog(t *testing.T) {
 		},
 		{
 			"a rebalance waits for a dead static member", "", static + "\nconfig.session.timeout.ms = 1800000",
-			crash(`down = "12m"`) + eventAt("64m", "scale", `who = "app"`, "to = 5"), `static member app-2 returned.*confirm it static member down`,
+			crash(`down = "12m"`) + eventAt("64m", "scale", `who = "app"`, "to = 5"),
+			`static member app-2 blocked 2 rebalances for 8m.*confirm it restart without LeaveGroup`,
 		},
 		{
 			"the only broker crashes in a rebalance", "\nkafka = \"3\"", fleetOf("kafka-python", 4, "0s", false),
@@ -136,7 +137,7 @@ func TestAnswersAboutALongRun(t *testing.T) {
 		{
 			"late requests do no harm", fleetOf("java", 5, "0s", true) + "\nconfig.session.timeout.ms = 600000",
 			eventAt("3h", "drop", `who = "app-3"`, `for = "35m"`) + eventAt("181m", "scale", `who = "app"`, "to = 6"), "run",
-			`session.timeout.ms=45s [\d. ]+(helps|trade-off|undecided)`,
+			`session.timeout.ms=2m [\d. ]+helps`,
 		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},
@@ -179,6 +180,36 @@ func TestTheScheduleOfAJobOutweighsItsWaits(t *testing.T) {
 				if !strings.Contains(page, "looks like a job") || strings.Contains(page, "network") {
 					t.Errorf("%d minutes, since %s: %s", runs, since, page)
 				}
+			}
+		}
+	}
+}
+
+func TestOutagesAtSimilarIntervalsAreNoJob(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := ""
+	for _, at := range []string{"60m", "235m", "422m"} {
+		events += eventAt(at, "drop", `who = "app"`, `for = "25m"`, "held = true")
+	}
+	saveLog(t, tenHours, fleetOf("java", 3, "0s", false), events)
+	if page := screenOf(t, "analyze", "server.log"); strings.Contains(page, "job") || !strings.Contains(page, "network loss") {
+		t.Error(page)
+	}
+}
+
+func TestLintJudgesEachGroupByItsOwnFaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const short = "\nconfig.session.timeout.ms = 10000"
+	other := "[[fleet]]\nname = \"other\"\ntopics = [\"t\"]\ncount = 2\n"
+	for _, group := range []string{"app", "other"} {
+		for _, fault := range []string{
+			eventAt("1h", "slow-assign", `who = "`+group+`-1"`, `for = "3m"`),
+			eventAt("1h", "slow-append", `group = "`+group+`"`, `append = "1s"`, `for = "3m"`),
+		} {
+			saveLog(t, tenHours, fleetOf("java", 3, "0s", false)+short, other+fault)
+			page := screenOf(t, "lint", "app.toml")
+			if sets := strings.Contains(page, "--set fleet.app.config.session.timeout.ms"); sets != (group == "other") {
+				t.Errorf("%s\n%s", fault, page)
 			}
 		}
 	}

@@ -29,6 +29,8 @@ var (
 		"The member's partitions wait for it, and a crash is detected later")
 	LowerSession = define("lower-session", "Lower $session to detect the failure sooner",
 		"Shorter pauses then evict healthy consumers")
+	ExpireSooner = define("session-below-rebalance-timeout", "Keep $session below the rebalance timeout and below 5m",
+		"A restart that takes longer then causes two rebalances")
 	RaisePoll = define("raise-poll", "Raise $poll well above the longest time between polls",
 		"A hung consumer then blocks a rebalance for longer")
 	LowerPoll = define("lower-poll", "Lower $poll to remove a hung consumer sooner",

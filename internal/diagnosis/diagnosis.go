@@ -304,7 +304,8 @@ func (d *diagnoser) stuck() findings {
 			Evidence: "The rebalance went on after the last eviction, so another member has not rejoined. The log does not name it.",
 		}
 	}
-	saysWhy := f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed || f.Detail == faultdetail.Hung)
+	saysWhy := f != nil && (f.Kinds[0] == incident.FaultRestart || f.Detail == incident.DetailRenamed ||
+		f.Detail == faultdetail.Hung || f.Detail == faultdetail.Absent)
 	if f != nil && !d.ClientView && f.Symptom <= incident.SymptomNotRejoined && !saysWhy && !s.Open {
 		waited := *f
 		waited.Evidence += " The rebalance had to wait for it."
@@ -346,6 +347,8 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		showsLater := d.ClientView || f.Detail == incident.DetailRenamed
 		noticedLater := showsLater && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
 		switch {
+		case AbsentAt(f, s.Since):
+			return f
 		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
 		case endedByRejoin && removal(f) && s.Until.Sub(f.At) > s.For()/2: // most of the wait was for another member
 		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:
@@ -356,6 +359,15 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		}
 	}
 	return cmp.Or(found, d.closedLast(s))
+}
+
+// AbsentAt reports whether the static member of a fault was missing join phases at a time.
+func AbsentAt(f *incident.Fault, t logs.Instant) bool {
+	end := f.At
+	if f.Symptom == incident.SymptomLateJoin {
+		end = f.Until
+	}
+	return f.Detail == faultdetail.Absent && f.At.Add(-f.For) <= t && t <= end
 }
 
 // closedLast returns the late rejoin of a member whose shutdown ended a wait, or nil.

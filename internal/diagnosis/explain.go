@@ -89,7 +89,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultRestart && detail == faultdetail.Filtered:
 			check = incident.FaultDeployment.Check()
 		case kind == incident.FaultSlow && d.mayHaveHung(f):
-			title, check, fixes = hungTitle, faultdetail.HungCheck, d.client.fixes(answer.RemoveStall)
+			work = SlowWork[faultdetail.Hung]
+			title, check, fixes = hungTitle, work.Check, d.client.fixes(work.Fix)
 		case kind == incident.FaultSlow && isWork:
 			check, fixes = work.Check, d.client.fixes(work.Fix)
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
@@ -121,6 +122,10 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if late || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
+	if detail == faultdetail.Absent && f.Kinds[0] != incident.FaultSlow {
+		tolerate = d.client.fixes(answer.ExpireSooner)
+		tolerate[0].If = "any of these"
+	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
 }
@@ -145,7 +150,8 @@ func MissedTogether(g *incident.Group, f *incident.Fault) bool {
 
 // outlastedSession reports whether a member held up a join phase for longer than a default session lasts without heartbeats.
 func (d *diagnoser) outlastedSession(f *incident.Fault) bool {
-	return d.lateJoinInBrokerLog(f) && f.Until != logs.NoTime && f.Until.Sub(f.At) > answer.WithMargin(answer.DefaultSession)
+	oneWait := d.lateJoinInBrokerLog(f) && f.Detail != faultdetail.Absent
+	return oneWait && f.Until != logs.NoTime && f.Until.Sub(f.At) > answer.WithMargin(answer.DefaultSession)
 }
 
 // sizePause adds the length of a pause, and a session timeout that would outlast it.

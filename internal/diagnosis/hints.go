@@ -8,6 +8,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 )
@@ -25,6 +26,9 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {
 		return staticExpiry
+	}
+	if f.Detail == faultdetail.Absent {
+		return ""
 	}
 	if m == nil || len(f.Kinds) < 2 || f.At == logs.NoTime || f.Symptom > incident.SymptomNotRejoined {
 		return ""
@@ -66,15 +70,6 @@ func (d *diagnoser) offerAbsences(e *finding.Explanation, late *incident.Fault) 
 	if load != nil && late.At != logs.NoTime {
 		e.Cause += " A broker had just loaded the group, so check how long it had no coordinator."
 		offer(e, incident.FaultCoordinator.Title(), "the brokers' start and stop times", d.client.fixes(answer.CheckBrokers))
-	}
-	returned := first(d.Faults, func(f *incident.Fault) bool {
-		return f.Symptom == incident.SymptomReplaced && f.At != logs.NoTime && slices.ContainsFunc(d.Stuck, func(s incident.Stuck) bool {
-			return !s.Open && s.Until.Sub(f.At).Abs() < time.Second && s.Since >= late.At
-		})
-	})
-	if returned != nil {
-		e.Cause += " The wait ended when the static member " + returned.Client + " returned with a new member ID."
-		offer(e, "static member down", incident.FaultRestart.Check(), d.client.fixes(answer.FindCrash))
 	}
 }
 

@@ -129,10 +129,13 @@ func pattern(starts []logs.Instant) string {
 		return finding.Daily
 	}
 	if regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50) { // no schedule varies that much
-		return "about every " + rounded.Duration(usual.Round(time.Minute))
+		return about + "every " + rounded.Duration(usual.Round(time.Minute))
 	}
 	return "every " + rounded.Duration(usual.Round(time.Minute))
 }
+
+// about marks a pattern that is too irregular for a schedule.
+const about = "about "
 
 // incidents splits the findings of one episode by their cause. last says that the log ends with the episode.
 func (d *diagnoser) incidents(last bool) []finding.Incident {
@@ -339,6 +342,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if isFrequent(headline) { // each leave without a reason may be a poll timeout
 			first.MaybeHealthy += len(d.leaves) - len(d.stops)
 		}
+	} else if headline.Verdict == finding.Stuck {
+		first.HealthyEvictions += d.joinTimeouts()
 	}
 }
 
@@ -357,7 +362,11 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 	for i := range faults {
 		for j := range faults[i] {
 			f := &faults[i][j]
-			if gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs()); gap < least {
+			gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs())
+			if AbsentAt(f, at) {
+				gap = 0
+			}
+			if gap < least {
 				nearest, least = i, gap
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // losses is the removals of one kind. A long log lists only the latest, so there may be fewer client IDs than count.
@@ -131,6 +132,9 @@ func (d *diagnoser) eviction() findings {
 	case len(removals) > 1, len(removals) == 1 && n == 0 && f.Successor != "",
 		len(removals) == 1 && d.Consumer && d.replacementEvicted(f): // only faults can name the client behind member IDs
 		return d.faultFinding(removals[0])
+	case n > 0 && n == d.joinTimeouts() && len(removals) == 0:
+		summary := "removed a waiting new member " + metrics.Times(n)
+		return foundAt(d.evictions.last, finding.Eviction, summary, d.explain(f, c, false))
 	case n > 0:
 		return d.evictions.finding(finding.Eviction, d.explain(f, c, false))
 	case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
@@ -140,6 +144,9 @@ func (d *diagnoser) eviction() findings {
 	}
 	return nil
 }
+
+// joinTimeouts counts the new members that were removed because their first join phase took too long. They were healthy.
+func (d *diagnoser) joinTimeouts() int { return d.Evicted[trace.NewMemberExpired] }
 
 // otherFaults gives a finding to each fault of a member whose cause no finding names yet.
 func (d *diagnoser) otherFaults(reported []result) findings {

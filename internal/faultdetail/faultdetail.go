@@ -11,9 +11,6 @@ const Filtered = 254
 // Hung marks the expiry of a member that kept sending heartbeats without rejoining, and then stopped.
 const Hung = 253
 
-// HungCheck is what confirms such a hang. It can end before the client logs a poll timeout.
-const HungCheck = "exit code 137 at shutdown; a thread dump"
-
 // Assigning marks a leader that sent its assignment late or never.
 const Assigning = 252
 
@@ -22,3 +19,6 @@ const Revoking = 251
 
 // Scheduled marks the evictions that end the runs of a scheduled job.
 const Scheduled = 250
+
+// Absent marks the removal or replacement of a static member that had blocked join phases. Fault.For counts from the first.
+const Absent = 249

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// lateFleet starts one more member of the group app. Scaling app itself would start a killed member again.
+func lateFleet(keys, at string) string {
+	return fmt.Sprintf("[[fleet]]\nname = \"late\"\ngroup = \"app\"\ntopics = [\"t\"]\nstart.at = %q\n%s\n", at, keys)
+}
+
+// With a session timeout above the rebalance timeout, a static member blocks rebalances whether it is dead or alive.
+func TestLogsListWhyAStaticMemberBlocksRebalances(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](3, 20) {
+		r := rand.New(rand.NewPCG(seed, 35))
+		length := fmt.Sprintf(`"%ds"`, []int{160, 560, 1060, 2460}[r.IntN(4)])
+		fault := [][]string{
+			{"restart", "restart", "graceful = false", "down = " + length}, {"crash", "kill"}, {slowProcessing, "stall", "for = " + length},
+		}[seed%3]
+		config := fmt.Sprintf("\nconfig.session.timeout.ms = \"%dm\"\nconfig.max.poll.interval.ms = \"%dm\"",
+			[]int{15, 30}[r.IntN(2)], []int{1, 2, 5, 10}[r.IntN(4)])
+		event := eventAt("30m", fault[1], append(fault[2:], `who = "app-3"`)...)
+		saveLog(t, fmt.Sprintf("duration = \"90m\"\nkafka = \"%d\"\ntopic = [{ name = \"t\", partitions = 12 }]", 3+r.IntN(2)),
+			fleetOf("java", 4, "0s", true)+config, lateFleet(fleetOf("java", 1, "0s", true)+config, "31m")+event)
+
+		a := answerTo(t, "server.log")
+		title := strings.ReplaceAll(fault[0], "-", " ")
+		if a.incidents != 1 || !strings.Contains(strings.ToLower(a.screen), title) {
+			t.Errorf("analyze omits %s, or splits the incident:%s\n%s\n%s", title, config, event, a.screen)
+		}
+		var repro reproduceAnswer
+		text, _ := simulate("reproduce", "server.log", "--format", "json", "--budget", "24", "-o", t.TempDir()+"/incident.toml")
+		if err := json.Unmarshal([]byte(text), &repro); err != nil {
+			t.Fatal(err)
+		}
+		if repro.Verdict != "reproduced" || !slices.Contains(repro.Causes[0].Faults, fault[0]) {
+			t.Errorf("reproduce is %s with %v:%s\n%s", repro.Verdict, repro.Causes, config, event)
+		}
+	}
+}
+
+func TestEveryCommandShortensTheSessionOfADeadStaticMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const config = "\nconfig.session.timeout.ms = \"30m\""
+	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("java", 4, "0s", true)+config,
+		lateFleet(fleetOf("java", 1, "0s", true)+config, "31m")+eventAt("30m", "kill", `who = "app-3"`))
+	for command, wants := range map[string][]string{
+		"run app.toml":                   {"A) session.timeout.ms=2m", "Try A", "5 healthy evictions"},
+		"analyze server.log":             {"It may be dead", "Keep session.timeout.ms below", "5 healthy evictions", "a waiting new member 5 times"},
+		"reproduce server.log -o r.toml": {"REPRODUCED: crash", "A) session.timeout.ms=2m"},
+	} {
+		page := screenOf(t, strings.Fields(command)...)
+		for _, want := range wants {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q: %s", command, want, page)
+			}
+		}
+	}
+}
