@@ -62,9 +62,10 @@ tune-check:
 	SIMULATE_TEST_ALL=1 go test ./tuning -count=1 -run 'TestRecommendationsHold|TestCountIntervalCoverage' -whole -v -timeout 2h
 
 # The laws of the answers, on COUNT scenarios with planted causes from seed FROM. OUT=DIR keeps those that fail. Ten minutes.
+# OF=REGEXP takes only the scenarios whose client, faults or members match.
 answer-check:
 	go test ./cmd/simulate -count=1 -v -timeout 2h -run TestAnswerCheck -answers-from $(or $(FROM),1) -answers-count $(or $(COUNT),500) \
-		$(if $(OUT),-answers-dir $(abspath $(OUT)))
+		$(if $(OUT),-answers-dir $(abspath $(OUT))) $(if $(OF),-answers-of '$(OF)')
 
 bench:
 	go test ./... -run '^$$' -bench . -benchmem

@@ -134,7 +134,7 @@ func (g *group) yields(f *Fold, w int32, e *logs.Event) bool {
 	if e.Kind == logs.GroupUnloaded {
 		return false
 	}
-	if e.Kind == logs.GroupLoaded || e.Kind == logs.MemberLoaded || g.course.state == Elsewhere || elapsed(g.course.last, e.At) >= quietPeriod {
+	if isLoad(e) || g.course.state == Elsewhere || elapsed(g.course.last, e.At) >= quietPeriod {
 		return true
 	}
 	if c, ok := f.writers.claims[g.partition]; ok && (c.writer == w) != (c.writer == g.owner) {

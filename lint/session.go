@@ -77,10 +77,15 @@ func (v *view) expiresAnyway(s setup, session time.Duration) bool {
 	keepsPlace := s.fleet.Static && v.happensTo(s.fleet, func(e scenario.Event) bool {
 		return slices.Contains([]scenario.Verb{scenario.Stop, scenario.Scale, scenario.Rollout, scenario.Stall}, e.Do)
 	})
-	holdsRebalance := slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
-		return slices.Contains([]scenario.Verb{scenario.SlowAssign, scenario.SlowAppend, scenario.FailAppend}, e.Do) && rare(e.For) >= session
+	group := s.fleet.Plan.Group
+	slowWrites := slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
+		ofWrites := e.Do == scenario.SlowAppend || e.Do == scenario.FailAppend
+		return ofWrites && (e.Group == "" || e.Group == group) && rare(e.For) >= session
 	})
-	return v.silentFor(s.fleet, s.plan, session) || keepsPlace || holdsRebalance
+	slowAssignor := slices.ContainsFunc(v.Fleets, func(f scenario.Fleet) bool {
+		return f.Plan.Group == group && v.happensTo(&f, func(e scenario.Event) bool { return e.Do == scenario.SlowAssign && rare(e.For) >= session })
+	})
+	return v.silentFor(s.fleet, s.plan, session) || keepsPlace || slowWrites || slowAssignor
 }
 
 // silentFor reports whether a pause or a network drop keeps a member from heartbeating for a whole session timeout.

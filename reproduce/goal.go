@@ -31,10 +31,11 @@ func (r *Reproduction) goalFix() *Fix {
 
 // goal derives the goal from goalFix. It is nil if no fix reaches one.
 func (d *draft) goal(ctx context.Context, r *Reproduction) *Goal {
-	if r.goalFix() == nil {
+	fix := r.goalFix()
+	if fix == nil {
 		return nil
 	}
-	set := r.goalFix().Outcomes[0].Set
+	set := fix.Outcomes[0].Set
 	before, after := d.measure(ctx, nil), d.measure(ctx, set)
 	if before == nil || after == nil {
 		return nil

@@ -35,10 +35,14 @@ func TestAnswerCheck(t *testing.T) {
 		t.Skip("run make answer-check")
 	}
 	kept, byKind := 0, map[string][]uint64{}
-	seed := *answersFrom - 1
+	seed, wanted := *answersFrom-1, regexp.MustCompile(*answersOf)
 	for range *answersCount {
-		for seed++; !regexp.MustCompile(*answersOf).MatchString((&answerCase{Planted: drawn.Plant(seed)}).describe()); {
-			seed++
+		const mostSkipped = 10_000
+		previous := seed
+		for seed++; !wanted.MatchString((&answerCase{Planted: drawn.Plant(seed)}).describe()); seed++ {
+			if seed-previous > mostSkipped {
+				t.Fatalf("none of %d scenarios matches %q", mostSkipped, wanted)
+			}
 		}
 		c := checkAnswers(t, seed, asInProduction(seed, drawn.Plant(seed).Client))
 		if len(c.breaches) == 0 {

@@ -50,7 +50,8 @@ func eventAt(at, do string, keys ...string) string {
 
 // keptItsMembers matches what analyze says about a crash of the coordinator that did no harm.
 const keptItsMembers = `got a new coordinator and kept its members Cause Coordinator moved or unavailable: a coordinator ` +
-	`loaded the group once\. The old coordinator logged no unload, so it crashed or its lines are missing\. The log does not show how long`
+	`loaded the group once\. The old coordinator logged no unload, so it crashed or its lines are missing\. ` +
+	`The log does not show how long that took`
 
 // logAnswer is what analyze says about a log with one group.
 type logAnswer struct {

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident"
@@ -19,15 +20,23 @@ func betweenRuns(s incident.Span) bool {
 	return s.State == incident.Empty && (s.Open || s.For() >= shortestWait)
 }
 
-// runsOnSchedule reports whether a broker's whole log shows a group that becomes empty on a schedule.
+// runsOnSchedule reports whether a broker's whole log shows a group that starts or becomes empty on a schedule. Outages can
+// recur at similar intervals, but not at equal ones.
 func runsOnSchedule(g *incident.Group) bool {
-	var exits []logs.Instant
-	for _, s := range g.Spans {
-		if betweenRuns(s) {
-			exits = append(exits, s.Since)
+	var starts, exits []logs.Instant
+	for i, s := range g.Spans {
+		if i == 0 && len(g.Rebalances) > 0 && g.Rebalances[0].IsStartup() && !betweenRuns(s) {
+			starts = append(starts, g.Rebalances[0].At)
+		}
+		if !betweenRuns(s) {
+			continue
+		}
+		if exits = append(exits, s.Since); !s.Open {
+			starts = append(starts, s.Until)
 		}
 	}
-	return !g.ClientView && pattern(exits) != ""
+	exact := func(times []logs.Instant) bool { p := pattern(times); return p != "" && !strings.HasPrefix(p, about) }
+	return !g.ClientView && (exact(starts) || exact(exits))
 }
 
 // noteScheduledExit explains an incident of a scheduled job that is only the end of a run. No consumer waits for that.
