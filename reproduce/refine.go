@@ -2,6 +2,8 @@ package reproduce
 
 import (
 	"context"
+	"errors"
+	"math"
 	"time"
 
 	"simulate/incident/logs"
@@ -30,9 +32,13 @@ func (s *search) attempt(d *draft) *trial {
 	}
 	s.budget--
 	s.runs++
-	t, err := d.try(s.ctx)
+	most := math.MaxInt
+	if s.best != nil { // some clients retry a failed write without a pause, which makes a run slow and useless
+		most = 2*max(s.best.rebalances.Logged, s.best.rebalances.Simulated) + 500
+	}
+	t, err := d.try(s.ctx, most)
 	switch {
-	case s.ctx.Err() != nil: // the run ended early
+	case s.ctx.Err() != nil, errors.Is(err, errRunaway): // the run ended early
 		return nil
 	case err != nil:
 		s.err, s.refusedDraft = err, d

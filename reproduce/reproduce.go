@@ -242,7 +242,7 @@ func (t *trial) extend(ctx context.Context) {
 	if d.story.sketch {
 		return
 	}
-	longer, err := d.try(ctx)
+	longer, err := d.try(ctx, math.MaxInt)
 	if err != nil || slices.ContainsFunc(longer.simulated, func(m moment) bool { return m.at > end && m.kind == logs.Preparing }) {
 		d.duration = end
 	}

@@ -3,6 +3,7 @@ package reproduce
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -26,24 +27,52 @@ type trial struct {
 	otherWait     bool          // that differs clearly from the log
 }
 
+// coordinatorEvents keeps the events that a broker can log. It stops a run that has more rebalances than a limit.
+type coordinatorEvents struct {
+	events []trace.Event
+	left   int // rebalances
+	stop   context.CancelFunc
+}
+
+func (c *coordinatorEvents) IgnoresRoutine() bool { return true }
+
+func (c *coordinatorEvents) Record(e trace.Event) {
+	if e.Kind.Routine() || !e.Kind.OfCoordinator() {
+		return
+	}
+	if c.events = append(c.events, e); trace.BeginsRebalance(e) {
+		if c.left--; c.left < 0 {
+			c.stop()
+		}
+	}
+}
+
+// errRunaway marks a run that was stopped because it cannot fit the log.
+var errRunaway = errors.New("the run has far more rebalances than the log")
+
 // try runs a draft and compares what the broker would have logged with the story.
-func (d *draft) try(ctx context.Context) (*trial, error) {
+func (d *draft) try(ctx context.Context, mostRebalances int) (*trial, error) {
 	t := &trial{draft: d, text: d.text(), missingEpochs: d.story.missingEpochs()}
 	s, _, err := scenario.Load("reproduced.toml", t.text)
 	if err != nil {
 		return nil, err
 	}
 	t.clientModel = s.ClientEvidence()
-	var all trace.Memory
-	if _, err := sim.RunWith(ctx, s, &all, sim.Options{}); err != nil {
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	all := coordinatorEvents{left: mostRebalances, stop: stop}
+	if _, err := sim.RunWith(running, s, &all, sim.Options{}); err != nil {
 		return nil, err
+	}
+	if all.left < 0 {
+		return nil, errRunaway
 	}
 	var log bytes.Buffer
 	write, revokes := brokerlog.Write, d.story.longestRevocation() >= incident.SlowRevocation
 	if revokes {
 		write = brokerlog.WriteDebug
 	}
-	if err := write(&log, all.Events, 0); err != nil {
+	if err := write(&log, all.events, 0); err != nil {
 		return nil, err
 	}
 	reader, err := logs.Open([]string{logs.Stdin}, &log, logs.Options{Groups: []string{d.group()}})
