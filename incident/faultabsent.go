@@ -110,7 +110,7 @@ func (c *classifier) reviseAbsent(f *Fault) {
 		f.Kinds, f.Also = []FaultKind{FaultRestart, FaultSlow}, []FaultKind{FaultPause}
 	case f.Successor == "":
 		f.Kinds, f.Also = []FaultKind{FaultCrash, FaultSlow, FaultNetwork}, []FaultKind{FaultPause}
-	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"): // the process survived
+	case survivedBy(reason):
 		f.Kinds, f.Also = []FaultKind{FaultSlow, FaultPause, FaultNetwork}, nil
 	default:
 		f.Kinds, f.Also = []FaultKind{FaultRestart, FaultSlow, FaultNetwork}, []FaultKind{FaultPause}

@@ -111,8 +111,12 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case strings.HasPrefix(reason, "beginning to manage"):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
+		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
 	case f.Symptom == SymptomNotRejoined:
+		if !survivedBy(reason) { // like a pause, that needs a session timeout above the rebalance timeout
+			f.Also = []FaultKind{FaultRestart}
+		}
 		f.conclude(back, FaultSlow, FaultPause, FaultNetwork)
 	case f.Successor == "" && f.behaviour().StaysOnClose:
 		f.Detail, f.Also = DetailStays, []FaultKind{FaultPause}
@@ -121,7 +125,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("This log does not show it returning.", FaultCrash, FaultPause, FaultNetwork)
-	case strings.HasPrefix(reason, "encountered "), strings.HasPrefix(reason, "rejoining after"):
+	case survivedBy(reason):
 		if f.conclude(back+" Its join reason shows that the process survived.", FaultPause, FaultNetwork); c.together(i) {
 			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)
 		}
@@ -139,6 +143,11 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
+}
+
+// survivedBy reports whether a join reason is that of a process that was a member before.
+func survivedBy(reason string) bool {
+	return strings.HasPrefix(reason, "encountered ") || strings.HasPrefix(reason, "rejoining after")
 }
 
 func (f *Fault) behaviour() clientlib.Behaviour { return clientlib.Of(f.Library, f.Client) }

@@ -3,6 +3,7 @@ package incident
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
@@ -48,7 +49,8 @@ func owedAssignment(f *Fault, rebalances []round) (owed bool) {
 		}
 		waited := elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < defaultSession
 		// A join can end that wait early. The leader's session then still dates from the end of the join phase.
-		neverSynced := (elapsed(r.Prepared, f.At) - defaultSession).Abs() < simultaneous
+		const roundSession = 15 * time.Second
+		neverSynced := (elapsed(r.Prepared, f.At)+simultaneous/2)%roundSession < simultaneous
 		owed = r.Assigned == logs.NoTime && (waited || neverSynced)
 	}
 	return owed && leads

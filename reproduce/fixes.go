@@ -96,6 +96,7 @@ func (s subject) outcome(runs []impact.Impact, effect answer.Effect) Outcome {
 	return Outcome{
 		Fault: s.draft.choices.kind, Effect: effects[effect], Downtime: time.Duration(impact.Downtime(0).Mean(runs) * float64(time.Second)),
 		HealthyEvictions: impact.HealthyEvictions.Mean(runs), Rebalances: impact.Rebalances.Mean(runs),
+		Stalled: impact.Stalls.Mean(runs) > 0.5,
 	}
 }
 

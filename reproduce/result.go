@@ -130,6 +130,7 @@ type Outcome struct {
 	HealthyEvictions float64
 	Rebalances       float64
 	Set              []string // arguments of --set that apply the fix to the hypothesis's scenario
+	Stalled          bool     // most runs end without progress, whatever their other figures
 }
 
 // Effect is what a fix does to healthy evictions and downtime.

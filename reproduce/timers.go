@@ -126,13 +126,16 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 		}
 		return 0
 	}
-	if d.fate(l) == incident.FaultSlow && f.static {
+	if d.fate(l) == incident.FaultSlow && f.static && !l.assigns() {
 		if known > 0 {
 			b.atMost(s.at(l.until) - s.lastAnswer(l) - f.patience() + heartbeat)
 		}
 		return 0
 	}
 	b.atMost(known)
+	if l.assigns() && known > 0 && s.events[heard].Kind == logs.Completing { // it was silent from then on
+		b.atLeast(known - heartbeat)
+	}
 	if !d.hangs(l) {
 		b.atLeast(s.deaf(l) - heartbeat)
 	}
@@ -207,7 +210,8 @@ func (d *draft) patience(f *fleet) setting {
 			boundConsumerPatience(&b, l)
 			continue
 		}
-		if l.end == stays || d.fate(l) != incident.FaultSlow || key != maxPollInterval || !l.joins && s.before(l.until, logs.Completing) < 0 {
+		stalled := l.end != stays && d.fate(l) == incident.FaultSlow && !l.assigns()
+		if !stalled || key != maxPollInterval || !l.joins && s.before(l.until, logs.Completing) < 0 {
 			continue
 		}
 		switch polled := l.fault.At.Sub(s.start) - s.lastAnswer(l); {

@@ -108,6 +108,15 @@ func TestIncidentsInALongLog(t *testing.T) {
 			eventAt("50m", "scale", `who = "app"`, "to = 5") + eventAt("50m1s", "broker-restart", "broker = 1", "graceful = false", `down = "8m"`),
 			`had just loaded the group.*confirm it coordinator move`,
 		},
+		{
+			"the rebalance timeout removes a dead member", "", java + "\nconfig.session.timeout.ms = 300000\nconfig.max.poll.interval.ms = 45000",
+			crash(`down = "8m"`) + eventAt("60m8s", "restart", `who = "app-3"`, `down = "10s"`), `rebalance timeout.*restart without LeaveGroup`,
+		},
+		{
+			"a leader with a long session freezes", "", static + "\nconfig.session.timeout.ms = 120000",
+			eventAt("19m", "freeze-in-assign", `who = "leader(app)"`, `for = "3m"`) + eventAt("20m", "scale", `who = "app"`, "to = 5"),
+			`waiting for its leader's assignment`,
+		},
 		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in the worst of 9 occurrences.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
 		{"a restart may be an OOM kill", "", fleetOf("librdkafka", 4, "2s", false), crash(`down = "5s"`), `no help after an OOM kill`},
@@ -138,6 +147,37 @@ func TestAnswersAboutALongRun(t *testing.T) {
 			"late requests do no harm", fleetOf("java", 5, "0s", true) + "\nconfig.session.timeout.ms = 600000",
 			eventAt("3h", "drop", `who = "app-3"`, `for = "35m"`) + eventAt("181m", "scale", `who = "app"`, "to = 6"), "run",
 			`session.timeout.ms=2m [\d. ]+helps`,
+		},
+		{
+			"a frozen leader's tasks are restored elsewhere", fleetOf("streams", 3, "0s", true) + "\nconfig.restore-time = \"40s\"",
+			eventAt("19m", "freeze-in-assign", `who = "leader(app)"`, `for = "3m"`) + eventAt("20m", "scale", `who = "app"`, "to = 4"), "run",
+			`^STUCK REBALANCE.*Impact [\d.]+ partition-minutes of downtime; `,
+		},
+		{
+			"the timeout that removes a stopped member does not matter",
+			fleetOf("streams", 4, "0s", false) + "\nconfig.session.timeout.ms = 300000\nconfig.max.poll.interval.ms = 120000",
+			eventAt("1h", "stop", `who = "app-2"`) + eventAt("61m", "restart", `who = "app-3"`, `down = "1s"`), "run",
+			`A\) leave the group on close`,
+		},
+		{
+			"a row that saves more says why it is not advised",
+			fleetOf("java", 5, "0s", true) + "\nconfig.session.timeout.ms = 300000\nconfig.max.poll.interval.ms = 600000",
+			eventAt("50m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`) + eventAt("51m", "scale", `who = "app"`, "to = 6"),
+			"run", `A\) The scenario has no pause.*Try B`,
+		},
+		{
+			"repeated fatal errors do not outrank a longer outage", fleetOf("java", 4, "2s", true) + withKIP848 + "\npod.kind = \"statefulset\"",
+			eventAt("1h", "kill", `who = "app-2"`) + eventAt("3h", "stall", `who = "app-4"`, `for = "25m"`), "run",
+			`Cause app-4 did not poll.*Also crash \(app-2\): \d fatal`,
+		},
+		{
+			"short rebalances stop the group too", fleetOf("kafka-go", 4, "0s", false),
+			eventAt("10m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "3m"`) + eventAt("10m20s", "scale", `who = "app"`, "to = 5"),
+			"run", `^FREQUENT REBALANCES: app had \d+ rebalances and consumed nothing for 2m3\ds`,
+		},
+		{
+			"the only broker is down", java, eventAt("1h", "broker-restart", "broker = 1", `down = "10m"`), "run",
+			`nothing could be fetched either.*Stuck Once: 10m00s without a coordinator`,
 		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},
@@ -182,6 +222,17 @@ func TestTheScheduleOfAJobOutweighsItsWaits(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// Static membership hides the evictions of a member that still commits nothing.
+func TestReproduceShowsAFixWithoutProgress(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 8, rate = \"3/s\", backlog = 20000 }]",
+		fleetOf("kafka-python", 4, "0s", false)+"\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
+	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	if !regexp.MustCompile(`static membership, \w+ session no progress`).MatchString(page) {
+		t.Error(page)
 	}
 }
 

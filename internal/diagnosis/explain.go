@@ -84,7 +84,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
 		title, check, fixes := detail.Title(kind), kind.Check(), d.fixesFor(f, kind, blocking)
 		switch work, isWork := SlowWork[detail]; {
-		case kind == incident.FaultRestart && f.Symptom == incident.SymptomExpired && f.Successor == "" && kind != f.Kinds[0]:
+		case kind == incident.FaultRestart && removal(f) && f.Successor == "" && kind != f.Kinds[0]:
 			title, check = "shutdown without LeaveGroup", incident.FaultDeployment.Check()
 		case kind == incident.FaultRestart && detail == faultdetail.Filtered:
 			check = incident.FaultDeployment.Check()

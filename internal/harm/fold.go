@@ -235,6 +235,11 @@ func (f *Fold) coordinator(e *trace.Event, g *group) {
 	case trace.MemberRemoved, trace.PendingRemoved:
 		g.removed = f.removed(e, g, cmp.Or(m, &member{}))
 		g.removals[moment{string(e.Member), e.At}] = g.removed
+		// Its partitions move because of that fault, even if something else began the rebalance.
+		timedOut := e.Reason == trace.SessionExpired || e.Reason == trace.NotRejoinedInTime
+		if timedOut && e.Kind == trace.MemberRemoved && g.removed != nil {
+			g.trigger(e.At, g.removed)
+		}
 	case trace.InstanceUnreleased:
 		g.holder = f.members[e.Other]
 	case trace.GroupCreated, trace.GroupBecame:

@@ -213,8 +213,14 @@ func (l *ledger) chargeEvents() {
 			f.Removals = append(f.Removals, Removal{e, o, l.stranded[e.Member]})
 		}
 	}
+	failed := map[*Occurrence]bool{}
 	for _, e := range l.summary.FatalErrors() {
-		f := l.charge(cmp.Or(l.errors[moment{e.Who, e.At}], l.unknown), failureWeight)
+		o, weight := cmp.Or(l.errors[moment{e.Who, e.At}], l.unknown), failureWeight
+		if failed[o] { // each restart fails again until the fault is over, and the downtime has that cost
+			weight = rebalanceWeight
+		}
+		failed[o] = true
+		f := l.charge(o, weight)
 		f.Failures = append(f.Failures, e)
 	}
 	for _, e := range l.summary.Survived() {

@@ -10,6 +10,7 @@ import (
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // StuckCause summarizes a stuck rebalance in rounded times: the link that blocked it longest, what that did, and what
@@ -72,6 +73,9 @@ func toSecond(t clock.Time) clock.Time {
 // StuckBrief says in one clause how long a group was stuck, and what it waited for longest.
 func StuckBrief(s *metrics.Stuck) string {
 	text, blocker := textfmt.Duration(s.For())+" in "+StuckState(s), harm.Blocker(s)
+	if s.State == wire.Dead { // the group is not deleted, as that state would suggest
+		return textfmt.Duration(s.For()) + " without a coordinator"
+	}
 	i := slices.IndexFunc(s.Blocked, func(b metrics.Blocked) bool { return slices.Contains(b.Chain, blocker) })
 	if i < 0 {
 		return text

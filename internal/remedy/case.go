@@ -71,9 +71,11 @@ func (x Subject) Case() answer.Case {
 	waitedLong := func(r metrics.Rebalance) bool { return r.For() >= harm.Noticeable }
 	// No timeout would have kept a member whose process was shut down.
 	removals := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Stranded })
+	// A process that has exited needs the same fixes, whichever timeout removed its member first.
+	silent := func(r harm.Removal) bool { return r.BySession() || !r.Alive && fault.Kind.Exits() }
 	c := answer.Case{
 		Fault:          fault.Kind,
-		SessionExpired: slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.BySession() }),
+		SessionExpired: slices.ContainsFunc(removals, silent),
 		PollExpired:    slices.ContainsFunc(removals, func(r harm.Removal) bool { return !r.BySession() }),
 		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
 		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,

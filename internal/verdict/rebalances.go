@@ -30,6 +30,11 @@ func longestWait(fault *harm.Fault) harm.Wait {
 	return slices.MaxFunc(fault.Waits, func(a, b harm.Wait) int { return cmp.Compare(a.For(), b.For()) })
 }
 
+// stopsGroup reports whether an outage that ended left nearly all partitions unconsumed throughout.
+func (g *group) stopsGroup(o metrics.Outage) bool {
+	return !o.Open && o.Downtime >= o.For()*time.Duration(g.Partitions)/100*95
+}
+
 // stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it with less than a second between.
 func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
 	for i, w := range fault.Waits {
@@ -83,7 +88,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2:
 		stopped, o := max(stoppedAround(fault, w), stoppedThrough(during)), g.worstOutage(fault)
-		if total := o.Downtime >= o.For()*time.Duration(g.Partitions)/100*95; total && o.For() > 2*stopped && !o.Open {
+		if g.stopsGroup(o) && o.For() > 2*stopped {
 			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
 		}
 		f.Summary = g.name + " consumed nothing for " + textfmt.Duration(stopped)
@@ -125,6 +130,9 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "The next rebalance waited for "+textfmt.Short(w.Of.Who)+" again.")
 	}
 	f.Cause = append(f.Cause, g.failedWrites(fault))
+	if s := g.report.Input; w.State == wire.Dead && s != nil && s.Brokers == 1 && w.Of.Verb == string(scenario.BrokerRestart) {
+		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
+	}
 	if w.State.Converging() {
 		g.reconciling(f, fault, w.Stuck, &blocker)
 	}
@@ -199,6 +207,9 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	}
 	if g.has(metrics.Storm) {
 		f.Level = answer.Bad
+	}
+	if o := g.worstOutage(fault); g.stopsGroup(o) && o.For() > g.report.Scenario.StuckAfter {
+		f.Level, f.Summary = answer.Bad, f.Summary+" and consumed nothing for "+textfmt.Duration(o.For())
 	}
 	switch s := g.report.Input; {
 	case fault.Kind == answer.Startup && s != nil && s.Broker.InitialRebalanceDelay == 0:

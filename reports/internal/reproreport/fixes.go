@@ -80,10 +80,13 @@ func (p *page) fixTable() {
 	t.Align, t.Head = "l"+strings.Repeat("r", len(t.Head)-1)+"l", append(t.Head, "Effect")
 	add := func(title string, outcomes []reproduce.Outcome, effect string) {
 		row := []string{title}
-		for _, o := range outcomes {
+		for i, o := range outcomes {
 			cells := []string{textfmt.PartitionMinutes(o.Downtime), mean(o.HealthyEvictions), mean(o.Rebalances)}
 			if several {
 				cells = []string{cells[0] + "/" + cells[1] + "/" + strconv.FormatFloat(o.Rebalances, 'f', 0, 64)}
+			}
+			if flatters := o.Stalled && o.Downtime < r.Current[i].Downtime/2; flatters {
+				cells[0] = "no progress"
 			}
 			row = append(row, cells...)
 		}

@@ -50,7 +50,8 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			hidden++
 		default:
 			room--
-			o.add(a, &option, g, false, d.notes)
+			outshines := g.Try >= 0 && option.Effect.Gains() && 2*option.Downtime < a.Options[g.Try].Downtime
+			o.add(a, &option, g, false, d.notes || outshines)
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
