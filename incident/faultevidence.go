@@ -209,7 +209,6 @@ func (g *group) faults(f *Fold) []Fault {
 	noteRetired(all, joined)
 	g.noteScaleDown(all)
 	noteReplacedBefore(all)
-	all = c.noteAbsences(all)
 	if len(g.stored.removals.list()) == 0 { // records do not tell a leave from an eviction
 		noteSameDelay(all)
 	}
@@ -223,6 +222,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
+	all = c.noteAbsences(all)
 	brokerSaw := len(all) > 0
 	var runs []*run
 	for _, l := range clients {

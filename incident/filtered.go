@@ -26,7 +26,7 @@ func (c *course) noteOmittedAssignment(e *logs.Event, at logs.Instant) {
 	// A session that began with the end of the join phase expires a round time later. Such a member never synced.
 	neverSynced := e.Kind == logs.MemberFailed && elapsed(c.since, at)%(30*time.Second) < 10*time.Millisecond
 	switch {
-	case e.Kind == logs.AssignmentReceived, provesWait:
+	case e.Kind == logs.AssignmentReceived, provesWait && c.assignments != assignmentsOmitted:
 		c.assignments = assignmentsLogged
 	case neverSynced, c.evicted && at.Sub(c.last) <= slack: // or the rebalance that its expiry starts
 	case c.assignments == assignmentsUnknown && c.state == CompletingRebalance && elapsed(c.since, at) > longestUnexplained:

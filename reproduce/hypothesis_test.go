@@ -3,6 +3,7 @@ package reproduce
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -174,4 +175,17 @@ func TestClientSamples(t *testing.T) {
 		}
 	}
 	f.report(t, map[string]int{figure: 67})
+}
+
+func TestARunStopsAtItsLimitOfRebalances(t *testing.T) {
+	ctx, o := context.Background(), Options{}
+	x := must(incidentLog(t, 3, `do = "kill", who = "app-2"`).choose(ctx, &o))
+	c := must(o.choices())
+	d := begin(x.story(x.group.Faults, &c), c)
+	if _, err := d.try(ctx, 1); !errors.Is(err, errRunaway) {
+		t.Errorf("a startup and an eviction with a limit of 1: %v", err)
+	}
+	if _, err := d.try(ctx, 10); err != nil {
+		t.Errorf("with a limit of 10: %v", err)
+	}
 }

@@ -92,7 +92,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		preferShutdowns(faults)
 	}
 	// No leave from a consumer group has a reason. A change of size explains the leaves, as does the rollout that ends a hang.
-	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Hung })
+	// If a slow member waited for the rebalance timeout instead of leaving, the others did not leave for a poll timeout either.
+	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool {
+		return f.Detail == faultdetail.Hung || f.Symptom == incident.SymptomNotRejoined && f.Detail == incident.NoDetail
+	})
 	profile, named := consumers.FindProfile(o.Client)
 	staysWhenStalled := named && !profile.Has(maxPollInterval)
 	minorLeaves := g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung || staysWhenStalled

@@ -179,6 +179,11 @@ func TestAnswersAboutALongRun(t *testing.T) {
 			"the only broker is down", java, eventAt("1h", "broker-restart", "broker = 1", `down = "10m"`), "run",
 			`nothing could be fetched either.*Stuck Once: 10m00s without a coordinator`,
 		},
+		{
+			"short pauses do not hide the price of a longer session",
+			fleetOf("java", 6, "0s", false) + withKIP848 + "\npauses = \"g1\"\nconfig.consumer.session.timeout.ms = 60000",
+			eventAt("1h", "pause", `who = "app-2"`, `for = "75s"`, `every = "3h"`), "run", `group session timeout 2m [\d. ]+trade-off`,
+		},
 		{"a hang is not prolonged", java, eventAt("1h", "stall", `who = "app-2"`, `for = "12m"`), "run", `Next: simulate run`},
 		{"times keep their seconds", java, kills, "run", `evicted app-\d at \dh\d\dm\d\ds`},
 		{"a run is no day", java, kills, "tune", `add --set event.1.per-day=12\..*Downtime per partition in one run`},
@@ -232,6 +237,19 @@ func TestReproduceShowsAFixWithoutProgress(t *testing.T) {
 		fleetOf("kafka-python", 4, "0s", false)+"\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
 	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	if !regexp.MustCompile(`static membership, \w+ session no progress`).MatchString(page) {
+		t.Error(page)
+	}
+	if page = screenOf(t, "analyze", "server.log"); !strings.Contains(page, "0-36 healthy evictions") {
+		t.Error(page)
+	}
+}
+
+// A library that waits for the rebalance timeout has no poll timeout that could explain another member's leave.
+func TestAHangDoesNotMakeARestartASecondHang(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, tenHours, fleetOf("sarama", 4, "0s", false),
+		eventAt("70m", "stall", `who = "app-2"`, `for = "8m"`)+eventAt("71m", "restart", `who = "app-4"`, `down = "5s"`))
+	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !regexp.MustCompile(`current [\d.]+/1/`).MatchString(page) {
 		t.Error(page)
 	}
 }

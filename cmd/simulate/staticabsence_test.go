@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +64,49 @@ func TestEveryCommandShortensTheSessionOfADeadStaticMember(t *testing.T) {
 			if !strings.Contains(page, want) {
 				t.Errorf("%s lacks %q: %s", command, want, page)
 			}
+		}
+	}
+}
+
+func TestAWaitBelongsToTheStaticMemberThatMissedIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const long = "\nconfig.session.timeout.ms = \"15m\"\nconfig.max.poll.interval.ms = \"2m\""
+	static, late := fleetOf("java", 4, "0s", true), fleetOf("java", 1, "0s", true)
+	kill, bounce := eventAt("30m", "kill", `who = "app-2"`), eventAt("33m30s", "restart", `who = "app-3"`, `down = "3s"`)
+	down := func(who, length string) string {
+		return eventAt("30m", "restart", `who = "`+who+`"`, "graceful = false", `down = "`+length+`"`)
+	}
+	const phases = `Preparing to|Stabilized`
+	for _, c := range []struct{ name, fleet, events, filter, want, not string }{
+		{"another restarts", static + long, lateFleet(late+long, "31m") + down("app-2", "4m") + bounce, "", "member app-2 blocked", "app-3"},
+		{"another restarts after a crash", static + long, lateFleet(late+long, "31m") + kill + bounce, "", "member app-2 blocked", "Other incidents"},
+		{
+			"two are down", static + "\nconfig.session.timeout.ms = \"30m\"", lateFleet(late, "31m") + down("app-2", "8m") + down("app-3", "14m"), "",
+			"member app-3 blocked 3 rebalances", "Other incidents",
+		},
+		{
+			"it outlives its session", static + "\nconfig.max.poll.interval.ms = \"2m\"",
+			lateFleet(late+"\nconfig.max.poll.interval.ms = \"2m\"", "30m5s") + eventAt("30m", "stall", `who = "app-2"`, `for = "9h"`), "",
+			"Slow processing. The static member app-2 blocked", "crash",
+		},
+		{"no timeout expires", static, lateFleet(late, "30m2s") + down("app-2", "35s"), "", "member app-2 blocked", "Keep session.timeout.ms"},
+		{"the assignments are filtered", static + long, lateFleet(late+long, "31m") + kill, phases, "2m00s in PreparingRebalance", "SyncGroup"},
+		{
+			"a filter hides dynamic evictions", fleetOf("sarama", 4, "0s", false),
+			eventAt("30m", "stall", `who = "app-2"`, `for = "9m"`) + eventAt("30m5s", "scale", `who = "app"`, "to = 5") +
+				eventAt("31m10s", "stall", `who = "app-3"`, `for = "9m"`) + eventAt("31m15s", "scale", `who = "app"`, "to = 6"),
+			phases, "seems filtered", "static member",
+		},
+	} {
+		saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12 }]", c.fleet, c.events)
+		log, err := os.ReadFile("server.log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines := regexp.MustCompile(`(?m)^.*(`+c.filter+`).*\n`).FindAllString(string(log), -1)
+		save(t, "server.log", strings.Join(lines, ""))
+		if page := screenOf(t, "analyze", "server.log"); !strings.Contains(page, c.want) || strings.Contains(page, c.not) {
+			t.Errorf("%s: %s", c.name, page)
 		}
 	}
 }

@@ -78,7 +78,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		e.Fixes[0].If, e.Fixes[1].If = "any of these", "any of these"
 	}
 	if d.lateJoinInBrokerLog(f) && detail == incident.NoDetail {
-		d.offerAbsences(&e, f)
+		d.offerMove(&e, f)
 	}
 	var tolerate []answer.Fix // a longer session timeout, unless the member more likely exited
 	for _, kind := range slices.Concat(f.Kinds, f.Also) {
@@ -122,12 +122,19 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if late || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		offer(&e, "slow offset commits", "commit-latency-max of the consumers", d.client.fixes(answer.RepairOffsets))
 	}
-	if detail == faultdetail.Absent && f.Kinds[0] != incident.FaultSlow {
+	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {
 		tolerate = d.client.fixes(answer.ExpireSooner)
 		tolerate[0].If = "any of these"
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
+}
+
+// outlastedJoinPhase reports whether a timeout ended a join phase while the static member of a fault was away.
+func (d *diagnoser) outlastedJoinPhase(f *incident.Fault) bool {
+	return slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool {
+		return r.Prepared != logs.NoTime && AbsentAt(f, r.At) && AbsentAt(f, r.Prepared.Add(incident.BrokerLag))
+	})
 }
 
 // mayHaveHung reports whether slow processing can explain an expiry only together with a kill. The poll timeout of a dynamic

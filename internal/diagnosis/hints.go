@@ -62,8 +62,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	return ""
 }
 
-// offerAbsences adds the candidates for a late rejoin in which the coordinator or a static member was down.
-func (d *diagnoser) offerAbsences(e *finding.Explanation, late *incident.Fault) {
+// offerMove adds a coordinator move to the candidates of a late rejoin that follows a load.
+func (d *diagnoser) offerMove(e *finding.Explanation, late *incident.Fault) {
 	load := first(d.Faults, func(f *incident.Fault) bool {
 		return f.Symptom == incident.SymptomCoordinator && f.At <= late.At && late.At.Sub(f.At) < time.Minute
 	})

@@ -342,6 +342,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if isFrequent(headline) { // each leave without a reason may be a poll timeout
 			first.MaybeHealthy += len(d.leaves) - len(d.stops)
 		}
+	} else if isFrequent(headline) && len(all) == 1 && first.MaybeHealthy > 0 { // the first leaves of a loop are a fault of their own
+		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
 	} else if headline.Verdict == finding.Stuck {
 		first.HealthyEvictions += d.joinTimeouts()
 	}

@@ -198,10 +198,17 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 		return answer.Harmful
 	case stalls.After > 0.5:
 		return answer.NoGain
-	case evictions < 0 && Material(down.Before, down.After, Downtime(partitions).Noise) > 0: // in most runs, if not in all
+	case evictions < 0 && addsDowntime(down, partitions): // in most runs, if not in all
 		return answer.TradeOff
 	case min(downtime, evictions, failures) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime:
 		return answer.Helps
 	}
 	return answer.NoGain
+}
+
+// addsDowntime reports whether the mean downtime rises. It asks for a smaller share than Material, because unrelated downtime,
+// such as hours of short pauses, would hide the price of a longer timeout.
+func addsDowntime(down Shift, partitions int) bool {
+	const leastShare = 0.02
+	return down.After-down.Before >= max(Downtime(partitions).Noise, leastShare*down.Before)
 }

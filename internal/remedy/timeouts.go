@@ -51,7 +51,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p := z.session(d)
 		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer. Measure your pauses first."
 		if z.sessionOutlastsJoinPhase() { // a pause that long should fail over, so there is nothing to measure
-			p.Cost = "A restart that takes over " + Span(d-heartbeat) + " then causes two rebalances."
+			p.Cost = "A restart or a pause of over " + Span(d-heartbeat) + " then evicts the member."
 		} else if !z.Session.Transient {
 			p.Undecided = "The scenario has no pause, so it cannot show what this costs. Measure your pauses first."
 		}

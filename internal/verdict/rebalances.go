@@ -132,6 +132,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	f.Cause = append(f.Cause, g.failedWrites(fault))
 	if s := g.report.Input; w.State == wire.Dead && s != nil && s.Brokers == 1 && w.Of.Verb == string(scenario.BrokerRestart) {
 		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
+	} else if w.State == wire.Dead && w.Stopped < w.For()/10 {
+		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.")
 	}
 	if w.State.Converging() {
 		g.reconciling(f, fault, w.Stuck, &blocker)

@@ -50,8 +50,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			hidden++
 		default:
 			room--
-			outshines := g.Try >= 0 && option.Effect.Gains() && 2*option.Downtime < a.Options[g.Try].Downtime
-			o.add(a, &option, g, false, d.notes || outshines)
+			// The row that looks best has to say why it is not advised.
+			looksBest := g.Next < 0 && len(o.Table.Rows) == 0 || g.Try >= 0 && 2*option.Downtime < a.Options[g.Try].Downtime
+			o.add(a, &option, g, false, d.notes || looksBest && option.Effect.Gains())
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
