@@ -352,6 +352,9 @@ func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 	_, said := k.testimony(f)
 	f.Callback = inCallback(said, f.At)
 	f.conclude(f.subject()+" was evicted because it did not revoke its partitions within the rebalance timeout.", FaultSlow)
+	if took := k.changes[i].took; took > 0 {
+		f.Evidence += " The new owners waited " + roughly(took) + "."
+	}
 	if f.stuckCommit(said) || firstClue(said, clue.pollTimeout) != nil {
 		return
 	}

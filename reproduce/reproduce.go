@@ -284,6 +284,12 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		if unexplainedWait && len(r.Causes) == 0 && sizeChange.Evidence == "" {
 			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
 		}
+		if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
+			continue
+		}
+		if unexplainedWait && worst.Symptom == incident.SymptomLateJoin && !g.Consumer && len(g.Clients) == 0 {
+			worst.Detail = faultdetail.LateRejoin
+		}
 		r.Causes = append(r.Causes, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,

@@ -254,6 +254,31 @@ func TestAHangDoesNotMakeARestartASecondHang(t *testing.T) {
 	}
 }
 
+func TestAnswersSayWhatTheyRestOn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const reproduce = "reproduce server.log -o incident.toml"
+	librdkafka := fleetOf("librdkafka", 4, "0s", false)
+	hang := eventAt("20m", "stall", `who = "app-2"`, `for = "7m"`) + eventAt("20m30s", "scale", `who = "app"`, "to = 8")
+	callback := eventAt("19m50s", "slow-revoke", `who = "app-4"`, `for = "100s"`) +
+		eventAt("20m", "rolling-restart", `who = "app"`, `down = "8s"`, `gap = "60s"`)
+	streams := fleetOf("streams", 3, "0s", true) + "\nconfig.session.timeout.ms = 300000"
+	crash := eventAt("20m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`)
+	for _, c := range []struct{ fleet, events, command, want, not string }{
+		{librdkafka + withKIP848, hang, "analyze server.log", "The new owners waited 5m", "NO PROBLEM"},
+		{librdkafka + withKIP848, hang, reproduce, "A blocked call looks the same", "Try A"},
+		{librdkafka, callback, reproduce, "or a revoke callback", "a poll timeout in the client log"},
+		{librdkafka, callback, "run app.toml", "app-4 was inside a rebalance callback", "also blocked"},
+		{librdkafka, crash, reproduce, "(not if killed)", "Also:"},
+		{streams, crash, "run app.toml --verbose", "With a shutdown that leaves the group", "With a graceful shutdown"},
+		{streams, crash, "tune app.toml", "a shorter session timeout may help", "no safe change helps"},
+	} {
+		saveLog(t, "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 24 }]", c.fleet, c.events)
+		if page := screenOf(t, strings.Fields(c.command)...); !strings.Contains(page, c.want) || strings.Contains(page, c.not) {
+			t.Errorf("%s: want %q without %q: %s", c.command, c.want, c.not, page)
+		}
+	}
+}
+
 func TestOutagesAtSimilarIntervalsAreNoJob(t *testing.T) {
 	t.Chdir(t.TempDir())
 	events := ""

@@ -41,6 +41,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayMislead := firstDetail(r) == faultdetail.Hung || firstDetail(r) == faultdetail.Filtered
 	// A fix for one scale-down may cost more in every later deployment, which the scenario lacks.
 	mayBeScaleDown := !decided && firstDetail(r) == incident.DetailRetired && r.Current[0].Fault == incident.FaultDeployment
+	// A slow callback only stands in for a wait that, in another library, a blocked poll loop causes too.
+	guessesCallback := r.Fixes[0].ID == string(answer.ShortenCallback) && r.Protocol == reproduce.Consumer && library(r) == ""
 	findFirst := mayBeRenamed || mayBeScaleDown || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
 	// A run that differs from the log is no evidence for its fault.
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
@@ -58,6 +60,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		return a
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
+	case helps && guessesCallback:
+		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
 		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
 	case helps || fairTrade:
@@ -98,7 +102,11 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
 			"processing. Instead, "+answer.Clause(clientOf(r), answer.SubscribeByName)+".")
 	} else if busy >= 0 && (busy == try || slowComesFirst(r)) {
-		all = append(all, "The logs cannot tell a long batch from a blocked call: take a thread dump. "+
+		others := "a blocked call"
+		if firstDetail(r) == faultdetail.LateRejoin {
+			others += " or a revoke callback"
+		}
+		all = append(all, "The logs cannot tell a long batch from "+others+": take a thread dump. "+
 			"Shorter batches do not help a blocked consumer.")
 	}
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
@@ -247,7 +255,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), answer.FindRestarts))
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
-				c.Repair = ""
+				if c.Repair = ""; firstDetail(r) == faultdetail.LateRejoin {
+					c.Repair = answer.Clause(clientOf(r), answer.ShortenCallback)
+				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {
 				c.Premise = premise(r, r.Fixes[c.Best], h.Fault)
@@ -274,7 +284,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, faultdetail.Loop):
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit):
 		return "not if killed"
 	}
 	return ""
@@ -335,12 +345,14 @@ func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
 	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
 }
 
-// clientOf returns the names of the library, unless that is only assumed.
-func clientOf(r *reproduce.Reproduction) answer.Client {
+// library returns the client of the scenario, or "" if that is only assumed.
+func library(r *reproduce.Reproduction) string {
 	for _, s := range r.Settings {
 		if s.Key == "client" && s.Origin != "assumed" {
-			return answer.ClientNamed(s.Value)
+			return s.Value
 		}
 	}
-	return answer.ClientNamed("")
+	return ""
 }
+
+func clientOf(r *reproduce.Reproduction) answer.Client { return answer.ClientNamed(library(r)) }

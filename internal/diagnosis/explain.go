@@ -101,7 +101,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
 			check, fixes = "librdkafka only: MAXPOLL in the client log", answer.Describe(answer.ClientNamed("librdkafka"), answer.ShortenBatches)
 		case kind == incident.FaultSlow && d.lateJoinInBrokerLog(f) && detail == incident.NoDetail: // no timeout has expired
-			check = "duration of a batch or a revoke callback"
+			check = SlowWork[faultdetail.LateRejoin].Check
 		case kind == incident.FaultSlow:
 			check = cmp.Or(d.client.slowSign, check)
 		}

@@ -20,11 +20,13 @@ type Work struct {
 	Fix   answer.FixID
 }
 
-// SlowWork has the details under which slow processing is no long batch.
+// SlowWork has the details under which slow processing need not be a long batch.
 var SlowWork = map[incident.FaultDetail]Work{
 	faultdetail.Hung:      {"exit code 137 at shutdown; a thread dump", answer.RemoveStall},
 	faultdetail.Assigning: {"a thread dump of the leader shows its assignor", answer.FastAssignor},
 	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
+
+	faultdetail.LateRejoin: {"duration of a batch or a revoke callback", answer.ShortenBatches},
 }
 
 // fixesFor returns at least one fix for a candidate of a fault, the best first. blocking says that a rebalance waited.

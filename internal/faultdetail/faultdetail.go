@@ -22,3 +22,6 @@ const Scheduled = 250
 
 // Absent marks the removal or replacement of a static member that had blocked join phases. Fault.For counts from the first.
 const Absent = 249
+
+// LateRejoin marks a long join phase that no timeout ended. Only the causes of a reproduction have it.
+const LateRejoin = 248

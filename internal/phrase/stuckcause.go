@@ -53,9 +53,13 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 // OtherBlockers names the other consumers that a stuck rebalance waited for, the last one first.
 func OtherBlockers(s *metrics.Stuck, blocker *trace.Link) (names []string) {
 	seen := map[string]bool{"": true, blocker.Who: true}
+	until := s.Until
 	for _, turn := range slices.Backward(TurnsOf(s)) {
+		// A member that joins meanwhile owes a JoinGroup for one round trip.
+		passing := until.Sub(turn.At) < time.Second/10 && until < s.Until
+		until = turn.At
 		for _, l := range turn.Chain {
-			if !seen[l.Who] {
+			if !seen[l.Who] && !passing {
 				seen[l.Who], names = true, append(names, textfmt.Short(l.Who))
 			}
 		}

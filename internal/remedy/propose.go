@@ -279,6 +279,9 @@ func (z *sizer) closeOnExit() Proposal {
 	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill or a hang, so check the exit code first.", size: 1}
 	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
 		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true}
+		if LeaveKey(z.fleet) != "" {
+			p.Title = "with a shutdown that leaves the group instead of the crash"
+		}
 	}
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
 		graceful := eachEvent(func(e *scenario.Event) (key, value string) {

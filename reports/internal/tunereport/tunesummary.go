@@ -68,11 +68,16 @@ func newSummary(t *tuning.Tune) *summary {
 		s.keepTexts(label, 0)
 	}
 	// A scenario without pauses is the usual reason to keep a long session timeout.
-	if i := slices.IndexFunc(t.Undecided, func(text string) bool { return strings.Contains(text, "session.timeout.ms") }); i >= 0 && s.Brief {
+	if i := undecidedSession(t); i >= 0 && s.Brief {
 		s.Advice = append(s.Advice, labels(labelled{"Untested", t.Undecided[i : i+1]})...)
 	}
 	s.edit("Measure", func(texts []string) []string { return texts[:1] })
 	return s
+}
+
+// undecidedSession returns the index of the reason why the scenario cannot decide the session timeout, or -1.
+func undecidedSession(t *tuning.Tune) int {
+	return slices.IndexFunc(t.Undecided, func(text string) bool { return strings.Contains(text, "session.timeout.ms") })
 }
 
 func (s *summary) render(o textfmt.TextOptions) []byte {

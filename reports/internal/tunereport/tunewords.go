@@ -144,6 +144,9 @@ func tuneVerdict(t *tuning.Tune) verdict {
 	}
 	if a := t.Production; a != nil && a.Cause != nil && outcome(t) == tuning.KeepCurrent {
 		v.Level, v.Text = "warn", "no safe change helps enough with this cause"
+		if a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && undecidedSession(t) >= 0 {
+			v.Text = "a shorter session timeout may help, but the scenario cannot decide it"
+		}
 	}
 	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
 		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
