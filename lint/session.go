@@ -83,7 +83,8 @@ func (v *view) expiresAnyway(s setup, session time.Duration) bool {
 		return ofWrites && (e.Group == "" || e.Group == group) && rare(e.For) >= session
 	})
 	slowAssignor := slices.ContainsFunc(v.Fleets, func(f scenario.Fleet) bool {
-		return f.Plan.Group == group && v.happensTo(&f, func(e scenario.Event) bool { return e.Do == scenario.SlowAssign && rare(e.For) >= session })
+		slow := func(e scenario.Event) bool { return e.Do == scenario.SlowAssign && rare(e.For) >= session }
+		return f.Plan.Group == group && v.happensTo(&f, slow)
 	})
 	return v.silentFor(s.fleet, s.plan, session) || keepsPlace || slowWrites || slowAssignor
 }

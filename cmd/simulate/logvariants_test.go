@@ -267,7 +267,7 @@ fleet = [{ name = "p", client = "spring", topics = ["p"], count = 6, static = tr
 		{
 			"a hung static member in a scale-up",
 			event(`do = "stall", who = "app-2", for = "9m" }, { at = "121s", do = "scale", who = "app", to = 7`) + "static = true",
-			afterStartup, "analyze", `confirm it slow processing`,
+			afterStartup, "analyze", `Cause Slow processing\. The static member app-2 blocked`,
 		},
 		{
 			"a static member that returns unseen", event(`do = "restart", who = "app-1", down = "30s", graceful = false`) + "static = true",

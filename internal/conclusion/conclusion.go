@@ -284,7 +284,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit):
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, faultdetail.Loop):
 		return "not if killed"
 	}
 	return ""
