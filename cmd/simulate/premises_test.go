@@ -56,12 +56,14 @@ func TestAnswersSayWhatTheyRestOn(t *testing.T) {
 	}
 }
 
-// The load and the unverified client fill the screen, which then omits most notes.
+// The load, the unverified client and the expectation fill the screen, which then omits most notes.
 func TestARowThatSavesMoreSaysWhyItIsNotAdvised(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"100/s\" }]",
-		fleetOf("java-3.9", 5, "0s", true)+"\nconfig.session.timeout.ms = 300000\nconfig.max.poll.interval.ms = 600000",
-		eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`)+eventAt("11m", "scale", `who = "app"`, "to = 6"))
+		fleetOf("java-3.9", 5, "0s", true)+"\nper-record = \"5ms\""+
+			"\nconfig.session.timeout.ms = 300000\nconfig.max.poll.interval.ms = 600000",
+		eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`)+eventAt("11m", "scale", `who = "app"`, "to = 6")+
+			"[[expect]]\nthat = \"state(app) == Stable\"\n")
 	if page := screenOf(t, "run", "app.toml"); !regexp.MustCompile(`A\) The scenario has no pause.*Try B`).MatchString(page) {
 		t.Error(page)
 	}
@@ -82,5 +84,17 @@ func TestLintJudgesEachGroupByItsOwnFaults(t *testing.T) {
 				t.Errorf("%s\n%s", fault, page)
 			}
 		}
+	}
+}
+
+// The scenario of a deployment can replace a process under another name. Closing the consumer has to cover that exit too.
+func TestClosingCoversEveryExitOfADeployment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const timeouts = "\nconfig = { session.timeout.ms = 60000, heartbeat.interval.ms = 6000, rebalance.timeout.ms = 120000 }"
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 30 }]", fleetOf("sarama", 6, "3s", false)+timeouts,
+		eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "8s"`, `gap = "35s"`))
+	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	if !regexp.MustCompile(`A\) close the consumer on exit \d\.\d `).MatchString(page) {
+		t.Error(page)
 	}
 }

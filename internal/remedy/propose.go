@@ -286,7 +286,7 @@ func (z *sizer) closeOnExit() Proposal {
 	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
 		graceful := eachEvent(func(e *scenario.Event) (key, value string) {
 			switch {
-			case e.Do == scenario.Kill && z.fleet.Pod == nil && (p.Removal || startsAgain(s, e)): // a stop would remove a pod
+			case e.Do == scenario.Kill && z.fleet.Pod == nil && (p.Removal || startsAgain(s, e) || isReplaced(s, e)): // a stop would remove a pod
 				return "do", string(scenario.Stop)
 			case (e.Do == scenario.Restart || e.Do == scenario.RollingRestart) && !e.Graceful:
 				return "graceful", "true"
@@ -456,3 +456,10 @@ func roundDown(most time.Duration) time.Duration {
 
 // Span writes a duration as the value of a change.
 func Span(d time.Duration) string { return strings.Trim(scenario.Span(d), `"`) }
+
+// isReplaced reports whether another process starts at about the time at which an event ends one, as in a deployment.
+func isReplaced(s *scenario.Scenario, ended *scenario.Event) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Start && (e.At-ended.At).Abs() <= time.Minute
+	})
+}
