@@ -195,10 +195,11 @@ func (c *classifier) removal(i int, symptom Symptom) {
 	c.faults = append(c.faults, f)
 }
 
-// endsJoinPhase reports whether the join phase ends right after a clue.
+// endsJoinPhase reports whether the join phase ends right after a static member's first join in it.
 func (c *classifier) endsJoinPhase(i int) bool {
 	end := firstClue(c.clues[i:], ofKind(logs.Completing))
-	return end != nil && elapsed(c.clues[i].at, end.at) < BrokerLag
+	joinedBefore := slices.ContainsFunc(c.clues[c.preparing:i], func(e clue) bool { return e.name == c.clues[i].name })
+	return end != nil && !joinedBefore && elapsed(c.clues[i].at, end.at) < BrokerLag
 }
 
 // waitsToJoin reports whether a member joined in the current join phase. If it times out, another member is to blame.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -108,5 +109,19 @@ func TestAWaitBelongsToTheStaticMemberThatMissedIt(t *testing.T) {
 		if page := screenOf(t, "analyze", "server.log"); !strings.Contains(page, c.want) || strings.Contains(page, c.not) {
 			t.Errorf("%s: %s", c.name, page)
 		}
+	}
+}
+
+// A new static member retries its join while writes are slow. Its last attempt ends the wait, but it did not cause it.
+func TestAJoiningMemberIsNoBlocker(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "orders.toml", drawn.Plant(38000214).Text())
+	log, err := simulate("run", "orders.toml", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+	if page := screenOf(t, "analyze", "server.log"); !strings.HasPrefix(page, "STUCK") || strings.Contains(page, "orders-6 blocked") {
+		t.Error(page)
 	}
 }
