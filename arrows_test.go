@@ -24,7 +24,7 @@ var arrows = map[string][]string{
 	"sim/assignors":   {"sim/internal/partitions", "sim/wire"},
 	"sim/records":     {"sim/clock", "sim/wire"},
 	"sim/trace":       {"sim/clock", "sim/wire"},
-	"sim/coordinator": {"sim/clock", "sim/internal/consumergroup", "sim/trace", "sim/wire"},
+	"sim/coordinator": {"internal/kafka", "sim/clock", "sim/internal/consumergroup", "sim/trace", "sim/wire"},
 	"sim/consumers":   {"sim/clock", "sim/consumers/internal/...", "sim/wire"},
 	"sim/metrics":     {"sim/clock", "sim/internal/partitions", "sim/records", "sim/trace", "sim/wire"},
 	"sim/offsetslog":  {"sim/assignors", "sim/coordinator", "sim/internal/consumergroup", "sim/wire"},
@@ -48,7 +48,7 @@ var arrows = map[string][]string{
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
 	"internal/runner":                 {"internal/picture", "clientconfig", "internal/answer", "internal/bounded", "internal/harm", "internal/impact", "internal/progress", "diff", "explain", "sim", "sim/...", "timeline"},
-	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "internal/conclusion", "internal/diagnosis", "reports/pages", "internal/answer", "internal/textfmt", "internal/verdict", "reports/internal/...", "reproduce", "sim/...", "tuning"},
+	"reports":                         {"check", "diff", "incident/logs", "internal/brokerlog", "internal/runner", "lint", "internal/conclusion", "internal/recommendation", "internal/diagnosis", "reports/pages", "internal/answer", "internal/textfmt", "internal/verdict", "reports/internal/...", "reproduce", "sim/...", "tuning"},
 	"reports/internal/analysisreport": renderer("internal/picture/logged", "incident", "incident/logs", "internal/diagnosis/finding", "timeline"),
 	"reports/internal/checkreport":    renderer("check", "explain", "internal/runner", "reports/internal/runreport"),
 	"reports/internal/cifmt":          {"internal/textfmt"},
@@ -76,25 +76,26 @@ var arrows = map[string][]string{
 	"internal/snapshot": {"sim/assignors", "sim/coordinator", "sim/offsetslog", "sim/wire"},
 
 	"incident/logs": {"internal/progress", "internal/snapshot", "incident/logs/internal/...", "sim/trace", "sim/wire"},
-	"incident":      {"internal/faultdetail", "internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
+	"incident":      {"internal/kafka", "internal/faultdetail", "internal/clientlib", "internal/rounded", "incident/logs", "sim/metrics", "sim/trace", "sim/wire"},
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
 	"internal/clientlib":         {"incident/logs"},
 	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/faultdetail", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/faultdetail":       {},
 	"internal/bounded":           {},
+	"internal/kafka":             {},
 	"internal/progress":          {},
 	"internal/rounded":           {},
 
-	"internal/answer":   {},
+	"internal/answer":   {"internal/kafka"},
 	"internal/harm":     {"internal/answer", "sim/..."},
 	"internal/impact":   {"internal/answer", "internal/harm", "sim/..."},
 	"internal/liveness": {"internal/answer", "sim/scenario"},
-	"internal/remedy":   {"internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
+	"internal/remedy":   {"internal/kafka", "internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
 	"internal/trial":    {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
 	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
-	"internal/picture/logged": {"incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
+	"internal/picture/logged": {"internal/kafka", "incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
 	"internal/safety": {"internal/answer", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
@@ -107,9 +108,11 @@ var arrows = map[string][]string{
 	"clientconfig": {"internal/project", "internal/sourcecode", "internal/textfmt", "sim/consumers", "sim/scenario"},
 	"starter":      {"clientconfig", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
 
-	"reproduce": {"clientconfig", "internal/faultdetail", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
+	"reproduce": {"internal/kafka", "clientconfig", "internal/faultdetail", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 
 	"internal/conclusion": {"incident", "internal/diagnosis", "internal/faultdetail", "internal/answer", "reproduce"},
+
+	"internal/recommendation": {"internal/answer", "internal/phrase", "internal/rounded", "internal/safety", "internal/textfmt", "sim/metrics", "tuning"},
 
 	"internal/cluster": {"incident/logs", "internal/progress", "internal/snapshot", "sim/assignors", "sim/coordinator", "sim/scenario", "sim/wire"},
 
@@ -196,7 +199,7 @@ func TestArrows(t *testing.T) {
 // Renderers decide nothing: whatever their rows in arrows say, none imports a diagnoser, the proposer or the judge.
 func TestRenderersDoNotDecide(t *testing.T) {
 	for pkg, imports := range arrows {
-		for _, decider := range []string{"advice", "internal/conclusion", "internal/diagnosis", "internal/impact", "internal/remedy", "internal/trial", "internal/verdict"} {
+		for _, decider := range []string{"advice", "internal/conclusion", "internal/diagnosis", "internal/impact", "internal/recommendation", "internal/remedy", "internal/trial", "internal/verdict"} {
 			if strings.HasPrefix(pkg, "reports/internal/") && allowed(imports, decider) {
 				t.Errorf("%s may import %s", pkg, decider)
 			}

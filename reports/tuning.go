@@ -3,6 +3,7 @@ package reports
 import (
 	"io"
 
+	"simulate/internal/recommendation"
 	"simulate/reports/internal/tunereport"
 	"simulate/tuning"
 )
@@ -13,7 +14,7 @@ func SweepHTML(w io.Writer, s Sweep) error { return tunereport.SweepHTML(w, s) }
 
 // TuneHTML writes what a search for settings found as one page that needs nothing else: what is recommended first, then
 // the facts of TuneText.
-func TuneHTML(w io.Writer, t Tune) error { return tunereport.TuneHTML(w, t) }
+func TuneHTML(w io.Writer, t Tune) error { return tunereport.TuneHTML(w, t, recommendation.Of(&t)) }
 
 // Sweep is the report of a sweep: one scenario at many points, each in several replications. Numbers are counts as they
 // are, times in milliseconds, shares from 0 to 1.
@@ -86,7 +87,9 @@ func TuneJSON(w io.Writer, t Tune) error { return tunereport.TuneJSON(w, t) }
 func TunePlot(t Tune) (p Plot, ok bool) { return tunereport.TunePlot(t) }
 
 // TuneText writes what a search for settings found for people, at 80 columns.
-func TuneText(w io.Writer, t Tune, o TextOptions) error { return tunereport.TuneText(w, t, o) }
+func TuneText(w io.Writer, t Tune, o TextOptions) error {
+	return tunereport.TuneText(w, t, recommendation.Of(&t), o)
+}
 
 // TunePlots draws downtime and healthy evictions against each timeout, for a search with ProfileTimeouts. For a goal of
 // the user's, it adds the plot of TunePlot if its points differ.

@@ -185,7 +185,9 @@ func (s *Search) describeUndecided(best *candidate) {
 		changed := best.settings[i] != s.present.settings[i]
 		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
-			r.Undecided = appendNew(r.Undecided, text)
+			if r.Undecided = appendNew(r.Undecided, text); all.IsSession() && r.Production != nil {
+				r.Production.UndecidedSession = text
+			}
 			if r.Met && !s.planned && changed {
 				r.Warnings = appendNew(r.Warnings, text)
 			}

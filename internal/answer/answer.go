@@ -134,6 +134,13 @@ type Group struct {
 	Others   string // only the names of the other faults
 	Try      int    // the index of the simulated option to try, or -1
 	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions or fatal errors, or -1
+	Options  []Option
+}
+
+// Option is how a simulated option relates to the verdict.
+type Option struct {
+	OtherFault bool // it does not act on the verdict's fault
+	Tempting   bool // it leaves much less downtime than the option to try, so the report has to say why it is not advised
 }
 
 // Run is the answer for a whole run.
@@ -151,9 +158,17 @@ type Incident struct {
 	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Candidates []Candidate
+	Rows       []TestedFix
 
 	BesideCause bool // no run tests Repair, so the tested fixes are for a lesser fault
 	MaybeBusy   bool // the downtime includes gaps between polls, which may be long batches
+}
+
+// TestedFix is the verdict on one fix over all hypotheses.
+type TestedFix struct {
+	Title      string // with a condition that the report has no room to explain; "" for the fix's own title
+	Effect     string // as tables show it
+	NoProgress []bool // for each hypothesis: the downtime is low only because the group commits nothing
 }
 
 // Candidate is one of several faults that the logs allow, with what to do about it.

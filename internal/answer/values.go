@@ -3,6 +3,8 @@ package answer
 import (
 	"slices"
 	"time"
+
+	"simulate/internal/kafka"
 )
 
 // Margin is the factor by which faults may grow before a recommendation stops working.
@@ -33,7 +35,7 @@ func Covering(fault, heartbeat time.Duration) time.Duration {
 
 // DefaultSession is Kafka's default session timeout, and the least that is advised against evictions. A shorter one may
 // not outlast a dead connection.
-const DefaultSession = 45 * time.Second
+const DefaultSession = kafka.DefaultSession
 
 // RoundRecords are the values of max.poll.records that recommendations use, in descending order.
 var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}

@@ -16,7 +16,7 @@ import (
 
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
-	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r)}
+	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r), Rows: rows(r)}
 	a.BesideCause = a.Repair != ""
 	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
 	if hasDetail(r, incident.DetailDowngraded) {
@@ -82,6 +82,32 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
+}
+
+func rows(r *reproduce.Reproduction) (all []answer.TestedFix) {
+	for _, f := range r.Fixes {
+		row := answer.TestedFix{Effect: effect(&f)}
+		if f.ID == string(answer.CloseOnExit) && len(r.Current) > 1 {
+			row.Title = "close on exit, unless killed"
+		}
+		for i, o := range f.Outcomes {
+			row.NoProgress = append(row.NoProgress, o.Stalled && o.Downtime < r.Current[i].Downtime/2)
+		}
+		all = append(all, row)
+	}
+	return all
+}
+
+func effect(f *reproduce.Fix) string {
+	switch {
+	case f.Effect == reproduce.Harmful:
+		return answer.Harmful.Label()
+	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
+		return "CAN HARM"
+	case f.Effect == reproduce.NoEffect:
+		return answer.NoGain.Label()
+	}
+	return string(f.Effect)
 }
 
 // outdone reports whether the first fix leaves most of the downtime under the likeliest fault, and another removes it.

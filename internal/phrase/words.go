@@ -365,3 +365,10 @@ func Brief(v metrics.Value) string {
 }
 
 func Generation(g wire.Generation) string { return strconv.Itoa(int(g)) }
+
+// MetricName returns the plain name of a metric such as "stopped(orders)".
+func MetricName(text string) string {
+	name, _, _ := strings.Cut(text, "(")
+	plain := map[string]string{"stopped": "group downtime", "unassigned": "unassigned time", "detection": "detection time", "time_in": "time in state"}
+	return cmp.Or(plain[name], strings.ReplaceAll(textfmt.Clean(name), "_", " "))
+}

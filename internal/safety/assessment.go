@@ -30,7 +30,12 @@ type Assessment struct {
 	Doubt      *Doubt   // the first eviction that only a guess causes
 	TooSmall   *Option  // the largest gain that is not worth a change
 	Undecided  *Option  // the largest gain that depends on a guess
+
+	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
 }
+
+// IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.
+func (a *Assessment) IsDaily() bool { return a != nil && a.Daily != nil }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
 func (a *Assessment) IsMinor() bool {

@@ -2,6 +2,8 @@ package safety
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/remedy"
@@ -39,4 +41,11 @@ func Objection(before, after *scenario.Scenario) string {
 		}
 	}
 	return ""
+}
+
+// IsTimeout reports whether a setting is a timeout that evicts members.
+func IsTimeout(key string) bool {
+	return slices.ContainsFunc([]string{"session.timeout.ms", "max.poll.interval.ms", "rebalance.timeout.ms"}, func(name string) bool {
+		return strings.HasSuffix(key, name)
+	})
 }

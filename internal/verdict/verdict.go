@@ -112,6 +112,7 @@ func (g *group) answer(alerted bool) answer.Group {
 	a := answer.Group{Name: g.Name, Findings: findings, Also: g.also(findings), Others: otherFaults(findings), Try: -1, Next: -1}
 	if advice := g.report.Advice.Group(g.Name); advice != nil {
 		g.weigh(&a, advice)
+		a.Options = relate(advice, findings[0].Blame, a.Try)
 	}
 	if g.Assigned {
 		a.Impact = g.impact(findings[0].Blame)
@@ -205,6 +206,17 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
 		}
 	}
+}
+
+// relate compares each option with the verdict's fault, which may be nil, and with the option to try.
+func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []answer.Option) {
+	for _, o := range advice.Options {
+		all = append(all, answer.Option{
+			OtherFault: len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault)),
+			Tempting:   try >= 0 && 2*o.Downtime < advice.Options[try].Downtime,
+		})
+	}
+	return all
 }
 
 // best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that leave

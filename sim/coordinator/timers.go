@@ -3,6 +3,7 @@ package coordinator
 import (
 	"time"
 
+	"simulate/internal/kafka"
 	"simulate/sim/clock"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -10,9 +11,7 @@ import (
 
 // firstJoinTimeout bounds how long a new member waits for its first join phase to end: it does not
 // heartbeat meanwhile.
-//
-// Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
-const firstJoinTimeout = 5 * time.Minute
+const firstJoinTimeout = kafka.NewMemberTimeout
 
 func (g *group) sessionTimer(id wire.MemberID) TimerKey {
 	return TimerKey{Kind: SessionTimer, Group: g.id, Member: id}

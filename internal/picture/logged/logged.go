@@ -10,6 +10,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/internal/picture"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
@@ -232,12 +233,6 @@ func (d *drawing) addStuck(s *incident.Stuck) {
 	}
 }
 
-// The defaults of the Java client and librdkafka, for timeouts that the logs do not give.
-const (
-	defaultSession = 45 * time.Second
-	defaultPoll    = 5 * time.Minute
-)
-
 // addTimer adds a timer that expired. If its limit is not logged, it is drawn with the default or a shorter bound, and
 // the label says so.
 func (d *drawing) addTimer(lane *picture.Lane, name string, at logs.Instant, limit, bound, fallback time.Duration) clock.Time {
@@ -269,7 +264,7 @@ func (d *drawing) addEviction(e *incident.Eviction) {
 	since := at
 	switch name := picture.TimerOf(e.Cause, d.history.Consumer); {
 	case e.Cause == trace.SessionExpired:
-		since = d.addTimer(lane, name, e.At, e.Session, e.Silent, defaultSession)
+		since = d.addTimer(lane, name, e.At, e.Session, e.Silent, kafka.DefaultSession)
 	case e.Cause == trace.NotRejoinedInTime || e.Cause == trace.SyncExpired:
 		since = d.addTimer(lane, name, e.At, d.timeInPhase(at), 0, 0)
 	case name != "":
@@ -298,7 +293,7 @@ func (d *drawing) addLeave(l *incident.Leave) {
 	mark := picture.Mark{At: picture.Seconds(d.at(l.At, 0)), Kind: picture.Left, Label: "left"}
 	if l.PollTimeout {
 		mark.Kind, mark.Label = picture.Evicted, "left the group"
-		paint(lane, d.addTimer(lane, trace.TimerPoll, l.At, 0, l.Stayed, defaultPoll), d.at(l.At, 0), timeline.Stalled)
+		paint(lane, d.addTimer(lane, trace.TimerPoll, l.At, 0, l.Stayed, kafka.DefaultPollInterval), d.at(l.At, 0), timeline.Stalled)
 	}
 	lane.Marks = append(lane.Marks, mark)
 }

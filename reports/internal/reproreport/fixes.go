@@ -32,18 +32,6 @@ func title(f *reproduce.Fix) string {
 	return cmp.Or(directions[answer.FixID(f.ID)], f.Title)
 }
 
-func effect(f *reproduce.Fix) string {
-	switch {
-	case f.Effect == reproduce.Harmful:
-		return answer.Harmful.Label()
-	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
-		return "CAN HARM"
-	case f.Effect == reproduce.NoEffect:
-		return answer.NoGain.Label()
-	}
-	return string(f.Effect)
-}
-
 // shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall.
 func (p *page) shown() []int {
 	var rows []int
@@ -78,23 +66,23 @@ func (p *page) fixTable() {
 		}
 	}
 	t.Align, t.Head = "l"+strings.Repeat("r", len(t.Head)-1)+"l", append(t.Head, "Effect")
-	add := func(title string, outcomes []reproduce.Outcome, effect string) {
+	add := func(title string, outcomes []reproduce.Outcome, judged answer.TestedFix) {
 		row := []string{title}
 		for i, o := range outcomes {
 			cells := []string{textfmt.PartitionMinutes(o.Downtime), mean(o.HealthyEvictions), mean(o.Rebalances)}
 			if several {
 				cells = []string{cells[0] + "/" + cells[1] + "/" + strconv.FormatFloat(o.Rebalances, 'f', 0, 64)}
 			}
-			if flatters := o.Stalled && o.Downtime < r.Current[i].Downtime/2; flatters {
+			if judged.NoProgress != nil && judged.NoProgress[i] {
 				cells[0] = "no progress"
 			}
 			row = append(row, cells...)
 		}
-		t.Rows = append(t.Rows, append(row, effect))
+		t.Rows = append(t.Rows, append(row, judged.Effect))
 	}
-	add("current", r.Current, "")
+	add("current", r.Current, answer.TestedFix{})
 	for _, i := range p.shown() {
-		add(p.letter(i)+") "+title(&r.Fixes[i]), r.Fixes[i].Outcomes, effect(&r.Fixes[i]))
+		add(p.letter(i)+") "+cmp.Or(p.a.Rows[i].Title, title(&r.Fixes[i])), r.Fixes[i].Outcomes, p.a.Rows[i])
 	}
 	var notes []string
 	if several {
@@ -159,6 +147,8 @@ func (p *page) candidates(advise bool) {
 		switch advice := p.under(c); {
 		case !c.Fits && !c.Likeliest && p.extras < 2:
 			continue
+		case !c.Fits && c.Likeliest && advise && advice != "":
+			line += " If so, " + advice + ". Its run did not match the log."
 		case !c.Fits:
 			line += " Its run did not match the log."
 		case advise && advice != "":

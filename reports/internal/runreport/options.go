@@ -45,14 +45,13 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
 		case i == g.Next:
-			o.add(a, &option, g, i == g.Try, true)
-		case room == 0, !d.notes && forAnotherFault(&option, g): // without its note, the row would mislead
+			o.add(a, g, i, true)
+		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
 			hidden++
 		default:
 			room--
-			// The row that looks best has to say why it is not advised.
-			looksBest := g.Next < 0 && len(o.Table.Rows) == 0 || g.Try >= 0 && 2*option.Downtime < a.Options[g.Try].Downtime
-			o.add(a, &option, g, false, d.notes || looksBest && option.Effect.Gains())
+			leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
+			o.add(a, g, i, d.notes || option.Effect.Gains() && (leads || g.Options[i].Tempting))
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
@@ -70,13 +69,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	return o
 }
 
-func forAnotherFault(option *runner.Option, g *answer.Group) bool {
-	blame := g.Findings[0].Blame
-	return len(option.Faults) > 0 && (blame == nil || !slices.Contains(option.Faults, blame.Fault))
-}
-
 // add adds a row with its notes, and before the first one the head and the current figures.
-func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Group, try, noted bool) {
+func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted bool) {
+	option, try := &a.Options[index], index == g.Try
 	row := func(name string, i runner.Impact, effect answer.Effect) {
 		o.Harmful = append(o.Harmful, effect == answer.Harmful)
 		o.Table.Rows = append(o.Table.Rows, []string{
@@ -91,7 +86,7 @@ func (o *options) add(a *runner.GroupAdvice, option *runner.Option, g *answer.Gr
 	}
 	letter, notes := string(rune('A'+len(o.Table.Rows)-1)), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
-	if forAnotherFault(option, g) && option.Effect.Gains() {
+	if g.Options[index].OtherFault && option.Effect.Gains() {
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
 	}
 	label := letter + ") "

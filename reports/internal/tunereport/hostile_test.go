@@ -2,10 +2,12 @@ package tunereport
 
 import (
 	"encoding/csv"
+	"io"
 	"strconv"
 	"strings"
 	"testing"
 
+	"simulate/internal/recommendation"
 	"simulate/reports/internal/plotfmt"
 	"simulate/reports/internal/reporttest"
 	"simulate/tuning"
@@ -15,7 +17,7 @@ func TestHostileNamesInTuning(t *testing.T) {
 	reporttest.CheckInert(t, "sweep page", sweptAs, SweepHTML, reporttest.TagShape)
 	reporttest.CheckInert(t, "sweep json", sweptAs, SweepJSON, reporttest.TextJSONShape)
 	reporttest.CheckInert(t, "csv", sweptAs, SweepCSV, csvShape)
-	reporttest.CheckInert(t, "tune page", tunedAs, TuneHTML, reporttest.TagShape)
+	reporttest.CheckInert(t, "tune page", tunedAs, tunePage, reporttest.TagShape)
 	reporttest.CheckInert(t, "tune json", tunedAs, TuneJSON, reporttest.TextJSONShape)
 	reporttest.CheckInert(t, "plots", func(name string) []plotfmt.Plot {
 		tradeOff, _ := TunePlot(tunedAs(name))
@@ -51,6 +53,8 @@ func sweptAs(name string) tuning.SweepResult {
 }
 
 // tunedAs is a search in which a name is all that a file can choose.
+func tunePage(w io.Writer, t tuning.Tune) error { return TuneHTML(w, t, recommendation.Of(&t)) }
+
 func tunedAs(name string) tuning.Tune {
 	t := handMadeSearches()["tune-met"]
 	t.Scenario, t.Question, t.Kafka, t.RefusedBecause = name, name, name, name

@@ -22,7 +22,7 @@ func studyPages(t *testing.T) map[string]string {
 	}
 	for name, s := range handMadeSearches() {
 		var b bytes.Buffer
-		if err := TuneHTML(&b, s); err != nil {
+		if err := tunePage(&b, s); err != nil {
 			t.Fatal(err)
 		}
 		pages[name] = reporttest.Without(t, b.String(), "page.css")

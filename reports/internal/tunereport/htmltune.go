@@ -4,6 +4,7 @@ import (
 	"io"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/reports/internal/htmlfmt"
 	"simulate/reports/internal/plotfmt"
 	"simulate/tuning"
@@ -12,8 +13,8 @@ import (
 var tuneTemplate = htmlfmt.ParsedPage("tune.gohtml")
 
 // TuneHTML writes the content of TuneText and the plots as one self-contained page.
-func TuneHTML(w io.Writer, t tuning.Tune) (err error) {
-	v := newTuneView(&t)
+func TuneHTML(w io.Writer, t tuning.Tune, headline answer.Finding) (err error) {
+	v := newTuneView(&t, headline)
 	if c := v.Protocols; c != nil && len(c.Command) > 0 { // a paragraph keeps no line breaks
 		c.Steps = append(c.Steps, labelled{"Command", []string{strings.ReplaceAll(strings.Join(c.Command, "\n"), "\\\n  ", "")}})
 	}

@@ -3,7 +3,6 @@ package tunereport
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,37 +15,6 @@ import (
 	"simulate/sim/metrics"
 	"simulate/tuning"
 )
-
-// forProduction reports whether the search had no goal of the user's, and minimised the downtime of a day.
-func forProduction(t *tuning.Tune) bool { return t.Production != nil && t.Production.Daily != nil }
-
-// productionGain says what a recommendation cures and saves.
-func productionGain(a *safety.Assessment) string {
-	var parts []string
-	if a.OnlyErrors {
-		parts = append(parts, "no more fatal errors in "+a.Cured[0])
-	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
-		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
-	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
-		parts = append(parts, "fewer healthy evictions")
-	} else if a.Relaxed {
-		parts = append(parts, "fewer restarts by the liveness probe")
-	}
-	// The search varies the timing, so it can find evictions that the report of run does not have.
-	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
-	switch saved := a.Daily.Current - a.Daily.Chosen; {
-	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
-		return round.Tenths(saved) + " less downtime " + a.Daily.Unit()
-	case saved >= time.Second/2:
-		parts = append(parts, round.Tenths(saved)+" less downtime "+a.Daily.Unit())
-	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
-	case saved <= -time.Second/2 && parts != nil:
-		return parts[0] + ", at a cost of " + round.Tenths(-saved) + " more downtime " + a.Daily.Unit()
-	case saved <= -time.Second/2:
-		parts = append(parts, round.Tenths(-saved)+" more downtime "+a.Daily.Unit())
-	}
-	return strings.Join(parts, "; ")
-}
 
 // besideVerdict returns what the verdict means, and what it rests on.
 func besideVerdict(t *tuning.Tune) []labelled {
@@ -130,24 +98,6 @@ func measurement(a *safety.Assessment) []string {
 	}
 }
 
-// assumedSettings lists the timeouts whose real values are unknown, such as "session.timeout.ms is 45s".
-func assumedSettings(t *tuning.Tune) string {
-	var all []string
-	for _, g := range cmp.Or(t.Production, &safety.Assessment{}).Guesses {
-		if g.IsSetting() && isTimeout(g.What) {
-			all = append(all, textfmt.Clean(g.What+" is now "+g.Value))
-		}
-	}
-	return strings.Join(all, " and ")
-}
-
-// isTimeout reports whether a setting is a timeout that evicts members.
-func isTimeout(key string) bool {
-	return slices.ContainsFunc([]string{"session.timeout.ms", "max.poll.interval.ms", "rebalance.timeout.ms"}, func(name string) bool {
-		return strings.HasSuffix(key, name)
-	})
-}
-
 // simpler offers the recommendation without the change that needs a full stop.
 func simpler(t *tuning.Tune) []string {
 	if t.Production == nil || t.Production.Separable == nil {
@@ -193,8 +143,8 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	}
 	of := func(label string, text func(*safety.Limits) string) { add(label, text(&a.Current), text(&a.Chosen)) }
 	for i, p := range t.Params {
-		shown := isTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
-		if forProduction(t) && shown {
+		shown := safety.IsTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
+		if t.Production.IsDaily() && shown {
 			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
 		}
 	}

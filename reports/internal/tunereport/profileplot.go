@@ -22,7 +22,7 @@ import (
 // TunePlots draws downtime and healthy evictions against each timeout, then the trade-off curve of a user's goal.
 func TunePlots(t tuning.Tune) []plotfmt.Plot {
 	plots := profilePlots(&t)
-	if curveSpreads(&t) && !forProduction(&t) {
+	if curveSpreads(&t) && !t.Production.IsDaily() {
 		plots = append(plots, tuneTradeOff(&t))
 	}
 	return plots

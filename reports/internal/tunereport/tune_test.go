@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/recommendation"
 	"simulate/internal/safety"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/reporttest"
@@ -93,7 +94,7 @@ func TestVerdictSaysWhetherTheFloorFailedBefore(t *testing.T) {
 	for want, current := range map[string]safety.Limits{"the safety floor still fails": fails, "the safety floor then fails": {}} {
 		search := handMadeSearches()["tune-met"]
 		search.Production = &safety.Assessment{Current: current, Chosen: fails}
-		if got := tuneVerdict(&search).Text; !strings.HasSuffix(got, want) {
+		if got := recommendation.Of(&search).Summary; !strings.HasSuffix(got, want) {
 			t.Errorf("the verdict is %q, want it to end with %q", got, want)
 		}
 	}
@@ -103,7 +104,9 @@ func TestVerdictSaysWhetherTheFloorFailedBefore(t *testing.T) {
 // and no name means anything to it.
 func TestTuneReports(t *testing.T) {
 	forms := map[string]func(io.Writer, tuning.Tune) error{
-		"text": func(w io.Writer, s tuning.Tune) error { return TuneText(w, s, textfmt.TextOptions{}) }, "json": TuneJSON,
+		"text": func(w io.Writer, s tuning.Tune) error {
+			return TuneText(w, s, recommendation.Of(&s), textfmt.TextOptions{})
+		}, "json": TuneJSON,
 	}
 	for name, s := range handMadeSearches() {
 		for form, write := range forms {

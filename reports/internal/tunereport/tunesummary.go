@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/tuning"
 )
@@ -23,8 +24,8 @@ type summary struct {
 }
 
 // tuneSummary leaves out more and more until the text fits. The verdict and the lines to paste always stay.
-func tuneSummary(t *tuning.Tune, o textfmt.TextOptions) []byte {
-	s := newSummary(t)
+func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions) []byte {
+	s := newSummary(t, headline)
 	text := s.render(o)
 	for _, step := range []struct {
 		above   int
@@ -53,8 +54,8 @@ func tuneSummary(t *tuning.Tune, o textfmt.TextOptions) []byte {
 	return text
 }
 
-func newSummary(t *tuning.Tune) *summary {
-	s := &summary{tuneView: newTuneView(t)}
+func newSummary(t *tuning.Tune, headline answer.Finding) *summary {
+	s := &summary{tuneView: newTuneView(t, headline)}
 	if s.Results != nil && !s.Brief {
 		s.tables = append(s.tables, s.Results)
 	}
@@ -68,16 +69,11 @@ func newSummary(t *tuning.Tune) *summary {
 		s.keepTexts(label, 0)
 	}
 	// A scenario without pauses is the usual reason to keep a long session timeout.
-	if i := undecidedSession(t); i >= 0 && s.Brief {
-		s.Advice = append(s.Advice, labels(labelled{"Untested", t.Undecided[i : i+1]})...)
+	if s.Brief {
+		s.Advice = append(s.Advice, labels(labelled{"Untested", []string{t.Production.UndecidedSession}})...)
 	}
 	s.edit("Measure", func(texts []string) []string { return texts[:1] })
 	return s
-}
-
-// undecidedSession returns the index of the reason why the scenario cannot decide the session timeout, or -1.
-func undecidedSession(t *tuning.Tune) int {
-	return slices.IndexFunc(t.Undecided, func(text string) bool { return strings.Contains(text, "session.timeout.ms") })
 }
 
 func (s *summary) render(o textfmt.TextOptions) []byte {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -34,7 +35,7 @@ func resultsTable(t *tuning.Tune) textfmt.Table {
 			add(settingName(p.Key), func(c *tuning.TuneCell) string { return settingValue(c.Values[i]) })
 		}
 	}
-	objective := metricName(t.Objective.Text)
+	objective := phrase.MetricName(t.Objective.Text)
 	add(withUnit(objective, t.Objective.Type), func(c *tuning.TuneCell) string {
 		if c.Objective.Runs < c.Runs {
 			return "no value"
@@ -96,7 +97,7 @@ func neighbours(t *tuning.Tune) []tuning.TuneStep {
 }
 
 func stepsTable(t *tuning.Tune, steps []tuning.TuneStep) textfmt.Table {
-	table := textfmt.Table{Head: []string{"Setting", withUnit(metricName(t.Objective.Text), t.Objective.Type), "Runs", ""}, Align: "lrrl"}
+	table := textfmt.Table{Head: []string{"Setting", withUnit(phrase.MetricName(t.Objective.Text), t.Objective.Type), "Runs", ""}, Align: "lrrl"}
 	for _, s := range steps {
 		row := []string{setting(t.Params[s.Param].Key, s.Value), "", "0", cmp.Or(s.Why, "not run")}
 		if c := s.Cell; c != nil {

@@ -3,18 +3,19 @@ package tunereport
 import (
 	"io"
 
+	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/tuning"
 )
 
 // TuneText writes the result of a search at 80 columns: the verdict, the configuration to paste, then the evidence.
 // With a next command, it writes a summary of one screen instead.
-func TuneText(w io.Writer, t tuning.Tune, o textfmt.TextOptions) error {
+func TuneText(w io.Writer, t tuning.Tune, headline answer.Finding, o textfmt.TextOptions) error {
 	if o.Next != "" && !o.All {
-		_, err := w.Write(tuneSummary(&t, o))
+		_, err := w.Write(tuneSummary(&t, headline, o))
 		return err
 	}
-	p, v := &textfmt.Page{Color: o.Color, All: o.All}, newTuneView(&t)
+	p, v := &textfmt.Page{Color: o.Color, All: o.All}, newTuneView(&t, headline)
 	writeOpening(p, v)
 	detailed := o.All || !v.Brief
 	if v.Results != nil && !v.Brief {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/answer"
 	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
@@ -50,8 +51,8 @@ type titledTable struct {
 
 var flagName = regexp.MustCompile(`^--[a-z-]+$`)
 
-func newTuneView(t *tuning.Tune) *tuneView {
-	v := &tuneView{Name: textfmt.Clean(t.Scenario), Verdict: tuneVerdict(t)}
+func newTuneView(t *tuning.Tune, headline answer.Finding) *tuneView {
+	v := &tuneView{Name: textfmt.Clean(t.Scenario), Verdict: verdict{headline.Level.String(), headline.Title, headline.Summary}}
 	for _, word := range cleaned(t.Command) {
 		if !flagName.MatchString(word) {
 			word = textfmt.ShellWord(word)
@@ -69,7 +70,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 	if t.Best == nil {
 		return v
 	}
-	v.Results, v.Beside, v.Brief = new(resultsTable(t)), besideVerdict(t), forProduction(t)
+	v.Results, v.Beside, v.Brief = new(resultsTable(t)), besideVerdict(t), t.Production.IsDaily()
 	if t.Production != nil {
 		v.Survival = survivalTable(t, false)
 		v.Method = append(labels(labelled{"Table", []string{tableLegend}}), v.Method...)
@@ -100,7 +101,7 @@ func newTuneView(t *tuning.Tune) *tuneView {
 			v.Details = append(v.Details, d)
 		}
 	}
-	if curveSpreads(t) && !forProduction(t) {
+	if curveSpreads(t) && !t.Production.IsDaily() {
 		v.Curve = &titledTable{tuneCurveTitle(t), curveTable(t)}
 	}
 	return v
@@ -125,95 +126,6 @@ func outcome(t *tuning.Tune) tuning.Outcome {
 	return cmp.Or(t.Outcome, tuning.Inconclusive)
 }
 
-const keepSettings = "KEEP THE CURRENT SETTINGS"
-
-func tuneVerdict(t *tuning.Tune) verdict {
-	v := verdict{"good", keepSettings, "no safe change is worth making"}
-	switch {
-	case t.Cut || t.Best == nil:
-		return verdict{"bad", "INTERRUPTED", "the search stopped after " + metrics.Plural(t.Runs, "run") + "; the results are partial"}
-	case outcome(t) == tuning.Inconclusive:
-		return verdict{"warn", "INCONCLUSIVE", cmp.Or(t.Reason, "no candidate passed validation")}
-	case outcome(t) == tuning.Infeasible:
-		return verdict{"bad", "INFEASIBLE", "no tested configuration passes all constraints"}
-	case outcome(t) == tuning.Recommended:
-		v.Word, v.Text = "RECOMMENDED", gain(t)
-	}
-	if a := t.Production; a != nil && outcome(t) == tuning.KeepCurrent && (len(a.Incurable) > 0 || a.Undecided != nil) {
-		v.Level = "warn"
-	}
-	if a := t.Production; a != nil && a.Cause != nil && outcome(t) == tuning.KeepCurrent {
-		v.Level, v.Text = "warn", "no safe change helps enough with this cause"
-		if a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && undecidedSession(t) >= 0 {
-			v.Text = "a shorter session timeout may help, but the scenario cannot decide it"
-		}
-	}
-	if t.Margin != nil && t.Margin.Evicts && outcome(t) == tuning.KeepCurrent {
-		v.Level, v.Word, v.Text = "warn", "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
-	}
-	if a := t.Production; a != nil && a.Doubt != nil && outcome(t) == tuning.KeepCurrent && len(a.Incurable) == 0 {
-		v = verdict{"warn", "MEASURE FIRST", "the current settings evict healthy members if " + a.Doubt.Guess.What + " is " + a.Doubt.Guess.Value + ", as assumed"}
-	}
-	if unknown := assumedSettings(t); unknown != "" && v.Word == keepSettings {
-		v = verdict{"warn", "CONFIRM FIRST", "keep the current settings only if " + unknown + "; give the real value with --set"}
-	} else if unknown != "" {
-		v.Level, v.Text = "warn", v.Text+", if "+unknown
-	}
-	if a := t.Production; a != nil && outcome(t) == tuning.Recommended && len(a.Chosen.FailsFloor) > 0 {
-		floor := "; the safety floor still fails"
-		if len(a.Current.FailsFloor) == 0 {
-			floor = "; the safety floor then fails"
-		}
-		v.Level, v.Text = "warn", v.Text+floor
-	}
-	if t.Margin != nil && t.Margin.FatalErrors {
-		if outcome(t) == tuning.Recommended {
-			v.Text += "; fatal consumer errors remain"
-		} else {
-			v.Word, v.Text = "CONSUMERS FAIL", "fatal errors occur, and no change is recommended"
-		}
-	}
-	if n := len(t.Warnings); n > 0 {
-		v.Level, v.Word = "warn", v.Word+", "+metrics.Plural(n, "warning")
-	}
-	return v
-}
-
-// gain summarises what a recommendation changes, including what it makes worse.
-func gain(t *tuning.Tune) string {
-	if forProduction(t) {
-		return cmp.Or(productionGain(t.Production), "the change passed validation")
-	}
-	var parts []string
-	if now := t.Present; now != nil {
-		if before, after := now.HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean; before >= 0.1 && after == 0 {
-			parts = append(parts, "no more healthy evictions")
-		} else if before >= 0.1 && after < before/2 {
-			parts = append(parts, "fewer healthy evictions")
-		}
-		if change := 100 * (t.Best.Objective.Value/now.Objective.Value - 1); now.Objective.Value > 0 && math.Abs(change) >= 1 {
-			word := "less"
-			if change > 0 {
-				word = "more"
-			} else if t.Objective.Type == metrics.CountType {
-				word = "fewer"
-			}
-			parts = append(parts, fmt.Sprintf("%.0f%% %s %s", math.Floor(math.Abs(change)), word, metricName(t.Objective.Text)))
-		}
-	}
-	if len(t.Limits) > 0 {
-		parts = append(parts, "all constraints pass")
-	}
-	return cmp.Or(strings.Join(parts, "; "), "the change passed validation")
-}
-
-// metricName returns the plain name of a metric such as "stopped(orders)".
-func metricName(text string) string {
-	name, _, _ := strings.Cut(text, "(")
-	plain := map[string]string{"stopped": "group downtime", "unassigned": "unassigned time", "detection": "detection time", "time_in": "time in state"}
-	return cmp.Or(plain[name], strings.ReplaceAll(textfmt.Clean(name), "_", " "))
-}
-
 func nextStep(t *tuning.Tune) string {
 	switch {
 	case t.Met || t.Cut:
@@ -226,7 +138,7 @@ func nextStep(t *tuning.Tune) string {
 
 func margin(t *tuning.Tune) []string {
 	m := t.Margin
-	if m == nil || forProduction(t) {
+	if m == nil || t.Production.IsDaily() {
 		return nil
 	}
 	var texts []string
@@ -251,7 +163,7 @@ func margin(t *tuning.Tune) []string {
 }
 
 func goal(t *tuning.Tune) string {
-	if forProduction(t) {
+	if t.Production.IsDaily() {
 		return "Minimise the expected " + t.Objective.Text + " a day, without evicting healthy members."
 	}
 	text, joint := "Minimise "+t.Objective.Text, ", subject to "
@@ -272,7 +184,7 @@ func method(t *tuning.Tune) []string {
 	}
 	text += fmt.Sprintf(" %s with %s jitter, Kafka %s. Ranges are 95%% confidence intervals; ~ is not statistically significant.",
 		metrics.Plural(t.Runs, "run"), textfmt.Duration(t.Jitter), t.Kafka)
-	if forProduction(t) {
+	if t.Production.IsDaily() {
 		text = fmt.Sprintf("Compared %s in %s of single faults and %d of the scenario, with %s jitter and Kafka %s. Validated on fresh seeds.",
 			metrics.Plural(t.Settings, "configuration"), metrics.Plural(t.Production.ShortRuns, "run"), t.Runs, textfmt.Duration(t.Jitter), t.Kafka)
 	}

@@ -1,0 +1,15 @@
+// Package kafka has the timeouts of Apache Kafka that the simulator and the log readers both need.
+package kafka
+
+import "time"
+
+// The defaults of the Java client and librdkafka. They stand in for timeouts that a log does not show.
+const (
+	DefaultSession      = 45 * time.Second
+	DefaultPollInterval = 5 * time.Minute
+)
+
+// NewMemberTimeout bounds how long a new member waits for its first join phase to end. It cannot be configured.
+//
+// Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
+const NewMemberTimeout = 5 * time.Minute

@@ -1,0 +1,153 @@
+// Package recommendation decides the headline of tune: whether to change the settings, and what that answer rests on.
+package recommendation
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/phrase"
+	"simulate/internal/rounded"
+	"simulate/internal/safety"
+	"simulate/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/tuning"
+)
+
+// Of returns the headline of a search.
+func Of(t *tuning.Tune) answer.Finding {
+	var f answer.Finding
+	switch a := cmp.Or(t.Production, &safety.Assessment{}); {
+	case t.Cut || t.Best == nil:
+		return finding(answer.Bad, "INTERRUPTED", "the search stopped after "+metrics.Plural(t.Runs, "run")+"; the results are partial")
+	case t.Outcome == tuning.Infeasible:
+		return finding(answer.Bad, "INFEASIBLE", "no tested configuration passes all constraints")
+	case !t.Met:
+		return finding(answer.Warn, "INCONCLUSIVE", cmp.Or(t.Reason, "no candidate passed validation"))
+	case t.Outcome == tuning.KeepCurrent:
+		f = keep(t, a)
+	default:
+		f = change(t, a)
+	}
+	if n := len(t.Warnings); n > 0 {
+		f.Level, f.Title = answer.Warn, f.Title+", "+metrics.Plural(n, "warning")
+	}
+	return f
+}
+
+func finding(level answer.Level, title, summary string) answer.Finding {
+	return answer.Finding{Level: level, Title: title, Summary: summary}
+}
+
+// keep returns the headline of a search that recommends no change. The most serious doubt comes first.
+func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
+	f, unknown := finding(answer.Warn, "KEEP THE CURRENT SETTINGS", "no safe change is worth making"), assumedSettings(a)
+	switch {
+	case t.Margin != nil && t.Margin.FatalErrors:
+		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
+	case a.Doubt != nil && len(a.Incurable) == 0:
+		guess := a.Doubt.Guess
+		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
+	case t.Margin != nil && t.Margin.Evicts:
+		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
+	case unknown != "":
+		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
+	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
+		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
+	case a.Cause != nil:
+		f.Summary = "no safe change helps enough with this cause"
+	case len(a.Incurable) == 0 && a.Undecided == nil:
+		f.Level = answer.Good
+	}
+	if unknown != "" {
+		f.Summary += ", if " + unknown
+	}
+	return f
+}
+
+// change returns the headline of a recommendation, with the conditions and faults that remain.
+func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
+	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
+	if unknown := assumedSettings(a); unknown != "" {
+		f.Level, f.Summary = answer.Warn, f.Summary+", if "+unknown
+	}
+	if len(a.Chosen.FailsFloor) > 0 && len(a.Current.FailsFloor) > 0 {
+		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor still fails"
+	} else if len(a.Chosen.FailsFloor) > 0 {
+		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor then fails"
+	}
+	if t.Margin != nil && t.Margin.FatalErrors {
+		f.Summary += "; fatal consumer errors remain"
+	}
+	return f
+}
+
+// gain summarises what a recommendation changes, including what it makes worse.
+func gain(t *tuning.Tune) string {
+	if t.Production.IsDaily() {
+		return productionGain(t.Production)
+	}
+	var parts []string
+	if now := t.Present; now != nil {
+		if before, after := now.HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean; before >= 0.1 && after == 0 {
+			parts = append(parts, "no more healthy evictions")
+		} else if before >= 0.1 && after < before/2 {
+			parts = append(parts, "fewer healthy evictions")
+		}
+		if change := 100 * (t.Best.Objective.Value/now.Objective.Value - 1); now.Objective.Value > 0 && math.Abs(change) >= 1 {
+			word := "less"
+			if change > 0 {
+				word = "more"
+			} else if t.Objective.Type == metrics.CountType {
+				word = "fewer"
+			}
+			parts = append(parts, fmt.Sprintf("%.0f%% %s %s", math.Floor(math.Abs(change)), word, phrase.MetricName(t.Objective.Text)))
+		}
+	}
+	if len(t.Limits) > 0 {
+		parts = append(parts, "all constraints pass")
+	}
+	return strings.Join(parts, "; ")
+}
+
+// productionGain says what a recommendation cures and saves.
+func productionGain(a *safety.Assessment) string {
+	var parts []string
+	if a.OnlyErrors {
+		parts = append(parts, "no more fatal errors in "+a.Cured[0])
+	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
+		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
+	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
+		parts = append(parts, "fewer healthy evictions")
+	} else if a.Relaxed {
+		parts = append(parts, "fewer restarts by the liveness probe")
+	}
+	// The search varies the timing, so it can find evictions that the report of run does not have.
+	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
+	switch saved := a.Daily.Current - a.Daily.Chosen; {
+	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
+		return rounded.Tenths(saved) + " less downtime " + a.Daily.Unit()
+	case saved >= time.Second/2:
+		parts = append(parts, rounded.Tenths(saved)+" less downtime "+a.Daily.Unit())
+	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
+	case saved <= -time.Second/2 && parts != nil:
+		return parts[0] + ", at a cost of " + rounded.Tenths(-saved) + " more downtime " + a.Daily.Unit()
+	case saved <= -time.Second/2:
+		parts = append(parts, rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit())
+	}
+	return strings.Join(parts, "; ")
+}
+
+// assumedSettings lists the timeouts whose real values are unknown, such as "session.timeout.ms is 45s".
+func assumedSettings(a *safety.Assessment) string {
+	var all []string
+	for _, g := range a.Guesses {
+		if g.IsSetting() && safety.IsTimeout(g.What) {
+			all = append(all, textfmt.Clean(g.What+" is now "+g.Value))
+		}
+	}
+	return strings.Join(all, " and ")
+}
