@@ -30,6 +30,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if fault.Kind == answer.Deployment && !fault.Flaps() { // a deployment always causes many rebalances
 		frequent = nil
 	}
+	if first == nil && frequent != nil && g.longStandstill(fault) > 0 { // that is worse than an eviction within it
+		first, frequent = frequent, nil
+	}
 	symptoms := found(g.failed(fault), g.pollLoop(fault), g.probeLoop(fault), g.crashLoop(fault), first, second,
 		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
 	if errors := found(g.threw(fault)); fault.Kind == answer.ClientError && len(fault.Failures) == 0 {

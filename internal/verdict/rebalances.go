@@ -35,6 +35,14 @@ func (g *group) stopsGroup(o metrics.Outage) bool {
 	return !o.Open && o.Downtime >= o.For()*time.Duration(g.Partitions)/100*95
 }
 
+// longStandstill returns how long a fault kept the whole group from consuming, or 0 if a rebalance that long is not stuck.
+func (g *group) longStandstill(fault *harm.Fault) time.Duration {
+	if o := g.worstOutage(fault); g.stopsGroup(o) && o.For() > g.report.Scenario.StuckAfter {
+		return o.For()
+	}
+	return 0
+}
+
 // stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it with less than a second between.
 func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
 	for i, w := range fault.Waits {
@@ -210,8 +218,8 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	if g.has(metrics.Storm) {
 		f.Level = answer.Bad
 	}
-	if o := g.worstOutage(fault); g.stopsGroup(o) && o.For() > g.report.Scenario.StuckAfter {
-		f.Level, f.Summary = answer.Bad, f.Summary+" and consumed nothing for "+textfmt.Duration(o.For())
+	if stopped := g.longStandstill(fault); stopped > 0 {
+		f.Level, f.Summary = answer.Bad, f.Summary+" and consumed nothing for "+textfmt.Duration(stopped)
 	}
 	switch s := g.report.Input; {
 	case fault.Kind == answer.Startup && s != nil && s.Broker.InitialRebalanceDelay == 0:
