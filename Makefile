@@ -65,7 +65,7 @@ tune-check:
 # OF=REGEXP takes only the scenarios whose client, faults or members match.
 answer-check:
 	go test ./cmd/simulate -count=1 -v -timeout 2h -run TestAnswerCheck -answers-from $(or $(FROM),1) -answers-count $(or $(COUNT),500) \
-		$(if $(OUT),-answers-dir $(abspath $(OUT))) $(if $(OF),-answers-of '$(OF)')
+		$(if $(OUT),-answers-dir $(abspath $(OUT))) $(if $(OF),-answers-of '$(OF)') $(if $(CUSTOM),-answers-custom)
 
 bench:
 	go test ./... -run '^$$' -bench . -benchmem

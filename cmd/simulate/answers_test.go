@@ -19,11 +19,12 @@ import (
 )
 
 var (
-	answersFrom  = flag.Uint64("answers-from", 1, "Start TestAnswerCheck at this seed")
-	answersCount = flag.Int("answers-count", 0, "Check this many scenarios in TestAnswerCheck")
-	answersTune  = flag.Uint64("answers-tune", 4, "Also ask tune about each seed that is a multiple of this")
-	answersOf    = flag.String("answers-of", "", "Skip the seeds whose description does not match this regular expression")
-	answersDir   = flag.String("answers-dir", "", "Save the scenarios that break a law in this directory")
+	answersFrom   = flag.Uint64("answers-from", 1, "Start TestAnswerCheck at this seed")
+	answersCount  = flag.Int("answers-count", 0, "Check this many scenarios in TestAnswerCheck")
+	answersTune   = flag.Uint64("answers-tune", 4, "Also ask tune about each seed that is a multiple of this")
+	answersOf     = flag.String("answers-of", "", "Skip the seeds whose description does not match this regular expression")
+	answersCustom = flag.Bool("answers-custom", false, "Draw other sizes and timeouts than the defaults")
+	answersDir    = flag.String("answers-dir", "", "Save the scenarios that break a law in this directory")
 )
 
 // answerFloor is the share of scenarios that must keep every law.
@@ -34,17 +35,21 @@ func TestAnswerCheck(t *testing.T) {
 	if *answersCount == 0 {
 		t.Skip("run make answer-check")
 	}
+	plant := drawn.Plant
+	if *answersCustom {
+		plant = drawn.PlantCustom
+	}
 	kept, byKind := 0, map[string][]uint64{}
 	seed, wanted := *answersFrom-1, regexp.MustCompile(*answersOf)
 	for range *answersCount {
 		const mostSkipped = 10_000
 		previous := seed
-		for seed++; !wanted.MatchString((&answerCase{Planted: drawn.Plant(seed)}).describe()); seed++ {
+		for seed++; !wanted.MatchString((&answerCase{Planted: plant(seed)}).describe()); seed++ {
 			if seed-previous > mostSkipped {
 				t.Fatalf("none of %d scenarios matches %q", mostSkipped, wanted)
 			}
 		}
-		c := checkAnswers(t, seed, asInProduction(seed, drawn.Plant(seed).Client))
+		c := checkPlanted(t, plant(seed), seed, asInProduction(seed, plant(seed).Client))
 		if len(c.breaches) == 0 {
 			kept++
 			continue
@@ -76,6 +81,15 @@ func TestAnswersKeepTheLaws(t *testing.T) {
 		c := checkAnswers(t, seed+1, asInProduction(seed+1, drawn.Plant(seed+1).Client))
 		for _, b := range c.breaches {
 			t.Errorf("seed %d (%s): %s: %s", seed+1, c.describe(), b.kind, b.detail)
+		}
+	}
+}
+
+// Answers from logs assume defaults, so they have to hold for a group that has none of them.
+func TestAnswersKeepTheLawsWithCustomTimeouts(t *testing.T) {
+	for seed := range testenv.Scale[uint64](2, 10) {
+		if c := checkPlanted(t, drawn.PlantCustom(seed+1), seed+1, nil); c.breaches != nil {
+			t.Errorf("seed %d (%s): %v", seed+1, c.describe(), c.breaches)
 		}
 	}
 }
@@ -184,7 +198,12 @@ type answerCase struct {
 
 func checkAnswers(t *testing.T, seed uint64, tamper func(output, text string) string) *answerCase {
 	t.Helper()
-	c := &answerCase{Planted: drawn.Plant(seed), t: t, seed: seed, dir: t.TempDir(), tamper: tamper}
+	return checkPlanted(t, drawn.Plant(seed), seed, tamper)
+}
+
+func checkPlanted(t *testing.T, planted *drawn.Planted, seed uint64, tamper func(output, text string) string) *answerCase {
+	t.Helper()
+	c := &answerCase{Planted: planted, t: t, seed: seed, dir: t.TempDir(), tamper: tamper}
 	c.file = filepath.Join(c.dir, "orders.toml")
 	save(t, c.file, c.Text())
 	out := filepath.Join(c.dir, "out")

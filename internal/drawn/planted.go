@@ -61,9 +61,17 @@ type planter struct {
 }
 
 // Plant returns the scenario of a seed. About a quarter have only a routine change, and a sixth have two faults.
-func Plant(seed uint64) *Planted {
+func Plant(seed uint64) *Planted { return plant(seed, false) }
+
+// PlantCustom is Plant for a group that differs from the defaults: it has its own size, session timeout and heartbeats.
+func PlantCustom(seed uint64) *Planted { return plant(seed, true) }
+
+func plant(seed uint64, custom bool) *Planted {
 	p := &planter{Rand: rand.New(rand.NewPCG(seed, seed)), startEvery: "300ms"}
-	config := p.drawFleet()
+	config, brokers := p.drawFleet(), ""
+	if custom {
+		config, brokers = append(config, p.customise()...), p.brokerLimits()
+	}
 	out := &Planted{Client: p.profile.Name, Consumer: p.consumer}
 	p.at = p.between(70, 130)
 	out.Calm = time.Duration(p.at-1) * time.Second
@@ -85,6 +93,7 @@ func Plant(seed uint64) *Planted {
 	}
 	out.head = fmt.Sprintf("seed = %d\nduration = \"%ds\"\nbrokers.count = 3\ntopic = [{ name = \"orders\", partitions = %d%s }]\n",
 		seed, max(p.at, p.end)+p.session+p.between(70, 110), p.partitions, load)
+	out.head += brokers
 	// The broker log of a Kafka 3 run has no storage errors.
 	if p.IntN(3) == 0 && !p.consumer && out.Faults[0].Name != "offsets-writes" {
 		out.head += "kafka = \"3\"\n"
@@ -127,6 +136,29 @@ func (p *planter) drawFleet() (config []string) {
 		p.rate, p.perRecord = p.between(2, 5), p.between(20, 80)
 	}
 	return config
+}
+
+// customise draws another size, session timeout and heartbeat interval.
+func (p *planter) customise() (config []string) {
+	p.count = p.between(3, 10)
+	p.partitions, p.victims = p.count*p.between(1, 4), p.Perm(p.count)
+	sessions := slices.DeleteFunc([]int{10, 15, 20, 30, 60, 90, 120}, func(s int) bool { return s > p.patience })
+	p.session = sessions[p.IntN(len(sessions))]
+	prefix, heartbeat := "config.", min(p.session/3, []int{2, 3, 5, 10}[p.IntN(4)])
+	if p.consumer {
+		prefix = "config.consumer."
+	}
+	return []string{
+		fmt.Sprintf("%ssession.timeout.ms = %d", prefix, 1000*p.session), fmt.Sprintf("%sheartbeat.interval.ms = %d", prefix, 1000*heartbeat),
+	}
+}
+
+// brokerLimits lets a consumer group have the timeouts that customise draws.
+func (p *planter) brokerLimits() string {
+	if !p.consumer {
+		return ""
+	}
+	return "broker.group.consumer = { min.session.timeout.ms = 10000, max.session.timeout.ms = 120000, min.heartbeat.interval.ms = 2000 }\n"
 }
 
 // maker plants one kind of fault. It returns no events if the fleet cannot have it.
