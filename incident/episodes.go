@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -91,7 +92,9 @@ type situation struct {
 }
 
 // harm orders episodes before they are diagnosed.
-func (e *episode) harm() time.Duration { return e.waited + time.Duration(e.trouble)*defaultSession }
+func (e *episode) harm() time.Duration {
+	return e.waited + time.Duration(e.trouble)*kafka.DefaultSession
+}
 
 func (e *episode) size() int { return len(e.events) + len(e.before.members) + 3*len(e.before.clients) }
 

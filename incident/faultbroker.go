@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -20,10 +21,9 @@ const LateJoin = 3500 * time.Millisecond
 const BrokerLag = 2 * time.Second
 
 const (
-	prompt           = 2 * time.Second        // a running, connected client reacts within this time
-	simultaneous     = 200 * time.Millisecond // between two lines about the same event
-	rolloutStep      = 5 * time.Minute        // between the restarts of one deployment
-	newMemberTimeout = 5 * time.Minute        // for which a new member may wait in its first join phase
+	prompt       = 2 * time.Second        // a running, connected client reacts within this time
+	simultaneous = 200 * time.Millisecond // between two lines about the same event
+	rolloutStep  = 5 * time.Minute        // between the restarts of one deployment
 )
 
 // classifier explains the symptoms in a broker log, with the help of client logs.
@@ -95,7 +95,7 @@ func (c *classifier) followsUnloggedEnd(i int) bool {
 		return false
 	}
 	open, e := c.clues[c.preparing], c.clues[i]
-	joinTimedOut := (elapsed(open.at, e.at) - newMemberTimeout).Abs() < simultaneous
+	joinTimedOut := (elapsed(open.at, e.at) - kafka.NewMemberTimeout).Abs() < simultaneous
 	if e.kind == logs.MemberFailed && !joinTimedOut && i+1 < len(c.clues) && elapsed(e.at, c.clues[i+1].at) < simultaneous {
 		e = c.clues[i+1] // an expiry is logged just before its rebalance
 	}
@@ -198,8 +198,8 @@ func (c *classifier) removal(i int, symptom Symptom) {
 // endsJoinPhase reports whether the join phase ends right after a static member's first join in it.
 func (c *classifier) endsJoinPhase(i int) bool {
 	end := firstClue(c.clues[i:], ofKind(logs.Completing))
-	joinedBefore := slices.ContainsFunc(c.clues[c.preparing:i], func(e clue) bool { return e.name == c.clues[i].name })
-	return end != nil && !joinedBefore && elapsed(c.clues[i].at, end.at) < BrokerLag
+	return end != nil && elapsed(c.clues[i].at, end.at) < BrokerLag &&
+		!slices.ContainsFunc(c.clues[c.preparing:i], func(e clue) bool { return e.name == c.clues[i].name })
 }
 
 // waitsToJoin reports whether a member joined in the current join phase. If it times out, another member is to blame.
@@ -355,7 +355,7 @@ func (c *classifier) left(f *Fault, i int) {
 		f.conclude(f.subject()+" left the group.", FaultDeployment)
 	case c.preparing > c.completed && elapsed(c.clues[c.preparing].at, f.At) > max(slowJoin, c.rejoin):
 		f.conclude(f.subject()+" left without giving a reason while a rebalance was waiting.", FaultSlow, FaultDeployment)
-	case elapsed(f.Since, f.At) >= defaultPollInterval && elapsed(f.Since, f.At) < defaultPollInterval+LateJoin:
+	case elapsed(f.Since, f.At) >= kafka.DefaultPollInterval && elapsed(f.Since, f.At) < kafka.DefaultPollInterval+LateJoin:
 		f.conclude(f.subject()+" left without giving a reason five minutes after a rebalance, which is the default max.poll.interval.ms.",
 			FaultSlow, FaultDeployment)
 	default:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -177,7 +178,7 @@ func (f *Fault) episode(said []clue) {
 		switch d := elapsed(f.Since, f.At); {
 		case firstClue(said, clue.unreachable) != nil:
 			f.conclude("Clients print that text after any eviction, and it had lost its coordinator.", FaultNetwork, FaultSlow)
-		case d > defaultPollInterval:
+		case d > kafka.DefaultPollInterval:
 			f.Also = []FaultKind{FaultPause, FaultNetwork}
 			f.conclude("It had joined "+roughly(d)+" earlier.", FaultSlow)
 		default:

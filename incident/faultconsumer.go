@@ -291,10 +291,13 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	f.Since = max(f.Since, e.heard)
 	refused := e.previous >= 0 && k.changes[e.previous].kind == logs.Fenced && elapsed(k.changes[e.previous].at, f.At) < rolloutStep
 	switch {
-	case refused && k.changes[e.previous].member == f.Member:
+	case refused && k.refusedItself(i):
 		f.Detail = DetailWrites
 		f.conclude("It had retried a join that was already accepted, and got UNRELEASED_INSTANCE_ID. That answer waits for a write "+
 			"to __consumer_offsets, so first rule out slow offset commits.", FaultNetwork, FaultPause)
+		if k.changes[e.previous].member != f.Member { // the refusal ended its process
+			f.Also = []FaultKind{FaultRestart}
+		}
 	case refused:
 		f.conclude("It had not left, so its replacement was refused with UNRELEASED_INSTANCE_ID until then.", FaultRestart)
 	case firstClue(said, func(c clue) bool { return c.rejected() && c.at >= f.At.Add(-prompt) }) != nil, own != nil && f.Successor == f.Member && len(said) > 0:
@@ -310,6 +313,17 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	default:
 		k.vanished(f, i, own != nil && own.end < f.At && slices.ContainsFunc(k.clients, func(l *clientLog) bool { return l.end >= f.At }))
 	}
+}
+
+// refusedItself reports whether the refusals before an eviction include one of the evicted member. Its process can then fail,
+// and each restart is refused too.
+func (k *consumerClassifier) refusedItself(evicted int) bool {
+	for i := k.changes[evicted].previous; i >= 0 && k.changes[i].kind == logs.Fenced; i = k.changes[i].previous {
+		if k.changes[i].member == k.changes[evicted].member {
+			return true
+		}
+	}
+	return false
 }
 
 // vanished explains the eviction of a member whose ID never returns.

@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
+	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -105,7 +106,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case reason == leftByItself:
 		f.Decisive = c.clues[c.added[f.Successor]].place
 		f.conclude("Its join reason shows that max.poll.interval.ms had expired.", FaultSlow)
-		if elapsed(f.At, f.Until) > defaultPollInterval-defaultSession { // a frozen process does not poll either
+		if elapsed(f.At, f.Until) > kafka.DefaultPollInterval-kafka.DefaultSession { // a frozen process does not poll either
 			f.Also = []FaultKind{FaultPause}
 		}
 	case strings.HasPrefix(reason, "beginning to manage"):

@@ -5,6 +5,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
 )
 
 // noteHangs finds the expiries of members that may have hung until they were killed, typically by a deployment. A hung member
@@ -13,9 +14,9 @@ func (c *classifier) noteHangs(all []Fault) {
 	if len(c.clients) > 0 {
 		return
 	}
-	rolloutLasts := 2 * defaultSession
+	rolloutLasts := 2 * kafka.DefaultSession
 	if hidesWaits := !slices.ContainsFunc(c.clues, ofKind(logs.Preparing)); hidesWaits {
-		rolloutLasts += defaultPollInterval
+		rolloutLasts += kafka.DefaultPollInterval
 	}
 	for i := range all {
 		f := &all[i]
@@ -39,10 +40,10 @@ func (c *classifier) noteHangs(all []Fault) {
 		case c.outlastedSession(f, all):
 			f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Hung, nil, false, waited
 			f.conclude("Other sessions expired after a shorter wait, so it was probably hung or busy before it stopped.", FaultSlow, FaultRestart)
-		case f.Kinds[0] == FaultRestart && f.blocked > 2*defaultSession && c.replacedLate(f):
+		case f.Kinds[0] == FaultRestart && f.blocked > 2*kafka.DefaultSession && c.replacedLate(f):
 			f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Hung, nil, false, waited
 			f.conclude("Unless its session timeout is that long, it was hung or busy before it stopped.", FaultSlow, FaultRestart)
-		case undecided && (othersLeft || f.blocked > defaultSession+slowJoin):
+		case undecided && (othersLeft || f.blocked > kafka.DefaultSession+slowJoin):
 			f.Also = append([]FaultKind{FaultSlow}, f.Also...)
 		}
 	}
@@ -60,5 +61,5 @@ func (c *classifier) outlastedSession(f *Fault, all []Fault) bool {
 // replacedLate reports whether a member's successor joined more than a default session after the wait began.
 func (c *classifier) replacedLate(f *Fault) bool {
 	joined, replaced := c.added[f.Successor]
-	return replaced && elapsed(f.At.Add(-f.blocked), c.clues[joined].at) > defaultSession
+	return replaced && elapsed(f.At.Add(-f.blocked), c.clues[joined].at) > kafka.DefaultSession
 }

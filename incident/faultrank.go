@@ -7,12 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
-)
-
-// Kafka's defaults stand in for the timeouts that a log does not show.
-const (
-	defaultSession      = 45 * time.Second
-	defaultPollInterval = 5 * time.Minute
+	"simulate/internal/kafka"
 )
 
 // GroupFaults merges faults with the same symptom and candidates, and ranks them by the consumption that they cost. Faults
@@ -48,11 +43,11 @@ func Harm(faults []Fault) float64 {
 		case SymptomFenced:
 			return math.Inf(1) // the consumer stays down until its configuration changes
 		case SymptomPollTimeout:
-			own = f.idle(defaultPollInterval)
+			own = f.idle(kafka.DefaultPollInterval)
 		case SymptomExpired, SymptomNotRejoined, SymptomRemoved:
-			own = f.idle(defaultSession)
+			own = f.idle(kafka.DefaultSession)
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
-				own = f.idle(defaultPollInterval)
+				own = f.idle(kafka.DefaultPollInterval)
 			}
 		case SymptomLateJoin:
 			if !f.Peer && !f.ordinaryWait() { // the late member's own fault has the cost

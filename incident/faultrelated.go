@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -52,7 +53,7 @@ func (c *classifier) noteSlowCallbacks(all []Fault) {
 	for i := range all {
 		f := &all[i]
 		undecided := f.Symptom == SymptomExpired && len(f.Kinds) > 1 && f.Detail == NoDetail
-		returnsSoon := f.Successor != "" && f.Until > f.At && elapsed(f.At, f.Until) < defaultSession
+		returnsSoon := f.Successor != "" && f.Until > f.At && elapsed(f.At, f.Until) < kafka.DefaultSession
 		if !undecided || !returnsSoon || f.blocked < slowJoin || !c.mayBeKafkaPython(f) {
 			continue
 		}
@@ -209,7 +210,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 				(f.Detail == NoDetail || f.Detail == DetailStays)
 			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
 			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
-			near := elapsed(f.At, o.from) < defaultSession && elapsed(o.to, f.At) < defaultSession // a slow write fails late
+			near := elapsed(f.At, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
 			switch {
 			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):
 				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)

@@ -58,6 +58,16 @@ func (c *classifier) noteRollouts(members int) {
 			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
 		}
 	}
+	// A restart that outlasts the session looks like a pause, but pauses do not take the members in turn.
+	for _, absences := range inSeries(c.faults, c.mayHaveRestartedSlowly) {
+		if len(absences) < max(3, members) || !isRollout(absences, restartWithin, 0) || !oneAtATime(absences) {
+			continue
+		}
+		for _, f := range absences {
+			f.Evidence = fmt.Sprintf("All %d members expired and returned one after another, once each.", len(absences))
+			f.conclude("This looks like a deployment whose consumers stop without LeaveGroup.", FaultRestart, FaultPause, FaultNetwork)
+		}
+	}
 	for _, restarts := range inSeries(c.faults, c.mayBeStaticRestart) {
 		if !isRollout(restarts, rolloutStep, 0) {
 			continue
@@ -79,6 +89,22 @@ func (c *classifier) noteRollouts(members int) {
 func (c *classifier) mayHaveStoppedSilently(f *Fault) bool {
 	exited := f.Kinds[0] == FaultCrash || f.Kinds[0] == FaultRestart
 	return f.Symptom == SymptomExpired && exited && c.logOf[f.Member] == nil && !c.static(f.Member)
+}
+
+// mayHaveRestartedSlowly reports whether a dynamic member returned after its expiry, and nothing shows that its process survived.
+func (c *classifier) mayHaveRestartedSlowly(f *Fault) bool {
+	undecided := slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork, FaultRestart})
+	return f.Symptom == SymptomExpired && undecided && c.logOf[f.Member] == nil && !c.static(f.Member)
+}
+
+// oneAtATime reports whether each member had returned before the next one was evicted.
+func oneAtATime(absences []*Fault) bool {
+	for i := 1; i < len(absences); i++ {
+		if absences[i].At < absences[i-1].Until {
+			return false
+		}
+	}
+	return true
 }
 
 // mayBeStaticRestart reports whether a static member returned with a new member ID, and no client log shows why.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -100,10 +101,10 @@ func newInstances(joined map[string]logs.Instant, f *Fault, before time.Duration
 // noteRenamed finds a deployment that replaced several classic static members by as many new instance IDs. The old members
 // stay until either timeout removes them, which can take a join phase and a sync phase.
 func noteRenamed(all []Fault, joined map[string]logs.Instant) []Fault {
-	longestStay := 2*defaultPollInterval + usualGroupSession
+	longestStay := 2*kafka.DefaultPollInterval + usualGroupSession
 	for i := range all {
 		if all[i].ranOut() { // each such join phase renews the sessions of the old members
-			longestStay += elapsed(all[i].At, all[i].Until) + defaultPollInterval
+			longestStay += elapsed(all[i].At, all[i].Until) + kafka.DefaultPollInterval
 		}
 	}
 	var retired []*Fault
@@ -189,7 +190,7 @@ func noteReplacedBefore(all []Fault) {
 		case f.Symptom == SymptomReplaced:
 			replaced[f.Client] = f.At
 		case f.Symptom != SymptomExpired, f.Successor != "", slices.Contains(f.Kinds, FaultSlow):
-		case before && elapsed(at, f.At) < 2*defaultPollInterval:
+		case before && elapsed(at, f.At) < 2*kafka.DefaultPollInterval:
 			f.Also = append(f.Also, FaultSlow)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
 )
 
 // noteRebalanceWork adds the rebalance's own work as a candidate for a member that fell silent in it and returned. A leader
@@ -47,7 +48,7 @@ func owedAssignment(f *Fault, rebalances []round) (owed bool) {
 		if r.Leader != "" {
 			leads = r.Leader == f.Member
 		}
-		waited := elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < defaultSession
+		waited := elapsed(r.Prepared, r.Until) >= slowJoin && elapsed(r.Until, f.At) < kafka.DefaultSession
 		// A join can end that wait early. The leader's session then still dates from the end of the join phase.
 		const roundSession = 15 * time.Second
 		neverSynced := (elapsed(r.Prepared, f.At)+simultaneous/2)%roundSession < simultaneous

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -91,7 +92,7 @@ func (f *fleet) followsDelayedRequest(e *logs.Event) bool {
 		return false
 	}
 	silentSinceReplaced := p.former == e.Member && !p.removed && p.replacedAt != 0 && elapsed(p.replacedAt, e.At) > 2*longWait
-	return silentSinceReplaced || p.delayedAt != 0 && e.At.Sub(p.delayedAt) <= defaultSession
+	return silentSinceReplaced || p.delayedAt != 0 && e.At.Sub(p.delayedAt) <= kafka.DefaultSession
 }
 
 // formerOwner returns the static instance whose former member ID a record names, or nil.

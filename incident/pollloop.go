@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/internal/rounded"
 )
 
@@ -29,7 +30,7 @@ func (o *overruns) add(at logs.Instant, pollInterval time.Duration) {
 	switch {
 	case at == logs.NoTime, s.count > 0 && gap < max(time.Second, pollInterval/2): // another line about the same timeout
 		return
-	case s.count == 0, gap > 2*cmp.Or(pollInterval, defaultPollInterval):
+	case s.count == 0, gap > 2*cmp.Or(pollInterval, kafka.DefaultPollInterval):
 		*s = overrunSeries{first: at}
 	case s.count > 1 && (gap > 2*s.period() || 2*gap < s.period()):
 		*s = overrunSeries{count: 1, first: s.last}

@@ -10,6 +10,8 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
+	"simulate/internal/kafka"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
@@ -20,10 +22,7 @@ import (
 // leastOverruns is how many missed deadlines suggest that every batch is long.
 const leastOverruns = 3
 
-const (
-	defaultPollInterval = 5 * time.Minute
-	usualRejoin         = 3 * time.Second // one default heartbeat interval
-)
+const usualRejoin = 3 * time.Second // one default heartbeat interval
 
 // withRepeats gives each poll timeout its own fault. In a client log without joins, the classifier reports only the first.
 func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incident.Fault) {
@@ -34,7 +33,7 @@ func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incid
 			continue
 		}
 		client := x.log.clients[i]
-		interval := cmp.Or(client.pollInterval, defaultPollInterval)
+		interval := cmp.Or(client.pollInterval, kafka.DefaultPollInterval)
 		var batch time.Duration
 		add := func() {
 			if batch > 0 {
@@ -60,16 +59,11 @@ func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incid
 	return all
 }
 
-// leftAtPollTimeout reports whether a poll timeout is the likeliest reason for a leave that gives none.
-func leftAtPollTimeout(f incident.Fault) bool {
-	return f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
-}
-
 // overruns returns how long members were busy from a join until they returned, each time that it cost their membership.
 func (d *draft) overruns() (all []time.Duration) {
 	for i := range d.story.faults {
 		f := &d.story.faults[i]
-		timedOut := f.Symptom < incident.SymptomUnusedID || leftAtPollTimeout(*f)
+		timedOut := f.Symptom < incident.SymptomUnusedID || diagnosis.LeftAtPollTimeout(*f)
 		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback
 		if busy := since(f.Since, f.Until); removed && busy > 0 {
 			all = append(all, busy)

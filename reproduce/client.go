@@ -7,6 +7,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
+	"simulate/internal/diagnosis"
 	"simulate/sim/consumers"
 	"simulate/sim/trace"
 )
@@ -53,7 +54,7 @@ func (s *story) library(p *process) setting {
 		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" && model != consumers.KafkaConnect {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
 		}
-		if l.direct && len(s.clients) == 0 && slices.ContainsFunc(s.faults, leftAtPollTimeout) { // kafka-go has no poll timeout
+		if l.direct && len(s.clients) == 0 && slices.ContainsFunc(s.faults, diagnosis.LeftAtPollTimeout) { // kafka-go has no poll timeout
 			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and seems to have a poll timeout"}
 		}
 		if l.direct && len(s.clients) == 0 {

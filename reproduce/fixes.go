@@ -189,8 +189,10 @@ func preferCooperative(fixes []Fix) {
 // misplaced reports whether a fix is for another fault than that of an outcome, so that it gains only by a side effect.
 func (f *Fix) misplaced(o Outcome) bool {
 	switch answer.FixID(f.ID) {
-	case answer.Static, answer.CloseOnExit, answer.LeaveOnClose: // they act only on a process that exits
+	case answer.Static, answer.LeaveOnClose: // they act only on a process that exits
 		return transient(o.Fault)
+	case answer.CloseOnExit: // a process that crashes has no chance to close
+		return transient(o.Fault) || o.Fault == incident.FaultCrash
 	case answer.LowerSession: // it evicts such a process sooner
 		return transient(o.Fault) && o.Effect == TradeOff
 	case answer.RaiseSession: // it only delays the removal of a process that is gone

@@ -93,12 +93,12 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	// No leave from a consumer group has a reason. A change of size explains the leaves, as does the rollout that ends a hang.
 	// If a slow member waited for the rebalance timeout instead of leaving, the others did not leave for a poll timeout either.
-	hung := slices.ContainsFunc(faults, func(f incident.Fault) bool {
+	blockedRebalance := slices.ContainsFunc(faults, func(f incident.Fault) bool {
 		return f.Detail == faultdetail.Hung || f.Symptom == incident.SymptomNotRejoined && f.Detail == incident.NoDetail
 	})
 	profile, named := consumers.FindProfile(o.Client)
 	staysWhenStalled := named && !profile.Has(maxPollInterval)
-	minorLeaves := g.UsedConsumerProtocol() || sizeChange.Evidence != "" || hung || staysWhenStalled
+	minorLeaves := g.UsedConsumerProtocol() || sizeChange.Evidence != "" || blockedRebalance || staysWhenStalled
 	all, err := hypotheses(x.ranked(faults, o.Assume), o.Assume, minorLeaves)
 	if err != nil {
 		return nil, err
@@ -304,7 +304,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 			r.Causes[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}
 		}
 	}
-	if len(s.story.faults) == 0 {
+	onlyUsualWaits := r.Routine && !slices.ContainsFunc(r.Causes, func(c Cause) bool { return len(c.Faults) > 0 }) &&
+		!slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
+	if len(s.story.faults) == 0 || onlyUsualWaits {
 		r.Causes = causeWithoutFault(g)
 	}
 	for _, f := range t.draft.fleets {

@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/kafka"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
@@ -169,12 +170,12 @@ func (s *story) longestJoin() (time.Duration, string) {
 		}
 	}
 	for i := range s.events {
-		began := s.before(i, logs.Preparing)
 		missed := func(f incident.Fault) bool { return diagnosis.AbsentAt(&f, s.events[i].At.Add(incident.BrokerLag)) }
-		if s.events[i].Kind != logs.Completing || !slices.ContainsFunc(s.faults, missed) || began < 0 {
+		if s.events[i].Kind != logs.Completing || !slices.ContainsFunc(s.faults, missed) {
 			continue
 		}
-		if took := roundUsual(s.at(i) - s.at(began)); took != newMemberTimeout {
+		began := s.before(i, logs.Preparing)
+		if took := roundUsual(s.at(i) - s.at(max(began, 0))); began >= 0 && took != kafka.NewMemberTimeout {
 			return took, "a join phase ended without a static member"
 		}
 	}

@@ -28,7 +28,8 @@ func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 		return s.at(last) + time.Millisecond
 	}
 	// It rejoined but did not sync: the answer to that begins a session.
-	stoppedOnPurpose := d.fate(l) == incident.FaultDeployment || slices.ContainsFunc(s.lives, d.hangs)
+	inRollout := d.fate(l) == incident.FaultRestart && l.fault.Detail == incident.DetailStays
+	stoppedOnPurpose := d.fate(l) == incident.FaultDeployment || inRollout || slices.ContainsFunc(s.lives, d.hangs)
 	switch prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l); {
 	case joined >= prepared-1:
 		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)

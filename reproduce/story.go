@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -407,17 +408,13 @@ func (s *story) lostAt(l, next *life) int {
 	return loaded
 }
 
-// newMemberTimeout is how long a member may be parked in its first join phase. Kafka:
-// GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
-const newMemberTimeout = 5 * time.Minute
-
 // neverJoined reports whether a life ended because its first join phase took too long.
 func (s *story) neverJoined(l *life) bool {
 	if l.end != expired || l.pending || s.endsInConsumerGroup(l) {
 		return false
 	}
 	joined := s.joinedAt(l)
-	return (s.at(l.until)-s.at(joined)-newMemberTimeout).Abs() < onGrid && !slices.ContainsFunc(s.events[joined:l.until], func(e logs.Event) bool {
+	return (s.at(l.until)-s.at(joined)-kafka.NewMemberTimeout).Abs() < onGrid && !slices.ContainsFunc(s.events[joined:l.until], func(e logs.Event) bool {
 		return e.Kind == logs.Completing
 	})
 }

@@ -229,7 +229,10 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	f := remedy.Fleets(of, s.group())[0]
 	c, x := &f.Plan.Config, s.exposure(of)
 	shortest, _ := s.sessionBounds()
-	if x.Session.Transient && x.Session.Failure { // without a pause, a short timeout would show no cost
+	if !x.Session.Transient && x.Session.OutlastsJoinPhase {
+		shortest = max(shortest, answer.HangingPause)
+	}
+	if x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase) { // without a pause, a short timeout would show no cost
 		add(k.session, durations(roundBetween(max(shortest, x.Pause+time.Second, of.SafetyFloor().Drop+time.Second), c.SessionTimeout-1))...)
 	}
 	if covering := s.sessionForRestarts(of); f.Static && covering > c.SessionTimeout {
@@ -266,6 +269,7 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 		x := s.expose(of, f, remedy.Usual)
 		all.Session.Transient, all.Session.Failure = all.Session.Transient || x.Session.Transient, all.Session.Failure || x.Session.Failure
 		all.Poll.Transient, all.Poll.Failure = all.Poll.Transient || x.Poll.Transient, all.Poll.Failure || x.Poll.Failure
+		all.Session.OutlastsJoinPhase = all.Session.OutlastsJoinPhase || x.Session.OutlastsJoinPhase
 		all.Pause, all.Batch = max(all.Pause, x.Pause), max(all.Batch, x.Batch)
 		all.Restart, all.Repeated = max(all.Restart, x.Restart), max(all.Repeated, x.Repeated)
 	}
@@ -340,6 +344,9 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	} else {
 		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
 			longest = min(longest, f.Plan.Config.MaxPollInterval)
+		}
+		if s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase && !x.Session.OutlastsJoinPhase {
+			longest = f.Plan.Config.SessionTimeout // a longer one may block rebalances again
 		}
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}

@@ -199,6 +199,8 @@ func (s *Search) timeouts(t remedy.Timer, heartbeat, lowest time.Duration) []tim
 	case len(s.Goal.SubjectTo) > 0: // a constraint can force either direction
 		highest = max(highest, answer.Covering(t.Longest(), heartbeat))
 	case t.Undecided() == "":
+	case t.Failure && t.OutlastsJoinPhase:
+		lowest = answer.HangingPause
 	case required > t.Tolerates:
 		return []time.Duration{answer.RoundUp(required + heartbeat)}
 	default:

@@ -197,3 +197,46 @@ func TestAPinnedMemberIDIsNotDrawnAgain(t *testing.T) {
 		t.Errorf("app-2 has pinned %s, but the members are %s and %s", drawn, first, second)
 	}
 }
+
+// The group's size swings in a loop of poll timeouts too, and these clients give no reason when they leave.
+func TestALoopOfPollTimeoutsIsNoAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"kafka-python-2.0", "kafka-python"}) {
+		saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"2/s\", backlog = 40000 }]",
+			fleetOf(client, 1, "0s", false)+"\nprocessing = \"400s\"\nconfig.auto.offset.reset = \"earliest\"",
+			lateFleet(fleetOf(client, 3, "0s", false)+"\nprocessing = \"400s\"\nconfig.auto.offset.reset = \"earliest\"", "5s"))
+		page := screenOf(t, "reproduce", "server.log", "--budget", "24", "-o", t.TempDir()+"/incident.toml")
+		if strings.Contains(page, "autoscaler") || !strings.Contains(page, "slow processing or deployment in app") {
+			t.Errorf("%s: %s", client, page)
+		}
+	}
+}
+
+// A static member that retries its join is refused by its own ID. That ends its process, and the restarts are refused too.
+func TestRefusalsAfterASlowWriteAreNoCrash(t *testing.T) {
+	for _, seed := range []uint64{38000041, 38000102} {
+		if c := checkAnswers(t, seed, nil); c.breaches != nil || c.analysis[0].Verdict != "broker-error" {
+			t.Errorf("seed %d (%s): %s, %v", seed, c.describe(), c.analysis[0].Verdict, c.breaches)
+		}
+	}
+}
+
+func TestAScaleUpWithSlowHeartbeatsIsAScaleUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("sarama", 4, "1s", false)+"\nconfig.session.timeout.ms = 20000\nconfig.heartbeat.interval.ms = 6000",
+		eventAt("15m", "scale", `who = "app"`, "to = 8")+eventAt("27m", "scale", `who = "app"`, "to = 12"))
+	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, "Cause This looks like a scale-up") {
+		t.Error(page)
+	}
+}
+
+func TestAStandstillComesBeforeAnEvictionWithinIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"30/s\" }]",
+		fleetOf("kafka-go", 4, "0s", false)+"\nper-record = \"5ms\"\nconfig.CommitInterval = \"1s\"",
+		eventAt("12m", "slow-append", `append = "8s"`, `for = "6m"`)+eventAt("13m", "restart", `who = "app-2"`, `down = "8s"`))
+	want := regexp.MustCompile(`^FREQUENT REBALANCES: app had \d+ rebalances and consumed nothing for [56]m.* 1 healthy eviction;`)
+	if page := screenOf(t, "run", "app.toml", "--no-verify"); !want.MatchString(page) {
+		t.Error(page)
+	}
+}

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,11 +37,7 @@ func TestLogsListWhyAStaticMemberBlocksRebalances(t *testing.T) {
 		if a.incidents != 1 || !strings.Contains(strings.ToLower(a.screen), title) {
 			t.Errorf("analyze omits %s, or splits the incident:%s\n%s\n%s", title, config, event, a.screen)
 		}
-		var repro reproduceAnswer
-		text, _ := simulate("reproduce", "server.log", "--format", "json", "--budget", "24", "-o", t.TempDir()+"/incident.toml")
-		if err := json.Unmarshal([]byte(text), &repro); err != nil {
-			t.Fatal(err)
-		}
+		repro, _ := reproduced(t, "--budget", "24")
 		if repro.Verdict != "reproduced" || !slices.Contains(repro.Causes[0].Faults, fault[0]) {
 			t.Errorf("reproduce is %s with %v:%s\n%s", repro.Verdict, repro.Causes, config, event)
 		}
@@ -59,6 +53,7 @@ func TestEveryCommandShortensTheSessionOfADeadStaticMember(t *testing.T) {
 		"run app.toml":                   {"A) session.timeout.ms=2m", "Try A", "5 healthy evictions"},
 		"analyze server.log":             {"It may be dead", "Keep session.timeout.ms below", "5 healthy evictions", "a waiting new member 5 times"},
 		"reproduce server.log -o r.toml": {"REPRODUCED: crash", "A) session.timeout.ms=2m"},
+		"tune app.toml -q":               {"RECOMMENDED", "no more healthy evictions", "session.timeout.ms=120000", "2m 20s to 2m"},
 	} {
 		page := screenOf(t, strings.Fields(command)...)
 		for _, want := range wants {
@@ -100,12 +95,9 @@ func TestAWaitBelongsToTheStaticMemberThatMissedIt(t *testing.T) {
 		},
 	} {
 		saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12 }]", c.fleet, c.events)
-		log, err := os.ReadFile("server.log")
-		if err != nil {
-			t.Fatal(err)
-		}
-		lines := regexp.MustCompile(`(?m)^.*(`+c.filter+`).*\n`).FindAllString(string(log), -1)
-		save(t, "server.log", strings.Join(lines, ""))
+		editLog(t, func(log string) string {
+			return strings.Join(regexp.MustCompile(`(?m)^.*(`+c.filter+`).*\n`).FindAllString(log, -1), "")
+		})
 		if page := screenOf(t, "analyze", "server.log"); !strings.Contains(page, c.want) || strings.Contains(page, c.not) {
 			t.Errorf("%s: %s", c.name, page)
 		}

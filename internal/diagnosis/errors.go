@@ -121,6 +121,8 @@ func (d *diagnoser) duplicateInstance() findings {
 		return nil
 	case c == nil:
 		return found(finding.Fenced, summary, d.fromFault(f, false))
+	case d.Reconciliation.OwnerExpired && d.worst(func(f *incident.Fault) bool { return f.Detail == incident.DetailWrites }) != nil:
+		return nil // the refusals follow from a write that was slow
 	case d.UsedConsumerProtocol():
 		return found(finding.Fenced, "refused a static member whose instance ID was in use", d.instanceInUse(c))
 	case c.Possible:

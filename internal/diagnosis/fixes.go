@@ -22,7 +22,7 @@ type Work struct {
 
 // SlowWork has the details under which slow processing need not be a long batch.
 var SlowWork = map[incident.FaultDetail]Work{
-	faultdetail.Hung:      {"exit code 137 at shutdown; a thread dump", answer.RemoveStall},
+	faultdetail.Hung:      {"exit code 137; a batch or a callback in a thread dump", answer.RemoveStall},
 	faultdetail.Assigning: {"a thread dump of the leader shows its assignor", answer.FastAssignor},
 	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
 

@@ -66,7 +66,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 	all = foldRepeats(all)
 	for i := range all {
 		slices.Sort(all[i].Starts)
-		all[i].Pattern = pattern(all[i].Starts)
+		all[i].Pattern, _ = pattern(all[i].Starts)
 		noteScatteredRestarts(&all[i], g)
 	}
 	slices.SortStableFunc(all, byHarm)
@@ -110,9 +110,10 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 }
 
 // pattern returns the interval of times that follow a schedule, or "". A few may be skipped, such as weekends.
-func pattern(starts []logs.Instant) string {
+// exact says that the times are regular enough for a scheduler.
+func pattern(starts []logs.Instant) (text string, exact bool) {
 	if len(starts) < 3 {
-		return ""
+		return "", false
 	}
 	var gaps []time.Duration
 	for i := 1; i < len(starts); i++ {
@@ -122,20 +123,17 @@ func pattern(starts []logs.Instant) string {
 	usual := gaps[(len(gaps)-1)/2]
 	tolerance := min(usual/10, 30*time.Minute)
 	regular := slices.DeleteFunc(slices.Clone(gaps), func(d time.Duration) bool { return (d - usual).Abs() > tolerance })
-	switch {
+	switch every := "every " + rounded.Duration(usual.Round(time.Minute)); {
 	case 3*len(regular) < 2*len(gaps):
-		return ""
+		return "", false
 	case (usual - 24*time.Hour).Abs() <= tolerance:
-		return finding.Daily
+		return finding.Daily, true
+	case regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50):
+		return "about " + every, false
+	default:
+		return every, true
 	}
-	if regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50) { // no schedule varies that much
-		return about + "every " + rounded.Duration(usual.Round(time.Minute))
-	}
-	return "every " + rounded.Duration(usual.Round(time.Minute))
 }
-
-// about marks a pattern that is too irregular for a schedule.
-const about = "about "
 
 // incidents splits the findings of one episode by their cause. last says that the log ends with the episode.
 func (d *diagnoser) incidents(last bool) []finding.Incident {

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident"
@@ -35,8 +34,9 @@ func runsOnSchedule(g *incident.Group) bool {
 			starts = append(starts, s.Until)
 		}
 	}
-	exact := func(times []logs.Instant) bool { p := pattern(times); return p != "" && !strings.HasPrefix(p, about) }
-	return !g.ClientView && (exact(starts) || exact(exits))
+	_, startsOnTime := pattern(starts)
+	_, exitsOnTime := pattern(exits)
+	return !g.ClientView && (startsOnTime || exitsOnTime)
 }
 
 // noteScheduledExit explains an incident of a scheduled job that is only the end of a run. No consumer waits for that.

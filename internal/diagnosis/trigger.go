@@ -103,6 +103,9 @@ func swings(g *incident.Group) string {
 	if len(all) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
 		return ""
 	}
+	if mostlyTimeOut(g) {
+		return ""
+	}
 	cycles := cyclesOf(sizes, leastStep)
 	if cycles < leastCycles {
 		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
@@ -111,6 +114,25 @@ func swings(g *incident.Group) string {
 	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
 		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+}
+
+// mostlyTimeOut reports whether most leaves have the timing of a poll timeout. Under an autoscaler, only a few have it by chance.
+func mostlyTimeOut(g *incident.Group) bool {
+	var leaves, timed int
+	for _, f := range g.Faults {
+		if f.Symptom == incident.SymptomLeft {
+			leaves++
+		}
+		if LeftAtPollTimeout(f) {
+			timed++
+		}
+	}
+	return 4*timed > 3*leaves
+}
+
+// LeftAtPollTimeout reports whether a poll timeout is the likeliest reason for a leave that gives none.
+func LeftAtPollTimeout(f incident.Fault) bool {
+	return f.Symptom == incident.SymptomLeft && f.Kinds[0] == incident.FaultSlow
 }
 
 // cyclesOf counts how often a size rises by at least a step, and falls by as much.

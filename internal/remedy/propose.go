@@ -277,38 +277,47 @@ func (z *sizer) dynamic() Proposal {
 
 func (z *sizer) closeOnExit() Proposal {
 	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill or a hang, so check the exit code first.", size: 1}
-	if !z.Returned || z.Static { // a process that is killed for good cannot close, and a static one stays a member
-		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true}
+	p.changes = z.exitGracefully(false)
+	// A process that is killed for good cannot close, and a static one stays a member.
+	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static {
+		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true, changes: z.exitGracefully(true)}
 		if LeaveKey(z.fleet) != "" {
 			p.Title = "with a shutdown that leaves the group instead of the crash"
 		}
 	}
-	p.changes = func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
-		graceful := eachEvent(func(e *scenario.Event) (key, value string) {
+	return p
+}
+
+// exitGracefully makes the exits graceful that have a successor, or all of them.
+func (z *sizer) exitGracefully(all bool) changer {
+	return func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+		changes := eachEvent(func(e *scenario.Event) (key, value string) {
 			switch {
-			case e.Do == scenario.Kill && z.fleet.Pod == nil && (p.Removal || startsAgain(s, e) || isReplaced(s, e)): // a stop would remove a pod
+			case e.Do == scenario.Kill && z.fleet.Pod == nil && (all || startsAgain(s, fleets, e)): // a stop would remove a pod
 				return "do", string(scenario.Stop)
 			case (e.Do == scenario.Restart || e.Do == scenario.RollingRestart) && !e.Graceful:
 				return "graceful", "true"
 			}
 			return "", ""
-		})
-		if graceful(s, fleets) == nil {
+		})(s, fleets)
+		if changes == nil {
 			return nil
 		}
-		return both(graceful, eachFleet(leaveOnClose))(s, fleets)
+		return append(changes, eachFleet(leaveOnClose)(s, fleets)...)
 	}
-	return p
 }
 
-// startsAgain reports whether a later event may start a process that an event has ended.
-func startsAgain(s *scenario.Scenario, ended *scenario.Event) bool {
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return e.Do == scenario.Start && e.At >= ended.At && slices.ContainsFunc(e.Who, func(started scenario.Selector) bool {
-			return slices.ContainsFunc(ended.Who, func(who scenario.Selector) bool {
-				return who == started || who.Kind != scenario.ByMember || started.Kind != scenario.ByMember
-			})
+// startsAgain reports whether the process that an event ends has a successor in the group: a later event may start it again,
+// or another process starts at about that time, as in a deployment.
+func startsAgain(s *scenario.Scenario, fleets []*scenario.Fleet, ended *scenario.Event) bool {
+	maySelectIt := func(started scenario.Selector) bool {
+		return slices.ContainsFunc(ended.Who, func(who scenario.Selector) bool {
+			return who == started || who.Kind != scenario.ByMember || started.Kind != scenario.ByMember
 		})
+	}
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		startsMember := e.Do == scenario.Start && slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return Affects(&e, f) })
+		return startsMember && ((e.At-ended.At).Abs() <= time.Minute || e.At >= ended.At && slices.ContainsFunc(e.Who, maySelectIt))
 	})
 }
 
@@ -456,10 +465,3 @@ func roundDown(most time.Duration) time.Duration {
 
 // Span writes a duration as the value of a change.
 func Span(d time.Duration) string { return strings.Trim(scenario.Span(d), `"`) }
-
-// isReplaced reports whether another process starts at about the time at which an event ends one, as in a deployment.
-func isReplaced(s *scenario.Scenario, ended *scenario.Event) bool {
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return e.Do == scenario.Start && (e.At-ended.At).Abs() <= time.Minute
-	})
-}

@@ -44,13 +44,14 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession {
 			floor = max(floor, answer.DefaultSession)
 		}
-		if z.sessionOutlastsJoinPhase() {
+		blocksRebalances := z.Blocking && z.Session.OutlastsJoinPhase
+		if blocksRebalances {
 			floor = max(floor, answer.HangingPause)
 		}
 		d := answer.RoundUp(max(floor, z.Session.Required(answer.Margin)+heartbeat))
 		p := z.session(d)
 		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer. Measure your pauses first."
-		if z.sessionOutlastsJoinPhase() { // a pause that long should fail over, so there is nothing to measure
+		if blocksRebalances { // a pause that long should fail over, so there is nothing to measure
 			p.Cost = "A restart or a pause of over " + Span(d-heartbeat) + " then evicts the member."
 		} else if !z.Session.Transient {
 			p.Undecided = "The scenario has no pause, so it cannot show what this costs. Measure your pauses first."
@@ -73,15 +74,6 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
 	}
 	return when(d < z.Poll.Value, p)
-}
-
-// sessionOutlastsJoinPhase reports whether a rebalance waited for a static member that no join phase can remove. The end of
-// each one renews its session.
-func (z *sizer) sessionOutlastsJoinPhase() bool {
-	const newMemberTimeout = 5 * time.Minute
-	longestPhase := min(z.Poll.Value, newMemberTimeout)
-	classicStatic := z.Static && !z.fleet.Plan.Config.ConsumerProtocol
-	return classicStatic && z.Blocking && z.Session.Value > longestPhase && longestPhase > answer.HangingPause
 }
 
 // longerSession proposes the session timeout that outlasts a silence.

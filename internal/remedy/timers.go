@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/kafka"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -37,6 +38,10 @@ type Timer struct {
 	Tolerates time.Duration // the longest fault that cannot make it expire
 	Transient bool          // the scenario has faults that it should outlast
 	Failure   bool          // the scenario has failures that it should detect
+
+	// No join phase can remove a dead static member with this session timeout, because the end of each one renews its
+	// session. The timeout can fall to answer.HangingPause without a measurement: a longer pause should fail over anyway.
+	OutlastsJoinPhase bool
 
 	faults   []time.Duration // the lengths of the transient faults
 	raisable time.Duration   // raising the timeout is a reasonable fix for faults up to this length
@@ -131,6 +136,8 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 		Poll:    Timer{Key: profile.RebalanceTimeoutKey(), Value: rebalance, raisable: max(raisableStall, batch)},
 	}
 	x.Session.Tolerates = max(0, c.SessionTimeout-c.HeartbeatInterval)
+	longestPhase := min(rebalance, kafka.NewMemberTimeout)
+	x.Session.OutlastsJoinPhase = f.Static && !c.ConsumerProtocol && c.SessionTimeout > longestPhase && longestPhase > answer.HangingPause
 	if c.MaxPollInterval > 0 {
 		rebalance = min(rebalance, c.MaxPollInterval)
 	}

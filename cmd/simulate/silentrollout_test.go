@@ -1,0 +1,112 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const halfHour = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 24 }]"
+
+// editLog rewrites the log of saveLog.
+func editLog(t *testing.T, edit func(string) string) {
+	t.Helper()
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", edit(string(log)))
+}
+
+// withPodNames gives each member its own client ID, as the pods of a Deployment have.
+func withPodNames(log string) string {
+	return regexp.MustCompile(`app-\d+-([0-9a-f]{4})([0-9a-f]{4}-)`).ReplaceAllString(log, "pod$1-$1$2")
+}
+
+func killsInTurn(down, gap int) string {
+	return eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", fmt.Sprintf("down = \"%ds\"\ngap = \"%ds\"", down, gap))
+}
+
+func reproduced(t *testing.T, args ...string) (answer reproduceAnswer, scenario string) {
+	t.Helper()
+	file := t.TempDir() + "/incident.toml"
+	text, _ := simulate(append([]string{"reproduce", "server.log", "--format", "json", "-o", file}, args...)...)
+	if err := json.Unmarshal([]byte(text), &answer); err != nil {
+		t.Fatal(err)
+	}
+	written, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer, string(written)
+}
+
+// The fix must not depend on whether a client ID links each new process to an old one.
+func TestARolloutWithoutLeaveGroupNeedsConsumersThatClose(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](3, 18) {
+		r := rand.New(rand.NewPCG(seed, 36))
+		fleet := fleetOf([]string{"sarama", "java", "librdkafka", "franz-go", "kafkajs"}[r.IntN(5)], 4+r.IntN(5), "0s", false) +
+			fmt.Sprintf("\nconfig.session.timeout.ms = \"%ds\"", 30+15*r.IntN(2))
+		event := killsInTurn(2+r.IntN(12), 15+r.IntN(45))
+		saveLog(t, halfHour, fleet, event)
+		editLog(t, []func(string) string{withPodNames, strings.Clone, func(log string) string { return withSharedClientID(log, "billing") }}[seed%3])
+
+		answer, scenario := reproduced(t)
+		if len(answer.Fixes) == 0 || answer.Fixes[0].ID != "close-on-exit" || strings.Contains(scenario, "slow-assign") {
+			t.Errorf("seed %d: the fixes are %v for\n%s\n%s\n%s", seed, answer.Fixes, fleet, event, scenario)
+		}
+	}
+}
+
+func TestMembersThatExpireInTurnSuggestARollout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	pause := func(at string, member int) string {
+		return eventAt(at, "pause", fmt.Sprintf(`who = "app-%d"`, member), `for = "14s"`)
+	}
+	for events, likeliest := range map[string]string{
+		killsInTurn(14, 40): "restart",
+		pause("10m", 1) + pause("11m", 2) + pause("12m", 3):                   "pause",
+		pause("10m", 1) + pause("11m", 2) + pause("12m", 1) + pause("13m", 3): "pause",
+		pause("10m", 1) + pause("10m", 2) + pause("12m", 3) + pause("13m", 4): "network",
+	} {
+		saveLog(t, halfHour, fleetOf("sarama", 4, "0s", false), events)
+		a := answerTo(t, "server.log")
+		if len(a.Candidates) < 3 || !strings.HasPrefix(a.Candidates[0].Cause, likeliest) {
+			t.Errorf("%s\nwant %s first: %s", events, likeliest, a.screen)
+		}
+	}
+}
+
+// Another group's start is no replacement, so that crash has no fix but its removal.
+func TestOnlyAStartInTheGroupReplacesAKilledProcess(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for group, advised := range map[string]bool{"app": true, "other": false} {
+		spare := fmt.Sprintf("[[fleet]]\nname = \"spare\"\ngroup = %q\ntopics = [\"t\"]\ncount = 2\n", group)
+		saveLog(t, halfHour, fleetOf("java", 4, "0s", false), spare+eventAt("5m", "stop", `who = "spare-1"`)+
+			eventAt("10m", "kill", `who = "app-2"`)+eventAt("10m5s", "start", `who = "spare-1"`))
+		if page := screenOf(t, "run", "app.toml"); strings.Contains(page, ") close the consumer on exit") != advised {
+			t.Errorf("with a start in %s: %s", group, page)
+		}
+	}
+}
+
+func TestClosingIsNoFixForACrash(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("franz-go", 5, "0s", false)+withKIP848, eventAt("10m", "pause", `who = "app-2"`, `for = "58s"`))
+	page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	closing := regexp.MustCompile(`([A-D])\) close on exit, unless killed`).FindStringSubmatch(page)
+	if closing == nil || regexp.MustCompile(`OOMKilled\. If so, [^.]*`+closing[1]+`\.`).MatchString(page) {
+		t.Error(page)
+	}
+	// The new member is the old process if that survived, so a longer session timeout spares it.
+	if !regexp.MustCompile(`longer session timeout( [\d.]+/0/2){2} [\d.]+/0/1 `).MatchString(page) {
+		t.Error(page)
+	}
+}
