@@ -96,6 +96,7 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 			l.prolong(current, append(l.stuckOn(from), blockers...))
 		}
 		shares := l.shareOut(downtime(from, to), to.Sub(from), active, blockers, current, l.triggerAt(from), end)
+		chargeRejectedJoins(shares, active, from)
 		for _, s := range shares {
 			f := l.fault(s.of)
 			s.of.Downtime, f.Downtime = s.of.Downtime+s.downtime, f.Downtime+s.downtime
@@ -113,8 +114,12 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 // cuts returns the times at which a span, a wait, a rebalance or an outage begins or ends, in order.
 func (l *ledger) cuts(outages []metrics.Outage, end clock.Time) []clock.Time {
 	cuts := []clock.Time{0, end}
+	rejectsWrites := slices.ContainsFunc(l.shared, func(o *Occurrence) bool { return o.Rejects })
 	for _, s := range l.spans {
 		cuts = append(cuts, min(s.since, end), min(s.until, end))
+		if rejectsWrites && s.of.Returned { // see chargeRejectedJoins
+			cuts = append(cuts, min(s.of.Until, end))
+		}
 	}
 	for _, w := range l.waits {
 		cuts = append(cuts, w.Since, w.Until)
@@ -151,6 +156,17 @@ func (l *ledger) blockers(at clock.Time, active []*span, r *metrics.Rebalance) (
 		return l.stuckOn(at)
 	}
 	return list
+}
+
+// chargeRejectedJoins moves the shares of processes that have started again to a fault that rejects writes. Without it, they
+// would have joined.
+func chargeRejectedJoins(shares []share, active []*span, at clock.Time) {
+	writes := slices.IndexFunc(active, func(s *span) bool { return s.of.Rejects })
+	for i, s := range shares {
+		if writes >= 0 && s.of.Kind.Planned() && s.of.Returned && s.of.Until <= at {
+			shares[i].of = active[writes].of
+		}
+	}
 }
 
 // stuckOn returns the occurrence that the group is stuck on at a time, if there is one.
