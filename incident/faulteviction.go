@@ -140,7 +140,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	default:
 		f.conclude(back, FaultPause, FaultNetwork, FaultRestart)
 	}
-	if f.Successor != "" && !c.reasoned && c.static(f.Member) && !slices.Contains(f.Kinds, FaultSlow) && f.Until > f.At {
+	if f.Successor != "" && reason == "" && c.static(f.Member) && !slices.Contains(f.Kinds, FaultSlow) && f.Until > f.At {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -198,7 +199,21 @@ func (t *trial) survives(best *trial) bool {
 	if t == nil || t.draft.choices.kind == incident.FaultDeployment && t.score.waits > best.score.waits {
 		return false
 	}
+	if t != best && t.draft.needsTinyTimeout() {
+		return false
+	}
 	return t.score.removals <= best.score.removals && t.score.miscount <= best.score.miscount+2+t.rebalances.Logged/5
+}
+
+// needsTinyTimeout reports whether a draft assumes a timeout below the shortest session timeout that brokers allow by default.
+// Any leave has the timing of such a timeout.
+func (d *draft) needsTinyTimeout() bool {
+	const shortestAllowed = 6 * time.Second
+	return slices.ContainsFunc(d.fleets, func(f *fleet) bool {
+		return slices.ContainsFunc(f.settings, func(s setting) bool {
+			return (s.key == sessionTimeout || s.key == maxPollInterval) && s.origin == assumed && s.duration() < shortestAllowed
+		})
+	})
 }
 
 func (t *trial) verdict() Verdict {

@@ -218,9 +218,9 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	if f == nil {
 		return false
 	}
-	delaysTasks := f.Fixes[len(f.Fixes)-1].ID == answer.LowerTasksDelay &&
-		slices.ContainsFunc(r.Settings, func(s Inferred) bool { return s.Key == "client" && s.Value == "connect" })
-	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced || delaysTasks ||
+	delaysTasks := f.Fixes[len(f.Fixes)-1].ID == answer.LowerTasksDelay
+	ofWorkers := slices.ContainsFunc(r.Settings, func(s Inferred) bool { return s.Key == "client" && s.Value == "connect" })
+	simulated := f.Verdict == finding.Unreachable || f.Verdict == finding.Fenced || delaysTasks && ofWorkers ||
 		f.Verdict == finding.BrokerError && g.ByReason[trace.AppendFailed] > 0
 	r.Blocker = &Blocker{Summary: f.Summary, Cause: f.Cause, Fix: f.Fixes[0].Change + ".", Simulated: simulated}
 	switch {
@@ -233,7 +233,7 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 		r.Verdict = PartlyReproduced
 	}
 	waitsForWrites := len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
-	return simulated || waitsForWrites
+	return simulated || waitsForWrites || delaysTasks
 }
 
 // extend lets the scenario run past the log, so that longer timeouts expire within it. If that adds rebalances which

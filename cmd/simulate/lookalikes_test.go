@@ -240,3 +240,51 @@ func TestAStandstillComesBeforeAnEvictionWithinIt(t *testing.T) {
 		t.Error(page)
 	}
 }
+
+// The tasks' own group shows only evictions, which are the smaller part of their outage.
+func TestTheTasksOfALostWorkerWaitForTheRebalanceDelay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, event := range testenv.Sample([]string{
+		eventAt("10m", "restart", `who = "app-3"`, "graceful = false", `down = "40s"`), eventAt("10m", "kill", `who = "app-2"`),
+	}) {
+		saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 15 }, { name = \"orders\", partitions = 30 }]",
+			fleetOf("connect", 3, "0s", false), "[[fleet]]\nname = \"sink\"\ntasks-of = \"t\"\ntopics = [\"orders\"]\n"+event)
+		for _, command := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "-o", t.TempDir() + "/incident.toml"}} {
+			page := screenOf(t, command...)
+			if !strings.Contains(page, "Fix Lower scheduled.rebalance.max.delay.ms") || strings.Contains(page, "longer session timeout") {
+				t.Errorf("%s%s", event, page)
+			}
+		}
+	}
+}
+
+func TestARestartDuringFailingWritesIsNoSlowRestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"librdkafka", "java", "streams", "franz-go"}) {
+		saveLog(t, halfHour, fleetOf(client, 3, "2s", true),
+			eventAt("14m30s", "slow-append", `append = "8s"`, `for = "4m"`)+eventAt("15m", "restart", `who = "app-2"`, `down = "5s"`))
+		if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.Contains(page, "Fix Fix the brokers") {
+			t.Errorf("%s: %s", client, page)
+		}
+	}
+}
+
+// A join within a rebalance logs no reason, so it cannot show that the member had kept polling.
+func TestAStaticMemberWithoutAJoinReasonMayHaveStalled(t *testing.T) {
+	if c := checkAnswers(t, 39100156, nil); c.breaches != nil {
+		t.Errorf("%s: %v", c.describe(), c.breaches)
+	}
+}
+
+func TestNoHypothesisNeedsATinyTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(3, 8) {
+		head := fmt.Sprintf("seed = %d\nduration = \"30m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"200/s\" }]", seed+1)
+		saveLog(t, head, fleetOf("librdkafka", 8, "6s", false)+"\nper-record = \"4ms\"",
+			rolloutOf("deployment")+"config.partition.assignment.strategy = \"cooperative-sticky\"\n")
+		page := screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/incident.toml")
+		if regexp.MustCompile(`(session.timeout|poll.interval).ms=[1-5]s`).MatchString(page) {
+			t.Errorf("seed %d: %s", seed+1, page)
+		}
+	}
+}

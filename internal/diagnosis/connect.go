@@ -11,12 +11,23 @@ import (
 	"simulate/sim/trace"
 )
 
-const unassignedTasks = "unassigned Connect tasks"
+const (
+	unassignedTasks = "unassigned Connect tasks"
+	tasksDelay      = 5 * time.Minute // the default of scheduled.rebalance.max.delay.ms
 
-// delayedTasks finds a Connect worker that rejoined one scheduled.rebalance.max.delay.ms after another had left. A worker
+	// tasksHarm ranks that delay above the evictions that the same worker causes in the groups of its tasks. Logs do not show
+	// how many tasks a worker runs.
+	tasksHarm = 10 * tasksDelay
+)
+
+func (d *diagnoser) tasksOfStoppedWorker() findings { return d.delayedTasks(d.leaves) }
+
+func (d *diagnoser) tasksOfEvictedWorker() findings { return d.delayedTasks(d.faultsThat(removal)) }
+
+// delayedTasks finds a Connect worker that rejoined one scheduled.rebalance.max.delay.ms after another was gone. A worker
 // gives the same reason for a changed connector, so only the default delay can be recognised.
-func (d *diagnoser) delayedTasks() findings {
-	const requested, defaultDelay, tolerance = "connect worker requested rejoin", 5 * time.Minute, 15 * time.Second
+func (d *diagnoser) delayedTasks(exits []incident.Fault) findings {
+	const requested, tolerance = "connect worker requested rejoin", 15 * time.Second
 	var left *incident.Fault
 	var wait time.Duration
 	count := 0
@@ -25,7 +36,7 @@ func (d *diagnoser) delayedTasks() findings {
 		if r.ClientReason != requested && r.ClientReason != trace.ScheduledRebalance {
 			continue
 		}
-		f := first(d.leaves, func(f *incident.Fault) bool { return (r.At.Sub(f.At) - defaultDelay).Abs() < tolerance })
+		f := first(exits, func(f *incident.Fault) bool { return (r.At.Sub(f.At) - tasksDelay).Abs() < tolerance })
 		if f == nil {
 			continue
 		}
@@ -36,15 +47,21 @@ func (d *diagnoser) delayedTasks() findings {
 	if left == nil {
 		return nil
 	}
+	how := "left"
+	if removal(left) {
+		how = "was evicted (a crash, a pause or network loss)"
+	}
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: unassignedTasks, Lines: left.Lines, Fixes: d.client.fixes(answer.LowerTasksDelay),
-		Cause: "A Connect worker left, and " + rounded.Duration(wait) + " later another asked to rebalance. Connect waits for " +
+		Cause: "A Connect worker " + how + ", and " + rounded.Duration(wait) + " later another asked to rebalance. Connect waits for " +
 			"scheduled.rebalance.max.delay.ms (5m by default) before it assigns the tasks, even if the worker returns sooner.",
 	}
 	if count > 1 {
 		e.Cause += " This happened " + metrics.Times(count) + "."
 	}
-	if d.onlyLeaver() != "" {
+	if removal(left) {
+		e.Name, e.Rank = incident.SessionTimeouts.String(), d.rank(left)
+	} else if d.onlyLeaver() != "" {
 		e.Fixes = append(d.client.fixes(answer.FindRestarts), e.Fixes...)
 	}
 	return foundAt(left.At, finding.Slow, "probably left the tasks of a stopped worker unassigned for "+rounded.Duration(wait), e)

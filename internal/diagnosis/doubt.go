@@ -20,7 +20,7 @@ import (
 // minorFinding returns the finding of the first rule that applies.
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
-		d.delayedTasks, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
+		d.tasksOfStoppedWorker, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
 		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
 	} {
 		if f := find(); f != nil {
@@ -166,7 +166,9 @@ func (d *diagnoser) unknownState() findings {
 	case d.State != incident.Unknown && d.State != incident.Elsewhere, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
 	case d.Consumer:
-		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", *cmp.Or(d.planned, &finding.Explanation{}))
+		e := *cmp.Or(d.planned, &finding.Explanation{})
+		e.Cause = strings.Replace(e.Cause, needsNoFix, "If it was planned and the group's lag did not grow, it needs no fix.", 1)
+		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", e)
 	}
 	return found(finding.Inconclusive, "shows no problem, but its final state is unknown", finding.Explanation{})
 }

@@ -307,6 +307,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		for _, gap := range d.emptiedBy(faults[i]) {
 			in.Harm += gap.For() * time.Duration(gap.members)
 		}
+		if in.Title == unassignedTasks {
+			in.Harm = max(in.Harm, tasksHarm)
+		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError ||

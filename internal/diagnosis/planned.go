@@ -14,6 +14,8 @@ import (
 	"simulate/sim/metrics"
 )
 
+const needsNoFix = "If it was planned, it needs no fix."
+
 const (
 	cheapChange    = 2 * time.Minute // spent rebalancing in one deployment or scale-up
 	betweenChanges = 5 * time.Minute
@@ -94,7 +96,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	if mayBeStuck := EndsInJoinPhase(d.Group) && !omitsEnds(d.Group); mayBeStuck {
 		return &e
 	}
-	e.Cause += " If it was planned, it needs no fix."
+	e.Cause += " " + needsNoFix
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."

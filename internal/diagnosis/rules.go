@@ -40,6 +40,7 @@ var rules = []struct {
 	{fault, (*diagnoser).dominantStuck},
 	{fault, (*diagnoser).dominantRebalances},
 	{fault, (*diagnoser).pollTimeout},
+	{fault, (*diagnoser).tasksOfEvictedWorker},
 	{fault, (*diagnoser).eviction},
 	{fault, (*diagnoser).stuck},
 	{symptom, clientErrors(false)},

@@ -60,7 +60,9 @@ func (d *diagnoser) drained() findings {
 		Cause: fmt.Sprintf("%d members left over %s, and none joined. As soon as the group was empty, %d joined.",
 			len(left), rounded.Duration(emptied.Until.Sub(left[0].At)), joined),
 	}
-	offer(&e, "new consumers rejected", "their logs: INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.CommonAssignor))
+	common := d.client.fixes(answer.CommonAssignor)
+	common[0].Change += "; librdkafka needs a full stop to change to cooperative-sticky"
+	offer(&e, "new consumers rejected", "their logs: INCONSISTENT_GROUP_PROTOCOL", common)
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "full stop and start", Check: "the deployment's strategy is Recreate"})
 	return foundAt(left[0].At, finding.Inconclusive, "got no new member until the last old one had left", e)
 }
