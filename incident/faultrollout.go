@@ -58,9 +58,10 @@ func (c *classifier) noteRollouts(members int) {
 			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
 		}
 	}
-	// A restart that outlasts the session looks like a pause, but pauses do not take the members in turn.
+	// A restart that outlasts the session looks like a pause, but pauses seldom take the members in turn at a steady pace.
+	const fewestInTurn = 4
 	for _, absences := range inSeries(c.faults, c.mayHaveRestartedSlowly) {
-		if len(absences) < max(3, members) || !isRollout(absences, restartWithin, 0) || !oneAtATime(absences) {
+		if len(absences) < max(fewestInTurn, members) || !isRollout(absences, restartWithin, 0) || !atSteadyPace(absences) {
 			continue
 		}
 		for _, f := range absences {
@@ -97,14 +98,16 @@ func (c *classifier) mayHaveRestartedSlowly(f *Fault) bool {
 	return f.Symptom == SymptomExpired && undecided && c.logOf[f.Member] == nil && !c.static(f.Member)
 }
 
-// oneAtATime reports whether each member had returned before the next one was evicted.
-func oneAtATime(absences []*Fault) bool {
+// atSteadyPace reports whether the members were away one at a time, and no step took twice as long as another.
+func atSteadyPace(absences []*Fault) bool {
+	var steps []time.Duration
 	for i := 1; i < len(absences); i++ {
 		if absences[i].At < absences[i-1].Until {
 			return false
 		}
+		steps = append(steps, elapsed(absences[i-1].At, absences[i].At))
 	}
-	return true
+	return slices.Max(steps) < 2*slices.Min(steps)
 }
 
 // mayBeStaticRestart reports whether a static member returned with a new member ID, and no client log shows why.

@@ -172,7 +172,7 @@ func (s *story) consumerProcess(l *life, h hypothesis) *process {
 		case l.refusal != nil && h.pick(l.refusal) == incident.FaultDuplicate:
 		case l.instance != "":
 			return p
-		case succeeds && kind != incident.FaultCrash && (!transient(kind) || last.mayChangeID() && last.until < l.from):
+		case succeeds && kind != incident.FaultCrash && (!transient(kind) || last.mayChangeID(h.clientGiven) && last.until < l.from):
 			return p
 		case last.end != stays && s.at(l.from)-s.at(last.until) > atOnce && !transient(kind) && kind != incident.FaultCrash && (last.fault == nil || last.fault.Successor == ""):
 			if was, is := s.factsOf(p), s.factsOf(&process{lives: []*life{l}}); was == nil || is == nil || was.name == is.name {
@@ -189,7 +189,9 @@ func (l *life) keepsID() bool {
 }
 
 // mayChangeID reports whether a process may rejoin with another member ID. Not every ID of franz-go shows the library.
-func (l *life) mayChangeID() bool { return !l.keepsID() || l.fault.Library == logs.NoLibrary }
+func (l *life) mayChangeID(clientGiven bool) bool {
+	return !l.keepsID() || l.fault.Library == logs.NoLibrary && !clientGiven
+}
 
 // attachConsumerFault links a fault to its membership. One member ID can have several.
 func (s *story) attachConsumerFault(f *incident.Fault) {

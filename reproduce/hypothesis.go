@@ -20,6 +20,7 @@ type hypothesis struct {
 	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
 
 	minorLeaves bool // leaves keep their likeliest cause
+	clientGiven bool // so the hypothesis cannot assume another library
 }
 
 // pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
@@ -115,7 +116,7 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 	}
 	switch {
 	case slices.Contains(possible, assume):
-		return []hypothesis{{assume, kinds, minorLeaves}}, nil
+		return []hypothesis{{kind: assume, rivals: kinds, minorLeaves: minorLeaves}}, nil
 	case assume != "" && kinds == nil:
 		return nil, fmt.Errorf("--assume %s: the logs show no fault to explain", scenario.Brief(string(assume)))
 	case assume != "":
@@ -125,7 +126,7 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 	}
 	var all []hypothesis
 	for _, k := range kinds {
-		all = append(all, hypothesis{k, kinds, minorLeaves})
+		all = append(all, hypothesis{kind: k, rivals: kinds, minorLeaves: minorLeaves})
 	}
 	return all, nil
 }

@@ -109,6 +109,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	for i, h := range all {
 		left := len(all) - i
 		c.hypothesis = h
+		c.clientGiven = c.client != "" || c.configured.key != ""
 		s := &search{ctx: ctx, story: x.story(faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}
 		if err := c.checkProtocol(s.story); err != nil {
 			return nil, err

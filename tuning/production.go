@@ -345,8 +345,9 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
 			longest = min(longest, f.Plan.Config.MaxPollInterval)
 		}
-		if s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase && !x.Session.OutlastsJoinPhase {
-			longest = f.Plan.Config.SessionTimeout // a longer one may block rebalances again
+		blocked := s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase
+		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
+			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
 		}
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}

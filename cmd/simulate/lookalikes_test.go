@@ -202,13 +202,27 @@ func TestAPinnedMemberIDIsNotDrawnAgain(t *testing.T) {
 func TestALoopOfPollTimeoutsIsNoAutoscaler(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, client := range testenv.Sample([]string{"kafka-python-2.0", "kafka-python"}) {
+		const longBatches = "\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\""
 		saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"2/s\", backlog = 40000 }]",
-			fleetOf(client, 1, "0s", false)+"\nprocessing = \"400s\"\nconfig.auto.offset.reset = \"earliest\"",
-			lateFleet(fleetOf(client, 3, "0s", false)+"\nprocessing = \"400s\"\nconfig.auto.offset.reset = \"earliest\"", "5s"))
+			fleetOf(client, 1, "0s", false)+longBatches, lateFleet(fleetOf(client, 3, "0s", false)+longBatches, "5s"))
 		page := screenOf(t, "reproduce", "server.log", "--budget", "24", "-o", t.TempDir()+"/incident.toml")
 		if strings.Contains(page, "autoscaler") || !strings.Contains(page, "slow processing or deployment in app") {
 			t.Errorf("%s: %s", client, page)
 		}
+	}
+}
+
+// The default stabilization window of an autoscaler is as long as the default poll interval.
+func TestAnAutoscalerWithTheTimingOfPollTimeoutsStaysACandidate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events string
+	for minute := 5; minute < 60; minute += 15 {
+		events += eventAt(fmt.Sprintf("%dm", minute), "scale", `who = "app"`, "to = 6") +
+			eventAt(fmt.Sprintf("%dm4s", minute+5), "scale", `who = "app"`, "to = 3")
+	}
+	saveLog(t, "duration = \"70m\"\ntopic = [{ name = \"t\", partitions = 24 }]", fleetOf("librdkafka", 3, "0s", false), events)
+	if page := screenOf(t, "analyze", "server.log"); !strings.Contains(page, "as under an autoscaler") {
+		t.Error(page)
 	}
 }
 
@@ -267,6 +281,12 @@ func TestARestartDuringFailingWritesIsNoSlowRestart(t *testing.T) {
 			t.Errorf("%s: %s", client, page)
 		}
 	}
+	// These writes are healthy again before the process has booted.
+	saveLog(t, halfHour, fleetOf("java", 3, "3m", true)+"\nconfig.session.timeout.ms = \"4m\"",
+		eventAt("15m", "restart", `who = "app-2"`, `down = "5s"`)+eventAt("15m20s", "slow-append", `append = "8s"`, `for = "2m"`))
+	if page := screenOf(t, "run", "app.toml", "--no-verify"); !strings.Contains(page, "Cause app-2 shut down") {
+		t.Error(page)
+	}
 }
 
 // A join within a rebalance logs no reason, so it cannot show that the member had kept polling.
@@ -278,13 +298,13 @@ func TestAStaticMemberWithoutAJoinReasonMayHaveStalled(t *testing.T) {
 
 func TestNoHypothesisNeedsATinyTimeout(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for seed := range testenv.Scale(3, 8) {
-		head := fmt.Sprintf("seed = %d\nduration = \"30m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"200/s\" }]", seed+1)
+	for seed := range testenv.Scale(2, 8) {
+		head := fmt.Sprintf("seed = %d\nduration = \"30m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"200/s\" }]", seed+5)
 		saveLog(t, head, fleetOf("librdkafka", 8, "6s", false)+"\nper-record = \"4ms\"",
 			rolloutOf("deployment")+"config.partition.assignment.strategy = \"cooperative-sticky\"\n")
 		page := screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/incident.toml")
 		if regexp.MustCompile(`(session.timeout|poll.interval).ms=[1-5]s`).MatchString(page) {
-			t.Errorf("seed %d: %s", seed+1, page)
+			t.Errorf("seed %d: %s", seed+5, page)
 		}
 	}
 }

@@ -74,6 +74,7 @@ func TestMembersThatExpireInTurnSuggestARollout(t *testing.T) {
 		killsInTurn(14, 40): "restart",
 		pause("10m", 1) + pause("11m", 2) + pause("12m", 3):                   "pause",
 		pause("10m", 1) + pause("11m", 2) + pause("12m", 1) + pause("13m", 3): "pause",
+		pause("10m", 1) + pause("11m", 3) + pause("15m", 2) + pause("17m", 4): "pause",
 		pause("10m", 1) + pause("10m", 2) + pause("12m", 3) + pause("13m", 4): "network",
 	} {
 		saveLog(t, halfHour, fleetOf("sarama", 4, "0s", false), events)
@@ -108,5 +109,9 @@ func TestClosingIsNoFixForACrash(t *testing.T) {
 	// The new member is the old process if that survived, so a longer session timeout spares it.
 	if !regexp.MustCompile(`longer session timeout( [\d.]+/0/2){2} [\d.]+/0/1 `).MatchString(page) {
 		t.Error(page)
+	}
+	// Java keeps its member ID, so there the new member is another process.
+	if _, scenario := reproduced(t, "--client", "java", "--assume", "network"); strings.Contains(scenario, "graceful = false") {
+		t.Error(scenario)
 	}
 }

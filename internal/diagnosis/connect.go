@@ -14,10 +14,6 @@ import (
 const (
 	unassignedTasks = "unassigned Connect tasks"
 	tasksDelay      = 5 * time.Minute // the default of scheduled.rebalance.max.delay.ms
-
-	// tasksHarm ranks that delay above the evictions that the same worker causes in the groups of its tasks. Logs do not show
-	// how many tasks a worker runs.
-	tasksHarm = 10 * tasksDelay
 )
 
 func (d *diagnoser) tasksOfStoppedWorker() findings { return d.delayedTasks(d.leaves) }

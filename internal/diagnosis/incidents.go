@@ -308,7 +308,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			in.Harm += gap.For() * time.Duration(gap.members)
 		}
 		if in.Title == unassignedTasks {
-			in.Harm = max(in.Harm, tasksHarm)
+			in.Harm = max(in.Harm, tasksDelay) // of one member: logs do not show how many tasks it ran
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict

@@ -103,7 +103,7 @@ func swings(g *incident.Group) string {
 	if len(all) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
 		return ""
 	}
-	if mostlyTimeOut(g) {
+	if loopsOnPollTimeouts(g) {
 		return ""
 	}
 	cycles := cyclesOf(sizes, leastStep)
@@ -116,8 +116,9 @@ func swings(g *incident.Group) string {
 		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
 }
 
-// mostlyTimeOut reports whether most leaves have the timing of a poll timeout. Under an autoscaler, only a few have it by chance.
-func mostlyTimeOut(g *incident.Group) bool {
+// loopsOnPollTimeouts reports whether rebalances get stuck, and most leaves have the timing of a poll timeout. An autoscaler can
+// have that timing too, but its rebalances are short.
+func loopsOnPollTimeouts(g *incident.Group) bool {
 	var leaves, timed int
 	for _, f := range g.Faults {
 		if f.Symptom == incident.SymptomLeft {
@@ -127,7 +128,7 @@ func mostlyTimeOut(g *incident.Group) bool {
 			timed++
 		}
 	}
-	return 4*timed > 3*leaves
+	return len(g.Stuck) > 0 && 4*timed > 3*leaves
 }
 
 // LeftAtPollTimeout reports whether a poll timeout is the likeliest reason for a leave that gives none.

@@ -117,8 +117,8 @@ func (l *ledger) cuts(outages []metrics.Outage, end clock.Time) []clock.Time {
 	rejectsWrites := slices.ContainsFunc(l.shared, func(o *Occurrence) bool { return o.Rejects })
 	for _, s := range l.spans {
 		cuts = append(cuts, min(s.since, end), min(s.until, end))
-		if rejectsWrites && s.of.Returned { // see chargeRejectedJoins
-			cuts = append(cuts, min(s.of.Until, end))
+		if rejectsWrites && s.of.rejoined > 0 { // see chargeRejectedJoins
+			cuts = append(cuts, s.of.rejoined)
 		}
 	}
 	for _, w := range l.waits {
@@ -158,12 +158,12 @@ func (l *ledger) blockers(at clock.Time, active []*span, r *metrics.Rebalance) (
 	return list
 }
 
-// chargeRejectedJoins moves the shares of processes that have started again to a fault that rejects writes. Without it, they
-// would have joined.
+// chargeRejectedJoins moves the shares of new processes that are trying to join to a fault that rejects writes. Without it,
+// they would have joined.
 func chargeRejectedJoins(shares []share, active []*span, at clock.Time) {
 	writes := slices.IndexFunc(active, func(s *span) bool { return s.of.Rejects })
 	for i, s := range shares {
-		if writes >= 0 && s.of.Kind.Planned() && s.of.Returned && s.of.Until <= at {
+		if writes >= 0 && s.of.Kind.Planned() && s.of.rejoined > 0 && s.of.rejoined <= at {
 			shares[i].of = active[writes].of
 		}
 	}

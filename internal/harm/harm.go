@@ -38,6 +38,7 @@ type Occurrence struct {
 	Downtime  time.Duration
 
 	backlogOf *Occurrence // of a long batch: the fault that let its records pile up
+	rejoined  clock.Time  // of a restart or a start: when the new process first tried to join; 0 if it has not
 	afterCalm bool        // no long batch preceded it
 	futile    int         // partitions that count as consumed meanwhile, but make no progress
 	score     time.Duration

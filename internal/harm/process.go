@@ -56,6 +56,9 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 		p.held = max(0, p.held-len(e.Partitions))
 	case trace.JoinSent:
 		p.joining, p.timedOut, p.exit = true, false, nil
+		if p.why != nil && p.why.Returned {
+			p.why.rejoined = cmp.Or(p.why.rejoined, e.At)
+		}
 	case trace.LeaveSent:
 		if p.leaving = true; !p.timedOut && p.stopEvent(e.At) != nil {
 			p.closing(f, e)

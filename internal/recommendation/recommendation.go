@@ -25,7 +25,7 @@ func Of(t *tuning.Tune) answer.Finding {
 		return finding(answer.Bad, "INTERRUPTED", "the search stopped after "+metrics.Plural(t.Runs, "run")+"; the results are partial")
 	case t.Outcome == tuning.Infeasible:
 		return finding(answer.Bad, "INFEASIBLE", "no tested configuration passes all constraints")
-	case !t.Met:
+	case t.Outcome == tuning.Inconclusive, t.Outcome == "" && !t.Met: // a program may build a result without an outcome
 		return finding(answer.Warn, "INCONCLUSIVE", cmp.Or(t.Reason, "no candidate passed validation"))
 	case t.Outcome == tuning.KeepCurrent:
 		f = keep(t, a)

@@ -136,7 +136,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 		Poll:    Timer{Key: profile.RebalanceTimeoutKey(), Value: rebalance, raisable: max(raisableStall, batch)},
 	}
 	x.Session.Tolerates = max(0, c.SessionTimeout-c.HeartbeatInterval)
-	longestPhase := min(rebalance, kafka.NewMemberTimeout)
+	longestPhase := LongestJoinPhase(f)
 	x.Session.OutlastsJoinPhase = f.Static && !c.ConsumerProtocol && c.SessionTimeout > longestPhase && longestPhase > answer.HangingPause
 	if c.MaxPollInterval > 0 {
 		rebalance = min(rebalance, c.MaxPollInterval)
@@ -157,6 +157,11 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 		x.Session.faults = append(x.Session.faults, x.Restart)
 	}
 	return x
+}
+
+// LongestJoinPhase returns how long a new member of the fleet can wait for the others to rejoin.
+func LongestJoinPhase(f *scenario.Fleet) time.Duration {
+	return min(f.Plan.RebalanceTimeout(), kafka.NewMemberTimeout)
 }
 
 // Hosts reports whether a fleet of Connect workers runs a fleet of sink tasks.
