@@ -120,6 +120,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 	}
 	worst := drafts[0].story.ranked
 	stallsImitateWaits := len(worst) > 0 && !slices.ContainsFunc(drafts, (*draft).assumesSlow)
+	hangs := slices.ContainsFunc(drafts[0].story.lives, drafts[0].hangs)
 	for _, p := range remedy.Propose(faults...) {
 		// Logs do not show how long a normal batch takes. Under the consumer protocol, a restart stops no other member.
 		if p.Removal || p.ID == answer.LowerPoll || p.ID == answer.Static && subjects[0].Scenario.UsesConsumerProtocol() {
@@ -128,8 +129,11 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if stallsImitateWaits && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) {
 			continue
 		}
+		if cannotClose := hangs && len(drafts) == 1; cannotClose && p.ID == answer.CloseOnExit {
+			continue
+		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}
-		if slices.ContainsFunc(drafts[0].story.lives, drafts[0].hangs) { // the kill only ends the hang
+		if hangs { // the kill only ends the hang
 			fix.minor = !slices.Contains(p.Faults, answer.SlowBatch)
 		}
 		for i, s := range subjects {

@@ -81,7 +81,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 		{
 			"a deployment adds a pod first", "", java + withKIP848 + "\npod.kind = \"deployment\"",
 			eventAt("1h", "rollout", `who = "app"`, `kind = "deployment"`),
-			`This looks like a deployment: 4 members stopped, and new ones joined\. If it was planned, it needs no fix\. Evidence`,
+			`This looks like a deployment: 4 members stopped, and new ones joined\. If it was planned and the group's lag did not grow, it needs no fix\. Evidence`,
 		},
 		{
 			"one outage outlasts an episode's room", "", fleetOf("librdkafka", 4, "2s", false),

@@ -531,7 +531,7 @@ config = { max.poll.interval.ms = 30000, enable.auto.commit = false }`,
 				"static = true\npod.kind = \"statefulset\"\nboot = \"70s\"\nconfig.group.protocol = \"consumer\"",
 			strings.Clone, "analyze", `Fix 2 Remove group.instance.id`,
 		},
-		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close the consumer.* A \(not if killed\)`},
+		{"a killed process cannot close", killLoop, strings.Clone, "reproduce", `A\) close on exit, unless killed.* A \(not if killed\)`},
 		{
 			"a filtered rollout long after the startup", strings.Replace(event(`do = "rollout", who = "app", kind = "deployment"`), "2m", "20m", 1) + "pod = {}",
 			grep("Preparing to rebalance"), "analyze", `^INCONCLUSIVE: .* is filtered.* Collect Every line that names the group`,
