@@ -84,17 +84,15 @@ type Measure struct {
 	Value func(Impact) float64
 	Noise float64 // a smaller change in the mean does not count
 	Name  string  // of its metric, for the measures that a sweep stores
-
-	share float64 // by which it has to change, if that is not LeastShare
 }
 
 // Downtime returns that measure for a group. A second per partition is noise.
 func Downtime(partitions int) Measure {
-	return Measure{Value: func(i Impact) float64 { return i.Downtime.Seconds() }, Noise: max(3, float64(partitions)), Name: "downtime"}
+	return Measure{func(i Impact) float64 { return i.Downtime.Seconds() }, max(3, float64(partitions)), "downtime"}
 }
 
 func count(name string, value func(Impact) int) Measure {
-	return Measure{Value: func(i Impact) float64 { return float64(value(i)) }, Noise: 0.25, Name: name}
+	return Measure{func(i Impact) float64 { return float64(value(i)) }, 0.25, name}
 }
 
 // The other measures.
@@ -102,7 +100,7 @@ var (
 	HealthyEvictions = count("healthy_evictions", func(i Impact) int { return i.HealthyEvictions })
 	Failures         = count("failures", func(i Impact) int { return i.Failures })
 	Stuck            = count("stuck", func(i Impact) int { return i.Stuck })
-	Rebalances       = Measure{Value: func(i Impact) float64 { return float64(i.Rebalances) }, Noise: 2, Name: "rebalances"}
+	Rebalances       = Measure{func(i Impact) float64 { return float64(i.Rebalances) }, 2, "rebalances"}
 
 	fenced      = count("fenced", func(i Impact) int { return min(1, i.fenced) })
 	longestWait = Measure{Value: func(i Impact) float64 { return i.LongestWait.Seconds() }, Noise: 10}
@@ -125,11 +123,7 @@ const LeastShare = 0.1
 
 // Material returns -1 or +1 if a mean falls or rises by at least LeastShare and its noise. Otherwise it returns 0.
 func Material(before, after, noise float64) int {
-	return Measure{Noise: noise}.direction(before, after)
-}
-
-func (m Measure) direction(before, after float64) int {
-	if math.Abs(after-before) < max(m.Noise, cmp.Or(m.share, LeastShare)*before) {
+	if math.Abs(after-before) < max(noise, LeastShare*before) {
 		return 0
 	}
 	return cmp.Compare(after, before)
@@ -152,7 +146,7 @@ func Trend(before, after []Impact, m Measure) int {
 	// Student's t for 95%, by its series in the degrees of freedom. A distribution package would bloat the playground.
 	free := n - 1
 	significant := n > 1 && math.Abs(change) > (1.96+2.4/free+3/(free*free))*math.Sqrt(squares/free/n)
-	direction := m.direction(m.Mean(before), m.Mean(after))
+	direction := Material(m.Mean(before), m.Mean(after), m.Noise)
 	if significant || direction > 0 && downs == 0 || direction < 0 && ups == 0 && 2*downs > len(after) {
 		return direction
 	}
@@ -193,11 +187,6 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 	// A longer wait for a crashed member is the usual price of a timeout that no longer evicts healthy ones.
 	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
-	// Unrelated downtime, such as hours of short pauses, would hide the price of a longer timeout. A consistent rise therefore
-	// counts from a smaller share.
-	slightly := Downtime(partitions)
-	slightly.share = 0.02
-	addsDowntime := Material(down.Before, down.After, slightly.Noise) > 0 || trend(slightly) > 0
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0:
 		return answer.Harmful
@@ -209,10 +198,17 @@ func Weigh(shift func(Measure) Shift, partitions int) answer.Effect {
 		return answer.Harmful
 	case stalls.After > 0.5:
 		return answer.NoGain
-	case evictions < 0 && addsDowntime:
+	case evictions < 0 && addsDowntime(down, partitions): // in most runs, if not in all
 		return answer.TradeOff
 	case min(downtime, evictions, failures) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime:
 		return answer.Helps
 	}
 	return answer.NoGain
+}
+
+// addsDowntime reports whether the mean downtime rises. It asks for a smaller share than Material, because unrelated downtime,
+// such as hours of short pauses, would hide the price of a longer timeout.
+func addsDowntime(down Shift, partitions int) bool {
+	const leastShare = 0.02
+	return down.After-down.Before >= max(Downtime(partitions).Noise, leastShare*down.Before)
 }

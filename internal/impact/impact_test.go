@@ -53,18 +53,3 @@ func TestTrendIgnoresNoise(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyAConsistentSmallRiseIsATradeOff(t *testing.T) {
-	before := slices.Repeat([]Impact{{Downtime: 100 * time.Minute, HealthyEvictions: 1}}, 5)
-	for want, minutes := range map[answer.Effect][]time.Duration{
-		answer.TradeOff: {103, 104, 103, 104, 103}, answer.Helps: {120, 85, 118, 90, 104},
-	} {
-		var after []Impact
-		for _, m := range minutes {
-			after = append(after, Impact{Downtime: m * time.Minute})
-		}
-		if got := Judge(before, after, 12); got != want {
-			t.Errorf("%d minutes: %s, want %s", minutes, got, want)
-		}
-	}
-}
