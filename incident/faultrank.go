@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 )
 
@@ -26,7 +27,17 @@ func GroupFaults(faults []Fault) [][]Fault {
 	slices.SortStableFunc(groups, func(a, b []Fault) int {
 		return cmp.Or(cmp.Compare(Harm(b), Harm(a)), cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
 	})
+	if i := slices.IndexFunc(groups, func(g []Fault) bool { return g[0].Detail == faultdetail.Hung }); i > 0 && mayFollow(groups[0], &groups[i][0]) {
+		return slices.Concat(groups[i:i+1], groups[:i], groups[i+1:])
+	}
 	return groups
+}
+
+// mayFollow reports whether a hang can explain why members stopped without leaving soon afterwards. While it blocks a
+// rebalance, their LeaveGroup waits behind their JoinGroup.
+func mayFollow(stops []Fault, hang *Fault) bool {
+	first := &stops[0]
+	return first.Symptom == SymptomExpired && first.Kinds[0] == FaultRestart && first.At > hang.At && elapsed(hang.At, first.At) < rolloutStep
 }
 
 // Harm estimates the consumer-seconds that faults cost. It is negative for waits that a healthy group can have too, and

@@ -115,3 +115,16 @@ func TestClosingIsNoFixForACrash(t *testing.T) {
 		t.Error(scenario)
 	}
 }
+
+// Consumers that close during a blocked rebalance cannot leave, so their expiries follow from the hang.
+func TestAHangComesBeforeTheExpiriesOfItsRollout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("spring", 4, "35s", false)+"\nconfig.concurrency = 3\npod.kind = \"deployment\"",
+		eventAt("14m", "stall", `who = "app-4.2"`, `for = "12m"`)+
+			eventAt("15m", "rollout", `who = "app"`, `kind = "deployment"`, "max-surge = 1", "max-unavailable = 0"))
+	for _, command := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "--budget", "40", "-o", "incident.toml"}} {
+		if page := screenOf(t, command...); !strings.Contains(page, "Cause app-4.2 expired after a rebalance had waited") {
+			t.Error(page)
+		}
+	}
+}
