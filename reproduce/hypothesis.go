@@ -73,6 +73,10 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 			f.Kinds, f.Also = slices.Concat([]incident.FaultKind{incident.FaultDeployment}, f.Kinds[:2]), slices.Concat(f.Kinds[2:], f.Also)
 			f.Detail = incident.DetailStays
 		}
+		// A process that stopped without LeaveGroup and never returned was shut down, not restarted.
+		if i := slices.Index(f.Also, incident.FaultRestart); i >= 0 && f.Until == logs.NoTime && o.Assume != incident.FaultRestart {
+			f.Also = union(slices.Concat(f.Also[:i], f.Also[i+1:]), incident.FaultDeployment)
+		}
 		extra := extra
 		if f.Detail == faultdetail.Revoking && o.Client != "" && !profile.CallbackSilent {
 			f.Detail, f.Also = incident.NoDetail, slices.DeleteFunc(slices.Clone(f.Also), func(k incident.FaultKind) bool { return k == incident.FaultSlow })

@@ -128,3 +128,18 @@ func TestAHangComesBeforeTheExpiriesOfItsRollout(t *testing.T) {
 		}
 	}
 }
+
+// Streams does not leave when it closes, so closing alone is no fix.
+func TestProbingShowsStreamsBehindACustomClientID(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const stateful = "\nper-record = \"1ms\"\nconfig = { restore-time = \"8m\", persistent-state = false }"
+	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"120/s\" }]", fleetOf("streams", 3, "5s", false)+stateful,
+		eventAt("30m", "restart", `who = "app-2"`, "graceful = false", `down = "3m"`))
+	if page := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !strings.Contains(page, "Inferred: client=streams") ||
+		strings.Contains(page, "close on exit") {
+		t.Error(page)
+	}
+	if page := screenOf(t, "analyze", "server.log"); !strings.Contains(page, "CloseOptions") {
+		t.Error(page)
+	}
+}

@@ -4,6 +4,7 @@ package clientlib
 
 import (
 	"regexp"
+	"strings"
 	"time"
 
 	"simulate/incident/logs"
@@ -27,9 +28,12 @@ type Behaviour struct {
 
 const notJoined = `the broker logs "members who haven't joined"`
 
+// Streams is the behaviour of Kafka Streams.
+var Streams = Behaviour{Name: "streams", Library: logs.Java, clientID: id(`-StreamThread-`), StaysOnClose: true, UnsubscribesOnClose: true}
+
 // table lists frameworks before their library.
 var table = []Behaviour{
-	{Name: "streams", Library: logs.Java, clientID: id(`-StreamThread-`), StaysOnClose: true, UnsubscribesOnClose: true},
+	Streams,
 	{Name: "java", Library: logs.Java, clientID: id(`^(consumer|connector-consumer)-`), UnsubscribesOnClose: true},
 	{Name: "connect", Library: logs.Connect, clientID: id(`^connect-`)},
 	{Name: "librdkafka", Library: logs.Librdkafka, clientID: id(`^rdkafka$`)},
@@ -76,4 +80,9 @@ func Of(library logs.Library, clientID string) Behaviour {
 		}
 	}
 	return plain
+}
+
+// IsStreamsReason reports whether only Kafka Streams gives a reason for a rejoin. It shows Streams behind a custom client ID.
+func IsStreamsReason(reason string) bool {
+	return strings.HasPrefix(reason, "triggered followup rebalance")
 }

@@ -84,11 +84,16 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
+// conditionalTitles name the fixes for a restart whose process may have been killed.
+var conditionalTitles = map[answer.FixID]string{
+	answer.CloseOnExit: "close on exit, unless killed", answer.LeaveOnClose: "leave on close, unless killed",
+}
+
 func rows(r *reproduce.Reproduction) (all []answer.TestedFix) {
 	for _, f := range r.Fixes {
 		row := answer.TestedFix{Effect: effect(&f)}
-		if f.ID == string(answer.CloseOnExit) && len(r.Current) > 1 {
-			row.Title = "close on exit, unless killed"
+		if len(r.Current) > 1 {
+			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, o.Stalled && o.Downtime < r.Current[i].Downtime/2)

@@ -52,6 +52,9 @@ func clientIDs(g *incident.Group) []string {
 
 // behaviourOf returns what a group's library does. In a mixed group, any other library or framework outranks plain Java.
 func behaviourOf(g *incident.Group) clientlib.Behaviour {
+	if slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool { return clientlib.IsStreamsReason(r.ClientReason) }) {
+		return clientlib.Streams
+	}
 	library := libraryOf(g)
 	for _, id := range slices.Compact(clientIDs(g)) {
 		if b := clientlib.Of(library, id); b.Name != "" && b.Name != "java" {
