@@ -413,7 +413,6 @@ var roundTripExceptions = map[string]string{
 	"families/static-migration":      becomesStatic,
 	"incidents/i-55-both-join-cured": becomesStatic,
 	"streams-bounce":                 streamsAsJava,
-	"streams-probing":                streamsAsJava,
 	"incidents/i-41-wait-5-min":      streamsAsJava,
 	"incidents/i-56-pod-swap-cured":  streamsAsJava,
 	"rolling-restart-cooperative":    "the rebuilt rolling restart has another order of members and one rebalance fewer",
