@@ -41,7 +41,7 @@ func (s *story) library(p *process) setting {
 	if modelOf(logs.NoLibrary, incident.ClientOf(p.lives[0].id)) == streamsClient.value {
 		return streamsClient
 	}
-	if slices.ContainsFunc(s.events, func(e logs.Event) bool { return clientlib.IsStreamsReason(e.ClientReason) }) {
+	if s.followUps {
 		return setting{"client", streamsClient.value, derived, "only Streams schedules follow-up rebalances"}
 	}
 	if facts := s.factsOf(p); facts != nil {

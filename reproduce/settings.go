@@ -175,7 +175,10 @@ func (s *story) longestJoin() (time.Duration, string) {
 			continue
 		}
 		began := s.before(i, logs.Preparing)
-		if took := roundUsual(s.at(i) - s.at(max(began, 0))); began >= 0 && took != kafka.NewMemberTimeout {
+		if began < 0 {
+			continue
+		}
+		if took := roundUsual(s.at(i) - s.at(began)); took != kafka.NewMemberTimeout {
 			return took, "a join phase ended without a static member"
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -28,6 +29,7 @@ type story struct {
 	counted   int                // rebalances in the log of a sketch
 	reasons   bool               // rebalances have reasons, as those of brokers since 2.1
 	counts    bool               // generations have numbers of members, as those of brokers since 2.8
+	followUps bool               // a member rejoined for a reason that only Streams gives
 	routine   bool               // graceful deployments and scaling explain the whole log
 	vague     bool               // only clients logged: neither reasons nor numbers of members are known
 
@@ -97,6 +99,7 @@ func tell(group string, events, earlier []logs.Event, clients []*clientFacts, fa
 		s.note(i)
 		e := &s.events[i]
 		s.reasons = s.reasons || e.Kind == logs.Preparing && e.Reason != trace.NoReason
+		s.followUps = s.followUps || clientlib.IsStreamsReason(e.ClientReason)
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
 	s.populate(s.inherit(earlier), len(earlier) > 0)

@@ -129,7 +129,12 @@ func TestLintSetsDoNoHarm(t *testing.T) {
 
 // Under the consumer protocol, franz-go takes a new member ID after an eviction. That is no restart.
 func TestCommandsAgreeOnANewMemberID(t *testing.T) {
-	for _, seed := range []uint64{1499, 2000050, 2100284} {
+	seedsKeepTheLaws(t, 1499, 2000050, 2100284)
+}
+
+func seedsKeepTheLaws(t *testing.T, seeds ...uint64) {
+	t.Helper()
+	for _, seed := range seeds {
 		if c := checkAnswers(t, seed, nil); c.breaches != nil {
 			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
 		}

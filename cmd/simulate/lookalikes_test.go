@@ -290,18 +290,12 @@ func TestARestartDuringFailingWritesIsNoSlowRestart(t *testing.T) {
 }
 
 func TestAMemberThatNeverReturnsMayHaveBeenShutDown(t *testing.T) {
-	for _, seed := range testenv.Sample([]uint64{38000021, 39200145, 39200239}) {
-		if c := checkAnswers(t, seed, nil); c.breaches != nil {
-			t.Errorf("seed %d (%s): %v", seed, c.describe(), c.breaches)
-		}
-	}
+	seedsKeepTheLaws(t, testenv.Sample([]uint64{38000021, 39200145, 39200239})...)
 }
 
 // A join within a rebalance logs no reason, so it cannot show that the member had kept polling.
 func TestAStaticMemberWithoutAJoinReasonMayHaveStalled(t *testing.T) {
-	if c := checkAnswers(t, 39100156, nil); c.breaches != nil {
-		t.Errorf("%s: %v", c.describe(), c.breaches)
-	}
+	seedsKeepTheLaws(t, 39100156)
 }
 
 func TestNoHypothesisNeedsATinyTimeout(t *testing.T) {

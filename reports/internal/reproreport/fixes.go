@@ -143,16 +143,16 @@ func (p *page) candidates(advise bool) {
 	}
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
 	for _, c := range p.a.Candidates {
-		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
-		switch advice := p.under(c); {
-		case !c.Fits && !c.Likeliest && p.extras < 2:
+		plausible := c.Fits || c.Likeliest
+		if !plausible && p.extras < 2 {
 			continue
-		case !c.Fits && c.Likeliest && advise && advice != "":
-			line += " If so, " + advice + ". Its run did not match the log."
-		case !c.Fits:
-			line += " Its run did not match the log."
-		case advise && advice != "":
+		}
+		line := fmt.Sprintf("%s: %s.", c.Fault, c.Signs)
+		if advice := p.under(c); advise && plausible && advice != "" {
 			line += " If so, " + advice + "."
+		}
+		if !c.Fits {
+			line += " Its run did not match the log."
 		}
 		lines = append(lines, line)
 	}
