@@ -128,7 +128,7 @@ func (p *sarama) fetchReturned() {
 func (p *sarama) claimsEnd() clock.Time {
 	f := &p.fetch
 	switch {
-	case !f.claims || f.cut && p.Now < f.at || p.Conns[core.CoordinatorConn].State != core.Ready:
+	case !f.claims || p.fetchedBetweenRetries() || f.cut && p.Now < f.at || p.Conns[core.CoordinatorConn].State != core.Ready:
 		return p.Now
 	case f.queued || p.PendingOn(core.CoordinatorConn) >= 0:
 		return clock.Never
@@ -136,6 +136,12 @@ func (p *sarama) claimsEnd() clock.Time {
 		return f.starts
 	}
 	return p.fetched()
+}
+
+// fetchedBetweenRetries reports whether the last Fetch of claims that are ending has returned between failing commits.
+// The connection is never free then, because each failed commit is sent again at once.
+func (p *sarama) fetchedBetweenRetries() bool {
+	return p.fetch.got > p.session.released && p.offsets.failed > p.session.released
 }
 
 // LoseFetch makes the Fetch that is in flight a request like any other, because its answer will be lost: it is pending

@@ -16,6 +16,7 @@ type saramaOffsetManager struct {
 	knows   bool       // the coordinator, which it looks for itself
 	calls   bool       // its goroutine waits for an answer
 	wakes   clock.Time // the next tick, clock.Never while it does not run
+	failed  clock.Time // when the coordinator last failed to store a commit
 	left    int        // tries of the last commit
 }
 
@@ -94,6 +95,9 @@ func (p *sarama) commitAnswered(caller saramaCaller, sent core.PendingRequest, e
 	p.RecordAnswer(trace.CommitAnswered, sent.Member, err)
 	if err != wire.None {
 		p.CommitLost()
+	}
+	if err == wire.CoordinatorNotAvailable {
+		o.failed = p.Now
 	}
 	switch err {
 	case wire.None:

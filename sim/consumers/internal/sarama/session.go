@@ -13,6 +13,8 @@ type saramaSession struct {
 	added []wire.TopicPartition // what SyncGroup gave, and the member had not
 	watch clock.Time            // the leader's next look at the number of partitions; clock.Never of others
 
+	released clock.Time // when its claims were last told to end
+
 	// Of a cooperative one.
 
 	rejoin      bool                  // a rebalance was signalled
@@ -183,6 +185,7 @@ func (p *sarama) cancel(reason string) {
 func (p *sarama) beginRelease() {
 	p.session.over = p.session.over || !p.session.reconciling
 	p.session.watch = clock.Never
+	p.session.released = p.Now
 	p.at(saramaReleases, core.WaitRejoin, clock.Never)
 }
 
