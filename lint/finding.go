@@ -37,7 +37,9 @@ func Check(s *scenario.Scenario, text []byte, disabled ...string) []Finding {
 	v := newView(s, text)
 	for i := range rules {
 		if v.rule = &rules[i]; v.rule.check != nil && !slices.Contains(disabled, v.rule.ID) {
+			before := len(v.found)
 			v.rule.check(v)
+			v.withholdOverlapped(v.found[before:])
 		}
 	}
 	v.suppress(disabled)

@@ -129,7 +129,7 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 		less = s.advise(answer.RemoveStall)
 		fix.instead = less + "; raise " + maxPollInterval + " only if the stall is slow work"
 	}
-	fix = fix.onlyIf(harmless).withProbe(liveness.InBatch(s.fleet), need)
+	fix = v.unlessOverlapped(fix, harmless).withProbe(liveness.InBatch(s.fleet), need)
 	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
 		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
 	}
@@ -332,7 +332,7 @@ func (v *view) silentHandler(s setup, path, what string, d random.Distribution, 
 	if c.RebalanceTimeout > 0 && need+c.HeartbeatInterval >= c.RebalanceTimeout { // any rebalance would still evict the member
 		fix = cure{instead: s.advise(answer.ShortenBatches) + "; or raise both the session timeout and " + rebalanceTimeout}
 	}
-	v.report(path, fix.onlyIf(harmless),
+	v.report(path, v.unlessOverlapped(fix, harmless),
 		"%s, and %s sends no heartbeats until its handler returns. The member is evicted after %s (%s), and its records are redelivered",
 		lasts(what, d), s.plan.Client, sessionTimeout, in(c.SessionTimeout))
 }

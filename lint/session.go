@@ -149,6 +149,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 			fix = cure{instead: "shorten the pause, or raise both the session timeout and " + maxPollInterval + " to " + in(enough)}
 			fix = fix.withProbe(probe, rare(e.For))
 		case !isolated && fix.set != "":
+			v.overlapped = append(v.overlapped, keyOfSet(fix.set))
 			fix = cure{instead: "shorten the interruption. A longer session timeout would prolong a rebalance that overlaps it, " +
 				"so compare with simulate run"}
 		default:

@@ -28,6 +28,8 @@ type view struct {
 	rule    *Rule                    // that looks
 	found   []Finding
 
+	overlapped []string // the keys whose --set the current rule has withheld
+
 	rebalanceTimeouts map[string]time.Duration // by group; filled on first use
 }
 
@@ -96,12 +98,30 @@ func (v *view) goneBy(at time.Duration, f *scenario.Fleet) bool {
 // cure is what to write instead, and a --set to try it with, which may be "".
 type cure struct{ instead, set string }
 
-// onlyIf withholds the --set unless trying it is harmless.
-func (c cure) onlyIf(harmless bool) cure {
-	if !harmless && c.set != "" {
-		return cure{instead: c.instead + "; but a rebalance can overlap it here and would wait longer, so compare with simulate run"}
+const mayOverlap = "; but a rebalance can overlap %s and would wait longer, so compare with simulate run"
+
+// unlessOverlapped withholds a --set if a rebalance can overlap the fault.
+func (v *view) unlessOverlapped(c cure, isolated bool) cure {
+	if isolated || c.set == "" {
+		return c
 	}
-	return c
+	v.overlapped = append(v.overlapped, keyOfSet(c.set))
+	return cure{instead: c.instead + fmt.Sprintf(mayOverlap, "it here")}
+}
+
+// withholdOverlapped drops each --set of a timeout that is harmful for another fault. A setting applies to all of them.
+func (v *view) withholdOverlapped(found []Finding) {
+	for i := range found {
+		if f := &found[i]; slices.Contains(v.overlapped, keyOfSet(f.Set)) {
+			f.Instead, f.Set = f.Instead+fmt.Sprintf(mayOverlap, "another such fault"), ""
+		}
+	}
+	v.overlapped = nil
+}
+
+func keyOfSet(set string) string {
+	key, _, _ := strings.Cut(set, "=")
+	return key
 }
 
 // withoutSetIf keeps the advice, but drops a --set that would do harm in this scenario.
