@@ -97,7 +97,7 @@ var arrows = map[string][]string{
 	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
 	"internal/picture/logged": {"internal/kafka", "incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
-	"internal/safety": {"internal/answer", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
+	"internal/safety": {"internal/answer", "internal/harm", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
 	"tuning": {"internal/answer", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},

@@ -73,7 +73,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 		case !named: // the script needs more than the floor, so it is the first reason
 			a.Cured = slices.Insert(a.Cured, 0, check.Name)
 			a.OnlyErrors = !slices.ContainsFunc(s.faults.Sample(ctx, check.Fault, check.Runs), func(r safety.Result) bool {
-				return r.HealthyEvictions > 0
+				return r.HealthyEvictions+r.Overruns > 0
 			})
 		}
 	}

@@ -46,6 +46,12 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		g := &s.Groups[i]
 		l := newLedger(g, f.group(g.Name))
 		l.chargeEvents()
+		for _, o := range f.overruns.List {
+			if cause := l.removals[moment{string(o.Member), o.At}]; cause != nil && o.Group == g.Name {
+				fault := l.charge(cause, rebalanceWeight)
+				fault.Overruns = append(fault.Overruns, o)
+			}
+		}
 		for _, o := range l.shared { // consumers can work on meanwhile, so nothing else may list it
 			if o.Rejects || slices.Contains(l.unserved, o) {
 				l.fault(o)

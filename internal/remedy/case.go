@@ -76,7 +76,7 @@ func (x Subject) Case() answer.Case {
 	c := answer.Case{
 		Fault:          fault.Kind,
 		SessionExpired: slices.ContainsFunc(removals, silent),
-		PollExpired:    slices.ContainsFunc(removals, func(r harm.Removal) bool { return !r.BySession() }),
+		PollExpired:    len(fault.Overruns) > 0 || slices.ContainsFunc(removals, func(r harm.Removal) bool { return !r.BySession() }),
 		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
 		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
 		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/runner"
 	"simulate/sim"
@@ -16,18 +17,20 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
+	"simulate/sim/trace"
 )
 
 // Result is what one run of a fault did to its group.
 type Result struct {
 	impact.Impact
-	Outage  time.Duration // the time in which at least one partition was not consumed
-	Evicted int           // members that the coordinator removed, healthy or not
-	Fatal   string        // the name of the first fatal error
+	Outage   time.Duration // the time in which at least one partition was not consumed
+	Evicted  int           // members that the coordinator removed, healthy or not
+	Overruns int           // poll timeouts of static members that were not evicted
+	Fatal    string        // the name of the first fatal error
 }
 
-// Harm counts the healthy evictions and fatal errors.
-func (x Result) Harm() int { return x.HealthyEvictions + x.Failures }
+// Harm counts the healthy evictions, overruns and fatal errors.
+func (x Result) Harm() int { return x.HealthyEvictions + x.Overruns + x.Failures }
 
 // Runner runs faults and remembers their results. After an error it runs nothing more, and its results mean nothing.
 type Runner struct {
@@ -131,7 +134,8 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 	s := *f.Scenario
 	s.Seed += random.Seed(f.First + replication)
 	fold := metrics.NewFold(s.MetricsOptions())
-	end, err := sim.Run(ctx, &s, fold)
+	overruns := &harm.Overruns{Metrics: fold}
+	end, err := sim.Run(ctx, &s, trace.Tee{fold, overruns})
 	switch {
 	case err != nil:
 		return Result{}, err
@@ -151,6 +155,11 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 		return Result{}, nil
 	}
 	result := Result{Impact: impact.Of(&summary, f.Group, f.Startup), Evicted: len(g.Evictions)}
+	for _, o := range overruns.List {
+		if o.Group == f.Group && o.At >= clock.At(f.From) {
+			result.Overruns++
+		}
+	}
 	if fatal := g.FatalErrors(); len(fatal) > 0 {
 		result.Fatal = fatal[0].Name()
 	}

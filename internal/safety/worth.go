@@ -52,12 +52,16 @@ func LeastGain(before, after *scenario.Scenario) time.Duration {
 	return ForRollout(before, after) + unseen
 }
 
-// StopsForCrashes reports whether a change needs a full stop only to soften crashes. Without a rate, they are an incident
-// that ends when the process is mended.
+// StopsForCrashes reports whether a change needs a full stop only to soften crashes.
 func StopsForCrashes(before, after *scenario.Scenario, faults ...answer.Fault) bool {
+	return ForRollout(before, after) == ForFullStop && OnlyCrashes(before, faults...)
+}
+
+// OnlyCrashes reports whether all faults are crashes without a rate. They are an incident that ends when the process is mended.
+func OnlyCrashes(s *scenario.Scenario, faults ...answer.Fault) bool {
 	crashes := []answer.Fault{answer.Crash, answer.CrashLoop, answer.LivenessProbe}
 	other := func(f answer.Fault) bool { return !slices.Contains(crashes, f) }
-	return ForRollout(before, after) == ForFullStop && !HasRates(before) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
+	return !HasRates(s) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
 }
 
 func restartsGracefully(s *scenario.Scenario, group string) bool {

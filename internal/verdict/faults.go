@@ -41,7 +41,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		symptoms = append(symptoms, errors...)
 	}
 	if len(symptoms) == 0 {
-		symptoms = found(g.commitsFailed(fault))
+		symptoms = found(cmp.Or(g.commitsFailed(fault), g.overran(fault)))
 	}
 	if len(symptoms) == 0 {
 		return nil

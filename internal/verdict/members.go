@@ -6,6 +6,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/impact"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
@@ -159,6 +160,9 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 
 // pollLoop reports poll timeouts that feed the backlog that causes them.
 func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
+	if g.repeatsBatches(fault) {
+		return g.overran(fault)
+	}
 	list := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return !r.Healthy || r.Cause != trace.Left })
 	if len(list) < 2 || !g.has(metrics.ViciousCircle) {
 		return nil
@@ -168,6 +172,29 @@ func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
 		Summary: "consumers of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(len(list)),
 		Cause:   append(g.removal(fault, &list[0]), "The backlog did not shrink between the timeouts."),
 	}
+}
+
+// overran reports the poll timeouts of static members that the coordinator did not evict.
+func (g *group) overran(fault *harm.Fault) *answer.Finding {
+	if len(fault.Overruns) == 0 {
+		return nil
+	}
+	first, n := &fault.Overruns[0], len(fault.Overruns)
+	f := &answer.Finding{
+		Level: answer.Warn, Title: "POLL TIMEOUT", Brief: metrics.Plural(n, "poll timeout") + " without an eviction",
+		Summary: "static members of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(n),
+		Cause: []string{happened(fault.Worst()), "A static member gives up its partitions when max.poll.interval.ms" +
+			phrase.LimitWords(first.Limit) + " expires. It gets them back without a rebalance, but cannot commit that batch."},
+	}
+	if g.repeatsBatches(fault) {
+		f.Level = answer.Bad
+	}
+	return f
+}
+
+// repeatsBatches reports whether the poll timeouts of static members keep the group from making progress.
+func (g *group) repeatsBatches(fault *harm.Fault) bool {
+	return len(fault.Overruns) > len(fault.Removals)+1 && impact.Stalled(g.Group, g.report.At)
 }
 
 // removal explains why a member timed out.

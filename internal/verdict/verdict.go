@@ -82,7 +82,7 @@ func (g *group) answer(alerted bool) answer.Group {
 	if probe != nil && (probe.Level == answer.Bad || len(findings) > 0) {
 		findings, probe = append(found(probe), findings...), nil
 	}
-	if !g.has(metrics.ViciousCircle) { // a loop commits nothing, which is worse and has a fix of its own
+	if !g.has(metrics.ViciousCircle) && !slices.ContainsFunc(g.faults, g.repeatsBatches) { // a loop commits nothing, which is worse and has a fix of its own
 		findings, overloaded = append(findings, found(overloaded)...), nil
 	}
 	var byHarm []answer.Finding
