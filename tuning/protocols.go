@@ -193,17 +193,29 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
 	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(safety.HasRates(classic))
+	unit += shorterSession(classic, consumer, s.group())
 	switch {
+	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.cause.Blame.Fault):
+		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
 	case worth:
-		return true, "Yes: it has " + amount + " less downtime" + unit + " than the tuned classic settings."
+		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
 	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
 		return false, "No: it makes no clear difference to the downtime."
 	case g.Expected > 0:
-		return false, "No: it saves " + amount + unit + " over the tuned classic settings, and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
+		return false, "No: it saves " + amount + unit + ", and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
 	return false, "No: it has " + amount + " more downtime" + unit + "."
+}
+
+// shorterSession returns a clause if a part of the consumer protocol's effect comes from a shorter session timeout, or "".
+func shorterSession(classic, consumer *scenario.Scenario, group string) string {
+	was, will := longestSession(classic, group), longestSession(consumer, group)
+	if will >= was {
+		return ""
+	}
+	return " (with a session timeout of " + metrics.Duration(will) + " instead of " + metrics.Duration(was) + ")"
 }
 
 // baseline chooses between the eager and the cooperative row. The group's own protocol gives way only to one that has less

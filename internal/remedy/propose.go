@@ -385,10 +385,23 @@ func (z *sizer) fewerRecords() Proposal {
 	if enough := fitting(z.longestBatch()); n < enough && enough < now && z.PollExpired { // lint and tune advise that value
 		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
 	}
+	if LimitsBytes(z.fleet) {
+		p.Title, p.Cost = fmt.Sprintf("batches of %d records", n), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
+	}
 	return when(batch(n) < batch(now) && batch(now) > most, p)
 }
 
+// LimitsBytes reports whether a fleet's library has no limit on the records of a batch. Scenarios give it one all the same.
+func LimitsBytes(f *scenario.Fleet) bool { return Profile(f).Name == "kafkajs" }
+
 func (z *sizer) shorterBatches() Proposal {
+	const beatKey = "handlerHeartbeat"
+	manyRecords := z.fleet.Plan.Config.EachBatch && z.fleet.Plan.PerRecord.Quantile(Usual) > 0
+	if z.Fault == answer.SlowBatch && z.SessionExpired && manyRecords && silentInHandler(z.fleet) {
+		p := setting(beatKey, Span(z.fleet.Plan.Config.HeartbeatInterval))
+		p.Title, p.Cost = "heartbeat() in the handler", "Call it after each record."
+		return p
+	}
 	most := roundDown(min(z.batchLimit(), max(z.Batch, z.Subject.Fault.Longest())))
 	p := Proposal{Title: "limit a batch to " + Span(most), size: -most, changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 		return limit("fleet."+f.Name+".processing", f.Plan.Processing, most)

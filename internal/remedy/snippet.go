@@ -114,8 +114,8 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 		case isConfig && key == "request.timeout.ms" && profile.Name == "kafka-go":
 			lines = append(lines, "// A Reader cannot set this. With kafka.NewConsumerGroup,", "// set ConsumerGroupConfig.Timeout to "+s.duration(value)+".")
 			continue
-		case isConfig && key == RecordsKey && profile.Name == "kafkajs": // it limits bytes, not records
-			lines = append(lines, "maxBytesPerPartition: "+value+" * 1024, // for records of 1 kB")
+		case isConfig && key == RecordsKey && LimitsBytes(f):
+			lines = append(lines, "maxBytesPerPartition: "+value+" * recordBytes, // measure your mean record size")
 			continue
 		case isConfig && key == AssignorKey:
 			value = s.assignorList(f.Plan.Config.Assignors)
