@@ -18,6 +18,7 @@ type choices struct {
 	session    time.Duration // 0: as the evictions tell
 	assignors  string        // as TOML; "": as the reasons tell
 	client     string        // of all, by --client
+	slowJoin   bool          // writes that time out were already slow during the join phase
 	partitions int           // of each topic; 0: usualPartitions
 	fetchWait  time.Duration // how long a fetch waits for records; 0: the default
 	batch      time.Duration // how long every batch takes; 0: there are no records

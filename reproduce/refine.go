@@ -133,6 +133,7 @@ func (s *search) run(c choices) {
 			vary(s, c, []string{eager}, func(c *choices, v string) { c.assignors = v })
 		}
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.stateful = v })
+		vary(s, c, []bool{true}, func(c *choices, v bool) { c.slowJoin = v })
 		vary(s, c, []time.Duration{time.Second / 2}, func(c *choices, v time.Duration) { c.fetchWait = v })
 		for _, o := range []outage{gracefulOutage, longOutage, shortOutage} {
 			vary(s, c, libraries, func(c *choices, v string) { c.silent, c.outage = v, o })

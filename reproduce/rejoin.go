@@ -36,18 +36,30 @@ func (d *draft) placeRejoin(i int) {
 	}
 }
 
-// placeFailedWrite fails the write of an assignment. Failures in successive rebalances are one outage.
+// placeFailedWrite fails the write of an assignment, at once or by a timeout. Failures in successive rebalances are one outage.
 func (d *draft) placeFailedWrite(a act, i int) {
-	s := d.story
-	a.do, a.note = scenario.FailAppend, "the assignment could not be stored"
-	a.keys = []pair{{"error", quoted(appendError(s.events[i].Text))}, {"group", quoted(d.group())}}
-	a.at, a.lasts = a.at-20*time.Millisecond, 100*time.Millisecond
-	if next := s.after(i, logs.Completing); next >= 0 {
-		a.lasts = max(30*time.Millisecond, min(s.at(next)-a.at-justTime, a.lasts))
+	const leastTimeout, slowBefore = time.Second, 200 * time.Millisecond
+	s, group := d.story, pair{"group", quoted(d.group())}
+	if written := max(s.before(i, logs.AssignmentReceived), s.before(i, logs.Completing)); written >= 0 && s.at(i)-s.at(written) >= leastTimeout {
+		took := s.at(i) - s.at(written)
+		a.do, a.note = scenario.SlowAppend, "the write of the assignment timed out"
+		a.keys = []pair{{"append", scenario.Span((took + time.Second).Round(time.Second))}, group}
+		a.at, a.aims = s.at(max(0, s.before(i, logs.Completing)))-slowBefore, -1
+		if began := s.before(i, logs.Preparing); d.choices.slowJoin && began >= 0 {
+			a.at = s.at(began) + justTime
+		}
+		a.lasts = s.at(i) - took/2 - a.at
+	} else {
+		a.do, a.note = scenario.FailAppend, "the assignment could not be stored"
+		a.keys = []pair{{"error", quoted(appendError(s.events[i].Text))}, group}
+		a.at, a.lasts = a.at-20*time.Millisecond, 100*time.Millisecond
+		if next := s.after(i, logs.Completing); next >= 0 {
+			a.lasts = max(30*time.Millisecond, min(s.at(next)-a.at-justTime, a.lasts))
+		}
 	}
 	if before := s.before(i, logs.Preparing); before >= 0 && s.events[before].Reason == trace.AppendFailed {
 		for n, o := range slices.Backward(d.acts) {
-			if o.do == scenario.FailAppend {
+			if o.do == a.do {
 				d.acts[n].lasts = a.at + a.lasts - o.at
 				return
 			}

@@ -263,6 +263,8 @@ func (p *page) assumed() {
 		text := settingText(s.Key + "=" + strings.Trim(s.Value, `["]`))
 		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
 		switch {
+		case s.Key == "partitions" && len(p.r.Current) > 0: // only the table of fixes depends on it
+			assumed = append(assumed, s.Value+" partitions")
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
 			assumed = append(assumed, text)
@@ -387,7 +389,7 @@ func (p *page) details() {
 	p.Blank()
 	p.Line("Settings")
 	for _, s := range r.Settings {
-		p.Para("  ", "      ", fmt.Sprintf("%s: %s = %s", cmp.Or(textfmt.Short(s.Fleet), "broker"), s.Key, textfmt.Shorten(s.Value, 200)))
+		p.Para("  ", "      ", fmt.Sprintf("%s: %s = %s", cmp.Or(textfmt.Short(s.Fleet), "cluster"), s.Key, textfmt.Shorten(s.Value, 200)))
 		p.Para("      ", "      ", s.Origin+": "+textfmt.Clean(s.Why))
 	}
 	if len(r.Doubts) > 0 {

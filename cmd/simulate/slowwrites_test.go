@@ -1,0 +1,61 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func loadedCluster(rate string) string {
+	return fmt.Sprintf("duration = \"10m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 12, rate = %q }]", rate)
+}
+
+func writesTimeOut(seconds int) string {
+	return eventAt("2m", "slow-append", `append = "8s"`, fmt.Sprintf("for = \"%ds\"", seconds))
+}
+
+// Its claims end with the Fetch in flight, although failing commits keep the connection busy.
+func TestSaramaClosesWhileItsCommitsTimeOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(2, 8) {
+		events := writesTimeOut(360) + eventAt(fmt.Sprintf("%ds", 150+7*seed), "stop", `who = "app-2"`)
+		saveLog(t, loadedCluster(fmt.Sprintf("%d/s", 20+40*seed)), fleetOf("sarama", 2+seed, "0s", false), events)
+
+		screen := screenOf(t, "run", "app.toml", "--no-verify", "--verbose")
+
+		if !strings.Contains(screen, "Left app-2 at 3m") && !strings.Contains(screen, "Left app-2 at 4m") {
+			t.Errorf("seed %d: app-2 does not leave before the writes recover:\n%s", seed, screen)
+		}
+	}
+}
+
+func TestReproduceRepeatsWritesThatTimeOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](2, 8) {
+		r := rand.New(rand.NewPCG(seed, 40))
+		size := 2 + r.IntN(5)
+		events := writesTimeOut(90+r.IntN(60)) + eventAt(fmt.Sprintf("%ds", 122+r.IntN(18)), "scale", `who = "app"`, fmt.Sprint("to = ", size+1))
+		saveLog(t, loadedCluster("20/s"), fleetOf([]string{"aiokafka", "sarama"}[seed%2], size, "0s", false), events)
+
+		if a := answerTo(t, "server.log"); a.incidents != 1 || !a.startsWithFixes("repair-offsets-topic") {
+			t.Errorf("seed %d: want one incident of the brokers, got %+v", seed, a)
+		}
+		if answer, scenario := reproduced(t); answer.Verdict != "reproduced" || !strings.Contains(scenario, "slow-append") {
+			t.Errorf("seed %d: the verdict is %s for\n%s", seed, answer.Verdict, scenario)
+		}
+	}
+}
+
+func TestLeavesDuringFailedWritesAreNoRoutineDeployment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	head := "seed = 40000133\nduration = \"283s\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 6, rate = \"3/s\" }]"
+	fleet := fleetOf("kafkajs", 6, "0s", false) + "\nper-record = \"67ms\"\nconfig.session.timeout.ms = 10000\nconfig.heartbeat.interval.ms = 2000"
+	saveLog(t, head, fleet, eventAt("102s", "slow-append", `append = "7s"`, `for = "76s"`)+eventAt("110s", "scale", `who = "app"`, "to = 7"))
+
+	if a := answerTo(t, "server.log"); a.incidents != 1 || strings.Contains(a.screen, "Deployment or shutdown") {
+		t.Errorf("want only the failed writes, got %s", a.screen)
+	}
+}
