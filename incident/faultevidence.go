@@ -215,6 +215,8 @@ func (g *group) faults(f *Fold) []Fault {
 	noteCrashLoops(all)
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
+	c.noteSlowHandlers(all, g.course.rounds.list())
+	c.noteOverruns(all)
 	c.noteHangs(all)
 	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)

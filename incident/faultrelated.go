@@ -99,17 +99,23 @@ func (c *classifier) shareReturn() {
 }
 
 // suspectSlow makes slow processing the first candidate for the undecided evictions of a client that also had a poll timeout.
+// If that client keeps timing out, its batches also explain why it missed a rebalance.
 func suspectSlow(all []Fault) {
-	slow := map[string]bool{}
+	timeouts := map[string]int{}
 	for i := range all {
 		if all[i].Symptom == SymptomPollTimeout {
-			slow[all[i].Client] = true
+			timeouts[all[i].Client]++
 		}
 	}
 	for i := range all {
-		if f := &all[i]; slow[f.Client] && f.Symptom == SymptomExpired && len(f.Kinds) > 1 && !slices.Contains(f.Kinds, FaultSlow) {
+		switch f := &all[i]; {
+		case len(f.Kinds) < 2:
+		case timeouts[f.Client] > 0 && f.Symptom == SymptomExpired && !slices.Contains(f.Kinds, FaultSlow):
 			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
 			f.Handler = false
+		case timeouts[f.Client] >= leastLoop && f.Symptom == SymptomNotRejoined && f.Kinds[0] == FaultSlow:
+			f.conclude(fmt.Sprintf("That client ID also had %d poll timeouts.", timeouts[f.Client]), FaultSlow)
+			f.Also = nil
 		}
 	}
 }
@@ -210,7 +216,14 @@ func noteFailedWrites(all []Fault, latest *outage) {
 				(f.Detail == NoDetail || f.Detail == DetailStays)
 			waited := f.Symptom == SymptomNotRejoined || f.Symptom == SymptomLateJoin
 			mostly := elapsed(from, to) > 0 && 2*elapsed(max(from, o.from), min(to, o.to)) > elapsed(from, to)
-			near := elapsed(f.At, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
+			end := f.At
+			if f.Symptom == SymptomLateJoin {
+				end = max(f.At, f.Until)
+			}
+			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
+			if inferredRollout := f.Symptom == SymptomLeft && slices.Contains(f.Also, FaultSlow); inferredRollout && near && len(f.Kinds) == 1 {
+				f.Evidence, f.Kinds, f.Also = f.subject()+" left the group.", []FaultKind{f.Kinds[0], FaultSlow}, nil
+			}
 			switch {
 			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):
 				f.conclude("Writes to __consumer_offsets were failing, and a member commits before it rejoins.", FaultSlow)
@@ -218,7 +231,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case (f.Symptom == SymptomExpired || f.Symptom == SymptomLeft) && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can make a client give up its member ID."
-			case f.Symptom == SymptomNotRejoined && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
+			case waited && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets failed at about that time, and a member commits before it rejoins."
 			case exitedSilently && near:

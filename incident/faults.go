@@ -91,6 +91,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 	switch {
 	case k == FaultSlow && d == faultdetail.Assigning:
 		return "slow assignor"
+	case k == FaultSlow && d == faultdetail.Handler:
+		return "slow handler"
 	case k == FaultSlow && d == faultdetail.Revoking:
 		return "slow revoke callback"
 	case k == FaultDeployment && d == DetailRetired:

@@ -214,3 +214,43 @@ func firstJoins(classic []clue, changes []change) map[string]logs.Instant {
 	}
 	return joined
 }
+
+// noteOverruns points to poll timeouts if static members keep taking new member IDs. After its poll timeout, a static member
+// does so when its batch ends, and the broker logs that like a restart. A batch that outlasts the session too ends in an eviction.
+func (c *classifier) noteOverruns(all []Fault) {
+	var replaced []*Fault
+	last, gaps, timed := map[string]logs.Instant{}, 0, 0
+	for i := range all {
+		f := &all[i]
+		if f.Detail != NoDetail || len(f.Kinds) < 2 || f.At == logs.NoTime || len(c.clients) > 0 {
+			continue
+		}
+		if f.Symptom == SymptomExpired && slices.Contains(f.Also, FaultSlow) && firstSession(f, kafka.DefaultPollInterval) > 0 && c.static(f.Member) {
+			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultPause}
+			f.conclude("That was the default max.poll.interval.ms and one session after its assignment, as after a poll timeout.",
+				FaultSlow, FaultRestart, FaultNetwork)
+		}
+		if f.Symptom != SymptomReplaced {
+			continue
+		}
+		if at, again := last[f.Client]; again && elapsed(at, f.At) < 3*kafka.DefaultPollInterval {
+			gaps++
+			if late := elapsed(at, f.At) - kafka.DefaultPollInterval; late > 0 && late < kafka.DefaultSession+slowJoin {
+				timed++
+			}
+		}
+		last[f.Client], replaced = f.At, append(replaced, f)
+	}
+	if gaps < 2*len(last) { // a deployment and its rollback
+		return
+	}
+	for _, f := range replaced {
+		if 2*timed > gaps {
+			f.Evidence = f.subject() + " rejoined with the same group.instance.id."
+			f.conclude("That recurs after a little more than the default max.poll.interval.ms, as in a loop of poll timeouts.",
+				FaultSlow, FaultRestart)
+		} else if !slices.Contains(f.Kinds, FaultSlow) {
+			f.Also = append(f.Also, FaultSlow)
+		}
+	}
+}

@@ -143,3 +143,21 @@ func TestProbingShowsStreamsBehindACustomClientID(t *testing.T) {
 		t.Error(page)
 	}
 }
+
+func TestTuneSendsNoGroupToKIP848ForItsCrashes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("librdkafka", 4, "3s", false)+"\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 120000", killsInTurn(15, 240))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE", "KIP-848 Not for this cause", "session timeout of 1m instead of 2m")
+}
+
+func TestAnalyzeSaysWhoMayNeverHaveJoined(t *testing.T) {
+	t.Chdir(t.TempDir())
+	static := fleetOf("spring", 4, "5s", true) + "\npod.kind = \"statefulset\"\nconfig.group.protocol = \"consumer\""
+	saveLog(t, halfHour, static, eventAt("12m", "kill", `who = "app-3"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "the refused consumer may still be down", "Fix 1 Restart the failed consumers")
+
+	saveLog(t, halfHour, fleetOf("java-2.8", 6, "5s", false)+"\npod.kind = \"deployment\"",
+		eventAt("12m", "rollout", `who = "app"`, `kind = "deployment"`, `config.partition.assignment.strategy = "cooperative-sticky"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "new consumers fail", "INCONSISTENT_GROUP_PROTOCOL")
+}

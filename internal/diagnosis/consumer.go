@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"simulate/incident"
@@ -31,9 +32,14 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true, Cause: "Another member still had its group.instance.id."}
 	if d.Reconciliation.OwnerExpired {
 		e.Name = incident.FaultRestart.String()
-		e.Rank = d.rank(d.worst(func(f *incident.Fault) bool { return removal(f) && exited(f.Kinds[0]) }))
+		exit := d.worst(func(f *incident.Fault) bool { return removal(f) && exited(f.Kinds[0]) })
+		e.Rank = d.rank(exit)
 		e.Cause += " That member's session then expired, so its process had probably been killed."
 		e.Fixes = answer.Describe(static, answer.FindCrash, answer.RetryUnreleased, answer.CloseOnExit)
+		if exit != nil && !slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > exit.At }) {
+			e.Cause += " No member joined afterwards in this log, so the refused consumer may still be down."
+			e.Fixes = append(answer.Describe(static, answer.RestartConsumer), e.Fixes...)
+		}
 	} else {
 		offer(&e, "restart after a crash", "the old member's session expires", answer.Describe(static, answer.RetryUnreleased))
 		offer(&e, incident.FaultDuplicate.Title(), "both processes keep running", answer.Describe(static, answer.UniqueInstance))

@@ -312,6 +312,11 @@ func (d *diagnoser) stuck() findings {
 		f = &waited
 	}
 	e := d.explain(f, d.cause(s.Cause), true)
+	if f == nil && s.Open && d.pollTimeouts.count >= loopCount { // the log ends in one more round of that loop
+		if loop := d.pollTimeout(); loop != nil {
+			e = loop[0].Explanation
+		}
+	}
 	leader := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == faultdetail.Assigning && f.At > s.Since })
 	if s.State == incident.CompletingRebalance && leader != nil && leader.At.Sub(s.Until) < time.Minute {
 		e = d.explain(leader, nil, true)

@@ -78,7 +78,14 @@ func (d *diagnoser) staticReplaced() findings {
 	likely := kinds{incident.FaultDuplicate, incident.FaultCrash, incident.FaultSlow}
 	replaced := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
 	// Two running processes take an instance ID from each other within seconds.
-	if n := len(replaced); n > 1 && replaced[n-1].At.Sub(replaced[0].At) > time.Duration(n-1)*30*time.Second {
+	last, quick := map[string]logs.Instant{}, 0
+	for _, f := range replaced {
+		if at, again := last[f.Client]; again && f.At.Sub(at) <= 30*time.Second {
+			quick++
+		}
+		last[f.Client] = f.At
+	}
+	if repeats := len(replaced) - len(last); 2*quick < repeats {
 		likely = kinds{incident.FaultCrash, incident.FaultSlow, incident.FaultDuplicate}
 	}
 	e = d.undecided(e, likely...)
@@ -147,16 +154,19 @@ func (d *diagnoser) unexplainedLeave() findings {
 		return nil
 	}
 	summary := "has a member that left, and the log does not say why"
-	if n := len(d.faults[d.rank(f)-1]); n > 1 {
-		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
-	}
-	if f.Symptom == incident.SymptomReplaced {
+	switch n, static := len(d.faults[d.rank(f)-1]), f.Symptom == incident.SymptomReplaced; {
+	case static && n > 1:
+		summary = "had " + metrics.Plural(n, "return") + " of static members; the log does not show why or how long they were away"
+	case static:
 		summary = "has a static member that returned; the log does not show why or how long it was away"
+	case n > 1:
+		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
 	}
 	e := d.fromFault(f, false)
 	joinedLater := slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > f.At })
 	if f.Symptom == incident.SymptomLeft && d.change != nil && !joinedLater {
 		e.Cause += " No member joined afterwards, as in a scale-down."
+		offer(&e, "new consumers fail", newConsumersFail, d.client.fixes(answer.FixError))
 	}
 	return found(finding.Inconclusive, summary, e)
 }

@@ -25,6 +25,7 @@ var SlowWork = map[incident.FaultDetail]Work{
 	faultdetail.Hung:      {"exit code 137; a batch or a callback in a thread dump", answer.RemoveStall},
 	faultdetail.Assigning: {"a thread dump of the leader shows its assignor", answer.FastAssignor},
 	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
+	faultdetail.Handler:   {"batch duration in kafkajs, aiokafka or ruby-kafka", answer.ShortenHandler},
 
 	faultdetail.LateRejoin: {"duration of a batch or a revoke callback", answer.ShortenBatches},
 }

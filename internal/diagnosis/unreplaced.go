@@ -13,6 +13,8 @@ import (
 	"simulate/sim/metrics"
 )
 
+const newConsumersFail = "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL"
+
 // notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
 // nothing about a consumer that fails before it joins.
 func (d *diagnoser) notReplaced() findings {
@@ -29,7 +31,7 @@ func (d *diagnoser) notReplaced() findings {
 		Name: incident.Restarts.String(), Title: "members not replaced", Lines: stops[0].Lines,
 		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
 	}
-	offer(&e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+	offer(&e, "new consumers fail", newConsumersFail, d.client.fixes(answer.FixError))
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
 	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
 	return foundAt(stops[0].At, finding.Inconclusive, summary, e)

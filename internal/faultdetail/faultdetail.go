@@ -25,3 +25,6 @@ const Absent = 249
 
 // LateRejoin marks a long join phase that no timeout ended. Only the causes of a reproduction have it.
 const LateRejoin = 248
+
+// Handler marks the expiries of members that fell silent as soon as they got their partitions.
+const Handler = 247

@@ -1,0 +1,73 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
+)
+
+// commonSessions are the usual session timeouts of the libraries whose handler can stop their heartbeats.
+var commonSessions = []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, kafka.DefaultSession, time.Minute}
+
+// noteSlowHandlers points to the first batch if members fall silent as soon as they get their partitions. A pause or a network
+// fault would not follow the assignments. One such expiry is no evidence, because a process can die during a rebalance.
+func (c *classifier) noteSlowHandlers(all []Fault, rebalances []round) {
+	var silent []*Fault
+	expiries := 0
+	for i := range all {
+		if f := &all[i]; c.mayBeInHandler(f) {
+			if expiries++; firstSession(f, 0) > 0 {
+				silent = append(silent, f)
+			}
+		}
+	}
+	if 4*len(silent) < 3*expiries { // a recurring fault can fall into step with the rebalances for a while
+		return
+	}
+	recurs := func(f *Fault) bool {
+		return slices.ContainsFunc(silent, func(o *Fault) bool { return o.Member == f.Successor && firstSession(o, 0) == firstSession(f, 0) })
+	}
+	allMembers := func(f *Fault) bool {
+		n := len(slices.DeleteFunc(slices.Clone(silent), func(o *Fault) bool { return o.Since != f.Since }))
+		return n > 1 && slices.ContainsFunc(rebalances, func(r round) bool { return r.Prepared == f.Since && r.Members == n })
+	}
+	first := slices.IndexFunc(silent, func(f *Fault) bool { return recurs(f) || allMembers(f) })
+	if first < 0 {
+		return
+	}
+	session, exit := firstSession(silent[first], 0), FaultCrash
+	silent = slices.DeleteFunc(silent, func(f *Fault) bool { return firstSession(f, 0) != session })
+	if slices.ContainsFunc(silent, func(f *Fault) bool { return f.Successor != "" }) {
+		exit = FaultRestart
+	}
+	for _, f := range silent {
+		f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Handler, []FaultKind{FaultPause}, false, f.evictedBy()
+		f.conclude("Members expired "+roughly(session)+" after their assignment, so they probably stopped in their first batch.",
+			FaultSlow, exit, FaultNetwork)
+	}
+}
+
+// mayBeInHandler reports whether only a broker logged an expiry, and a slow handler can have stopped the member's heartbeats.
+func (c *classifier) mayBeInHandler(f *Fault) bool {
+	replacedEarly := f.Successor != "" && f.Until < f.At
+	plain := f.Symptom == SymptomExpired && f.Detail == NoDetail && len(f.Kinds) > 1 && f.Member != "" && !f.Inferred
+	return plain && !replacedEarly && len(c.clients) == 0 && !f.UsesConsumerProtocol() && !c.static(f.Member) &&
+		(c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats)
+}
+
+// firstSession returns the common session timeout after which a member expired if its heartbeats stopped at a given time after
+// its assignment, or 0. The last one can precede that time by a heartbeat interval.
+func firstSession(f *Fault, stopped time.Duration) time.Duration {
+	if f.Since == logs.NoTime || f.At == logs.NoTime {
+		return 0
+	}
+	for _, session := range commonSessions {
+		if late := elapsed(f.Since, f.At) - stopped - session; late >= -min(stopped, LateJoin) && late < time.Second {
+			return session
+		}
+	}
+	return 0
+}
