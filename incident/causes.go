@@ -468,7 +468,8 @@ type loop struct {
 }
 
 func (l *loop) rebalanced(r *round) {
-	again := r.Reason == trace.LeaderRejoined || r.Reason == trace.MemberRejoined
+	requested := saidFor(r.ClientReason) == Enforced // that is a cause of its own
+	again := (r.Reason == trace.LeaderRejoined || r.Reason == trace.MemberRejoined) && !requested
 	if !again || r.Member == "" || r.Member != l.member {
 		if l.times > 1 && (l.best == nil || l.times > l.best.times) {
 			ended := *l

@@ -114,6 +114,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
+	case f.Symptom == SymptomNotRejoined && elapsed(f.At, f.Until) < prompt && c.followsTopicChange():
+		f.Detail = DetailTopicChange
+		f.conclude("It rejoined at once. If a subscribed topic was deleted, a Java consumer may have been retrying its offset commit.", FaultSlow)
 	case f.Symptom == SymptomNotRejoined:
 		if !survivedBy(reason) { // like a pause, that needs a session timeout above the rebalance timeout
 			f.Also = []FaultKind{FaultRestart}
@@ -144,6 +147,11 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		f.Also = []FaultKind{FaultSlow} // a static member stops its heartbeats at a poll timeout
 	}
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
+}
+
+// followsTopicChange reports whether a Java consumer began the latest rebalance because its topics changed.
+func (c *classifier) followsTopicChange() bool {
+	return c.preparing >= 0 && mentions(c.clues[c.preparing].text, "cached metadata has changed")
 }
 
 // survivedBy reports whether a join reason is that of a process that was a member before.

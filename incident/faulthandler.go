@@ -43,10 +43,13 @@ func (c *classifier) noteSlowHandlers(all []Fault, rebalances []round) {
 	if slices.ContainsFunc(silent, func(f *Fault) bool { return f.Successor != "" }) {
 		exit = FaultRestart
 	}
+	kinds := []FaultKind{FaultSlow, exit, FaultNetwork}
+	if session == kafka.DefaultSession { // the default of librdkafka, which keeps sending heartbeats during a batch
+		kinds = []FaultKind{exit, FaultSlow, FaultNetwork}
+	}
 	for _, f := range silent {
 		f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Handler, []FaultKind{FaultPause}, false, f.evictedBy()
-		f.conclude("Members expired "+roughly(session)+" after their assignment, so they probably stopped in their first batch.",
-			FaultSlow, exit, FaultNetwork)
+		f.conclude("Members expired "+roughly(session)+" after their assignment, so they probably stopped in their first batch.", kinds...)
 	}
 }
 
@@ -54,7 +57,7 @@ func (c *classifier) noteSlowHandlers(all []Fault, rebalances []round) {
 func (c *classifier) mayBeInHandler(f *Fault) bool {
 	replacedEarly := f.Successor != "" && f.Until < f.At
 	plain := f.Symptom == SymptomExpired && f.Detail == NoDetail && len(f.Kinds) > 1 && f.Member != "" && !f.Inferred
-	return plain && !replacedEarly && len(c.clients) == 0 && !f.UsesConsumerProtocol() && !c.static(f.Member) &&
+	return plain && !replacedEarly && len(c.clients) == 0 && !f.UsesConsumerProtocol() &&
 		(c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats)
 }
 

@@ -310,3 +310,14 @@ func TestNoHypothesisNeedsATinyTimeout(t *testing.T) {
 		}
 	}
 }
+
+func TestARejoinLoopHasTheCausesThatItsReasonAllows(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 3, "0s", false), eventAt("5m", "enforce-rebalance", `who = "app-1"`, `every = "2m"`))
+	if a := answerTo(t, "server.log"); !a.startsWithFixes("stop-forcing") {
+		t.Errorf("want the fix for requested rebalances, got %s", a.screen)
+	}
+
+	saveLog(t, halfHour, fleetOf("kafka-go", 4, "0s", false), eventAt("5m", "reset", `who = "app"`, `every = "2m"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "lost connections")
+}

@@ -59,3 +59,14 @@ func TestLeavesDuringFailedWritesAreNoRoutineDeployment(t *testing.T) {
 		t.Errorf("want only the failed writes, got %s", a.screen)
 	}
 }
+
+// Under the classic protocol, it is the subscription by name that keeps retrying its commit.
+func TestADeletedTopicExplainsItsEvictions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fix = "emove a topic from every subscription before you delete it"
+	head := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\" }]"
+	saveLog(t, head, fleetOf("java", 4, "0s", false), eventAt("5m", "delete-topic", `topic = "t"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "STUCK REBALANCE", "could not commit its offsets", fix)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "What would confirm it deleted topic", fix)
+}

@@ -94,9 +94,10 @@ var (
 	ForceRebalance  = define("force-rebalance", "Force a rebalance, and check that the client watches partition counts", "")
 	SubscribeByName = define("subscribe-by-name", "Subscribe by topic name if topics can be deleted",
 		"Disabling auto-commit is not enough if the application commits offsets of the deleted topic itself")
-	FixError        = define("fix-error", "Fix or catch this error in the application", "")
-	RestartConsumer = define("restart-consumer", "Restart the failed consumers", "")
-	RetryUnreleased = define("retry-unreleased",
+	UnsubscribeFirst = define("unsubscribe-first", "Remove a topic from every subscription before you delete it", "")
+	FixError         = define("fix-error", "Fix or catch this error in the application", "")
+	RestartConsumer  = define("restart-consumer", "Restart the failed consumers", "")
+	RetryUnreleased  = define("retry-unreleased",
 		"After a crash, keep restarting the consumer until the old session with its $instance expires", "")
 	CheckStart = define("check-start",
 		"Check that the consumers start within the scenario's duration, can reach the broker and subscribe to a topic that exists", "")

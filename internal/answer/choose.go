@@ -125,3 +125,12 @@ func (c Case) Candidates() []FixID {
 	}
 	return ids
 }
+
+// ForDeletedTopic returns the fix for a Java consumer that keeps retrying a commit for a deleted topic. That happens with a
+// pattern under the consumer protocol, and with a topic name under the classic one.
+func ForDeletedTopic(consumerProtocol bool) FixID {
+	if consumerProtocol {
+		return SubscribeByName
+	}
+	return UnsubscribeFirst
+}

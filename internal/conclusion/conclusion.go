@@ -131,7 +131,7 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	busy := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) })
 	if hasDetail(r, incident.DetailTopicChange) {
 		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
-			"processing. Instead, "+answer.Clause(clientOf(r), answer.SubscribeByName)+".")
+			"processing. Instead, "+answer.Clause(clientOf(r), answer.ForDeletedTopic(r.Protocol != reproduce.Classic))+".")
 	} else if busy >= 0 && (busy == try || slowComesFirst(r)) {
 		others := "a blocked call"
 		if firstDetail(r) == faultdetail.LateRejoin {

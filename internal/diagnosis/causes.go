@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"strings"
 
 	"simulate/incident"
@@ -113,6 +114,11 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 		e.Simulated = !d.ClientView || len(d.Faults) > 0
 	case c.Kind == incident.NeverSynced:
 		e = d.missingSync()
+	case c.Kind == incident.LeaderLoop && d.mayRejoinAfterErrors():
+		e.Title = knownCauses[c.Kind].title
+		offer(&e, "changing topics", "topics or partitions are created or deleted", d.client.fixes(answer.StableTopics))
+		offer(&e, "changing subscription", "the application keeps calling subscribe()", d.client.fixes(answer.SubscribeOnce))
+		offer(&e, "lost connections", "kafka-go, Sarama: EOF or resets in the client log", d.client.fixes(answer.RepairNetwork))
 	default:
 		e.Title, e.Fixes = knownCauses[c.Kind].title, d.client.fixes(fixes...)
 	}
@@ -121,6 +127,14 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 		e.Cause += " A static or librdkafka member also expires if it stops polling."
 	}
 	return e
+}
+
+// mayRejoinAfterErrors reports whether only a broker's log is there, and the library may be one that rejoins whenever its
+// connection to the coordinator fails.
+func (d *diagnoser) mayRejoinAfterErrors() bool {
+	library := d.client.library
+	givesReasons := slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.ClientReason != "" })
+	return len(d.Clients) == 0 && !givesReasons && (library == logs.NoLibrary || library == logs.KafkaGo || library == logs.Sarama)
 }
 
 // mayOmitAssignments reports whether a broker's log neither has an assignment nor proves that one was missing.

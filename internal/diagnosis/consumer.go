@@ -10,6 +10,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
+	"simulate/sim/metrics"
 	"simulate/sim/trace"
 )
 
@@ -135,5 +136,9 @@ func (d *diagnoser) returned() findings {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(f, incident.FaultSlow, false))
 		offer(&e, incident.DetailUnsubscribed.Title(incident.FaultDeployment), "no poll timeout in the client log", d.client.fixes(answer.SubscribeOnce))
 	}
-	return foundAt(f.At, finding.PollTimeout, "lost a member that stopped polling or unsubscribed", e)
+	summary := "lost a member that stopped polling or unsubscribed"
+	if n := len(d.faults[e.Rank-1]); n > 1 {
+		summary += ", " + metrics.Times(n)
+	}
+	return foundAt(f.At, finding.PollTimeout, summary, e)
 }

@@ -57,7 +57,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	case incident.DetailCommit:
 		e.Name, e.Simulated, e.Root = clientError, false, true
 	case incident.DetailTopicChange:
-		offer(&e, "deleted topic", `the broker logs "deleting offsets for topics"`, d.client.fixes(answer.SubscribeByName))
+		offer(&e, "deleted topic", `the broker logs "deleting offsets for topics"`, d.client.fixes(answer.ForDeletedTopic(f.UsesConsumerProtocol())))
 		detail = incident.NoDetail
 	}
 	// Only the member's own log tells a slow callback from a slow batch.

@@ -285,7 +285,7 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 	case e.Reason == trace.Left || e.Reason == trace.StaticReplaced || e.Reason == trace.OverCapacity:
 		p.why = p.reason(e.At)
 	case !p.timedOut:
-		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable),
+		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable), g.deletedTopic(since, e.At),
 			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})
 	}
 	if e.Reason != trace.Left && p.why != nil && !p.why.Kind.Exits() {
@@ -296,6 +296,15 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 		p.held = 0
 	}
 	return p.why
+}
+
+// deletedTopic returns the deletion that began a long rebalance, or nil. A Java consumer retries the commit of that topic's
+// offsets before it rejoins.
+func (g *group) deletedTopic(since, until clock.Time) *Occurrence {
+	if o := g.triggerAt(since); o != nil && o.Verb == string(scenario.DeleteTopic) && until.Sub(since) >= Noticeable {
+		return o
+	}
+	return nil
 }
 
 func (f *Fold) became(e *trace.Event, g *group) {

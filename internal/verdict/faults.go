@@ -119,7 +119,7 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 	case worst.Detail == trace.IdleBetweenPolls:
 		return []answer.FixID{answer.ShortIdle}
 	case worst.Verb == string(scenario.DeleteTopic):
-		return []answer.FixID{answer.SubscribeByName}
+		return []answer.FixID{answer.ForDeletedTopic(x.Client().ConsumerProtocol)}
 	case fault.Kind == answer.TopicChange && g.worstOutage(fault).Partitions == 0:
 		return []answer.FixID{answer.StableTopics}
 	case fault.Kind == answer.TopicChange && g.all(func(f *scenario.Fleet) bool {

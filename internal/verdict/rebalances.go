@@ -186,6 +186,9 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 	}
 	longest := slices.MaxFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.For(), b.For()) })
 	brief := "no coordinator for " + textfmt.Duration(longest.For())
+	if long := slices.DeleteFunc(fault.InOrder(), func(o *harm.Occurrence) bool { return o.For() < time.Second }); len(long) > 1 {
+		brief = "no coordinator " + metrics.Times(len(long)) + ", for up to " + textfmt.Duration(longest.For())
+	}
 	return &answer.Finding{
 		Level: answer.Warn, Title: "COORDINATOR UNAVAILABLE", Summary: g.name + " had " + brief, Brief: brief,
 		Cause: []string{happened(longest), "Commits and heartbeats fail until a broker has loaded the group."},
