@@ -101,7 +101,8 @@ func (v *verifier) affordable() (changes int, err error) {
 func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	var subjects []remedy.Subject
 	for _, f := range faults {
-		if f.Troubles() {
+		// The judge sees overruns only if they stop the group's progress.
+		if f.Troubles() || len(f.Overruns) > 0 && impact.Stalled(g, v.now.To) {
 			subjects = append(subjects, remedy.Subject{Scenario: v.scenario, Group: g, Fault: f})
 		}
 	}

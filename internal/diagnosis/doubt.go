@@ -199,6 +199,10 @@ func (d *diagnoser) healthy() findings {
 	if f := d.fault(incident.SymptomLeft); f != nil && f.Detail == incident.DetailUnsubscribed && d.LeaveCount == 1 {
 		e.Title, e.Cause = f.Detail.Title(f.Kinds[0]), f.Evidence
 	}
+	if n := len(d.leaves); n > 0 && !d.ClientView && d.planned == nil && endsEmpty(d.Group) {
+		e.Cause = "The last member left, and none joined again in this log, so nothing is consumed. " + needsNoFix
+		e.Lines = d.leaves[n-1].Lines
+	}
 	if d.planned == nil {
 		e.Candidates = nil
 	}

@@ -2,6 +2,7 @@ package phrase
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/textfmt"
@@ -431,6 +432,9 @@ func FreedWords(s *metrics.Stuck) string {
 		return "the sync timeout removed " + textfmt.AndOthers(name, f.Alike)
 	case trace.NewDynamic, trace.NewStatic, trace.PendingJoined, trace.MemberJoined:
 		return textfmt.AndOthers(name, f.Alike) + " joined"
+	}
+	if s.State == wire.CompletingRebalance && strings.Contains(f.ClientReason, "DisconnectException") { // its SyncGroup failed
+		return name + " gave up on its assignment and rejoined"
 	}
 	return RebalanceWords(&metrics.Rebalance{Reason: f.Reason, Who: f.Who, Member: f.Member, ClientReason: f.ClientReason})
 }

@@ -64,7 +64,7 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 // retrying reports Spring listeners that threw. They keep polling, so the group itself can look healthy.
 func (g *group) retrying() *answer.Finding {
 	events := slices.DeleteFunc(slices.Clone(g.Events), func(e metrics.Happening) bool { return scenario.Verb(e.Verb) != scenario.FailRecords })
-	evicts := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return f.Kind == answer.ListenerError && len(f.Removals) > 0 })
+	evicts := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return f.Kind == answer.ListenerError && len(f.Removals)+len(f.Overruns) > 0 })
 	if len(events) == 0 || g.Records == nil || evicts { // the finding about the evictions says more
 		return nil
 	}
