@@ -217,6 +217,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteFailedWrites(all, g.causes.failedWrites)
 	c.noteSlowHandlers(all, g.course.rounds.list())
 	c.noteOverruns(all)
+	c.noteLateExpiries(all)
 	c.noteHangs(all)
 	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)

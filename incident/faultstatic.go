@@ -222,15 +222,7 @@ func (c *classifier) noteOverruns(all []Fault) {
 	last, gaps, timed := map[string]logs.Instant{}, 0, 0
 	for i := range all {
 		f := &all[i]
-		if f.Detail != NoDetail || len(f.Kinds) < 2 || f.At == logs.NoTime || len(c.clients) > 0 {
-			continue
-		}
-		if f.Symptom == SymptomExpired && slices.Contains(f.Also, FaultSlow) && firstSession(f, kafka.DefaultPollInterval) > 0 && c.static(f.Member) {
-			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultPause}
-			f.conclude("That was the default max.poll.interval.ms and one session after its assignment, as after a poll timeout.",
-				FaultSlow, FaultRestart, FaultNetwork)
-		}
-		if f.Symptom != SymptomReplaced {
+		if f.Symptom != SymptomReplaced || f.Detail != NoDetail || len(f.Kinds) < 2 || f.At == logs.NoTime || len(c.clients) > 0 {
 			continue
 		}
 		if at, again := last[f.Client]; again && elapsed(at, f.At) < 3*kafka.DefaultPollInterval {
@@ -251,6 +243,22 @@ func (c *classifier) noteOverruns(all []Fault) {
 				FaultSlow, FaultRestart)
 		} else if !slices.Contains(f.Kinds, FaultSlow) {
 			f.Also = append(f.Also, FaultSlow)
+		}
+	}
+}
+
+// noteLateExpiries points to poll timeouts if static members expire a poll interval and a session after their assignment. Those
+// that the log does not show returning count only after one that did.
+func (c *classifier) noteLateExpiries(all []Fault) {
+	returned := false
+	for i := range all {
+		f := &all[i]
+		undecided := f.Symptom == SymptomExpired && len(f.Kinds) > 1 && (f.Detail == NoDetail || f.Detail == DetailRetired)
+		mayBeSlow := slices.Contains(f.Also, FaultSlow) && f.Successor != "" || returned && f.Successor == ""
+		if undecided && mayBeSlow && len(c.clients) == 0 && firstSession(f, kafka.DefaultPollInterval) > 0 && c.static(f.Member) {
+			returned, f.Detail, f.Evidence, f.Also = true, NoDetail, f.evictedBy(), []FaultKind{FaultPause}
+			f.conclude("That was the default max.poll.interval.ms and one session after its assignment, as after a poll timeout.",
+				FaultSlow, FaultRestart, FaultNetwork)
 		}
 	}
 }

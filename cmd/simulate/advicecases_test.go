@@ -421,7 +421,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{
 			"kafkajs limits bytes, not records", "client = \"kafkajs\"\nper-record = \"120ms\"\nconfig.eachBatch = true",
 			`{ at = "2m", do = "kill", who = "app-3" }`, "tune --set topic.t.backlog=8000 --set fleet.app.config.auto.offset.reset=earliest",
-			`maxBytesPerPartition: \d+ \* 1024`,
+			`maxBytesPerPartition: \d+ \* recordBytes, // measure`,
 		},
 		{
 			"a short session timeout is not lowered", `client = "sarama"`, `{ at = "2m", do = "kill", who = "app-3" }`,

@@ -39,7 +39,7 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 // inBurst reports whether an undecided expiry may share its cause with others at that time.
 func (d *diagnoser) inBurst(f *incident.Fault) bool {
 	undecided := f.Symptom == incident.SymptomExpired && len(f.Kinds) > 1 && f.Detail != incident.DetailRenamed
-	return undecided && f.Detail != faultdetail.Handler && (d.ClientView || d.expiredWithOthers(f))
+	return undecided && f.Kinds[0] != incident.FaultSlow && (d.ClientView || d.expiredWithOthers(f))
 }
 
 func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanation {
