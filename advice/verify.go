@@ -110,6 +110,8 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	if len(proposals) == 0 {
 		return nil
 	}
+	// If the budget is short, something to try is worth more than the result without the fault.
+	slices.SortStableFunc(proposals, func(a, b remedy.Proposal) int { return cmp.Compare(removes(a), removes(b)) })
 	bench, most := v.bench(g), MostRunsStay
 	if len(g.Stuck) == 0 {
 		if most, err = v.affordable(); err != nil {
@@ -149,6 +151,13 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 		}
 	}
 	return err
+}
+
+func removes(p remedy.Proposal) int {
+	if p.Removal {
+		return 1
+	}
+	return 0
 }
 
 func (v *verifier) bench(g *metrics.Group) *trial.Bench {

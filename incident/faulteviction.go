@@ -114,8 +114,8 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
 		f.conclude("It did not return in this log.", FaultSlow, FaultCrash, FaultPause)
-	case f.Symptom == SymptomNotRejoined && elapsed(f.At, f.Until) < prompt && c.followsTopicChange():
-		f.Detail = DetailTopicChange
+	case f.Symptom == SymptomNotRejoined && elapsed(f.At, f.Until) < prompt && c.followsTopicChange(i):
+		f.Detail, f.Also = DetailTopicChange, []FaultKind{FaultPause, FaultNetwork}
 		f.conclude("It rejoined at once. If a subscribed topic was deleted, a Java consumer may have been retrying its offset commit.", FaultSlow)
 	case f.Symptom == SymptomNotRejoined:
 		if !survivedBy(reason) { // like a pause, that needs a session timeout above the rebalance timeout
@@ -149,9 +149,14 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	f.Handler = slices.Contains(f.Kinds, FaultPause) && !slices.Contains(f.Kinds, FaultSlow) && (c.unknownLibrary(f) || f.behaviour().HandlerHeartbeats) && !c.static(f.Member)
 }
 
-// followsTopicChange reports whether a Java consumer began the latest rebalance because its topics changed.
-func (c *classifier) followsTopicChange() bool {
-	return c.preparing >= 0 && mentions(c.clues[c.preparing].text, "cached metadata has changed")
+// followsTopicChange reports whether several members missed a rebalance that a Java consumer began because its topics changed.
+func (c *classifier) followsTopicChange(i int) bool {
+	if c.preparing < 0 || !mentions(c.clues[c.preparing].text, "cached metadata has changed") {
+		return false
+	}
+	return slices.ContainsFunc(c.clues[max(0, i-1):min(i+2, len(c.clues))], func(e clue) bool {
+		return e.kind == logs.NotRejoined && e.member != c.clues[i].member
+	})
 }
 
 // survivedBy reports whether a join reason is that of a process that was a member before.

@@ -44,7 +44,8 @@ func (c *classifier) noteSlowHandlers(all []Fault, rebalances []round) {
 		exit = FaultRestart
 	}
 	kinds := []FaultKind{FaultSlow, exit, FaultNetwork}
-	if session == kafka.DefaultSession { // the default of librdkafka, which keeps sending heartbeats during a batch
+	// A handler returns at some point, and 45s is the default of librdkafka, which keeps sending heartbeats during a batch.
+	if exit == FaultCrash || session == kafka.DefaultSession {
 		kinds = []FaultKind{exit, FaultSlow, FaultNetwork}
 	}
 	for _, f := range silent {

@@ -221,7 +221,8 @@ func noteFailedWrites(all []Fault, latest *outage) {
 				end = max(f.At, f.Until)
 			}
 			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
-			if inferredRollout := f.Symptom == SymptomLeft && slices.Contains(f.Also, FaultSlow); inferredRollout && near && len(f.Kinds) == 1 {
+			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
+			if during := f.At > o.from && elapsed(o.to, f.At) < slowJoin; inferredRollout && during && elapsed(o.from, o.to) > slowJoin {
 				f.Evidence, f.Kinds, f.Also = f.subject()+" left the group.", []FaultKind{f.Kinds[0], FaultSlow}, nil
 			}
 			switch {

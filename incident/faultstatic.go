@@ -239,25 +239,33 @@ func (c *classifier) noteOverruns(all []Fault) {
 	for _, f := range replaced {
 		if 2*timed > gaps {
 			f.Evidence = f.subject() + " rejoined with the same group.instance.id."
-			f.conclude("That recurs after a little more than the default max.poll.interval.ms, as in a loop of poll timeouts.",
-				FaultSlow, FaultRestart)
+			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k FaultKind) bool { return k == FaultSlow })
+			f.conclude("That recurs after a little more than the default max.poll.interval.ms, as a poll timeout would.",
+				append([]FaultKind{FaultSlow}, others[:min(2, len(others))]...)...)
 		} else if !slices.Contains(f.Kinds, FaultSlow) {
 			f.Also = append(f.Also, FaultSlow)
 		}
 	}
 }
 
-// noteLateExpiries points to poll timeouts if static members expire a poll interval and a session after their assignment. Those
-// that the log does not show returning count only after one that did.
+// noteLateExpiries points to poll timeouts if static members keep expiring a poll interval and a session after their assignment.
+// One such expiry can be chance.
 func (c *classifier) noteLateExpiries(all []Fault) {
-	returned := false
+	session := func(f *Fault) time.Duration { return firstSession(f, kafka.DefaultPollInterval) }
+	var late []*Fault
 	for i := range all {
 		f := &all[i]
 		undecided := f.Symptom == SymptomExpired && len(f.Kinds) > 1 && (f.Detail == NoDetail || f.Detail == DetailRetired)
-		mayBeSlow := slices.Contains(f.Also, FaultSlow) && f.Successor != "" || returned && f.Successor == ""
-		if undecided && mayBeSlow && len(c.clients) == 0 && firstSession(f, kafka.DefaultPollInterval) > 0 && c.static(f.Member) {
-			returned, f.Detail, f.Evidence, f.Also = true, NoDetail, f.evictedBy(), []FaultKind{FaultPause}
-			f.conclude("That was the default max.poll.interval.ms and one session after its assignment, as after a poll timeout.",
+		mayBeSlow := slices.Contains(f.Also, FaultSlow) || f.Successor == ""
+		if undecided && mayBeSlow && len(c.clients) == 0 && session(f) > 0 && c.static(f.Member) {
+			late = append(late, f)
+		}
+	}
+	for _, f := range late {
+		recurs := func(o *Fault) bool { return o.Client == f.Client && o.Since != f.Since && session(o) == session(f) }
+		if slices.ContainsFunc(late, recurs) {
+			f.Detail, f.Evidence, f.Also = NoDetail, f.evictedBy(), []FaultKind{FaultPause}
+			f.conclude("That recurs five minutes and one session after its assignment, as a poll timeout would.",
 				FaultSlow, FaultRestart, FaultNetwork)
 		}
 	}

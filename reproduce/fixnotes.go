@@ -44,9 +44,12 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	f.Notes = slices.Concat(f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
 }
 
-// provesLongSession reports whether a silent static member would have had to outlast a long join phase.
+// provesLongSession reports whether a silent static member would have had to outlast a long join phase. One that returned
+// may have been sending heartbeats.
 func (s *story) provesLongSession() bool {
-	absent := func(f incident.Fault) bool { return f.Detail == faultdetail.Absent }
+	absent := func(f incident.Fault) bool {
+		return f.Detail == faultdetail.Absent && !(f.Symptom == incident.SymptomReplaced && slices.Contains(f.Kinds, incident.FaultSlow))
+	}
 	return slices.ContainsFunc(s.faults, absent) && s.longestWait() > answer.HangingPause
 }
 

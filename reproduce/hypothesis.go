@@ -20,12 +20,14 @@ type hypothesis struct {
 	rivals []incident.FaultKind // the kinds that have a hypothesis of their own
 
 	minorLeaves bool // leaves keep their likeliest cause
+	worseFault  bool // the logs show more than leaves
 	clientGiven bool // so the hypothesis cannot assume another library
 }
 
 // pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
 func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
-	if h.minorLeaves && f.Symptom == incident.SymptomLeft {
+	scaleDown := h.worseFault && f.Successor == "" && f.Kinds[0] == incident.FaultDeployment
+	if (h.minorLeaves || scaleDown) && f.Symptom == incident.SymptomLeft {
 		return f.Kinds[0]
 	}
 	// The doubt about members that returned says nothing about one that did not.
@@ -55,6 +57,7 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 			(usual || since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce)
 	})
 	profile, _ := consumers.FindProfile(o.Client)
+	named := o.Client != ""
 	extra := o.Assume
 	if ranked := incident.GroupFaults(all); len(ranked) > 0 && slices.Contains(ranked[0][0].Kinds, extra) {
 		extra = "" // it is about the worst fault, so the others keep their candidates
@@ -76,6 +79,9 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 		// A process that stopped without LeaveGroup and never returned was shut down, not restarted.
 		if i := slices.Index(f.Also, incident.FaultRestart); i >= 0 && f.Until == logs.NoTime && o.Assume != incident.FaultRestart {
 			f.Also = union(slices.Concat(f.Also[:i], f.Also[i+1:]), incident.FaultDeployment)
+		}
+		if f.Symptom == incident.SymptomReplaced && len(f.Kinds) > 1 && named && !profile.Has(maxPollInterval) && o.Assume != incident.FaultSlow {
+			f.Kinds = slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultSlow })
 		}
 		extra := extra
 		if f.Detail == faultdetail.Revoking && o.Client != "" && !profile.CallbackSilent {
@@ -110,7 +116,8 @@ func preferShutdowns(faults []incident.Fault) {
 // hypotheses returns one hypothesis for each candidate of the most serious undecided fault. With plainLeaves, the
 // doubt about leaves does not displace a member's real fault.
 func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeaves bool) ([]hypothesis, error) {
-	minorLeaves := plainLeaves && slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
+	worseFault := slices.ContainsFunc(ranked, func(same []incident.Fault) bool { return same[0].Symptom <= incident.SymptomLateJoin })
+	minorLeaves := plainLeaves && worseFault
 	var kinds, possible []incident.FaultKind
 	for _, same := range ranked {
 		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && (!minorLeaves || same[0].Symptom != incident.SymptomLeft) {
@@ -120,7 +127,7 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 	}
 	switch {
 	case slices.Contains(possible, assume):
-		return []hypothesis{{kind: assume, rivals: kinds, minorLeaves: minorLeaves}}, nil
+		return []hypothesis{{kind: assume, rivals: kinds, minorLeaves: minorLeaves, worseFault: worseFault}}, nil
 	case assume != "" && kinds == nil:
 		return nil, fmt.Errorf("--assume %s: the logs show no fault to explain", scenario.Brief(string(assume)))
 	case assume != "":
@@ -130,7 +137,7 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 	}
 	var all []hypothesis
 	for _, k := range kinds {
-		all = append(all, hypothesis{kind: k, rivals: kinds, minorLeaves: minorLeaves})
+		all = append(all, hypothesis{kind: k, rivals: kinds, minorLeaves: minorLeaves, worseFault: worseFault})
 	}
 	return all, nil
 }

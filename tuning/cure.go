@@ -36,10 +36,19 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 	return c
 }
 
-// fails reports whether a check evicts a healthy member of a candidate, or causes a fatal error.
+// fails reports whether a check evicts a healthy member of a candidate, or causes a fatal error. Like the judge, it counts
+// overruns only if they stop the group's progress.
 func (s *Search) fails(ctx context.Context, c *candidate, i int) bool {
 	check := s.checks(c)[i]
-	return s.faults.Harms(ctx, check.Fault, check.Runs)
+	if !s.faults.Harms(ctx, check.Fault, check.Runs) {
+		return false
+	}
+	if s.faults.Sample(ctx, check.Fault, 1)[0].Overruns == 0 {
+		return true
+	}
+	return slices.ContainsFunc(s.faults.Sample(ctx, check.Fault, check.Runs), func(r safety.Result) bool {
+		return r.Harm() > r.Overruns || impact.Stalls.Value(r.Impact) > 0
+	})
 }
 
 // doubt returns the guess because of which the current settings fail a check, or nil if they fail it anyway.
@@ -72,9 +81,10 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			a.Cured, named = appendNew(a.Cured, check.Name), named || !check.Floor
 		case !named: // the script needs more than the floor, so it is the first reason
 			a.Cured = slices.Insert(a.Cured, 0, check.Name)
-			a.OnlyErrors = !slices.ContainsFunc(s.faults.Sample(ctx, check.Fault, check.Runs), func(r safety.Result) bool {
-				return r.HealthyEvictions+r.Overruns > 0
-			})
+			runs := s.faults.Sample(ctx, check.Fault, check.Runs)
+			evicts := slices.ContainsFunc(runs, func(r safety.Result) bool { return r.HealthyEvictions > 0 })
+			fails := slices.ContainsFunc(runs, func(r safety.Result) bool { return r.Failures > 0 })
+			a.OnlyErrors, a.OnlyOverruns = !evicts && fails, !evicts && !fails
 		}
 	}
 }

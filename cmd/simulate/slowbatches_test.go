@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func TestPollTimeoutsOfStaticMembersAreFound(t *testing.T) {
 		saveLog(t, backlogged, workingOff(client, 3+r.IntN(4), true, 610+r.IntN(60)), "")
 
 		wantAll(t, screenOf(t, "run", "app.toml"), "POLL TIMEOUT: static members of app exceeded", "Fix Lower max.poll.records")
-		wantAll(t, screenOf(t, "analyze", "server.log"), "What would confirm it slow processing", "loop of poll timeouts")
+		wantAll(t, screenOf(t, "analyze", "server.log"), "What would confirm it slow processing", "as a poll timeout would")
 	}
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q", "--set", "duration=12m"), "RECOMMENDED", "Longest batch survived 4m50s")
 }
@@ -136,5 +137,51 @@ func TestLintWithholdsATimeoutThatHarmsAnotherStall(t *testing.T) {
 		if out, _ := simulate("lint", "app.toml"); strings.Contains(out, "--set") != offered {
 			t.Errorf("want a --set: %t, got\n%s", offered, out)
 		}
+	}
+}
+
+func TestLookAlikesOfSlowBatchesKeepTheirCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for down := 268; down < 330; down += 3 {
+		saveLog(t, halfHour, fleetOf("java-2.8", 3, "0s", true), eventAt(fmt.Sprintf("%ds", down), "restart", `who = "app-1"`, `down = "90s"`))
+		if screen := screenOf(t, "analyze", "server.log"); strings.Contains(screen, "poll timeout would") {
+			t.Errorf("one restart at %ds is no poll timeout:\n%s", down, screen)
+		}
+	}
+
+	saveLog(t, backlogged, workingOff("kafkajs", 2, false, 40000)+"\nconfig.eachBatch = true", "")
+	if screen := screenOf(t, "run", "app.toml"); strings.Contains(screen, "heartbeat() in the handler") {
+		t.Errorf("a call after each record comes too late:\n%s", screen)
+	}
+}
+
+// The loop follows an outage, whose evictions no fix for the batches prevents.
+func TestALoopOfSlowHandlersIsTestedAsALoop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	head := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 4, rate = \"40/s\" }]"
+	fleet := fleetOf("kafkajs", 4, "0s", false) + "\nper-record = \"45ms\"\nconfig.eachBatch = true"
+	saveLog(t, head, fleet, eventAt("8m", "drop", `who = "app"`, `for = "2m"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b fleet.app.config.handlerHeartbeat=3s")
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--assume", "slow-processing")
+	if m := regexp.MustCompile(`current \S+ (\d\d) `).FindStringSubmatch(screen); m == nil {
+		t.Errorf("want dozens of healthy evictions without a fix in\n%s", screen)
+	}
+}
+
+func TestAStallIsNotLostAmongTheScalingAroundIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	head := "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"180/s\" }]"
+	fleet := fleetOf("librdkafka", 4, "2s", false) + `
+per-record = "10ms"
+pod.kind = "deployment"
+autoscaler = { min = 4, max = 10, lag = 1000 }
+config.max.poll.interval.ms = 600000`
+	saveLog(t, head, fleet, eventAt("10m", "stall", `who = "app-3"`, `for = "8m"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Also 6 joins timed out meanwhile")
+	if _, scenario := reproduced(t); !strings.Contains(scenario, "# Fault: slow processing") {
+		t.Errorf("want slow processing in\n%s", scenario)
 	}
 }

@@ -284,6 +284,8 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 		p.why = p.exit
 	case e.Reason == trace.Left || e.Reason == trace.StaticReplaced || e.Reason == trace.OverCapacity:
 		p.why = p.reason(e.At)
+	case e.Reason == trace.NewMemberExpired && p.stop == nil && p.blocker(e.At, Noticeable) != nil:
+		p.why = p.blocker(e.At, Noticeable)
 	case !p.timedOut:
 		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable), g.deletedTopic(since, e.At),
 			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})

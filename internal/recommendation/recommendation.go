@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,6 +75,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
+	if slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.Dynamic }) { // the snippet has only a comment
+		f.Summary += ", without static membership"
+	}
 	if unknown := assumedSettings(a); unknown != "" {
 		f.Level, f.Summary = answer.Warn, f.Summary+", if "+unknown
 	}
@@ -121,6 +125,8 @@ func productionGain(a *safety.Assessment) string {
 	var parts []string
 	if a.OnlyErrors {
 		parts = append(parts, "no more fatal errors in "+a.Cured[0])
+	} else if a.OnlyOverruns {
+		parts = append(parts, "no more loop of poll timeouts")
 	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
@@ -131,7 +137,7 @@ func productionGain(a *safety.Assessment) string {
 	// The search varies the timing, so it can find evictions that the report of run does not have.
 	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
 	switch saved := a.Daily.Current - a.Daily.Chosen; {
-	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors:
+	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors && !a.OnlyOverruns:
 		return rounded.Tenths(saved) + " less downtime " + a.Daily.Unit()
 	case saved >= time.Second/2:
 		parts = append(parts, rounded.Tenths(saved)+" less downtime "+a.Daily.Unit())

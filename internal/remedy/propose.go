@@ -386,7 +386,7 @@ func (z *sizer) fewerRecords() Proposal {
 		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
 	}
 	if LimitsBytes(z.fleet) {
-		p.Title, p.Cost = fmt.Sprintf("batches of %d records", n), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
+		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}
 	return when(batch(n) < batch(now) && batch(now) > most, p)
 }
@@ -396,9 +396,10 @@ func LimitsBytes(f *scenario.Fleet) bool { return Profile(f).Name == "kafkajs" }
 
 func (z *sizer) shorterBatches() Proposal {
 	const beatKey = "handlerHeartbeat"
-	manyRecords := z.fleet.Plan.Config.EachBatch && z.fleet.Plan.PerRecord.Quantile(Usual) > 0
-	if z.Fault == answer.SlowBatch && z.SessionExpired && manyRecords && silentInHandler(z.fleet) {
-		p := setting(beatKey, Span(z.fleet.Plan.Config.HeartbeatInterval))
+	c, record := &z.fleet.Plan.Config, z.fleet.Plan.PerRecord.Quantile(Extreme)
+	beatsInTime := c.EachBatch && record > 0 && answer.WithMargin(record) < z.Session.Tolerates
+	if z.Fault == answer.SlowBatch && z.SessionExpired && beatsInTime && silentInHandler(z.fleet) {
+		p := setting(beatKey, Span(max(c.HeartbeatInterval, record.Round(time.Second))))
 		p.Title, p.Cost = "heartbeat() in the handler", "Call it after each record."
 		return p
 	}

@@ -18,18 +18,19 @@ type Assessment struct {
 
 	Cause *answer.Finding // the verdict of "run" for a script without rates; nil if no fault harms the group
 
-	Daily      *Daily
-	Ranges     []Range  // with the other chosen settings
-	Cured      []string // faults that evict healthy members only with the current settings
-	Incurable  []string // faults that do so with every reasonable setting
-	Fatal      string   // the first fatal error in those faults; "" if they only evict
-	OnlyErrors bool     // the first of Cured causes fatal errors, and no evictions
-	Relaxed    bool     // the chosen liveness probe outlasts faults in which the current one restarts the pod
-	Costly     bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
-	Separable  *Option  // a recommended change with a harder rollout, and what the others save without it
-	Doubt      *Doubt   // the first eviction that only a guess causes
-	TooSmall   *Option  // the largest gain that is not worth a change
-	Undecided  *Option  // the largest gain that depends on a guess
+	Daily        *Daily
+	Ranges       []Range  // with the other chosen settings
+	Cured        []string // faults that evict healthy members only with the current settings
+	Incurable    []string // faults that do so with every reasonable setting
+	Fatal        string   // the first fatal error in those faults; "" if they only evict
+	OnlyErrors   bool     // the first of Cured causes fatal errors, and no evictions
+	OnlyOverruns bool     // the same, for poll timeouts of static members that were not evicted
+	Relaxed      bool     // the chosen liveness probe outlasts faults in which the current one restarts the pod
+	Costly       bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
+	Separable    *Option  // a recommended change with a harder rollout, and what the others save without it
+	Doubt        *Doubt   // the first eviction that only a guess causes
+	TooSmall     *Option  // the largest gain that is not worth a change
+	Undecided    *Option  // the largest gain that depends on a guess
 
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
 }

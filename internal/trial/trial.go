@@ -41,6 +41,7 @@ type Bench struct {
 
 	runner safety.Runner
 	kept   []int // if set, the replications that are compared
+	exact  bool  // events have no jitter
 }
 
 // Result is a proposal that was simulated.
@@ -77,7 +78,12 @@ func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 	if len(kept) >= fewestKept {
 		b.kept = kept
 	}
-	return nil
+	// Faults that follow each other closely merge under jitter, and the loop that they stand for is gone.
+	runs, err := b.Baseline(ctx)
+	if incident.HealthyEvictions > fewestKept && 2*impact.HealthyEvictions.Mean(runs) < float64(incident.HealthyEvictions) {
+		b.kept, b.exact = nil, true
+	}
+	return err
 }
 
 // Try simulates the changes of a proposal.
@@ -347,6 +353,9 @@ func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (
 	}
 	jittered := *s
 	jittered.Jitter, jittered.Duration = new(b.Scenario.JitterOrDefault()), b.Scenario.Duration
+	if b.exact {
+		*jittered.Jitter = 0
+	}
 	count := map[string]int{}
 	if b.kept != nil {
 		n = slices.Max(b.kept) + 1

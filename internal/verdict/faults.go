@@ -73,7 +73,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
-	if slices.Contains(own, answer.PersistState) && !fault.Kind.Planned() && fault.Kind != answer.Crash {
+	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && g.subject(fault).Case().Renamed
+	if slices.Contains(own, answer.PersistState) && removable {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)

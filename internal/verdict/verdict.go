@@ -220,7 +220,8 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 }
 
 // best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that leave
-// the fewest evictions, it takes the first in the catalogue's order that has at least half of the greatest gain.
+// the fewest evictions, or only those of other faults, it takes the first in the catalogue's order that has at least half
+// of the greatest gain.
 func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
 	var helpful []int // by ascending downtime
 	for i, o := range a.Options {
@@ -237,9 +238,10 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 			len(x.Changes)-len(y.Changes))
 	})
 	gain := func(i int) time.Duration { return max(0, a.Current.Downtime-a.Options[i].Downtime) }
+	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
-			if o := &a.Options[i]; o.ID == fix.ID && o.HealthyEvictions == a.Options[top].HealthyEvictions && 2*gain(i) >= gain(top) {
+			if o := &a.Options[i]; o.ID == fix.ID && o.HealthyEvictions <= tolerated && 2*gain(i) >= gain(top) {
 				return i
 			}
 		}
