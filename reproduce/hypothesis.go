@@ -57,7 +57,7 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 			(usual || since(f.At, f.Until) <= known.duration(heartbeatInterval)+atOnce)
 	})
 	profile, _ := consumers.FindProfile(o.Client)
-	named := o.Client != ""
+	neverTimesOut := o.Client != "" && !profile.Has(maxPollInterval) && o.Assume != incident.FaultSlow
 	extra := o.Assume
 	if ranked := incident.GroupFaults(all); len(ranked) > 0 && slices.Contains(ranked[0][0].Kinds, extra) {
 		extra = "" // it is about the worst fault, so the others keep their candidates
@@ -80,7 +80,7 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 		if i := slices.Index(f.Also, incident.FaultRestart); i >= 0 && f.Until == logs.NoTime && o.Assume != incident.FaultRestart {
 			f.Also = union(slices.Concat(f.Also[:i], f.Also[i+1:]), incident.FaultDeployment)
 		}
-		if f.Symptom == incident.SymptomReplaced && len(f.Kinds) > 1 && named && !profile.Has(maxPollInterval) && o.Assume != incident.FaultSlow {
+		if f.Symptom == incident.SymptomReplaced && len(f.Kinds) > 1 && neverTimesOut {
 			f.Kinds = slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultSlow })
 		}
 		extra := extra

@@ -36,19 +36,10 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 	return c
 }
 
-// fails reports whether a check evicts a healthy member of a candidate, or causes a fatal error. Like the judge, it counts
-// overruns only if they stop the group's progress.
+// fails reports whether a check does harm to a candidate that needs a cure.
 func (s *Search) fails(ctx context.Context, c *candidate, i int) bool {
 	check := s.checks(c)[i]
-	if !s.faults.Harms(ctx, check.Fault, check.Runs) {
-		return false
-	}
-	if s.faults.Sample(ctx, check.Fault, 1)[0].Overruns == 0 {
-		return true
-	}
-	return slices.ContainsFunc(s.faults.Sample(ctx, check.Fault, check.Runs), func(r safety.Result) bool {
-		return r.Harm() > r.Overruns || impact.Stalls.Value(r.Impact) > 0
-	})
+	return s.faults.NeedsCure(ctx, check.Fault, check.Runs)
 }
 
 // doubt returns the guess because of which the current settings fail a check, or nil if they fail it anyway.

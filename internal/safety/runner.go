@@ -104,6 +104,13 @@ func (r *Runner) Harms(ctx context.Context, f Fault, n int) bool {
 	return failover && r.some(ctx, f, n, func(x Result) bool { return x.Outage > 0 }) && r.some(ctx, f, rareTiming*n, harms)
 }
 
+// NeedsCure is Harms, except that it counts overruns only if they stop the group's progress, as the judge does.
+func (r *Runner) NeedsCure(ctx context.Context, f Fault, n int) bool {
+	overran := func(x Result) bool { return x.Overruns > 0 }
+	serious := func(x Result) bool { return x.Harm() > x.Overruns || overran(x) && impact.Stalls.Value(x.Impact) > 0 }
+	return r.Harms(ctx, f, n) && (r.some(ctx, f, n, serious) || !r.some(ctx, f, n, overran))
+}
+
 // Harm sums the healthy evictions and fatal errors of n runs.
 func (r *Runner) Harm(ctx context.Context, f Fault, n int) (sum int) {
 	for _, x := range r.Sample(ctx, f, n) {

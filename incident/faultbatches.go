@@ -9,7 +9,9 @@ import (
 	"simulate/internal/kafka"
 )
 
-// commonSessions are the usual session timeouts of the libraries whose handler can stop their heartbeats.
+// The rules in this file recognise long batches by their timing, where a broker logs no poll timeout.
+
+// commonSessions are the default session timeouts of the libraries, and other frequent values.
 var commonSessions = []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, kafka.DefaultSession, time.Minute}
 
 // noteSlowHandlers points to the first batch if members fall silent as soon as they get their partitions. A pause or a network
@@ -74,4 +76,60 @@ func firstSession(f *Fault, stopped time.Duration) time.Duration {
 		}
 	}
 	return 0
+}
+
+// noteOverruns points to poll timeouts if static members keep taking new member IDs. After its poll timeout, a static member
+// does so when its batch ends, and the broker logs that like a restart. A batch that outlasts the session too ends in an eviction.
+func (c *classifier) noteOverruns(all []Fault) {
+	var replaced []*Fault
+	last, gaps, timed := map[string]logs.Instant{}, 0, 0
+	for i := range all {
+		f := &all[i]
+		if f.Symptom != SymptomReplaced || f.Detail != NoDetail || len(f.Kinds) < 2 || f.At == logs.NoTime || len(c.clients) > 0 {
+			continue
+		}
+		if at, again := last[f.Client]; again && elapsed(at, f.At) < 3*kafka.DefaultPollInterval {
+			gaps++
+			if late := elapsed(at, f.At) - kafka.DefaultPollInterval; late > 0 && late < kafka.DefaultSession+slowJoin {
+				timed++
+			}
+		}
+		last[f.Client], replaced = f.At, append(replaced, f)
+	}
+	if gaps < 2*len(last) { // a deployment and its rollback
+		return
+	}
+	for _, f := range replaced {
+		if 2*timed > gaps {
+			f.Evidence = f.subject() + " rejoined with the same group.instance.id."
+			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k FaultKind) bool { return k == FaultSlow })
+			f.conclude("That recurs after a little more than the default max.poll.interval.ms, as a poll timeout would.",
+				append([]FaultKind{FaultSlow}, others[:min(2, len(others))]...)...)
+		} else if !slices.Contains(f.Kinds, FaultSlow) {
+			f.Also = append(f.Also, FaultSlow)
+		}
+	}
+}
+
+// noteLateExpiries points to poll timeouts if static members keep expiring a poll interval and a session after their assignment.
+// One such expiry can be chance.
+func (c *classifier) noteLateExpiries(all []Fault) {
+	session := func(f *Fault) time.Duration { return firstSession(f, kafka.DefaultPollInterval) }
+	var late []*Fault
+	for i := range all {
+		f := &all[i]
+		undecided := f.Symptom == SymptomExpired && len(f.Kinds) > 1 && (f.Detail == NoDetail || f.Detail == DetailRetired)
+		mayBeSlow := slices.Contains(f.Also, FaultSlow) || f.Successor == ""
+		if undecided && mayBeSlow && len(c.clients) == 0 && session(f) > 0 && c.static(f.Member) {
+			late = append(late, f)
+		}
+	}
+	for _, f := range late {
+		recurs := func(o *Fault) bool { return o.Client == f.Client && o.Since != f.Since && session(o) == session(f) }
+		if slices.ContainsFunc(late, recurs) {
+			f.Detail, f.Evidence, f.Also = NoDetail, f.evictedBy(), []FaultKind{FaultPause}
+			f.conclude("That recurs five minutes and one session after its assignment, as a poll timeout would.",
+				FaultSlow, FaultRestart, FaultNetwork)
+		}
+	}
 }
