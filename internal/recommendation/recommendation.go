@@ -59,7 +59,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if longSession := a.Current.Pause > answer.DefaultSession; longSession && a.Cause.Blame.Fault == answer.Crash {
-			f.Title, f.Summary = "FIX THE CAUSE", "the long session timeout prolongs each exit; measure your pauses before you lower it"
+			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
