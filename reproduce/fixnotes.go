@@ -48,7 +48,8 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 // may have been sending heartbeats.
 func (s *story) provesLongSession() bool {
 	absent := func(f incident.Fault) bool {
-		return f.Detail == faultdetail.Absent && !(f.Symptom == incident.SymptomReplaced && slices.Contains(f.Kinds, incident.FaultSlow))
+		mayHaveHung := f.Symptom == incident.SymptomReplaced && slices.Contains(f.Kinds, incident.FaultSlow)
+		return f.Detail == faultdetail.Absent && !mayHaveHung
 	}
 	return slices.ContainsFunc(s.faults, absent) && s.longestWait() > answer.HangingPause
 }
