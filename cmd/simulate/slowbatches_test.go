@@ -159,7 +159,7 @@ func TestLookAlikesOfSlowBatchesKeepTheirCause(t *testing.T) {
 func TestALoopOfSlowHandlersIsTestedAsALoop(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	head := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 4, rate = \"40/s\" }]"
+	head := "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 4, rate = \"40/s\" }]"
 	fleet := fleetOf("kafkajs", 4, "0s", false) + "\nper-record = \"45ms\"\nconfig.eachBatch = true"
 	saveLog(t, head, fleet, eventAt("8m", "drop", `who = "app"`, `for = "2m"`))
 
