@@ -100,8 +100,6 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 		f.Cause = append(f.Cause, "No other process took its group.instance.id: its session timeout expired, it rejoined without its member ID, and it fenced itself.")
 	case first.Err == wire.UnreleasedInstanceID && fault.Kind == answer.OffsetsWrites:
 		f.Cause = append(f.Cause, "It had retried a join that the coordinator had accepted but not yet answered.")
-	case id == answer.RetryUnreleased && fault.Kind == answer.Crash:
-		ids = []answer.FixID{answer.FindCrash, id}
 	case id != "" && (fault.Kind != answer.DuplicateID || first.Err != wire.UnreleasedInstanceID):
 		ids = []answer.FixID{id}
 	}
