@@ -116,8 +116,8 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 		e = d.missingSync()
 	case c.Kind == incident.LeaderLoop && d.mayRejoinAfterErrors():
 		e.Title = knownCauses[c.Kind].title
-		offer(&e, "changing topics", "topics or partitions are created or deleted", d.client.fixes(answer.StableTopics))
-		offer(&e, "changing subscription", "the application keeps calling subscribe()", d.client.fixes(answer.SubscribeOnce))
+		d.offerChangingTopics(&e)
+		d.offerChangingSubscription(&e)
 		offer(&e, "lost connections", "kafka-go, Sarama: EOF or resets in the client log", d.client.fixes(answer.RepairNetwork))
 	default:
 		e.Title, e.Fixes = knownCauses[c.Kind].title, d.client.fixes(fixes...)

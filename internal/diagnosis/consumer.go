@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"simulate/incident"
@@ -37,7 +36,7 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 		e.Rank = d.rank(exit)
 		e.Cause += " That member's session then expired, so its process had probably been killed."
 		e.Fixes = answer.Describe(static, answer.FindCrash, answer.RetryUnreleased, answer.CloseOnExit)
-		if exit != nil && !slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > exit.At }) {
+		if exit != nil && !d.joinedAfter(exit.At) {
 			e.Cause += " No member joined afterwards in this log, so the refused consumer may still be down."
 			e.Fixes = append(answer.Describe(static, answer.RestartConsumer), e.Fixes...)
 		}

@@ -163,10 +163,9 @@ func (d *diagnoser) unexplainedLeave() findings {
 		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
 	}
 	e := d.fromFault(f, false)
-	joinedLater := slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > f.At })
-	if f.Symptom == incident.SymptomLeft && d.change != nil && !joinedLater {
+	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) {
 		e.Cause += " No member joined afterwards, as in a scale-down."
-		offer(&e, "new consumers fail", newConsumersFail, d.client.fixes(answer.FixError))
+		d.offerFailingConsumers(&e)
 	}
 	return found(finding.Inconclusive, summary, e)
 }

@@ -150,3 +150,15 @@ func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
 	}
 	e.Candidates, e.Fixes = append(e.Candidates, finding.Candidate{Cause: cause, Check: check}), append(e.Fixes, fixes[0])
 }
+
+func (d *diagnoser) offerChangingTopics(e *finding.Explanation) {
+	offer(e, "changing topics", "topics or partitions are created or deleted", d.client.fixes(answer.StableTopics))
+}
+
+func (d *diagnoser) offerChangingSubscription(e *finding.Explanation) {
+	offer(e, "changing subscription", "the application keeps calling subscribe()", d.client.fixes(answer.SubscribeOnce))
+}
+
+func (d *diagnoser) offerFailingConsumers(e *finding.Explanation) {
+	offer(e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+}

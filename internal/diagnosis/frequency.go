@@ -166,9 +166,9 @@ func (d *diagnoser) epochLoop() findings {
 		e.Cause += " The topics did not change, so members probably ask for different assignors."
 		offer(&e, "mixed assignors", "group.remote.assignor differs between members", d.client.fixes(answer.SameRemoteAssignor))
 	} else {
-		offer(&e, "changing topics", "topics or partitions are created or deleted", d.client.fixes(answer.StableTopics))
+		d.offerChangingTopics(&e)
 	}
-	offer(&e, "changing subscription", "the application keeps calling subscribe()", d.client.fixes(answer.SubscribeOnce))
+	d.offerChangingSubscription(&e)
 	return foundAt(l.Since, finding.Frequent, fmt.Sprintf("bumped its epoch %s in %s", metrics.Times(l.Count), rounded.Duration(span)), e)
 }
 

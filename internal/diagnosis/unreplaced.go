@@ -13,7 +13,10 @@ import (
 	"simulate/sim/metrics"
 )
 
-const newConsumersFail = "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL"
+// joinedAfter reports whether any member joined after a time.
+func (d *diagnoser) joinedAfter(t logs.Instant) bool {
+	return slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > t })
+}
 
 // notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
 // nothing about a consumer that fails before it joins.
@@ -31,7 +34,7 @@ func (d *diagnoser) notReplaced() findings {
 		Name: incident.Restarts.String(), Title: "members not replaced", Lines: stops[0].Lines,
 		Cause: fmt.Sprintf("All %d members stopped, as in a deployment, but the group now has only %d.", before, d.Members),
 	}
-	offer(&e, "new consumers fail", newConsumersFail, d.client.fixes(answer.FixError))
+	d.offerFailingConsumers(&e)
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
 	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
 	return foundAt(stops[0].At, finding.Inconclusive, summary, e)

@@ -12,10 +12,10 @@ import (
 // Overrun is a poll timeout after which a static member rejoined before its session expired. No metric counts it, because
 // the coordinator sees no eviction. The member still lost its partitions, and could not commit its batch.
 type Overrun struct {
-	Group, Who string
-	Member     wire.MemberID
-	At         clock.Time    // when it rejoined
-	Limit      time.Duration // max.poll.interval.ms
+	Group  string
+	Member wire.MemberID
+	At     clock.Time    // when it rejoined
+	Limit  time.Duration // max.poll.interval.ms
 }
 
 // Overruns collects the overruns of a run. It is a trace.Sink.
@@ -42,7 +42,7 @@ func (o *Overruns) Record(e trace.Event) {
 	case trace.MemberRemoved:
 		who := o.Metrics.Who(e)
 		if limit, expired := o.expired[who]; expired && e.Reason == trace.StaticReplaced {
-			o.List = append(o.List, Overrun{e.Group, who, e.Member, e.At, limit})
+			o.List = append(o.List, Overrun{e.Group, e.Member, e.At, limit})
 		}
 		delete(o.expired, who)
 	}
