@@ -15,13 +15,15 @@ test-all:
 	SIMULATE_TEST_ALL=1 go test -timeout 60m ./...
 	SIMULATE_TEST_ALL=1 go test -timeout 60m -tags browser ./internal/browser
 
-# The packages that run simulations or read logs concurrently. They exercise the code that they share.
+# The race detector makes a simulation about ten times slower, so it gets the tests that start goroutines in different
+# ways, and not the tables of answers that repeat them. internal/runner runs every client model in parallel.
 # By default, each command that a test starts would sleep for a second before it exits.
-# The scripts of cmd/simulate run every command. Its tables of answers repeat those code paths, and are too slow here.
 RACE = GORACE=atexit_sleep_ms=10 go test -race -pgo=off -timeout 60m
 race:
-	$(RACE) ./advice ./check ./incident/logs ./internal/runner ./tuning
-	$(RACE) ./cmd/simulate -run 'Scripts|SameBytes|Interrupt|Follow|BrokenPipe|Sweep|Status|Recording|Edits|InitKeeps'
+	$(RACE) ./check ./incident/logs ./internal/runner
+	$(RACE) ./advice -run 'TestVerify(Interrupted|Unfinished)|TestOptionsDoNotDependOnTiming'
+	$(RACE) ./tuning -run 'TestEvaluate|TestSearch(Sampled|Interrupted)|TestUntilCI|TestStateIsLocked|TestCuresDescribe'
+	$(RACE) ./cmd/simulate -run 'TestScripts/^(check|diff|replications|sweep|ties)$$|TestStatus|TestEdits|TestInitKeeps'
 
 golden docs tune-check skip-check reproduction: export SIMULATE_TEST_ALL = 1
 
