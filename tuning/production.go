@@ -23,6 +23,8 @@ import (
 const (
 	failsFloor = "fails the floor"
 
+	noParam = -1
+
 	comparedRuns = 4 // of the whole scenario, for each configuration that the report compares with the result
 
 	runsPerSetting = 120 // a rough total of short and whole runs, which only the progress bar uses
@@ -92,7 +94,7 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
-	cured = s.tried(s.simplified(ctx, s.cure(ctx, a)))
+	cured = s.tried(s.simplified(ctx, s.cure(ctx, a), noParam))
 	best = cured
 	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
 		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
@@ -109,20 +111,20 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		best = next
 	}
 	if best != cured {
-		best = s.tried(s.withoutRestartCover(ctx, s.simplified(ctx, best)))
+		best = s.tried(s.withoutRestartCover(ctx, s.simplified(ctx, best, noParam)))
 	}
 	return cured, best
 }
 
-// simplified reverts each change that the others have made unnecessary.
-func (s *Search) simplified(ctx context.Context, c *candidate) *candidate {
+// simplified reverts each change that the others have made unnecessary, except that of one parameter.
+func (s *Search) simplified(ctx context.Context, c *candidate, keep int) *candidate {
 	for _, step := range s.back(c) {
-		if step.to == nil || step.to == c || step.to == s.present {
+		if step.param == keep || step.to == nil || step.to == c || step.to == s.present {
 			continue
 		}
 		with, without := c.cell.Loaded.Scenario, step.to.cell.Loaded.Scenario
 		if g := s.screenedGain(ctx, without, with); g.Expected < g.Needs/2 && s.objection(ctx, c, step.to).reason == "" {
-			return s.simplified(ctx, step.to)
+			return s.simplified(ctx, step.to, keep)
 		}
 	}
 	return c
@@ -300,7 +302,9 @@ func (s *Search) withRestartCovered(c *candidate, changed int) *candidate {
 func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
 	was := remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
 	if f := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0]; was.Static && !f.Static {
-		return cmp.Or(s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout), c)
+		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
+			return s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
+		}
 	}
 	return c
 }
