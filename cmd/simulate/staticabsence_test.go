@@ -117,3 +117,33 @@ func TestAJoiningMemberIsNoBlocker(t *testing.T) {
 		t.Error(page)
 	}
 }
+
+func TestRunSaysHowLongAStaticRestartTook(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, protocol := range []string{"", withKIP848} {
+		for boot, want := range map[string]string{"70s": `Restarts took up to 1m1\ds\.`, "10s": ""} {
+			fleet := fleetOf("librdkafka", 3, boot, true) + "\npod.kind = \"statefulset\"" + protocol
+			saveLog(t, halfHour, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+
+			screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+			if got := regexp.MustCompile(`Restarts took up to \w+\.`).FindString(screen); !regexp.MustCompile("^" + want + "$").MatchString(got) {
+				t.Errorf("boot %s%s: want %q in\n%s", boot, protocol, want, screen)
+			}
+		}
+	}
+}
+
+func TestTuneAddsNothingToTheSessionTimeoutThatCuresADeadMember(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 5, "0s", true)+"\nconfig.session.timeout.ms = 600000\npod.kind = \"statefulset\"",
+		eventAt("8m", "restart", `who = "app-3"`, "graceful = false", `down = "8m"`)+eventAt("9m", "scale", `who = "app"`, "to = 6"))
+
+	screen := screenOf(t, "tune", "app.toml", "-q")
+
+	wantAll(t, screen, "RECOMMENDED", "session.timeout.ms=45000")
+	if strings.Contains(screen, "CooperativeStickyAssignor") || strings.Contains(screen, "Remove group.instance.id") {
+		t.Error(screen)
+	}
+}

@@ -53,6 +53,9 @@ func (o *Occurrence) For() time.Duration {
 	return o.Until.Sub(o.At)
 }
 
+// Away is the time from the exit of a process until its replacement first tried to join, or 0 if none did.
+func (o *Occurrence) Away() time.Duration { return max(0, o.rejoined.Sub(o.At)) }
+
 // Removal is a member that a timeout removed. A member that left after its poll timeout has the Cause trace.Left.
 type Removal struct {
 	metrics.Eviction

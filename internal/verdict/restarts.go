@@ -127,6 +127,26 @@ func crashesInARow(fault *harm.Fault, who string) bool {
 	return false
 }
 
+// slowRestart says how long the slowest restart of a static member took, if its session expired meanwhile.
+func (g *group) slowRestart(fault *harm.Fault) string {
+	if c := g.subject(fault).Case(); !c.Static || c.Renamed {
+		return ""
+	}
+	var slowest time.Duration
+	for _, r := range fault.Removals {
+		if r.BySession() && r.Of.Who == r.Who && r.Of.At.Add(r.Of.Away()) > r.At {
+			slowest = max(slowest, r.Of.Away())
+		}
+	}
+	switch {
+	case slowest == 0:
+		return ""
+	case len(fault.Removals) == 1:
+		return "Its restart took " + textfmt.Duration(slowest) + "."
+	}
+	return "Restarts took up to " + textfmt.Duration(slowest) + "."
+}
+
 // staleMember explains why a process that shut down gracefully stayed in its group. It returns "" for other faults.
 func (g *group) staleMember(fault *harm.Fault) string {
 	switch c := g.subject(fault).Case(); {
