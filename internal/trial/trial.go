@@ -128,9 +128,18 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
 	} else if r.Effect.Gains() {
-		r.Notes = append(r.Notes, r.Costs...)
+		r.Notes = slices.Concat(r.Notes, b.skippedEvent(&r), r.Costs)
 	}
 	return r, err
+}
+
+// skippedEvent returns a warning that only the changed run has, such as a scripted fault that found nothing to act on.
+// The gain then rests on that fault's absence.
+func (b *Bench) skippedEvent(r *Result) []string {
+	if r.Shown == nil || len(b.Shown.Warnings) > 0 || len(r.Shown.Warnings) == 0 {
+		return nil
+	}
+	return []string{"In that run, " + r.Shown.Warnings[0].Text + "."}
 }
 
 func (b *Bench) judge(before, after []impact.Impact) answer.Effect {
