@@ -15,6 +15,12 @@ import (
 func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignmentsLogged bool) {
 	for i := range all {
 		f := &all[i]
+		if owed := missedAssignment(f, rebalances); assignmentsLogged && owed >= slowJoin {
+			f.Detail, f.Also, f.Evidence = faultdetail.Assigning, nil, ""
+			f.For = owed + elapsed(f.At, f.Until)
+			f.conclude("The group waited "+roughly(owed)+" for its leader's assignment. The next rebalance then waited "+
+				roughly(elapsed(f.At, f.Until))+" for a member, probably that leader.", FaultSlow, FaultPause, FaultNetwork)
+		}
 		mayHaveSurvived := f.Successor != "" && slices.Contains(f.Kinds, FaultPause) && len(f.Kinds) > 1
 		if f.Symptom != SymptomExpired || f.Detail != NoDetail || !mayHaveSurvived || slices.Contains(f.Kinds, FaultSlow) {
 			continue
@@ -34,6 +40,20 @@ func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignme
 			f.Detail, f.Also = faultdetail.Revoking, append(f.Also, FaultSlow)
 		}
 	}
+}
+
+// missedAssignment returns how long the group had waited in vain for an assignment when a long join phase began.
+// It returns 0 for other faults.
+func missedAssignment(f *Fault, rebalances []round) time.Duration {
+	if !f.unnamedWait() || slices.Contains(f.Kinds, FaultCrash) {
+		return 0
+	}
+	for i := range rebalances {
+		if r := &rebalances[i]; r.Until == f.At && r.Prepared != logs.NoTime && r.Assigned == logs.NoTime {
+			return elapsed(r.Prepared, r.Until)
+		}
+	}
+	return 0
 }
 
 // owedAssignment reports whether a member led the last generation before its eviction, and the group waited in vain for the

@@ -215,6 +215,10 @@ func (d *draft) busyLeader(completing int) (leader *process, until int) {
 	}
 	until = s.after(next, logs.Completing, logs.EmptyGroup)
 	leader = d.leads(completing)
+	// A leader keeps its role while it is a member, so a log that begins late names it with the next assignment.
+	if assigned := s.after(next, logs.AssignmentReceived); leader == nil && assigned >= 0 && !d.leaderGone(completing, assigned) {
+		leader = d.processOf(s.events[assigned].Other)
+	}
 	if until < 0 || d.waitedFor(s.before(until, logs.Preparing)) != until || leader == nil || !s.memberThroughout(leader, completing, until) {
 		return nil, -1
 	}

@@ -93,6 +93,8 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 			if !slow || max(late.For, since(late.At, late.Until)) > f.patience()+usual+2*heartbeat {
 				needed = max(needed, s.longestWait()+2*heartbeat)
 			}
+		} else if late.Symptom == incident.SymptomLateJoin && late.Detail == faultdetail.Assigning { // it sends no heartbeats meanwhile
+			needed = max(needed, late.For+heartbeat)
 		} else if late.Symptom == incident.SymptomLateJoin && !slow {
 			needed = max(needed, since(late.At, late.Until)+heartbeat)
 		}

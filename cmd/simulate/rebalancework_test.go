@@ -15,6 +15,7 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		return eventAt("1h", "slow-assign", `who = "leader(app)"`, `for = "`+length+`"`)
 	}
 	slowWrites := func(length string) string { return eventAt("1h", "slow-append", `append = "7s"`, `for = "`+length+`"`) }
+	patient := java + "\nconfig.session.timeout.ms = 120000"
 	staticConsumer := fleetOf("librdkafka", 4, "2s", true) + withKIP848
 	analyze, reproduce := []string{"analyze", "server.log"}, []string{"reproduce", "server.log", "-o", "incident.toml"}
 	run, lint, tune := []string{"run", "app.toml"}, []string{"lint", "app.toml"}, []string{"tune", "app.toml"}
@@ -33,6 +34,8 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 			"a second join ends the wait", java, slowAssignor("55s") + eventAt("3609s", "scale", `who = "app"`, "to = 6"), analyze,
 			`waited 4\ds in PreparingRebalance.*confirm it slow assignor`,
 		},
+		{"the leader survives", patient, slowAssignor("90s"), analyze, `Cause The group waited 30s for its leader.*confirm it slow assignor`},
+		{"the leader survives", patient, slowAssignor("90s"), reproduce, `^REPRODUCED: slow assignor.* current [\d.]+/0/`},
 		{"the assignor outlasts the wait", fleetOf("kafkajs", 4, "2s", false), slowAssignor("50s"), run, `assignor for 50s|\(50s\)`},
 		{"the assignment is late", fleetOf("franz-go", 4, "2s", false), slowAssignor("35s"), reproduce, `^REPRODUCED: slow assignor or network loss`},
 		{
@@ -78,4 +81,12 @@ func TestALongWaitIsNoShortTimeout(t *testing.T) {
 	if !strings.Contains(page, "evicted by the rebalance timeout") || strings.Contains(page, "too soon for a healthy member") {
 		t.Error(page)
 	}
+}
+
+func TestAnOptionThatAvoidsAScriptedFaultSaysSo(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("sarama", 4, "0s", false),
+		eventAt("6m", "slow-revoke", `who = "app-2"`, `for = "50s"`)+eventAt("370s", "scale", `who = "app"`, "to = 5"))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "In that run, slow-revoke of app-2 had no effect", "limit callbacks")
 }
