@@ -20,6 +20,9 @@ type choices struct {
 	client     string        // of all, by --client
 	slowJoin   bool          // writes that time out were already slow during the join phase
 	partitions int           // of each topic; 0: usualPartitions
+
+	givenPartitions int // from --set; 0 if the user gave none
+
 	fetchWait  time.Duration // how long a fetch waits for records; 0: the default
 	batch      time.Duration // how long every batch takes; 0: there are no records
 	stateful   bool          // Streams tasks have state, so they return to their instance after a restart

@@ -163,7 +163,7 @@ func (l lasted) apart() time.Duration { return (l.observed - l.simulated).Abs() 
 type score struct {
 	removals   int           // by how many the evictions and leaves differ
 	miscount   int           // by how many the rebalances of each reason differ
-	waits      int           // 1 if a join phase has a clearly different length
+	waits      int           // 1 if a join phase or a sync phase has a clearly different length
 	rebalances int           // that are on one side only
 	changes    int           // of the state, likewise
 	off        int           // stays whose length differs by more than Within

@@ -155,7 +155,7 @@ func (d *draft) doubts() []string {
 	}
 	note(d.story.vague || d.story.sketch, "the other members, and the coordinator's reason for each rebalance")
 	records := map[bool]string{false: "no records", true: "an endless backlog"}[d.choices.batch > 0]
-	if d.story.subscribed == d.partitions() {
+	if d.story.subscribed == d.partitions() && d.choices.givenPartitions == 0 {
 		note(true, fmt.Sprintf("the processing time, so the cluster's load is left out (the scenario has the cluster's %s, %s and instant callbacks)",
 			metrics.Plural(d.partitions(), "partition"), records))
 	} else {

@@ -27,6 +27,14 @@ func (o *Options) choices() (choices, error) {
 		c.take(config)
 	}
 	for _, s := range o.Set {
+		if s.Key == "partitions" {
+			n, err := strconv.Atoi(s.Value)
+			if err != nil || n < 1 || n > starter.MostPartitions {
+				return c, fmt.Errorf("--set partitions=%s: give the group's total, from 1 to %d", scenario.Brief(s.Value), starter.MostPartitions)
+			}
+			c.givenPartitions = n
+			continue
+		}
 		value, err := s.written()
 		if err != nil {
 			return c, err

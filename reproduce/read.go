@@ -222,6 +222,7 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 			s.length = max(s.length, since(s.start, cmp.Or(s.slowest.Until, s.start)))
 		}
 	}
+	s.subscribed = c.givenPartitions
 	for _, source := range l.sources {
 		partitions, _ := source.Subscription(g.Name)
 		s.subscribed = cmp.Or(s.subscribed, partitions)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"simulate/incident/logs"
@@ -94,8 +95,12 @@ func (t *trial) late() map[int]time.Duration {
 	return late
 }
 
-// otherPartitions are tried since cooperative members rejoin by what they have to give away.
-var otherPartitions = []int{6, 3, 24, 8, 10}
+// otherPartitions are tried since cooperative members rejoin by what they have to give away. A count that leaves
+// members idle, or is below what the logs show, could fit by chance and would understate the downtime.
+func (s *story) otherPartitions() []int {
+	logged, members := s.loggedSize()
+	return slices.DeleteFunc([]int{6, 3, 24, 8, 10}, func(n int) bool { return n < max(logged, members, s.partitions) })
+}
 
 // settle runs a draft, and moves its events for as long as that brings the run closer to the log.
 func (s *search) settle(d *draft) {
@@ -138,11 +143,12 @@ func (s *search) run(c choices) {
 		for _, o := range []outage{gracefulOutage, longOutage, shortOutage} {
 			vary(s, c, libraries, func(c *choices, v string) { c.silent, c.outage = v, o })
 		}
-		vary(s, c, otherPartitions, func(c *choices, v int) { c.partitions = v })
+		vary(s, c, s.story.otherPartitions(), func(c *choices, v int) { c.partitions = v })
 		vary(s, c, usualHeartbeats[:3], func(c *choices, v time.Duration) { c.heartbeat = v })
 		vary(s, c, usualSessions[:3], func(c *choices, v time.Duration) { c.session = v })
 		vary(s, c, []int{2, 3, 4, 5}, func(c *choices, v int) { c.seed = v })
 		s.addRejoins()
+		s.tryLibrdkafka()
 	}
 	s.tryBatches()
 	s.simplify()
@@ -191,4 +197,20 @@ func (s *story) candidates() []string {
 		}
 	}
 	return []string{""}
+}
+
+// tryLibrdkafka replaces the Java client of static members if only librdkafka reproduces the log. Neither gives a reason
+// for a static member's first join, so the log does not tell them apart.
+func (s *search) tryLibrdkafka() {
+	unknown := func(p *process) bool { return p.static && s.story.library(p).value == "" }
+	was := s.best
+	if was.verdict() == Reproduced || len(s.story.clients) > 0 || !slices.ContainsFunc(s.story.processes, unknown) {
+		return
+	}
+	vary(s, was.draft.choices, []time.Duration{0, time.Second}, func(c *choices, heartbeat time.Duration) {
+		c.silent, c.heartbeat, c.partitions, c.seed = "librdkafka", heartbeat, 0, 0
+	})
+	if s.best.verdict() != Reproduced {
+		s.best = was
+	}
 }

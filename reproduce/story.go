@@ -33,7 +33,7 @@ type story struct {
 	routine   bool               // graceful deployments and scaling explain the whole log
 	vague     bool               // only clients logged: neither reasons nor numbers of members are known
 
-	subscribed int // partitions of all its topics, according to a cluster or snapshot; 0 if unknown
+	subscribed int // partitions of all its topics, according to --set, a cluster or a snapshot; 0 if unknown
 
 	consumer   bool                // it is a consumer group (KIP-848), at least for a time
 	debug      bool                // its log shows the state of each member

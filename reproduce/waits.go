@@ -9,10 +9,15 @@ import (
 	"simulate/incident/logs"
 )
 
-// waitsDiffer reports whether the run lacks the log's longest join phase, or waits where the log does not. Either
-// would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
+// waitsDiffer reports whether the run lacks the log's longest join phase or sync phase, or waits where the log does
+// not. Either would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
 func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
-	want, got := longestPhase(c.observed, math.MaxInt64), longestPhase(c.simulated, until+Within)
+	return c.phasesDiffer(logs.Preparing, until, runEnd) || c.phasesDiffer(logs.Completing, until, runEnd)
+}
+
+// phasesDiffer compares the phases that begin with one kind of moment.
+func (c *comparison) phasesDiffer(phase logs.Kind, until, runEnd time.Duration) bool {
+	want, got := longestPhase(c.observed, phase, math.MaxInt64), longestPhase(c.simulated, phase, until+Within)
 	if want == 0 {
 		return false
 	}
@@ -21,11 +26,11 @@ func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
 		if p.Left < 0 || p.Right < 0 {
 			continue
 		}
-		logged, known := phaseAt(c.observed, p.Left)
+		logged, known := phaseAt(c.observed, phase, p.Left)
 		if !known || c.observed[p.Left].unseen {
 			continue
 		}
-		simulated, ended := phaseAt(c.simulated, p.Right)
+		simulated, ended := phaseAt(c.simulated, phase, p.Right)
 		if !ended {
 			simulated = runEnd - c.simulated[p.Right].at
 		}
@@ -36,9 +41,9 @@ func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
 	return (want - got).Abs() > tolerance
 }
 
-// phaseAt returns the length of the join phase that a moment begins, if it begins one whose end is known.
-func phaseAt(all []moment, i int) (length time.Duration, known bool) {
-	if all[i].kind != logs.Preparing {
+// phaseAt returns the length of the phase that a moment begins, if it begins one whose end is known.
+func phaseAt(all []moment, phase logs.Kind, i int) (length time.Duration, known bool) {
+	if all[i].kind != phase {
 		return 0, false
 	}
 	later := all[i+1:]
@@ -49,10 +54,10 @@ func phaseAt(all []moment, i int) (length time.Duration, known bool) {
 	return later[end].at - all[i].at, true
 }
 
-// longestPhase returns the longest join phase that ends by a time.
-func longestPhase(all []moment, until time.Duration) (longest time.Duration) {
+// longestPhase returns the longest phase of a kind that ends by a time.
+func longestPhase(all []moment, phase logs.Kind, until time.Duration) (longest time.Duration) {
 	for i := range all {
-		if length, known := phaseAt(all, i); known && all[i].at+length <= until {
+		if length, known := phaseAt(all, phase, i); known && all[i].at+length <= until {
 			longest = max(longest, length)
 		}
 	}

@@ -21,17 +21,22 @@ const pollTimeoutAssumed = 100 * time.Millisecond
 // usualPartitions are those of each topic, unless others fit better.
 const usualPartitions = 12
 
+// loggedSize returns how many partitions the client logs prove, and the most members in one generation.
+func (s *story) loggedSize() (partitions, members int) {
+	for _, c := range s.clients {
+		partitions = max(partitions, min(c.partitions, starter.MostPartitions))
+	}
+	for i := range s.events {
+		members = max(members, int(s.events[i].Members))
+	}
+	return partitions, members
+}
+
 func (d *draft) partitions() int {
 	if d.story.subscribed > 0 {
 		return min(d.story.subscribed, starter.MostPartitions)
 	}
-	logged, members := 0, 0
-	for _, c := range d.story.clients {
-		logged = max(logged, min(c.partitions, starter.MostPartitions))
-	}
-	for i := range d.story.events {
-		members = max(members, int(d.story.events[i].Members))
-	}
+	logged, members := d.story.loggedSize()
 	if s := d.story; s.partitions > 0 {
 		return cmp.Or(d.choices.partitions, min(s.partitions, starter.MostPartitions))
 	} else if s.consumer {

@@ -76,7 +76,7 @@ The scenario goes to standard output and the report to standard error. With
 	flags.StringVar(&f.assume, "assume", "", "Choose the `FAULT` if the logs cannot decide: crash, restart, pause, network, slow-processing, deployment, coordinator-move or duplicate-instance")
 	flags.StringVar(&f.from, "from", "", "Read consumer settings from `FILE`, as \"simulate init\" does")
 	flags.StringVar(&f.client, "client", "", "Use the client library `NAME` (see \"simulate clients\")")
-	flags.StringArrayVar(&f.sets, "set", nil, "Use a known setting `KEY=VALUE`, such as session.timeout.ms=30000 (repeatable)")
+	flags.StringArrayVar(&f.sets, "set", nil, "Use a known setting `KEY=VALUE`, such as session.timeout.ms=30000 or partitions=24 (repeatable)")
 	flags.StringVar(&f.budget, "budget", "", fmt.Sprintf("Use at most `N` runs to fit the log (default %d)", reproduce.DefaultBudget))
 	flags.StringVar(&f.number, "incident", "", "Rebuild incident `N` of \"simulate analyze\", or all (default: the worst)")
 	flags.StringVar(&f.expect, "expect", "incident", "Make the scenario expect `WHAT`: the incident, or the goal, which fails until the fix is applied")
