@@ -70,3 +70,15 @@ func TestADeletedTopicExplainsItsEvictions(t *testing.T) {
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "STUCK REBALANCE", "could not commit its offsets", fix)
 	wantAll(t, screenOf(t, "analyze", "server.log"), "What would confirm it deleted topic", fix)
 }
+
+func TestRunSaysThatDowntimeOmitsTheCommitBeforeARejoin(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("2m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "3m"`) + eventAt("150s", "scale", `who = "app"`, "to = 4")
+	for assignor, stops := range map[string]bool{"range": true, "cooperative-sticky": false} {
+		saveLog(t, loadedCluster("20/s"), fleetOf("java", 3, "0s", false)+fmt.Sprintf("\nconfig.partition.assignment.strategy = %q", assignor), events)
+
+		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.Contains(screen, "fetch nothing during that commit") != stops {
+			t.Errorf("%s: %s", assignor, screen)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
+	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -142,6 +143,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
 	} else if w.State == wire.Dead && w.Stopped < w.For()/10 {
 		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.")
+	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 && g.all(isEager) {
+		f.Cause = append(f.Cause, "Eager consumers fetch nothing during that commit. Downtime does not count that.")
 	}
 	if w.State.Converging() {
 		g.reconciling(f, fault, w.Stuck, &blocker)
@@ -381,4 +384,8 @@ func actedDuring(fault *harm.Fault, a *metrics.Anomaly) bool {
 	triggered := func(r metrics.Rebalance) bool { return r.Until >= a.Since && r.At <= a.Until }
 	lasted := func(o *harm.Occurrence) bool { return min(o.Until, a.Until).Sub(max(o.At, a.Since)) >= time.Second }
 	return slices.ContainsFunc(fault.Triggered, triggered) || slices.ContainsFunc(fault.Occurrences, lasted)
+}
+
+func isEager(f *scenario.Fleet) bool {
+	return !f.Plan.Config.ConsumerProtocol && !assignors.Cooperative(f.Plan.Config.Assignors)
 }
