@@ -353,6 +353,9 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
 			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
 		}
+		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 && restart <= f.Plan.Config.SessionTimeout {
+			shortest = max(shortest, restart) // with a shorter one, restarts would cause rebalances
+		}
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}
 	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)

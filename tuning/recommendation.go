@@ -130,6 +130,10 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
+	if len(r.Changes) > 0 && r.Production.HasUntestedLongSession() {
+		r.Warnings = slices.Insert(r.Warnings, 0, "A shorter session timeout would shorten each crash, and may gain more. "+
+			"Measure your longest pause, add it to the scenario, and tune again.")
+	}
 	stalls := s.cause != nil && s.cause.Blame.Fault == answer.Stall // only a production search has a cause
 	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // Static membership hides the evictions of a member that still commits nothing.
@@ -97,4 +99,13 @@ func TestClosingCoversEveryExitOfADeployment(t *testing.T) {
 	if !regexp.MustCompile(`A\) close the consumer on exit \d\.\d `).MatchString(page) {
 		t.Error(page)
 	}
+}
+
+func TestTuneNamesALongSessionThatItCannotSize(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 6, "0s", false)+"\npod = {}\nconfig.session.timeout.ms = 180000",
+		eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "40s"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "RECOMMENDED", "A shorter session timeout would shorten each crash")
 }

@@ -147,3 +147,12 @@ func TestTuneAddsNothingToTheSessionTimeoutThatCuresADeadMember(t *testing.T) {
 		t.Error(screen)
 	}
 }
+
+func TestTheSafeRangeOutlastsStaticRestarts(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 5, "65s", true)+"\non-assign = \"12s\"\npod.kind = \"statefulset\"",
+		eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "session.timeout.ms 45s 2m 1m30s to 30m")
+}

@@ -58,7 +58,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
-		if longSession := a.Current.Pause > answer.DefaultSession; longSession && a.Cause.Blame.Fault == answer.Crash {
+		if a.HasUntestedLongSession() {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:

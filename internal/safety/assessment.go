@@ -104,3 +104,10 @@ type Point struct {
 	InFloor   float64       // the healthy evictions of the floor's worst fault
 	Unsafe    bool
 }
+
+// HasUntestedLongSession reports whether crashes cost more than a default session timeout, and the scenario cannot size
+// a shorter one.
+func (a *Assessment) HasUntestedLongSession() bool {
+	crashes := a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault == answer.Crash
+	return crashes && a.UndecidedSession != "" && a.Current.Pause > answer.DefaultSession
+}
