@@ -23,7 +23,7 @@ race:
 	$(RACE) ./check ./incident/logs ./internal/runner
 	$(RACE) ./advice -run 'TestVerify(Interrupted|Unfinished)|TestOptionsDoNotDependOnTiming'
 	$(RACE) ./tuning -run 'TestEvaluate|TestSearch(Sampled|Interrupted)|TestUntilCI|TestStateIsLocked|TestCuresDescribe'
-	$(RACE) ./cmd/simulate -run 'TestScripts/^(check|diff|replications|sweep|ties)$$|TestStatus|TestEdits|TestInitKeeps'
+	$(RACE) ./cmd/simulate -run 'TestScripts/^(check|diff|explain|replications|sweep|ties)$$|TestStatus|TestEdits|TestInitKeeps'
 
 golden docs tune-check skip-check reproduction: export SIMULATE_TEST_ALL = 1
 

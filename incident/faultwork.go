@@ -15,7 +15,7 @@ import (
 func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignmentsLogged bool) {
 	for i := range all {
 		f := &all[i]
-		if owed := missedAssignment(f, rebalances); assignmentsLogged && owed >= slowJoin {
+		if owed := missedAssignment(f, all, rebalances); assignmentsLogged && owed >= longSync {
 			f.Detail, f.Also, f.Evidence = faultdetail.Assigning, nil, ""
 			f.For = owed + elapsed(f.At, f.Until)
 			f.conclude("The group waited "+roughly(owed)+" for its leader's assignment. The next rebalance then waited "+
@@ -42,18 +42,27 @@ func (c *classifier) noteRebalanceWork(all []Fault, rebalances []round, assignme
 	}
 }
 
+// longSync is a wait for the assignment that is too long to be chance beside the next slow rebalance.
+const longSync = 20 * time.Second
+
 // missedAssignment returns how long the group had waited in vain for an assignment when a long join phase began.
-// It returns 0 for other faults.
-func missedAssignment(f *Fault, rebalances []round) time.Duration {
+// It returns 0 for other faults, and if a member was removed meanwhile: that may have been the leader.
+func missedAssignment(f *Fault, all []Fault, rebalances []round) time.Duration {
 	if !f.unnamedWait() || slices.Contains(f.Kinds, FaultCrash) {
 		return 0
 	}
-	for i := range rebalances {
-		if r := &rebalances[i]; r.Until == f.At && r.Prepared != logs.NoTime && r.Assigned == logs.NoTime {
-			return elapsed(r.Prepared, r.Until)
-		}
+	i := slices.IndexFunc(rebalances, func(r round) bool {
+		return r.Until == f.At && r.Prepared != logs.NoTime && r.Assigned == logs.NoTime
+	})
+	if i < 0 {
+		return 0
 	}
-	return 0
+	owedSince := rebalances[i].Prepared
+	removedMeanwhile := func(o Fault) bool { return o.Member != "" && o.At >= owedSince && o.At <= f.Until }
+	if slices.ContainsFunc(all, removedMeanwhile) {
+		return 0
+	}
+	return elapsed(owedSince, f.At)
 }
 
 // owedAssignment reports whether a member led the last generation before its eviction, and the group waited in vain for the

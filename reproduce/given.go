@@ -30,7 +30,7 @@ func (o *Options) choices() (choices, error) {
 		if s.Key == "partitions" {
 			n, err := strconv.Atoi(s.Value)
 			if err != nil || n < 1 || n > starter.MostPartitions {
-				return c, fmt.Errorf("--set partitions=%s: give the group's total, from 1 to %d", scenario.Brief(s.Value), starter.MostPartitions)
+				return c, fmt.Errorf("--set partitions=%s: give a count from 1 to %d", scenario.Brief(s.Value), starter.MostPartitions)
 			}
 			c.givenPartitions = n
 			continue

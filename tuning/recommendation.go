@@ -130,7 +130,8 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
-	if len(r.Changes) > 0 && r.Production.HasUntestedLongSession() {
+	crashesStayLong := r.Production.Chosen.Crash > answer.DefaultSession // a static member's restart can end the outage sooner
+	if len(r.Changes) > 0 && r.Production.HasUntestedLongSession() && crashesStayLong {
 		r.Warnings = slices.Insert(r.Warnings, 0, "A shorter session timeout would shorten each crash, and may gain more. "+
 			"Measure your longest pause, add it to the scenario, and tune again.")
 	}

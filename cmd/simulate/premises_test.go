@@ -104,8 +104,15 @@ func TestClosingCoversEveryExitOfADeployment(t *testing.T) {
 func TestTuneNamesALongSessionThatItCannotSize(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveLog(t, halfHour, fleetOf("java", 6, "0s", false)+"\npod = {}\nconfig.session.timeout.ms = 180000",
+	saveLog(t, halfHour, fleetOf("java", 6, "0s", false)+"\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 180000",
 		eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "40s"`))
 
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "RECOMMENDED", "A shorter session timeout would shorten each crash")
+
+	// These members become static, and their restart ends the outage before any usual session timeout.
+	saveLog(t, halfHour, fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = 180000",
+		eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "20s"`))
+	if screen := screenOf(t, "tune", "app.toml", "-q"); !strings.Contains(screen, "group.instance.id") || strings.Contains(screen, "shorten each crash") {
+		t.Error(screen)
+	}
 }

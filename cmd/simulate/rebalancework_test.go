@@ -36,6 +36,10 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		},
 		{"the leader survives", patient, slowAssignor("90s"), analyze, `Cause The group waited 30s for its leader.*confirm it slow assignor`},
 		{"the leader survives", patient, slowAssignor("90s"), reproduce, `^REPRODUCED: slow assignor.* current [\d.]+/0/`},
+		{
+			"another member stalls after a short wait", java, slowAssignor("12s") + eventAt("3611s", "stall", `who = "app-3"`, `for = "4m"`) +
+				eventAt("3615s", "scale", `who = "app"`, "to = 6"), analyze, `confirm it slow processing`,
+		},
 		{"the assignor outlasts the wait", fleetOf("kafkajs", 4, "2s", false), slowAssignor("50s"), run, `assignor for 50s|\(50s\)`},
 		{"the assignment is late", fleetOf("franz-go", 4, "2s", false), slowAssignor("35s"), reproduce, `^REPRODUCED: slow assignor or network loss`},
 		{

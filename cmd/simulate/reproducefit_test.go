@@ -66,7 +66,7 @@ func TestReproduceTakesThePartitionCount(t *testing.T) {
 	}
 	for _, bad := range []string{"0", "many", "10001"} {
 		_, err := simulate("reproduce", "server.log", "--set", "partitions="+bad)
-		if err == nil || !strings.Contains(err.Error(), "--set partitions="+bad+": give the group's total, from 1 to 10000") {
+		if err == nil || !strings.Contains(err.Error(), "--set partitions="+bad+": give a count from 1 to 10000") {
 			t.Errorf("partitions=%s: got the error %v", bad, err)
 		}
 	}

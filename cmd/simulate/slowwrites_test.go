@@ -77,7 +77,7 @@ func TestRunSaysThatDowntimeOmitsTheCommitBeforeARejoin(t *testing.T) {
 	for assignor, stops := range map[string]bool{"range": true, "cooperative-sticky": false} {
 		saveLog(t, loadedCluster("20/s"), fleetOf("java", 3, "0s", false)+fmt.Sprintf("\nconfig.partition.assignment.strategy = %q", assignor), events)
 
-		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.Contains(screen, "fetch nothing during that commit") != stops {
+		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.Contains(screen, "the downtime is understated") != stops {
 			t.Errorf("%s: %s", assignor, screen)
 		}
 	}

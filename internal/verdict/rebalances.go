@@ -14,6 +14,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/assignors"
+	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -143,8 +144,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
 	} else if w.State == wire.Dead && w.Stopped < w.For()/10 {
 		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.")
-	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 && g.all(isEager) {
-		f.Cause = append(f.Cause, "Eager consumers fetch nothing during that commit. Downtime does not count that.")
+	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 && g.onlyEagerJava() {
+		f.Cause = append(f.Cause, "Real eager consumers fetch nothing meanwhile, so the downtime is understated.")
 	}
 	if w.State.Converging() {
 		g.reconciling(f, fault, w.Stuck, &blocker)
@@ -386,6 +387,11 @@ func actedDuring(fault *harm.Fault, a *metrics.Anomaly) bool {
 	return slices.ContainsFunc(fault.Triggered, triggered) || slices.ContainsFunc(fault.Occurrences, lasted)
 }
 
-func isEager(f *scenario.Fleet) bool {
-	return !f.Plan.Config.ConsumerProtocol && !assignors.Cooperative(f.Plan.Config.Assignors)
+// onlyEagerJava reports whether every configuration that the group ever runs is an eager Java consumer.
+func (g *group) onlyEagerJava() bool {
+	other := func(p *consumers.Plan) bool {
+		java := strings.HasPrefix(p.Client, "java") || p.Client == "spring"
+		return !java || p.Config.ConsumerProtocol || assignors.Cooperative(p.Config.Assignors)
+	}
+	return g.report.Input != nil && !slices.ContainsFunc(remedy.Plans(g.report.Input, g.Name), other)
 }

@@ -127,7 +127,7 @@ func crashesInARow(fault *harm.Fault, who string) bool {
 	return false
 }
 
-// slowRestart says how long the slowest restart of a static member took, if its session expired meanwhile.
+// slowRestart says how long a restarted static member was away at most, if its session expired meanwhile.
 func (g *group) slowRestart(fault *harm.Fault) string {
 	if c := g.subject(fault).Case(); !c.Static || c.Renamed {
 		return ""
@@ -142,9 +142,9 @@ func (g *group) slowRestart(fault *harm.Fault) string {
 	case slowest == 0:
 		return ""
 	case len(fault.Removals) == 1:
-		return "Its restart took " + textfmt.Duration(slowest) + "."
+		return "It was away for " + textfmt.Duration(slowest) + "."
 	}
-	return "Restarts took up to " + textfmt.Duration(slowest) + "."
+	return "Members were away for up to " + textfmt.Duration(slowest) + "."
 }
 
 // staleMember explains why a process that shut down gracefully stayed in its group. It returns "" for other faults.
