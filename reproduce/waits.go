@@ -12,16 +12,18 @@ import (
 // waitsDiffer reports whether the run lacks the log's longest join phase or sync phase, or waits where the log does
 // not. Either would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
 func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
-	return c.phasesDiffer(logs.Preparing, until, runEnd) || c.phasesDiffer(logs.Completing, until, runEnd)
+	// A race decides whether a failing member still leads, so only a long sync phase makes a run another incident.
+	const longSync = incident.DefaultStuckAfter / 2
+	return c.phasesDiffer(logs.Preparing, incident.LateJoin, until, runEnd) || c.phasesDiffer(logs.Completing, longSync, until, runEnd)
 }
 
-// phasesDiffer compares the phases that begin with one kind of moment.
-func (c *comparison) phasesDiffer(phase logs.Kind, until, runEnd time.Duration) bool {
+// phasesDiffer compares the phases that begin with one kind of moment. A difference of up to slack does not count.
+func (c *comparison) phasesDiffer(phase logs.Kind, slack, until, runEnd time.Duration) bool {
 	want, got := longestPhase(c.observed, phase, math.MaxInt64), longestPhase(c.simulated, phase, until+Within)
 	if want == 0 {
 		return false
 	}
-	tolerance := max(incident.LateJoin, want/4)
+	tolerance := max(slack, want/4)
 	for _, p := range c.lines {
 		if p.Left < 0 || p.Right < 0 {
 			continue
