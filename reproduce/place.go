@@ -60,13 +60,22 @@ func (d *draft) placeProcess(p *process) {
 			d.placeStart(l)
 		default:
 			a := d.placeBefore(who)
-			if !l.assigns() && slices.ContainsFunc(d.story.lives, (*life).assigns) && a.aims < 0 {
+			if !d.ledAtFirst(l) && slices.ContainsFunc(d.story.lives, d.ledAtFirst) && a.aims < 0 {
 				a.at += shortJoin // the first member to join leads
 			}
 			d.add(a)
 		}
 		d.placeEnd(l, l.next())
 	}
+}
+
+// ledAtFirst reports whether a member is taken for the leader that a log which begins late does not name.
+func (d *draft) ledAtFirst(l *life) bool {
+	s := d.story
+	completing := s.before(l.until, logs.Completing)
+	endedSync := l.end == expired && !l.joins && completing >= 0 &&
+		s.after(completing, logs.AssignmentReceived, logs.Preparing, logs.MemberFailed) == l.until
+	return l.assigns() || d.choices.deadLeader && endedSync
 }
 
 // placeBefore lets a process start that was there before the log began; where that begins in the middle of a rebalance, so that

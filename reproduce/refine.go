@@ -139,6 +139,7 @@ func (s *search) run(c choices) {
 		}
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.stateful = v })
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.slowJoin = v })
+		vary(s, c, []bool{true}, func(c *choices, v bool) { c.deadLeader = v })
 		vary(s, c, []time.Duration{time.Second / 2}, func(c *choices, v time.Duration) { c.fetchWait = v })
 		for _, o := range []outage{gracefulOutage, longOutage, shortOutage} {
 			vary(s, c, libraries, func(c *choices, v string) { c.silent, c.outage = v, o })
@@ -208,7 +209,7 @@ func (s *search) tryLibrdkafka() {
 		return
 	}
 	vary(s, was.draft.choices, []time.Duration{0, time.Second}, func(c *choices, heartbeat time.Duration) {
-		c.silent, c.heartbeat, c.partitions, c.seed = "librdkafka", heartbeat, 0, 0
+		c.silent, c.heartbeat, c.partitions, c.seed, c.deadLeader = "librdkafka", heartbeat, 0, 0, true
 	})
 	if s.best.verdict() != Reproduced {
 		s.best = was
