@@ -9,6 +9,7 @@ import (
 	"simulate/advice"
 	"simulate/internal/answer"
 	"simulate/internal/runner"
+	"simulate/internal/testenv"
 	"simulate/reports"
 )
 
@@ -49,6 +50,7 @@ func TestOptionsDoNotDependOnTiming(t *testing.T) {
 }
 
 func TestStructuralOptions(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		scenario, change, option string
 		want                     runner.Effect

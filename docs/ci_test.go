@@ -285,6 +285,7 @@ func TestCheckStep(t *testing.T) {
 
 // TestActionRuns runs both scripts of the action, with the program itself: what is found is annotated once.
 func TestActionRuns(t *testing.T) {
+	testenv.Long(t)
 	s := theAction(t).named(t, "Check")
 	temp, dir := built(t), t.TempDir()
 	scenario := read(t, "../scenarios/gc-pause-short.toml")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/testenv"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -14,6 +15,7 @@ import (
 // TestManyProcesses adds one member again and again before and after more others than are followed: each time it flaps, also with the
 // id that it had, and also where its first series was ended for the others.
 func TestManyProcesses(t *testing.T) {
+	testenv.Long(t)
 	f := NewFold(Options{})
 	at := logs.Instant(0)
 	said := func(kind logs.Kind, id wire.MemberID) {

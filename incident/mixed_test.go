@@ -4,11 +4,14 @@ import (
 	"path/filepath"
 	"reflect"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // TestMixedLogs holds that what clients log beside a broker changes nothing of what the broker says, and that nobody's clock is
 // called wrong where all ran on one machine.
 func TestMixedLogs(t *testing.T) {
+	testenv.Long(t)
 	for _, folder := range recordings(t) {
 		brokers, clients := logsIn(t, folder)
 		alone, both := analyzed(t, Options{}, brokers...), analyzed(t, Options{}, append(brokers, clients...)...)
@@ -56,6 +59,7 @@ func groupNamed(a *Analysis, name string) *Group {
 // rebalanced. What they do not see is a rebalance that none of those took part in that log; a library that prints no
 // generations tells fewer.
 func TestClientsAlone(t *testing.T) {
+	testenv.Long(t)
 	type score struct{ Runs, Generation, Rebalances int }
 	got := map[string]score{}
 	for _, folder := range recordings(t) {

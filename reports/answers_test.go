@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/runner"
+	"simulate/internal/testenv"
 	"simulate/internal/verdict"
 	"simulate/reports"
 	"simulate/scenarios"
@@ -112,6 +113,7 @@ func TestAnswers(t *testing.T) {
 
 // The faults of a run share out all of its harm, and the JSON has the verdict of the text.
 func TestFaultsAddUp(t *testing.T) {
+	testenv.Long(t)
 	for _, name := range scenarios.Names() {
 		if strings.HasPrefix(name, "studies/") {
 			continue // hours of the same faults

@@ -12,6 +12,7 @@ import (
 )
 
 func TestMigrationSetsTheGroupsSessionTimeout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir("internal/reporttest") // it reads the schemas from there
 	result := search(t, sourceOf(orders+"config.session.timeout.ms = 90000"), 0, true)
 	reporttest.KeepsSchema(t, reporttest.Compile(t, "tune"), "a", func(w io.Writer) error { return reports.TuneJSON(w, result) })

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"simulate/incident"
+	"simulate/internal/testenv"
 )
 
 func TestEvictionExplainsTheWaitOnABusyBroker(t *testing.T) {
@@ -97,6 +98,7 @@ func TestCustomClientIDsLeaveCandidates(t *testing.T) {
 }
 
 func TestFrameworksGiveValidScenarios(t *testing.T) {
+	testenv.Long(t)
 	for client, config := range map[string]string{"spring": "concurrency = 2", "streams": "num.stream.threads = 2", "connect": ""} {
 		for _, event := range []string{`do = "pause", for = "1m"`, `do = "restart", down = "5s"`} {
 			log := clientIncident(t, fmt.Sprintf("client = %q, config = { %s }", client, config), event)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"simulate/incident"
+	"simulate/internal/testenv"
 )
 
 func TestGivenClientAddsCandidates(t *testing.T) {
@@ -43,6 +44,7 @@ func TestShorterSessionIsNoFixForAPause(t *testing.T) {
 }
 
 func TestPauseBesideACrashIsATradeOff(t *testing.T) {
+	testenv.Long(t)
 	log := readLog(longLog("9m", `config = { group.protocol = "consumer" }`,
 		`{ at = "1m", do = "restart", who = "app-1", graceful = false, down = "80s" }, { at = "4m", do = "pause", who = "app-2", for = "70s", every = "2m", times = 2 }`))
 	r := must(From(t.Context(), log, Options{Set: []Set{{groupSession, "45000"}}})).Report

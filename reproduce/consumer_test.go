@@ -13,6 +13,7 @@ import (
 	"simulate/internal/brokerlog"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 	"simulate/sim/scenario"
 )
@@ -52,6 +53,7 @@ const (
 
 // Each fault is found and reproduced from the whole broker log and from an excerpt, at INFO and at DEBUG level.
 func TestConsumerFaults(t *testing.T) {
+	testenv.Long(t)
 	for name, c := range map[string]struct {
 		fleet, events string
 		want          incident.FaultKind
@@ -98,6 +100,7 @@ func TestConsumerFaults(t *testing.T) {
 }
 
 func TestConsumerBuiltIns(t *testing.T) {
+	testenv.Long(t)
 	for _, name := range scenarios.Names() {
 		if !strings.HasPrefix(name, "kip-848/") {
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/diagnosis"
+	"simulate/internal/testenv"
 	"simulate/scenarios"
 )
 
@@ -53,6 +54,7 @@ func TestUnsubscribeIsNoDeployment(t *testing.T) {
 }
 
 func TestSimulatedConsumerAdvice(t *testing.T) {
+	testenv.Long(t)
 	const (
 		rollout = `{ at = "10m", do = "rollout", who = "g", kind = "deployment" }`
 		rolling = `{ at = "10m", do = "rolling-restart", who = "g", gap = "20s", `

@@ -43,6 +43,7 @@ func searchOfText(t *testing.T, text string, replications int) *Search {
 }
 
 func TestDefaultBudgetIncludesValidation(t *testing.T) {
+	testenv.Long(t)
 	for _, replications := range []int{2, 10, 30} {
 		s := searchOfText(t, pausedAndKilled+sessionGoal, replications)
 		s.Budget = DefaultBudget(len(s.Points), replications)

@@ -39,6 +39,7 @@ func TestALongOutageGetsTheAnswerOfAShortOne(t *testing.T) {
 }
 
 func TestIncidentsInALongLog(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	java, static := fleetOf("java", 4, "2s", false), fleetOf("java", 4, "2s", true)
 	crash := func(keys ...string) string {
@@ -129,6 +130,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 }
 
 func TestAnswersAboutALongRun(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	java := fleetOf("java", 3, "30s", false)
 	kills := eventAt("70m", "restart", `who = "any(app)"`, "graceful = false", `down = "1s"`, `every = "2h"`)

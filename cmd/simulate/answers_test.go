@@ -129,6 +129,7 @@ func TestLintSetsDoNoHarm(t *testing.T) {
 
 // Under the consumer protocol, franz-go takes a new member ID after an eviction. That is no restart.
 func TestCommandsAgreeOnANewMemberID(t *testing.T) {
+	testenv.Long(t)
 	seedsKeepTheLaws(t, 1499, 2000050, 2100284)
 }
 

@@ -7,10 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // TestForms holds that every form which completion offers is one that its command takes.
 func TestForms(t *testing.T) {
+	testenv.Long(t)
 	runs := filepath.Join(t.TempDir(), "runs.jsonl")
 	more := map[string][]string{
 		"diff":      {"first-start"},

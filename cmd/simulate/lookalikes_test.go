@@ -236,6 +236,7 @@ func TestRefusalsAfterASlowWriteAreNoCrash(t *testing.T) {
 }
 
 func TestAScaleUpWithSlowHeartbeatsIsAScaleUp(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfHour, fleetOf("sarama", 4, "1s", false)+"\nconfig.session.timeout.ms = 20000\nconfig.heartbeat.interval.ms = 6000",
 		eventAt("15m", "scale", `who = "app"`, "to = 8")+eventAt("27m", "scale", `who = "app"`, "to = 12"))

@@ -33,6 +33,7 @@ func TestAHangDoesNotMakeARestartASecondHang(t *testing.T) {
 }
 
 func TestAnswersSayWhatTheyRestOn(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const reproduce = "reproduce server.log -o incident.toml"
 	librdkafka := fleetOf("librdkafka", 4, "0s", false)

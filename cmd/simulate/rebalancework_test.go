@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // Each of these faults acts only while a rebalance runs, so a fifth member joins.
 func TestFaultsThatMeetARebalance(t *testing.T) {
+	testenv.Long(t)
 	const head = "duration = \"70m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"5/s\" }]"
 	java, join := fleetOf("java", 4, "2s", false), eventAt("3605s", "scale", `who = "app"`, "to = 5")
 	slowAssignor := func(length string) string {

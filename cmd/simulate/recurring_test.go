@@ -234,6 +234,7 @@ func TestAnalyzePointsToWhatMembersShare(t *testing.T) {
 }
 
 func TestTheHighestOrdinalsSuggestAScaleDown(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for events, want := range map[string]bool{
 		eventAt("2h", "scale", `who = "app"`, "to = 3"):   true,

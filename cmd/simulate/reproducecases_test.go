@@ -5,10 +5,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // The logs in testdata/cases each stand for a kind of incident. The effects agree with lab runs of the same faults.
 func TestReproduceCases(t *testing.T) {
+	testenv.Long(t)
 	const (
 		closes     = `close the consumer on exit[ \d.<]+helps`
 		static     = `static membership[^)]+helps`

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"simulate/internal/testenv"
+
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -29,6 +31,12 @@ func TestScripts(t *testing.T) {
 		Dir:                 "testdata/script",
 		UpdateScripts:       *update,
 		RequireExplicitExec: true,
+		Condition: func(name string) (bool, error) {
+			if name != "long" {
+				return false, errors.New("unknown condition " + name)
+			}
+			return testenv.All(), nil
+		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits":   exits,
 			"columns": columns,

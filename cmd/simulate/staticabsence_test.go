@@ -45,6 +45,7 @@ func TestLogsListWhyAStaticMemberBlocksRebalances(t *testing.T) {
 }
 
 func TestEveryCommandShortensTheSessionOfADeadStaticMember(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const config = "\nconfig.session.timeout.ms = \"30m\""
 	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12 }]", fleetOf("java", 4, "0s", true)+config,

@@ -138,6 +138,7 @@ func followedBy(first, second []logs.Event, gap time.Duration) []logs.Event {
 
 // Two recordings with hours or days between them give both verdicts and no third. Some of them are healthy runs.
 func TestJoinedLogsGiveBothVerdicts(t *testing.T) {
+	testenv.Long(t)
 	all, random := allRecordings(t), rand.New(rand.NewPCG(1, 1))
 	for _, a := range all {
 		b := all[random.IntN(len(all))]
