@@ -71,11 +71,15 @@ func (d *draft) placeProcess(p *process) {
 
 // ledAtFirst reports whether a member is taken for the leader that a log which begins late does not name.
 func (d *draft) ledAtFirst(l *life) bool {
+	if l.assigns() {
+		return true
+	}
+	if !d.choices.deadLeader || l.end != expired || l.joins {
+		return false
+	}
 	s := d.story
 	completing := s.before(l.until, logs.Completing)
-	endedSync := l.end == expired && !l.joins && completing >= 0 &&
-		s.after(completing, logs.AssignmentReceived, logs.Preparing, logs.MemberFailed) == l.until
-	return l.assigns() || d.choices.deadLeader && endedSync
+	return completing >= 0 && s.after(completing, logs.AssignmentReceived, logs.Preparing, logs.MemberFailed) == l.until
 }
 
 // placeBefore lets a process start that was there before the log began; where that begins in the middle of a rebalance, so that
