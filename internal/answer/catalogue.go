@@ -82,6 +82,7 @@ var (
 	LongerStartupProbe = define("longer-startup-probe",
 		"Raise failureThreshold (pod.startup.failures) until the probe allows for the slowest boot", "")
 	Stabilize     = define("stabilize-autoscaler", "Scale less often, with a longer stabilization window", "Spare pods run for longer")
+	RaiseMinimum  = define("raise-min-replicas", "Raise the autoscaler's minimum, so that it carries the steady load", "")
 	ScaleInSteps  = define("scale-in-steps", "Scale in fewer, larger steps", "")
 	StartTogether = define("start-together", "Start the consumers together", "")
 	AddConsumers  = define("add-consumers", "Process records faster, or add consumers (up to one per partition)", "")

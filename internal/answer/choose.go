@@ -4,26 +4,28 @@ package answer
 type Case struct {
 	Fault Fault
 
-	SessionExpired bool // the session timeout removed a member
-	PollExpired    bool // the poll or rebalance timeout removed a member
-	Blocking       bool // a rebalance waited for the member
-	Returned       bool // a process that exited started again
-	Killed         bool // it had no chance to close
-	Permanent      bool // no removed member ever resumed
-	Outage         bool // see IsOutage and HangingPause
-	Static         bool // the members have instance IDs
-	Renamed        bool // a replacement gets another instance ID, as in a Deployment
-	StaysOnClose   bool // the client sends no LeaveGroup when it closes
-	Refused        bool // a restarted process failed because its old member still had the instance ID
-	ShortSession   bool // the session timeout is too short to lower
-	NoInitialDelay bool
-	TwoPolls       bool  // a member rejoins only in its second poll
-	GraceExpired   bool  // the kubelet killed a process that was closing
-	Busy           Fault // what that process was doing
-	Hung, Frozen   bool  // a liveness probe failed during a stall, or during a pause
-	SlowHeartbeat  bool  // members learn of a rebalance later than by default
-	Autoscaled     bool
-	StopsOthers    bool // it was costly because its rebalances took the partitions of running members away
+	SessionExpired   bool // the session timeout removed a member
+	PollExpired      bool // the poll or rebalance timeout removed a member
+	Blocking         bool // a rebalance waited for the member
+	Returned         bool // a process that exited started again
+	Killed           bool // it had no chance to close
+	Permanent        bool // no removed member ever resumed
+	Outage           bool // see IsOutage and HangingPause
+	Static           bool // the members have instance IDs
+	Renamed          bool // a replacement gets another instance ID, as in a Deployment
+	StaysOnClose     bool // the client sends no LeaveGroup when it closes
+	Refused          bool // a restarted process failed because its old member still had the instance ID
+	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
+	ShortSession     bool // the session timeout is too short to lower
+	NoInitialDelay   bool
+	TwoPolls         bool  // a member rejoins only in its second poll
+	GraceExpired     bool  // the kubelet killed a process that was closing
+	Busy             Fault // what that process was doing
+	Hung, Frozen     bool  // a liveness probe failed during a stall, or during a pause
+	SlowHeartbeat    bool  // members learn of a rebalance later than by default
+	Autoscaled       bool
+	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
+	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
 }
 
 // Fixes returns the fixes for a case, the best first. Describe drops those that the client does not allow.
@@ -43,7 +45,7 @@ func (c Case) Fixes() []FixID {
 	case Crash:
 		add(c.Returned && !c.Static && !c.Killed, CloseOnExit)
 		add(true, FindCrash)
-		add(c.Returned && c.Static && c.SessionExpired, RestartSooner)
+		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol, RestartSooner)
 		add(c.SessionExpired && !c.ShortSession, LowerSession)
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
@@ -71,6 +73,7 @@ func (c Case) Fixes() []FixID {
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
 	case Deployment, Scaling:
+		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.Autoscaled, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Static && c.Renamed, StableInstance)
@@ -109,9 +112,9 @@ func (c Case) Candidates() []FixID {
 	}
 	switch c.Fault {
 	case Crash, CrashLoop, LivenessProbe:
-		return append(ids, CloseOnExit, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
+		return append(ids, CloseOnExit, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Deployment, Scaling:
-		return append(ids, ImmediateStop, FewerRecords, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
+		return append(ids, ImmediateStop, FewerRecords, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Pause, Network, Coordinator:
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)
 	case Stall, SlowBatch, SlowCallback, ListenerError:

@@ -95,6 +95,9 @@ func ClientNamed(library string) Client {
 	return c
 }
 
+// HasPollTimeout reports whether the library itself limits the time between polls.
+func (c Client) HasPollTimeout() bool { return strings.Contains(c.Poll, "poll") }
+
 // names returns the value of each placeholder of the catalogue.
 func (c Client) names() map[string]string {
 	if c.ConsumerProtocol {

@@ -74,6 +74,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if decided || firstCauseDecided(r) {
 		a.Repair = repair(r, headlineFault(r))
 	}
+	restarts := headlineFault(r) == incident.FaultRestart || headlineFault(r) == incident.FaultDeployment
+	if restarts && a.Repair == "" && restoresState(r) {
+		a.Repair = answer.Clause(clientOf(r), answer.PersistState) + ", unless it is already"
+	}
 	if a.Try < 0 && len(r.Hypotheses) == 1 && a.Repair == "" && headlineFault(r) == incident.FaultDeployment {
 		a.Repair = answer.Clause(clientOf(r), answer.CheckRestarts)
 	}
@@ -193,7 +197,7 @@ func slowComesFirst(r *reproduce.Reproduction) bool {
 func sizeRepair(r *reproduce.Reproduction) string {
 	switch {
 	case hasDetail(r, incident.DetailAutoscaled):
-		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize)
+		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize) + " or a higher minimum"
 	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
 		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	case hasDetail(r, incident.DetailNotReplaced):
@@ -275,6 +279,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			c.Signs = incident.SlowHandlerCheck
 		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {
 			c.Signs = work.Check
+		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
+			c.Signs = "batch duration"
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {
@@ -374,6 +380,11 @@ func mayBeHandler(r *reproduce.Reproduction) bool {
 
 func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
 	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
+}
+
+// restoresState reports whether the user gave the time that a Streams task takes to restore its state.
+func restoresState(r *reproduce.Reproduction) bool {
+	return slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "given" })
 }
 
 // library returns the client of the scenario, or "" if that is only assumed.

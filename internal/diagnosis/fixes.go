@@ -37,7 +37,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		c.ConsumerProtocol = f.UsesConsumerProtocol()
 	}
 	var first []answer.FixID // what logs cannot rule out
-	x := answer.Case{SessionExpired: true, Blocking: blocking, Static: c.static}
+	x := answer.Case{SessionExpired: true, Blocking: blocking, Static: c.static, ConsumerProtocol: c.ConsumerProtocol}
 	switch kind {
 	case incident.FaultCrash, incident.FaultRestart:
 		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, expired || !c.static

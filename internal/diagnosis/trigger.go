@@ -79,7 +79,7 @@ func (d *diagnoser) rejoining(c *incident.Cause, client string, joins int) findi
 // autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
 func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true}
-	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
+	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize, answer.RaiseMinimum))
 	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
 	}

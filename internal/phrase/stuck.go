@@ -182,15 +182,15 @@ func (t *teller) doing(l *trace.Link) string {
 	name := t.name(l)
 	switch l.Because {
 	case trace.CauseProcessing:
-		return name + " " + t.tense(LibraryOf(l.Client).processed()) + during(l)
+		return name + " " + t.tense(LibraryOf(l.Client).processed()) + t.during(l)
 	case trace.CauseStalled:
-		return name + " " + t.tense(LibraryOf(l.Client).Stalled()) + during(l)
+		return name + " " + t.tense(LibraryOf(l.Client).Stalled()) + t.during(l)
 	case trace.CauseListener:
-		return name + t.tense(" was", " is") + " inside a rebalance callback" + during(l)
+		return name + t.tense(" was", " is") + " inside a rebalance callback" + t.during(l)
 	case trace.CauseAssigning:
-		return name + t.tense(" was", " is") + " computing the assignment" + during(l)
+		return name + t.tense(" was", " is") + " computing the assignment" + t.during(l)
 	case trace.CauseFrozen:
-		return name + t.tense(" was", " is") + " paused" + during(l)
+		return name + t.tense(" was", " is") + " paused" + t.during(l)
 	case trace.CauseDead:
 		return name + " exited at " + Instant(l.Since) + " without leaving the group"
 	case trace.CauseDeadParked:
@@ -207,7 +207,7 @@ func (t *teller) doing(l *trace.Link) string {
 	case trace.CauseForgotten:
 		return name + " abandoned its member ID without leaving the group"
 	case trace.CauseUnreachable:
-		return name + t.tense(" was", " is") + " unable to reach the broker" + during(l)
+		return name + t.tense(" was", " is") + " unable to reach the broker" + t.during(l)
 	case trace.CauseUnaware:
 		return name + t.tense(" was", " is") + " alive but learns of a rebalance only at its next heartbeat"
 	case trace.CauseUnsubscribed:
@@ -218,11 +218,11 @@ func (t *teller) doing(l *trace.Link) string {
 		return "the request of " + name + t.tense(" waited", " waits") + " behind a pending request on the same connection"
 	case trace.CauseCommitting:
 		if t.stay.State.Converging() && l.On != trace.OwesJoin {
-			return name + t.tense(" could", " can") + " not commit its offsets" + during(l)
+			return name + t.tense(" could", " can") + " not commit its offsets" + t.during(l)
 		}
-		return name + t.tense(" could", " can") + " not commit its offsets before rejoining" + during(l)
+		return name + t.tense(" could", " can") + " not commit its offsets before rejoining" + t.during(l)
 	case trace.CauseLoading:
-		return "the new coordinator " + t.tense("was", "is") + " loading the offsets partition" + during(l)
+		return "the new coordinator " + t.tense("was", "is") + " loading the offsets partition" + t.during(l)
 	case trace.CauseDeadBroker:
 		return "the old coordinator stopped at " + Instant(l.Since) + ", and no broker " +
 			t.tense("had", "has") + " taken over"
@@ -241,7 +241,15 @@ func (t *teller) pending(l *trace.Link) string {
 		t.tense("had", "has") + " not joined with it"
 }
 
-func during(l *trace.Link) string {
+// during says when a member was busy. A link has the planned end, which a process that exits does not reach.
+func (t *teller) during(l *trace.Link) string {
+	for i := range t.stay.Blocked {
+		for _, later := range t.stay.Blocked[i].Chain {
+			if later.Member == l.Member && trace.IsDead(later.Because) && l.Since < later.Since && later.Since < l.Until {
+				return " from " + Instant(l.Since) + " until it exited"
+			}
+		}
+	}
 	if l.Until == clock.Never {
 		return " from " + Instant(l.Since) + " on"
 	}

@@ -86,6 +86,7 @@ func (x Subject) Case() answer.Case {
 		Frozen:     fault.Kind == answer.LivenessProbe && worst.Detail == answer.Pause.Name(),
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
+	c.ScalesBelowLoad = c.Autoscaled && x.SteadyReplicas() > 0
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly
 	for _, r := range fault.Triggered {
 		for _, s := range r.Stopped {
@@ -106,6 +107,7 @@ func (x Subject) Case() answer.Case {
 			fault.Kind == answer.Pause && fault.Longest() >= answer.HangingPause
 		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses)
+		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""

@@ -2,8 +2,12 @@ package remedy
 
 import (
 	"strings"
+	"time"
 
+	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/sim/consumers"
+	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
@@ -51,4 +55,55 @@ func FrameworkParam(f *scenario.Fleet) (key, values string) {
 		return LeaveKey(f), "false,true"
 	}
 	return "", ""
+}
+
+// framework proposes changes to the settings of Spring, Streams and Connect.
+func (z *sizer) framework(id answer.FixID) Proposal {
+	c := &z.fleet.Plan.Config
+	switch id {
+	case answer.ShortBackOff:
+		key, most := "back-off", min(harm.Noticeable, c.MaxPollInterval/2).Truncate(time.Second)
+		if c.Spring.BackOffMultiplier > 1 {
+			key = "back-off-max"
+		}
+		p := setting(key, Span(most))
+		p.Cost = "Raise the number of retries too, or failing records are skipped sooner."
+		return when(c.Spring.BackOffBefore(c.Spring.MaxRetries) > most, p)
+	case answer.ImmediateStop:
+		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
+	case answer.Standbys:
+		return when(c.Streams.RestoreTime > 0 && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
+	case answer.PersistState:
+		restarts := z.Returned || z.Fault == answer.Deployment
+		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
+		return when(c.Streams.RestoreTime > 0 && restarts, p)
+	case answer.LowerTasksDelay:
+		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
+		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))
+		p.Title = "rebalance delay of " + metrics.Duration(delay)
+		return when(delay < c.ScheduledRebalanceDelay, p)
+	}
+	return Proposal{}
+}
+
+// persistState keeps the state directory across restarts. The pods of a Deployment have no volume of their own, so they
+// become a StatefulSet.
+func persistState(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+	const statefulSet = string(scenario.StatefulSet)
+	rollouts := eachEvent(func(e *scenario.Event) (key, value string) {
+		if e.Do == scenario.Rollout && e.Kind != scenario.StatefulSet {
+			return "kind", statefulSet
+		}
+		return "", ""
+	})
+	return both(rollouts, eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		return append(changeIf(f.Pod != nil && f.Pod.Kind == scenario.Deployment, "fleet."+f.Name+".pod.kind", statefulSet),
+			changeIf(!f.Plan.Config.Streams.PersistentState, Path(f, "persistent-state"), "true")...)
+	}))(s, fleets)
+}
+
+// OutlastsShutdown reports whether a Spring container can still be in a batch when its shutdown timeout expires.
+func OutlastsShutdown(s *scenario.Scenario, f *scenario.Fleet) bool {
+	c := &f.Plan.Config.Spring
+	return c.ShutdownTimeout > 0 && !c.ImmediateStop && FullBatch(s, f) > c.ShutdownTimeout
 }

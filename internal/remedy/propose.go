@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/internal/harm"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -145,6 +144,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return z.tolerantProbe()
 	case answer.Stabilize:
 		return z.stabilize()
+	case answer.RaiseMinimum:
+		return z.raiseMinimum()
 	case answer.StartTogether:
 		return Proposal{Title: "start the consumers together", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.StartEvery > 0, "fleet."+f.Name+".start.every", "0s")
@@ -411,60 +412,6 @@ func (z *sizer) shorterBatches() Proposal {
 		p.changes = limitEvents(most, scenario.Stall)
 	}
 	return p
-}
-
-func (z *sizer) stabilize() Proposal {
-	if z.fleet.Autoscaler == nil {
-		return Proposal{}
-	}
-	now := z.fleet.Autoscaler.Stabilization
-	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.longestDip())))
-	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
-	})}
-}
-
-// longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.
-func (z *sizer) longestDip() (longest time.Duration) {
-	const brief = 15 * time.Minute
-	steps := z.Subject.Fault.InOrder()
-	for i := 1; i < len(steps); i++ {
-		if dip := steps[i].At.Sub(steps[i-1].At); steps[i].Returned && !steps[i-1].Returned && dip <= brief {
-			longest = max(longest, dip)
-		}
-	}
-	return longest
-}
-
-// framework proposes changes to the settings of Spring, Streams and Connect.
-func (z *sizer) framework(id answer.FixID) Proposal {
-	c := &z.fleet.Plan.Config
-	switch id {
-	case answer.ShortBackOff:
-		key, most := "back-off", min(harm.Noticeable, c.MaxPollInterval/2).Truncate(time.Second)
-		if c.Spring.BackOffMultiplier > 1 {
-			key = "back-off-max"
-		}
-		p := setting(key, Span(most))
-		p.Cost = "Raise the number of retries too, or failing records are skipped sooner."
-		return when(c.Spring.BackOffBefore(c.Spring.MaxRetries) > most, p)
-	case answer.ImmediateStop:
-		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
-	case answer.Standbys:
-		return when(c.Streams.RestoreTime > 0 && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
-	case answer.LowerTasksDelay:
-		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
-		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))
-		p.Title = "rebalance delay of " + metrics.Duration(delay)
-		return when(delay < c.ScheduledRebalanceDelay, p)
-	}
-	return Proposal{}
-}
-
-// OutlastsShutdown reports whether a Spring container can still be in a batch when its shutdown timeout expires.
-func OutlastsShutdown(s *scenario.Scenario, f *scenario.Fleet) bool {
-	c := &f.Plan.Config.Spring
-	return c.ShutdownTimeout > 0 && !c.ImmediateStop && FullBatch(s, f) > c.ShutdownTimeout
 }
 
 // roundDown returns the largest round duration that stays below most with the margin, and at least a second.

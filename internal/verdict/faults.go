@@ -33,7 +33,11 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if first == nil && frequent != nil && g.longStandstill(fault) > 0 { // that is worse than an eviction within it
 		first, frequent = frequent, nil
 	}
-	symptoms := found(g.failed(fault), g.pollLoop(fault), g.probeLoop(fault), g.crashLoop(fault), first, second,
+	failed, crashLoop := g.failed(fault), g.crashLoop(fault)
+	if crashLoop != nil && refusedAfterCrashes(fault) { // those errors end with the loop
+		failed, crashLoop = crashLoop, failed
+	}
+	symptoms := found(failed, g.pollLoop(fault), g.probeLoop(fault), crashLoop, first, second,
 		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
 	if errors := found(g.threw(fault)); fault.Kind == answer.ClientError && len(fault.Failures) == 0 {
 		symptoms = append(errors, symptoms...)

@@ -3,14 +3,12 @@ package verdict
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
-	"simulate/sim/scenario"
 )
 
 // In seconds' worth of records: the lag that the commit interval alone explains, and the lag that counts as a backlog.
@@ -20,7 +18,11 @@ const (
 )
 
 // consumers counts those of a group's only fleet at the end. In a loop of poll timeouts, many are outside the group.
+// An autoscaler that follows the lag would go on to its maximum.
 func (g *group) consumers() int {
+	if f := g.fleets[0]; remedy.FollowsLag(f) {
+		return max(g.Members, f.Autoscaler.Max*f.Plan.Consumers())
+	}
 	if g.has(metrics.ViciousCircle) {
 		return max(g.Members, g.fleets[0].Count*g.fleets[0].Plan.Consumers())
 	}
@@ -29,14 +31,10 @@ func (g *group) consumers() int {
 
 // load returns the arrival rate as a share of the capacity of the group's final consumers. It is 0 if unknown.
 func (g *group) load() float64 {
-	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
-	if len(g.fleets) != 1 || g.consumers() == 0 || slices.ContainsFunc(g.report.Input.Events, reconfigures) {
+	if len(g.fleets) == 0 {
 		return 0
 	}
-	fleet := *g.fleets[0]
-	fleet.Count, fleet.Autoscaler = g.consumers(), nil
-	fleet.Plan.Config.Concurrency = 1 // Count is in consumers here
-	return remedy.Load(&scenario.Scenario{Topics: g.report.Input.Topics, Fleets: []scenario.Fleet{fleet}}, &fleet)
+	return remedy.SteadyLoad(g.report.Input, g.fleets[0], g.consumers())
 }
 
 // overloaded reports lag that grows because the consumers are too slow, whatever else happens to them.
@@ -52,17 +50,15 @@ func (g *group) overloaded() *answer.Finding {
 	f.Cause = []string{fmt.Sprintf("Records arrive at %s, but the consumers can process only %s. The load is %.0f%% of their capacity. "+
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
 	plan := &g.fleets[0].Plan
-	// Partitions are not divisible: the consumer with the most of them has to keep up.
-	each := math.Ceil(float64(g.Partitions)/load/float64(min(g.consumers(), g.Partitions))) - 1
-	switch {
+	switch needed := remedy.ConsumersNeeded(load*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
 	case plan.Client == "sarama":
 		f.Cause, f.Fixes = append(f.Cause, "sarama already consumes all partitions in parallel."), g.fixes(nil, answer.AddPartitions)
 	case len(plan.Topics) > 1:
-	case each < 1:
+	case needed == 0:
 		f.Cause, f.Fixes = append(f.Cause, "One consumer cannot keep up with even one partition."), g.fixes(nil, answer.AddPartitions)
 	default:
-		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %.0f consumers to catch up, not %d.",
-			g.Partitions, math.Ceil(float64(g.Partitions)/each), g.consumers()))
+		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %d consumers to catch up, not %d.",
+			g.Partitions, needed, g.consumers()))
 	}
 	return f
 }

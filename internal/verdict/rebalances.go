@@ -130,7 +130,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if during != nil {
 		f.Cause[1] = startedBy(during)
 	}
-	if w.Of.At >= w.Since { // tell it in order of time
+	exitedInRebalance := during != nil && trace.IsDead(blocker.Because) && w.Of.Kind.Exits() && blocker.Since > during.At
+	if w.Of.At >= w.Since || exitedInRebalance { // tell it in order of time
 		f.Cause[0], f.Cause[1] = f.Cause[1], f.Cause[0]
 	}
 	if g.subject(fault).Case().Renamed {
@@ -231,7 +232,7 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	switch s := g.report.Input; {
 	case fault.Kind == answer.Startup && s != nil && s.Broker.InitialRebalanceDelay == 0:
 		f.Cause = append(f.Cause, "group.initial.rebalance.delay.ms is 0, so the coordinator did not wait for the others.")
-	case fault.Kind == answer.Scaling && slices.ContainsFunc(g.fleets, func(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }):
+	case fault.Kind == answer.Scaling && slices.ContainsFunc(g.fleets, remedy.FollowsLag):
 		f.Cause = append(f.Cause, "It follows the lag, so the lag that a rebalance builds can start the next one.")
 	}
 	share := fmt.Sprintf("This triggered %d of the %d rebalances.", len(fault.Triggered), len(g.Rebalances))
@@ -390,8 +391,8 @@ func actedDuring(fault *harm.Fault, a *metrics.Anomaly) bool {
 // onlyEagerJava reports whether every configuration that the group ever runs is an eager Java consumer.
 func (g *group) onlyEagerJava() bool {
 	other := func(p *consumers.Plan) bool {
-		java := strings.HasPrefix(p.Client, "java") || p.Client == "spring"
-		return !java || p.Config.ConsumerProtocol || assignors.Cooperative(p.Config.Assignors)
+		profile, _ := consumers.FindProfile(p.Client)
+		return !profile.OnJava() || p.Config.ConsumerProtocol || assignors.Cooperative(p.Config.Assignors)
 	}
 	return g.report.Input != nil && !slices.ContainsFunc(remedy.Plans(g.report.Input, g.Name), other)
 }

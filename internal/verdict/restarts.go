@@ -13,6 +13,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
+	"simulate/sim/wire"
 )
 
 // earlyProbe reports a liveness probe that gives up before the application has booted. The summary does not list a
@@ -95,6 +96,13 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, `The scripted event sets its own restart delay ("down") instead of the kubelet's back-off.`)
 	}
 	return f
+}
+
+// refusedAfterCrashes reports whether all fatal errors of a crash are of new processes whose old member had not expired.
+func refusedAfterCrashes(fault *harm.Fault) bool {
+	other := func(f metrics.Failure) bool { return f.Err != wire.UnreleasedInstanceID }
+	crashed := fault.Kind == answer.Crash || fault.Kind == answer.CrashLoop
+	return crashed && len(fault.Failures) > 0 && !slices.ContainsFunc(fault.Failures, other)
 }
 
 // crashesOf returns the crashes of one process in order of time.

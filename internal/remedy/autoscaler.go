@@ -1,0 +1,88 @@
+package remedy
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/sim/scenario"
+)
+
+// SteadyLoad returns Load for a fixed number of consumers. It is 0 if the group has other fleets, or if an event changes the
+// topics or the settings.
+func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
+	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
+	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
+		return 0
+	}
+	fixed := *f
+	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
+	return Load(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed)
+}
+
+// ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions
+// are not divisible, so the consumer with the most of them decides. It returns 0 if one partition is too much.
+func ConsumersNeeded(load float64, partitions int) int {
+	each := math.Ceil(float64(partitions)/load) - 1
+	if each < 1 {
+		return 0
+	}
+	return int(math.Ceil(float64(partitions) / each))
+}
+
+// FollowsLag reports whether an autoscaler sizes the fleet by its lag.
+func FollowsLag(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }
+
+// headroom is the capacity, as a multiple of the load, with which consumers also catch up after a rebalance.
+const headroom = 1.25
+
+// SteadyReplicas returns the replicas that carry the steady load with headroom, if an autoscaler that follows the lag may go
+// below that. Such an autoscaler does not settle: once the lag is gone, it removes the consumers that kept it away.
+// It returns 0 for other fleets.
+func (x Subject) SteadyReplicas() int {
+	f := x.Fleet()
+	if f == nil || !FollowsLag(f) || len(f.Plan.Topics) > 1 {
+		return 0
+	}
+	load, threads := SteadyLoad(x.Scenario, f, 1), f.Plan.Consumers()
+	replicas := (ConsumersNeeded(headroom*load, x.Group.Partitions) + threads - 1) / threads
+	if replicas <= max(1, f.Autoscaler.Min) || replicas > f.Autoscaler.Max {
+		return 0
+	}
+	return replicas
+}
+
+func (z *sizer) raiseMinimum() Proposal {
+	n := strconv.Itoa(z.Subject.SteadyReplicas())
+	return Proposal{
+		Title: "autoscaler.min=" + n, Cost: "That fits this scenario's load; size it for your usual load.",
+		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.min", n)
+		}),
+	}
+}
+
+func (z *sizer) stabilize() Proposal {
+	if z.fleet.Autoscaler == nil {
+		return Proposal{}
+	}
+	now := z.fleet.Autoscaler.Stabilization
+	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.longestDip())))
+	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
+	})}
+}
+
+// longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.
+func (z *sizer) longestDip() (longest time.Duration) {
+	const brief = 15 * time.Minute
+	steps := z.Subject.Fault.InOrder()
+	for i := 1; i < len(steps); i++ {
+		if dip := steps[i].At.Sub(steps[i-1].At); steps[i].Returned && !steps[i-1].Returned && dip <= brief {
+			longest = max(longest, dip)
+		}
+	}
+	return longest
+}
