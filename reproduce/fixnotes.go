@@ -41,7 +41,11 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	if r.ID == answer.LowerSession && s.draft.story.provesLongSession() {
 		f.Guess = ""
 	}
-	f.Notes = slices.Concat(f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
+	if r.ID == answer.Cooperative && len(r.Rollout) > 0 { // the wrong rollout stops the group, so every report has that step
+		r.Rollout[0] = strings.TrimSpace(s.draft.cooperativePremise() + " " + r.Rollout[0])
+		f.Notes, r.Rollout = r.Rollout[:1], r.Rollout[1:]
+	}
+	f.Notes = slices.Concat(f.Notes, f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
 }
 
 // provesLongSession reports whether a silent static member would have had to outlast a long join phase. One that returned
@@ -72,10 +76,6 @@ func (n *noteList) add(applies bool, text string) {
 func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	// The report then leaves out the cost that quotes a value.
 	notes.add(r.ID == answer.LowerSession && f.Guess != "", "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
-	if r.ID == answer.Cooperative {
-		premise := s.draft.cooperativePremise()
-		notes.add(premise != "", premise)
-	}
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +23,10 @@ type reproduceAnswer struct {
 		Handler          bool `json:"slow_handler"`
 	}
 	Blocker *struct{ Cause string }
-	Fixes   []struct{ ID, Effect string }
+	Fixes   []struct {
+		ID, Effect string
+		Notes      []string
+	}
 }
 
 const slowProcessing = "slow-processing"
@@ -147,6 +151,8 @@ func (c *answerCase) logsNameTheCause() {
 	}
 }
 
+var rolloutStep = regexp.MustCompile(`rolling restart|Full stop`)
+
 func (c *answerCase) reproduceNamesTheCause() {
 	var listed []string
 	if b := c.repro.Blocker; b != nil && strings.Contains(b.Cause, "__consumer_offsets") {
@@ -162,6 +168,11 @@ func (c *answerCase) reproduceNamesTheCause() {
 		}
 		if listed = append(listed, kinds...); len(cause.Faults) == 1 && !c.happened(cause.Faults) {
 			c.broke("5 reproduce states another cause", "%s: %s", cause.Faults[0], cause.Evidence)
+		}
+	}
+	for _, fix := range c.repro.Fixes { // the shortest report has only the first note
+		if fix.ID == "cooperative" && (len(fix.Notes) == 0 || !rolloutStep.MatchString(fix.Notes[0])) {
+			c.broke("5 reproduce omits the rollout of an assignor", "%q", fix.Notes)
 		}
 	}
 	switch causes := c.repro.Causes; {
