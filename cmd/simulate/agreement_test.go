@@ -187,3 +187,12 @@ fleet = [{ name = "orders", topics = ["orders"], count = 3, per-record = "800ms"
 		}
 	}
 }
+
+// The two downtimes differ by more than a tenth of the smaller one, and by less than a tenth of the larger one.
+func TestDiffComparesDowntimeOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 2, "0s", false), eventAt("5m", "pause", `who = "app-1"`, `for = "40s"`))
+	screen := flatOutput("diff", "app.toml", "--set-b", "event.1.for=36.2s")
+	wantAll(t, screen, "about the same downtime")
+	wantNone(t, screen, "more downtime")
+}

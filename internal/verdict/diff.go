@@ -64,6 +64,8 @@ func sum(run *metrics.Summary, startup bool) *totals {
 	return t
 }
 
+const moreDowntime = "has more downtime"
+
 // objection says what the judge holds against one run in comparison with another, or returns "". It is never "" if the
 // judge calls the change harmful for a group.
 func (t *totals) objection(other *totals) string {
@@ -87,7 +89,7 @@ func (t *totals) objection(other *totals) string {
 		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
 			text = "has requests refused for their group.instance.id"
 		case rises(impact.Downtime(was.Partitions)):
-			text = "has more downtime"
+			text = moreDowntime
 		default:
 			text = "has over twice the peak lag"
 		}
@@ -151,7 +153,8 @@ func diffHeadline(a, b *totals) string {
 	if drawback := b.drawback(a); drawback != "" && !worse {
 		return text + ", but " + drawback
 	}
-	if objection := a.objection(b); objection != "" && overall != "less" && a.Failures == b.Failures {
+	// A difference can be a tenth of the smaller downtime but not of the larger one. The text has compared them already.
+	if objection := a.objection(b); objection != "" && objection != moreDowntime && overall != "less" && a.Failures == b.Failures {
 		return text + ", but A " + objection
 	}
 	return text
