@@ -83,8 +83,8 @@ func (s *story) joinedAt(l *life) int {
 	for i := l.from; i < len(s.events); i++ {
 		e := &s.events[i]
 		joins := e.Kind == logs.MemberAdded || e.Kind == logs.Preparing && (e.Reason == trace.MemberJoined || !l.joins)
-		expiryEndsSync := e.Reason == trace.SessionExpired && s.refusesSyncs(i) // that line names the member too
-		if joins && !expiryEndsSync && e.Member == l.id && l.id != "" {
+		expires := e.Reason == trace.SessionExpired // that line names the member too
+		if joins && !expires && e.Member == l.id && l.id != "" {
 			return i
 		}
 	}

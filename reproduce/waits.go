@@ -13,8 +13,8 @@ import (
 // not. Either would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
 func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
 	// A race decides whether a failing member still leads, so only a long sync phase makes a run another incident.
-	const longSync = incident.DefaultStuckAfter / 2
-	return c.phasesDiffer(logs.Preparing, incident.LateJoin, until, runEnd) || c.phasesDiffer(logs.Completing, longSync, until, runEnd)
+	const slack = incident.DefaultStuckAfter / 2
+	return c.phasesDiffer(logs.Preparing, incident.LateJoin, until, runEnd) || c.phasesDiffer(logs.Completing, slack, until, runEnd)
 }
 
 // phasesDiffer compares the phases that begin with one kind of moment. A difference of up to slack does not count.

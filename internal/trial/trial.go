@@ -136,10 +136,15 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 // skippedEvent returns a warning that only the changed run has, such as a scripted fault that found nothing to act on.
 // The gain then rests on that fault's absence.
 func (b *Bench) skippedEvent(r *Result) []string {
-	if r.Shown == nil || len(b.Shown.Warnings) > 0 || len(r.Shown.Warnings) == 0 {
+	if r.Shown == nil || len(r.Shown.Warnings) <= len(b.Shown.Warnings) {
 		return nil
 	}
-	return []string{"In that run, " + r.Shown.Warnings[0].Text + "."}
+	for _, w := range r.Shown.Warnings {
+		if !slices.ContainsFunc(b.Shown.Warnings, func(old metrics.Warning) bool { return old.Text == w.Text }) {
+			return []string{"In that run, " + w.Text + "."}
+		}
+	}
+	return nil
 }
 
 func (b *Bench) judge(before, after []impact.Impact) answer.Effect {

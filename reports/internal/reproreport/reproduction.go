@@ -314,7 +314,9 @@ func (p *page) match() {
 	text := fmt.Sprintf("%s: %d logged, %d simulated.", r.Counted(), r.Rebalances.Logged, r.Rebalances.Simulated)
 	switch {
 	case r.Verdict == reproduce.Approximated && r.Routine:
-		text += " Timing changes this count."
+		if r.Rebalances.Logged != r.Rebalances.Simulated {
+			text += " Timing changes this count."
+		}
 	case r.Verdict == reproduce.Approximated && r.Batch > 0:
 		text = fmt.Sprintf("The same symptom, in all %d members of an assumed group. Add the coordinator's whole log.", r.Members)
 	case r.Verdict == reproduce.Approximated && !r.ClientView && r.Selection.Partial && r.Rebalances.Logged == 0:
