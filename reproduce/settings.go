@@ -39,7 +39,8 @@ func millis(d time.Duration) string {
 func (d *draft) configure(f *fleet) {
 	profile, facts := f.profile(), d.facts(f)
 	for _, s := range slices.Concat(d.choices.config, d.choices.set) {
-		if !ofBroker(s.key) && !ofConsumerProtocol(s.key) && profile.Has(s.key) {
+		countsThreads := s.key == "concurrency" || s.key == "num.stream.threads" // the log has a member for each already
+		if !ofBroker(s.key) && !ofConsumerProtocol(s.key) && !countsThreads && profile.Has(s.key) {
 			f.settings = set(f.settings, s)
 		}
 	}

@@ -186,7 +186,7 @@ const inMetadata = "the broker logged the member's metadata"
 func (d *draft) patience(f *fleet) setting {
 	s, lives, profile := d.story, allLives(f.members), f.profile()
 	key, usual := profile.RebalanceTimeoutKey(), profile.Config.MaxPollInterval
-	if key == rebalanceTimeout {
+	if key == rebalanceTimeout && !profile.OnJava() { // Connect keeps it as the poll interval
 		usual = cmp.Or(profile.Config.RebalanceTimeout, profile.Config.SessionTimeout)
 	}
 	if details := detailsOf(lives); details != nil && details.RebalanceTimeout > 0 {
