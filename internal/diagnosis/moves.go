@@ -50,8 +50,8 @@ func (d *diagnoser) describeGap(load *incident.Fault) string {
 	}
 	switch {
 	case longest > incident.LateJoin:
-		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". That needs no fix only if another " +
-			"broker took over, as in a planned restart."
+		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". Unless a broker's log is missing, " +
+			"check how long __consumer_offsets takes to load."
 	case len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && load.Decisive == (logs.Place{}):
 		return "The old coordinator logged no unload, so it crashed or its lines are missing. The log does not show how long that took."
 	}

@@ -34,6 +34,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.fromFault(restart, false)
 	case isChange(c.Kind) && d.swings != "":
 		return d.autoscaling(c, stop)
+	case isChange(c.Kind) && stop != nil && !LeftAtPollTimeout(*stop) && d.longestOfManyStops() > 0:
+		return d.emptiesRepeatedly(c)
 	case (c.Kind == incident.Restarts || c.Kind == incident.Departures) && !c.NoLeave && stop != nil && len(stop.Kinds) > 1:
 		if stop.Kinds[0] == incident.FaultSlow { // its evidence says why
 			return d.fromFault(stop, false)

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -154,4 +155,43 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	if total > 0 {
 		f.Summary += ", and was empty for " + rounded.Duration(total)
 	}
+}
+
+// timesWithoutMembers returns how long the group had no member, each time that one joined it again.
+func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
+	until := logs.NoTime // when the last of the earlier members left
+	for i, m := range slices.SortedStableFunc(slices.Values(d.Fleet), func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }) {
+		if i > 0 && m.Joined > until {
+			gaps = append(gaps, m.Joined.Sub(until))
+		}
+		if m.Left == logs.NoTime {
+			break
+		}
+		until = max(until, m.Left)
+	}
+	return gaps
+}
+
+// longestOfManyStops returns the longest time without members, if the whole group keeps stopping for a while. Otherwise it is 0.
+func (d *diagnoser) longestOfManyStops() time.Duration {
+	const leastStops = 3
+	all := d.timesWithoutMembers()
+	long := slices.DeleteFunc(slices.Clone(all), func(gap time.Duration) bool { return gap < time.Minute })
+	if len(long) < leastStops || 2*len(long) < len(all) || d.ClientView || d.lostMembers() > 0 {
+		return 0
+	}
+	return slices.Max(long)
+}
+
+// emptiesRepeatedly lists the candidates for a group that stops and starts as a whole.
+func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
+		"All members left %s, and the group then had none for up to %s.",
+		metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))}
+	e.Candidates = []finding.Candidate{{Cause: "scale to zero, or a job", Check: "the autoscaler's events; it needs no fix"}}
+	offer(&e, "repeated restarts", "the pods' restart count", d.client.fixes(answer.FindRestarts))
+	if len(d.stops) < len(d.leaves) {
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(&d.leaves[0], incident.FaultSlow, false))
+	}
+	return e
 }
