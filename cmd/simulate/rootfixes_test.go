@@ -89,3 +89,89 @@ func TestStallEndsWhenItsProcessExits(t *testing.T) {
 	wantAll(t, screen, "app-2 did not poll from 5m", "until it exited it")
 	wantNone(t, screen, "(12m)")
 }
+
+// The restart after a probe's kill is refused too, but the probe is the cause.
+func TestProbeBehindARefusedStaticMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 4, "8s", true)+`
+config.group.protocol = "consumer"
+pod = { kind = "statefulset", grace = "5s", liveness = { period = "5s", failures = 3 } }`,
+		eventAt("5m", "pause", `who = "app-2"`, `for = "40s"`, `every = "8m"`, "times = 3"))
+	if id := triedFix(t); id != "tolerant-probe" {
+		t.Errorf("run advises %q", id)
+	}
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "Find why the process died", "the crashes go on")
+	wantNone(t, screen, "Try A")
+}
+
+// A fix must not ask for what the scenario has already, or for what cannot act on its fault.
+func TestFixesApplyToTheScenario(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const twoTopics = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12 }, { name = \"u\", partitions = 2, rate = \"1/min\" }]"
+	const slowNeighbor = `[[fleet]]
+name = "other"
+group = "app"
+topics = ["u"]
+count = 2
+per-record = "100s"
+config.max.poll.records = 1
+`
+	const scalesDown = `
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 4, demand = [{ at = "0s", members = 4 }, { at = "5m", members = 2 }] }`
+	brokers := ""
+	for broker := 1; broker <= 3; broker++ {
+		brokers += eventAt(fmt.Sprint(5*broker, "m"), "broker-restart", fmt.Sprint("broker = ", broker), `down = "1m"`)
+	}
+	for _, c := range []struct{ head, fleet, events, want, unwanted string }{
+		{twoTopics, fleetOf("java", 3, "0s", false), slowNeighbor + eventAt("10m30s", "stop", `who = "app-1"`),
+			"Fix Use a separate group", "Lower max.poll.records"},
+		{halfHour, fleetOf("java", 4, "0s", true) + scalesDown, "", "Remove group.instance.id", "StatefulSet"},
+		{halfHour + "\nbrokers = { count = 3, load = \"25s\" }", fleetOf("java", 3, "0s", false), brokers, "compacted", "gracefully"},
+	} {
+		saveLog(t, c.head, c.fleet, c.events)
+		screen := screenOf(t, "run", "app.toml", "--no-verify", "--verbose")
+		wantAll(t, screen, c.want)
+		wantNone(t, screen, c.unwanted)
+	}
+	wantAll(t, screenOf(t, "analyze", "server.log"), "check how long __consumer_offsets takes to load")
+}
+
+func TestErrorHandlerThatSleepsForAPollInterval(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"3/s\" }]", fleetOf("spring", 2, "0s", false)+`
+config = { concurrency = 3, back-off = "10s", back-off-multiplier = 3, back-off-max = "10m", max-retries = 10 }`,
+		eventAt("5m", "fail-records", `who = "app"`, `for = "15m"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "without progress")
+	wantNone(t, screenOf(t, "tune", "app.toml"), "max.poll.interval.ms=600000", "poll-interval-below-processing")
+	// The log has a member for each thread, so the number of threads must not multiply them.
+	if _, scenario := reproduced(t, "--client", "spring", "--set", "concurrency=3"); !strings.Contains(scenario, "leaves(app) == 6") {
+		t.Errorf("want the 6 poll timeouts of the log in\n%s", scenario)
+	}
+}
+
+func TestLogsOfAGroupThatScalesToZero(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](2, 8) {
+		r := rand.New(rand.NewPCG(seed, 35))
+		head := fmt.Sprintf("duration = \"2h\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"%d/h\" }]", 4+r.IntN(4))
+		fleet := fleetOf([]string{"java", "franz-go"}[r.IntN(2)], 1, "3s", false) + fmt.Sprintf(`
+pod.kind = "deployment"
+autoscaler = { min = 0, max = 6, lag = 5 }
+config = { group.protocol = %q, auto.offset.reset = "earliest" }`, []string{"classic", "consumer"}[seed%2])
+		saveLog(t, head, fleet, "")
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "scale to zero")
+		wantNone(t, screen, "joined at about that time", "readiness")
+	}
+}
+
+func TestReproduceStatesTheDefaultsOfFrameworks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, want := range map[string]string{"streams": "no state (restore-time)", "connect": "rebalance.timeout.ms=1m"} {
+		saveLog(t, halfHour, fleetOf(client, 3, "0s", false), eventAt("5m", "kill", `who = "app-2"`))
+		wantAll(t, screenOf(t, "reproduce", "server.log", "--client", client, "--budget", "12", "-o", client+".toml"), want)
+	}
+}

@@ -161,6 +161,7 @@ type Incident struct {
 	Rows       []TestedFix
 
 	BesideCause bool // no run tests Repair, so the tested fixes are for a lesser fault
+	Stateless   bool // the runs assume that Streams has no state to restore
 	MaybeBusy   bool // the downtime includes gaps between polls, which may be long batches
 }
 

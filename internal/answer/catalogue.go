@@ -147,7 +147,8 @@ var (
 	FastAssignor  = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
 	GentleBrokers = define("gentle-brokers",
 		"Shut brokers down gracefully, and keep __consumer_offsets compacted so that it loads quickly", "")
-	RepairOffsets = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")
+	CompactOffsets = define("compact-offsets-topic", "Keep __consumer_offsets compacted so that it loads quickly", "")
+	RepairOffsets  = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")
 )
 
 // Describe words the fixes that a client allows, in the given order.

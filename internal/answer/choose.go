@@ -9,6 +9,7 @@ type Case struct {
 	Blocking         bool // a rebalance waited for the member
 	Returned         bool // a process that exited started again
 	Killed           bool // it had no chance to close
+	Graceful         bool // the brokers that restarted shut down cleanly
 	Permanent        bool // no removed member ever resumed
 	Outage           bool // see IsOutage and HangingPause
 	Static           bool // the members have instance IDs
@@ -55,7 +56,8 @@ func (c Case) Fixes() []FixID {
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
-		add(true, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
+		add(c.Graceful, CompactOffsets)
+		add(!c.Graceful, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
 		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
@@ -78,7 +80,7 @@ func (c Case) Fixes() []FixID {
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Static && c.Renamed, StableInstance)
 		add(c.Static && c.SessionExpired && c.Returned && !c.Renamed, RestartSooner, RaiseSession)
-		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed, RemoveMember)
+		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
 		add(c.Static, Dynamic)
 		add(!c.Static && c.SessionExpired && c.StaysOnClose, LeaveOnClose, Static)
 		add(!c.Static && c.SessionExpired && !c.StaysOnClose, Static, LowerSession)

@@ -17,7 +17,7 @@ import (
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r), Rows: rows(r)}
-	a.BesideCause = a.Repair != ""
+	a.BesideCause, a.Stateless = a.Repair != "", assumesStateless(r)
 	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
 	if hasDetail(r, incident.DetailDowngraded) {
 		a.First = answer.Describe(clientOf(r), answer.RestartConsumer, answer.FinishMigration)
@@ -60,6 +60,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		return a
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
+	case helps && r.Fixes[0].ID == string(answer.Dynamic) && firstDetail(r) == faultdetail.Loop && r.Protocol == reproduce.Consumer:
+		a.Withheld = "Dynamic membership avoids UNRELEASED_INSTANCE_ID, but the crashes go on."
 	case helps && guessesCallback:
 		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
@@ -323,6 +325,8 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "if busy, not blocked"
 	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && hasDetail(r, faultdetail.Loop):
 		return "not if killed"
+	case f.ID == string(answer.LeaveOnClose) && assumesStateless(r):
+		return "if tasks have no state"
 	}
 	return ""
 }
@@ -380,6 +384,11 @@ func mayBeHandler(r *reproduce.Reproduction) bool {
 
 func hasDetail(r *reproduce.Reproduction, detail incident.FaultDetail) bool {
 	return slices.ContainsFunc(r.Causes, func(c reproduce.Cause) bool { return c.Detail == detail })
+}
+
+// assumesStateless reports whether the scenario is of Streams, and moves tasks without restoring any state.
+func assumesStateless(r *reproduce.Reproduction) bool {
+	return strings.HasPrefix(library(r), "streams") && !restoresState(r)
 }
 
 // restoresState reports whether the user gave the time that a Streams task takes to restore its state.

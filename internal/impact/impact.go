@@ -22,7 +22,7 @@ type Impact struct {
 	Rebalances, HealthyEvictions, Stuck, Failures int
 
 	fenced  int
-	crashed bool // a timeout removed the member of a process that had exited
+	exited  int // members that a timeout removed after their process had exited
 	peakLag int64
 	stalled bool
 }
@@ -38,7 +38,11 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
-		crashed: slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool { return !e.Alive }),
+	}
+	for j := range g.Evictions {
+		if !g.Evictions[j].Alive {
+			i.exited++
+		}
 	}
 	if startup || !g.Assigned {
 		i.Downtime += g.StartupDowntime
@@ -47,6 +51,16 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		i.peakLag = g.Records.MaxLag
 	}
 	return i
+}
+
+// KilledAsHealthy returns runs in which the members of exited processes count as healthy evictions. That is fair if a
+// liveness probe killed them: they would have resumed.
+func KilledAsHealthy(runs []Impact) []Impact {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].HealthyEvictions += runs[i].exited
+	}
+	return runs
 }
 
 // Stalled reports whether a group makes no progress at the end of a run: it is still stuck, its own work keeps getting
@@ -106,7 +120,7 @@ var (
 	longestWait = Measure{Value: func(i Impact) float64 { return i.LongestWait.Seconds() }, Noise: 10}
 	stopped     = Measure{Value: func(i Impact) float64 { return i.Stopped.Seconds() }, Noise: 3}
 	peakLag     = Measure{Value: func(i Impact) float64 { return float64(i.peakLag) }}
-	crashes     = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.crashed] }}
+	crashes     = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.exited > 0] }}
 	Stalls      = Measure{Value: func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, Noise: 0.5}
 )
 

@@ -61,6 +61,9 @@ func (x Subject) Client() answer.Client {
 	if !f.Static && StaticObstacle(x.Scenario, f) != "" {
 		c.Instance = ""
 	}
+	if f.Plan.Config.MaxPollRecords == 1 {
+		c.Records = ""
+	}
 	c.Probed = x.Fault != nil && probeCheck(f, x.Fault.Kind).Restarts(x.Fault.Longest())
 	return c
 }
@@ -96,6 +99,8 @@ func (x Subject) Case() answer.Case {
 	c.StopsOthers = !fault.Routine && stopped > fault.Downtime/2
 	if fault.Kind == answer.Coordinator { // the group waits for a broker, not for a member
 		c.Blocking = false
+		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
+		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
 	}
 	if f := x.Fleet(); f != nil {
 		c.NoInitialDelay = x.Scenario.Broker.InitialRebalanceDelay == 0 && !f.Plan.Config.ConsumerProtocol
@@ -114,6 +119,7 @@ func (x Subject) Case() answer.Case {
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
 		c.GraceExpired = c.GraceExpired && !keepsPlace
+		c.Renamed = c.Renamed && fault.Kind != answer.Scaling // no pod replaces one that is scaled away
 	}
 	return c
 }

@@ -42,7 +42,7 @@ func Affects(e *scenario.Event, f *scenario.Fleet) bool {
 	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return lint.Selects(who, f, f.Count) })
 }
 
-// Stretch returns a copy of the scenario whose pauses, stalls, network faults and restarts last Margin times as long.
+// Stretch returns a copy of the scenario whose pauses, stalls, back-offs, network faults and restarts last Margin times as long.
 func Stretch(s *scenario.Scenario) *scenario.Scenario {
 	longer := *s
 	longer.Events, longer.Fleets = slices.Clone(s.Events), slices.Clone(s.Fleets)
@@ -57,6 +57,8 @@ func Stretch(s *scenario.Scenario) *scenario.Scenario {
 	}
 	for i := range longer.Fleets {
 		f := &longer.Fleets[i]
+		spring := &f.Plan.Config.Spring
+		spring.BackOff, spring.BackOffMax = answer.WithMargin(spring.BackOff), answer.WithMargin(spring.BackOffMax)
 		f.Pauses = slices.Clone(f.Pauses)
 		for j := range f.Pauses {
 			stretch(&f.Pauses[j].For)

@@ -102,7 +102,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		before, after = []impact.Impact{impact.Of(b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
 		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1
-		if r.Effect = b.judge(before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
+		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			return r, nil
 		}
 	}
@@ -120,7 +120,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 			r.Fatal = r.Shown.Group(b.Group.Name).FatalErrors()[0].Name()
 		}
 	}
-	r.Effect = combined(r.Effect, b.judge(before, after))
+	r.Effect = combined(r.Effect, b.judge(p, before, after))
 	if r.Effect == answer.Harmful && b.endsHang(p, before, after) {
 		r.Effect = answer.TradeOff
 	}
@@ -147,7 +147,10 @@ func (b *Bench) skippedEvent(r *Result) []string {
 	return nil
 }
 
-func (b *Bench) judge(before, after []impact.Impact) answer.Effect {
+func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.Effect {
+	if p.ID == answer.TolerantProbe {
+		before, after = impact.KilledAsHealthy(before), impact.KilledAsHealthy(after)
+	}
 	return impact.Judge(before, after, b.Group.Partitions)
 }
 
@@ -209,7 +212,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		if err != nil {
 			return "", err
 		}
-		if after, _, err = b.jitteredRuns(ctx, remedy.Stretch(r.Scenario), b.Stressed); err == nil && b.judge(stressed, after) == answer.Harmful {
+		if after, _, err = b.jitteredRuns(ctx, remedy.Stretch(r.Scenario), b.Stressed); err == nil && b.judge(p, stressed, after) == answer.Harmful {
 			r.Effect = answer.NoMargin
 			return fmt.Sprintf("Harmful if faults last %v times as long.", answer.Margin), nil
 		}

@@ -87,7 +87,11 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.StaggerRollout })
 	}
 	if other := g.otherApplication(fault); other != "" {
-		f.Cause, f.Fixes = append(f.Cause, other), append(f.Fixes, g.fixes(fault, answer.SeparateGroups)...)
+		place := len(f.Fixes)
+		if len(fault.Waits) > 0 { // the other application's wait is most of the harm
+			place = 0
+		}
+		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
 	}
 	for i := range f.Fixes {
 		if fix := &f.Fixes[i]; fault.Kind == answer.Stall && fix.ID == answer.RaisePoll {
@@ -97,10 +101,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	return f
 }
 
-// otherApplication says that a fault's member shares no topic with another fleet that it rebalanced, or returns "".
+// otherApplication says that a fault's member shares no topic with another fleet that it rebalanced or kept waiting, or returns "".
 func (g *group) otherApplication(fault *harm.Fault) string {
 	own := g.subject(fault).Fleet()
-	if own == nil || fault.Worst().Who == "" || len(fault.Triggered) == 0 {
+	if own == nil || fault.Worst().Who == "" || len(fault.Triggered)+len(fault.Waits) == 0 {
 		return ""
 	}
 	for _, other := range g.fleets {

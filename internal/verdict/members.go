@@ -100,11 +100,9 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 		f.Cause = append(f.Cause, "No other process took its group.instance.id: its session timeout expired, it rejoined without its member ID, and it fenced itself.")
 	case first.Err == wire.UnreleasedInstanceID && fault.Kind == answer.OffsetsWrites:
 		f.Cause = append(f.Cause, "It had retried a join that the coordinator had accepted but not yet answered.")
-	case first.Err == wire.UnreleasedInstanceID && refusedAfterCrashes(fault):
-		if f := g.subject(fault).Fleet(); f != nil && f.Pod != nil {
-			ids = []answer.FixID{answer.FindCrash} // the kubelet keeps restarting it
-		} else {
-			ids = []answer.FixID{id, answer.FindCrash}
+	case refusedAfterCrashes(fault):
+		if fleet := g.subject(fault).Fleet(); fleet == nil || fleet.Pod == nil { // a kubelet keeps restarting it
+			ids = append([]answer.FixID{id}, ids...)
 		}
 	case id != "" && (fault.Kind != answer.DuplicateID || first.Err != wire.UnreleasedInstanceID):
 		ids = []answer.FixID{id}

@@ -101,7 +101,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 // refusedAfterCrashes reports whether all fatal errors of a crash are of new processes whose old member had not expired.
 func refusedAfterCrashes(fault *harm.Fault) bool {
 	other := func(f metrics.Failure) bool { return f.Err != wire.UnreleasedInstanceID }
-	crashed := fault.Kind == answer.Crash || fault.Kind == answer.CrashLoop
+	crashed := fault.Kind == answer.Crash || fault.Kind == answer.CrashLoop || fault.Kind == answer.LivenessProbe
 	return crashed && len(fault.Failures) > 0 && !slices.ContainsFunc(fault.Failures, other)
 }
 

@@ -142,6 +142,8 @@ func (g *group) impact(b *answer.Blame) string {
 			share += ", plus " + textfmt.PartitionMinutes(b.Futile) + " without progress"
 		}
 		downtime += " (" + share + ")"
+	case b != nil && b.Futile > g.Downtime:
+		downtime += " (plus " + textfmt.PartitionMinutes(b.Futile) + " without progress)"
 	}
 	evictions, rebalances := metrics.Plural(g.HealthyEvictions(), "healthy eviction"), metrics.Plural(len(g.Rebalances), "rebalance")
 	return strings.Join(nonEmpty(repeated, downtime, evictions, rebalances, lag), "; ")

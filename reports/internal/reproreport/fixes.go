@@ -170,6 +170,9 @@ func (p *page) untestedFaults() (lines []string) {
 	}
 	var names []string
 	for _, k := range p.r.Causes[0].Untested {
+		if slices.ContainsFunc(p.a.Candidates, func(c answer.Candidate) bool { return c.Fault == string(k) }) {
+			continue // it is listed for another event
+		}
 		names, lines = append(names, p.r.Causes[0].Detail.Title(k)), append(lines, fmt.Sprintf("%s (not tested): %s.", k, k.Check()))
 	}
 	if p.extras < 3 && names != nil {

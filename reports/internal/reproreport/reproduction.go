@@ -275,6 +275,9 @@ func (p *page) assumed() {
 	if assumed == nil && derived == nil {
 		return
 	}
+	if p.a.Stateless {
+		assumed = append(assumed, "no state (restore-time)")
+	}
 	load := "no load."
 	if p.r.Batch > 0 {
 		load = "a backlog that makes each batch take " + textfmt.Duration(p.r.Batch) + "."
