@@ -179,7 +179,8 @@ func (s *story) longestJoin() (time.Duration, string) {
 		if began < 0 {
 			continue
 		}
-		if took := roundUsual(s.at(i) - s.at(began)); took != kafka.NewMemberTimeout {
+		// When the member fell silent is an estimate. No join phase outlasts the timeout, so a shorter one had that member.
+		if took := roundUsual(s.at(i) - s.at(began)); took != kafka.NewMemberTimeout && took+time.Second >= s.longestWait() {
 			return took, "a join phase ended without a static member"
 		}
 	}
