@@ -118,7 +118,7 @@ func TestIncidentsInALongLog(t *testing.T) {
 			eventAt("19m", "freeze-in-assign", `who = "leader(app)"`, `for = "3m"`) + eventAt("20m", "scale", `who = "app"`, "to = 5"),
 			`waiting for its leader's assignment`,
 		},
-		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `lost 1 member in the worst of 9 occurrences.*9 times, every 1h00m`},
+		{"hourly crashes", "", java, crash(`down = "1m"`, `every = "1h"`), `had 9 such incidents, and lost 1 member in the worst.*9 times, every 1h00m`},
 		{"irregular crashes", "", java, crash(`down = "1m"`, `every = { min = "57m", max = "63m" }`), `times, about every`},
 		{"a restart may be an OOM kill", "", fleetOf("librdkafka", 4, "2s", false), crash(`down = "5s"`), `no help after an OOM kill`},
 	} {

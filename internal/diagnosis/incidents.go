@@ -190,7 +190,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 	switch move := d.fault(incident.SymptomCoordinator); {
 	case f.At == logs.NoTime && f.Rank > 0:
-		return d.faults[f.Rank-1][0].At
+		return slices.MinFunc(d.faults[f.Rank-1], func(a, b incident.Fault) int { return cmp.Compare(a.At, b.At) }).At
 	case f.At != logs.NoTime || !f.Verdict.Problem() && f.Name != incident.NewMembers.String():
 		return f.At
 	case f.Verdict == finding.CoordinatorLost && move != nil:

@@ -208,7 +208,7 @@ func limitHeadline(all []finding.Incident) {
 		switch f := &all[0].Findings[i]; {
 		case !f.CountsLost:
 		case all[0].Count > 1:
-			f.Summary += fmt.Sprintf(" in the worst of %d occurrences", all[0].Count)
+			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst", all[0].Count, f.Summary)
 		case i == 0 && slices.ContainsFunc(all[1:], lostMembers):
 			f.Summary += " in one incident"
 		}
