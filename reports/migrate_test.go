@@ -116,5 +116,5 @@ at = "2m"
 do = "kill"
 who = "a-1"`)))
 	checkScreen(t, screen, "CONSUMER FAILED", "Fatal errors fall from 2 to 1")
-	checkAbsent(t, screen, "No gain from group session timeout")
+	checkAbsent(t, screen, "No gain: group session timeout")
 }

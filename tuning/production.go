@@ -404,14 +404,17 @@ func (s *Search) assessProduction(ctx context.Context) {
 	}
 }
 
-// diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one cause.
+// diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one
+// cause, unless a planned change does serious harm that no setting removes.
 func (s *Search) diagnose(ctx context.Context) *answer.Finding {
-	if safety.HasRates(s.Study.Base.Scenario) {
-		return nil
-	}
 	run, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(0))
 	if err != nil || run.Outcome != runner.Finished { // the search has made this run, so it was interrupted
 		return nil
 	}
-	return verdict.RootCause(&run, s.group())
+	cause := verdict.RootCause(&run, s.group())
+	avoidable := cause != nil && cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
+	if safety.HasRates(s.Study.Base.Scenario) && !avoidable {
+		return nil
+	}
+	return cause
 }

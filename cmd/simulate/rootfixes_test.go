@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -173,5 +174,49 @@ func TestReproduceStatesTheDefaultsOfFrameworks(t *testing.T) {
 	for client, want := range map[string]string{"streams": "no state (restore-time)", "connect": "rebalance.timeout.ms=1m"} {
 		saveLog(t, halfHour, fleetOf(client, 3, "0s", false), eventAt("5m", "kill", `who = "app-2"`))
 		wantAll(t, screenOf(t, "reproduce", "server.log", "--client", client, "--budget", "12", "-o", client+".toml"), want)
+	}
+}
+
+func TestMissingProbeOrWatchIsAnOption(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("kafka-go", 3, "0s", false), eventAt("10m", "partitions", `topic = "t"`, "count = 30"))
+	if id := triedFix(t); id != "watch-partitions" {
+		t.Errorf("run advises %q for new partitions", id)
+	}
+	saveLog(t, halfHour, fleetOf("java", 4, "100s", false)+"\npod = { kind = \"deployment\", readiness = \"none\" }",
+		eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`, "per-day = 3"))
+	if id := triedFix(t); id != "stagger-rollout" {
+		t.Errorf("run advises %q for a rollout", id)
+	}
+	testenv.Long(t)
+	wantAll(t, screenOf(t, "tune", "app.toml"), "add a readiness probe")
+}
+
+// Range leaves six of the ten consumers idle, so more of them would not help.
+func TestLagFromAnUnevenAssignment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "15m"
+topic = [{ name = "a", partitions = 4, rate = "80/s" }, { name = "b", partitions = 4, rate = "80/s" }]
+fleet = [{ name = "app", topics = ["a", "b"], count = 10, per-record = "30ms" }]`)
+	wantAll(t, screenOf(t, "run", "app.toml"), "LAG GROWING", "Uneven assignment", "Fix Use an assignor that balances")
+}
+
+// No join phase outlasts the rebalance timeout, so an ordinary one cannot give its value.
+func TestDerivedPollIntervalCoversEveryJoinPhase(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	derived := regexp.MustCompile(`max\.poll\.interval\.ms = (\d+) +# derived: a join phase`)
+	for seed := 7; seed <= 9; seed++ {
+		saveLog(t, fmt.Sprintf("seed = %d\nduration = \"45m\"\ntopic = [{ name = \"t\", partitions = 12 }]", seed), `client = "streams"
+count = 4
+static = true
+boot = { min = "40s", max = "75s" }
+config.restore-time = "40s"
+pod = { kind = "statefulset", liveness = { initial-delay = "35s", period = "10s", failures = 3 } }`,
+			eventAt("15m", "rollout", `who = "app"`, `kind = "statefulset"`))
+		_, scenario := reproduced(t, "--client", "streams", "--budget", "6")
+		if m := derived.FindStringSubmatch(scenario); m != nil && m[1] != "300000" {
+			t.Errorf("seed %d: %s", seed, m[0])
+		}
 	}
 }

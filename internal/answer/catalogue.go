@@ -50,6 +50,7 @@ var (
 	ManualCommit    = define("manual-commit", "Set enable.auto.commit=false and commit after each batch", "")
 	RefreshMetadata = define("refresh-metadata",
 		"Refresh metadata more often (metadata.max.age.ms in Java) to discover new partitions sooner", "")
+	WatchPartitions  = define("watch-partitions", "Set WatchPartitionChanges, so that the reader finds new partitions", "")
 	CommonAssignor   = define("common-assignor", "Keep one assignor in $assignors that all members support", "")
 	FullStop         = define("full-stop", "Stop all consumers, then start them with the new assignor: this client cannot list both", "")
 	ReadEarliest     = define("read-earliest", "Set auto.offset.reset=earliest, so that no record of a new partition is skipped", "")
@@ -117,7 +118,7 @@ var (
 	Standbys        = define("standby-replicas", "Set num.standby.replicas, so that another instance can take over without restoring", "")
 	PersistState    = define("persist-state", "Keep the state directory on a persistent volume (a StatefulSet in Kubernetes)", "")
 	FinishWarmUp    = define("finish-warm-up", "To finish sooner, raise max.warmup.replicas or lower probing.rebalance.interval.ms", "")
-	LowerTasksDelay = define("lower-tasks-delay", "Lower scheduled.rebalance.max.delay.ms to just above a worker's restart time", "")
+	LowerTasksDelay = define("lower-tasks-delay", "Lower scheduled.rebalance.max.delay.ms to just above a worker's usual restart time", "")
 )
 
 // Brokers.
@@ -127,7 +128,7 @@ var (
 		"Each later start causes a rebalance")
 	RaiseInitialDelay = define("raise-initial-delay", "Set group.initial.rebalance.delay.ms on the brokers to its default of 3s", "")
 	RaiseMaxSize      = define("raise-max-size",
-		"Run fewer consumers, or raise the brokers' group.max.size (group.consumer.max.size under the consumer protocol)",
+		"Raise the brokers' group.max.size (group.consumer.max.size under the consumer protocol), or run fewer consumers",
 		"Stale members count towards the limit")
 	AllowMigration = define("allow-migration",
 		"Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol", "")

@@ -18,6 +18,7 @@ type Case struct {
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
 	ShortSession     bool // the session timeout is too short to lower
+	Unwatched        bool // the client never looks for new partitions, unless it is told to
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
 	GraceExpired     bool  // the kubelet killed a process that was closing
@@ -96,10 +97,13 @@ func (c Case) Fixes() []FixID {
 		add(c.PollExpired, OutlastHeartbeat)
 		add(c.SessionExpired, RaiseSession)
 		add(!c.SessionExpired, LowerHeartbeat)
+	case TopicChange:
+		add(c.Unwatched, WatchPartitions)
+		add(!c.Unwatched, RefreshMetadata)
 	default:
 		id, known := map[Fault]FixID{
 			SlowAssignor: FastAssignor, OffsetsWrites: RepairOffsets, DuplicateID: UniqueInstance, UnusedID: UseMemberID,
-			TopicChange: RefreshMetadata, ForcedRebalance: StopForcing, ClientError: FixError, Overload: AddConsumers,
+			ForcedRebalance: StopForcing, ClientError: FixError, Overload: AddConsumers,
 		}[c.Fault]
 		add(known, id)
 	}

@@ -85,6 +85,7 @@ const (
 	kafkaDefault = 3 * time.Second // of both the heartbeat interval and the initial rebalance delay
 	quick        = time.Second     // a callback or fault this short does no harm
 	coldStart    = 15 * time.Second
+	watchKey     = "WatchPartitionChanges"
 )
 
 // propose returns the proposal for a fix. It is zero if the fix cannot be simulated or has nothing to gain.
@@ -140,6 +141,15 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Pod != nil && f.Pod.Grace < grace, "fleet."+f.Name+".pod.grace", Span(grace))
 		})})
+	case answer.StaggerRollout:
+		return Proposal{
+			Title: "readiness probe", Cost: "The probe must pass only once the consumer polls.",
+			changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+				return changeIf(f.Pod != nil && f.Pod.Readiness == 0, "fleet."+f.Name+".pod.readiness", "10s")
+			}),
+		}
+	case answer.WatchPartitions:
+		return setting(watchKey, "true")
 	case answer.TolerantProbe:
 		return z.tolerantProbe()
 	case answer.Stabilize:

@@ -131,7 +131,7 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 		return []answer.FixID{answer.ForDeletedTopic(x.Client().ConsumerProtocol)}
 	case fault.Kind == answer.TopicChange && g.worstOutage(fault).Partitions == 0:
 		return []answer.FixID{answer.StableTopics}
-	case fault.Kind == answer.TopicChange && g.all(func(f *scenario.Fleet) bool {
+	case fault.Kind == answer.TopicChange && !c.Unwatched && g.all(func(f *scenario.Fleet) bool {
 		return fault.Outages[len(fault.Outages)-1].For() > f.Plan.Config.MetadataMaxAge+harm.Noticeable
 	}):
 		return []answer.FixID{answer.ForceRebalance}

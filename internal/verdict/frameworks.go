@@ -50,7 +50,7 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 		switch {
 		case c.ScheduledRebalanceDelay >= harm.Noticeable && (expired || lost && o.Open && g.Members > 0):
 			return "Connect leaves a lost worker's tasks unassigned for scheduled.rebalance.max.delay.ms (" +
-					textfmt.Duration(c.ScheduledRebalanceDelay) + "), even if the worker returns sooner.",
+					textfmt.Duration(c.ScheduledRebalanceDelay) + "), even if the worker returns sooner. Downtime counts tasks here.",
 				[]answer.FixID{answer.LowerTasksDelay}
 		case c.Streams.RestoreTime > 0 && g.Members > 0 && g.Unassigned > o.Downtime/2 && o.Until.Sub(settled) >= c.Streams.RestoreTime &&
 			(settled > o.Since || !c.Streams.PersistentState):

@@ -3,9 +3,11 @@ package verdict
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"simulate/internal/answer"
+	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
@@ -65,11 +67,21 @@ func (g *group) overloaded() *answer.Finding {
 
 func (g *group) growing() *answer.Finding {
 	t, lag := &g.Records.Trend, textfmt.Count(g.Records.Lag)
-	return &answer.Finding{
+	return g.withImbalance(&answer.Finding{
 		Level: answer.Bad, Title: "LAG GROWING", Summary: g.name + " is " + lag + " records behind and not catching up",
 		Brief: "lag growing", Fixes: g.fixes(nil, answer.AddConsumers),
 		Cause: []string{fmt.Sprintf("Since %s, records arrived at %s and were committed at %s.", at(t.Since), rate(t.Arrival), rate(max(0, t.Arrival-t.Growth)))},
+	})
+}
+
+// withImbalance adds an uneven assignment to a finding about lag. More consumers would only be idle too.
+func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
+	lasts := func(a metrics.Anomaly) bool { return a.Kind == metrics.Imbalance && a.Until == g.report.At }
+	if i := slices.IndexFunc(g.Anomalies, lasts); i >= 0 && g.all(remedy.CanChooseAssignor) {
+		f.Cause = append(f.Cause, textfmt.Capital(phrase.AnomalyNoun(&g.Anomalies[i]))+".")
+		f.Fixes = append(g.fixes(nil, answer.BalancedAssignor), f.Fixes...)
 	}
+	return f
 }
 
 // lagging reports any other growing lag, and a large backlog at the end.
@@ -81,10 +93,10 @@ func (g *group) lagging() *answer.Finding {
 		return g.growing()
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"
-		return &answer.Finding{
+		return g.withImbalance(&answer.Finding{
 			Level: answer.Warn, Title: "BACKLOG", Summary: g.name + " is " + brief, Brief: brief, Fixes: g.fixes(nil, answer.AddConsumers),
 			Cause: []string{fmt.Sprintf("Lag peaked at %s records at %s. Records arrive at %s.", textfmt.Count(r.MaxLag), at(r.MaxAt), rate(r.Trend.Arrival))},
-		}
+		})
 	}
 	return nil
 }

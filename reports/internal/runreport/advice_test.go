@@ -47,7 +47,7 @@ func TestAdvisedReport(t *testing.T) {
 	for _, want := range []string{
 		"INTERRUPTED: the run is complete, but some options were not simulated",
 		`current +60.0 `, `Without the stall: 1.0 partition-minutes`, `C\) max.poll.interval.ms=15m +90.0 .* HARMFUL$`, `Try B: --set fleet.orders.config.max.poll.interval.ms=1m$`,
-		`No gain from static membership`, `Skipped 1 option`,
+		`No gain: static membership`, `Skipped 1 option`,
 	} {
 		if !regexp.MustCompile("(?m)^" + want).MatchString(b.String()) {
 			t.Errorf("the text has no %q:\n%s", want, b.String())

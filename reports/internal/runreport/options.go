@@ -55,7 +55,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
-		o.Notes = append(o.Notes, "No gain from "+textfmt.ListedTo(len(useless), useless)+".")
+		o.Notes = append(o.Notes, "No gain: "+textfmt.ListedTo(len(useless), useless)+".")
 	}
 	if d.notes {
 		o.Notes = append(o.Notes, removals...)
