@@ -49,7 +49,7 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	case kind == incident.FaultDeployment && f != nil && f.Symptom <= incident.SymptomRemoved && !fleet.streams() && !fleet.static:
 		a.do = scenario.Kill
 	}
-	if kind == incident.FaultNetwork { // the log shows when traffic resumed, which includes TCP's retransmission delay
+	if kind == incident.FaultNetwork && !d.choices.lossy { // the log shows when traffic resumed, which includes TCP's retransmission delay
 		a.keys = []pair{{"held", "true"}}
 	}
 	return a

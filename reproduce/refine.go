@@ -137,6 +137,7 @@ func (s *search) run(c choices) {
 		if s.story.followsUps() || assignors.Cooperative(s.best.draft.fleets[0].profile().Config.Assignors) { // cooperative was a guess
 			vary(s, c, []string{eager}, func(c *choices, v string) { c.assignors = v })
 		}
+		vary(s, c, []bool{true}, func(c *choices, v bool) { c.lossy = v })
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.stateful = v })
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.slowJoin = v })
 		vary(s, c, []bool{true}, func(c *choices, v bool) { c.deadLeader = v })
