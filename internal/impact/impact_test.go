@@ -22,7 +22,7 @@ func TestJudge(t *testing.T) {
 		"no eviction, more downtime":   {evicting, Impact{Downtime: 2 * hour, Rebalances: 12}, answer.TradeOff},
 		"no eviction, longer wait":     {evicting, Impact{Downtime: 2 * hour, LongestWait: hour, Rebalances: 12}, answer.Harmful},
 		"the same, beside a crash": {
-			Impact{Downtime: hour, HealthyEvictions: 1, crashed: true}, Impact{Downtime: 2 * hour, LongestWait: hour, crashed: true}, answer.TradeOff,
+			Impact{Downtime: hour, HealthyEvictions: 1, exited: 1}, Impact{Downtime: 2 * hour, LongestWait: hour, exited: 1}, answer.TradeOff,
 		},
 		"few rebalances, more downtime": {evicting, Impact{Downtime: 2 * hour, Rebalances: 2, HealthyEvictions: 1}, answer.TradeOff},
 		"less downtime, more evictions": {evicting, Impact{Rebalances: 12, HealthyEvictions: 2}, answer.Harmful},

@@ -113,7 +113,7 @@ func (x Subject) Case() answer.Case {
 		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses)
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
-		c.Unwatched = Profile(f).Has(watchKey) && !f.Plan.Config.WatchPartitionChanges
+		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""

@@ -85,7 +85,6 @@ const (
 	kafkaDefault = 3 * time.Second // of both the heartbeat interval and the initial rebalance delay
 	quick        = time.Second     // a callback or fault this short does no harm
 	coldStart    = 15 * time.Second
-	watchKey     = "WatchPartitionChanges"
 )
 
 // propose returns the proposal for a fix. It is zero if the fix cannot be simulated or has nothing to gain.
@@ -149,7 +148,9 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 			}),
 		}
 	case answer.WatchPartitions:
-		return setting(watchKey, "true")
+		return Proposal{Title: "WatchPartitionChanges=true", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			return changeIf(f.Plan.Client == "kafka-go", Path(f, "WatchPartitionChanges"), "true")
+		})}
 	case answer.TolerantProbe:
 		return z.tolerantProbe()
 	case answer.Stabilize:
