@@ -220,3 +220,42 @@ pod = { kind = "statefulset", liveness = { initial-delay = "35s", period = "10s"
 		}
 	}
 }
+
+// The seed decides how many pods close in time.
+func TestGracePeriodThatEndsInABatch(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := 1; seed <= 3; seed++ {
+		head := fmt.Sprintf("seed = %d\nduration = \"25m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"120/s\" }]", seed)
+		saveLog(t, head, fleetOf("spring", 4, "spring-boot", false)+`
+processing = "8s"
+per-record = "10ms"
+config.concurrency = 3
+pod = { kind = "deployment", grace = "3s" }`, eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`))
+		// tune names the first fix that is no client setting.
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--verbose"), "Lower max.poll.records. Raise terminationGracePeriodSeconds")
+		if screen := screenOf(t, "analyze", "server.log"); !regexp.MustCompile(`grace period|GracePeriod`).MatchString(screen) {
+			t.Errorf("seed %d: want the grace period in\n%s", seed, screen)
+		}
+	}
+}
+
+func TestReproduceSuspectsAGivenBackOff(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\" }]", fleetOf("spring", 3, "0s", false)+"\nconfig.back-off = \"6m\"", eventAt("10m", "fail-records", `who = "app-2"`, `for = "5m"`))
+	for backOff, suspected := range map[string]bool{"6m": true, "360000": true, "10s": false} {
+		screen := screenOf(t, "reproduce", "server.log", "--client", "spring", "--set", "back-off="+backOff, "--budget", "6", "-o", backOff+".toml")
+		if strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Try A") == suspected {
+			t.Errorf("back-off=%s: %s", backOff, screen)
+		}
+	}
+}
+
+// A fault that delivers requests late makes librdkafka ask for two member IDs. The group then waits for the unused one.
+func TestReproducedNetworkFaultAddsNoWait(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("librdkafka", 4, "0s", false)+"\nconfig.session.timeout.ms = 30000", eventAt("10m", "drop", `who = "app-3"`, `for = "60s"`))
+	answer, scenario := reproduced(t, "--client", "librdkafka", "--set", "session.timeout.ms=30000", "--assume", "network")
+	if answer.Verdict != "reproduced" {
+		t.Errorf("%s:\n%s", answer.Verdict, scenario)
+	}
+}

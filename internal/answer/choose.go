@@ -40,8 +40,10 @@ func (c Case) Fixes() []FixID {
 	}
 	if c.GraceExpired && c.Fault.Planned() && !c.StaysOnClose { // without a LeaveGroup, more time gains nothing
 		add(c.Busy == SlowCallback, ShortenCallback)
-		add(c.Busy == SlowBatch, FewerRecords, ShortenBatches)
-		return append(ids, RaiseGrace)
+		add(c.Busy == SlowBatch, FewerRecords)
+		add(true, RaiseGrace)
+		add(c.Busy == SlowBatch, ShortenBatches)
+		return ids
 	}
 	switch c.Fault {
 	case Crash:

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -57,6 +58,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		likeliest := r.Causes[0].Faults[0]
 		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
 		a.Withheld = "The table holds only if a second process had the same instance ID."
+		return a
+	case sleepsTooLong(r):
+		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
+		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."
 		return a
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
@@ -394,6 +399,27 @@ func assumesStateless(r *reproduce.Reproduction) bool {
 // restoresState reports whether the user gave the time that a Streams task takes to restore its state.
 func restoresState(r *reproduce.Reproduction) bool {
 	return slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "given" })
+}
+
+// sleepsTooLong reports whether the first cause is slow processing, and one back-off of Spring's error handler would be enough.
+func sleepsTooLong(r *reproduce.Reproduction) bool {
+	backOff := max(duration(r, "back-off"), duration(r, "back-off-max"))
+	return slowComesFirst(r) && backOff > 0 && backOff >= duration(r, "max.poll.interval.ms")
+}
+
+// duration returns the value of a setting, or 0. A number is in milliseconds.
+func duration(r *reproduce.Reproduction, key string) time.Duration {
+	for _, s := range r.Settings {
+		if s.Key == key {
+			text := strings.Trim(s.Value, `"`)
+			d, err := time.ParseDuration(text)
+			if err != nil {
+				d, _ = time.ParseDuration(text + "ms")
+			}
+			return d
+		}
+	}
+	return 0
 }
 
 // library returns the client of the scenario, or "" if that is only assumed.

@@ -70,7 +70,7 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	case f.Verdict == finding.NoProblem && slices.ContainsFunc(g.Faults, replaced):
 		return "The group's lag: a static member's partitions wait while it restarts, and these logs do not show how long."
 	case f.Verdict == finding.NoProblem && !g.Recorded && g.Samples == nil:
-		return "The group's lag: these logs do not show whether its consumers keep up."
+		return "The group's lag and size: these logs do not show whether its consumers keep up, or whether some fail to join."
 	case f.Verdict == finding.CoordinatorLost && len(g.Brokers) == 1 && worst.Group.TimeIn[incident.Elsewhere] > 0:
 		return "The other brokers' logs, to see whether one of them took the group over."
 	case omitsEnds(g):

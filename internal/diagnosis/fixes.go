@@ -44,7 +44,12 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if d.replacementEvicted(f) { // a deployment without close() evicts each consumer only once
 			first = append(first, answer.FindCrash)
 		}
-		x.Killed = d.othersLeft(f)
+		if x.Killed = d.othersLeft(f); x.Killed && x.Returned { // only some members closed in time
+			if f.Detail != incident.DetailStays && first == nil {
+				first = append(first, answer.FindCrash)
+			}
+			first = append(first, answer.RaiseGrace)
+		}
 	case incident.FaultPause:
 		x.Fault, x.SessionExpired = answer.Pause, !d.anotherMayHaveCrashed(f)
 	case incident.FaultNetwork: // some libraries give up their member ID when the connection fails, whatever the timeout
