@@ -18,7 +18,7 @@ type choices struct {
 	session    time.Duration // 0: as the evictions tell
 	assignors  string        // as TOML; "": as the reasons tell
 	client     string        // of all, by --client
-	lossy bool // a network fault loses requests, instead of delivering them late
+	lossy      bool          // a network fault loses requests, instead of delivering them late
 	deadLeader bool          // the member whose expiry ended a sync phase was the leader
 	slowJoin   bool          // writes that time out were already slow during the join phase
 	partitions int           // of each topic; 0: usualPartitions

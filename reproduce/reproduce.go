@@ -292,6 +292,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		if unexplainedWait && worst.Symptom == incident.SymptomLateJoin && !g.Consumer && len(g.Clients) == 0 {
 			worst.Detail = faultdetail.LateRejoin
 		}
+		if t.longBackOff && worst.Detail == incident.NoDetail && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}) {
+			worst.Detail = faultdetail.BackOff
+		}
 		r.Causes = append(r.Causes, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,

@@ -25,6 +25,7 @@ type trial struct {
 	revocation    time.Duration // the slowest of the run, if it is compared
 	missingEpochs int           // in the log, and so in the run
 	otherWait     bool          // that differs clearly from the log
+	longBackOff   bool          // a sleep of the error handler can outlast the poll interval
 }
 
 // coordinatorEvents keeps the events that a broker can log. It stops a run that has more rebalances than a limit.
@@ -58,6 +59,10 @@ func (d *draft) try(ctx context.Context, mostRebalances int) (*trial, error) {
 		return nil, err
 	}
 	t.clientModel = s.ClientEvidence()
+	t.longBackOff = slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool {
+		c := &f.Plan.Config
+		return c.Spring.MaxRetries > 0 && c.Spring.BackOffBefore(c.Spring.MaxRetries) >= c.MaxPollInterval
+	})
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	all := coordinatorEvents{left: mostRebalances, stop: stop}

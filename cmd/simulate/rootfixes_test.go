@@ -52,6 +52,9 @@ func TestSwingingAutoscalerIsNoOverload(t *testing.T) {
 	head, fleet := lagScaled("librdkafka", 150, 4, 20)
 	saveLog(t, head, fleet, "")
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "LAG GROWING", "need at least 8 consumers to catch up, not 4")
+	head, fleet = lagScaled("librdkafka", 150, 12, 20)
+	saveLog(t, head, strings.Replace(fleet, "min = 1, max = 12, lag = 500,", "min = 4, max = 12, lag = 500000,", 1), "")
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "to catch up, not 4") // that autoscaler never acts
 }
 
 func TestStreamsDeploymentKeepsItsState(t *testing.T) {
@@ -129,6 +132,7 @@ autoscaler = { min = 2, max = 4, demand = [{ at = "0s", members = 4 }, { at = "5
 		{twoTopics, fleetOf("java", 3, "0s", false), slowNeighbor + eventAt("10m30s", "stop", `who = "app-1"`),
 			"Fix Use a separate group", "Lower max.poll.records"},
 		{halfHour, fleetOf("java", 4, "0s", true) + scalesDown, "", "Remove group.instance.id", "StatefulSet"},
+		{halfHour, fleetOf("java", 3, "0s", false), eventAt("5m", "broker-restart", "broker = 1", `down = "3m"`), "Keep a replica", "compacted"},
 		{halfHour + "\nbrokers = { count = 3, load = \"25s\" }", fleetOf("java", 3, "0s", false), brokers, "compacted", "gracefully"},
 	} {
 		saveLog(t, c.head, c.fleet, c.events)
@@ -136,7 +140,7 @@ autoscaler = { min = 2, max = 4, demand = [{ at = "0s", members = 4 }, { at = "5
 		wantAll(t, screen, c.want)
 		wantNone(t, screen, c.unwanted)
 	}
-	wantAll(t, screenOf(t, "analyze", "server.log"), "check how long __consumer_offsets takes to load")
+	wantAll(t, screenOf(t, "analyze", "server.log"), "__consumer_offsets loaded slowly")
 }
 
 func TestErrorHandlerThatSleepsForAPollInterval(t *testing.T) {
@@ -199,6 +203,8 @@ func TestLagFromAnUnevenAssignment(t *testing.T) {
 topic = [{ name = "a", partitions = 4, rate = "80/s" }, { name = "b", partitions = 4, rate = "80/s" }]
 fleet = [{ name = "app", topics = ["a", "b"], count = 10, per-record = "30ms" }]`)
 	wantAll(t, screenOf(t, "run", "app.toml"), "LAG GROWING", "Uneven assignment", "Fix Use an assignor that balances")
+	// No assignor helps if a single partition is too much for a consumer.
+	wantNone(t, screenOf(t, "run", "app.toml", "--set", "topic.a.rate=200/s", "--set", "topic.b.rate=1/s"), "Fix Use an assignor")
 }
 
 // No join phase outlasts the rebalance timeout, so an ordinary one cannot give its value.
@@ -242,10 +248,16 @@ pod = { kind = "deployment", grace = "3s" }`, eventAt("10m", "rollout", `who = "
 func TestReproduceSuspectsAGivenBackOff(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\" }]", fleetOf("spring", 3, "0s", false)+"\nconfig.back-off = \"6m\"", eventAt("10m", "fail-records", `who = "app-2"`, `for = "5m"`))
-	for backOff, suspected := range map[string]bool{"6m": true, "360000": true, "10s": false} {
-		screen := screenOf(t, "reproduce", "server.log", "--client", "spring", "--set", "back-off="+backOff, "--budget", "6", "-o", backOff+".toml")
-		if strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Try A") == suspected {
-			t.Errorf("back-off=%s: %s", backOff, screen)
+	for settings, suspected := range map[string]bool{
+		"back-off=6m": true, "back-off=10s back-off-multiplier=3 back-off-max=10m": true,
+		"back-off=6m max-retries=0": false, "back-off=1s back-off-multiplier=2 back-off-max=10m max-retries=3": false,
+	} {
+		args := []string{"reproduce", "server.log", "--client", "spring", "--budget", "6", "-o", t.TempDir() + "/incident.toml"}
+		for s := range strings.FieldsSeq(settings) {
+			args = append(args, "--set", s)
+		}
+		if screen := screenOf(t, args...); strings.Contains(screen, "Keep each back-off") != suspected || strings.Contains(screen, "Try A") == suspected {
+			t.Errorf("%s: %s", settings, screen)
 		}
 	}
 }

@@ -10,6 +10,7 @@ type Case struct {
 	Returned         bool // a process that exited started again
 	Killed           bool // it had no chance to close
 	Graceful         bool // the brokers that restarted shut down cleanly
+	SlowLoad         bool // loading the group took much of the time without a coordinator
 	Permanent        bool // no removed member ever resumed
 	Outage           bool // see IsOutage and HangingPause
 	Static           bool // the members have instance IDs
@@ -59,7 +60,8 @@ func (c Case) Fixes() []FixID {
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
-		add(c.Graceful, CompactOffsets)
+		add(c.Graceful && c.SlowLoad, CompactOffsets)
+		add(c.Graceful && !c.SlowLoad, KeepReplica)
 		add(!c.Graceful, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
 		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage, RaiseSession)

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -59,7 +58,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
 		a.Withheld = "The table holds only if a second process had the same instance ID."
 		return a
-	case sleepsTooLong(r):
+	case firstDetail(r) == faultdetail.BackOff:
 		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
 		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."
 		return a
@@ -82,7 +81,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = repair(r, headlineFault(r))
 	}
 	restarts := headlineFault(r) == incident.FaultRestart || headlineFault(r) == incident.FaultDeployment
-	if restarts && a.Repair == "" && restoresState(r) {
+	if restarts && a.Repair == "" && restoresState(r) && given(r, "persistent-state") != "true" {
 		a.Repair = answer.Clause(clientOf(r), answer.PersistState) + ", unless it is already"
 	}
 	if a.Try < 0 && len(r.Hypotheses) == 1 && a.Repair == "" && headlineFault(r) == incident.FaultDeployment {
@@ -397,29 +396,14 @@ func assumesStateless(r *reproduce.Reproduction) bool {
 }
 
 // restoresState reports whether the user gave the time that a Streams task takes to restore its state.
-func restoresState(r *reproduce.Reproduction) bool {
-	return slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "given" })
-}
+func restoresState(r *reproduce.Reproduction) bool { return given(r, "restore-time") != "" }
 
-// sleepsTooLong reports whether the first cause is slow processing, and one back-off of Spring's error handler would be enough.
-func sleepsTooLong(r *reproduce.Reproduction) bool {
-	backOff := max(duration(r, "back-off"), duration(r, "back-off-max"))
-	return slowComesFirst(r) && backOff > 0 && backOff >= duration(r, "max.poll.interval.ms")
-}
-
-// duration returns the value of a setting, or 0. A number is in milliseconds.
-func duration(r *reproduce.Reproduction, key string) time.Duration {
-	for _, s := range r.Settings {
-		if s.Key == key {
-			text := strings.Trim(s.Value, `"`)
-			d, err := time.ParseDuration(text)
-			if err != nil {
-				d, _ = time.ParseDuration(text + "ms")
-			}
-			return d
-		}
+// given returns the value that the user gave for a setting, or "".
+func given(r *reproduce.Reproduction, key string) string {
+	if i := slices.IndexFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == key && s.Origin == "given" }); i >= 0 {
+		return r.Settings[i].Value
 	}
-	return 0
+	return ""
 }
 
 // library returns the client of the scenario, or "" if that is only assumed.

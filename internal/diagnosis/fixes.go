@@ -44,7 +44,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if d.replacementEvicted(f) { // a deployment without close() evicts each consumer only once
 			first = append(first, answer.FindCrash)
 		}
-		if x.Killed = d.othersLeft(f); x.Killed && x.Returned { // only some members closed in time
+		if x.Killed = d.leavesNear(f) > 0; x.Returned && d.leavesNear(f) > 1 { // in a rollout, only some members closed in time
 			if f.Detail != incident.DetailStays && first == nil {
 				first = append(first, answer.FindCrash)
 			}
@@ -110,17 +110,20 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	return fixes
 }
 
-// othersLeft reports whether other members sent LeaveGroup when they stopped, at about the time of a fault. The application
-// then does close its consumer.
-func (d *diagnoser) othersLeft(f *incident.Fault) bool {
-	return slices.ContainsFunc(d.stops, func(o incident.Fault) bool {
-		return o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges
-	})
+// leavesNear counts the other members that sent LeaveGroup when they stopped, at about the time of a fault. If there are any,
+// the application does close its consumer.
+func (d *diagnoser) leavesNear(f *incident.Fault) (n int) {
+	for i := range d.stops {
+		if o := &d.stops[i]; o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges {
+			n++
+		}
+	}
+	return n
 }
 
 // failedToLeave reports whether a fault is certainly a restart without LeaveGroup, although other members left.
 func (d *diagnoser) failedToLeave(f *incident.Fault) bool {
-	return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && d.othersLeft(f)
+	return slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && d.leavesNear(f) > 0
 }
 
 // replacementEvicted reports whether, among the faults like one, a member's replacement was soon evicted too.

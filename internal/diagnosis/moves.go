@@ -51,7 +51,7 @@ func (d *diagnoser) describeGap(load *incident.Fault) string {
 	switch {
 	case longest > incident.LateJoin:
 		return "No broker in these logs had the group for " + rounded.Duration(longest) + ". Unless a broker's log is missing, " +
-			"check how long __consumer_offsets takes to load."
+			"its brokers were down or __consumer_offsets loaded slowly."
 	case len(d.Brokers) > 1 && d.TimeIn[incident.Elsewhere] == 0 && load.Decisive == (logs.Place{}):
 		return "The old coordinator logged no unload, so it crashed or its lines are missing. The log does not show how long that took."
 	}

@@ -28,3 +28,6 @@ const LateRejoin = 248
 
 // Handler marks the expiries of members that fell silent as soon as they got their partitions.
 const Handler = 247
+
+// BackOff marks slow processing if one sleep of Spring's error handler would explain it. Only the causes of a reproduction have it.
+const BackOff = 246

@@ -1,36 +1,12 @@
 package remedy
 
 import (
-	"math"
-	"slices"
 	"strconv"
 	"time"
 
 	"simulate/internal/answer"
 	"simulate/sim/scenario"
 )
-
-// SteadyLoad returns Load for a fixed number of consumers. It is 0 if the group has other fleets, or if an event changes the
-// topics or the settings.
-func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
-	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
-	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
-		return 0
-	}
-	fixed := *f
-	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
-	return Load(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed)
-}
-
-// ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions
-// are not divisible, so the consumer with the most of them decides. It returns 0 if one partition is too much.
-func ConsumersNeeded(load float64, partitions int) int {
-	each := math.Ceil(float64(partitions)/load) - 1
-	if each < 1 {
-		return 0
-	}
-	return int(math.Ceil(float64(partitions) / each))
-}
 
 // FollowsLag reports whether an autoscaler sizes the fleet by its lag.
 func FollowsLag(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }

@@ -101,6 +101,7 @@ func (x Subject) Case() answer.Case {
 		c.Blocking = false
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
+		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
 	}
 	if f := x.Fleet(); f != nil {
 		c.NoInitialDelay = x.Scenario.Broker.InitialRebalanceDelay == 0 && !f.Plan.Config.ConsumerProtocol

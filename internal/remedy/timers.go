@@ -268,33 +268,6 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	return max(batch, p.OnRevoke.Quantile(Usual), p.OnAssign.Quantile(Usual))
 }
 
-// Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
-func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
-	members, partitions, busy := 0, 0, 0.0
-	for _, peer := range Fleets(s, f.Plan.Group) {
-		n := peer.Count
-		if peer.Autoscaler != nil {
-			n = max(n, peer.Autoscaler.Max)
-		}
-		for i := range s.Events {
-			if e := &s.Events[i]; e.Do == scenario.Scale && Affects(e, peer) {
-				n = max(n, e.To)
-			}
-		}
-		members += n * peer.Plan.Consumers()
-	}
-	for _, t := range s.Topics {
-		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
-			partitions += t.Partitions
-			busy += float64(t.Rate.Records) * float64(Mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
-		}
-	}
-	if f.Plan.Client == "sarama" { // one goroutine per partition
-		members = partitions
-	}
-	return busy / float64(max(1, min(members, partitions)))
-}
-
 // Mean integrates the quantile function, which also covers caps.
 func Mean(d random.Distribution) time.Duration {
 	const steps = 200

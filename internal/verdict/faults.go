@@ -88,7 +88,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := len(f.Fixes)
-		if len(fault.Waits) > 0 { // the other application's wait is most of the harm
+		if len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch { // that is regular work, and only the shared group makes it a fault
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)

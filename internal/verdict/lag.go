@@ -7,10 +7,12 @@ import (
 	"strconv"
 
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 )
 
 // In seconds' worth of records: the lag that the commit interval alone explains, and the lag that counts as a backlog.
@@ -20,11 +22,7 @@ const (
 )
 
 // consumers counts those of a group's only fleet at the end. In a loop of poll timeouts, many are outside the group.
-// An autoscaler that follows the lag would go on to its maximum.
 func (g *group) consumers() int {
-	if f := g.fleets[0]; remedy.FollowsLag(f) {
-		return max(g.Members, f.Autoscaler.Max*f.Plan.Consumers())
-	}
 	if g.has(metrics.ViciousCircle) {
 		return max(g.Members, g.fleets[0].Count*g.fleets[0].Plan.Consumers())
 	}
@@ -39,11 +37,18 @@ func (g *group) load() float64 {
 	return remedy.SteadyLoad(g.report.Input, g.fleets[0], g.consumers())
 }
 
+// scalesUpAgain reports whether the run ends in the low phase of an autoscaler that follows the lag and can carry the load.
+func (g *group) scalesUpAgain() bool {
+	f := g.fleets[0]
+	scaled := slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return fault.Kind == answer.Scaling })
+	return remedy.FollowsLag(f) && scaled && remedy.SteadyLoad(g.report.Input, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
+}
+
 // overloaded reports lag that grows because the consumers are too slow, whatever else happens to them.
 func (g *group) overloaded() *answer.Finding {
 	load := g.load()
 	r := g.Records
-	if r == nil || load <= 1 || len(g.FatalErrors()) > 0 || float64(r.Lag) <= commitSeconds*r.Trend.Arrival {
+	if r == nil || load <= 1 || len(g.FatalErrors()) > 0 || float64(r.Lag) <= commitSeconds*r.Trend.Arrival || g.scalesUpAgain() {
 		return nil
 	}
 	f := g.growing()
@@ -67,17 +72,20 @@ func (g *group) overloaded() *answer.Finding {
 
 func (g *group) growing() *answer.Finding {
 	t, lag := &g.Records.Trend, textfmt.Count(g.Records.Lag)
-	return g.withImbalance(&answer.Finding{
+	return &answer.Finding{
 		Level: answer.Bad, Title: "LAG GROWING", Summary: g.name + " is " + lag + " records behind and not catching up",
 		Brief: "lag growing", Fixes: g.fixes(nil, answer.AddConsumers),
 		Cause: []string{fmt.Sprintf("Since %s, records arrived at %s and were committed at %s.", at(t.Since), rate(t.Arrival), rate(max(0, t.Arrival-t.Growth)))},
-	})
+	}
 }
 
 // withImbalance adds an uneven assignment to a finding about lag. More consumers would only be idle too.
 func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
 	lasts := func(a metrics.Anomaly) bool { return a.Kind == metrics.Imbalance && a.Until == g.report.At }
-	if i := slices.IndexFunc(g.Anomalies, lasts); i >= 0 && g.all(remedy.CanChooseAssignor) {
+	canSpread := func(f *scenario.Fleet) bool {
+		return remedy.CanChooseAssignor(f) && !remedy.HasHotPartition(g.report.Input, f)
+	}
+	if i := slices.IndexFunc(g.Anomalies, lasts); i >= 0 && g.all(canSpread) {
 		f.Cause = append(f.Cause, textfmt.Capital(phrase.AnomalyNoun(&g.Anomalies[i]))+".")
 		f.Fixes = append(g.fixes(nil, answer.BalancedAssignor), f.Fixes...)
 	}
@@ -90,7 +98,7 @@ func (g *group) lagging() *answer.Finding {
 	case r == nil || g.overloaded() != nil:
 		return nil
 	case r.Trend.Growth > 0:
-		return g.growing()
+		return g.withImbalance(g.growing())
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"
 		return g.withImbalance(&answer.Finding{

@@ -1,0 +1,64 @@
+package remedy
+
+import (
+	"math"
+	"slices"
+
+	"simulate/sim/scenario"
+)
+
+// Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
+func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	members, partitions, busy := 0, 0, 0.0
+	for _, peer := range Fleets(s, f.Plan.Group) {
+		n := peer.Count
+		if peer.Autoscaler != nil {
+			n = max(n, peer.Autoscaler.Max)
+		}
+		for i := range s.Events {
+			if e := &s.Events[i]; e.Do == scenario.Scale && Affects(e, peer) {
+				n = max(n, e.To)
+			}
+		}
+		members += n * peer.Plan.Consumers()
+	}
+	for _, t := range s.Topics {
+		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
+			partitions += t.Partitions
+			busy += float64(t.Rate.Records) * float64(Mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
+		}
+	}
+	if f.Plan.Client == "sarama" { // one goroutine per partition
+		members = partitions
+	}
+	return busy / float64(max(1, min(members, partitions)))
+}
+
+// SteadyLoad returns Load for a fixed number of consumers. It is 0 if the group has other fleets, or if an event changes the
+// topics or the settings.
+func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
+	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
+	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
+		return 0
+	}
+	fixed := *f
+	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
+	return Load(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed)
+}
+
+// ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions
+// are not divisible, so the consumer with the most of them decides. It returns 0 if one partition is too much.
+func ConsumersNeeded(load float64, partitions int) int {
+	each := math.Ceil(float64(partitions)/load) - 1
+	if each < 1 {
+		return 0
+	}
+	return int(math.Ceil(float64(partitions) / each))
+}
+
+// HasHotPartition reports whether a single partition of some topic is too much for a consumer.
+func HasHotPartition(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
+		return SteadyLoad(&scenario.Scenario{Topics: []scenario.Topic{t}, Fleets: []scenario.Fleet{*f}}, f, t.Partitions) >= 1
+	})
+}
