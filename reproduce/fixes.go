@@ -146,7 +146,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			}
 			if r.Effect == answer.NoGain { // the trial takes a run for a whole day's faults, but an incident is not that
 				before, _ := s.Baseline(ctx) // it has run
-				r.Effect = impact.Judge(before, r.Jittered, s.Group.Partitions)
+				r.Effect, r.Notes = impact.Judge(before, r.Jittered, s.Group.Partitions), nil
 			}
 			fix.Outcomes[i] = s.outcome(r.Jittered, r.Effect)
 			if fix.Outcomes[i].Set = r.Changes; fix.ID == "" {

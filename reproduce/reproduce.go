@@ -300,8 +300,12 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
 		})
 	}
+	onlyWaits := !slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
 	if sizeChange.Evidence != "" && len(r.Causes) > 0 {
 		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
+	} else if lead := &x.incident.Findings[0]; onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
+		// The waits only prolong those rebalances.
+		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: lead.Cause, Detail: triggerOf(lead)})
 	} else if len(r.Causes) == 1 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment}) && o.Assume == "" {
 		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
 			r.Causes[0].Evidence, r.Causes[0].Detail = text, faultdetail.Loop
@@ -309,8 +313,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 			r.Causes[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}
 		}
 	}
-	onlyUsualWaits := r.Routine && !slices.ContainsFunc(r.Causes, func(c Cause) bool { return len(c.Faults) > 0 }) &&
-		!slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
+	onlyUsualWaits := r.Routine && !slices.ContainsFunc(r.Causes, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits
 	if len(s.story.faults) == 0 || onlyUsualWaits {
 		r.Causes = causeWithoutFault(g)
 	}
@@ -333,7 +336,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 // causeWithoutFault returns what analyze says about a log in which no member has a fault, or nil.
 func causeWithoutFault(g *incident.Group) []Cause {
 	f := diagnosis.Diagnose(g, incident.Options{})[0]
-	c := Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause}
+	c := Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause, Detail: triggerOf(&f)}
 	if diagnosis.EndsInJoinPhase(g) {
 		c.Evidence = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + c.Evidence)
 	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
@@ -343,6 +346,17 @@ func causeWithoutFault(g *incident.Group) []Cause {
 		return nil
 	}
 	return []Cause{c}
+}
+
+// triggerOf returns what starts the frequent rebalances of a finding, if that is no fault of a member.
+func triggerOf(f *finding.Finding) incident.FaultDetail {
+	if f.Verdict != finding.Frequent || f.Rank > 0 || f.Name == incident.NewMembers.String() && len(f.Candidates) > 0 {
+		return incident.NoDetail
+	}
+	return map[string]incident.FaultDetail{
+		incident.Enforced.String(): faultdetail.Requested, incident.MetadataChanges.String(): faultdetail.Metadata,
+		incident.LeaderLoop.String(): faultdetail.Metadata, incident.NewMembers.String(): faultdetail.Joins,
+	}[f.Name]
 }
 
 // usualWait reports whether the longest of some waits may be the time that the client always takes to rejoin. A healthy

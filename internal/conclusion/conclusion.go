@@ -16,7 +16,7 @@ import (
 
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
-	a := answer.Incident{Untested: untested(r), Try: -1, Repair: sizeRepair(r), Candidates: candidates(r), Rows: rows(r)}
+	a := answer.Incident{Untested: untested(r), Try: -1, Repair: cmp.Or(sizeRepair(r), triggerRepair(r)), Candidates: candidates(r), Rows: rows(r)}
 	a.BesideCause, a.Stateless = a.Repair != "", assumesStateless(r)
 	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
 	if hasDetail(r, incident.DetailDowngraded) {
@@ -24,7 +24,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	if a.Untested != "" {
 		a.Unless = reservations(r, -1)
-		if len(r.Current) == 0 && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
+		if (len(r.Current) == 0 || lacksEvictions(r)) && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))
 		}
 		return a
@@ -212,6 +212,19 @@ func sizeRepair(r *reproduce.Reproduction) string {
 	return ""
 }
 
+// triggerRepair returns what removes the trigger of frequent rebalances, or "". The tested fixes only make each one cheaper.
+func triggerRepair(r *reproduce.Reproduction) string {
+	switch firstDetail(r) {
+	case faultdetail.Requested:
+		return answer.Clause(clientOf(r), answer.StopForcing)
+	case faultdetail.Metadata:
+		return "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
+	case faultdetail.Joins:
+		return "if consumers were added, " + answer.Clause(clientOf(r), answer.ScaleInSteps)
+	}
+	return ""
+}
+
 func mayBeSlow(c reproduce.Cause) bool { return slices.Contains(c.Faults, incident.FaultSlow) }
 
 // onlySizeChanged reports whether a change in the group's size leaves no other fault to fix. It explains the shutdowns.
@@ -270,7 +283,15 @@ func untested(r *reproduce.Reproduction) string {
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
 		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
 	}
+	if lacksEvictions(r) {
+		return "No setting was tested, because the run lacks the log's evictions. " + giveSettings
+	}
 	return "No consumer setting applies to this incident and client."
+}
+
+// lacksEvictions reports whether slow processing comes first in the log, but did nothing in the run that a fix could act on.
+func lacksEvictions(r *reproduce.Reproduction) bool {
+	return slowComesFirst(r) && len(r.Fixes) == 0 && r.Verdict != reproduce.Reproduced && len(r.Current) > 0 && r.Current[0].HealthyEvictions == 0
 }
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.

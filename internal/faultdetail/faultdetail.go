@@ -31,3 +31,10 @@ const Handler = 247
 
 // BackOff marks slow processing if one sleep of Spring's error handler would explain it. Only the causes of a reproduction have it.
 const BackOff = 246
+
+// These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
+const (
+	Requested = 245 - iota
+	Metadata
+	Joins
+)
