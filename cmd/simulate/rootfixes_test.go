@@ -271,3 +271,22 @@ func TestReproducedNetworkFaultAddsNoWait(t *testing.T) {
 		t.Errorf("%s:\n%s", answer.Verdict, scenario)
 	}
 }
+
+// Added latency delays each heartbeat by a round trip, however long it lasts.
+func TestSessionTimeoutForAddedLatency(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("java", 3, "0s", false)+"\nconfig = { session.timeout.ms = 6000, heartbeat.interval.ms = 2000 }",
+		eventAt("5m", "delay", `who = "app"`, `add = "3500ms"`, `for = "1m"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "had added latency", "session.timeout.ms=45s")
+}
+
+// The rebalance timeout ends the first join phase, whatever the initial delay.
+func TestInitialDelayCannotCoverALongStart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for count, offered := range map[int]bool{5: true, 20: false} {
+		save(t, "app.toml", fmt.Sprintf("%s\n[[fleet]]\nname = \"app\"\ntopics = [\"t\"]\nstart.every = \"6s\"\n%s", halfHour, fleetOf("sarama", count, "0s", false)))
+		if screen := screenOf(t, "lint", "app.toml"); strings.Contains(screen, "--set broker.group.initial") != offered {
+			t.Errorf("%d members: %s", count, screen)
+		}
+	}
+}

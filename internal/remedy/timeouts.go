@@ -26,7 +26,7 @@ const RequestKey = "request.timeout.ms"
 // timeout proposes a longer timeout against evictions, or a shorter one to detect failures sooner.
 func (z *sizer) timeout(id answer.FixID) Proposal {
 	fault, heartbeat := z.Subject.Fault, z.fleet.Plan.Config.HeartbeatInterval
-	silence := fault.Longest()
+	silence := z.longestSilence()
 	switch id {
 	case answer.RaiseSession:
 		if z.Fault.Planned() {
@@ -74,6 +74,21 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
 	}
 	return when(d < z.Poll.Value, p)
+}
+
+// longestSilence returns how long the fault kept a member from being heard. Added latency does that for a round trip,
+// however long it lasts.
+func (z *sizer) longestSilence() (longest time.Duration) {
+	others := *z.Subject.Fault
+	others.Occurrences = slices.DeleteFunc(slices.Clone(others.Occurrences), func(o *harm.Occurrence) bool {
+		return o.Verb == string(scenario.Delay)
+	})
+	for _, e := range z.Subject.Scenario.Events {
+		if e.Do == scenario.Delay && len(others.Occurrences) < len(z.Subject.Fault.Occurrences) {
+			longest = max(longest, 2*e.Add.Quantile(Usual))
+		}
+	}
+	return max(longest, others.Longest())
 }
 
 // longerSession proposes the session timeout that outlasts a silence.

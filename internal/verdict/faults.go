@@ -216,6 +216,8 @@ func happened(o *harm.Occurrence) string {
 		return "The consumers have many short pauses (" + textfmt.Short(o.By) + ")."
 	case verb == scenario.HoldLeaderSync:
 		return "The SyncGroup of the leader, " + who + ", was held up" + span + "."
+	case verb == scenario.Delay:
+		return "The connections of " + who + " had added latency" + span + "."
 	case verb == scenario.Reset:
 		return "The connections of " + who + " were reset at " + at(o.At) + "."
 	case verb == scenario.FailAppend:
