@@ -192,7 +192,8 @@ func startsOutlastInitialDelay(v *view) {
 		if f.Plan.Config.ConsumerProtocol || f.Count < many || f.StartEvery <= delay || delay == 0 || f.StartEvery > v.Duration {
 			continue
 		}
-		c := cure{"start members closer together, or raise the delay", setTo("broker.group.initial.rebalance.delay.ms", seconds(f.StartEvery)+time.Second)}
+		c := cure{"start members closer together, or raise the delay",
+			setTo("broker.group.initial.rebalance.delay.ms", seconds(f.StartEvery)+time.Second)}
 		if time.Duration(f.Count-1)*f.StartEvery > f.Plan.RebalanceTimeout() {
 			c = cure{instead: "start members closer together; the rebalance timeout limits the delay, so a longer one would not cover them"}
 		}

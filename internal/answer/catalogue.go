@@ -149,8 +149,9 @@ var (
 	GentleBrokers = define("gentle-brokers",
 		"Shut brokers down gracefully, and keep __consumer_offsets compacted so that it loads quickly", "")
 	CompactOffsets = define("compact-offsets-topic", "Keep __consumer_offsets compacted so that it loads quickly", "")
-	KeepReplica    = define("keep-replica-online", "Keep a replica of __consumer_offsets online: replicate it, and restart one broker at a time", "")
-	RepairOffsets  = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")
+	KeepReplica    = define("keep-replica-online",
+		"Keep a replica of __consumer_offsets online: replicate it, and restart one broker at a time", "")
+	RepairOffsets = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")
 )
 
 // Describe words the fixes that a client allows, in the given order.

@@ -16,7 +16,8 @@ import (
 
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
-	a := answer.Incident{Untested: untested(r), Try: -1, Repair: cmp.Or(sizeRepair(r), triggerRepair(r)), Candidates: candidates(r), Rows: rows(r)}
+	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r), Rows: rows(r)}
+	a.Repair = cmp.Or(sizeRepair(r), triggerRepair(r))
 	a.BesideCause, a.Stateless = a.Repair != "", assumesStateless(r)
 	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
 	if hasDetail(r, incident.DetailDowngraded) {
@@ -24,7 +25,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	if a.Untested != "" {
 		a.Unless = reservations(r, -1)
-		if (len(r.Current) == 0 || lacksEvictions(r)) && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
+		if (len(r.Current) == 0 || lacksSlowWork(r)) && !r.Deserted && firstCauseDecided(r) { // removing the fault needs no run
 			a.Repair = repair(r, headlineFault(r))
 		}
 		return a
@@ -48,6 +49,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) && (firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1)
+	refusedInLoop := firstDetail(r) == faultdetail.Loop && headlineFault(r) == incident.FaultRestart && r.Protocol == reproduce.Consumer
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.
 	inventsProcess := decided && r.Assumed == "" && r.Current[0].Fault == incident.FaultDuplicate &&
@@ -64,7 +66,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		return a
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
-	case helps && r.Fixes[0].ID == string(answer.Dynamic) && firstDetail(r) == faultdetail.Loop && r.Protocol == reproduce.Consumer:
+	case helps && refusedInLoop && r.Fixes[0].ID == string(answer.Dynamic):
 		a.Withheld = "Dynamic membership avoids UNRELEASED_INSTANCE_ID, but the crashes go on."
 	case helps && guessesCallback:
 		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
@@ -283,15 +285,15 @@ func untested(r *reproduce.Reproduction) string {
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
 		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
 	}
-	if lacksEvictions(r) {
-		return "No setting was tested, because the run lacks the log's evictions. " + giveSettings
+	if lacksSlowWork(r) {
+		return "No setting was tested, because the run differs from the log. " + giveSettings
 	}
 	return "No consumer setting applies to this incident and client."
 }
 
-// lacksEvictions reports whether slow processing comes first in the log, but did nothing in the run that a fix could act on.
-func lacksEvictions(r *reproduce.Reproduction) bool {
-	return slowComesFirst(r) && len(r.Fixes) == 0 && r.Verdict != reproduce.Reproduced && len(r.Current) > 0 && r.Current[0].HealthyEvictions == 0
+// lacksSlowWork reports whether slow processing comes first in the log, but did nothing in the run that a fix could act on.
+func lacksSlowWork(r *reproduce.Reproduction) bool {
+	return slowComesFirst(r) && len(r.Fixes) == 0 && len(r.Current) > 0 && r.Verdict != reproduce.Reproduced
 }
 
 // candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.

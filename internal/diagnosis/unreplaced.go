@@ -160,7 +160,8 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 // timesWithoutMembers returns how long the group had no member, each time that one joined it again.
 func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
 	until := logs.NoTime // when the last of the earlier members left
-	for i, m := range slices.SortedStableFunc(slices.Values(d.Fleet), func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }) {
+	byJoin := func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }
+	for i, m := range slices.SortedStableFunc(slices.Values(d.Fleet), byJoin) {
 		if i > 0 && m.Joined > until {
 			gaps = append(gaps, m.Joined.Sub(until))
 		}

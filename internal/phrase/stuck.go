@@ -245,7 +245,8 @@ func (t *teller) pending(l *trace.Link) string {
 func (t *teller) during(l *trace.Link) string {
 	for i := range t.stay.Blocked {
 		for _, later := range t.stay.Blocked[i].Chain {
-			if later.Member == l.Member && trace.IsDead(later.Because) && l.Since < later.Since && later.Since < l.Until {
+			exited := l.Member != "" && later.Member == l.Member && trace.IsDead(later.Because)
+			if exited && l.Since < later.Since && later.Since < l.Until {
 				return " from " + Instant(l.Since) + " until it exited"
 			}
 		}
