@@ -185,3 +185,11 @@ config.max.poll.interval.ms = 600000`
 		t.Errorf("want slow processing in\n%s", scenario)
 	}
 }
+
+// Under KIP-848, librdkafka leaves only when the long batch ends, so no metric counts its poll timeout.
+func TestTuneSurvivesNoBatchBeyondThePollInterval(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, halfHour, fleetOf("librdkafka", 3, "0s", false)+"\nconfig.group.protocol = \"consumer\"", "")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "Longest batch survived 4m50s")
+}

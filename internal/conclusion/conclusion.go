@@ -309,7 +309,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {
 			c.Signs = work.Check
 		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
-			c.Signs = "batch duration"
+			c.Signs = "duration of a batch or a callback"
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {

@@ -11,11 +11,13 @@ import (
 
 // Overrun is a poll timeout after which a static member rejoined before its session expired. No metric counts it, because
 // the coordinator sees no eviction. The member still lost its partitions, and could not commit its batch.
+// Under the consumer protocol, a dynamic librdkafka member does the same by leaving when its batch ends.
 type Overrun struct {
 	Group  string
 	Member wire.MemberID
 	At     clock.Time    // when it rejoined
 	Limit  time.Duration // max.poll.interval.ms
+	Static bool
 }
 
 // Overruns collects the overruns of a run. It is a trace.Sink.
@@ -23,7 +25,7 @@ type Overruns struct {
 	Metrics *metrics.Fold // it has to record each event first
 	List    []Overrun
 
-	expired map[string]time.Duration // the limit of each process whose member is still in the group after a poll timeout
+	expired map[string]trace.Event // the poll timeout of each process whose member is still in the group
 }
 
 // IgnoresRoutine reports that routine events do not matter.
@@ -34,15 +36,17 @@ func (o *Overruns) Record(e trace.Event) {
 	switch e.Kind {
 	case trace.PollTimeout:
 		if o.expired == nil {
-			o.expired = map[string]time.Duration{}
+			o.expired = map[string]trace.Event{}
 		}
-		o.expired[e.Who] = e.For
+		o.expired[e.Who] = e
 	case trace.ProcessExited, trace.PartitionsAssigned:
 		delete(o.expired, e.Who)
 	case trace.MemberRemoved:
 		who := o.Metrics.Who(e)
-		if limit, expired := o.expired[who]; expired && e.Reason == trace.StaticReplaced {
-			o.List = append(o.List, Overrun{e.Group, e.Member, e.At, limit})
+		timeout, expired := o.expired[who]
+		replaced, leftLate := e.Reason == trace.StaticReplaced, e.Reason == trace.Left && e.At.Sub(timeout.At) > time.Second
+		if expired && (replaced || leftLate) {
+			o.List = append(o.List, Overrun{e.Group, e.Member, e.At, timeout.For, replaced})
 		}
 		delete(o.expired, who)
 	}
