@@ -34,6 +34,8 @@ func (p *franz) beginSession(given []wire.TopicPartition) {
 	if p.Cooperative {
 		p.session.checkAt = p.Now.Add(franzFastCheck)
 	}
+	// A close during the join ends the session at once. A cooperative member that loses partitions ends it anyway.
+	p.session.failed = p.stopping && (len(lost) == 0 || !p.Cooperative)
 	p.commitAfterSync()
 	if len(lost) > 0 {
 		p.callBack(core.ListenerCall{Kind: core.Revoking, Partitions: lost})
