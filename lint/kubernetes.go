@@ -47,9 +47,37 @@ func (v *view) staticAutoscaled() {
 	}
 }
 
-const aStall = "a stall"
+// outlastsGrace reports pods that the kubelet kills before they leave the group. They finish their batch and revoke first.
+func (v *view) outlastsGrace() {
+	for i := range v.Fleets {
+		s := v.setupOf(i)
+		f := s.fleet
+		if f.Pod == nil || f.Static || !leaves(&scenario.Event{Do: scenario.Stop}, f) {
+			continue
+		}
+		what, work := v.oneRecord(s)
+		batch, revoke := rare(work), s.callback("on-revoke", s.plan.OnRevoke)
+		if batch+revoke <= f.Pod.Grace {
+			continue
+		}
+		shorten := answer.ShortenBatches
+		if revoke > batch {
+			what, work, shorten = "on-revoke", s.plan.OnRevoke, answer.ShortenCallback
+		}
+		if rare(work) <= f.Pod.Grace {
+			what, work = "a batch plus on-revoke", random.Constant(batch+revoke)
+		}
+		// In a rollout, a pod can be told to stop while it revokes for another pod's rebalance.
+		set := "fleet." + f.Name + ".pod.grace=" + in(answer.Covering(batch+2*revoke, 0))
+		v.report(fleetKey(i, "pod.grace"), cure{"raise terminationGracePeriodSeconds, or " + s.advise(shorten), set},
+			"%s, but a pod of %s has %s to shut down. If it is killed first, it stays in the group until its session expires",
+			lasts(what, work), f.Name, in(f.Pod.Grace))
+	}
+}
 
-// livenessProbeTooStrict reports a probe that restarts a pod in a batch, stall or pause that the group would tolerate.
+const aStall, aCallback = "a stall", "a rebalance callback"
+
+// livenessProbeTooStrict reports a probe that restarts a pod in a batch, callback, stall or pause that the group would tolerate.
 func livenessProbeTooStrict(v *view) {
 	for i := range v.Fleets {
 		s := v.setupOf(i)
@@ -60,6 +88,9 @@ func livenessProbeTooStrict(v *view) {
 		what, batch := v.fullBatch(s)
 		if stall > rare(batch) {
 			what, batch = aStall, random.Constant(stall)
+		}
+		if callback := max(s.callback("on-revoke", s.plan.OnRevoke), s.callback("on-assign", s.plan.OnAssign)); callback > rare(batch) {
+			what, batch = aCallback, random.Constant(callback)
 		}
 		if !v.outlastsProbe(i, what, batch, liveness.InBatch(s.fleet)) {
 			v.outlastsProbe(i, "a pause", random.Constant(pause), liveness.InPause(s.fleet))
@@ -119,6 +150,8 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
 	if what == aStall { // a probe exists to end a hang
 		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
+	} else if what == aCallback {
+		instead = answer.Clause(answer.Client{}, answer.ShortenCallback) + ", or relax the probe"
 	}
 	v.report(fleetKey(fleet, "pod.liveness"), cure{instead, set},
 		"%s, but the liveness probe of %s can restart the pod after %s", lasts(what, d), f.Name, in(check.Limit()))

@@ -266,19 +266,35 @@ func callbackLongerThanPollInterval(v *view) {
 // scriptedCallback names the callback of a scripted fault. Unlike a fleet's regular callback, it is nothing to wait for.
 const scriptedCallback = "onPartitionsRevoked"
 
-// longCallback reports a callback that outlasts max.poll.interval.ms.
+// callback returns the length of a rebalance callback, or 0 if the client has none.
+func (s *setup) callback(key string, d random.Distribution) time.Duration {
+	if slices.Contains(s.profile().Inert, key) {
+		return 0
+	}
+	return rare(d)
+}
+
+// longCallback reports a callback that outlasts max.poll.interval.ms, or the rebalance timeout of a client that has none.
 func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
-	interval, need := s.plan.Config.MaxPollInterval, rare(d)
-	if need < interval || !s.watchesPolls() {
+	key, limit, need := maxPollInterval, s.plan.Config.MaxPollInterval, s.callback("on-revoke", d)
+	if !s.watchesPolls() {
+		// pollIntervalBelowRejoin covers the regular callbacks of the classic protocol.
+		if what != scriptedCallback && !s.plan.Config.ConsumerProtocol {
+			return
+		}
+		if key, limit = s.profile().RebalanceTimeoutKey(), s.plan.RebalanceTimeout(); !s.plan.Config.ConsumerProtocol {
+			limit = v.rebalanceTimeout(s.plan.Group)
+		}
+	}
+	if need < limit {
 		return
 	}
 	fix := cure{instead: s.advise(answer.ShortenCallback)}
 	if what != scriptedCallback { // the timer starts up to one heartbeat before the callback
-		fix = cure{fix.instead + ", or raise " + maxPollInterval, s.set(maxPollInterval, answer.Covering(need, s.plan.Config.HeartbeatInterval))}
+		fix = cure{fix.instead + ", or raise " + key, s.set(key, answer.Covering(need, s.plan.Config.HeartbeatInterval))}
 	}
-	v.report(path, fix,
-		"%s, but %s is %s. The callback blocks the rebalance until the member is removed from the group",
-		lasts(what, d), maxPollInterval, in(interval))
+	v.report(path, fix, "%s, but %s is %s. A rebalance that waits for the callback removes the member from the group",
+		lasts(what, d), key, in(limit))
 }
 
 func processingLongerThanSession(v *view) {

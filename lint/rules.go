@@ -135,7 +135,7 @@ var pollRules = []Rule{
 	},
 	{
 		ID: "liveness-probe-too-strict", Severity: Warning,
-		Summary: "a probe fails during the boot, a batch or a pause",
+		Summary: "a probe fails during the boot, a batch, a callback or a pause",
 		Why: "The kubelet restarts a consumer that its group would have kept. A batch that is cut short is not committed, " +
 			"so with a backlog the next process fails in the same way.",
 		Instead: "Raise failureThreshold or periodSeconds, or shorten the batch or the pause. For a slow boot, add a startup probe.",
@@ -171,7 +171,7 @@ var pollRules = []Rule{
 	},
 	{
 		ID: "callback-longer-than-poll-interval", Severity: Warning,
-		Summary: "a rebalance callback takes longer than max.poll.interval.ms",
+		Summary: "a rebalance callback takes longer than max.poll.interval.ms or the rebalance timeout",
 		Why: "The member cannot send JoinGroup until onPartitionsRevoked returns. The group waits until the timeout and " +
 			"continues without it. The member then has to join again.",
 		Instead: "Add a timeout to the work in the callback, or move it to another thread.",
@@ -273,9 +273,10 @@ var staticRules = []Rule{
 	{
 		ID: "restart-leaves-ghost", Severity: Warning,
 		Summary: "a restart leaves a stale member that blocks the rebalance",
-		Why: "A killed consumer, or a Kafka Streams instance, exits without LeaveGroup. If it is dynamic, it returns " +
-			"with a new member ID. The rebalance then waits until the old member's session expires.",
-		Instead: "Leave the group on shutdown, or use static membership.",
+		Why: "A killed consumer, or a Kafka Streams instance, exits without LeaveGroup. So does a pod whose batch and revoke " +
+			"callback outlast its grace period. If it is dynamic, it returns with a new member ID. The rebalance then waits " +
+			"until the old member's session expires.",
+		Instead: "Leave the group on shutdown, within the grace period, or use static membership.",
 		Sources: []string{consumerKey + "session.timeout.ms", "https://thriving.dev/blog/reduce-rebalance-downtime-for-stateless-kafka-streams-apps"},
 		check:   restartLeavesGhost,
 	},

@@ -269,6 +269,7 @@ func restartWithoutStaticIDs(v *view) {
 }
 
 func restartLeavesGhost(v *view) {
+	v.outlastsGrace()
 	v.eachRestart(func(i int, e *scenario.Event, f running) {
 		if f.Static || leaves(e, f.Fleet) {
 			return
