@@ -133,7 +133,11 @@ func (c *classifier) noteNamedAbsence(f *Fault, earlier []Fault) {
 		f.Also = nil
 	case reason == leftByItself: // a frozen process does not poll either
 		f.Kinds, f.Also = []FaultKind{FaultSlow, FaultPause}, nil
-	case len(f.Kinds) == 1, f.Kinds[0] == FaultDeployment:
+	case len(f.Kinds) == 1:
+	case f.Kinds[0] == FaultDeployment:
+		if f.Symptom == SymptomReplaced && c.replacedWithAnother(f) { // a rolling restart takes one at a time
+			f.Also = []FaultKind{FaultSlow}
+		}
 	case f.Symptom == SymptomReplaced:
 		f.Kinds, f.Also = []FaultKind{FaultRestart, FaultSlow}, []FaultKind{FaultPause}
 	case f.Successor == "":
@@ -143,4 +147,11 @@ func (c *classifier) noteNamedAbsence(f *Fault, earlier []Fault) {
 	default:
 		f.Kinds, f.Also = []FaultKind{FaultRestart, FaultSlow, FaultNetwork}, []FaultKind{FaultPause}
 	}
+}
+
+// replacedWithAnother reports whether another static member took a new member ID at about the same time.
+func (c *classifier) replacedWithAnother(f *Fault) bool {
+	return slices.ContainsFunc(c.clues, func(e clue) bool {
+		return e.kind == logs.StaticReplaced && e.name != f.Client && elapsed(e.at, f.At).Abs() < LateJoin
+	})
 }

@@ -52,7 +52,7 @@ func (c *classifier) noteSlowHandlers(all []Fault, rebalances []round) {
 	}
 	for _, f := range silent {
 		f.Detail, f.Also, f.Handler, f.Evidence = faultdetail.Handler, []FaultKind{FaultPause}, false, f.evictedBy()
-		f.conclude("Members expired "+roughly(session)+" after their assignment, so they probably stopped in their first batch.", kinds...)
+		f.conclude("Members expired "+roughly(session)+" after their assignment, so they probably stopped in their first batch or a callback.", kinds...)
 	}
 }
 

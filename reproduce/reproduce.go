@@ -289,11 +289,15 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
 			continue
 		}
-		if unexplainedWait && worst.Symptom == incident.SymptomLateJoin && !g.Consumer && len(g.Clients) == 0 {
+		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
+		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
+		case worst.Detail != incident.NoDetail:
+		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
-		}
-		if t.longBackOff && worst.Detail == incident.NoDetail && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}) {
+		case onlySlow && t.longBackOff():
 			worst.Detail = faultdetail.BackOff
+		case onlySlow && diagnosis.TimesOutAfterAssignment(g):
+			worst.Detail = faultdetail.FirstPoll
 		}
 		r.Causes = append(r.Causes, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
@@ -305,7 +309,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
 	} else if lead := &x.incident.Findings[0]; onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
 		// The waits only prolong those rebalances.
-		r.Causes = slices.Insert(r.Causes, 0, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: lead.Cause, Detail: triggerOf(lead)})
+		r.Causes = slices.Insert(r.Causes, 0, causeOf(lead))
 	} else if len(r.Causes) == 1 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment}) && o.Assume == "" {
 		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
 			r.Causes[0].Evidence, r.Causes[0].Detail = text, faultdetail.Loop
@@ -336,7 +340,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 // causeWithoutFault returns what analyze says about a log in which no member has a fault, or nil.
 func causeWithoutFault(g *incident.Group) []Cause {
 	f := diagnosis.Diagnose(g, incident.Options{})[0]
-	c := Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause, Detail: triggerOf(&f)}
+	c := causeOf(&f)
 	if diagnosis.EndsInJoinPhase(g) {
 		c.Evidence = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + c.Evidence)
 	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
@@ -346,6 +350,11 @@ func causeWithoutFault(g *incident.Group) []Cause {
 		return nil
 	}
 	return []Cause{c}
+}
+
+// causeOf returns the cause of a finding that no fault of a member stands behind.
+func causeOf(f *finding.Finding) Cause {
+	return Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause, Detail: triggerOf(f)}
 }
 
 // triggerOf returns what starts the frequent rebalances of a finding, if that is no fault of a member.

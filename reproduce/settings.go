@@ -170,6 +170,7 @@ func (s *story) longestJoin() (time.Duration, string) {
 			}
 		}
 	}
+	longestWait := s.longestWait()
 	for i := range s.events {
 		missed := func(f incident.Fault) bool { return diagnosis.AbsentAt(&f, s.events[i].At.Add(incident.BrokerLag)) }
 		if s.events[i].Kind != logs.Completing || !slices.ContainsFunc(s.faults, missed) {
@@ -180,7 +181,7 @@ func (s *story) longestJoin() (time.Duration, string) {
 			continue
 		}
 		// When the member fell silent is an estimate. No join phase outlasts the timeout, so a shorter one had that member.
-		if took := roundUsual(s.at(i) - s.at(began)); took != kafka.NewMemberTimeout && took+time.Second >= s.longestWait() {
+		if took := roundUsual(s.at(i) - s.at(began)); took != kafka.NewMemberTimeout && took+time.Second >= longestWait {
 			return took, "a join phase ended without a static member"
 		}
 	}

@@ -25,7 +25,7 @@ type trial struct {
 	revocation    time.Duration // the slowest of the run, if it is compared
 	missingEpochs int           // in the log, and so in the run
 	otherWait     bool          // that differs clearly from the log
-	longBackOff   bool          // a sleep of the error handler can outlast the poll interval
+	fleets        []scenario.Fleet
 }
 
 // coordinatorEvents keeps the events that a broker can log. It stops a run that has more rebalances than a limit.
@@ -59,10 +59,7 @@ func (d *draft) try(ctx context.Context, mostRebalances int) (*trial, error) {
 		return nil, err
 	}
 	t.clientModel = s.ClientEvidence()
-	t.longBackOff = slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool {
-		c := &f.Plan.Config
-		return c.Spring.MaxRetries > 0 && c.Spring.BackOffBefore(c.Spring.MaxRetries) >= c.MaxPollInterval
-	})
+	t.fleets = s.Fleets
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	all := coordinatorEvents{left: mostRebalances, stop: stop}
@@ -126,4 +123,12 @@ func (s *story) kinds() []logs.Kind {
 		}
 	}
 	return all
+}
+
+// longBackOff reports whether one sleep of Spring's error handler can outlast the poll interval.
+func (t *trial) longBackOff() bool {
+	return slices.ContainsFunc(t.fleets, func(f scenario.Fleet) bool {
+		c := &f.Plan.Config
+		return c.Spring.MaxRetries > 0 && c.Spring.BackOffBefore(c.Spring.MaxRetries) >= c.MaxPollInterval
+	})
 }

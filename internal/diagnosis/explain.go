@@ -15,7 +15,7 @@ import (
 	"simulate/sim/metrics"
 )
 
-const slowCallback, hungTitle = "slow revoke callback", "slow processing, then a kill"
+const hungTitle = "slow processing, then a kill"
 
 func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
@@ -60,9 +60,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		offer(&e, "deleted topic", `the broker logs "deleting offsets for topics"`, d.client.fixes(answer.ForDeletedTopic(f.UsesConsumerProtocol())))
 		detail = incident.NoDetail
 	}
-	// Only the member's own log tells a slow callback from a slow batch.
-	mayBeCallback := blocking && f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultSlow && !f.Callback &&
-		(f.Library == logs.NoLibrary || len(d.Clients) == 0)
+	mayBeCallback := blocking && MayBeRevoking(d.Group, f)
 	unproven := removal(f) && len(f.Also) > 0
 	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback && !unproven {
 		title := detail.Title(f.Kinds[0])
@@ -71,7 +69,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		}
 		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
-		sizePause(&e, f)
+		if sizePause(&e, f); f.Symptom == incident.SymptomPollTimeout {
+			d.noteCallback(&e)
+		}
 		return e
 	}
 	if detail == incident.DetailDowngraded {
@@ -105,7 +105,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow:
 			check = cmp.Or(d.client.slowSign, check)
 		}
-		offer(&e, title, check, fixes)
+		if offer(&e, title, check, fixes); kind == incident.FaultSlow {
+			d.offerCallback(&e, f, blocking)
+		}
 		last := fixes[len(fixes)-1]
 		switch last.If = title; {
 		case last.ID == answer.RaiseSession && transient(kind) && !exited(f.Kinds[0]):
@@ -113,9 +115,6 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case last.ID == answer.Dynamic && kind == f.Kinds[0] && len(fixes) > 1:
 			e.Fixes = append(e.Fixes, last)
 		}
-	}
-	if mayBeCallback {
-		offer(&e, slowCallback, "a thread dump or the client log shows it running", d.client.fixes(answer.ShortenCallback))
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
 	late := (d.lateJoinInBrokerLog(f) || MissedTogether(d.Group, f)) && (detail == incident.NoDetail || detail == faultdetail.Filtered)

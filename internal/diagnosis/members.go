@@ -98,8 +98,10 @@ func (d *diagnoser) pollTimeout() findings {
 	e := d.fromCause(late, false)
 	if f != nil && (f.Callback || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
 		e = d.fromFault(f, false)
+	} else {
+		d.noteCallback(&e)
 	}
-	if d.timedOutTogether() {
+	if d.timedOutTogether() && !TimesOutAfterAssignment(d.Group) {
 		e.Cause += " Most members timed out at the same time, so check what they share, such as a database or a burst of records."
 	}
 	e.Rank = d.rank(f)

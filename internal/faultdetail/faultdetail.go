@@ -23,7 +23,7 @@ const Scheduled = 250
 // Absent marks the removal or replacement of a static member that had blocked join phases. Fault.For counts from the first.
 const Absent = 249
 
-// LateRejoin marks a long join phase that no timeout ended. Only the causes of a reproduction have it.
+// LateRejoin marks a late rejoin that a batch or a revoke callback can explain. Only the causes of a reproduction have it.
 const LateRejoin = 248
 
 // Handler marks the expiries of members that fell silent as soon as they got their partitions.
@@ -31,6 +31,9 @@ const Handler = 247
 
 // BackOff marks slow processing if one sleep of Spring's error handler would explain it. Only the causes of a reproduction have it.
 const BackOff = 246
+
+// FirstPoll marks poll timeouts that follow the assignments. Only the causes of a reproduction have it.
+const FirstPoll = 242
 
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (

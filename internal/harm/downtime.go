@@ -47,7 +47,7 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		l := newLedger(g, f.group(g.Name))
 		l.chargeEvents()
 		for _, o := range f.overruns.List {
-			if cause := l.removals[moment{string(o.Member), o.At}]; cause != nil && o.Group == g.Name && o.Static {
+			if cause := l.removals[moment{string(o.Member), o.At}]; cause != nil && o.Group == g.Name {
 				fault := l.charge(cause, rebalanceWeight)
 				fault.Overruns = append(fault.Overruns, o)
 			}

@@ -146,7 +146,8 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	}
 	if p != nil && e.Operation == gracePeriod { // the shutdown that it cuts short remains the cause
 		p.closing(f, e).By = strings.TrimPrefix(p.exit.By+", then "+gracePeriod, ", then ")
-		if p.work.Until >= e.At || p.work.Kind == answer.SlowCallback && p.exit.At.Sub(p.work.At) < aftermath {
+		recentCallback := p.work.Kind == answer.SlowCallback && p.exit.At.Sub(p.work.At) < aftermath
+		if p.work.Until >= e.At || recentCallback && 4*p.work.Until.Sub(p.work.At) >= e.At.Sub(p.exit.At) {
 			p.exit.Busy = p.work.Kind
 		}
 		return

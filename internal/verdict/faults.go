@@ -46,6 +46,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if len(symptoms) == 0 {
 		symptoms = found(cmp.Or(g.commitsFailed(fault), g.overran(fault)))
+	} else if len(fault.Removals) == 0 && !g.repeatsBatches(fault) { // otherwise a symptom has the poll timeouts already
+		symptoms = append(symptoms, found(g.overran(fault))...)
 	}
 	if len(symptoms) == 0 {
 		return nil

@@ -3,6 +3,7 @@ package verdict
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
@@ -150,16 +151,27 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	f.Brief = metrics.Plural(len(list), "healthy eviction")
 	if !healthy {
 		lost := metrics.Plural(len(list), "unresponsive member")
-		if fault.Kind.Planned() {
+		allStranded := !slices.ContainsFunc(list, func(o harm.Removal) bool { return !o.Stranded })
+		if fault.Kind.Planned() || allStranded {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
-		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
+		if f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"; allStranded {
+			f.Brief = lost + " could not leave " + g.leaveDeadline()
+		}
 		f.Summary = lost + " of " + g.name + " timed out"
 		if len(list) > 1 && r.Who != "" && !slices.ContainsFunc(list, func(o harm.Removal) bool { return o.Who != r.Who }) {
 			f.Summary = textfmt.Short(r.Who) + " timed out " + metrics.Times(len(list)) + " in " + g.name
 		}
 	}
 	return f
+}
+
+// leaveDeadline completes "could not leave".
+func (g *group) leaveDeadline() string {
+	if g.all(func(f *scenario.Fleet) bool { return f.Pod != nil }) {
+		return "within the grace period"
+	}
+	return "the group"
 }
 
 // pollLoop reports poll timeouts that feed the backlog that causes them.
@@ -178,7 +190,7 @@ func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
 	}
 }
 
-// overran reports the poll timeouts of static members that the coordinator did not evict.
+// overran reports the poll timeouts after which the coordinator evicted no member.
 func (g *group) overran(fault *harm.Fault) *answer.Finding {
 	if len(fault.Overruns) == 0 {
 		return nil
@@ -189,6 +201,11 @@ func (g *group) overran(fault *harm.Fault) *answer.Finding {
 		Summary: "static members of " + g.name + " exceeded max.poll.interval.ms " + metrics.Times(n),
 		Cause: []string{happened(fault.Worst()), "A static member gives up its partitions when max.poll.interval.ms" +
 			phrase.LimitWords(first.Limit) + " expires. It gets them back without a rebalance, but cannot commit that batch."},
+	}
+	if !first.Static {
+		f.Summary = strings.TrimPrefix(f.Summary, "static ")
+		f.Cause[1] = "It lost its partitions when max.poll.interval.ms" + phrase.LimitWords(first.Limit) + " expired, " +
+			"but left the group only when it polled again. It cannot commit that batch."
 	}
 	if g.repeatsBatches(fault) {
 		f.Level = answer.Bad
@@ -212,7 +229,7 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 		activity = who + " last contacted the coordinator at " + at(r.Heard) + "."
 	}
 	if r.Stranded {
-		activity += " " + who + " was shut down meanwhile and could not leave the group."
+		activity += " " + who + " was shut down meanwhile and could not leave " + g.leaveDeadline() + "."
 	}
 	cause := []string{activity, g.staleMember(fault), g.expiry(r, who), g.slowRevocation(fault)}
 	if r.Cause == trace.NotRejoinedInTime && r.Of.Kind == answer.SlowBatch && g.subject(fault).Case().TwoPolls {

@@ -70,6 +70,9 @@ func cause(f *answer.Finding) string {
 	if len(f.Fixes) > 0 {
 		text += " " + phrase.FixWords(f.Fixes[0])
 	}
+	if len(f.Fixes) > 1 && f.Fixes[1].ID == answer.RaiseGrace { // the table has no row for it
+		text += " " + phrase.FixWords(f.Fixes[1])
+	}
 	if f.Besides != "" {
 		text += " Also: " + f.Besides + "."
 	}
