@@ -119,13 +119,42 @@ func moreMembersThanPartitions(v *view) {
 	}
 }
 
-func groupMaxSize(v *view) {
-	for _, g := range v.growths() {
-		key, limit := "group.max.size", v.Broker.MaxSize
-		if v.converted(g.group) {
-			key, limit = "group.consumer.max.size", v.Broker.Consumer.MaxSize
+// surges returns the sizes that groups reach with the extra pods of a rollout, if they fit their limit without those.
+// Without a readiness probe, the old pods stop before the new ones join.
+func (v *view) surges() (all []growth) {
+	size := map[string]int{}
+	for i := range v.Fleets {
+		size[v.Fleets[i].Name] = v.Fleets[i].Count
+	}
+	for _, i := range v.EventOrder() {
+		e := &v.Events[i]
+		for _, at := range v.fleetsOf(e.Who) {
+			f := &v.Fleets[at]
+			if e.Do == scenario.Scale {
+				size[f.Name] = e.To
+			}
+			g := v.groupOf(f)
+			_, limit := v.maxSize(g)
+			if members := v.sizeOf(g, size); renamesPods(e) && f.Pod.Readiness > 0 && members <= limit {
+				extra := e.MaxSurge.Of(size[f.Name], true) * f.Plan.Consumers()
+				all = append(all, growth{group: g, members: members + extra, path: eventKey(i, "max-surge")})
+			}
 		}
-		if g.members > limit {
+	}
+	return all
+}
+
+// maxSize returns the broker's limit on the members of a group.
+func (v *view) maxSize(g group) (key string, limit int) {
+	if v.converted(g) {
+		return "group.consumer.max.size", v.Broker.Consumer.MaxSize
+	}
+	return "group.max.size", v.Broker.MaxSize
+}
+
+func groupMaxSize(v *view) {
+	for _, g := range append(v.growths(), v.surges()...) {
+		if key, limit := v.maxSize(g.group); g.members > limit {
 			v.report(g.path, cure{"raise the limit, or run fewer members", "broker." + key + "=" + strconv.Itoa(g.members)},
 				"group %s reaches %s, but %s is %d. The last members to join get GROUP_MAX_SIZE_REACHED, and their poll() throws", g.name, metrics.Plural(g.members, "member"), key, limit)
 		}

@@ -372,7 +372,7 @@ func joinDeadline(v *view) {
 		if deadline >= timeout || !s.profile().OnJava() {
 			continue
 		}
-		v.report(s.at(maxPollInterval), cure{"use the same " + maxPollInterval + " for the whole group", s.set(maxPollInterval, timeout)},
+		v.report(s.at(maxPollInterval), cure{instead: "use the same " + maxPollInterval + " for the whole group: the shortest that fits its slowest batch"},
 			"consumers of %s time out a JoinGroup after %s (%s plus 5s). A rebalance of group %s can last %s, its "+
 				"largest %s, so they time out and rejoin repeatedly",
 			s.fleet.Name, in(deadline), maxPollInterval, s.plan.Group, in(timeout), maxPollInterval)
