@@ -311,7 +311,11 @@ func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candida
 
 // shortestSafe returns a candidate with the shortest round value of a timeout that is as safe as its own, or nil.
 func (s *Search) shortestSafe(ctx context.Context, from *candidate, param int, least, current time.Duration) *candidate {
-	for _, d := range roundBetween(least, current-1) {
+	values := roundBetween(least, current-1)
+	for d := time.Hour; d < current; d *= 2 { // for a timeout that is effectively unlimited
+		values = append(values, d)
+	}
+	for _, d := range values {
 		if c := s.step(from, param, remedy.Span(d)).to; c != nil && s.objection(ctx, from, c).reason == "" {
 			return c
 		}
@@ -412,6 +416,9 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	cause := verdict.RootCause(&run, s.group())
+	if lag := verdict.GrowingLag(&run, s.group()); cause == nil && lag != "" {
+		s.report.Warnings = append(s.report.Warnings, lag)
+	}
 	avoidable := cause != nil && cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
 	if safety.HasRates(s.Study.Base.Scenario) && !avoidable {
 		return nil

@@ -33,6 +33,8 @@ type Limits struct {
 	// The mean time for which at least one partition is not consumed.
 	Crash, Deployment, Failover time.Duration
 
+	OwnDeployment bool // the scenario describes one; otherwise Deployment is that of a standard rolling restart
+
 	Lost time.Duration // the session timeout, if a static member ends a crash sooner by restarting; otherwise 0
 
 	FailsFloor []string // the faults of the floor that evict healthy members
@@ -102,7 +104,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if f := fleets[0]; f.Static && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = f.Plan.Config.SessionTimeout
 	}
-	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment))
+	l.Deployment, l.OwnDeployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment)), HasDeployment(s, group)
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l
 }

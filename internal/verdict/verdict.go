@@ -50,6 +50,15 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	return lead
 }
 
+// GrowingLag describes a lag that no fault explains and that grows until the end, with its first fix. It returns "" for others.
+func GrowingLag(r *runner.Report, name string) string {
+	f := newGroup(r, r.Summary.Group(name)).lagging()
+	if f == nil || f.Level != answer.Bad || len(f.Fixes) == 0 {
+		return ""
+	}
+	return "With the current settings, " + f.Summary + ". " + phrase.FixWords(f.Fixes[0])
+}
+
 // group is the input of the functions that look for findings.
 type group struct {
 	*metrics.Group

@@ -165,7 +165,11 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	if a.Current.Lost+a.Chosen.Lost > 0 {
 		of("Outage in a crash, no restart", func(l *safety.Limits) string { return inSeconds(cmp.Or(l.Lost, l.Crash)) })
 	}
-	of("Outage in a deployment", func(l *safety.Limits) string { return inSeconds(l.Deployment) })
+	deployment := "Outage in a deployment"
+	if !a.Current.OwnDeployment {
+		deployment += " (assumed)"
+	}
+	of(deployment, func(l *safety.Limits) string { return inSeconds(l.Deployment) })
 	of("Outage in a coordinator failover", func(l *safety.Limits) string { return inSeconds(l.Failover) })
 	if d := a.Daily; d != nil {
 		add("Downtime "+d.Unit(), round.Tenths(d.Current), round.Tenths(d.Chosen))
