@@ -37,6 +37,7 @@ var (
 		"A slow but healthy consumer is evicted sooner too")
 	OutlastHeartbeat = define("outlast-heartbeat", "Raise the rebalance timeout ($poll) well above $heartbeat", "")
 	LowerHeartbeat   = define("lower-heartbeat", "Lower $heartbeat so that members learn of a rebalance sooner", "")
+	MoreHeartbeats   = define("more-heartbeats", "Lower $heartbeat to a third of $session or less", "")
 	LowerRequest     = define("lower-request", "Lower $request to replace a dead connection sooner", "")
 	FewerRecords     = define("fewer-records", "Lower $records", "")
 	Cooperative      = define("cooperative", "$cooperative, so that the other members keep consuming", "The switch takes $switch")
@@ -149,6 +150,7 @@ var (
 	GentleBrokers = define("gentle-brokers",
 		"Shut brokers down gracefully, and keep __consumer_offsets compacted so that it loads quickly", "")
 	CompactOffsets = define("compact-offsets-topic", "Keep __consumer_offsets compacted so that it loads quickly", "")
+	RestartApart   = define("restart-brokers-apart", "Restart brokers while the group is stable, not during a deployment", "")
 	KeepReplica    = define("keep-replica-online",
 		"Keep a replica of __consumer_offsets online: replicate it, and restart one broker at a time", "")
 	RepairOffsets = define("repair-offsets-topic", "Fix the brokers: check the write latency and the in-sync replicas of __consumer_offsets", "")

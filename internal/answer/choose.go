@@ -26,6 +26,9 @@ type Case struct {
 	Busy             Fault // what that process was doing
 	Hung, Frozen     bool  // a liveness probe failed during a stall, or during a pause
 	SlowHeartbeat    bool  // members learn of a rebalance later than by default
+	FewHeartbeats    bool  // the session expired only because the last heartbeat was long ago
+	LongPoll         bool  // the poll interval tolerates a stall that the default would end
+	BriefMove        bool  // the coordinator moved at once, so only the move's timing did harm
 	Autoscaled       bool
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
@@ -60,11 +63,13 @@ func (c Case) Fixes() []FixID {
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
-		add(c.Graceful && c.SlowLoad, CompactOffsets)
-		add(c.Graceful && !c.SlowLoad, KeepReplica)
+		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
+		add(c.Graceful && c.BriefMove, RestartApart)
+		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
+		add(c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.Graceful, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
-		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage, RaiseSession)
+		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !c.FewHeartbeats, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
@@ -76,7 +81,7 @@ func (c Case) Fixes() []FixID {
 		raise := !c.Permanent && (c.Fault != Stall || !c.Blocking)
 		add(c.SessionExpired && raise, RaiseSession)
 		add(c.PollExpired && raise, RaisePoll)
-		add(c.PollExpired && c.Permanent, LowerPoll)
+		add(c.PollExpired && c.Permanent || c.LongPoll, LowerPoll)
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
 	case Deployment, Scaling:

@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/kafka"
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -101,6 +102,7 @@ func (x Subject) Case() answer.Case {
 		c.Blocking = false
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
+		c.BriefMove = fault.Longest() < quick && x.Scenario != nil && slices.ContainsFunc(x.Scenario.Events, movesMembers)
 		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
 	}
 	if f := x.Fleet(); f != nil {
@@ -117,6 +119,8 @@ func (x Subject) Case() answer.Case {
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
+		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
+		c.LongPoll = fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
@@ -124,6 +128,23 @@ func (x Subject) Case() answer.Case {
 		c.Renamed = c.Renamed && fault.Kind != answer.Scaling // no pod replaces one that is scaled away
 	}
 	return c
+}
+
+// movesMembers reports whether an event starts or stops consumers as planned.
+func movesMembers(e scenario.Event) bool {
+	return e.Do == scenario.Rollout || e.Do == scenario.RollingRestart || e.Do == scenario.Scale || e.Do == scenario.Restart || e.Do == scenario.Stop
+}
+
+// usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.
+func usualHeartbeat(f *scenario.Fleet) time.Duration {
+	return min(kafkaDefault, f.Plan.Config.SessionTimeout/3).Truncate(time.Second)
+}
+
+// hasFewHeartbeats reports whether a fleet's session would outlast an interruption, but for its long heartbeat interval.
+func hasFewHeartbeats(f *scenario.Fleet, interruption time.Duration) bool {
+	c := &f.Plan.Config
+	fits := usualHeartbeat(f) > 0 && answer.WithMargin(interruption)+usualHeartbeat(f) < c.SessionTimeout
+	return !c.ConsumerProtocol && 3*c.HeartbeatInterval > c.SessionTimeout && interruption+2*c.HeartbeatInterval > c.SessionTimeout && fits
 }
 
 // rejoinsLate reports whether a busy member of the fleet would need two polls to rejoin under a cooperative assignor.

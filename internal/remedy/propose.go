@@ -95,6 +95,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return z.timeout(id)
 	case answer.LowerHeartbeat:
 		return when(!c.ConsumerProtocol && c.HeartbeatInterval > kafkaDefault, setting(HeartbeatKey, Span(kafkaDefault)))
+	case answer.MoreHeartbeats:
+		return setting(HeartbeatKey, Span(usualHeartbeat(z.fleet)))
 	case answer.LowerRequest: // anything below 15s fails healthy requests
 		d := roundDown(max(15*time.Second, min(s.StuckAfter, c.RequestTimeout)))
 		return when(len(fault.Waits) > 0 && d < c.RequestTimeout, setting("request.timeout.ms", Span(d)))

@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/kafka"
 	"simulate/sim/scenario"
 )
 
@@ -69,6 +70,9 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		return z.poll(answer.Covering(max(2*heartbeat, z.Poll.Value), heartbeat))
 	}
 	d := answer.RoundUp(max(time.Minute, z.Session.Value, z.Poll.Required(answer.Margin)+heartbeat))
+	if z.LongPoll { // a value that fits the stall would change nothing
+		d = answer.RoundUp(max(kafka.DefaultPollInterval, z.Session.Value, answer.WithMargin(z.Repeated)+heartbeat))
+	}
 	p := z.poll(d)
 	if p.Cost = ""; !z.Poll.Transient {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
