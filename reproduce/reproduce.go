@@ -321,6 +321,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 	if len(s.story.faults) == 0 || onlyUsualWaits {
 		r.Causes = causeWithoutFault(g)
 	}
+	if change := diagnosis.TopicChange(g); change != "" && r.Routine && len(r.Causes) > 0 && !strings.Contains(r.Causes[0].Evidence, change) {
+		r.Causes = append(r.Causes, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})
+	}
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
 		for _, v := range slices.Concat([]setting{f.client}, f.settings) {

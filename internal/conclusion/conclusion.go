@@ -250,6 +250,7 @@ func missesLikeliest(r *reproduce.Reproduction) bool {
 // untested says why there is no table of fixes, or returns "".
 func untested(r *reproduce.Reproduction) string {
 	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
+	const hidesRevocations = "This log cannot show a slow revocation: check the group's lag. Otherwise, "
 	const giveSettings = "Give your client and timeouts with --from, --client or --set."
 	only := func(k incident.FaultKind) bool {
 		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
@@ -263,12 +264,14 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
+	case r.Routine && only(incident.FaultCoordinator) && r.EpochsOnly:
+		return hidesRevocations + "a planned broker restart needs no fix."
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
 	case onlySizeChanged(r) && !r.Routine:
 		return "The scenario has only the starts and stops. To compare fixes, add their cause to it and use simulate run."
 	case r.Routine && r.EpochsOnly:
-		return "This log cannot show a slow revocation: check the group's lag. Otherwise, a planned change" + ifUnplanned
+		return hidesRevocations + "a planned change" + ifUnplanned
 	case r.Routine:
 		return "A planned change" + ifUnplanned
 	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:

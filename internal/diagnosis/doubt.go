@@ -166,13 +166,24 @@ func (d *diagnoser) unexplainedLeave() findings {
 	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) {
 		e.Cause += " No member joined afterwards, as in a scale-down."
 		d.offerFailingConsumers(&e)
+	} else if f.Symptom == incident.SymptomLeft && d.severalStayedAway(f) { // as in a failed rollout and its rollback
+		d.offerFailingConsumers(&e)
 	}
 	return found(finding.Inconclusive, summary, e)
 }
 
+// severalStayedAway reports whether the members that left like f all took longer to return than a restart does.
+func (d *diagnoser) severalStayedAway(f *incident.Fault) bool {
+	same := d.faults[d.rank(f)-1]
+	returnedSoon := func(o incident.Fault) bool { return o.Until != logs.NoTime && o.Until.Sub(o.At) < cheapChange }
+	return len(same) > 1 && len(d.Clients) == 0 && f.Until != logs.NoTime && !slices.ContainsFunc(same, returnedSoon)
+}
+
 func (d *diagnoser) unknownState() findings {
+	// A new coordinator loads the group as it is by then, which says nothing about the rebalances before.
+	knownOnlyByLoad := d.Consumer && d.moved != nil && d.planned != d.moved && d.TimeIn[incident.Unknown] > 0 && d.TimeIn[incident.Reconciling] == 0
 	switch {
-	case d.State != incident.Unknown && d.State != incident.Elsewhere, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
+	case d.State != incident.Unknown && d.State != incident.Elsewhere && !knownOnlyByLoad, endsEmpty(d.Group), d.ClientView && d.LeaveCount > 0:
 		return nil
 	case d.Consumer:
 		e := *cmp.Or(d.planned, &finding.Explanation{})
@@ -201,6 +212,9 @@ func (d *diagnoser) healthy() findings {
 	if n := len(d.leaves); n > 0 && !d.ClientView && d.planned == nil && endsEmpty(d.Group) {
 		e.Cause = "The last member left, and none joined again in this log, so nothing is consumed. " + needsNoFix
 		e.Lines = d.leaves[n-1].Lines
+	}
+	if e.Name == incident.MetadataChanges.String() && TopicChange(d.Group) != "" {
+		e.Cause += " " + addedPartitions
 	}
 	if d.planned == nil {
 		e.Candidates = nil

@@ -124,6 +124,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {
 		tolerate = d.client.fixes(answer.ExpireSooner)
 		tolerate[0].If = "any of these"
+	} else if d.blockedForMinutes(f) && f.Kinds[0] != incident.FaultSlow {
+		e.Cause += " If the member was silent that long, lower its session timeout."
+		tolerate = nil
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
@@ -134,6 +137,12 @@ func (d *diagnoser) outlastedJoinPhase(f *incident.Fault) bool {
 	return slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool {
 		return r.Prepared != logs.NoTime && AbsentAt(f, r.At) && AbsentAt(f, r.Prepared.Add(incident.BrokerLag))
 	})
+}
+
+// blockedForMinutes reports whether a join phase waited for an expiry for far longer than a default session lasts.
+func (d *diagnoser) blockedForMinutes(f *incident.Fault) bool {
+	r := d.rebalanceAt(f.At)
+	return f.Symptom == incident.SymptomExpired && f.Detail == incident.NoDetail && r != nil && f.At.Sub(r.At) > answer.HangingPause
 }
 
 // mayHaveHung reports whether slow processing can explain an expiry only together with a kill. The poll timeout of a dynamic

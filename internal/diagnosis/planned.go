@@ -12,6 +12,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 const needsNoFix = "If it was planned, it needs no fix."
@@ -96,7 +97,10 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	if mayBeStuck := EndsInJoinPhase(d.Group) && !omitsEnds(d.Group); mayBeStuck {
 		return &e
 	}
-	e.Cause += " " + needsNoFix
+	e.Cause = strings.TrimSpace(e.Cause + " " + needsNoFix + " " + TopicChange(d.Group))
+	if d.startsWithoutDelay() {
+		e.Cause += " The first rebalance did not wait for more members. With the default group.initial.rebalance.delay.ms of 3s, it would."
+	}
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
@@ -108,6 +112,20 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e
+}
+
+// startsWithoutDelay reports whether an empty group formed at once, and then rebalanced for members that started with the first.
+func (d *diagnoser) startsWithoutDelay() bool {
+	const atOnce, least = 500 * time.Millisecond, 3
+	if d.ClientView || d.Consumer || len(d.Rebalances) < least {
+		return false
+	}
+	start := &d.Rebalances[0]
+	immediate := start.From == incident.Empty && start.Prepared != logs.NoTime && start.Prepared.Sub(start.At) < atOnce
+	notForAStart := func(r incident.Rebalance) bool {
+		return r.Reason != trace.MemberJoined || r.At.Sub(start.At) > startTogether
+	}
+	return immediate && !slices.ContainsFunc(d.Rebalances[:least], notForAStart)
 }
 
 // firstLateJoin returns when the first member joined that did not start together with the group, or logs.NoTime.
@@ -170,7 +188,8 @@ func (d *diagnoser) onlyJoins() bool {
 			joins++
 		}
 	}
-	return d.Consumer && len(d.Causes) == 0 && d.EpochCount > 0 && joins >= d.EpochCount
+	onlyMoved := len(d.Causes) == 1 && d.moved != nil && d.firstLateJoin() != logs.NoTime
+	return d.Consumer && (len(d.Causes) == 0 || onlyMoved) && d.EpochCount > 0 && joins >= d.EpochCount
 }
 
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
@@ -230,7 +249,8 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 		secondRounds := mayBeSecond && c.Rebalances <= changes
 		moves := c.Kind == incident.CoordinatorMoved && besideMoves
 		planned := isChange(c.Kind) || c.Kind == incident.Startup || c.Kind == incident.Migration
-		return c.NoLeave || !planned && !secondRounds && !moves
+		oneTopicChange := c.Kind == incident.MetadataChanges && !c.Possible && changes > c.Rebalances && TopicChange(d.Group) != ""
+		return c.NoLeave || !planned && !secondRounds && !moves && !oneTopicChange
 	})
 }
 

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const threeBrokers = "\nbrokers.count = 3"
+
+func coordinatorRestartAt(at string) string {
+	return eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "30s"`)
+}
+
+func rollingRestartAt(at string) string {
+	return eventAt(at, "rolling-restart", `who = "app"`, `down = "8s"`, `gap = "15s"`)
+}
+
+// A harmless event must not turn "these logs cannot tell" into an all-clear.
+func TestABrokerRestartDoesNotClearAConsumerGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](2, 8) {
+		r := rand.New(rand.NewPCG(seed, 64))
+		change := []string{eventAt("5m", "scale", `who = "app"`, "to = 9"), rollingRestartAt("5m")}[seed%2]
+		fleet := fleetOf([]string{"java", "librdkafka", "franz-go"}[r.IntN(3)], 3+r.IntN(4), "0s", false) + consumerKeys
+		saveLog(t, halfHour+threeBrokers, fleet, change+coordinatorRestartAt(fmt.Sprintf("%dm", 9+r.IntN(3))))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "INCONCLUSIVE")
+	}
+}
+
+func TestARolloutDoesNotHideAddedPartitions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](2, 8) {
+		r := rand.New(rand.NewPCG(seed, 65))
+		fleet := fleetOf([]string{"java", "kafka-python"}[seed%2], 4+r.IntN(3), "0s", false)
+		saveLog(t, halfHour, fleet, rollingRestartAt("5m")+eventAt(fmt.Sprintf("%ds", 450+r.IntN(60)), "partitions", `topic = "t"`, "count = 36"))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "looks like a deployment", "If partitions were added")
+		wantAll(t, flatOutput("reproduce", "server.log", "-o", t.TempDir()+"/r.toml"), "If partitions were added")
+
+		saveLog(t, halfHour, fleet, rollingRestartAt("5m"))
+		wantNone(t, screenOf(t, "analyze", "server.log"), "partitions were added")
+	}
+}
+
+// Startup, a restart and one rejoin at a new coordinator are three joins, but no flapping.
+func TestABrokerRestartDuringARolloutIsRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for second := 325; second < testenv.Scale(335, 365); second += 4 {
+		saveLog(t, halfHour+threeBrokers, fleetOf("kafka-go", 6, "0s", false), rollingRestartAt("5m")+coordinatorRestartAt(fmt.Sprintf("%ds", second)))
+		wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "flapping", "compacted")
+	}
+}
+
+func TestARolledBackAssignorChangeIsACandidate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	restart := func(at, assignor string) string {
+		return eventAt(at, "rolling-restart", `who = ["app-1", "app-2", "app-3"]`, `down = "8s"`, `gap = "15s"`,
+			fmt.Sprintf("config.partition.assignment.strategy = %q", assignor))
+	}
+	saveLog(t, halfHour, fleetOf("librdkafka", 6, "0s", false), restart("5m", "cooperative-sticky")+restart("9m", "range"))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "INCONSISTENT_GROUP_PROTOCOL")
+}
