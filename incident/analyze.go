@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -134,6 +135,9 @@ func (g *group) judge(out *Group) {
 	out.Period = out.period()
 	if g.view != nil {
 		out.Errors, out.Refusals = g.view.errors, g.view.refusals
+	}
+	if lines := g.epochs.refusedClassic; lines != nil {
+		out.Errors = append(slices.Clip(out.Errors), ClientError{Name: kafka.RollbackRefused, Count: len(lines), Lines: lines[:min(len(lines), maxLines)]})
 	}
 	g.explained(out)
 	out.Causes = g.likelyCauses(out)

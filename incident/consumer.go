@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -22,6 +23,8 @@ type epochs struct {
 	found Reconciliation
 	owner wire.MemberID // of the instance ID that was refused last
 
+	refusedClassic []logs.Place // joins of classic members that the migration policy refused
+
 	loop    EpochLoop
 	changed bool   // a member joined or left since the last bump
 	hash    string // of the topics at the last bump
@@ -31,6 +34,10 @@ type epochs struct {
 func (g *group) consumer(e *logs.Event, at logs.Instant) {
 	if e.Kind == logs.Migrated && e.Text == logs.UpgradeRefused {
 		g.epochs.found.Refused = []logs.Place{e.Place}
+		return
+	}
+	if e.Kind == logs.Migrated && e.Text == kafka.RollbackRefused {
+		g.epochs.refusedClassic = append(g.epochs.refusedClassic, e.Place)
 		return
 	}
 	if e.Kind == logs.Migrated {

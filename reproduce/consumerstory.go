@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -64,7 +65,8 @@ func (c *consumerLog) condense(e *logs.Event) bool {
 }
 
 func ofConsumerGroup(e *logs.Event) bool {
-	return e.Kind >= logs.ConsumerJoined && e.Kind <= logs.Migrated && e.Text != logs.UpgradeRefused || incident.Unreleased(e)
+	refused := e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused
+	return e.Kind >= logs.ConsumerJoined && e.Kind <= logs.Migrated && !refused || incident.Unreleased(e)
 }
 
 // noteConsumer follows the memberships of a consumer group.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"simulate/incident"
-	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
@@ -57,16 +56,6 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 		}
 	}
 	return s, s.Pin(ctx, impact.Of(&r.Summary, s.Group.Name, false))
-}
-
-// waitedOutSession reports whether a join phase waited for minutes until a session expired. If that member was silent, its
-// session timeout is at least that long.
-func (s *story) waitedOutSession() bool {
-	return slices.ContainsFunc(s.lives, func(l *life) bool {
-		began := s.before(l.until, logs.Preparing)
-		inJoinPhase := began >= 0 && began > s.before(l.until, logs.Completing)
-		return l.end == expired && inJoinPhase && s.at(l.until)-s.at(began) > answer.HangingPause
-	})
 }
 
 // endsEmpty reports whether all processes have exited by the end of the log.
@@ -144,7 +133,6 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}
-		fix.proven = p.ID == answer.LowerSession && !hangs && drafts[0].story.waitedOutSession()
 		if hangs { // the kill only ends the hang
 			fix.minor = !slices.Contains(p.Faults, answer.SlowBatch)
 		}
@@ -173,7 +161,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 			added := (fix.Outcomes[i].Downtime - current[i].Downtime).Seconds()
 			adds := added > impact.Downtime(s.Group.Partitions).Noise
 			// A timeout that was lengthened to fit the log may be short already.
-			undoesGuess := p.ID == answer.LowerSession && s.draft.fleets[0].duration(sessionTimeout) > answer.DefaultSession && !fix.proven
+			undoesGuess := p.ID == answer.LowerSession && s.draft.fleets[0].duration(sessionTimeout) > answer.DefaultSession
 			if fix.Guess != "" && fix.Outcomes[i].Effect == Helps && (adds || undoesGuess) {
 				fix.Outcomes[i].Effect = TradeOff
 			}
@@ -244,7 +232,7 @@ func (f *Fix) tier() int {
 	switch {
 	case f.Effect == NoEffect || f.Effect == Harmful:
 		return 3
-	case f.ID == string(answer.LowerSession) && f.Guess != "" && !f.proven: // the timeout may be short already
+	case f.ID == string(answer.LowerSession) && f.Guess != "": // the timeout may be short already
 		return 2
 	case f.minor:
 		return 1

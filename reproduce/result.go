@@ -119,8 +119,7 @@ type Fix struct {
 	Notes    []string  // costs, rollout steps and lint warnings
 	Guess    string    // the assumed setting, as key=value, on which the fix's value rests; ""
 
-	proven bool // the log bounds the assumed setting, so the fix gains whatever its value is
-	minor  bool // it does not address the most harmful fault
+	minor bool // it does not address the most harmful fault
 }
 
 // Outcome is the mean of several runs under one hypothesis.

@@ -8,6 +8,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/kafka"
 )
 
 // knownError describes an incident.ClientError.
@@ -49,6 +50,9 @@ var knownErrors = map[string]knownError{
 		"The consumer is not authorized to use this group (GROUP_AUTHORIZATION_FAILED).", answer.GrantRead),
 	logs.UpgradeRefused: rootError(rejected,
 		"The coordinator refused to convert the classic group to the consumer protocol (GROUP_ID_NOT_FOUND).", answer.AllowMigration),
+	kafka.RollbackRefused: rootError(rejected,
+		"The migration policy keeps classic consumers out of this consumer group (INCONSISTENT_GROUP_PROTOCOL).",
+		answer.AllowMigration).as(finding.CannotJoin),
 	logs.MissingSourceTopic: rootError("cannot assign its tasks",
 		"A source topic of the Streams application does not exist.", answer.CreateSources),
 	logs.AssignorFailed: rootError("cannot assign its partitions", "The assignor failed on the group leader.", answer.SameVersion),

@@ -1,4 +1,4 @@
-// Package kafka has the timeouts of Apache Kafka that the simulator and the log readers both need.
+// Package kafka has the facts about Apache Kafka that the simulator and the log readers both need.
 package kafka
 
 import "time"
@@ -13,3 +13,6 @@ const (
 //
 // Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
 const NewMemberTimeout = 5 * time.Minute
+
+// RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
+const RollbackRefused = "rollback-refused"

@@ -24,5 +24,6 @@ func brokerAsides() []template {
 		says(NoKind, "[GroupId {group}] Member {member} updated its subscribed topics to"),
 		says(NoKind, "[GroupId {group}] Creating a simple consumer group via manual offset commit"),
 		says(NoKind, "Cannot downgrade consumer group "),
+		says(NoKind, "[GroupId {group}] Converted the empty consumer group to a classic group"),
 	)
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/kafka"
 	"simulate/sim/trace"
 )
 
@@ -42,6 +43,7 @@ func brokerConsumers() []template {
 		says(Migrated, "[GroupId {group}] Converted the classic group to a consumer group", text("consumer")),
 		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
 		says(Migrated, "Cannot upgrade classic group {group} to consumer group", text(UpgradeRefused), thrown),
+		says(Migrated, "Cannot join the consumer group {group} with the classic protocol because the group migration is disabled", text(kafka.RollbackRefused)),
 		says(Migrated, "[GroupId {group}] Converted the empty classic group to a consumer group", text("consumer")),
 	)
 }
