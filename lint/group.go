@@ -135,7 +135,8 @@ func (v *view) surges() (all []growth) {
 			}
 			g := v.groupOf(f)
 			_, limit := v.maxSize(g)
-			if members := v.sizeOf(g, size); renamesPods(e) && f.Pod.Readiness > 0 && members <= limit {
+			overlaps := renamesPods(e) && f.Pod.Readiness > 0 && !replacesAllAtOnce(e, f)
+			if members := v.sizeOf(g, size); overlaps && members <= limit {
 				extra := e.MaxSurge.Of(size[f.Name], true) * f.Plan.Consumers()
 				all = append(all, growth{group: g, members: members + extra, path: eventKey(i, "max-surge")})
 			}

@@ -57,6 +57,10 @@ func (v *view) outlastsGrace() {
 		}
 		what, work := v.oneRecord(s)
 		batch, revoke := rare(work), s.callback("on-revoke", s.plan.OnRevoke)
+		// Spring's container stops waiting by itself, so no grace period helps with a longer batch.
+		if limit := s.plan.Config.Spring.ShutdownTimeout; !s.finishesBatch() || limit > 0 && batch > limit {
+			batch = 0
+		}
 		if batch+revoke <= f.Pod.Grace {
 			continue
 		}

@@ -95,6 +95,11 @@ func (v *view) backOffTooLong(s setup) {
 // JavaScript do not.
 func (s *setup) watchesPolls() bool { return s.plan.Config.MaxPollInterval > 0 }
 
+// finishesBatch reports whether the client waits for the application's batch before it rejoins or leaves.
+func (s *setup) finishesBatch() bool {
+	return s.watchesPolls() || s.profile().Handler || s.plan.Config.BlockRebalance
+}
+
 // advise words a fix of the catalogue for the client.
 func (s *setup) advise(id answer.FixID) string {
 	return answer.Clause(answer.ClientNamed(s.plan.Client), id)
@@ -216,12 +221,9 @@ func pollIntervalBelowRejoin(v *view) {
 		p, profile := s.plan, s.profile()
 		key := profile.RebalanceTimeoutKey()
 		_, work := v.oneRecord(s)
-		batch, revoke := rare(work), rare(p.OnRevoke)
-		if !s.watchesPolls() && !profile.Handler && !p.Config.BlockRebalance { // it rejoins while the application works
+		batch, revoke := rare(work), s.callback("on-revoke", p.OnRevoke)
+		if !s.finishesBatch() {
 			batch = 0
-		}
-		if slices.Contains(profile.Inert, "on-revoke") {
-			revoke = 0
 		}
 		need := p.Config.HeartbeatInterval + batch
 		if !assignors.Cooperative(p.Config.Assignors) {

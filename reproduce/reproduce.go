@@ -286,6 +286,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		if unexplainedWait && len(r.Causes) == 0 && sizeChange.Evidence == "" {
 			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
 		}
+		if len(r.Causes) == 0 && len(worst.Kinds) > 1 {
+			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.LongSession(g, &worst))
+		}
 		if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
 			continue
 		}

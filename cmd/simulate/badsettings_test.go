@@ -67,11 +67,11 @@ func TestAWaitOfMinutesPointsToTheSessionTimeout(t *testing.T) {
 	for session, blocks := range map[string]bool{"4m": true, "45s": false} {
 		fleet := fleetOf("java", 5, "0s", false) + "\nconfig.session.timeout.ms = \"" + session + "\""
 		saveLog(t, halfHour, fleet, eventAt("5m", "kill", `who = "app-2"`)+eventAt("5m10s", "stop", `who = "app-3"`))
-		if screen := screenOf(t, "analyze", "server.log"); strings.Contains(screen, "lower its session timeout") != blocks {
+		if screen := screenOf(t, "analyze", "server.log"); strings.Contains(screen, "or more, lower it") != blocks {
 			t.Errorf("%s: %s", session, screen)
 		}
 		if blocks {
-			wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), ") shorter session timeout")
+			wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "or more, lower it")
 		}
 	}
 }

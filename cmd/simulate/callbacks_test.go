@@ -79,6 +79,19 @@ func TestLintKnowsWhichPodsOutlastTheirGracePeriod(t *testing.T) {
 	}
 }
 
+// Only a client that finishes its batch before it leaves needs a grace period for that batch.
+func TestLintKnowsWhichBatchesOutlastTheGracePeriod(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, waits := range map[string]bool{"java": true, "librdkafka": true, "franz-go": false, "kafka-go": false} {
+		fleet := fleetOf(client, 4, "5s", false) + "\nprocessing = \"40s\"\npod.grace = \"10s\""
+		saveLog(t, halfHour, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+		lint, run := flatOutput("lint", "app.toml"), screenOf(t, "run", "app.toml", "--no-verify")
+		if strings.Contains(lint, "to shut down") != waits || strings.Contains(run, "grace period") != waits {
+			t.Errorf("%s:\n%s\n%s", client, lint, run)
+		}
+	}
+}
+
 func TestLintKnowsThatACallbackFailsTheProbe(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for length, fails := range map[string]bool{"70s": true, "15s": false} {

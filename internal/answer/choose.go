@@ -28,7 +28,8 @@ type Case struct {
 	SlowHeartbeat    bool  // members learn of a rebalance later than by default
 	FewHeartbeats    bool  // the session expired only because the last heartbeat was long ago
 	LongPoll         bool  // the poll interval tolerates a stall that the default would end
-	BriefMove        bool  // the coordinator moved at once, so only the move's timing did harm
+	BriefMove        bool  // the next coordinator took over at once
+	Restored         bool  // it loaded a member that had just left
 	Autoscaled       bool
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
@@ -64,7 +65,7 @@ func (c Case) Fixes() []FixID {
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
-		add(c.Graceful && c.BriefMove, RestartApart)
+		add(c.Graceful && c.BriefMove && c.Restored, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
 		add(c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.Graceful, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])

@@ -146,7 +146,7 @@ func reservations(r *reproduce.Reproduction, try int) string {
 			"processing. Instead, "+answer.Clause(clientOf(r), answer.ForDeletedTopic(r.Protocol != reproduce.Classic))+".")
 	} else if firstDetail(r) == faultdetail.FirstPoll {
 		all = append(all, "The timeouts follow the assignments, so a slow rebalance callback fits too: take a thread dump. "+
-			"Smaller batches do not help with that.")
+			"If it shows one, "+answer.Clause(clientOf(r), answer.ShortenCallback)+" instead.")
 	} else if firstDetail(r) == faultdetail.LateRejoin && r.Batch > 0 && try >= 0 {
 		all = append(all, "A slow revoke callback fits these logs as well as long batches. If a thread dump shows one, "+
 			answer.Clause(clientOf(r), answer.ShortenCallback)+".")
@@ -403,7 +403,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text = answer.Clause(clientOf(r), answer.RemoveStall)
 	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
-	} else if id == answer.ShortenBatches && (tested(r, answer.ShortenCallback) || firstDetail(r) == faultdetail.FirstPoll) {
+	} else if id == answer.ShortenBatches && tested(r, answer.ShortenCallback) {
 		text += ", and " + answer.Clause(clientOf(r), answer.ShortenCallback)
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"

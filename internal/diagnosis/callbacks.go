@@ -27,7 +27,7 @@ func MayBeRevoking(g *incident.Group, f *incident.Fault) bool {
 	return missedPhase && len(g.Clients) == 0
 }
 
-// TimesOutAfterAssignment reports whether the first poll timeout, and most others, came one poll interval after an assignment.
+// TimesOutAfterAssignment reports whether the first poll timeout, and most others, came one usual poll interval after an assignment.
 // Those members never finished the poll that runs the callbacks, or the batch that follows it.
 func TimesOutAfterAssignment(g *incident.Group) bool {
 	all := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool {
@@ -36,15 +36,14 @@ func TimesOutAfterAssignment(g *incident.Group) bool {
 	if len(all) == 0 || len(g.Clients) > 0 || g.Consumer {
 		return false
 	}
-	const roundInterval = 10 * time.Second
-	interval := all[0].At.Sub(all[0].Since).Truncate(roundInterval)
+	interval := all[0].At.Sub(all[0].Since).Truncate(time.Second)
 	follows := func(f incident.Fault) bool {
 		late := f.At.Sub(f.Since) - interval
 		return late >= 0 && late < time.Second
 	}
 	same := slices.DeleteFunc(slices.Clone(all), func(f incident.Fault) bool { return !follows(f) })
 	recurs := slices.ContainsFunc(same, func(f incident.Fault) bool { return f.Since.Sub(all[0].Since) >= interval })
-	return interval > 0 && follows(all[0]) && recurs && 2*len(same) > len(all)
+	return slices.Contains(answer.RoundTimeouts, interval) && recurs && 2*len(same) > len(all)
 }
 
 func timedOut(f *incident.Fault) bool {

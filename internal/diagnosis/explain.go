@@ -124,9 +124,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {
 		tolerate = d.client.fixes(answer.ExpireSooner)
 		tolerate[0].If = "any of these"
-	} else if d.blockedForMinutes(f) && f.Kinds[0] != incident.FaultSlow {
-		e.Cause += " If the member was silent that long, lower its session timeout."
-		tolerate = nil
+	} else if hint := LongSession(d.Group, f); hint != "" {
+		e.Cause, tolerate = e.Cause+" "+hint, nil
 	}
 	e.Fixes = append(e.Fixes, tolerate...)
 	return e
@@ -139,10 +138,15 @@ func (d *diagnoser) outlastedJoinPhase(f *incident.Fault) bool {
 	})
 }
 
-// blockedForMinutes reports whether a join phase waited for an expiry for far longer than a default session lasts.
-func (d *diagnoser) blockedForMinutes(f *incident.Fault) bool {
-	r := d.rebalanceAt(f.At)
-	return f.Symptom == incident.SymptomExpired && f.Detail == incident.NoDetail && r != nil && f.At.Sub(r.At) > answer.HangingPause
+// LongSession points to the session timeout if a join phase waited for an expiry for far longer than a default session lasts.
+// It returns "" otherwise. The member may also have hung before it fell silent.
+func LongSession(g *incident.Group, f *incident.Fault) string {
+	r := (&diagnoser{Group: g}).rebalanceAt(f.At)
+	silent := f.Symptom == incident.SymptomExpired && f.Detail == incident.NoDetail && f.Kinds[0] != incident.FaultSlow
+	if !silent || r == nil || f.At.Sub(r.At) <= answer.HangingPause {
+		return ""
+	}
+	return "If its session timeout is " + rounded.Duration(f.At.Sub(r.At)) + " or more, lower it."
 }
 
 // mayHaveHung reports whether slow processing can explain an expiry only together with a kill. The poll timeout of a dynamic

@@ -28,7 +28,7 @@ func TopicChange(g *incident.Group) string {
 		if strings.Contains(r.ClientReason, "metadata") {
 			return "Topic metadata changed too. " + addedPartitions
 		} else if rejoined && c.Possible && tooLateForSecondRound {
-			return "A member also rejoined by itself, as after a topic change. " + addedPartitions
+			return "A member also rejoined by itself, as after a slow revoke callback or a topic change. " + addedPartitions
 		}
 	}
 	return ""

@@ -102,7 +102,8 @@ func (x Subject) Case() answer.Case {
 		c.Blocking = false
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
-		c.BriefMove = fault.Longest() < quick && x.Scenario != nil && slices.ContainsFunc(x.Scenario.Events, movesMembers)
+		c.BriefMove = fault.Longest() < quick
+		c.Restored = slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.Of.Restored })
 		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
 	}
 	if f := x.Fleet(); f != nil {
@@ -128,11 +129,6 @@ func (x Subject) Case() answer.Case {
 		c.Renamed = c.Renamed && fault.Kind != answer.Scaling // no pod replaces one that is scaled away
 	}
 	return c
-}
-
-// movesMembers reports whether an event starts or stops consumers as planned.
-func movesMembers(e scenario.Event) bool {
-	return e.Do == scenario.Rollout || e.Do == scenario.RollingRestart || e.Do == scenario.Scale || e.Do == scenario.Restart || e.Do == scenario.Stop
 }
 
 // usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.
