@@ -398,7 +398,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 			}
 		}
 	}
-	a.Guesses = safety.Guesses(now, s.group())
+	a.Guesses, a.SlowFleet = safety.Guesses(now, s.group()), remedy.OnlyOverloaded(then, s.group())
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)

@@ -47,6 +47,7 @@ type group struct {
 	removals   map[moment]*Occurrence
 	errors     map[moment]*Occurrence
 	stranded   map[wire.MemberID]bool // see Removal
+	killed     map[wire.MemberID]bool // see Removal
 	slowSync   map[string]*Occurrence // faults that wait for a process's next assignment; "" stands for any leader
 
 	startup   *Occurrence
@@ -79,7 +80,8 @@ func (f *Fold) group(name string) *group {
 	if f.groups[name] == nil {
 		f.groups[name] = &group{
 			removals: map[moment]*Occurrence{}, errors: map[moment]*Occurrence{}, initial: map[string]bool{},
-			slowSync: map[string]*Occurrence{}, stranded: map[wire.MemberID]bool{}, startup: &Occurrence{Kind: answer.Startup},
+			slowSync: map[string]*Occurrence{}, stranded: map[wire.MemberID]bool{}, killed: map[wire.MemberID]bool{},
+			startup: &Occurrence{Kind: answer.Startup},
 		}
 	}
 	return f.groups[name]
@@ -137,6 +139,9 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		}
 	case restarts && e.Cause > 0 && !f.scenario.Events[e.Cause-1].Graceful:
 		o.Kind = answer.Crash
+	case verb == scenario.Drop && e.Cause > 0:
+		drop := &f.scenario.Events[e.Cause-1]
+		o.OneBroker = (drop.Broker != 0 || drop.CoordinatorOf != "") && f.scenario.Brokers > 1
 	case kind == answer.OffsetsWrites && e.Cause > 0:
 		o.Rejects = verb == scenario.FailAppend || f.scenario.Events[e.Cause-1].Append.Quantile(0.5) >= f.scenario.Broker.CommitTimeout
 	case kind == answer.SlowAssignor && e.Cause > 0 && f.scenario.Events[e.Cause-1].For.IsConstant():

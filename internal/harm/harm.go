@@ -31,6 +31,7 @@ type Occurrence struct {
 	Detail    string       // the text of the trace event: a callback's name, a reason to sleep, an error
 	Returned  bool         // the process exited and started again
 	Rejects   bool         // of slow or failed writes: no offset commit succeeds
+	OneBroker bool         // of a network drop: the process could still reach the other brokers
 	Restored  bool         // a new coordinator loaded the member although it had left
 	Busy      answer.Fault // the work that kept the process from closing within its grace period
 	CutShort  clock.Time   // when the process exited, if that ended a stall or a pause early; otherwise 0
@@ -61,6 +62,7 @@ type Removal struct {
 	metrics.Eviction
 	Of       *Occurrence
 	Stranded bool // its process was shut down, and the fault kept it from leaving
+	Killed   bool // its grace period expired
 }
 
 // BySession reports whether the session timeout alone removed the member.
@@ -215,7 +217,7 @@ func (l *ledger) chargeEvents() {
 		if f := l.charge(o, weight); e.Healthy && e.Cause == trace.NewMemberExpired && o.Who != "" && o.Who != e.Who {
 			f.Bystanders++
 		} else {
-			f.Removals = append(f.Removals, Removal{e, o, l.stranded[e.Member]})
+			f.Removals = append(f.Removals, Removal{e, o, l.stranded[e.Member], l.killed[e.Member]})
 		}
 	}
 	failed := map[*Occurrence]bool{}

@@ -153,6 +153,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 		} else {
 			m.outlives(p.group, id, exit, e.At, partitions)
 			p.group.stranded[id] = obstacle != nil && !obstacle.Kind.Planned()
+			p.group.killed[id] = e.Reason == trace.Killed && strings.HasSuffix(p.exit.By, gracePeriod)
 			partitions = 0
 		}
 	}

@@ -34,6 +34,16 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 	return busy / float64(max(1, min(members, partitions)))
 }
 
+// OnlyOverloaded returns the name of a fleet that cannot keep up with its share, if another fleet of the group can, or "".
+func OnlyOverloaded(s *scenario.Scenario, group string) string {
+	fleets := Fleets(s, group)
+	slow := slices.DeleteFunc(slices.Clone(fleets), func(f *scenario.Fleet) bool { return Load(s, f) < 1 })
+	if len(slow) != 1 || len(fleets) == 1 {
+		return ""
+	}
+	return slow[0].Name
+}
+
 // SteadyLoad returns Load for a fixed number of consumers. It is 0 if the group has other fleets, or if an event changes the
 // topics or the settings.
 func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {

@@ -72,6 +72,9 @@ func (t *totals) objection(other *totals) string {
 	for i := range t.run.Groups {
 		g, was := &t.run.Groups[i], other.run.Group(t.run.Groups[i].Name)
 		if was == nil {
+			if impact.Of(t.run, g.Name, t.startup).HealthyEvictions > 0 && t.HealthyEvictions > other.HealthyEvictions {
+				return "evicts healthy consumers in group " + textfmt.Short(g.Name)
+			}
 			continue
 		}
 		before, after := []impact.Impact{impact.Of(other.run, g.Name, t.startup)}, []impact.Impact{impact.Of(t.run, g.Name, t.startup)}
@@ -93,7 +96,7 @@ func (t *totals) objection(other *totals) string {
 		default:
 			text = "has over twice the peak lag"
 		}
-		if len(t.run.Groups) > 1 {
+		if len(t.run.Groups) > 1 || len(other.run.Groups) > 1 {
 			text += " in group " + textfmt.Short(g.Name)
 		}
 		return text

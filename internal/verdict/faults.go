@@ -90,7 +90,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := len(f.Fixes)
-		if len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch { // that is regular work, and only the shared group makes it a fault
+		if len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange { // that is regular work, and only the shared group makes it a fault
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
@@ -105,6 +105,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 
 // otherApplication says that a fault's member shares no topic with another fleet that it rebalanced or kept waiting, or returns "".
 func (g *group) otherApplication(fault *harm.Fault) string {
+	if fault.Kind == answer.TopicChange && len(fault.Triggered) > 1 {
+		return g.patternBesideNames()
+	}
 	own := g.subject(fault).Fleet()
 	if own == nil || fault.Worst().Who == "" || len(fault.Triggered)+len(fault.Waits) == 0 {
 		return ""
@@ -116,6 +119,21 @@ func (g *group) otherApplication(fault *harm.Fault) string {
 		}
 	}
 	return ""
+}
+
+// patternBesideNames says that one fleet's pattern rebalances another, which subscribes by name, or returns "".
+func (g *group) patternBesideNames() string {
+	byName := func(f *scenario.Fleet) bool { return len(f.Plan.Topics) > 0 }
+	named, pattern := slices.IndexFunc(g.fleets, byName), slices.IndexFunc(g.fleets, func(f *scenario.Fleet) bool { return !byName(f) })
+	if named < 0 || pattern < 0 {
+		return ""
+	}
+	changesOwnTopic := func(e scenario.Event) bool { return slices.Contains(g.fleets[named].Plan.Topics, e.Topic) }
+	if slices.ContainsFunc(g.report.Input.Events, changesOwnTopic) {
+		return ""
+	}
+	return "Only the pattern of " + textfmt.Short(g.fleets[pattern].Name) + " matches those topics, but " +
+		textfmt.Short(g.fleets[named].Name) + " rebalances too."
 }
 
 // fixesFor returns the catalogue's fixes for a fault, unless the run shows a more specific one.
@@ -230,6 +248,8 @@ func happened(o *harm.Occurrence) string {
 		return who + " failed its liveness probe during a " + o.Detail + " and was restarted at " + at(o.At) + "."
 	case o.Kind == answer.LivenessProbe:
 		return who + " failed its liveness probe and was restarted at " + at(o.At) + "."
+	case o.OneBroker:
+		return who + " could not reach one broker" + span + ". The downtime is an upper bound: it includes the partitions on other brokers."
 	case o.Kind == answer.Scaling && o.By != "":
 		return "An autoscaler added and removed consumers."
 	case o.Kind == answer.Scaling && o.Returned:

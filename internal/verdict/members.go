@@ -156,7 +156,7 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
 		if f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"; allStranded {
-			f.Brief = lost + " could not leave " + g.leaveDeadline()
+			f.Brief = lost + " could not leave " + leaveDeadline(r)
 		}
 		f.Summary = lost + " of " + g.name + " timed out"
 		if len(list) > 1 && r.Who != "" && !slices.ContainsFunc(list, func(o harm.Removal) bool { return o.Who != r.Who }) {
@@ -167,8 +167,8 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 }
 
 // leaveDeadline completes "could not leave".
-func (g *group) leaveDeadline() string {
-	if g.all(func(f *scenario.Fleet) bool { return f.Pod != nil }) {
+func leaveDeadline(r *harm.Removal) string {
+	if r.Killed {
 		return "within the grace period"
 	}
 	return "the group"
@@ -229,7 +229,7 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 		activity = who + " last contacted the coordinator at " + at(r.Heard) + "."
 	}
 	if r.Stranded {
-		activity += " " + who + " was shut down meanwhile and could not leave " + g.leaveDeadline() + "."
+		activity += " " + who + " was shut down meanwhile and could not leave " + leaveDeadline(r) + "."
 	}
 	cause := []string{activity, g.staleMember(fault), g.expiry(r, who), g.slowRevocation(fault)}
 	if r.Cause == trace.NotRejoinedInTime && r.Of.Kind == answer.SlowBatch && g.subject(fault).Case().TwoPolls {

@@ -59,7 +59,10 @@ func newTuneView(t *tuning.Tune, headline answer.Finding) *tuneView {
 		}
 		v.Command = append(v.Command, word)
 	}
-	if t.Load >= 1 {
+	if t.Load >= 1 && t.Production != nil && t.Production.SlowFleet != "" {
+		v.Overload = fmt.Sprintf("Each consumer of %s needs %.0f%% of its processing capacity, so its lag grows without bound. "+
+			"No timeout fixes that. Speed that fleet up, or remove it.", textfmt.Short(t.Production.SlowFleet), 100*t.Load)
+	} else if t.Load >= 1 {
 		v.Overload = fmt.Sprintf("The group needs %.0f%% of its processing capacity, so lag grows without bound. "+
 			"No timeout fixes that. Add consumers or process records faster.", 100*t.Load)
 	}
