@@ -69,7 +69,7 @@ var arrows = map[string][]string{
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
 	"incident/logs/internal/envelope":  {"incident/logs/internal/ascii", "incident/logs/internal/timestamp"},
 	"incident/logs/internal/export":    {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp"},
-	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "sim/trace", "sim/wire"},
+	"incident/logs/internal/messages":  {"incident/logs/internal/ascii", "incident/logs/internal/envelope", "incident/logs/internal/timestamp", "internal/kafka", "sim/trace", "sim/wire"},
 
 	"internal/gclog":    {},
 	"internal/measure":  {"clientconfig", "incident", "incident/logs", "internal/gclog", "internal/snapshot", "sim/consumers", "sim/scenario", "sim/wire"},
@@ -80,7 +80,7 @@ var arrows = map[string][]string{
 
 	"internal/diagnosis/finding": {"incident", "incident/logs", "internal/answer"},
 	"internal/clientlib":         {"incident/logs"},
-	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/faultdetail", "internal/rounded", "sim/metrics", "sim/trace"},
+	"internal/diagnosis":         {"incident", "incident/logs", "internal/answer", "internal/clientlib", "internal/diagnosis/finding", "internal/faultdetail", "internal/kafka", "internal/rounded", "sim/metrics", "sim/trace"},
 	"internal/faultdetail":       {},
 	"internal/bounded":           {},
 	"internal/kafka":             {},

@@ -152,9 +152,10 @@ func (v *view) outlastsProbe(fleet int, what string, d random.Distribution, chec
 	}
 	set := fmt.Sprintf("%s=%d", liveness.ThresholdKey(f), check.Threshold(rare(d)))
 	instead := answer.Clause(answer.Client{}, answer.TolerantProbe)
-	if what == aStall { // a probe exists to end a hang
+	switch what {
+	case aStall: // a probe exists to end a hang
 		instead = answer.Clause(answer.Client{}, answer.RemoveStall) + "; relax the probe only if the stall is slow work"
-	} else if what == aCallback {
+	case aCallback:
 		instead = answer.Clause(answer.Client{}, answer.ShortenCallback) + ", or relax the probe"
 	}
 	v.report(fleetKey(fleet, "pod.liveness"), cure{instead, set},

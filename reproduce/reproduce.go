@@ -29,7 +29,6 @@ import (
 	"simulate/internal/faultdetail"
 	meter "simulate/internal/progress"
 	"simulate/sim/consumers"
-	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
@@ -272,61 +271,7 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		Routine: s.story.routine && o.Assume == "", Batch: t.draft.choices.batch,
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
-	slowRevoke := t.draft.has(func(a act) bool { return a.do == scenario.SlowRevoke })
-	for _, same := range s.story.ranked {
-		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
-		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
-			worst.Kinds = []incident.FaultKind{} // too short to call it a fault
-		}
-		if worst.Detail == incident.DetailWrites && slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}) {
-			worst.Kinds = []incident.FaultKind{} // the member waited for the brokers
-		}
-		unexplainedWait := (worst.Symptom == incident.SymptomLateJoin || diagnosis.MissedTogether(g, &worst)) &&
-			len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
-		if unexplainedWait && len(r.Causes) == 0 && sizeChange.Evidence == "" {
-			worst.Evidence += " First rule out slow offset commits (commit-latency-max): no client change helps with those."
-		}
-		if len(r.Causes) == 0 && len(worst.Kinds) > 1 {
-			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.LongSession(g, &worst))
-		}
-		if len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
-			continue
-		}
-		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
-		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
-		case worst.Detail != incident.NoDetail:
-		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
-			worst.Detail = faultdetail.LateRejoin
-		case onlySlow && t.longBackOff():
-			worst.Detail = faultdetail.BackOff
-		case onlySlow && diagnosis.TimesOutAfterAssignment(g):
-			worst.Detail = faultdetail.FirstPoll
-		}
-		r.Causes = append(r.Causes, Cause{
-			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
-			callback: worst.Callback, mayBeCallback: slowRevoke && len(worst.Kinds) == 1,
-		})
-	}
-	onlyWaits := !slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
-	if sizeChange.Evidence != "" && len(r.Causes) > 0 {
-		r.Causes = slices.Insert(r.Causes, 0, sizeChange)
-	} else if lead := &x.incident.Findings[0]; onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
-		// The waits only prolong those rebalances.
-		r.Causes = slices.Insert(r.Causes, 0, causeOf(lead))
-	} else if len(r.Causes) == 1 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment}) && o.Assume == "" {
-		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
-			r.Causes[0].Evidence, r.Causes[0].Detail = text, faultdetail.Loop
-		} else if text != "" {
-			r.Causes[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}
-		}
-	}
-	onlyUsualWaits := r.Routine && !slices.ContainsFunc(r.Causes, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits
-	if len(s.story.faults) == 0 || onlyUsualWaits {
-		r.Causes = causeWithoutFault(g)
-	}
-	if change := diagnosis.TopicChange(g); change != "" && r.Routine && len(r.Causes) > 0 && !strings.Contains(r.Causes[0].Evidence, change) {
-		r.Causes = append(r.Causes, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})
-	}
+	r.Causes = s.causes(x, o, sizeChange)
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
 		for _, v := range slices.Concat([]setting{f.client}, f.settings) {
@@ -341,44 +286,6 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		r.Settings = append(r.Settings, Inferred{Key: "partitions", Value: count, Origin: string(assumed), Why: "downtime grows with it"})
 	}
 	return r
-}
-
-// causeWithoutFault returns what analyze says about a log in which no member has a fault, or nil.
-func causeWithoutFault(g *incident.Group) []Cause {
-	f := diagnosis.Diagnose(g, incident.Options{})[0]
-	c := causeOf(&f)
-	if diagnosis.EndsInJoinPhase(g) {
-		c.Evidence = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + c.Evidence)
-	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
-		c.Faults, c.Detail = []incident.FaultKind{incident.FaultSlow, incident.FaultNetwork}, faultdetail.Assigning
-	}
-	if c.Evidence == "" {
-		return nil
-	}
-	return []Cause{c}
-}
-
-// causeOf returns the cause of a finding that no fault of a member stands behind.
-func causeOf(f *finding.Finding) Cause {
-	return Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: f.Cause, Detail: triggerOf(f)}
-}
-
-// triggerOf returns what starts the frequent rebalances of a finding, if that is no fault of a member.
-func triggerOf(f *finding.Finding) incident.FaultDetail {
-	if f.Verdict != finding.Frequent || f.Rank > 0 || f.Name == incident.NewMembers.String() && len(f.Candidates) > 0 {
-		return incident.NoDetail
-	}
-	return map[string]incident.FaultDetail{
-		incident.Enforced.String(): faultdetail.Requested, incident.MetadataChanges.String(): faultdetail.Metadata,
-		incident.LeaderLoop.String(): faultdetail.Metadata, incident.NewMembers.String(): faultdetail.Joins,
-	}[f.Name]
-}
-
-// usualWait reports whether the longest of some waits may be the time that the client always takes to rejoin. A healthy
-// kafka-go consumer takes up to 9 s.
-func usualWait(longest *incident.Fault, count int) bool {
-	wait := since(longest.At, longest.Until)
-	return count > 1 && len(longest.Kinds) > 1 && wait > 0 && wait < 10*time.Second
 }
 
 func (s *search) ended() SearchEnd {
