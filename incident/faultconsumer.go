@@ -357,10 +357,29 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 	}
 }
 
+// evictsSuccessors reports whether the rebalance timeout keeps evicting members that joined after an earlier such eviction.
+// They are then the same consumers with new member IDs, and no scale-up.
+func (k *consumerClassifier) evictsSuccessors() bool {
+	first, successors := logs.NoTime, 0
+	joinedLater := map[wire.MemberID]bool{}
+	for i := range k.changes {
+		switch e := &k.changes[i]; {
+		case e.kind == logs.ConsumerJoined && first != logs.NoTime && e.previous < 0:
+			joinedLater[e.member] = true
+		case e.kind != logs.ConsumerFenced || e.took == 0:
+		case first == logs.NoTime:
+			first = e.at
+		case joinedLater[e.member]:
+			successors++
+		}
+	}
+	return successors >= leastLoop
+}
+
 // rebalanceTimeout explains an eviction by the timer that starts when a heartbeat tells a member to revoke.
 func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 	f.Symptom = SymptomNotRejoined
-	if !k.comeback(f, i) && f.Library == logs.FranzGo {
+	if !k.comeback(f, i) && (f.Library == logs.FranzGo || f.Library == logs.NoLibrary && k.evictsSuccessors()) {
 		k.replacement(f, i, f.At)
 	}
 	_, said := k.testimony(f)

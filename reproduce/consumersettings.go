@@ -67,9 +67,10 @@ func (d *draft) consumerLibrary() (logged, needed setting) {
 		if library := incident.LibraryOf(l.id); library != logs.NoLibrary {
 			logged = setting{"client", library.String(), derived, "member IDs have this library's encoding"}
 		}
+		evicted := l.consumer && (l.end == expired || l.end == notRejoined)
 		if l.consumer && l.end == expired && d.fate(l) == incident.FaultSlow {
 			needed = setting{"client", "librdkafka", assumed, "only this library expires when it stops polling"}
-		} else if l.consumer && l.end == expired && transient(d.fate(l)) && l.next() != nil && l.next().id != l.id && needed.key == "" {
+		} else if evicted && transient(d.fate(l)) && l.next() != nil && l.next().id != l.id && needed.key == "" {
 			needed = setting{"client", "franz-go", assumed, "only this library takes a new member ID if its process survives"}
 		}
 	}

@@ -43,6 +43,17 @@ func TestEveryCommandNamesASlowCallback(t *testing.T) {
 	}
 }
 
+// franz-go takes a new member ID after each eviction. Those IDs are the same few consumers.
+func TestEvictedConsumersWithNewIDsAreNoGrowingFleet(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for size := 3; size < testenv.Scale(4, 7); size++ {
+		fleet := fleetOf("franz-go", size, "0s", false) + consumerKeys + "\non-revoke = \"90s\""
+		saveLog(t, strings.Replace(halfHour, "30m", "12m", 1), fleet, "")
+		_, scenario := reproduced(t)
+		wantAll(t, strings.Join(strings.Fields(scenario), " "), fmt.Sprintf("count = %d ", size), `client = "franz-go"`)
+	}
+}
+
 // A stall that recurs on its own schedule has nothing to do with the assignments.
 func TestRecurringStallsAreNoCallback(t *testing.T) {
 	t.Chdir(t.TempDir())
