@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/sim/metrics"
@@ -91,7 +92,7 @@ func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding
 
 // swings describes a group that repeatedly grows by several members and shrinks again without an eviction. It returns ""
 // for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only if they are
-// many, and double the group's first size.
+// many, and either double the group's first size or remove its newest members.
 func swings(g *incident.Group) string {
 	const held, leastStep, leastCycles, leastBriefCycles = time.Minute, 2, 2, 4
 	var all, sizes []int
@@ -109,13 +110,35 @@ func swings(g *incident.Group) string {
 		return ""
 	}
 	cycles := cyclesOf(sizes, leastStep)
-	if cycles < leastCycles {
+	if cycles < leastCycles && cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep && newestLeave(g) {
+		sizes, cycles = all[slices.Index(all, slices.Max(all)):], cyclesOf(all, 1) // without the startup
+	} else if cycles < leastCycles {
 		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
 			return ""
 		}
 	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
 		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+}
+
+// newestLeave reports whether the members that leave are almost always the newest, while older ones stay. An autoscaler removes
+// those, and a deployment the oldest. One client ID that does so may be in a restart loop.
+func newestLeave(g *incident.Group) bool {
+	const together = 10 * time.Second
+	left, newest, clients := 0, 0, map[string]bool{}
+	for _, m := range g.Fleet {
+		if m.Left == logs.NoTime || m.Joined == logs.NoTime {
+			continue
+		}
+		stays := func(o incident.Member) bool {
+			return o.Joined < m.Left && (o.Left == logs.NoTime || o.Left > m.Left.Add(together))
+		}
+		newerStays := func(o incident.Member) bool { return stays(o) && o.Joined > m.Joined.Add(together) }
+		if left++; slices.ContainsFunc(g.Fleet, stays) && !slices.ContainsFunc(g.Fleet, newerStays) {
+			newest, clients[incident.ClientOf(m.ID)] = newest+1, true
+		}
+	}
+	return 10*newest >= 9*left && len(clients) > 1
 }
 
 // loopsOnPollTimeouts reports whether rebalances get stuck, and most leaves have the timing of a poll timeout. An autoscaler can
