@@ -60,7 +60,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		if len(all) == 0 && len(worst.Kinds) > 1 {
 			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.LongSession(g, &worst))
 		}
-		if len(all) > 0 && len(all[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
+		harmless := o.Assume == "" && len(all) > 0 && len(all[0].Faults) == 1 && briefBesideRemoval(s.story.ranked, same)
+		if harmless || len(all) > 0 && len(all[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
 			continue
 		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
@@ -112,9 +113,12 @@ func triggerOf(f *finding.Finding) incident.FaultDetail {
 	}[f.Name]
 }
 
+// noticeableWait is the shortest join phase that no healthy client causes.
+const noticeableWait = 10 * time.Second
+
 // usualWait reports whether the longest of some waits may be the time that the client always takes to rejoin. A healthy
 // kafka-go consumer takes up to 9 s.
 func usualWait(longest *incident.Fault, count int) bool {
 	wait := since(longest.At, longest.Until)
-	return count > 1 && len(longest.Kinds) > 1 && wait > 0 && wait < 10*time.Second
+	return count > 1 && len(longest.Kinds) > 1 && wait > 0 && wait < noticeableWait
 }

@@ -120,7 +120,8 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 	minorLeaves := plainLeaves && worseFault
 	var kinds, possible []incident.FaultKind
 	for _, same := range ranked {
-		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && (!minorLeaves || same[0].Symptom != incident.SymptomLeft) {
+		minor := minorLeaves && same[0].Symptom == incident.SymptomLeft || briefBesideRemoval(ranked, same)
+		if kinds == nil || len(kinds) == 1 && len(same[0].Kinds) > 1 && !minor {
 			kinds = same[0].Kinds
 		}
 		possible = union(possible, same[0].Kinds...)
@@ -140,6 +141,14 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 		all = append(all, hypothesis{kind: k, rivals: kinds, minorLeaves: minorLeaves, worseFault: worseFault})
 	}
 	return all, nil
+}
+
+// briefBesideRemoval reports whether some faults are only short waits, in a log whose worst fault removed a member.
+func briefBesideRemoval(ranked [][]incident.Fault, same []incident.Fault) bool {
+	matters := func(f incident.Fault) bool {
+		return f.Symptom != incident.SymptomLateJoin || f.Until == logs.NoTime || since(f.At, f.Until) >= noticeableWait
+	}
+	return ranked[0][0].Symptom <= incident.SymptomRemoved && !slices.ContainsFunc(same, matters)
 }
 
 func union[T comparable](set []T, more ...T) []T {

@@ -45,6 +45,14 @@ fleet = [{ name = "app", topics = ["t", "u"], count = 6, start.every = "100ms", 
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "not catching up. Use an assignor that balances")
 }
 
+// The value of tune only ends the evictions. Like run, it must say that rebalances still wait.
+func TestTuneSaysThatRebalancesWaitForItsBatches(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, backlogged, workingOff("java", 3, false, 700), "")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "max.poll.records=", "A rebalance still waits for each full batch")
+}
+
 // Lint reports the surge of a rollout exactly if the run refuses a pod.
 func TestLintCountsTheExtraPodsOfARollout(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -62,3 +62,33 @@ func TestARolledBackAssignorChangeIsACandidate(t *testing.T) {
 	saveLog(t, halfHour, fleetOf("librdkafka", 6, "0s", false), restart("5m", "cooperative-sticky")+restart("9m", "range"))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "INCONSISTENT_GROUP_PROTOCOL")
 }
+
+// Members that take turns to restart change the group's size as often as an autoscaler does, but they are not the newest.
+func TestSmallStepsOfAnAutoscalerAreNoRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](2, 8) {
+		r := rand.New(rand.NewPCG(seed, 67))
+		var steps, restarts string
+		for i := range 10 {
+			up, down := 120+160*i, 120+160*i+40+r.IntN(15)
+			steps += eventAt(fmt.Sprintf("%ds", up), "scale", `who = "app"`, fmt.Sprint("to = ", 6+i%3/2)) +
+				eventAt(fmt.Sprintf("%ds", down), "scale", `who = "app"`, "to = 5")
+			restarts += eventAt(fmt.Sprintf("%ds", up), "restart", fmt.Sprintf(`who = ["app-%d", "app-%d"]`, 1+i%3, 4+i%2), "graceful = true", `down = "45s"`)
+		}
+		fleet := fleetOf([]string{"librdkafka", "java"}[seed%2], 5, "0s", false)
+		saveLog(t, halfHour, fleet, steps)
+		wantAll(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
+		saveLog(t, halfHour, fleet, restarts)
+		wantNone(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
+	}
+}
+
+func TestAShortWaitIsNoRivalOfACrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	wait := eventAt("119s", "stall", `who = "app-1"`, `for = "9s"`) + eventAt("2m", "scale", `who = "app"`, "to = 6")
+	crashes := eventAt("8m", "kill", `who = "app-3"`, `every = "4m"`, "times = 5")
+	saveLog(t, halfHour, fleetOf("java", 5, "20s", false)+"\npod = {}", wait+crashes)
+	screen := flatOutput("reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "crash loop", "shorter session timeout")
+	wantNone(t, screen, "If slow", "network loss")
+}

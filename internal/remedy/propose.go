@@ -290,7 +290,7 @@ func (z *sizer) dynamic() Proposal {
 }
 
 func (z *sizer) closeOnExit() Proposal {
-	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill or a hang, so check the exit code first.", size: 1}
+	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill, a hang or a lost node, so check the exit code first.", size: 1}
 	p.changes = z.exitGracefully(false)
 	// A process that is killed for good cannot close, and a static one stays a member.
 	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static {
