@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"simulate/incident/logs"
-	"simulate/internal/kafka"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -136,8 +135,8 @@ func (g *group) judge(out *Group) {
 	if g.view != nil {
 		out.Errors, out.Refusals = g.view.errors, g.view.refusals
 	}
-	if lines := g.epochs.refusedClassic; lines != nil {
-		out.Errors = append(slices.Clip(out.Errors), ClientError{Name: kafka.RollbackRefused, Count: len(lines), Lines: lines[:min(len(lines), maxLines)]})
+	if refused := g.epochs.refusedClassic; refused != nil {
+		out.Errors = append(slices.Clip(out.Errors), *refused)
 	}
 	g.explained(out)
 	out.Causes = g.likelyCauses(out)

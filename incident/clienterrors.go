@@ -153,9 +153,13 @@ func (g *group) addError(name string, line logs.Place) {
 	i := slices.IndexFunc(v.errors, func(e ClientError) bool { return e.Name == name })
 	if i < 0 {
 		i = len(v.errors)
-		v.errors = append(v.errors, ClientError{Name: name})
+		v.errors = append(v.errors, ClientError{})
 	}
-	e := &v.errors[i]
+	v.errors[i].add(name, line)
+}
+
+func (e *ClientError) add(name string, line logs.Place) {
+	e.Name = name
 	if e.Count++; len(e.Lines) < maxLines {
 		e.Lines = append(e.Lines, line)
 	}

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"simulate/incident/logs"
@@ -13,6 +14,7 @@ import (
 // epochs is the way of a group of the consumer protocol from epoch to epoch.
 type epochs struct {
 	consumer bool
+	changed  bool  // a member joined or left since the last bump
 	epoch    int32 // logs.Unknown before the first
 	now      *Epoch
 	kept     kept[Epoch]
@@ -23,11 +25,10 @@ type epochs struct {
 	found Reconciliation
 	owner wire.MemberID // of the instance ID that was refused last
 
-	refusedClassic []logs.Place // joins of classic members that the migration policy refused
+	refusedClassic *ClientError // joins of classic members that the migration policy refused
 
-	loop    EpochLoop
-	changed bool   // a member joined or left since the last bump
-	hash    string // of the topics at the last bump
+	loop EpochLoop
+	hash string // of the topics at the last bump
 }
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
@@ -37,7 +38,8 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		return
 	}
 	if e.Kind == logs.Migrated && e.Text == kafka.RollbackRefused {
-		g.epochs.refusedClassic = append(g.epochs.refusedClassic, e.Place)
+		g.epochs.refusedClassic = cmp.Or(g.epochs.refusedClassic, new(ClientError))
+		g.epochs.refusedClassic.add(e.Text, e.Place)
 		return
 	}
 	if e.Kind == logs.Migrated {

@@ -140,7 +140,7 @@ func TestDisguisedFaults(t *testing.T) {
 			`rebalanced \d\d times.*seems filtered.*broker fault.*Collect Every line`, "no replacement|Next: simulate reproduce",
 		},
 		{"a hang in such a log", java, "", hang, ends, "analyze", `then a kill`, "Fix 1"},
-		{"a migration and a broker restart", java, "", migration, "", "analyze", `^NO PROBLEM.*a migration`, "Fix"},
+		{"a migration and a broker restart", java, "", migration, "", "analyze", `^INCONCLUSIVE.*a migration.*Routine Coordinator move`, "Fix"},
 		{"that migration in reproduce", java, "", migration, "", "reproduce", `routine, no fault`, "restarting brokers"},
 		{
 			"late requests of a replaced process", fleetOf("streams", 4, "2s", true), session, cutOff, "", "analyze",
