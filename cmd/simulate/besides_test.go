@@ -92,3 +92,14 @@ func TestAShortWaitIsNoRivalOfACrashLoop(t *testing.T) {
 	wantAll(t, screen, "crash loop", "shorter session timeout")
 	wantNone(t, screen, "If slow", "network loss")
 }
+
+// A longer session does not save kafkajs members in a coordinator crash, so no command may promise that.
+func TestNoLongerSessionIsPromisedForACoordinatorCrash(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	crash := eventAt("10m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
+	saveLog(t, halfHour+threeBrokers, fleetOf("kafkajs", 6, "0s", false)+"\nconfig.session.timeout.ms = 10000", crash)
+	wantNone(t, screenOf(t, "run", "app.toml"), "Try A")
+	wantNone(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Try A")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "fewer healthy evictions only in")
+}

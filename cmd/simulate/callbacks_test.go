@@ -90,6 +90,15 @@ func TestLintKnowsWhichPodsOutlastTheirGracePeriod(t *testing.T) {
 	}
 }
 
+func TestRunAndTuneNameTheGracePeriodOfASlowCallback(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("spring", 6, "15s", false) + "\non-revoke = \"12s\"\npod.grace = \"5s\""
+	saveLog(t, halfHour, fleet, eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "Raise terminationGracePeriodSeconds")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Raise terminationGracePeriodSeconds")
+}
+
 // Only a client that finishes its batch before it leaves needs a grace period for that batch.
 func TestLintKnowsWhichBatchesOutlastTheGracePeriod(t *testing.T) {
 	t.Chdir(t.TempDir())

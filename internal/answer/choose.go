@@ -77,6 +77,7 @@ func (c Case) Fixes() []FixID {
 		add(c.Fault == Stall, RemoveStall)
 		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)
 		add(c.Fault == SlowCallback, ShortenCallback)
+		add(c.Fault == SlowCallback && c.GraceExpired && !c.StaysOnClose, RaiseGrace)
 		add(c.Fault == ListenerError, ShortBackOff, FixListener)
 		// A timeout has to fit regular work, even if the group then waits for it.
 		raise := !c.Permanent && (c.Fault != Stall || !c.Blocking)

@@ -44,6 +44,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	mayBeScaleDown := !decided && firstDetail(r) == incident.DetailRetired && r.Current[0].Fault == incident.FaultDeployment
 	// A slow callback only stands in for a wait that, in another library, a blocked poll loop causes too.
 	guessesCallback := r.Fixes[0].ID == string(answer.ShortenCallback) && r.Protocol == reproduce.Consumer && library(r) == ""
+	guessesReaction := headlineFault(r) == incident.FaultCoordinator && r.Verdict == reproduce.PartlyReproduced && library(r) == ""
 	findFirst := mayBeRenamed || mayBeScaleDown || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
 	// A run that differs from the log is no evidence for its fault.
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
@@ -68,6 +69,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
 	case helps && refusedInLoop && r.Fixes[0].ID == string(answer.Dynamic):
 		a.Withheld = "Dynamic membership avoids UNRELEASED_INSTANCE_ID, but the crashes go on."
+	case helps && guessesReaction:
+		a.Withheld = "Libraries react differently to a lost coordinator, and this run differs from the log. Give yours with --client."
 	case helps && guessesCallback:
 		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):

@@ -129,6 +129,8 @@ func productionGain(a *safety.Assessment) string {
 		parts = append(parts, "no more loop of poll timeouts")
 	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
+	} else if len(a.Cured) > 0 && slices.Contains(a.Incurable, safety.WholeScenario) && a.Daily.Chosen > a.Daily.Current {
+		parts = append(parts, "fewer healthy evictions only in "+a.Cured[0])
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions")
 	} else if a.Relaxed {

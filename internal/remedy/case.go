@@ -90,6 +90,9 @@ func (x Subject) Case() answer.Case {
 		Frozen:     fault.Kind == answer.LivenessProbe && worst.Detail == answer.Pause.Name(),
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
+	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
+		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
+	}
 	c.ScalesBelowLoad = c.Autoscaled && x.SteadyReplicas() > 0
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly
 	for _, r := range fault.Triggered {
