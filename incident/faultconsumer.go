@@ -362,7 +362,7 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 func (k *consumerClassifier) evictsSuccessors() bool {
 	first, successors := logs.NoTime, 0
 	joinedLater := map[wire.MemberID]bool{}
-	for i := range k.changes {
+	for i := 0; i < len(k.changes) && successors < leastLoop; i++ {
 		switch e := &k.changes[i]; {
 		case e.kind == logs.ConsumerJoined && first != logs.NoTime && e.previous < 0:
 			joinedLater[e.member] = true

@@ -166,7 +166,8 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 				fix.Outcomes[i].Effect = TradeOff
 			}
 			// Without records, the downtime is all that a run shows of the group's progress.
-			if muchMore := adds && 4*fix.Outcomes[i].Downtime > 5*current[i].Downtime; muchMore && s.draft.choices.batch == 0 && fix.Outcomes[i].Effect == Helps {
+			muchMore := adds && 4*fix.Outcomes[i].Downtime > 5*current[i].Downtime
+			if muchMore && s.draft.choices.batch == 0 && fix.Outcomes[i].Effect == Helps {
 				fix.Outcomes[i].Effect = TradeOff
 			}
 			if p.ID == answer.Cooperative && fix.Outcomes[i].Effect == Helps && s.draft.hidesLongBatches() {

@@ -69,7 +69,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		}
 		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
-		if sizePause(&e, f); f.Symptom == incident.SymptomPollTimeout {
+		sizePause(&e, f)
+		if f.Symptom == incident.SymptomPollTimeout {
 			d.noteCallback(&e)
 		}
 		return e
@@ -105,7 +106,8 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow:
 			check = cmp.Or(d.client.slowSign, check)
 		}
-		if offer(&e, title, check, fixes); kind == incident.FaultSlow {
+		offer(&e, title, check, fixes)
+		if kind == incident.FaultSlow {
 			d.offerCallback(&e, f, blocking)
 		}
 		last := fixes[len(fixes)-1]

@@ -110,7 +110,8 @@ func swings(g *incident.Group) string {
 		return ""
 	}
 	cycles := cyclesOf(sizes, leastStep)
-	if cycles < leastCycles && cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep && newestLeave(g) {
+	manySmallSteps := cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep
+	if cycles < leastCycles && manySmallSteps && newestLeave(g) {
 		sizes, cycles = all[slices.Index(all, slices.Max(all)):], cyclesOf(all, 1) // without the startup
 	} else if cycles < leastCycles {
 		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {

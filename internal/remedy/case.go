@@ -124,7 +124,8 @@ func (x Subject) Case() answer.Case {
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
-		c.LongPoll = fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval && f.Plan.Config.MaxPollInterval > fault.Longest()
+		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
+		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol

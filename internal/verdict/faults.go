@@ -90,7 +90,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := len(f.Fixes)
-		if len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange { // that is regular work, and only the shared group makes it a fault
+		// Only the shared group makes such regular work a fault.
+		if regular := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange; regular {
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)

@@ -155,7 +155,8 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 		if fault.Kind.Planned() || allStranded {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
-		if f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"; allStranded {
+		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
+		if allStranded {
 			f.Brief = lost + " could not leave " + leaveDeadline(r)
 		}
 		f.Summary = lost + " of " + g.name + " timed out"
