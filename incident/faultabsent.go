@@ -135,7 +135,7 @@ func (c *classifier) noteNamedAbsence(f *Fault, earlier []Fault) {
 		f.Kinds, f.Also = []FaultKind{FaultSlow, FaultPause}, nil
 	case len(f.Kinds) == 1:
 	case f.Kinds[0] == FaultDeployment:
-		if f.Symptom == SymptomReplaced && c.replacedWithAnother(f) { // a rolling restart takes one at a time
+		if f.Symptom == SymptomReplaced && c.anotherReplacedWithin(f, LateJoin) { // a rolling restart takes one at a time
 			f.Also = []FaultKind{FaultSlow}
 		}
 	case f.Symptom == SymptomReplaced:
@@ -149,9 +149,9 @@ func (c *classifier) noteNamedAbsence(f *Fault, earlier []Fault) {
 	}
 }
 
-// replacedWithAnother reports whether another static member took a new member ID at about the same time.
-func (c *classifier) replacedWithAnother(f *Fault) bool {
+// anotherReplacedWithin reports whether another static member took a new member ID near the time of a fault.
+func (c *classifier) anotherReplacedWithin(f *Fault, window time.Duration) bool {
 	return slices.ContainsFunc(c.clues, func(e clue) bool {
-		return e.kind == logs.StaticReplaced && e.name != f.Client && elapsed(e.at, f.At).Abs() < LateJoin
+		return e.kind == logs.StaticReplaced && e.name != f.Client && elapsed(e.at, f.At).Abs() < window
 	})
 }

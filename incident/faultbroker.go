@@ -311,9 +311,7 @@ func (c *classifier) replaced(f *Fault) {
 	case firstClue(said, clue.closing) != nil:
 		f.At = firstClue(said, clue.closing).at
 		f.conclude("Its log shows a graceful shutdown.", FaultDeployment)
-	case slices.ContainsFunc(c.clues, func(e clue) bool {
-		return e.kind == logs.StaticReplaced && e.name != f.Client && elapsed(e.at, f.At).Abs() < rolloutStep
-	}):
+	case c.anotherReplacedWithin(f, rolloutStep):
 		f.conclude("Other instances did the same within minutes.", FaultDeployment, FaultRestart)
 	case own != nil && own.end < f.At:
 		f.conclude("The log of the previous process ends before that.", FaultRestart, FaultDeployment)

@@ -61,11 +61,8 @@ type growth struct {
 // growths returns the sizes that groups grow to, in the order of time.
 func (v *view) growths() []growth {
 	var all []growth
-	size := map[string]int{}
+	size := v.startingSizes()
 	for _, g := range v.groups {
-		for _, i := range g.fleets {
-			size[v.Fleets[i].Name] = v.Fleets[i].Count
-		}
 		last := g.fleets[len(g.fleets)-1]
 		f := &v.Fleets[last]
 		all = append(all, growth{g, v.sizeOf(g, size), f.Count, fleetKey(last, "count"), "fleet." + f.Name + ".count"})
@@ -85,6 +82,15 @@ func (v *view) growths() []growth {
 		}
 	}
 	return all
+}
+
+// startingSizes returns the number of processes of each fleet before any event.
+func (v *view) startingSizes() map[string]int {
+	size := map[string]int{}
+	for i := range v.Fleets {
+		size[v.Fleets[i].Name] = v.Fleets[i].Count
+	}
+	return size
 }
 
 func (v *view) groupOf(f *scenario.Fleet) group {
@@ -122,10 +128,7 @@ func moreMembersThanPartitions(v *view) {
 // surges returns the sizes that groups reach with the extra pods of a rollout, if they fit their limit without those.
 // Without a readiness probe, the old pods stop before the new ones join.
 func (v *view) surges() (all []growth) {
-	size := map[string]int{}
-	for i := range v.Fleets {
-		size[v.Fleets[i].Name] = v.Fleets[i].Count
-	}
+	size := v.startingSizes()
 	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		for _, at := range v.fleetsOf(e.Who) {
@@ -133,10 +136,12 @@ func (v *view) surges() (all []growth) {
 			if e.Do == scenario.Scale {
 				size[f.Name] = e.To
 			}
+			if overlaps := renamesPods(e) && f.Pod.Readiness > 0 && !replacesAllAtOnce(e, f); !overlaps {
+				continue
+			}
 			g := v.groupOf(f)
 			_, limit := v.maxSize(g)
-			overlaps := renamesPods(e) && f.Pod.Readiness > 0 && !replacesAllAtOnce(e, f)
-			if members := v.sizeOf(g, size); overlaps && members <= limit {
+			if members := v.sizeOf(g, size); members <= limit {
 				extra := e.MaxSurge.Of(size[f.Name], true) * f.Plan.Consumers()
 				all = append(all, growth{group: g, members: members + extra, path: eventKey(i, "max-surge")})
 			}

@@ -106,10 +106,7 @@ func staticMemberLeaves(v *view) {
 
 func staticMemberGone(v *view) {
 	v.staticAutoscaled()
-	size := map[string]int{}
-	for i := range v.Fleets {
-		size[v.Fleets[i].Name] = v.Fleets[i].Count
-	}
+	size := v.startingSizes()
 	for _, i := range v.EventOrder() {
 		e := &v.Events[i]
 		for _, at := range v.fleetsOf(e.Who) {

@@ -416,10 +416,13 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	cause := verdict.RootCause(&run, s.group())
-	if lag := verdict.GrowingLag(&run, s.group()); cause == nil && lag != "" {
-		s.report.Warnings = append(s.report.Warnings, lag)
+	if cause == nil {
+		if lag := verdict.GrowingLag(&run, s.group()); lag != "" {
+			s.report.Warnings = append(s.report.Warnings, lag)
+		}
+		return nil
 	}
-	avoidable := cause != nil && cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
+	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
 	if safety.HasRates(s.Study.Base.Scenario) && !avoidable {
 		return nil
 	}

@@ -130,9 +130,11 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
-	if batch := remedy.FullBatch(then, remedy.Fleets(then, s.group())[0]); s.planned && applies(answer.FewerRecords) && batch > then.StuckAfter {
-		r.Warnings = append(r.Warnings, "A rebalance still waits for each full batch, which takes "+metrics.Brief(batch.Round(time.Second))+
-			". Fewer records shorten that wait.")
+	if s.planned && applies(answer.FewerRecords) {
+		if batch := remedy.FullBatch(then, remedy.Fleets(then, s.group())[0]); batch > then.StuckAfter {
+			r.Warnings = append(r.Warnings, "A rebalance still waits for each full batch, which takes "+
+				metrics.Brief(batch.Round(time.Second))+". Fewer records shorten that wait.")
+		}
 	}
 	crashesStayLong := r.Production.Chosen.Crash > answer.DefaultSession // a static member's restart can end the outage sooner
 	if len(r.Changes) > 0 && r.Production.HasUntestedLongSession() && crashesStayLong {

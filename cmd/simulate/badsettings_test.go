@@ -28,7 +28,7 @@ config.heartbeat.interval.ms = "%ds"`, session, session-2)
 func TestAnUnlimitedPollIntervalIsLoweredBelowTheStall(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for seed := range testenv.Scale[uint64](1, 4) {
-		fleet := fleetOf("java", 4, "0s", false) + []string{consumerKeys, ""}[seed%2] + "\nconfig.max.poll.interval.ms = 86400000"
+		fleet := fleetOf("java", 4, "0s", false) + []string{withKIP848, ""}[seed%2] + "\nconfig.max.poll.interval.ms = 86400000"
 		stall := eventAt("2m", "stall", `who = "app-2"`, fmt.Sprintf(`for = "%dm"`, 15+3*seed))
 		saveLog(t, halfHour, fleet, stall+eventAt("3m", "scale", `who = "app"`, "to = 6"))
 		wantAll(t, screenOf(t, "run", "app.toml"), ") max.poll.interval.ms=5m", "trade-off")

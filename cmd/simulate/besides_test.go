@@ -24,7 +24,7 @@ func TestABrokerRestartDoesNotClearAConsumerGroup(t *testing.T) {
 	for seed := range testenv.Scale[uint64](2, 8) {
 		r := rand.New(rand.NewPCG(seed, 64))
 		change := []string{eventAt("5m", "scale", `who = "app"`, "to = 9"), rollingRestartAt("5m")}[seed%2]
-		fleet := fleetOf([]string{"java", "librdkafka", "franz-go"}[r.IntN(3)], 3+r.IntN(4), "0s", false) + consumerKeys
+		fleet := fleetOf([]string{"java", "librdkafka", "franz-go"}[r.IntN(3)], 3+r.IntN(4), "0s", false) + withKIP848
 		saveLog(t, halfHour+threeBrokers, fleet, change+coordinatorRestartAt(fmt.Sprintf("%dm", 9+r.IntN(3))))
 		wantAll(t, screenOf(t, "analyze", "server.log"), "INCONCLUSIVE")
 	}

@@ -11,7 +11,6 @@ import (
 
 const (
 	cooperativeKeys = "\nconfig.partition.assignment.strategy = [\"cooperative-sticky\"]"
-	consumerKeys    = "\nconfig.group.protocol = \"consumer\""
 	shortPollKeys   = "\nconfig.max.poll.interval.ms = 60000"
 )
 
@@ -20,10 +19,10 @@ func TestEveryCommandNamesASlowCallback(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const regular, assign, scripted = "on-revoke", "on-assign", ""
 	cases := []struct{ client, keys, callback string }{
-		{"sarama", "", regular}, {"spring", shortPollKeys + cooperativeKeys, assign}, {"franz-go", consumerKeys, regular},
-		{"sarama", "", scripted}, {"franz-go", "", scripted}, {"franz-go", consumerKeys, assign},
+		{"sarama", "", regular}, {"spring", shortPollKeys + cooperativeKeys, assign}, {"franz-go", withKIP848, regular},
+		{"sarama", "", scripted}, {"franz-go", "", scripted}, {"franz-go", withKIP848, assign},
 		{"java", shortPollKeys, regular}, {"java", shortPollKeys, assign}, {"java", shortPollKeys + cooperativeKeys, regular},
-		{"java", shortPollKeys + consumerKeys, assign}, {"librdkafka", shortPollKeys, regular}, {"aiokafka", shortPollKeys, scripted},
+		{"java", shortPollKeys + withKIP848, assign}, {"librdkafka", shortPollKeys, regular}, {"aiokafka", shortPollKeys, scripted},
 	}
 	for seed, c := range cases[:testenv.Scale(3, len(cases))] {
 		r := rand.New(rand.NewPCG(uint64(seed), 60))
@@ -47,7 +46,7 @@ func TestEveryCommandNamesASlowCallback(t *testing.T) {
 func TestEvictedConsumersWithNewIDsAreNoGrowingFleet(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for size := 3; size < testenv.Scale(4, 7); size++ {
-		fleet := fleetOf("franz-go", size, "0s", false) + consumerKeys + "\non-revoke = \"90s\""
+		fleet := fleetOf("franz-go", size, "0s", false) + withKIP848 + "\non-revoke = \"90s\""
 		saveLog(t, strings.Replace(halfHour, "30m", "12m", 1), fleet, "")
 		_, scenario := reproduced(t)
 		wantAll(t, strings.Join(strings.Fields(scenario), " "), fmt.Sprintf("count = %d ", size), `client = "franz-go"`)
@@ -125,7 +124,7 @@ func TestLintKnowsThatACallbackFailsTheProbe(t *testing.T) {
 
 func TestRunListsAPollTimeoutWithoutAnEviction(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, fleet := range []string{fleetOf("java", 3, "0s", true), fleetOf("librdkafka", 3, "0s", false) + consumerKeys} {
+	for _, fleet := range []string{fleetOf("java", 3, "0s", true), fleetOf("librdkafka", 3, "0s", false) + withKIP848} {
 		saveLog(t, halfHour, fleet, eventAt("6m", "stall", `who = "app-2"`, `for = "5m20s"`))
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "1 poll timeout without an eviction")
 	}

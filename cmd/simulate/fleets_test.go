@@ -16,7 +16,7 @@ func TestARefusedRollbackIsNamed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	rollback := eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "30s"`, `config.group.protocol = "classic"`)
 	for _, policy := range []string{"disabled", "upgrade", "downgrade", "bidirectional"} {
-		saveLog(t, halfHour+fmt.Sprintf("\nbroker.group.consumer.migration.policy = %q", policy), fleetOf("java", 4, "0s", false)+consumerKeys, rollback)
+		saveLog(t, halfHour+fmt.Sprintf("\nbroker.group.consumer.migration.policy = %q", policy), fleetOf("java", 4, "0s", false)+withKIP848, rollback)
 		screen := screenOf(t, "analyze", "server.log")
 		wantNone(t, screen, "not recognised")
 		if policy == "disabled" {

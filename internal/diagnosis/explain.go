@@ -143,7 +143,7 @@ func (d *diagnoser) outlastedJoinPhase(f *incident.Fault) bool {
 // LongSession points to the session timeout if a join phase waited for an expiry for far longer than a default session lasts.
 // It returns "" otherwise. The member may also have hung before it fell silent.
 func LongSession(g *incident.Group, f *incident.Fault) string {
-	r := (&diagnoser{Group: g}).rebalanceAt(f.At)
+	r := rebalanceAt(g, f.At)
 	silent := f.Symptom == incident.SymptomExpired && f.Detail == incident.NoDetail && f.Kinds[0] != incident.FaultSlow
 	if !silent || r == nil || f.At.Sub(r.At) <= answer.HangingPause {
 		return ""

@@ -36,7 +36,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	if f.Symptom == incident.SymptomNotRejoined {
 		const heartbeatInterval = 3 * time.Second
 		// A rebalance that begins with the removal is its result, not the one that timed out.
-		if r := d.rebalanceAt(f.At); r != nil && r.At < f.At && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
+		if r := rebalanceAt(d.Group, f.At); r != nil && r.At < f.At && r.Prepared >= f.At && f.At.Sub(r.At) < heartbeatInterval {
 			return "That timeout expired after only " + rounded.Duration(f.At.Sub(r.At)) + ", too soon for a healthy member. Raise it first."
 		}
 		return ""
@@ -106,8 +106,8 @@ func (d *diagnoser) returnedUnevicted(f *incident.Fault) (n int) {
 }
 
 // rebalanceAt returns the fully logged rebalance that was in progress at a time, or nil.
-func (d *diagnoser) rebalanceAt(t logs.Instant) *incident.Rebalance {
-	return first(d.Rebalances, func(r *incident.Rebalance) bool {
+func rebalanceAt(g *incident.Group, t logs.Instant) *incident.Rebalance {
+	return first(g.Rebalances, func(r *incident.Rebalance) bool {
 		return t != logs.NoTime && !r.Headless && !r.Lost && r.At <= t && t <= r.Until
 	})
 }
@@ -116,7 +116,7 @@ func (d *diagnoser) rebalanceAt(t logs.Instant) *incident.Rebalance {
 // soon afterwards.
 func (d *diagnoser) retriedJoin(m *incident.Member) bool {
 	const shortestRequestTimeout, longestUsualSession = 4 * time.Second, 2 * time.Minute
-	r := d.rebalanceAt(m.Joined)
+	r := rebalanceAt(d.Group, m.Joined)
 	return r != nil && m.Left.Sub(r.Until) < longestUsualSession && slices.ContainsFunc(d.Fleet, func(o incident.Member) bool {
 		return incident.ClientOf(o.ID) == incident.ClientOf(m.ID) && o.Joined >= m.Joined.Add(shortestRequestTimeout) && o.Joined <= r.Until
 	})
