@@ -76,6 +76,7 @@ func (c Case) Fixes() []FixID {
 	case Stall, SlowBatch, SlowCallback, ListenerError:
 		add(c.Fault == Stall, RemoveStall)
 		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)
+		add(c.Fault == SlowBatch && c.ScalesBelowLoad, RaiseMinimum) // the backlog of each low phase fills the batches
 		add(c.Fault == SlowCallback, ShortenCallback)
 		add(c.Fault == SlowCallback && c.GraceExpired && !c.StaysOnClose, RaiseGrace)
 		add(c.Fault == ListenerError, ShortBackOff, FixListener)

@@ -65,8 +65,8 @@ type Removal struct {
 	Killed   bool // its grace period expired
 }
 
-// BySession reports whether the session timeout alone removed the member.
-func (r *Removal) BySession() bool { return r.Cause == trace.SessionExpired && r.PollLimit == 0 }
+// BySession reports whether the session timeout alone removed a member.
+func BySession(e metrics.Eviction) bool { return e.Cause == trace.SessionExpired && e.PollLimit == 0 }
 
 // Wait is a stuck rebalance.
 type Wait struct {

@@ -11,7 +11,6 @@ import (
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
-	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -87,11 +86,12 @@ func (x Subject) Case() answer.Case {
 	// No timeout would have kept a member whose process was shut down.
 	removals := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Stranded })
 	// A process that has exited needs the same fixes, whichever timeout removed its member first.
-	silent := func(r harm.Removal) bool { return r.BySession() || !r.Alive && fault.Kind.Exits() }
+	silent := func(r harm.Removal) bool { return harm.BySession(r.Eviction) || !r.Alive && fault.Kind.Exits() }
+	busy := func(r harm.Removal) bool { return !harm.BySession(r.Eviction) }
 	c := answer.Case{
 		Fault:          fault.Kind,
 		SessionExpired: slices.ContainsFunc(removals, silent),
-		PollExpired:    len(fault.Overruns) > 0 || slices.ContainsFunc(removals, func(r harm.Removal) bool { return !r.BySession() }),
+		PollExpired:    len(fault.Overruns) > 0 || slices.ContainsFunc(removals, busy),
 		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
 		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
 		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,
@@ -104,7 +104,8 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
-	c.ScalesBelowLoad = c.Autoscaled && x.SteadyReplicas() > 0
+	onlyDelays := fault.Kind == answer.SlowBatch && !c.SessionExpired && !c.PollExpired
+	c.ScalesBelowLoad = (c.Autoscaled || onlyDelays) && x.SteadyReplicas() > 0
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly
 	for _, r := range fault.Triggered {
 		for _, s := range r.Stopped {
@@ -134,7 +135,7 @@ func (x Subject) Case() answer.Case {
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
 			fault.Kind == answer.Pause && fault.Longest() >= answer.HangingPause
 		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
-		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && e.Cause == trace.SessionExpired && e.PollLimit == 0 }
+		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
 			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/internal/kafka"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
@@ -243,7 +244,7 @@ func CanExpireInBatch(s *scenario.Scenario, f *scenario.Fleet) bool {
 // ExpiredInBatch reports whether that happened to a member of the fleet in a run of its group.
 func ExpiredInBatch(s *scenario.Scenario, f *scenario.Fleet, g *metrics.Group) bool {
 	return g != nil && CanExpireInBatch(s, f) && slices.ContainsFunc(g.Evictions, func(e metrics.Eviction) bool {
-		return e.Healthy && e.Cause == trace.SessionExpired && e.Busy.Kind == trace.ProcessingBegan && e.PollLimit == 0 && e.Event.Verb == "" && Runs(f, e.Who)
+		return e.Healthy && harm.BySession(e) && e.Busy.Kind == trace.ProcessingBegan && e.Event.Verb == "" && Runs(f, e.Who)
 	})
 }
 

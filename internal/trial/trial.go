@@ -334,7 +334,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 // evictsSooner reports whether a fix lowers a timeout that already evicts a healthy member.
 func (b *Bench) evictsSooner(id answer.FixID) bool {
 	return slices.ContainsFunc(harm.Timeouts(b.Group), func(e metrics.Eviction) bool {
-		bySession := (&harm.Removal{Eviction: e}).BySession()
+		bySession := harm.BySession(e)
 		return e.Healthy && (id == answer.LowerSession && bySession || id == answer.LowerPoll && !bySession)
 	})
 }

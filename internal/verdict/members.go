@@ -96,13 +96,13 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 		Cause: []string{happened(cause), textfmt.Short(first.Who) + " got " + phrase.FailureName(first) + " at " + at(first.At) + ". " + result},
 	}
 	ids := g.fixesFor(fault)
-	switch id := g.fixError(first); {
+	switch id, timedOut := g.fixError(first), g.joinTimeout(fault, first); {
 	case first.Err == wire.FencedInstanceID && fault.Kind != answer.DuplicateID && fault.Kind != answer.Unknown:
 		f.Cause = append(f.Cause, "No other process took its group.instance.id: its session timeout expired, it rejoined without its member ID, and it fenced itself.")
 	case first.Err == wire.UnreleasedInstanceID && fault.Kind == answer.OffsetsWrites:
 		f.Cause = append(f.Cause, "It had retried a join that the coordinator had accepted but not yet answered.")
-	case first.Err == wire.NetworkException && g.joinTimeout(fault, first) != "":
-		f.Cause = append(f.Cause, g.joinTimeout(fault, first))
+	case timedOut != "":
+		f.Cause = append(f.Cause, timedOut)
 	case refusedAfterCrashes(fault):
 		if fleet := g.subject(fault).Fleet(); fleet == nil || fleet.Pod == nil { // a kubelet keeps restarting it
 			ids = append([]answer.FixID{id}, ids...)
@@ -118,7 +118,8 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 func (g *group) joinTimeout(fault *harm.Fault, e *metrics.Failure) string {
 	x := g.subject(fault)
 	fleet, key := x.Fleet(), x.Client().Request
-	if fleet == nil || key == "" || fault.Kind == answer.Network || fault.Kind == answer.Coordinator {
+	disconnected := fault.Kind == answer.Network || fault.Kind == answer.Coordinator
+	if e.Err != wire.NetworkException || fleet == nil || key == "" || disconnected {
 		return ""
 	}
 	limit := fleet.Plan.Config.RequestTimeout
@@ -242,7 +243,7 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	who, activity := phrase.NameOf(r.Who, r.Member), happened(r.Of)
 	switch {
 	case activity != "":
-	case r.Of.Kind == answer.ShortTimeout && !r.BySession():
+	case r.Of.Kind == answer.ShortTimeout && !harm.BySession(r.Eviction):
 		activity = who + " could not rejoin in time: it learns of a rebalance only at its next heartbeat."
 	default:
 		activity = who + " last contacted the coordinator at " + at(r.Heard) + "."

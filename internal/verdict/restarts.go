@@ -146,7 +146,7 @@ func (g *group) slowRestart(fault *harm.Fault) string {
 	}
 	var slowest time.Duration
 	for _, r := range fault.Removals {
-		if r.BySession() && r.Of.Who == r.Who && r.Of.At.Add(r.Of.Away()) > r.At {
+		if harm.BySession(r.Eviction) && r.Of.Who == r.Who && r.Of.At.Add(r.Of.Away()) > r.At {
 			slowest = max(slowest, r.Of.Away())
 		}
 	}
