@@ -284,7 +284,7 @@ func unsupportedRemoteAssignor(v *view) {
 
 func slowRevocation(v *view) {
 	for _, s := range v.setups(maxPollInterval, groupProtocol) {
-		if !s.plan.Config.ConsumerProtocol || !s.profile().OnJava() {
+		if !s.plan.Config.ConsumerProtocol || !profileOf(s.plan).OnJava() {
 			continue
 		}
 		what, batch := v.fullBatch(s)

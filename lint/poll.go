@@ -105,7 +105,7 @@ func (s *setup) watchesPolls() bool { return s.plan.Config.MaxPollInterval > 0 }
 
 // finishesBatch reports whether the client waits for the application's batch before it rejoins or leaves.
 func (s *setup) finishesBatch() bool {
-	return s.watchesPolls() || s.profile().Handler || s.plan.Config.BlockRebalance
+	return s.watchesPolls() || profileOf(s.plan).Handler || s.plan.Config.BlockRebalance
 }
 
 // advise words a fix of the catalogue for the client.
@@ -114,8 +114,8 @@ func (s *setup) advise(id answer.FixID) string {
 }
 
 // profile returns what is known of the client.
-func (s *setup) profile() *consumers.Profile {
-	profile, _ := consumers.FindProfile(s.plan.Client)
+func profileOf(p *consumers.Plan) *consumers.Profile {
+	profile, _ := consumers.FindProfile(p.Client)
 	return &profile
 }
 
@@ -127,10 +127,10 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 	}
 	then := "The consumer leaves the group and rejoins later, which causes two rebalances"
 	switch c := &s.plan.Config; {
-	case !s.fleet.Static && (!c.ConsumerProtocol || s.profile().OnJava()):
+	case !s.fleet.Static && (!c.ConsumerProtocol || profileOf(s.plan).OnJava()):
 	case need < interval+c.SessionTimeout-c.HeartbeatInterval:
 		then = "The consumer gives up its partitions until it polls again, and cannot commit that batch"
-	case c.ConsumerProtocol && !s.profile().OnJava():
+	case c.ConsumerProtocol && !profileOf(s.plan).OnJava():
 		then = "The consumer stops heartbeating and is evicted one session timeout later"
 	default:
 		then = "The static member stops heartbeating and is evicted one session timeout later"
@@ -146,7 +146,7 @@ func (v *view) tooSlow(s setup, path, what string, d random.Distribution, harmle
 		fix.instead = less + "; raise " + maxPollInterval + " only if the stall is slow work"
 	}
 	fix = v.unlessOverlapped(fix, harmless).withProbe(liveness.InBatch(s.fleet), need)
-	if s.profile().HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
+	if profileOf(s.plan).HandlerSilent && v.backlogBatch(s, need)+s.plan.Config.HeartbeatInterval >= s.plan.Config.SessionTimeout {
 		fix = cure{instead: less + "; with a longer " + maxPollInterval + ", the backlog makes a batch outlast the session timeout"}
 	}
 	v.report(path, fix, "%s, but %s is %s. %s", lasts(what, d), maxPollInterval, in(interval), then)
@@ -209,8 +209,10 @@ func (v *view) slowest(s setup) time.Duration {
 	return most
 }
 
+const defaultStuckAfter = 30 * time.Second
+
 func pollIntervalAboveStuckAfter(v *view) {
-	if !v.places.Has("stuck-after") {
+	if v.StuckAfter == defaultStuckAfter { // "simulate show" writes the default too, and it is no limit that the user chose
 		return
 	}
 	for _, s := range v.setups(maxPollInterval) {
@@ -229,7 +231,7 @@ func pollIntervalAboveStuckAfter(v *view) {
 
 func pollIntervalBelowRejoin(v *view) {
 	for _, s := range classic(v.setups(maxPollInterval, rebalanceTimeout, heartbeat)) {
-		p, profile := s.plan, s.profile()
+		p, profile := s.plan, profileOf(s.plan)
 		key := profile.RebalanceTimeoutKey()
 		_, work := v.oneRecord(s)
 		batch, revoke := rare(work), s.callback("on-revoke", p.OnRevoke)
@@ -285,7 +287,7 @@ const scriptedCallback = "onPartitionsRevoked"
 
 // callback returns the length of a rebalance callback, or 0 if the client has none.
 func (s *setup) callback(key string, d random.Distribution) time.Duration {
-	if slices.Contains(s.profile().Inert, key) {
+	if slices.Contains(profileOf(s.plan).Inert, key) {
 		return 0
 	}
 	return rare(d)
@@ -300,7 +302,7 @@ func (v *view) longCallback(s setup, path, what string, d random.Distribution) {
 		if what != scriptedCallback && !s.plan.Config.ConsumerProtocol && !cooperativeRevoke {
 			return
 		}
-		if key, limit = s.profile().RebalanceTimeoutKey(), s.plan.RebalanceTimeout(); !s.plan.Config.ConsumerProtocol {
+		if key, limit = profileOf(s.plan).RebalanceTimeoutKey(), s.plan.RebalanceTimeout(); !s.plan.Config.ConsumerProtocol {
 			limit = v.rebalanceTimeout(s.plan.Group)
 		}
 	}
@@ -319,7 +321,7 @@ func processingLongerThanSession(v *view) {
 	for _, s := range classic(v.setups(sessionTimeout, maxPollInterval, heartbeat)) {
 		c, batch := s.plan.Config, rare(s.plan.Processing)
 		need := batch + c.HeartbeatInterval
-		if !s.profile().OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
+		if !profileOf(s.plan).OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}
 		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, v.sessionFor(s.plan, batch)),
@@ -329,14 +331,14 @@ func processingLongerThanSession(v *view) {
 
 func handlerLongerThanSession(v *view) {
 	for _, s := range v.setups(sessionTimeout, handlerHeartbeat) {
-		if s.profile().HandlerSilent {
+		if profileOf(s.plan).HandlerSilent {
 			what, d := v.oneRecord(s)
 			if s.plan.Config.EachBatch {
 				what, d = v.fullBatch(s)
 			}
 			v.silentHandler(s, s.at(sessionTimeout), what, d, true)
 		}
-		if s.profile().CallbackSilent {
+		if profileOf(s.plan).CallbackSilent {
 			v.silentCallback(s, "on-revoke", s.plan.OnRevoke)
 			v.silentCallback(s, "on-assign", s.plan.OnAssign)
 		}
@@ -347,7 +349,7 @@ func handlerLongerThanSession(v *view) {
 			continue
 		}
 		for _, at := range v.fleetsOf(e.Who) {
-			if s := v.setupOf(at); s.profile().HandlerSilent && s.profile().Handler { // without one, the application awaits something else
+			if s := v.setupOf(at); profileOf(s.plan).HandlerSilent && profileOf(s.plan).Handler { // without one, the application awaits something else
 				v.silentHandler(s, eventKey(i, "for"), thisStall, e.For, v.isolated(e))
 			}
 		}
@@ -387,7 +389,7 @@ func joinDeadline(v *view) {
 	for _, s := range classic(v.mixed(maxPollInterval)) {
 		timeout := v.rebalanceTimeout(s.plan.Group)
 		deadline := max(s.plan.Config.RequestTimeout, s.plan.Config.MaxPollInterval+joinGrace)
-		if deadline >= timeout || !s.profile().OnJava() {
+		if deadline >= timeout || !profileOf(s.plan).OnJava() {
 			continue
 		}
 		v.report(s.at(maxPollInterval), cure{instead: "use the same " + maxPollInterval + " for the whole group: the shortest that fits its slowest batch"},

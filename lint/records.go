@@ -27,7 +27,7 @@ func (v *view) oneRecord(s setup) (keys string, d random.Distribution) {
 
 // batchSize returns how many records the application can process before the client regains control.
 func (s *setup) batchSize() int {
-	p := s.profile()
+	p := profileOf(s.plan)
 	if !p.Has(maxPollRecords) || p.Framework == consumers.Streams || p.Handler && !s.plan.Config.EachBatch {
 		return 1
 	}
@@ -52,7 +52,7 @@ func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
 			records += float64(t.Rate.Records) * float64(idle) / float64(t.Rate.Per) / float64(max(1, s.fleet.Count))
 		}
 	}
-	if unlimited := s.plan.Config.MaxPollRecords == 0 && s.profile().Has(maxPollRecords); !unlimited {
+	if unlimited := s.plan.Config.MaxPollRecords == 0 && profileOf(s.plan).Has(maxPollRecords); !unlimited {
 		records = min(records, float64(s.batchSize()))
 	}
 	return time.Duration(min(records*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
@@ -79,13 +79,16 @@ func ignoresNewPartitions(p *consumers.Plan) bool {
 func partitionsUnwatched(v *view) {
 	for i := range v.Events {
 		e := &v.Events[i]
+		if e.Do != scenario.Partitions {
+			continue
+		}
 		for _, g := range v.groups {
 			// One member that watches starts the rebalance for all.
 			watches := slices.ContainsFunc(g.fleets, func(at int) bool { return !ignoresNewPartitions(&v.Fleets[at].Plan) })
 			reconfigured := slices.ContainsFunc(v.Events, func(o scenario.Event) bool {
 				return o.Plan != nil && o.Plan.Group == g.name && o.At <= e.At && !ignoresNewPartitions(o.Plan)
 			})
-			if e.Do != scenario.Partitions || watches || reconfigured || !slices.Contains(v.read(g), e.Topic) {
+			if watches || reconfigured || !slices.Contains(v.read(g), e.Topic) {
 				continue
 			}
 			s := v.setupOf(g.fleets[0])

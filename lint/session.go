@@ -62,7 +62,7 @@ func sessionBelowRequestTimeout(v *view) {
 		c := s.plan.Config
 		noticed := c.HeartbeatInterval + c.RequestTimeout
 		need := answer.RoundUp(noticed + c.ReconnectMax)
-		if !s.profile().OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
+		if !profileOf(s.plan).OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
 		fix := v.longerSession(s.plan, "raise the session timeout to "+in(need)+", or lower "+requestTimeout, s.to+sessionTimeout, need)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -119,7 +120,7 @@ func staticMemberGone(v *view) {
 				continue
 			}
 			c := cure{instead: `close with LEAVE_GROUP (KIP-1092), or follow the stop with do = "remove-members"`}
-			profile, _ := consumers.FindProfile(f.Plan.Client)
+			profile := profileOf(&f.Plan)
 			if !profile.OnJava() || profile.Framework == consumers.Spring { // Spring's container closes without options
 				c.instead = `remove the member through the admin API: follow the stop with do = "remove-members"`
 			} else if e.Do == scenario.Stop && v.takeCloseOptions(e.Who) {
@@ -218,23 +219,18 @@ func (v *view) endedBefore(at time.Duration, member string) bool {
 
 // takeCloseOptions reports whether all whom an event may act on can say at close() whether to leave.
 func (v *view) takeCloseOptions(who []scenario.Selector) bool {
-	return !slices.ContainsFunc(v.fleetsOf(who), func(i int) bool {
-		profile, _ := consumers.FindProfile(v.Fleets[i].Plan.Client)
-		return !profile.CloseOptions
-	})
+	return !slices.ContainsFunc(v.fleetsOf(who), func(i int) bool { return !profileOf(&v.Fleets[i].Plan).CloseOptions })
 }
 
 // alwaysDynamic reports whether the client of a fleet has no group.instance.id.
-func alwaysDynamic(f *scenario.Fleet) bool {
-	profile, _ := consumers.FindProfile(f.Plan.Client)
-	return profile.AlwaysDynamic
-}
+func alwaysDynamic(f *scenario.Fleet) bool { return profileOf(&f.Plan).AlwaysDynamic }
 
 // staticSet is a --set of static ids; "" where they would not help: a member is away for longer than its session, or
 // the client has none.
 func (v *view) staticSet(f *scenario.Fleet) string {
 	// A static member whose session expires can fence itself when it returns.
 	helps := !alwaysDynamic(f) && !v.IsDeployment(f) && !v.silentFor(f, &f.Plan, f.Plan.Config.SessionTimeout)
+	helps = helps && !f.Plan.Config.Streams.LeaveGroup // that makes static members leave too
 	// One that stops polling does not leave, so its partitions wait a session timeout longer.
 	helps = helps && !v.happensTo(f, func(e scenario.Event) bool {
 		return e.Do == scenario.Stall && f.Plan.Config.MaxPollInterval > 0 && rare(e.For) >= f.Plan.Config.MaxPollInterval
@@ -260,9 +256,23 @@ func restartWithoutStaticIDs(v *view) {
 			return // after a migration, rebalances no longer stop the group
 		}
 		c := cure{"static membership avoids them if the session timeout covers a restart, but can add downtime; compare with simulate run", v.staticSet(f.Fleet)}
+		if away := e.Down.Quantile(0.5) + f.Plan.Boot.Quantile(0.5); v.outlastsRebalances(away, f.Fleet, batches) {
+			c = cure{instead: "keep dynamic membership unless restarts get faster: a static member's partitions would wait " + in(away)}
+		}
 		v.report(eventKey(i, "do"), c, "%s of %s restart in %d steps. Each step has a leave and a join, which causes up to %d rebalances in total",
 			metrics.Plural(f.Count, "dynamic member"), f.Name, batches, 2*batches)
 	})
+}
+
+// outlastsRebalances reports whether a partition would wait longer for its static member than it can in all the
+// rebalances of a graceful restart. A cooperative rebalance stops only the partitions that move.
+func (v *view) outlastsRebalances(away time.Duration, f *scenario.Fleet, steps int) bool {
+	if assignors.Cooperative(f.Plan.Config.Assignors) {
+		steps = 1
+	}
+	rebalance := f.Plan.Config.HeartbeatInterval + v.slowest(setup{fleet: f, plan: &f.Plan})
+	restoresState := profileOf(&f.Plan).Framework == consumers.Streams
+	return !restoresState && away > time.Duration(2*steps)*rebalance
 }
 
 func restartLeavesGhost(v *view) {
@@ -288,7 +298,7 @@ func restartLeavesGhost(v *view) {
 			return
 		}
 		fix := cure{instead + ", or use static membership", v.staticSet(f.Fleet)}
-		if profile, _ := consumers.FindProfile(f.Plan.Client); profile.AlwaysDynamic {
+		if alwaysDynamic(f.Fleet) {
 			fix = cure{instead: instead}
 		} else if v.IsDeployment(f.Fleet) {
 			fix.instead += " in a StatefulSet"
