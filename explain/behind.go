@@ -31,7 +31,7 @@ func (g *Group) Behind(m *metrics.Moment) Cause {
 	if i := g.chainAt(m); i >= 0 {
 		c.Chain = &g.Chains[i]
 		r, lag := &c.Chain.Rebalance, m.Kind == metrics.LagGrew
-		outage := m.Kind == metrics.NobodyHeld && !m.Low && g.lastBy(m.Until) == i
+		outage := (m.Kind == metrics.NobodyHeld || m.Kind == metrics.NobodyRan) && !m.Low && g.lastBy(m.Until) == i
 		if (lag || outage) && m.At.Sub(r.Until) > lagAftermath {
 			return Cause{Earlier: c.Chain}
 		}

@@ -164,9 +164,9 @@ var momentRules = map[string]momentRule{
 	"joined":          {entering(wire.CompletingRebalance), tooMany},
 	"generation":      {(*history).momentsOfGenerations, tooMany},
 	"completed":       {entering(wire.Stable), tooMany},
-	"time_in":         {(*history).momentsOfState, longest},
+	"time_in":         {(*history).momentsOfState, longestAfterStartup},
 	"longest":         {(*history).momentsOfStays, longest},
-	"share":           {(*history).momentsOfState, longest},
+	"share":           {(*history).momentsOfState, longestAfterStartup},
 	"state":           {(*history).momentsOfTransitions, latest},
 	"members":         {(*history).momentsOfMembers, latest},
 	"leader":          {(*history).momentsOfLeaders, latest},
@@ -178,7 +178,7 @@ var momentRules = map[string]momentRule{
 	"fenced":          {(*history).momentsOfFencing, tooMany},
 	"joins":           {(*history).momentsOfJoins, tooMany},
 	"unassigned":      {(*history).momentsUnassigned, longest},
-	"stopped":         {(*history).momentsStopped, longest},
+	"stopped":         {(*history).momentsStopped, longestAfterStartup},
 	"settled":         {(*history).momentsOfTransitions, latest},
 	"stuck":           {(*history).momentsOfStuckStays, tooMany},
 	"lag":             {(*history).momentsOfLag, latest},
@@ -210,6 +210,20 @@ func longest(all []Moment, _ Miss) int {
 		}
 	}
 	return best
+}
+
+// longestAfterStartup is longest for a sum. The startup is responsible only if it makes up half of the sum.
+func longestAfterStartup(all []Moment, m Miss) int {
+	var later time.Duration
+	for i := 1; i < len(all); i++ {
+		later += all[i].weight
+	}
+	first := &all[0]
+	isStartup := first.Kind == NobodyRan && first.At == 0 || first.State == wire.PreparingRebalance && first.Generation == 0
+	if isStartup && !m.Low && first.weight < later {
+		return 1 + longest(all[1:], m)
+	}
+	return longest(all, m)
 }
 
 func latest(all []Moment, _ Miss) int { return len(all) - 1 }
