@@ -36,5 +36,5 @@ func AnalysisHTML(w io.Writer, a Analysis) error { return analysisreport.Analysi
 
 // diagnosed adds the findings to an analysis.
 func diagnosed(a Analysis) analysisreport.Analysis {
-	return analysisreport.With(analysisreport.Analysis(a), diagnosis.Report)
+	return analysisreport.With(analysisreport.Analysis(a), diagnosis.Reporter(a.Analysis))
 }

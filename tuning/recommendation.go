@@ -59,7 +59,7 @@ type Snippet struct {
 
 // describeScope warns that the verdict says nothing about the scenario's other groups.
 func (s *Search) describeScope() {
-	others := slices.DeleteFunc(s.Study.Base.Scenario.Groups(), func(g string) bool { return g == s.group() })
+	others := slices.DeleteFunc(slices.Clone(s.groups), func(g string) bool { return g == s.group() })
 	if s.automatic && len(others) > 0 {
 		text := fmt.Sprintf("Only group %s was tuned; for another, add --minimise 'downtime(%s)'.", s.group(), others[0])
 		// The first screen has room for two warnings, and the first may decide whether to apply the result.

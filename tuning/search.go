@@ -47,6 +47,7 @@ type Search struct {
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones
 	strict             bool     // a recommendation has to survive longer faults
+	groups             []string // the worst first
 	silent             []string // fleets whose sessions expired during a batch in the first run
 	guard              guard
 	minFresh, maxFresh int          // validation runs of one candidate

@@ -12,6 +12,7 @@ import (
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
+	"simulate/internal/verdict"
 	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -44,6 +45,7 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 			s.silent = append(s.silent, f.Name)
 		}
 	}
+	s.groups = worstFirst(ctx, current)
 	goal := scenario.Tune{}
 	if s.Goal != nil {
 		goal = *s.Goal
@@ -51,7 +53,7 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 	s.Goal, s.automatic = &goal, len(s.Study.Params) == 0
 	s.strict = s.automatic || goal.Minimise == nil && len(goal.SubjectTo) == 0
 	if goal.Minimise == nil {
-		q := metrics.Query{Name: "downtime", Subject: worstGroup(base, &pilot)}
+		q := metrics.Query{Name: "downtime", Subject: s.groups[0]}
 		goal.Minimise = &scenario.Metric{Text: q.String(), Query: q, Type: metrics.PartitionSeconds}
 	}
 	if s.automatic {
@@ -78,15 +80,22 @@ func (s *Search) expose(of *scenario.Scenario, f *scenario.Fleet, percentile flo
 	return x
 }
 
-// worstGroup returns the group with the most downtime.
-func worstGroup(s *scenario.Scenario, run *metrics.Summary) string {
-	worst := run.Group(s.Fleets[0].Plan.Group)
-	for i := range s.Fleets {
-		if g := run.Group(s.Fleets[i].Plan.Group); g.Downtime > worst.Downtime {
-			worst = g
-		}
+// worstFirst returns the groups of a scenario in the order in which run reports them.
+func worstFirst(ctx context.Context, l runner.Loaded) []string {
+	groups := l.Scenario.Groups()
+	if len(groups) == 1 {
+		return groups
 	}
-	return worst.Name
+	run, _, err := runner.RunUnjudged(ctx, l)
+	if err != nil { // the pilot has made this run, so it was interrupted
+		return groups
+	}
+	ranked := verdict.Of(&run).Groups
+	place := func(name string) int {
+		return slices.IndexFunc(ranked, func(g answer.Group) bool { return g.Name == name })
+	}
+	slices.SortStableFunc(groups, func(a, b string) int { return place(a) - place(b) })
+	return groups
 }
 
 // defaultParams lists round values of the settings that the group's clients and deployment allow.

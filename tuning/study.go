@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -45,6 +47,8 @@ type Cell struct {
 	Point   Point
 	Loaded  runner.Loaded
 	queries []metrics.Query
+
+	background []string // the groups that no parameter affects
 }
 
 // Cell puts a point into the scenario, where "" leaves a parameter as it is. The error is what the scenario has against it, a *scenario.Errors as a rule.
@@ -68,11 +72,26 @@ func (s *Study) Cell(at Point) (*Cell, error) {
 }
 
 func (s *Study) cell(at Point, loaded runner.Loaded) *Cell {
-	c := &Cell{Point: at, Loaded: loaded}
+	c := &Cell{Point: at, Loaded: loaded, background: s.unaffectedGroups()}
 	for _, m := range s.Metrics {
 		c.queries = append(c.queries, m.Query)
 	}
 	return c
+}
+
+// unaffectedGroups returns the groups without a parameter, if every parameter is a setting of a fleet.
+func (s *Study) unaffectedGroups() []string {
+	fleets, groups := s.Base.Scenario.Fleets, s.Base.Scenario.Groups()
+	for i := range s.Params {
+		for _, path := range s.Params[i].Paths {
+			at := slices.IndexFunc(fleets, func(f scenario.Fleet) bool { return strings.HasPrefix(path, "fleet."+f.Name+".") })
+			if movesFleet := strings.HasSuffix(path, ".group") || strings.HasSuffix(path, ".group.id"); at < 0 || movesFleet {
+				return nil
+			}
+			groups = slices.DeleteFunc(groups, func(g string) bool { return g == fleets[at].Plan.Group })
+		}
+	}
+	return groups
 }
 
 // Cells puts all points into the scenario. When some are refused, the error has each reason once, with the first of the
@@ -157,6 +176,9 @@ func (c *Cell) evaluate(ctx context.Context, r int) (Run, error) {
 			run.Fatal.add(FatalErrors{len(list), list[0].Name()})
 		}
 		x := impact.Of(&summary, g.Name, false).AtRate(remedy.Traffic(c.Loaded.Scenario, g.Name))
+		if slices.Contains(c.background, g.Name) {
+			x = x.AsBackground()
+		}
 		run.Impact[0] += float64(x.Downtime.Milliseconds())
 		run.Impact[1] += float64(x.HealthyEvictions)
 		run.Impact[2] += float64(x.Rebalances)

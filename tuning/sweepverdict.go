@@ -51,7 +51,8 @@ func (s *Sweep) secondaryShifts(cell int) map[string]impact.Shift {
 	for n, m := range impact.Secondary {
 		var before, after []float64
 		for r, at := 0, len(impactTypes)+n; r < s.Plan.Replications; r++ {
-			if base, run := s.whole[[2]int{s.Plan.Base, r}].Impact, s.whole[[2]int{cell, r}].Impact; at < min(len(base), len(run)) {
+			base, run := s.whole[[2]int{s.Plan.Base, r}].Impact, s.whole[[2]int{cell, r}].Impact
+			if sameRelease := len(base) == len(run); sameRelease && at < len(run) {
 				before, after = append(before, base[at]), append(after, run[at])
 			}
 		}
@@ -74,7 +75,11 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 		shifts, trends := map[string]impact.Shift{}, make([]int, len(impactMeasures))
 		for m, measure := range impactMeasures {
-			shifts[measure.Name] = shiftOf(&c.Impact[m], impactTypes[m], measure.Noise)
+			own := c.Impact[m]
+			if impactTypes[m] == metrics.PartitionSeconds { // in milliseconds
+				own.Value -= 1000 * c.shifts[impact.Background.Name].After
+			}
+			shifts[measure.Name] = shiftOf(&own, impactTypes[m], measure.Noise)
 			trends[m] = shifts[measure.Name].Trend
 			v.Unsure = v.Unsure || trends[m] != 0 && c.Impact[m].Difference.Interval == nil
 		}

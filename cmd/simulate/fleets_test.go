@@ -8,7 +8,7 @@ import (
 )
 
 func secondFleet(name, group, keys string) string {
-	return fmt.Sprintf("\n[[fleet]]\nname = %q\ngroup = %q\nstart.every = \"300ms\"\n%s", name, group, keys)
+	return fmt.Sprintf("\n[[fleet]]\nname = %q\ngroup = %q\nstart.every = \"300ms\"\n%s\n", name, group, keys)
 }
 
 // Every line of the tool's own broker log must be recognised, under every migration policy.

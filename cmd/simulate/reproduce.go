@@ -19,6 +19,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/textfmt"
 	"simulate/reports"
 	"simulate/reproduce"
 	"simulate/sim/scenario"
@@ -163,8 +164,9 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 		}
 	}
 	group := log.OnlyGroup()
-	if group == nil {
-		group, _ = diagnosis.Worst(log.Analysis, incident.Options{})
+	if group == nil && len(log.Analysis.Groups) > 0 {
+		ranked := diagnosis.Rank(log.Analysis, incident.Options{})
+		group, warnings = ranked[0].Group, append(warnings, otherProblems(ranked[1:])...)
 	}
 	if group != nil {
 		if config := recordedConfig(f.cluster.snapshot, reader.Sources, group.Name); config != nil {
@@ -187,6 +189,20 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 	}
 	f.warnings = warnings
 	return log, nil
+}
+
+// otherProblems warns of the groups that have a problem but are not rebuilt. Their rank rests on assumed timeouts.
+func otherProblems(others []diagnosis.Ranked) []string {
+	var names []string
+	for i := range others {
+		if others[i].Worst.Findings[0].Verdict.Problem() {
+			names = append(names, textfmt.Short(others[i].Group.Name))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"the logs also show a problem in " + textfmt.Listed(names) + "; choose with --group"}
 }
 
 // passedOver says which flag left nothing of the logs; nil when none did.

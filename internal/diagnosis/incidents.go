@@ -16,16 +16,28 @@ import (
 	"simulate/sim/metrics"
 )
 
+// Ranked is a group with its worst incident.
+type Ranked struct {
+	Group *incident.Group
+	Worst finding.Incident
+}
+
+// Rank returns the groups of an analysis, the one with the worst incident first.
+func Rank(a *incident.Analysis, o incident.Options) []Ranked {
+	all := make([]Ranked, len(a.Groups))
+	for i := range a.Groups {
+		all[i] = Ranked{&a.Groups[i], Incidents(&a.Groups[i], o)[0]}
+	}
+	slices.SortStableFunc(all, func(x, y Ranked) int { return finding.Compare(&x.Worst, &y.Worst) })
+	return all
+}
+
 // Worst returns the group with the worst incident, and that incident. The group is nil if the logs have none.
 func Worst(a *incident.Analysis, o incident.Options) (*incident.Group, finding.Incident) {
-	var group *incident.Group
-	var worst finding.Incident
-	for i := range a.Groups {
-		if first := Incidents(&a.Groups[i], o)[0]; group == nil || finding.Compare(&first, &worst) < 0 {
-			group, worst = &a.Groups[i], first
-		}
+	if all := Rank(a, o); len(all) > 0 {
+		return all[0].Group, all[0].Worst
 	}
-	return group, worst
+	return nil, finding.Incident{}
 }
 
 // Incidents returns the incidents of a group, the worst first and routine ones last. There is always at least one.

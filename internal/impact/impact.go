@@ -27,6 +27,8 @@ type Impact struct {
 	lastLag int64
 	allowed time.Duration // the sum of the silences after which healthy members were evicted
 	stalled bool
+
+	background time.Duration // the downtime, if the change in question cannot affect the group
 }
 
 // Of summarises a run of a group. Startup counts as downtime if the caller asks for it, and if it never ends.
@@ -67,6 +69,12 @@ func (i Impact) AtRate(perSecond float64, skipped int64) Impact {
 		i.peakLag, i.lastLag = int64(float64(i.peakLag)/perSecond), int64(float64(i.lastLag)/perSecond)
 	}
 	return i
+}
+
+// AsBackground returns the impact on a group that a change cannot affect. It adds to the totals of a report, but its other
+// troubles must not decide the effect.
+func (i Impact) AsBackground() Impact {
+	return Impact{Downtime: i.Downtime, HealthyEvictions: i.HealthyEvictions, Rebalances: i.Rebalances, background: i.Downtime}
 }
 
 // KilledAsHealthy returns runs in which the members of exited processes count as healthy evictions. That is fair if a
@@ -134,6 +142,9 @@ var (
 
 	Stalls = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, 0.5, "stalls"}
 
+	// Background is the part of downtime that no change can affect.
+	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}
+
 	fenced      = count("fenced", func(i Impact) int { return min(1, i.fenced) })
 	crashes     = count("crashes", func(i Impact) int { return min(1, i.exited) })
 	longestWait = Measure{func(i Impact) float64 { return i.LongestWait.Seconds() }, 10, "longest_wait"}
@@ -145,7 +156,7 @@ var (
 
 // Secondary lists what the judge weighs besides downtime, healthy evictions and rebalances. Sweeps store the values in this
 // order, so add new measures at the end.
-var Secondary = []Measure{Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, peakLag, lastLag, allowed}
+var Secondary = []Measure{Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, peakLag, lastLag, allowed, Background}
 
 func (m Measure) sample(runs []Impact) []float64 {
 	values := make([]float64, len(runs))

@@ -118,6 +118,9 @@ func fallsBehind(g *metrics.Group, _ clock.Time) bool {
 // drawback is the objection, or else another reason not to take a run for an improvement.
 func (t *totals) drawback(other *totals) string {
 	const either = "does not recover by the end either"
+	slower := t.groupWhere(other, func(shift impact.Shifts, partitions int) bool {
+		return shift(impact.Downtime(partitions)).Trend > 0
+	})
 	switch objection := t.objection(other); {
 	case objection != "" && t.some(impact.Stalled) && other.some(impact.Stalled):
 		return objection + " and " + either
@@ -127,8 +130,10 @@ func (t *totals) drawback(other *totals) string {
 		return either
 	case t.some(fallsBehind) && other.some(fallsBehind):
 		return "keeps falling behind too"
-	case t.inSomeGroup(other, func(shift impact.Shifts, _ int) bool { return impact.EvictsSooner(shift) }):
+	case t.groupWhere(other, func(shift impact.Shifts, _ int) bool { return impact.EvictsSooner(shift) }) != "":
 		return "evicts a healthy consumer sooner"
+	case slower != "" && len(t.run.Groups) > 1:
+		return moreDowntime + " in group " + textfmt.Short(slower)
 	case t.Stuck > other.Stuck:
 		return "is stuck more often"
 	case t.lag > 2*other.lag+t.commitLag:
@@ -137,12 +142,16 @@ func (t *totals) drawback(other *totals) string {
 	return ""
 }
 
-// inSomeGroup reports whether a condition holds for the change from the other run to this one, in a group that both have.
-func (t *totals) inSomeGroup(other *totals, holds func(shift impact.Shifts, partitions int) bool) bool {
-	return slices.ContainsFunc(other.run.Groups, func(g metrics.Group) bool {
+// groupWhere returns the first group of both runs in which a condition holds for the change from the other run, or "".
+func (t *totals) groupWhere(other *totals, holds func(shift impact.Shifts, partitions int) bool) string {
+	for i := range other.run.Groups {
+		g := &other.run.Groups[i]
 		before, after := []impact.Impact{impact.Of(other.run, g.Name, false)}, []impact.Impact{impact.Of(t.run, g.Name, false)}
-		return t.run.Group(g.Name) != nil && holds(impact.Between(before, after), g.Partitions)
-	})
+		if t.run.Group(g.Name) != nil && holds(impact.Between(before, after), g.Partitions) {
+			return g.Name
+		}
+	}
+	return ""
 }
 
 func catchesUp(shift impact.Shifts, partitions int) bool {
@@ -186,7 +195,7 @@ func diffHeadline(a, b *totals) string {
 	if drawback := b.drawback(a); drawback != "" && !worse {
 		return text + ", but " + drawback
 	}
-	if a.Failures == b.Failures && b.inSomeGroup(a, catchesUp) {
+	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
 		link := map[bool]string{false: ", and", true: ", but"}[worse]
 		return text + link + " ends " + textfmt.Count(b.lag) + " records behind instead of " + textfmt.Count(a.lag)
 	}

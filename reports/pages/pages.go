@@ -47,5 +47,5 @@ func ReproductionText(w io.Writer, r reproduce.Reproduction) error {
 
 // diagnosed adds the findings to an analysis.
 func diagnosed(a Analysis) analysisreport.Analysis {
-	return analysisreport.With(analysisreport.Analysis(a), diagnosis.Report)
+	return analysisreport.With(analysisreport.Analysis(a), diagnosis.Reporter(a.Analysis))
 }

@@ -18,6 +18,8 @@ type Group struct {
 	Incidents []Incident // never empty; the worst first, routine ones last
 	Causes    []Cause
 	Collect   string // what would make the verdict more certain; "" if nothing
+
+	ExpiredWith []string // other groups in which sessions expired at the time of the verdict's fault
 }
 
 // Incident is one cause of trouble, or one kind of routine event, with its repeats.

@@ -60,7 +60,7 @@ func (t *analysisText) answer(groups []*incident.Group, i int, d detail) {
 	}
 	worst := &incidents[0]
 	t.section(func() {
-		t.Labelled("Cause", sentences(s.Cause, d.cause))
+		t.Labelled("Cause", sentences(strings.TrimSuffix(s.Cause, s.shared), d.cause)+s.shared)
 		if len(s.Evidence) > 0 && s.Verdict != finding.NoProblem {
 			t.Labelled("Evidence", t.a.quoted(s.Evidence[0]))
 		}

@@ -26,6 +26,8 @@ type summary struct {
 	Also       []string
 	Collect    string // the logs that would make the verdict more certain
 	Next       string
+
+	shared string // the end of Cause, if it is about other groups
 }
 
 // With returns an analysis that can be rendered. It diagnoses each group once, when its findings are first needed.
@@ -50,6 +52,13 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	findings := a.findings(g)
 	f := &findings[0]
 	s := summary{Verdict: f.Verdict, Label: f.Label(), Headline: a.dated(g, &a.diagnosis(g).Incidents[0]), Cause: shortIDs(f.Cause), Evidence: f.Lines}
+	if others := slices.Clone(a.diagnosis(g).ExpiredWith); others != nil {
+		for i := range others {
+			others[i] = textfmt.Short(others[i])
+		}
+		s.shared = " Sessions also expired then in " + textfmt.Listed(others) + ": look for a shared node, network or broker."
+		s.Cause += s.shared
+	}
 	s.Candidates = textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}
 	for _, c := range f.Candidates {
 		s.Candidates.Rows = append(s.Candidates.Rows, []string{c.Cause, c.Check})

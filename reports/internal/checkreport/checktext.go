@@ -72,8 +72,12 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 			return e.Responsible != nil && e.Responsible.Moment.Group == g.Name
 		})
 		if failed && verdict.Blame != nil && len(verdict.Fixes) > 0 {
-			p.Para("  ", "    ", fmt.Sprintf("Most harmful fault with seed %d: %s. %s",
-				f.Report.Scenario.Seed, phrase.BlameWords(verdict.Blame), phrase.FixWords(verdict.Fixes[0])))
+			where := ""
+			if len(a.Groups) > 1 {
+				where = " in " + textfmt.Short(g.Name)
+			}
+			p.Para("  ", "    ", fmt.Sprintf("Most harmful fault%s with seed %d: %s. %s",
+				where, f.Report.Scenario.Seed, phrase.BlameWords(verdict.Blame), phrase.FixWords(verdict.Fixes[0])))
 		}
 	}
 }

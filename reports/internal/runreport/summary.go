@@ -69,7 +69,7 @@ func writeSummaries(p *textfmt.Page, r *runner.Report, a answer.Run, d detail) {
 	all := d.summaries(r, a)
 	var troubled []string
 	for i := 1; i < len(all); i++ {
-		if all[i].Level == answer.Bad {
+		if all[i].Level == answer.Bad || all[i].Blame != nil {
 			troubled = append(troubled, textfmt.Short(all[i].Name))
 		}
 	}

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const twelvePartitions = "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12 }]"
+
+func TestTuneTakesTheGroupThatRunReportsFirst(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	fleets := secondFleet("idle", "idle", "count = 2\ntopics = [\"t\"]") +
+		secondFleet("pay", "pay", "count = 3\ntopics = [\"t\"]\nclient = \"sarama\"")
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), fleets+eventAt("5m", "pause", `who = ["app-2", "pay-2"]`, `for = "25s"`))
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "RECOMMENDED", "Only group pay was tuned", "'downtime(app)'")
+}
+
+func TestAnotherGroupsOutageDoesNotHideTheEffectOfAChange(t *testing.T) {
+	t.Chdir(t.TempDir())
+	pay := secondFleet("pay", "pay", "count = 2\ntopics = [\"t\"]\nstatic = true\nconfig.session.timeout.ms = 900000")
+	restart := eventAt("2m", "rolling-restart", `who = "app"`, `down = "30s"`, `gap = "5s"`)
+	for _, other := range []string{"", eventAt("3m", "kill", `who = "pay-2"`)} {
+		saveLog(t, twelvePartitions, fleetOf("franz-go", 6, "0s", false), pay+restart+other)
+		sweep := screenOf(t, "sweep", "app.toml", "-q", "--replications", "2", "--param", "fleet.app.static=false,true")
+		wantAll(t, sweep, "TRADE-OFF", "more downtime")
+	}
+	diff := flatOutput("diff", "app.toml", "--set-b", "fleet.app.static=true", "--set-b", "fleet.pay.config.session.timeout.ms=1m")
+	wantAll(t, diff, "less downtime than A, but has more downtime in group app")
+}
+
+func TestAnalyzeNamesTheGroupsThatExpiredTogether(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for at, shared := range map[string]bool{"5m": true, "5m20s": true, "8m": false, "15m": false} {
+		other := secondFleet("pay", "pay", "count = 3\ntopics = [\"t\"]") + eventAt(at, "drop", `who = "pay-1"`, `for = "70s"`)
+		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), other+eventAt("5m", "drop", `who = "app-1"`, `for = "70s"`))
+		if screen := screenOf(t, "analyze", "server.log"); strings.Contains(screen, "Sessions also expired then in") != shared {
+			t.Errorf("second fault at %s: %s", at, screen)
+		}
+	}
+	var warnings strings.Builder
+	root := newRoot(&terminal{stdout: io.Discard, stderr: &warnings})
+	root.SetArgs([]string{"reproduce", "server.log", "-o", "incident.toml", "--budget", "5"})
+	if err := root.Execute(); err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, warnings.String(), "the logs also show a problem in pay;")
+}
+
+func TestASumIsNotTracedToAMinorStartup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for that, fault := range map[string][]string{
+		"stopped(app) < 5s":                     {"pause", `who = "app"`, `for = "4s"`},
+		"time_in(app, PreparingRebalance) < 5s": {"restart", `who = "app-1"`, `down = "1s"`},
+	} {
+		for times, startup := range map[int]bool{1: true, 8: false} {
+			keys := append([]string{`every = "61s"`, fmt.Sprintf("times = %d", times)}, fault[1:]...)
+			saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), eventAt("2m", fault[0], keys...))
+			expect(t, that)
+			if screen := flatOutput("check", "app.toml"); strings.Contains(screen, "--rebalance 1 ") != startup {
+				t.Errorf("%s, %d times: %s", that, times, screen)
+			}
+		}
+	}
+}
