@@ -11,8 +11,11 @@ import (
 // FollowsLag reports whether an autoscaler sizes the fleet by its lag.
 func FollowsLag(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }
 
-// headroom is the capacity, as a multiple of the load, with which consumers also catch up after a rebalance.
-const headroom = 1.25
+// The capacity, as a multiple of the load, with which consumers also catch up after a rebalance.
+const (
+	headroom      = 1.25
+	leastHeadroom = 1.1
+)
 
 // SteadyReplicas returns the replicas that carry the steady load with headroom, if an autoscaler that follows the lag may go
 // below that. Such an autoscaler does not settle: once the lag is gone, it removes the consumers that kept it away.
@@ -23,7 +26,12 @@ func (x Subject) SteadyReplicas() int {
 		return 0
 	}
 	load, threads := SteadyLoad(x.Scenario, f, 1), f.Plan.Consumers()
-	replicas := (ConsumersNeeded(headroom*load, x.Group.Partitions) + threads - 1) / threads
+	needed := func(load float64) int { return (ConsumersNeeded(load, x.Group.Partitions) + threads - 1) / threads }
+	replicas := needed(headroom * load)
+	// With few partitions per consumer, the last bit of headroom can double the fleet.
+	if lean := needed(leastHeadroom * load); lean > f.Autoscaler.Min && 2*replicas > 3*lean {
+		replicas = lean
+	}
 	if replicas <= max(1, f.Autoscaler.Min) || replicas > f.Autoscaler.Max {
 		return 0
 	}
@@ -31,9 +39,13 @@ func (x Subject) SteadyReplicas() int {
 }
 
 func (z *sizer) raiseMinimum() Proposal {
-	n := strconv.Itoa(z.Subject.SteadyReplicas())
+	replicas, cost := z.Subject.SteadyReplicas(), "That fits this scenario's load; size it for your usual load."
+	if a := z.fleet.Autoscaler; a != nil && replicas == a.Max {
+		cost = "That is the maximum, so it turns autoscaling off."
+	}
+	n := strconv.Itoa(replicas)
 	return Proposal{
-		Title: "autoscaler.min=" + n, Cost: "That fits this scenario's load; size it for your usual load.",
+		Title: "autoscaler.min=" + n, Cost: cost,
 		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 			return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.min", n)
 		}),

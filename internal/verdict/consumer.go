@@ -21,7 +21,11 @@ func (g *group) converted() bool { return g.Consumer != nil && g.Consumer.Curren
 // reconciling adapts the finding about a stuck rebalance to a consumer group, which one member blocks only in part.
 func (g *group) reconciling(f *answer.Finding, fault *harm.Fault, s *metrics.Stuck, l *trace.Link) {
 	if l.Who != "" && len(g.Stuck) == 1 {
-		f.Summary += ", blocked by " + textfmt.AndOthers(textfmt.Short(l.Who), 1+len(phrase.OtherBlockers(s, l)))
+		who := textfmt.Short(l.Who)
+		if slices.ContainsFunc(s.Blocked, func(b metrics.Blocked) bool { return slices.Contains(b.Ghosts, l.Member) }) {
+			who = "the previous " + who
+		}
+		f.Summary += ", blocked by " + textfmt.AndOthers(who, 1+len(phrase.OtherBlockers(s, l)))
 	}
 	switch {
 	case l.Timer == trace.TimerNone && l.Because != trace.CauseUnaware:

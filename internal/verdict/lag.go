@@ -21,9 +21,13 @@ const (
 	longBacklog   = 60
 )
 
-// consumers counts those of a group's only fleet at the end. In a loop of poll timeouts, many are outside the group.
+// consumers counts those of a group's only fleet at the end, including any that a fault keeps out of the group.
 func (g *group) consumers() int {
-	if g.has(metrics.ViciousCircle) {
+	removes := func(f *harm.Fault) bool {
+		return len(f.Removals) > 0 && !f.Kind.Planned() && f.Kind != answer.Crash || f.Kind == answer.LivenessProbe
+	}
+	scales := func(f *harm.Fault) bool { return f.Kind == answer.Scaling }
+	if g.has(metrics.ViciousCircle) || slices.ContainsFunc(g.faults, removes) && !slices.ContainsFunc(g.faults, scales) {
 		return max(g.Members, g.fleets[0].Count*g.fleets[0].Plan.Consumers())
 	}
 	return g.Members
@@ -56,13 +60,14 @@ func (g *group) overloaded() *answer.Finding {
 	// Commits come in steps of whole batches, so their rate over part of a run says little.
 	f.Cause = []string{fmt.Sprintf("Records arrive at %s, but the consumers can process only %s. The load is %.0f%% of their capacity. "+
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
+	f.Fixes = g.fixes(nil, remedy.Relief(g.report.Input, g.Name))
 	plan := &g.fleets[0].Plan
 	switch needed := remedy.ConsumersNeeded(load*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
 	case plan.Client == "sarama":
-		f.Cause, f.Fixes = append(f.Cause, "sarama already consumes all partitions in parallel."), g.fixes(nil, answer.AddPartitions)
+		f.Cause = append(f.Cause, "sarama already consumes all partitions in parallel.")
 	case len(plan.Topics) > 1:
 	case needed == 0:
-		f.Cause, f.Fixes = append(f.Cause, "One consumer cannot keep up with even one partition."), g.fixes(nil, answer.AddPartitions)
+		f.Cause = append(f.Cause, "One consumer cannot keep up with even one partition.")
 	default:
 		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %d consumers to catch up, not %d.",
 			g.Partitions, needed, g.consumers()))

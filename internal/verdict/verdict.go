@@ -228,11 +228,14 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 
 // relate compares each option with the verdict's fault, which may be nil, and with the option to try.
 func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []answer.Option) {
+	advised := advice.Current.Downtime
+	if try >= 0 {
+		advised = advice.Options[try].Downtime
+	}
 	for _, o := range advice.Options {
-		all = append(all, answer.Option{
-			OtherFault: len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault)),
-			Tempting:   try >= 0 && 2*o.Downtime < advice.Options[try].Downtime,
-		})
+		other := len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
+		competes := try >= 0 && !other && o.Effect.Gains() || other && o.Effect == answer.Helps
+		all = append(all, answer.Option{OtherFault: other, Tempting: competes && 2*o.Downtime < advised})
 	}
 	return all
 }

@@ -37,6 +37,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		room--
 	}
 	for i, option := range a.Options {
+		tempting := g.Options[i].Tempting
 		switch name := textfmt.Clean(option.Name); {
 		case option.Removal && option.Effect == answer.NoGain:
 		case option.Removal:
@@ -46,12 +47,12 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			useless = append(useless, name)
 		case i == g.Next:
 			o.add(a, g, i, true)
-		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
+		case room == 0, g.Options[i].OtherFault && !d.notes && !tempting: // without its note, the row would mislead
 			hidden++
 		default:
 			room--
 			leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
-			o.add(a, g, i, d.notes || option.Effect.Gains() && (leads || g.Options[i].Tempting))
+			o.add(a, g, i, d.notes || tempting || leads && option.Effect.Gains())
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
