@@ -270,7 +270,11 @@ func (v *view) outlastsRebalances(away time.Duration, f *scenario.Fleet, steps i
 	if assignors.Cooperative(f.Plan.Config.Assignors) {
 		steps = 1
 	}
-	rebalance := f.Plan.Config.HeartbeatInterval + v.slowest(setup{fleet: f, plan: &f.Plan})
+	var rebalance time.Duration
+	for _, at := range v.groupOf(f).fleets {
+		s := v.setupOf(at)
+		rebalance = max(rebalance, s.plan.Config.HeartbeatInterval+v.slowest(s)+rare(s.plan.OnRevoke)+rare(s.plan.OnAssign))
+	}
 	restoresState := profileOf(&f.Plan).Framework == consumers.Streams
 	return !restoresState && away > time.Duration(2*steps)*rebalance
 }

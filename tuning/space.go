@@ -80,7 +80,8 @@ func (s *Search) expose(of *scenario.Scenario, f *scenario.Fleet, percentile flo
 	return x
 }
 
-// worstFirst returns the groups of a scenario in the order in which run reports them.
+// worstFirst returns the groups of a scenario in the order in which run reports them. An overloaded group comes after
+// the others with a problem, because no timeout helps it.
 func worstFirst(ctx context.Context, l runner.Loaded) []string {
 	groups := l.Scenario.Groups()
 	if len(groups) == 1 {
@@ -92,7 +93,14 @@ func worstFirst(ctx context.Context, l runner.Loaded) []string {
 	}
 	ranked := verdict.Of(&run).Groups
 	place := func(name string) int {
-		return slices.IndexFunc(ranked, func(g answer.Group) bool { return g.Name == name })
+		i := slices.IndexFunc(ranked, func(g answer.Group) bool { return g.Name == name })
+		if i < 0 || ranked[i].Findings[0].Level == answer.Good {
+			return i + 3*len(ranked)
+		}
+		if blame := ranked[i].Findings[0].Blame; blame != nil && blame.Fault == answer.Overload {
+			return i + len(ranked)
+		}
+		return i
 	}
 	slices.SortStableFunc(groups, func(a, b string) int { return place(a) - place(b) })
 	return groups

@@ -20,6 +20,9 @@ func TestLintOffersStaticMembershipOnlyForQuickRestarts(t *testing.T) {
 			}
 		}
 	}
+	saveLog(t, twelvePartitions, fleetOf("franz-go", 4, "1s", false)+"\non-revoke = \"5s\"\non-assign = \"5s\"",
+		eventAt("5m", "rolling-restart", `who = "app"`, `down = "17s"`, `gap = "1m"`))
+	wantNone(t, flatOutput("lint", "app.toml"), "keep dynamic membership")
 	saveLog(t, twelvePartitions, fleetOf("streams", 4, "1s", false)+"\nconfig.leave-group-on-close = true", rolloutOf("statefulset"))
 	wantNone(t, flatOutput("lint", "app.toml"), "static=true")
 }
@@ -51,6 +54,11 @@ func TestCapacityCountsConsumersThatAFaultKeepsOut(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, fault := range []string{"", eventAt("15m", "drop", `who = "app-1"`, `for = "10m"`), eventAt("10m", "stall", `who = "app-1"`, `for = "20m"`)} {
 		saveLog(t, loadedTopic, fleetOf("java", 3, "0s", false)+"\nper-record = \"75ms\"", fault)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "can process only 40/s")
+	}
+	for _, end := range []string{"stop", "kill"} {
+		events := eventAt("2m", end, `who = ["app-4", "app-5"]`) + eventAt("5m", "pause", `who = "app-1"`, `for = "1m"`)
+		saveLog(t, loadedTopic, fleetOf("java", 5, "0s", false)+"\nper-record = \"75ms\"", events)
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "can process only 40/s")
 	}
 }

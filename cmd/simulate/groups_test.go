@@ -16,8 +16,12 @@ func TestTuneTakesTheGroupThatRunReportsFirst(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fleets := secondFleet("idle", "idle", "count = 2\ntopics = [\"t\"]") +
 		secondFleet("pay", "pay", "count = 3\ntopics = [\"t\"]\nclient = \"sarama\"")
-	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), fleets+eventAt("5m", "pause", `who = ["app-2", "pay-2"]`, `for = "25s"`))
+	pause := eventAt("5m", "pause", `who = ["app-2", "pay-2"]`, `for = "25s"`)
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), fleets+pause)
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "RECOMMENDED", "Only group pay was tuned", "'downtime(app)'")
+	// No timeout helps an overloaded group.
+	saveLog(t, loadedTopic, fleetOf("java", 2, "0s", false)+"\nper-record = \"50ms\"", fleets+pause)
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Only group pay was tuned", "'downtime(app)'")
 }
 
 func TestAnotherGroupsOutageDoesNotHideTheEffectOfAChange(t *testing.T) {
@@ -57,7 +61,7 @@ func TestASumIsNotTracedToAMinorStartup(t *testing.T) {
 		"stopped(app) < 5s":                     {"pause", `who = "app"`, `for = "4s"`},
 		"time_in(app, PreparingRebalance) < 5s": {"restart", `who = "app-1"`, `down = "1s"`},
 	} {
-		for times, startup := range map[int]bool{1: true, 8: false} {
+		for times, startup := range map[int]bool{1: true, 15: false} {
 			keys := append([]string{`every = "61s"`, fmt.Sprintf("times = %d", times)}, fault[1:]...)
 			saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), eventAt("2m", fault[0], keys...))
 			expect(t, that)

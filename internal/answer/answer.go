@@ -140,7 +140,7 @@ type Group struct {
 // Option is how a simulated option relates to the verdict.
 type Option struct {
 	OtherFault bool // it does not act on the verdict's fault
-	Tempting   bool // it leaves much less downtime than the advice, so the report has to show it with its notes
+	Tempting   bool // it leaves much less downtime than the advice, so the report has to name it, or say why it is not advised
 }
 
 // Run is the answer for a whole run.

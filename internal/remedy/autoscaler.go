@@ -39,7 +39,7 @@ func (x Subject) SteadyReplicas() int {
 }
 
 func (z *sizer) raiseMinimum() Proposal {
-	replicas, cost := z.Subject.SteadyReplicas(), "That fits this scenario's load; size it for your usual load."
+	replicas, cost := z.Subject.SteadyReplicas(), "That costs more replicas. Size it for your usual load."
 	if a := z.fleet.Autoscaler; a != nil && replicas == a.Max {
 		cost = "That is the maximum, so it turns autoscaling off."
 	}

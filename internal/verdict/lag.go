@@ -26,8 +26,11 @@ func (g *group) consumers() int {
 	removes := func(f *harm.Fault) bool {
 		return len(f.Removals) > 0 && !f.Kind.Planned() && f.Kind != answer.Crash || f.Kind == answer.LivenessProbe
 	}
-	scales := func(f *harm.Fault) bool { return f.Kind == answer.Scaling }
-	if g.has(metrics.ViciousCircle) || slices.ContainsFunc(g.faults, removes) && !slices.ContainsFunc(g.faults, scales) {
+	shrinks := func(f *harm.Fault) bool {
+		gone := slices.ContainsFunc(f.Occurrences, func(o *harm.Occurrence) bool { return !o.Returned })
+		return f.Kind == answer.Scaling || gone && (f.Kind == answer.Deployment || f.Kind == answer.Crash)
+	}
+	if g.has(metrics.ViciousCircle) || slices.ContainsFunc(g.faults, removes) && !slices.ContainsFunc(g.faults, shrinks) {
 		return max(g.Members, g.fleets[0].Count*g.fleets[0].Plan.Consumers())
 	}
 	return g.Members

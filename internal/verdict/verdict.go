@@ -234,7 +234,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 	}
 	for _, o := range advice.Options {
 		other := len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
-		competes := try >= 0 && !other && o.Effect.Gains() || other && o.Effect == answer.Helps
+		competes := try >= 0 || other && o.Effect == answer.Helps
 		all = append(all, answer.Option{OtherFault: other, Tempting: competes && 2*o.Downtime < advised})
 	}
 	return all

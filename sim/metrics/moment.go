@@ -212,7 +212,7 @@ func longest(all []Moment, _ Miss) int {
 	return best
 }
 
-// longestAfterStartup is longest for a sum. The startup is responsible only if it makes up half of the sum.
+// longestAfterStartup is longest for a sum. The startup is responsible only if it makes up a quarter of the sum.
 func longestAfterStartup(all []Moment, m Miss) int {
 	var later time.Duration
 	for i := 1; i < len(all); i++ {
@@ -220,7 +220,7 @@ func longestAfterStartup(all []Moment, m Miss) int {
 	}
 	first := &all[0]
 	isStartup := first.Kind == NobodyRan && first.At == 0 || first.State == wire.PreparingRebalance && first.Generation == 0
-	if isStartup && !m.Low && first.weight < later {
+	if isStartup && !m.Low && 3*first.weight < later {
 		return 1 + longest(all[1:], m)
 	}
 	return longest(all, m)

@@ -56,7 +56,7 @@ func (a *Analysis) summary(g *incident.Group) summary {
 		for i := range others {
 			others[i] = textfmt.Short(others[i])
 		}
-		s.shared = " Sessions also expired then in " + textfmt.Listed(others) + ": look for a shared node, network or broker."
+		s.shared = " Sessions also expired then in " + textfmt.Listed(others) + ", which may share a node or network."
 		s.Cause += s.shared
 	}
 	s.Candidates = textfmt.Table{Head: []string{"Possible cause", "What would confirm it"}, Align: "ll"}

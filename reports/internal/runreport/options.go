@@ -32,12 +32,11 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		return o
 	}
 	var useless, removals []string
-	room, hidden := d.options, 0
+	room, hidden, notable := d.options, 0, ""
 	if g.Next >= 0 {
 		room--
 	}
 	for i, option := range a.Options {
-		tempting := g.Options[i].Tempting
 		switch name := textfmt.Clean(option.Name); {
 		case option.Removal && option.Effect == answer.NoGain:
 		case option.Removal:
@@ -47,12 +46,14 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			useless = append(useless, name)
 		case i == g.Next:
 			o.add(a, g, i, true)
-		case room == 0, g.Options[i].OtherFault && !d.notes && !tempting: // without its note, the row would mislead
-			hidden++
+		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
+			if hidden++; g.Options[i].Tempting && option.Effect == answer.Helps && notable == "" {
+				notable = "; " + name + " leaves " + textfmt.PartitionMinutes(option.Downtime) + " partition-minutes"
+			}
 		default:
 			room--
 			leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
-			o.add(a, g, i, d.notes || tempting || leads && option.Effect.Gains())
+			o.add(a, g, i, d.notes || option.Effect.Gains() && (leads || g.Options[i].Tempting))
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
@@ -62,7 +63,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		o.Notes = append(o.Notes, removals...)
 	}
 	if hidden > 0 {
-		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(hidden, "more option")+".")
+		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(hidden, "more option")+notable+".")
 	}
 	if a.Untried > 0 {
 		o.Notes = append(o.Notes, "Skipped "+metrics.Plural(a.Untried, "option")+" to save time.")
