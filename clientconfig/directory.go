@@ -258,7 +258,10 @@ func applicationsOf(p *project.Project, o Options) (all []*application) {
 		a := &application{service: o.service, name: s.Name, notes: slices.Clone(p.Notes), hasSources: len(s.Sources) > 0}
 		a.profiles = map[string]string{}
 		if len(s.Sources) == 0 {
-			all = append(all, separateApplications(a, s)...)
+			for _, separate := range separateApplications(a, s) {
+				separate.notes = unreadManifests(p, separate.files[0], o)
+				all = append(all, separate)
+			}
 		}
 		readers := map[string]*reader{}
 		a.service.code = codeConsumers(s.Sources, readers)
@@ -295,6 +298,16 @@ func separateApplications(a *application, s *project.Service) (all []*applicatio
 		}
 	}
 	return all
+}
+
+// unreadManifests names the workloads beside a file of settings. Nothing shows that they deploy its consumer.
+func unreadManifests(p *project.Project, settings File, o Options) (notes []string) {
+	for _, f := range filesOf(p.Manifests) {
+		if filepath.Dir(f.Name) == filepath.Dir(settings.Name) && f.Name != settings.Name && len(workloadsOf([]File{f})) > 0 {
+			notes = append(notes, fmt.Sprintf("%s is not read; if it deploys this consumer, add it to %s", scenario.Brief(f.Name), o.option("from")))
+		}
+	}
+	return notes
 }
 
 func parses(f File) bool {

@@ -369,11 +369,27 @@ func classifyOne(e *entry, found marks, sections map[string]bool) {
 var (
 	pascalCase   = regexp.MustCompile(`(^|[.:]|__)[A-Z][a-z]+[A-Z]\w*$|__`)
 	kafkajsNames = regexp.MustCompile(`(^|\.)(sessionTimeout|heartbeatInterval|rebalanceTimeout|fromBeginning|maxWaitTimeInMs)$|^groupId$`)
+
+	librdkafkaOnly = regexp.MustCompile(`^(queued\.(min|max)\.messages|enable\.(auto\.offset\.store|partition\.eof)|` +
+		`statistics\.interval\.ms|socket\.keepalive\.enable|sasl\.(username|mechanisms)|ssl\.ca\.location)`)
+	javaOnly = regexp.MustCompile(`\.deserializer$|^max\.poll\.records$|^sasl\.jaas\.config$|^ssl\.(trust|key)store\.type$`)
 )
+
+// forLibrdkafka reports whether a properties file has a key or a name of librdkafka, and no key that only Java takes.
+func forLibrdkafka(entries []entry) bool {
+	own := func(e entry) bool {
+		named := strings.Contains(filepath.Base(e.file.name), "rdkafka")
+		return e.file.format == Properties && (named || librdkafkaOnly.MatchString(e.spelled))
+	}
+	java := func(e entry) bool {
+		return javaOnly.MatchString(e.spelled) || strings.Contains(e.value, "org.apache.kafka")
+	}
+	return slices.ContainsFunc(entries, own) && !slices.ContainsFunc(entries, java)
+}
 
 // clientOf names the client library that reads the entries, or "" if they do not show it.
 func clientOf(entries []entry, found marks) string {
-	shown := map[string]bool{"spring": found&springApp != 0}
+	shown := map[string]bool{"spring": found&springApp != 0, "librdkafka": forLibrdkafka(entries)}
 	hasGroup := slices.ContainsFunc(entries, func(e entry) bool { return e.key == groupKey && e.left == nil })
 	for _, e := range entries {
 		if e.left != nil || e.rule == &factRule || e.inCode() && e.key != applicationKey {

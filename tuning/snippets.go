@@ -108,9 +108,9 @@ func applicationFile(now *scenario.Scenario, f *scenario.Fleet, first string) st
 // separatorOf returns what stands between a key and its value in a file, or "" if it is not a file of keys and values.
 func separatorOf(file string) string {
 	switch filepath.Ext(file) {
-	case ".yml", ".yaml", ".json", ".conf":
+	case ".yml", ".yaml", ".json":
 		return ": "
-	case ".properties", ".env", ".ini":
+	case ".properties", ".env", ".ini", ".conf": // HOCON takes either
 		return "="
 	}
 	return ""
