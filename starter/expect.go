@@ -15,6 +15,7 @@ import (
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 // expected is something that a scenario may expect: what its runs measure gives the limit.
@@ -64,8 +65,13 @@ func (d *draft) expectations(ctx context.Context) error {
 	}
 	d.comment("", fmt.Sprintf(`These limits are the worst results of %d seeds, plus headroom. "simulate check" fails if a change `+
 		"exceeds them. Replace them with your own requirements.", runs))
+	if d.unsettled > runs/2 {
+		d.warning = fmt.Sprintf("WARNING: group %s is still rebalancing at the end of %d of %d runs.\n"+
+			"The limits record that problem. \"simulate run\" shows its cause.", scenario.Brief(d.named()), d.unsettled, runs)
+		d.comment("", d.warning)
+	}
 	for i, e := range pinned {
-		if len(measured[i]) < runs {
+		if len(measured[i]) < runs || e.final && d.unsettled > 0 {
 			continue
 		}
 		limit := e.limit(measured[i])
@@ -132,6 +138,9 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		whole, late := fold.Summary(result.At), fold.Window(clock.At(d.firstEvent), result.At)
 		if v, err := whole.Value(d.query(expected{metric: "longest", arg: "Stable"})); err != nil || v.Duration == 0 {
 			d.unformed++
+		}
+		if g := whole.Group(d.named()); g != nil && (g.State == wire.PreparingRebalance || g.State.Converging()) {
+			d.unsettled++
 		}
 		for i, e := range pinned {
 			summary := &whole

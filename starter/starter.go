@@ -70,6 +70,7 @@ type draft struct {
 	rate, perRecord row
 	guesses         []string
 	unformed        int // runs in which the group was never Stable
+	unsettled       int // runs that end in a rebalance
 	warning         string
 	caveats         []string
 
