@@ -282,7 +282,8 @@ func (v *view) outlastsRebalances(away time.Duration, f *scenario.Fleet, steps i
 func restartLeavesGhost(v *view) {
 	v.outlastsGrace()
 	v.eachRestart(func(i int, e *scenario.Event, f running) {
-		if f.Static || leaves(e, f.Fleet) {
+		ordinaryCrash := e.Do == scenario.Restart && !e.Graceful && e.PerDay > 0 && (f.Count == 1 || !whole(e, f.Fleet))
+		if f.Static || leaves(e, f.Fleet) || ordinaryCrash {
 			return
 		}
 		c := f.Plan.Config

@@ -46,13 +46,19 @@ func TestAnalyzeNamesTheGroupsThatExpiredTogether(t *testing.T) {
 			t.Errorf("second fault at %s: %s", at, screen)
 		}
 	}
+	wantAll(t, warningsOf(t, "reproduce", "server.log", "-o", "incident.toml", "--budget", "5"), "the logs also show a problem in pay;")
+}
+
+// warningsOf returns what a command writes to standard error.
+func warningsOf(t *testing.T, args ...string) string {
+	t.Helper()
 	var warnings strings.Builder
 	root := newRoot(&terminal{stdout: io.Discard, stderr: &warnings})
-	root.SetArgs([]string{"reproduce", "server.log", "-o", "incident.toml", "--budget", "5"})
+	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
 		t.Fatal(err)
 	}
-	wantAll(t, warnings.String(), "the logs also show a problem in pay;")
+	return warnings.String()
 }
 
 func TestASumIsNotTracedToAMinorStartup(t *testing.T) {

@@ -50,10 +50,13 @@ func repeatedFlag(flag string, values []string) (words []string) {
 
 // next returns the command that follows a run: a comparison with the most promising option, or else the page with the picture.
 func (f *runFlags) next(name string, r *reports.Report) string {
-	scenario := f.repeated(name)
-	if groups := verdict.Of(r).Groups; len(groups) > 0 && groups[0].Next >= 0 {
+	scenario, a := f.repeated(name), verdict.Of(r)
+	if groups := a.Groups; len(groups) > 0 && groups[0].Next >= 0 {
 		option := r.Advice.Group(groups[0].Name).Options[groups[0].Next]
 		return nextLines(slices.Concat([]string{"diff"}, scenario, repeatedFlag("--set-b", option.Changes))...)
+	}
+	if a.Rated {
+		return nextLines(append([]string{"tune"}, scenario...)...)
 	}
 	if f.forms.output != "" || f.forms.out != "" {
 		return nextLines(append([]string{"explain"}, scenario...)...)

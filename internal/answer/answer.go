@@ -147,6 +147,7 @@ type Option struct {
 type Run struct {
 	Alerts []Finding // about the run itself, such as failed expectations
 	Groups []Group   // the worst first
+	Rated  bool      // the faults have daily rates, which only tune weighs
 }
 
 // Incident is the answer for a reproduced incident. Indexes refer to its tested fixes, and -1 stands for none.

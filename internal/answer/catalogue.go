@@ -142,6 +142,7 @@ var (
 // Removing the fault itself. No setting does that.
 var (
 	FindCrash     = define("find-crash", "Find why the process died (OOM kill, liveness probe, lost node)", "")
+	MeasureFault  = define("measure-fault", "Measure this fault, because the result depends on it", "")
 	StopCrashLoop = define("stop-crash-loop", "Stop the crash loop", "")
 	RemovePause   = define("remove-pause", "Shorten the pauses (GC, CPU throttling, swap)", "")
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")

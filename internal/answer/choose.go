@@ -9,6 +9,8 @@ type Case struct {
 	Blocking         bool // a rebalance waited for the member
 	Returned         bool // a process that exited started again
 	Killed           bool // it had no chance to close
+	Rated            bool // the scenario gives it a daily rate, so it is part of normal operation
+	Guessed          bool // the scenario only assumes its length, or that it happens
 	Graceful         bool // the brokers that restarted shut down cleanly
 	SlowLoad         bool // loading the group took much of the time without a coordinator
 	Permanent        bool // no removed member ever resumed
@@ -50,10 +52,11 @@ func (c Case) Fixes() []FixID {
 		add(c.Busy == SlowBatch, ShortenBatches)
 		return ids
 	}
+	add(c.Guessed, MeasureFault)
 	switch c.Fault {
 	case Crash:
-		add(c.Returned && !c.Static && !c.Killed, CloseOnExit)
-		add(true, FindCrash)
+		add(c.Returned && !c.Static && !c.Killed && !c.Rated, CloseOnExit)
+		add(!c.Guessed, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol, RestartSooner)
 		add(c.SessionExpired && !c.ShortSession, LowerSession)
 	case CrashLoop:
@@ -68,13 +71,15 @@ func (c Case) Fixes() []FixID {
 		add(c.Graceful && c.BriefMove && c.Restored, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
 		add(c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
-		add(!c.Graceful, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
+		add(!c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
 		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !c.FewHeartbeats, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
-		add(c.Fault == Stall, RemoveStall)
+		slowWork := c.Fault == Stall && c.Rated && c.PollExpired && !c.Permanent
+		add(slowWork, RaisePoll)
+		add(c.Fault == Stall && !c.Guessed, RemoveStall)
 		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)
 		add(c.Fault == SlowBatch && c.ScalesBelowLoad, RaiseMinimum) // the backlog of each low phase fills the batches
 		add(c.Fault == SlowCallback, ShortenCallback)
@@ -83,7 +88,7 @@ func (c Case) Fixes() []FixID {
 		// A timeout has to fit regular work, even if the group then waits for it.
 		raise := !c.Permanent && (c.Fault != Stall || !c.Blocking)
 		add(c.SessionExpired && raise, RaiseSession)
-		add(c.PollExpired && raise, RaisePoll)
+		add(c.PollExpired && raise && !slowWork, RaisePoll)
 		add(c.PollExpired && c.Permanent || c.LongPoll, LowerPoll)
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
@@ -130,7 +135,10 @@ func (c Case) Candidates() []FixID {
 	}
 	switch c.Fault {
 	case Crash, CrashLoop, LivenessProbe:
-		return append(ids, CloseOnExit, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
+		if !c.Rated {
+			ids = append(ids, CloseOnExit)
+		}
+		return append(ids, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Deployment, Scaling:
 		return append(ids, ImmediateStop, FewerRecords, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Pause, Network, Coordinator:

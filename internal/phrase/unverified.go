@@ -11,7 +11,7 @@ import (
 // Unverified has a sentence for each kind of input that nobody measured: guessed values, and client models without
 // recordings.
 func Unverified(s *scenario.Scenario) (sentences []string) {
-	var guesses, unrecorded []string
+	var guesses, rates, unrecorded []string
 	once := func(list *[]string, item string) {
 		if item = textfmt.Clean(item); !slices.Contains(*list, item) {
 			*list = append(*list, item)
@@ -27,10 +27,13 @@ func Unverified(s *scenario.Scenario) (sentences []string) {
 		}
 	}
 	for i := range s.Events {
-		if e := &s.Events[i]; len(e.Assumed) > 0 {
+		if e := &s.Events[i]; slices.Equal(e.Assumed, []string{"per-day"}) {
+			rates = []string{"daily rates"}
+		} else if len(e.Assumed) > 0 {
 			once(&guesses, "the "+string(e.Do))
 		}
 	}
+	guesses = append(guesses, rates...)
 	if len(guesses) > 0 {
 		sentences = append(sentences, "Assumed, not measured: "+textfmt.ListedTo(5, guesses)+".")
 	}

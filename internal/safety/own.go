@@ -1,6 +1,7 @@
 package safety
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -114,6 +115,19 @@ type Check struct {
 
 // scriptRuns is how many runs of a whole script have to pass. Each holds several faults.
 const scriptRuns = 8
+
+// RestsOn returns the guess that a change relies on: if that fault is longer than assumed, only the changed settings evict
+// healthy members. It returns nil if there is none.
+func (r *Runner) RestsOn(ctx context.Context, before, after *scenario.Scenario, group string) *Guess {
+	current := Checks(before, group)
+	for i, check := range Checks(after, group) {
+		runs := min(check.Runs, ProbeRuns)
+		if check.Guess != nil && r.Harms(ctx, check.Longer, runs) && !r.Harms(ctx, current[i].Longer, runs) {
+			return check.Guess
+		}
+	}
+	return nil
+}
 
 // Checks lists the group's own faults, the cheapest first, and the floor. Changing its settings does not change the list.
 func Checks(s *scenario.Scenario, group string) (checks []Check) {

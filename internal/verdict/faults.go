@@ -79,6 +79,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		own = []answer.FixID{answer.ReadEarliest}
 	}
 	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.slowRestart(fault), stillBusy(fault.Worst()), recurrence(fault), wait)...)
+	if _, guessed := g.subject(fault).Provenance(); guessed {
+		f.Cause = slices.Insert(f.Cause, 0, "This "+fault.Kind.Name()+" is assumed, not measured.")
+	}
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}

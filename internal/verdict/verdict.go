@@ -23,6 +23,7 @@ import (
 // Of returns the answer for a run.
 func Of(r *runner.Report) answer.Run {
 	a := answer.Run{Alerts: alerts(r)}
+	a.Rated = r.Input != nil && slices.ContainsFunc(r.Input.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
 	alerted := slices.ContainsFunc(a.Alerts, func(f answer.Finding) bool { return f.Level != answer.Good })
 	downtime := map[string]int64{}
 	for i := range r.Summary.Groups {
@@ -103,7 +104,7 @@ func (g *group) answer(alerted bool) answer.Group {
 	}
 	var byHarm []answer.Finding
 	var worst answer.Level
-	for _, fault := range g.faults {
+	for _, fault := range g.knownFirst() {
 		f := g.harmOf(fault)
 		if probe != nil && f != nil && fault.Kind == answer.LivenessProbe && fault.Worst().Detail == "" {
 			probe.Level, probe.Blame.Members = max(probe.Level, f.Level), f.Blame.Members
@@ -134,6 +135,20 @@ func (g *group) answer(alerted bool) answer.Group {
 		a.Impact = g.impact(findings[0].Blame)
 	}
 	return a
+}
+
+// knownFirst returns the faults by harm, with the guesses last unless they get healthy members evicted or make them fail. What a
+// guess costs otherwise says nothing about the group's configuration.
+func (g *group) knownFirst() []*harm.Fault {
+	var known, guesses []*harm.Fault
+	for _, f := range g.faults {
+		if _, guessed := g.subject(f).Provenance(); guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 {
+			guesses = append(guesses, f)
+		} else {
+			known = append(known, f)
+		}
+	}
+	return append(known, guesses...)
 }
 
 // impact states the harm to the group, and the share of the verdict's fault, which may be nil.

@@ -48,7 +48,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
 			if hidden++; g.Options[i].Tempting && option.Effect == answer.Helps && notable == "" {
-				notable = "; " + name + " leaves " + textfmt.PartitionMinutes(option.Downtime) + " partition-minutes"
+				notable = ", such as " + name + " (downtime " + textfmt.PartitionMinutes(option.Downtime) + ")"
 			}
 		default:
 			room--

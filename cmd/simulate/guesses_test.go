@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// initFrom writes app.toml from one configuration file.
+func initFrom(t *testing.T, name, settings string, flags ...string) string {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	save(t, name, settings)
+	screenOf(t, append([]string{"init", "app.toml", "--from", name, "--link"}, flags...)...)
+	text, err := os.ReadFile("app.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestTheFaultsThatInitAssumesAreNoMistakeOfTheUser(t *testing.T) {
+	for _, client := range testenv.Scale([]string{"spring"}, []string{"java", "spring", "librdkafka", "franz-go"}) {
+		initFrom(t, "consumer.properties", "group.id=app\nsession.timeout.ms=45000\n", "--client", client)
+		run := screenOf(t, "run", "app.toml")
+		wantAll(t, run, "is assumed, not measured", "Measure this fault", "Next: simulate tune app.toml")
+		wantNone(t, run, "SIGTERM", "Try A")
+		wantAll(t, screenOf(t, "explain", "app.toml"), "is assumed, not measured")
+		wantNone(t, flatOutput("lint", "app.toml"), "restart-leaves-ghost")
+	}
+}
+
+func TestAMeasuredFaultComesBeforeAGuess(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for assumed, want := range map[string]string{`["per-day"]`: "app-2 was paused", `[]`: "app-1 exited"} {
+		crash := eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 1", "assumed = "+assumed)
+		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), crash+eventAt("9m", "pause", `who = "app-2"`, `for = "15s"`))
+		screen := screenOf(t, "run", "app.toml", "--no-verify")
+		wantAll(t, screen, want)
+		wantNone(t, screen, "SIGTERM")
+	}
+}
+
+func TestAShorterSessionIsUndecidedWhileThePauseIsAGuess(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for assumed, want := range map[string]string{`["for"]`: "Its safety depends on the longest pause", `[]`: "Try B: --set fleet.app.config.session"} {
+		events := eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 20") +
+			eventAt("9m", "pause", `who = "app-2"`, `for = "8s"`, "per-day = 1", "assumed = "+assumed)
+		saveLog(t, twelvePartitions, fleetOf("sarama", 3, "0s", false)+"\nconfig.session.timeout.ms = 45000", events)
+		wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), want)
+	}
+}
+
+func TestPropertiesOfLibrdkafkaAreNotReadAsJava(t *testing.T) {
+	for _, c := range []struct{ name, keys, client string }{
+		{"app.conf", "queued.min.messages=1", "librdkafka"},
+		{"app.properties", "enable.auto.offset.store=false", "librdkafka"},
+		{"librdkafka.conf", "", "librdkafka"},
+		{"app.properties", "", "java"},
+		{"app.properties", "sasl.username=u\nmax.poll.records=5", "java"},
+	} {
+		text := initFrom(t, c.name, "group.id=app\nsession.timeout.ms=6000\n"+c.keys)
+		wantAll(t, text, fmt.Sprintf("= %q", c.client))
+	}
+}
+
+func TestTuneWritesALineOfAConfFileWithAnEqualsSign(t *testing.T) {
+	testenv.Long(t)
+	initFrom(t, "librdkafka.conf", "group.id=app\nsession.timeout.ms=6000\n")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Set in librdkafka.conf: session.timeout.ms=")
+}
+
+const deploymentOfFour = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: app}
+spec:
+  replicas: 4
+  template:
+    spec:
+      containers: [{name: app, image: app}]
+`
+
+func TestInitRecordsNoUnfinishedRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app/consumer.properties", "group.id=app\ngroup.instance.id=${HOSTNAME}\nsession.timeout.ms=300000\n")
+	save(t, "app/k8s.yaml", deploymentOfFour)
+	wantAll(t, warningsOf(t, "lint", "app"), "k8s.yaml is not read")
+	text := screenOf(t, "init", "-", "--from", "app", "--from", "app/k8s.yaml")
+	wantAll(t, text, "is still rebalancing at the end")
+	wantNone(t, text, "state(app)", "members(app)")
+}
