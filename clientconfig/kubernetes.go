@@ -365,7 +365,11 @@ func podFacts(pod, container object) []entry {
 			continue
 		}
 		left := max(minimumGrace, number(grace, 30)-number(hook, 0))
-		all = append(all, newFact(cmp.Or(grace, hook), "pod.grace", strconv.Itoa(left), "minus the preStop sleep"))
+		fact := newFact(cmp.Or(grace, hook), "pod.grace", strconv.Itoa(left), "minus the preStop sleep")
+		if number(hook, 0) >= number(grace, 30) {
+			fact.remark = "the preStop sleep uses up the grace period, so the consumer has only 2s to close; raise terminationGracePeriodSeconds"
+		}
+		all = append(all, fact)
 	}
 	return all
 }

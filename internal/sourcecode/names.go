@@ -16,6 +16,7 @@ const (
 	assignorKey    = "partition.assignment.strategy"
 	resetKey       = "auto.offset.reset"
 	requestKey     = "request.timeout.ms"
+	blockKey       = "BlockRebalanceOnPoll"
 	commitKey      = "enable.auto.commit"
 )
 
@@ -42,6 +43,7 @@ var spellings = map[string]string{
 	"ack-mode":                "ackMode setAckMode()",
 	"poll-timeout":            "setPollTimeout()",
 	"idle-between-polls":      "setIdleBetweenPolls()",
+	blockKey:                  "BlockRebalanceOnPoll()",
 	"shutdown-timeout":        "setShutdownTimeout()",
 	topicsKey: "topic GroupTopics subscribe() SubscribeTopics() ConsumeTopics() subscription() KafkaConsumer() " +
 		"AIOKafkaConsumer() subscribeTo()",

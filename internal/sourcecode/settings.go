@@ -76,6 +76,8 @@ func (p *program) site(u *unit, i int, key string, from int) site {
 	s := site{u.setting(i, key), u, i}
 	if s.Name == "DisableAutoCommit" {
 		s.Value = "false"
+	} else if key == blockKey {
+		s.Value = "true"
 	} else if value := u.enumerated(key, from); value != "" {
 		s.Value = value
 	} else {
@@ -175,7 +177,7 @@ func (u *unit) callAt(i int) (key string, from int) {
 		if n := 1 - strings.Count(name, "FromClient"); len(arguments) > n && strings.HasPrefix(u.chain(i), "sarama.") {
 			return key, arguments[n]
 		}
-	case name == "DisableAutoCommit":
+	case name == "DisableAutoCommit", key == blockKey:
 		return key, i
 	case len(arguments) == 0, u.assignedAt(i+2) > 0, u.isScript() && u.is(i+2, "{"):
 	case strings.HasSuffix(name, "KafkaConsumer") && (u.extension != ".py" || u.is(i+2, "*")):
