@@ -10,6 +10,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/kafka"
 	"simulate/internal/remedy"
@@ -126,7 +127,7 @@ func (d *draft) useBatches() {
 }
 
 // backlog keeps the members of a draft with batches busy.
-const backlog = 1_000_000_000
+const backlog = answer.EndlessBacklog
 
 // writeBatches writes the processing time of a fleet.
 func (d *draft) writeBatches(b *strings.Builder, f *fleet) {

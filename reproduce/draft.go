@@ -38,6 +38,9 @@ type draft struct {
 	brokers  int
 	acts     []act
 	duration time.Duration
+
+	final     bool               // it is written for the user, so it lists what it assumes
+	undecided incident.FaultKind // stands for several faults that fit the logs; "" if there is only one
 }
 
 // fleet is what becomes a fleet: processes with one client and one kind of membership.
@@ -67,6 +70,7 @@ type act struct {
 	earliest time.Duration      // the log shows the member healthy until then; 0
 	delay    time.Duration      // until the callback that it slows down begins
 	guessed  bool               // the log does not show how long it lasts
+	unnamed  bool               // the log does not show which member it affects
 	group    []string           // all members, if it affects several
 	lengths  []time.Duration    // of its repetitions, if they vary
 	followUp bool               // a rejoin that an earlier rebalance caused, but the simulated client did not make

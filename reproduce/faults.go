@@ -244,7 +244,7 @@ func (d *draft) placeWait(i int) {
 	}
 	a := d.faultAct(kind, fault, p)
 	if fault == nil || fault.Member == "" {
-		a.note += "; the log does not name the member that rejoined late"
+		a.note, a.unnamed = a.note+"; the log does not name the member that rejoined late", true
 	}
 	a.at, a.ends = s.beforePhase(from), end
 	if fault != nil && fault.Detail == faultdetail.Absent {

@@ -23,6 +23,11 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 		comment(&b, paragraph)
 	}
 	b.WriteByte('\n')
+	d = d.clone()
+	d.final = true
+	if h := r.Hypotheses; len(h) > 1 && slices.ContainsFunc(h[1:], func(h Hypothesis) bool { return h.Fits }) {
+		d.undecided = h[0].Fault
+	}
 	b.Write(d.text())
 	if r.Goal != nil {
 		if r.Goal.write(&b, r.goalFix()); r.Goal.Written {

@@ -111,6 +111,10 @@ func (c *choices) take(config *clientconfig.Config) {
 	if config.Format == "" && config.ClientAssumed { // of a cluster, which shows only client IDs
 		c.configured = setting{"client", config.Client, assumed, "the cluster does not show the library"}
 	}
+	hasJavaKey := slices.ContainsFunc(config.Settings, func(s clientconfig.Setting) bool { return s.Key == "max.poll.records" })
+	if config.Format == clientconfig.Properties && config.Client == consumers.Newest && !config.CodeRead && !hasJavaKey {
+		c.configured = setting{} // other libraries take the same properties, so the logs decide
+	}
 	for _, s := range config.Settings {
 		value := fmt.Sprint(s.Value)
 		switch v := s.Value.(type) {

@@ -147,6 +147,9 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line := func(format string, args ...any) { fmt.Fprintf(b, format+"\n", args...) }
 	line("\n[[fleet]]\nname   = %s\ngroup  = %s\ntopics = [\"topic-1\"]\ncount  = %d", quoted(f.name), quoted(d.group()), len(f.members))
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
+	if d.final && f.client.origin == assumed {
+		line(`assumed = ["client"]`)
+	}
 	profile, _ := consumers.FindProfile(f.client.value)
 	if profile.PollTimeout > pollTimeoutAssumed && !slices.Contains(profile.Inert, "poll-timeout") {
 		line("poll-timeout = %s  # assumed: logs do not show it", span(pollTimeoutAssumed))
@@ -248,5 +251,15 @@ func (d *draft) writeAct(b *strings.Builder, a act) {
 	}
 	for _, p := range a.keys {
 		line("%s = %s", p.key, p.value)
+	}
+	var guesses []string
+	if a.fault != "" && a.fault == d.undecided {
+		guesses = append(guesses, "do")
+	}
+	if a.unnamed && a.who != "" && d.final {
+		guesses = append(guesses, "who")
+	}
+	if guesses != nil {
+		line("assumed = %s", quotedList(guesses))
 	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -25,9 +26,9 @@ func TestTheFaultsThatInitAssumesAreNoMistakeOfTheUser(t *testing.T) {
 	for _, client := range testenv.Scale([]string{"spring"}, []string{"java", "spring", "librdkafka", "franz-go"}) {
 		initFrom(t, "consumer.properties", "group.id=app\nsession.timeout.ms=45000\n", "--client", client)
 		run := screenOf(t, "run", "app.toml")
-		wantAll(t, run, "is assumed, not measured", "Measure this fault", "Next: simulate tune app.toml")
+		wantAll(t, run, "after an assumed", "Measure this fault", "Next: simulate tune app.toml")
 		wantNone(t, run, "SIGTERM", "Try A")
-		wantAll(t, screenOf(t, "explain", "app.toml"), "is assumed, not measured")
+		wantAll(t, screenOf(t, "explain", "app.toml"), "after an assumed")
 		wantNone(t, flatOutput("lint", "app.toml"), "restart-leaves-ghost")
 	}
 }
@@ -90,4 +91,57 @@ func TestInitRecordsNoUnfinishedRebalance(t *testing.T) {
 	text := screenOf(t, "init", "-", "--from", "app", "--from", "app/k8s.yaml")
 	wantAll(t, text, "is still rebalancing at the end")
 	wantNone(t, text, "state(app)", "members(app)")
+}
+
+func TestLaterCommandsKeepWhatReproduceAssumed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), eventAt("5m", "drop", `who = "app-1"`, `for = "70s"`))
+	screenOf(t, "reproduce", "server.log", "-o", "open.toml")
+	for _, command := range []string{"run", "explain"} {
+		wantAll(t, screenOf(t, command, "open.toml"), "after an assumed", "Confirm the kind of fault")
+	}
+	screenOf(t, "reproduce", "server.log", "-o", "known.toml", "--assume", "network")
+	wantNone(t, screenOf(t, "run", "known.toml", "--no-verify"), "after an assumed", "Confirm the kind of fault")
+
+	wait := eventAt("5m", "stall", `who = "app-2"`, `for = "3m"`) + eventAt("5m10s", "scale", `who = "app"`, "to = 4")
+	saveLog(t, twelvePartitions, fleetOf("kafka-python", 3, "0s", false), wait)
+	save(t, "app.properties", "group.id=app\nmax.poll.interval.ms=300000\n")
+	screenOf(t, "reproduce", "server.log", "-o", "wait.toml", "--from", "app.properties", "--assume", "slow-processing")
+	wantAll(t, screenOf(t, "run", "wait.toml", "--no-verify"), "only assumes which member", "Assumed, not measured: client")
+}
+
+func TestAnEndlessBacklogIsNotReportedAsLag(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"10m\"\ntopic = [{ name = \"t\", partitions = 6, backlog = 1000000000 }]", fleetOf("java", 3, "0s", false)+`
+per-record = "200ms"
+config = { max.poll.interval.ms = 60000, auto.offset.reset = "earliest" }`, "")
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+	wantAll(t, screen, "records delivered again, which downtime")
+	wantNone(t, screen, "peak lag")
+}
+
+func TestAGainThatIsTooRareIsNotCalledNone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 0.01") +
+		eventAt("9m", "pause", `who = "app-2"`, `for = "1s"`, "per-day = 1")
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), events)
+	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "Too little gain for its rollout:")
+}
+
+func TestSettingsThatDecideAShutdownOrARebalanceAreRead(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app/main.go", `package main
+
+import "github.com/twmb/franz-go/pkg/kgo"
+
+func main() { kgo.NewClient(kgo.ConsumerGroup("app"), kgo.ConsumeTopics("t"), kgo.BlockRebalanceOnPoll()) }
+`)
+	wantAll(t, screenOf(t, "init", "-", "--from", "app"), "BlockRebalanceOnPoll = true")
+	for sleep, warns := range map[int]bool{10: false, 30: true} {
+		hook := fmt.Sprintf("image: app, lifecycle: {preStop: {sleep: {seconds: %d}}}", sleep)
+		save(t, "app/k8s.yaml", strings.Replace(deploymentOfFour, "image: app", hook, 1))
+		if said := warningsOf(t, "lint", "app"); strings.Contains(said, "uses up the grace period") != warns {
+			t.Errorf("sleep %ds: %s", sleep, said)
+		}
+	}
 }

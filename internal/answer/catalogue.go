@@ -143,6 +143,7 @@ var (
 var (
 	FindCrash     = define("find-crash", "Find why the process died (OOM kill, liveness probe, lost node)", "")
 	MeasureFault  = define("measure-fault", "Measure this fault, because the result depends on it", "")
+	ConfirmFault  = define("confirm-fault", "Confirm the kind of fault first: others fit the same logs, and need other fixes", "")
 	StopCrashLoop = define("stop-crash-loop", "Stop the crash loop", "")
 	RemovePause   = define("remove-pause", "Shorten the pauses (GC, CPU throttling, swap)", "")
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")

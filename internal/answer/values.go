@@ -50,3 +50,6 @@ const HangingPause = 2 * time.Minute
 func IsOutage(length, heartbeat time.Duration) bool {
 	return WithMargin(length)+heartbeat > LongestForPauses
 }
+
+// EndlessBacklog is the backlog of a reproduced topic whose consumers never catch up. Logs do not show the real one.
+const EndlessBacklog = 1_000_000_000

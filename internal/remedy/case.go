@@ -138,7 +138,8 @@ func (x Subject) Case() answer.Case {
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
 			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
-		c.Rated, c.Guessed = x.Provenance()
+		known := x.Provenance()
+		c.Rated, c.Guessed = known.Rated, known.Guessed
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
@@ -153,31 +154,6 @@ func (x Subject) Case() answer.Case {
 		c.Renamed = c.Renamed && fault.Kind != answer.Scaling // no pod replaces one that is scaled away
 	}
 	return c
-}
-
-// Provenance reports whether all events behind a crash, a pause, a stall or a network fault have a daily rate, and whether all
-// are guesses. A crash has no length, so it is a guess if its rate is.
-func (x Subject) Provenance() (rated, guessed bool) {
-	fault, fleet := x.Fault, x.Fleet()
-	unscripted := func(o *harm.Occurrence) bool { return o.Verb == "" || o.By != "" }
-	key := map[answer.Fault]string{answer.Crash: "per-day", answer.Pause: "for", answer.Stall: "for", answer.Network: "for"}[fault.Kind]
-	if key == "" || fleet == nil || unscripted(fault.Worst()) {
-		return false, false
-	}
-	var events, rates, guesses int
-	for i := range x.Scenario.Events {
-		e := &x.Scenario.Events[i]
-		if string(e.Do) != fault.Worst().Verb || !Affects(e, fleet) || e.Do == scenario.Restart && e.Graceful {
-			continue
-		}
-		if events++; e.PerDay > 0 && e.Do != scenario.RollingRestart {
-			rates++
-		}
-		if slices.Contains(e.Assumed, key) && e.Do != scenario.RollingRestart {
-			guesses++
-		}
-	}
-	return events > 0 && rates == events, events > 0 && guesses == events
 }
 
 // usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.

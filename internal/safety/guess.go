@@ -89,6 +89,12 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 	}
 	for _, e := range s.Events {
 		if concerns(s, group, &e) {
+			if slices.Contains(e.Assumed, "do") {
+				add(&Guess{"the kind of fault", string(e.Do), "read the consumer's log", "--assume"})
+			}
+			if slices.Contains(e.Assumed, "who") {
+				add(&Guess{"the affected member", "any", "read the consumers' logs", "who"})
+			}
 			add(lengthGuess(&e))
 			if isCrash(&e) || isDeployment(&e) {
 				add(rateGuess(&e))

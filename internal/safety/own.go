@@ -116,13 +116,13 @@ type Check struct {
 // scriptRuns is how many runs of a whole script have to pass. Each holds several faults.
 const scriptRuns = 8
 
-// RestsOn returns the guess that a change relies on: if that fault is longer than assumed, only the changed settings evict
-// healthy members. It returns nil if there is none.
+// RestsOn returns the guess that a change relies on, or nil. If that fault is longer than assumed, the changed settings
+// evict healthy members. As in tune, a check that fails already does not count.
 func (r *Runner) RestsOn(ctx context.Context, before, after *scenario.Scenario, group string) *Guess {
 	current := Checks(before, group)
 	for i, check := range Checks(after, group) {
 		runs := min(check.Runs, ProbeRuns)
-		if check.Guess != nil && r.Harms(ctx, check.Longer, runs) && !r.Harms(ctx, current[i].Longer, runs) {
+		if check.Guess != nil && r.Harms(ctx, check.Longer, runs) && !r.Harms(ctx, current[i].Fault, runs) {
 			return check.Guess
 		}
 	}

@@ -79,9 +79,6 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		own = []answer.FixID{answer.ReadEarliest}
 	}
 	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.slowRestart(fault), stillBusy(fault.Worst()), recurrence(fault), wait)...)
-	if _, guessed := g.subject(fault).Provenance(); guessed {
-		f.Cause = slices.Insert(f.Cause, 0, "This "+fault.Kind.Name()+" is assumed, not measured.")
-	}
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
@@ -109,7 +106,22 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 			fix.Change += ", if the stall is slow work"
 		}
 	}
+	g.markAssumptions(f, fault)
 	return f
+}
+
+// markAssumptions keeps a finding from stating as fact what the scenario only assumes.
+func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
+	known := g.subject(fault).Provenance()
+	if known.Guessed || known.Undecided {
+		f.Summary = "after an assumed " + fault.Kind.Name() + ", " + f.Summary
+	}
+	if known.Undecided {
+		f.Fixes = append(g.fixes(fault, answer.ConfirmFault), f.Fixes...)
+	}
+	if known.Unnamed {
+		f.Cause = slices.Insert(f.Cause, 0, "The scenario only assumes which member it was.")
+	}
 }
 
 // misleadingFigure names a figure of the report that overstates or hides a fault's harm, or returns "".

@@ -49,7 +49,8 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
-	if len(lead.Fixes) > 1 && lead.Fixes[1].ID == answer.RaiseGrace { // a setting that tune does not vary
+	// Tune does not vary the grace period, and a confirmation is no fix yet.
+	if len(lead.Fixes) > 1 && (lead.Fixes[1].ID == answer.RaiseGrace || lead.Fixes[0].ID == answer.ConfirmFault) {
 		shown = 2
 	}
 	lead.Fixes = lead.Fixes[:min(shown, len(lead.Fixes))]
@@ -142,7 +143,7 @@ func (g *group) answer(alerted bool) answer.Group {
 func (g *group) knownFirst() []*harm.Fault {
 	var known, guesses []*harm.Fault
 	for _, f := range g.faults {
-		if _, guessed := g.subject(f).Provenance(); guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 {
+		if g.subject(f).Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 {
 			guesses = append(guesses, f)
 		} else {
 			known = append(known, f)
@@ -160,6 +161,9 @@ func (g *group) impact(b *answer.Blame) string {
 		if r.Redelivered > 1 && (g.has(metrics.ViciousCircle) || impact.Stalled(g.Group, g.report.At)) {
 			repeated = textfmt.Count(r.Redelivered) + " records delivered again and " + textfmt.Count(r.Lag) +
 				" still uncommitted, which downtime does not count"
+		}
+		if r.MaxLag >= answer.EndlessBacklog/2 { // that lag is only a placeholder
+			lag, repeated = "", strings.Replace(repeated, " and "+textfmt.Count(r.Lag)+" still uncommitted", "", 1)
 		}
 	}
 	total := textfmt.PartitionMinutes(g.Downtime)

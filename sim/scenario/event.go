@@ -27,7 +27,7 @@ func (l *loader) event(t *table) Event {
 	for _, key := range v.keys() {
 		l.eventKey(t, &e, key)
 	}
-	e.PerDay, e.Assumed = t.perDay(), t.assumed(append(v.keys(), perDayKey))
+	e.PerDay, e.Assumed = t.perDay(), t.assumed(append(v.keys(), perDayKey, "do"))
 	l.strayKeys(t, v)
 	return e
 }

@@ -31,7 +31,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	if a == nil {
 		return o
 	}
-	var useless, removals []string
+	var useless, minor, removals []string
 	room, hidden, notable := d.options, 0, ""
 	if g.Next >= 0 {
 		room--
@@ -42,6 +42,8 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case option.Removal:
 			removals = append(removals, fmt.Sprintf("%s: %s partition-minutes, %s.", textfmt.Capital(name),
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))
+		case option.Effect == answer.NoGain && len(option.Notes) > 0:
+			minor = append(minor, name)
 		case option.Effect == answer.NoGain:
 			useless = append(useless, name)
 		case i == g.Next:
@@ -58,6 +60,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
 		o.Notes = append(o.Notes, "No gain: "+textfmt.ListedTo(len(useless), useless)+".")
+	}
+	if len(minor) > 0 && (d.notes || len(o.Table.Rows) == 0) {
+		o.Notes = append(o.Notes, "Too little gain for its rollout: "+textfmt.ListedTo(len(minor), minor)+".")
 	}
 	if d.notes {
 		o.Notes = append(o.Notes, removals...)

@@ -1,0 +1,45 @@
+package remedy
+
+import (
+	"slices"
+
+	"simulate/internal/answer"
+	"simulate/sim/scenario"
+)
+
+// Provenance says how much is known of a scripted fault. A field is true only if it holds for all of the fault's events.
+type Provenance struct {
+	Rated     bool // it has a daily rate
+	Guessed   bool // its length is assumed; for a crash, which has none, its rate
+	Undecided bool // its kind is assumed, because another fault explains the same logs
+	Unnamed   bool // its member is assumed
+}
+
+// Provenance reads the events behind the subject's fault.
+func (x Subject) Provenance() Provenance {
+	worst, fleet := x.Fault.Worst(), x.Fleet()
+	if fleet == nil || worst.By != "" {
+		return Provenance{}
+	}
+	events := slices.DeleteFunc(slices.Clone(x.Scenario.Events), func(e scenario.Event) bool {
+		otherKind := e.Do == scenario.Restart && e.Graceful != x.Fault.Kind.Planned()
+		return string(e.Do) != worst.Verb || otherKind || !Affects(&e, fleet)
+	})
+	all := func(is func(scenario.Event) bool) bool {
+		return len(events) > 0 && !slices.ContainsFunc(events, func(e scenario.Event) bool { return !is(e) })
+	}
+	assumes := func(key string) bool {
+		return all(func(e scenario.Event) bool { return slices.Contains(e.Assumed, key) })
+	}
+	p := Provenance{Undecided: assumes("do"), Unnamed: assumes("who")}
+	rated := all(func(e scenario.Event) bool { return e.PerDay > 0 })
+	switch x.Fault.Kind {
+	case answer.Crash:
+		if worst.Verb != string(scenario.RollingRestart) { // that is a deployment without close()
+			p.Rated, p.Guessed = rated, assumes("per-day")
+		}
+	case answer.Pause, answer.Stall, answer.Network:
+		p.Rated, p.Guessed = rated, assumes("for")
+	}
+	return p
+}
