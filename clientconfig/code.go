@@ -198,7 +198,7 @@ func onlyNamesGroup(member []entry) bool {
 func bearsOnGroup(key string) bool {
 	return slices.Contains([]string{
 		"session.timeout.ms", "heartbeat.interval.ms", "max.poll.interval.ms", "rebalance.timeout.ms", "request.timeout.ms",
-		"max.poll.records", assignorKey, "group.protocol", concurrency, threadsKey,
+		"max.poll.records", assignorKey, "group.protocol", concurrency, threadsKey, "BlockRebalanceOnPoll",
 	}, key)
 }
 

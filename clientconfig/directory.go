@@ -300,10 +300,13 @@ func separateApplications(a *application, s *project.Service) (all []*applicatio
 	return all
 }
 
-// unreadManifests names the workloads beside a file of settings. Nothing shows that they deploy its consumer.
+// unreadManifests names the workloads that are called like the group of a file of settings. They may deploy its consumer.
 func unreadManifests(p *project.Project, settings File, o Options) (notes []string) {
 	for _, f := range filesOf(p.Manifests) {
-		if filepath.Dir(f.Name) == filepath.Dir(settings.Name) && f.Name != settings.Name && len(workloadsOf([]File{f})) > 0 {
+		mentioned := slices.ContainsFunc(workloadsOf([]File{f}), func(w deployed) bool {
+			return w.name != "" && strings.Contains(string(settings.Text), "group.id="+w.name)
+		})
+		if mentioned && f.Name != settings.Name {
 			notes = append(notes, fmt.Sprintf("%s is not read; if it deploys this consumer, add it to %s", scenario.Brief(f.Name), o.option("from")))
 		}
 	}

@@ -370,15 +370,15 @@ var (
 	pascalCase   = regexp.MustCompile(`(^|[.:]|__)[A-Z][a-z]+[A-Z]\w*$|__`)
 	kafkajsNames = regexp.MustCompile(`(^|\.)(sessionTimeout|heartbeatInterval|rebalanceTimeout|fromBeginning|maxWaitTimeInMs)$|^groupId$`)
 
-	librdkafkaOnly = regexp.MustCompile(`^(queued\.(min|max)\.messages|enable\.(auto\.offset\.store|partition\.eof)|` +
-		`statistics\.interval\.ms|socket\.keepalive\.enable|sasl\.(username|mechanisms)|ssl\.ca\.location)`)
-	javaOnly = regexp.MustCompile(`\.deserializer$|^max\.poll\.records$|^sasl\.jaas\.config$|^ssl\.(trust|key)store\.type$`)
+	librdkafkaName = regexp.MustCompile(`(^|[^a-z]|lib)rdkafka`)
+	librdkafkaOnly = regexp.MustCompile(`^(queued\.(min|max)\.messages|enable\.(auto\.offset\.store|partition\.eof)|ssl\.ca\.location)`)
+	javaOnly       = regexp.MustCompile(`deserializer|jaas|truststore|^(max\.poll\.records|fetch\.max\.wait\.ms|default\.api\.timeout\.ms)$`)
 )
 
 // forLibrdkafka reports whether a properties file has a key or a name of librdkafka, and no key that only Java takes.
 func forLibrdkafka(entries []entry) bool {
 	own := func(e entry) bool {
-		named := strings.Contains(filepath.Base(e.file.name), "rdkafka")
+		named := librdkafkaName.MatchString(filepath.Base(e.file.name))
 		return e.file.format == Properties && (named || librdkafkaOnly.MatchString(e.spelled))
 	}
 	java := func(e entry) bool {

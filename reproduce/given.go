@@ -3,6 +3,7 @@ package reproduce
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,6 +102,17 @@ func (s *search) refused(group string) error {
 	return fmt.Errorf("not reproduced: no valid scenario fits group %s: %w", scenario.Brief(group), s.err)
 }
 
+var javaKey = regexp.MustCompile(`deserializer|jaas|truststore`)
+
+// showsJava reports whether a properties file has a key or a value that only the Java client takes.
+func showsJava(config *clientconfig.Config) bool {
+	taken := func(s clientconfig.Setting) bool {
+		return s.Key == "max.poll.records" || strings.Contains(s.Text, "org.apache.kafka")
+	}
+	left := func(l clientconfig.Left) bool { return javaKey.MatchString(l.Key) }
+	return config.CodeRead || slices.ContainsFunc(config.Settings, taken) || slices.ContainsFunc(config.Left, left)
+}
+
 // take adds the settings of a client configuration.
 func (c *choices) take(config *clientconfig.Config) {
 	from, where := given, "--from"
@@ -111,8 +123,7 @@ func (c *choices) take(config *clientconfig.Config) {
 	if config.Format == "" && config.ClientAssumed { // of a cluster, which shows only client IDs
 		c.configured = setting{"client", config.Client, assumed, "the cluster does not show the library"}
 	}
-	hasJavaKey := slices.ContainsFunc(config.Settings, func(s clientconfig.Setting) bool { return s.Key == "max.poll.records" })
-	if config.Format == clientconfig.Properties && config.Client == consumers.Newest && !config.CodeRead && !hasJavaKey {
+	if config.Format == clientconfig.Properties && config.Client == consumers.Newest && !showsJava(config) {
 		c.configured = setting{} // other libraries take the same properties, so the logs decide
 	}
 	for _, s := range config.Settings {

@@ -60,7 +60,8 @@ func TestPropertiesOfLibrdkafkaAreNotReadAsJava(t *testing.T) {
 		{"app.properties", "enable.auto.offset.store=false", "librdkafka"},
 		{"librdkafka.conf", "", "librdkafka"},
 		{"app.properties", "", "java"},
-		{"app.properties", "sasl.username=u\nmax.poll.records=5", "java"},
+		{"dashboardkafka.properties", "sasl.username=u", "java"},
+		{"app.properties", "enable.partition.eof=false\nfetch.max.wait.ms=5", "java"},
 	} {
 		text := initFrom(t, c.name, "group.id=app\nsession.timeout.ms=6000\n"+c.keys)
 		wantAll(t, text, fmt.Sprintf("= %q", c.client))
@@ -142,6 +143,39 @@ func main() { kgo.NewClient(kgo.ConsumerGroup("app"), kgo.ConsumeTopics("t"), kg
 		save(t, "app/k8s.yaml", strings.Replace(deploymentOfFour, "image: app", hook, 1))
 		if said := warningsOf(t, "lint", "app"); strings.Contains(said, "uses up the grace period") != warns {
 			t.Errorf("sleep %ds: %s", sleep, said)
+		}
+	}
+}
+
+func TestAnAssumedCrashExposesALongSession(t *testing.T) {
+	initFrom(t, "consumer.properties", "group.id=app\nsession.timeout.ms=300000\n", "--longest-pause", "15s")
+	wantAll(t, screenOf(t, "explain", "app.toml"), "STUCK REBALANCE: after an assumed crash", "Fix Lower session.timeout.ms")
+}
+
+func TestARatedStallNeedsALongerIntervalOnlyIfItBlocksNoRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stall := eventAt("2m", "stall", `who = "app-1"`, `for = "7m"`, "per-day = 1")
+	for events, fix := range map[string]string{
+		stall: "Fix Raise max.poll.interval.ms",
+		stall + eventAt("2m10s", "scale", `who = "app"`, "to = 4"): "Fix Find what blocks",
+	} {
+		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), events)
+		wantAll(t, screenOf(t, "explain", "app.toml"), fix)
+	}
+}
+
+func TestReproduceTakesJavaFromPropertiesThatShowIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("java-2.8", 3, "0s", false), eventAt("5m", "pause", `who = "app-1"`, `for = "70s"`))
+	for keys, java := range map[string]bool{
+		"": false,
+		"key.deserializer=org.apache.kafka.common.serialization.StringDeserializer":      true,
+		"partition.assignment.strategy=org.apache.kafka.clients.consumer.StickyAssignor": true,
+	} {
+		save(t, "app.properties", "group.id=app\n"+keys)
+		text := screenOf(t, "reproduce", "server.log", "--from", "app.properties", "--assume", "pause", "--budget", "20")
+		if strings.Contains(text, `client = "java" # given`) != java {
+			t.Errorf("%q: %s", keys, text)
 		}
 	}
 }

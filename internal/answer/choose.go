@@ -21,6 +21,7 @@ type Case struct {
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
 	ShortSession     bool // the session timeout is too short to lower
+	SlowDetection    bool // a crashed member counts for over twice the default session timeout
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
@@ -52,11 +53,11 @@ func (c Case) Fixes() []FixID {
 		add(c.Busy == SlowBatch, ShortenBatches)
 		return ids
 	}
-	add(c.Guessed, MeasureFault)
+	add(c.Guessed && !c.SlowDetection, MeasureFault)
 	switch c.Fault {
 	case Crash:
 		add(c.Returned && !c.Static && !c.Killed && !c.Rated, CloseOnExit)
-		add(!c.Guessed, FindCrash)
+		add(!c.Guessed || c.SlowDetection && !c.SessionExpired, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol, RestartSooner)
 		add(c.SessionExpired && !c.ShortSession, LowerSession)
 	case CrashLoop:
@@ -77,7 +78,7 @@ func (c Case) Fixes() []FixID {
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
-		slowWork := c.Fault == Stall && c.Rated && c.PollExpired && !c.Permanent
+		slowWork := c.Fault == Stall && c.Rated && c.PollExpired && !c.Permanent && !c.Blocking
 		add(slowWork, RaisePoll)
 		add(c.Fault == Stall && !c.Guessed, RemoveStall)
 		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)

@@ -138,12 +138,13 @@ func (g *group) answer(alerted bool) answer.Group {
 	return a
 }
 
-// knownFirst returns the faults by harm, with the guesses last unless they get healthy members evicted or make them fail. What a
-// guess costs otherwise says nothing about the group's configuration.
+// knownFirst returns the faults by harm, with the guesses last. A guess keeps its place if it exposes the configuration:
+// it gets healthy members evicted, makes them fail, or meets a long session timeout.
 func (g *group) knownFirst() []*harm.Fault {
 	var known, guesses []*harm.Fault
 	for _, f := range g.faults {
-		if g.subject(f).Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 {
+		x := g.subject(f)
+		if x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !x.Case().SlowDetection {
 			guesses = append(guesses, f)
 		} else {
 			known = append(known, f)
