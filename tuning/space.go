@@ -91,19 +91,19 @@ func worstFirst(ctx context.Context, l runner.Loaded) []string {
 	if err != nil { // the pilot has made this run, so it was interrupted
 		return groups
 	}
-	ranked := verdict.Of(&run).Groups
-	place := func(name string) int {
-		i := slices.IndexFunc(ranked, func(g answer.Group) bool { return g.Name == name })
-		if i < 0 || ranked[i].Findings[0].Level == answer.Good {
-			return i + 3*len(ranked)
+	var troubled, overloaded, healthy []string
+	for _, g := range verdict.Of(&run).Groups {
+		switch lead := &g.Findings[0]; {
+		case !slices.Contains(groups, g.Name): // no fleet starts in it
+		case lead.Level == answer.Good:
+			healthy = append(healthy, g.Name)
+		case lead.Blame != nil && lead.Blame.Fault == answer.Overload:
+			overloaded = append(overloaded, g.Name)
+		default:
+			troubled = append(troubled, g.Name)
 		}
-		if blame := ranked[i].Findings[0].Blame; blame != nil && blame.Fault == answer.Overload {
-			return i + len(ranked)
-		}
-		return i
 	}
-	slices.SortStableFunc(groups, func(a, b string) int { return place(a) - place(b) })
-	return groups
+	return slices.Concat(troubled, overloaded, healthy)
 }
 
 // defaultParams lists round values of the settings that the group's clients and deployment allow.

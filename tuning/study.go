@@ -82,6 +82,10 @@ func (s *Study) cell(at Point, loaded runner.Loaded) *Cell {
 // unaffectedGroups returns the groups without a parameter, if every parameter is a setting of a fleet.
 func (s *Study) unaffectedGroups() []string {
 	fleets, groups := s.Base.Scenario.Fleets, s.Base.Scenario.Groups()
+	runsTasks := func(f scenario.Fleet) bool { return f.TasksOf != "" } // they follow the workers, which are another group
+	if len(s.Params) == 0 || slices.ContainsFunc(fleets, runsTasks) {
+		return nil
+	}
 	for i := range s.Params {
 		for _, path := range s.Params[i].Paths {
 			at := slices.IndexFunc(fleets, func(f scenario.Fleet) bool { return strings.HasPrefix(path, "fleet."+f.Name+".") })
