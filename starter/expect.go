@@ -66,7 +66,7 @@ func (d *draft) expectations(ctx context.Context) error {
 	d.comment("", fmt.Sprintf(`These limits are the worst results of %d seeds, plus headroom. "simulate check" fails if a change `+
 		"exceeds them. Replace them with your own requirements.", runs))
 	if d.unsettled > runs/2 {
-		d.warning = fmt.Sprintf("WARNING: group %s is still rebalancing at the end of %d of %d runs.\n"+
+		d.warning = fmt.Sprintf("WARNING: group %s keeps rebalancing or evicting in %d of %d runs.\n"+
 			"The limits record that problem. \"simulate run\" shows its cause.", scenario.Brief(d.named()), d.unsettled, runs)
 		d.comment("", d.warning)
 	}
@@ -108,6 +108,11 @@ func (e expected) limit(values []metrics.Value) string {
 	return "<= " + strings.Trim(scenario.Span(limit.Truncate(5*time.Second)+5*time.Second), `"`)
 }
 
+// isUnsettled reports whether a group ends in a rebalance, or evicts its healthy members more than twice over.
+func isUnsettled(g *metrics.Group, f *scenario.Fleet) bool {
+	return g.State == wire.PreparingRebalance || g.State.Converging() || g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
+}
+
 // measure returns the values of each pinned metric over several seeds, and the number of seeds.
 func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int, err error) {
 	base, _, err := scenario.LoadLinked(nil, d.Config.Linker(), "simulate init", []byte(d.text.String()))
@@ -139,7 +144,7 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		if v, err := whole.Value(d.query(expected{metric: "longest", arg: "Stable"})); err != nil || v.Duration == 0 {
 			d.unformed++
 		}
-		if g := whole.Group(d.named()); g != nil && (g.State == wire.PreparingRebalance || g.State.Converging()) {
+		if g := whole.Group(d.named()); g != nil && isUnsettled(g, &s.Fleets[0]) {
 			d.unsettled++
 		}
 		for i, e := range pinned {

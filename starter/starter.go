@@ -70,7 +70,7 @@ type draft struct {
 	rate, perRecord row
 	guesses         []string
 	unformed        int // runs in which the group was never Stable
-	unsettled       int // runs that end in a rebalance
+	unsettled       int // see isUnsettled
 	warning         string
 	caveats         []string
 

@@ -69,3 +69,10 @@ func TestAHeadlineTellsAStaleMemberFromItsReplacement(t *testing.T) {
 		eventAt("5m", "restart", `who = "app-2"`, "graceful = false"))
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "blocked by the previous app-2")
 }
+
+func TestFewHeartbeatsAreNamedEvenIfTheSessionIsTight(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("librdkafka", 3, "0s", false)+"\nconfig = { session.timeout.ms = 6000, heartbeat.interval.ms = 5000 }",
+		eventAt("2m", "pause", `who = "app-1"`, `for = "3s"`, `every = "61s"`, "times = 5"))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "heartbeat.interval.ms", "Raise session.timeout.ms")
+}

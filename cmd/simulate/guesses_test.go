@@ -90,8 +90,11 @@ func TestInitRecordsNoUnfinishedRebalance(t *testing.T) {
 	save(t, "app/k8s.yaml", deploymentOfFour)
 	wantAll(t, warningsOf(t, "lint", "app"), "k8s.yaml is not read")
 	text := screenOf(t, "init", "-", "--from", "app", "--from", "app/k8s.yaml")
-	wantAll(t, text, "is still rebalancing at the end")
+	wantAll(t, text, "keeps rebalancing or evicting")
 	wantNone(t, text, "state(app)", "members(app)")
+	text = initFrom(t, "app.properties", "group.id=app\nsession.timeout.ms=10000", "--client", "kafkajs", "--rate", "6/min", "--per-record", "15s")
+	wantAll(t, text, "keeps rebalancing or evicting")
+	wantNone(t, text, "members(app)")
 }
 
 func TestLaterCommandsKeepWhatReproduceAssumed(t *testing.T) {

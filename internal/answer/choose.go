@@ -30,6 +30,7 @@ type Case struct {
 	Hung, Frozen     bool  // a liveness probe failed during a stall, or during a pause
 	SlowHeartbeat    bool  // members learn of a rebalance later than by default
 	FewHeartbeats    bool  // the session expired only because the last heartbeat was long ago
+	HasMargin        bool  // with more heartbeats, the session would also outlast a somewhat longer interruption
 	LongPoll         bool  // the poll interval tolerates a stall that the default would end
 	BriefMove        bool  // the next coordinator took over at once
 	Restored         bool  // it loaded a member that had just left
@@ -68,13 +69,14 @@ func (c Case) Fixes() []FixID {
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
+		heartbeatsSuffice := c.FewHeartbeats && c.HasMargin
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
 		add(c.Graceful && c.BriefMove && c.Restored, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
 		add(c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
-		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !c.FewHeartbeats, RaiseSession)
+		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !heartbeatsSuffice, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:

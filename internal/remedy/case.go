@@ -146,6 +146,7 @@ func (x Subject) Case() answer.Case {
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
 		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
+		c.HasMargin = answer.WithMargin(fault.Longest())+usualHeartbeat(f) < f.Plan.Config.SessionTimeout
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
@@ -165,7 +166,7 @@ func usualHeartbeat(f *scenario.Fleet) time.Duration {
 // hasFewHeartbeats reports whether a fleet's session would outlast an interruption, but for its long heartbeat interval.
 func hasFewHeartbeats(f *scenario.Fleet, interruption time.Duration) bool {
 	c := &f.Plan.Config
-	fits := usualHeartbeat(f) > 0 && answer.WithMargin(interruption)+usualHeartbeat(f) < c.SessionTimeout
+	fits := usualHeartbeat(f) > 0 && interruption+usualHeartbeat(f) < c.SessionTimeout
 	return !c.ConsumerProtocol && 3*c.HeartbeatInterval > c.SessionTimeout && interruption+2*c.HeartbeatInterval > c.SessionTimeout && fits
 }
 
