@@ -135,7 +135,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"static membership has to pay in a crash loop too", "client = \"streams\"\nboot = \"15s\"\nconfig.restore-time = \"20s\"",
-			`{ at = "2m", do = "crash-loop", who = "app-3", up = "70s", down = "20s", until = "7m" }`, "run", `No gain:[^.]* static membership`,
+			`{ at = "2m", do = "crash-loop", who = "app-3", up = "70s", down = "20s", until = "7m" }`, "run", `Too little gain for its rollout: static membership`,
 		},
 		{"one pod that keeps closing", "pod.liveness = {}", oneFreezes, "reproduce", `^REPRODUCED: repeated restarts.*Only app-2 left.*Instead, find what keeps restarting`},
 		{"one pod that keeps closing, in analyze", "pod.liveness = {}", oneFreezes, "analyze", `no deployment.*Fix Find what keeps restarting[^.]*\. Next`},

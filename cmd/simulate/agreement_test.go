@@ -100,6 +100,7 @@ func (r *agreedRun) checkCheck(t *testing.T, file, text string) {
 	save(t, file, text+"\n[[expect]]\nthat = \"rebalances("+r.Findings[0].Group+") == 0\"\n")
 	page := flatOutput("check", file)
 	_, named, says := strings.Cut(page, "Most harmful fault")
+	named = strings.TrimPrefix(named, " in "+r.Findings[0].Group) // with several groups
 	if says && (r.fault() == "" || !regexp.MustCompile(`^ with seed \d+: `+r.fault()).MatchString(named)) {
 		t.Errorf("run names %q, but check says:\n%s", r.fault(), page)
 	}

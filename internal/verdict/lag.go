@@ -24,7 +24,8 @@ const (
 // consumers counts those of a group's only fleet at the end, including any that a fault keeps out of the group.
 func (g *group) consumers() int {
 	removes := func(f *harm.Fault) bool {
-		return len(f.Removals) > 0 && !f.Kind.Planned() && f.Kind != answer.Crash || f.Kind == answer.LivenessProbe
+		interrupts := f.Kind == answer.Pause || f.Kind == answer.Network || f.Kind == answer.Stall || f.Kind == answer.CrashLoop
+		return interrupts && len(f.Removals) > 0 || f.Kind == answer.LivenessProbe
 	}
 	shrinks := func(f *harm.Fault) bool {
 		gone := slices.ContainsFunc(f.Occurrences, func(o *harm.Occurrence) bool { return !o.Returned })
