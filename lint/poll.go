@@ -113,7 +113,7 @@ func (s *setup) advise(id answer.FixID) string {
 	return answer.Clause(answer.ClientNamed(s.plan.Client), id)
 }
 
-// profile returns what is known of the client.
+// profileOf returns what is known of the client.
 func profileOf(p *consumers.Plan) *consumers.Profile {
 	profile, _ := consumers.FindProfile(p.Client)
 	return &profile

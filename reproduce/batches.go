@@ -10,7 +10,6 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
-	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/kafka"
 	"simulate/internal/remedy"
@@ -125,9 +124,6 @@ func (d *draft) useBatches() {
 		f.settings = set(f.settings, setting{"auto.offset.reset", `"earliest"`, derived, "the consumers start on the backlog"})
 	}
 }
-
-// backlog keeps the members of a draft with batches busy.
-const backlog = answer.EndlessBacklog
 
 // writeBatches writes the processing time of a fleet.
 func (d *draft) writeBatches(b *strings.Builder, f *fleet) {

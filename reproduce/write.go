@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/starter"
@@ -114,7 +115,7 @@ func (d *draft) text() []byte {
 	for n := range d.topics {
 		line("\n[[topic]]\nname       = %s\npartitions = %d", quoted(fmt.Sprintf("topic-%d", n+1)), d.partitions())
 		if d.choices.batch > 0 {
-			line("backlog    = %d  # assumed: the consumers never catch up", backlog)
+			line("backlog    = %d  # assumed: the consumers never catch up", answer.EndlessBacklog)
 		}
 	}
 	for _, f := range d.fleets {

@@ -89,7 +89,7 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if loops || s.causeHoldsRebalance(now) { // the group would pay for the cure in every crash, or in every rebalance
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
-	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || safety.HasRates(now) {
+	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now) {
 		return false
 	}
 	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) ||

@@ -259,7 +259,7 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	}
 	add(k.leave, "true")
 	// A script without a harmful fault lacks the crashes in which static membership pays off.
-	if harmless := !safety.HasRates(of) && s.cause == nil; !f.Static || !harmless {
+	if harmless := !remedy.HasRates(of) && s.cause == nil; !f.Static || !harmless {
 		add(k.static, strconv.FormatBool(!f.Static))
 	}
 	return all
@@ -425,7 +425,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
-	if safety.HasRates(s.Study.Base.Scenario) && !avoidable {
+	if remedy.HasRates(s.Study.Base.Scenario) && !avoidable {
 		return nil
 	}
 	return cause

@@ -192,7 +192,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
-	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(safety.HasRates(classic))
+	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic))
 	unit += shorterSession(classic, consumer, s.group())
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.cause.Blame.Fault):

@@ -43,3 +43,8 @@ func (x Subject) Provenance() Provenance {
 	}
 	return p
 }
+
+// HasRates reports whether some event says how often it happens.
+func HasRates(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
+}

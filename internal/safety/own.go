@@ -32,7 +32,7 @@ type Cost struct {
 // Costs divides the scenario into faults with a daily rate. An event with a rate runs alone. The events without one run
 // together as written, and count once a day. Changing the group's settings does not change the list.
 func Costs(s *scenario.Scenario, group string) (costs []Cost) {
-	if !HasRates(s) {
+	if !remedy.HasRates(s) {
 		return []Cost{{Fault: asWritten(s, group), PerDay: 1}}
 	}
 	rest := *s
@@ -57,11 +57,6 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 		costs = append(costs, Cost{Fault: Fault{Name: "the events without a rate", Scenario: &rest, Group: group}, PerDay: 1})
 	}
 	return costs
-}
-
-// HasRates reports whether some event says how often it happens.
-func HasRates(s *scenario.Scenario) bool {
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
 }
 
 // ImpliedRate returns the --set that rates the group's first event that repeats without end and has no rate, or "".

@@ -61,7 +61,7 @@ func StopsForCrashes(before, after *scenario.Scenario, faults ...answer.Fault) b
 func OnlyCrashes(s *scenario.Scenario, faults ...answer.Fault) bool {
 	crashes := []answer.Fault{answer.Crash, answer.CrashLoop, answer.LivenessProbe}
 	other := func(f answer.Fault) bool { return !slices.Contains(crashes, f) }
-	return !HasRates(s) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
+	return !remedy.HasRates(s) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
 }
 
 func restartsGracefully(s *scenario.Scenario, group string) bool {
@@ -95,7 +95,7 @@ func Shortens(before, after *scenario.Scenario) bool {
 // NeedsOverlap reports whether a change adds much downtime once a script's events happen one at a time. Its gain then
 // rests on a coincidence in that script.
 func (r *Runner) NeedsOverlap(ctx context.Context, before, after *scenario.Scenario, group string) bool {
-	if HasRates(before) || len(before.Events) < 2 {
+	if remedy.HasRates(before) || len(before.Events) < 2 {
 		return false
 	}
 	var added time.Duration
@@ -166,7 +166,7 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 			g.Cautious[run] += worst * saved(run)
 		}
 	}
-	if least := math.Round(impact.LeastShare * current); !HasRates(before) && g.Expected < least { // run would see no gain
+	if least := math.Round(impact.LeastShare * current); !remedy.HasRates(before) && g.Expected < least { // run would see no gain
 		g.Needs = max(g.Needs, least)
 	}
 	return g

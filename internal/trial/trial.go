@@ -179,12 +179,15 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		r.Effect = answer.NoMargin
 		return "Unsafe: " + objection + ".", nil
 	}
-	if r.Effect.Gains() && safety.Shortens(b.Scenario, r.Scenario) {
+	shortens := safety.Shortens(b.Scenario, r.Scenario)
+	if r.Effect.Gains() && shortens {
 		if fault := b.runner.BreaksFloor(ctx, b.Scenario, r.Scenario, b.Group.Name); fault != "" || b.runner.Err != nil {
 			r.Effect = answer.NoMargin
 			return "It evicts healthy members in " + fault + ". The current settings do not.", b.takeError()
 		}
-		if guess := b.runner.RestsOn(ctx, b.Scenario, r.Scenario, b.Group.Name); guess != nil && r.Effect == answer.Helps {
+	}
+	if r.Effect == answer.Helps && shortens {
+		if guess := b.runner.RestsOn(ctx, b.Scenario, r.Scenario, b.Group.Name); guess != nil {
 			r.Effect = answer.Undecided
 			return "Its safety depends on " + guess.What + ", which is assumed.", b.takeError()
 		}
@@ -227,13 +230,13 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
-	rated, needs := safety.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
+	rated, needs := remedy.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
 	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
-	}
-	if hidesLoop := r.ID == answer.Static && slices.Contains(r.Faults, answer.CrashLoop); !hidesLoop && !rated {
-		harms = append(harms, impact.Rebalances)
+		if hidesLoop := r.ID == answer.Static && slices.Contains(r.Faults, answer.CrashLoop); !hidesLoop {
+			harms = append(harms, impact.Rebalances)
+		}
 	}
 	for _, m := range harms {
 		if impact.Trend(baseline, r.Jittered, m) < 0 {

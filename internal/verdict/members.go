@@ -116,10 +116,12 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 
 // joinTimeout explains a network error that is only the client's request timeout during a long rebalance, or returns "".
 func (g *group) joinTimeout(fault *harm.Fault, e *metrics.Failure) string {
+	if e.Err != wire.NetworkException || fault.Kind == answer.Network || fault.Kind == answer.Coordinator {
+		return ""
+	}
 	x := g.subject(fault)
 	fleet, key := x.Fleet(), x.Client().Request
-	disconnected := fault.Kind == answer.Network || fault.Kind == answer.Coordinator
-	if e.Err != wire.NetworkException || fleet == nil || key == "" || disconnected {
+	if fleet == nil || key == "" {
 		return ""
 	}
 	limit := fleet.Plan.Config.RequestTimeout

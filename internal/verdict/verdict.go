@@ -22,8 +22,7 @@ import (
 
 // Of returns the answer for a run.
 func Of(r *runner.Report) answer.Run {
-	a := answer.Run{Alerts: alerts(r)}
-	a.Rated = r.Input != nil && slices.ContainsFunc(r.Input.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
+	a := answer.Run{Alerts: alerts(r), Rated: r.Input != nil && remedy.HasRates(r.Input)}
 	alerted := slices.ContainsFunc(a.Alerts, func(f answer.Finding) bool { return f.Level != answer.Good })
 	downtime := map[string]int64{}
 	for i := range r.Summary.Groups {
@@ -157,14 +156,13 @@ func (g *group) knownFirst() []*harm.Fault {
 func (g *group) impact(b *answer.Blame) string {
 	var repeated, lag string
 	if r := g.Records; r != nil {
-		lag = "peak lag " + textfmt.Count(r.MaxLag)
+		var uncommitted string
+		if r.MaxLag < answer.EndlessBacklog/2 { // a higher lag is only a placeholder
+			lag, uncommitted = "peak lag "+textfmt.Count(r.MaxLag), " and "+textfmt.Count(r.Lag)+" still uncommitted"
+		}
 		// A consumer that processes batches and commits none counts as consuming.
 		if r.Redelivered > 1 && (g.has(metrics.ViciousCircle) || impact.Stalled(g.Group, g.report.At)) {
-			repeated = textfmt.Count(r.Redelivered) + " records delivered again and " + textfmt.Count(r.Lag) +
-				" still uncommitted, which downtime does not count"
-		}
-		if r.MaxLag >= answer.EndlessBacklog/2 { // that lag is only a placeholder
-			lag, repeated = "", strings.Replace(repeated, " and "+textfmt.Count(r.Lag)+" still uncommitted", "", 1)
+			repeated = textfmt.Count(r.Redelivered) + " records delivered again" + uncommitted + ", which downtime does not count"
 		}
 	}
 	total := textfmt.PartitionMinutes(g.Downtime)
