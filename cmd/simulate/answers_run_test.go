@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"simulate/internal/drawn"
+	"simulate/sim/consumers"
 )
 
 // The laws about "run". They rest on the planted faults and on raw metrics, never on the product's diagnoser or judge.
@@ -243,9 +244,13 @@ func (c *answerCase) optionHelps() {
 	if option == nil {
 		return
 	}
+	client, _ := consumers.FindProfile(c.Client)
 	for _, change := range option.Changes {
 		if !strings.Contains(c.page, change) {
 			c.broke("3 option is not printed", "%s", change)
+		}
+		if key := clientKey.FindStringSubmatch(change); key != nil && !client.Has(key[1]) {
+			c.broke("3 option sets a key of another client", "%s", change)
 		}
 	}
 	after, err := c.measure(option.Changes...)
@@ -262,6 +267,9 @@ func (c *answerCase) optionHelps() {
 		c.broke("3 option does not help", "%s", detail)
 	}
 }
+
+// clientKey finds the Kafka property in a change.
+var clientKey = regexp.MustCompile(`^fleet\.[^.]+\.config\.([^=]+)=`)
 
 // outcome is the mean of raw metrics over fresh seeds.
 type outcome struct {

@@ -191,14 +191,15 @@ func LeastRequestTimeout(f *scenario.Fleet) time.Duration {
 // outgrowsPoll reports whether a longer session timeout exceeds max.poll.interval.ms.
 func outgrowsPoll(f *scenario.Fleet, session time.Duration) bool {
 	c := &f.Plan.Config
-	return c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout)
+	return Profile(f).Has(PollKey) && c.MaxPollInterval > 0 && session > max(c.MaxPollInterval, c.SessionTimeout)
 }
 
 // outgrowsRebalance reports whether a longer session timeout exceeds a separate rebalance timeout. Any rebalance would
 // then still remove a silent member at the old limit.
 func outgrowsRebalance(f *scenario.Fleet, session time.Duration) bool {
 	c := &f.Plan.Config
-	return Profile(f).RebalanceTimeoutKey() == rebalanceKey && c.RebalanceTimeout > 0 && session > max(c.RebalanceTimeout, c.SessionTimeout)
+	separate := Profile(f).RebalanceTimeoutKey() == rebalanceKey && (c.RebalanceTimeout > 0 || !Profile(f).Has(PollKey))
+	return separate && session > max(f.Plan.RebalanceTimeout(), c.SessionTimeout)
 }
 
 // poll proposes the limit on the time between polls. Clients have one or both of two keys for it.
@@ -206,7 +207,7 @@ func (z *sizer) poll(d time.Duration) Proposal {
 	raises := d > z.Poll.Value
 	needsBothKeys := func(f *scenario.Fleet) bool {
 		poll := f.Plan.Config.MaxPollInterval
-		return raises && Profile(f).RebalanceTimeoutKey() != PollKey && poll > 0 && poll < d
+		return raises && Profile(f).Has(PollKey) && Profile(f).RebalanceTimeoutKey() != PollKey && poll > 0 && poll < d
 	}
 	fleets := eachFleet(func(f *scenario.Fleet) []scenario.Change {
 		return append(changeIf(d > f.Plan.RebalanceTimeout() == raises, Path(f, Profile(f).RebalanceTimeoutKey()), Span(d)),
