@@ -144,12 +144,29 @@ func (d *draft) throws() bool {
 	return slices.ContainsFunc(d.story.events, func(e logs.Event) bool { return strings.Contains(e.ClientReason, "InvalidTopicException") })
 }
 
+// guessesOf lists the assumed keys of a fleet that later commands should not rely on. A timeout is among them if the
+// length of a scripted fault follows from it.
+func (d *draft) guessesOf(f *fleet) (keys []string) {
+	if f.client.origin == assumed {
+		keys = append(keys, "client")
+	}
+	silences := func(a act) bool { return a.do == scenario.Pause || a.do == scenario.Drop }
+	if f.setting(sessionTimeout).origin == assumed && slices.ContainsFunc(d.acts, silences) {
+		keys = append(keys, "config."+sessionTimeout)
+	}
+	overruns := func(a act) bool { return a.do == scenario.Stall && a.lasts >= f.patience() }
+	if f.setting(maxPollInterval).origin == assumed && slices.ContainsFunc(d.acts, overruns) {
+		keys = append(keys, "config."+maxPollInterval)
+	}
+	return keys
+}
+
 func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line := func(format string, args ...any) { fmt.Fprintf(b, format+"\n", args...) }
 	line("\n[[fleet]]\nname   = %s\ngroup  = %s\ntopics = [\"topic-1\"]\ncount  = %d", quoted(f.name), quoted(d.group()), len(f.members))
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
-	if d.final && f.client.origin == assumed {
-		line(`assumed = ["client"]`)
+	if guesses := d.guessesOf(f); d.final && guesses != nil {
+		line("assumed = %s", quotedList(guesses))
 	}
 	profile, _ := consumers.FindProfile(f.client.value)
 	if profile.PollTimeout > pollTimeoutAssumed && !slices.Contains(profile.Inert, "poll-timeout") {

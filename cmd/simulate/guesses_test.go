@@ -26,10 +26,21 @@ func TestTheFaultsThatInitAssumesAreNoMistakeOfTheUser(t *testing.T) {
 	for _, client := range testenv.Scale([]string{"spring"}, []string{"java", "spring", "librdkafka", "franz-go"}) {
 		initFrom(t, "consumer.properties", "group.id=app\nsession.timeout.ms=45000\n", "--client", client)
 		run := screenOf(t, "run", "app.toml")
-		wantAll(t, run, "after an assumed", "Measure this fault", "Next: simulate tune app.toml")
+		wantAll(t, run, "OK: no healthy consumer was evicted; after an assumed", "Measure this fault", "Next: simulate tune app.toml")
 		wantNone(t, run, "SIGTERM", "Try A")
 		wantAll(t, screenOf(t, "explain", "app.toml"), "after an assumed")
 		wantNone(t, flatOutput("lint", "app.toml"), "restart-leaves-ghost")
+	}
+}
+
+func TestAGuessIsAnAlarmIfItsOutageIsUnusual(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 1", `assumed = ["per-day"]`)
+	for session, ordinary := range map[string]bool{"10000": true, "45000": true, "80000": false, "300000": false} {
+		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false)+"\nconfig.session.timeout.ms = "+session, crash)
+		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.HasPrefix(screen, "OK") != ordinary {
+			t.Errorf("session timeout %s: %s", session, screen)
+		}
 	}
 }
 

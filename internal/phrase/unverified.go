@@ -2,6 +2,7 @@ package phrase
 
 import (
 	"slices"
+	"strings"
 
 	"simulate/internal/textfmt"
 	"simulate/sim/consumers"
@@ -20,7 +21,7 @@ func Unverified(s *scenario.Scenario) (sentences []string) {
 	for i := range s.Fleets {
 		f := &s.Fleets[i]
 		for _, key := range f.Assumed {
-			once(&guesses, key)
+			once(&guesses, strings.TrimPrefix(key, "config."))
 		}
 		if !consumers.Recorded(f.Plan.Client) {
 			once(&unrecorded, f.Plan.Client)

@@ -13,6 +13,8 @@ type Provenance struct {
 	Guessed   bool // its length is assumed; for a crash, which has none, its rate
 	Undecided bool // its kind is assumed, because another fault explains the same logs
 	Unnamed   bool // its member is assumed
+
+	Timeout string // the key of an assumed timeout that the fault outlasted, or ""
 }
 
 // Provenance reads the events behind the subject's fault.
@@ -40,6 +42,13 @@ func (x Subject) Provenance() Provenance {
 		}
 	case answer.Pause, answer.Stall, answer.Network:
 		p.Rated, p.Guessed = rated, assumes("for")
+		key := SessionKey
+		if x.Fault.Kind == answer.Stall {
+			key = PollKey
+		}
+		if !rated && x.Fault.Blame().HealthyEvictions > 0 && slices.Contains(fleet.Assumed, "config."+key) {
+			p.Timeout = key
+		}
 	}
 	return p
 }

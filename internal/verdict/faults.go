@@ -110,20 +110,6 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	return f
 }
 
-// markAssumptions keeps a finding from stating as fact what the scenario only assumes.
-func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
-	known := g.subject(fault).Provenance()
-	if known.Guessed || known.Undecided {
-		f.Summary = "after an assumed " + fault.Kind.Name() + ", " + f.Summary
-	}
-	if known.Undecided {
-		f.Fixes = append(g.fixes(fault, answer.ConfirmFault), f.Fixes...)
-	}
-	if known.Unnamed {
-		f.Cause = slices.Insert(f.Cause, 0, "The scenario only assumes which member it was.")
-	}
-}
-
 // misleadingFigure names a figure of the report that overstates or hides a fault's harm, or returns "".
 func (g *group) misleadingFigure(fault *harm.Fault) string {
 	x := g.subject(fault)

@@ -22,6 +22,7 @@ import (
 )
 
 const (
+	okTitle       = "OK"
 	downtimeTitle = "DOWNTIME"
 	frequentTitle = "FREQUENT REBALANCES"
 	evictedTitle  = "HEALTHY CONSUMER EVICTED"

@@ -102,10 +102,15 @@ func (g *group) answer(alerted bool) answer.Group {
 	if !g.has(metrics.ViciousCircle) && !slices.ContainsFunc(g.faults, g.repeatsBatches) { // a loop commits nothing, which is worse and has a fix of its own
 		findings, overloaded = append(findings, found(overloaded)...), nil
 	}
-	var byHarm []answer.Finding
+	var byHarm, excused []answer.Finding
 	var worst answer.Level
 	for _, fault := range g.knownFirst() {
 		f := g.harmOf(fault)
+		if f != nil && !alerted && g.isOrdinaryGuess(fault) {
+			f.Level, f.Title, f.Summary = answer.Good, okTitle, "no healthy consumer was evicted; "+f.Summary
+			excused = append(excused, *f)
+			continue
+		}
 		if probe != nil && f != nil && fault.Kind == answer.LivenessProbe && fault.Worst().Detail == "" {
 			probe.Level, probe.Blame.Members = max(probe.Level, f.Level), f.Blame.Members
 			f, probe = probe, nil // a probe that kills only some pods ranks by its harm
@@ -122,7 +127,7 @@ func (g *group) answer(alerted bool) answer.Group {
 	} else {
 		findings = slices.Concat(findings, byHarm, others)
 	}
-	if len(findings) == 0 {
+	if findings = append(findings, excused...); len(findings) == 0 {
 		findings = found(cmp.Or(g.anomaly(), g.healthy(alerted)))
 	}
 	findings[0].Level = max(findings[0].Level, worst)
@@ -135,21 +140,6 @@ func (g *group) answer(alerted bool) answer.Group {
 		a.Impact = g.impact(findings[0].Blame)
 	}
 	return a
-}
-
-// knownFirst returns the faults by harm, with the guesses last. A guess keeps its place if it exposes the configuration:
-// it gets healthy members evicted, makes them fail, or meets a long session timeout.
-func (g *group) knownFirst() []*harm.Fault {
-	var known, guesses []*harm.Fault
-	for _, f := range g.faults {
-		x := g.subject(f)
-		if x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !x.Case().SlowDetection {
-			guesses = append(guesses, f)
-		} else {
-			known = append(known, f)
-		}
-	}
-	return append(known, guesses...)
 }
 
 // impact states the harm to the group, and the share of the verdict's fault, which may be nil.
@@ -309,7 +299,7 @@ func (g *group) all(is func(*scenario.Fleet) bool) bool {
 
 // healthy is the finding of a group with no other. It is an all-clear only if the run is complete and passed.
 func (g *group) healthy(alerted bool) *answer.Finding {
-	f := &answer.Finding{Title: "OK", Summary: g.name + " had no stuck rebalance, eviction or long outage"}
+	f := &answer.Finding{Title: okTitle, Summary: g.name + " had no stuck rebalance, eviction or long outage"}
 	if alerted {
 		f.Level, f.Title = answer.Warn, "Observed"
 	}

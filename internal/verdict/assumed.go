@@ -1,0 +1,50 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/harm"
+	"simulate/sim/metrics"
+)
+
+// ordinaryOutage covers a crash with the default session timeout, and the rebalance that follows.
+const ordinaryOutage = time.Minute
+
+// isGuess reports whether the scenario only assumes a fault, and the fault exposes nothing about the configuration. It
+// does that if it gets healthy members evicted, makes them fail, or meets a long session timeout.
+func (g *group) isGuess(f *harm.Fault) bool {
+	x := g.subject(f)
+	return x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !x.Case().SlowDetection
+}
+
+// knownFirst returns the faults by harm, with the guesses last.
+func (g *group) knownFirst() []*harm.Fault {
+	guesses := slices.DeleteFunc(slices.Clone(g.faults), func(f *harm.Fault) bool { return !g.isGuess(f) })
+	return append(slices.DeleteFunc(slices.Clone(g.faults), g.isGuess), guesses...)
+}
+
+// isOrdinaryGuess reports whether a fault is a guess from which the group recovers as any group would.
+func (g *group) isOrdinaryGuess(f *harm.Fault) bool {
+	lasting := slices.ContainsFunc(f.Outages, func(o metrics.Outage) bool { return o.Open || o.For() > ordinaryOutage })
+	return g.isGuess(f) && !lasting && len(f.Occurrences) == 1 && g.HealthyEvictions() == 0
+}
+
+// markAssumptions keeps a finding from stating as fact what the scenario only assumes.
+func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
+	known := g.subject(fault).Provenance()
+	if known.Guessed || known.Undecided {
+		f.Summary = "after an assumed " + fault.Kind.Name() + ", " + f.Summary
+	}
+	if known.Undecided {
+		f.Fixes = append(g.fixes(fault, answer.ConfirmFault), f.Fixes...)
+	}
+	if known.Timeout != "" {
+		f.Cause = append(f.Cause, "The scenario only assumes "+known.Timeout+", and the length of the fault may follow from it.")
+	}
+	if known.Unnamed {
+		f.Cause = slices.Insert(f.Cause, 0, "The scenario only assumes which member it was.")
+	}
+}
+
