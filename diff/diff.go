@@ -16,6 +16,7 @@ import (
 
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 )
 
@@ -27,6 +28,8 @@ type Side struct {
 	Digest  string
 	Summary metrics.Summary
 	Events  []trace.Event // in order, without the routine ones
+
+	Input *scenario.Scenario // nil for a recorded trace
 }
 
 // NewSide makes a side of a run that recorded these events. The header must say StuckAfter, topics and fleets.

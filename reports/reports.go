@@ -82,7 +82,7 @@ func DiffMarkdown(w io.Writer, r diff.Result) error {
 const DiffSchema = runreport.DiffSchema
 
 // DiffJSON writes what two runs have in common and in what they differ, for programs, in the form of DiffSchema.
-func DiffJSON(w io.Writer, r diff.Result) error { return runreport.DiffJSON(w, r) }
+func DiffJSON(w io.Writer, r diff.Result) error { return runreport.DiffJSON(w, r, verdict.Diff(&r)) }
 
 // Chosen says which rebalances a text is about: the one of that number in each group, where it is not 0; the one that
 // was going on at an instant, or began last before it; all, when nothing is chosen.

@@ -57,4 +57,6 @@ func ReproductionMarkdown(w io.Writer, r Reproduction) error {
 const ReproductionSchema = reproreport.ReproductionSchema
 
 // ReproductionJSON writes it for programs, in the form of ReproductionSchema, followed by a line break.
-func ReproductionJSON(w io.Writer, r Reproduction) error { return reproreport.ReproductionJSON(w, r) }
+func ReproductionJSON(w io.Writer, r Reproduction) error {
+	return reproreport.ReproductionJSON(w, r, conclusion.Of(&r))
+}

@@ -80,7 +80,7 @@ type TunePoint = tuning.TunePoint
 const TuneSchema = tunereport.TuneSchema
 
 // TuneJSON writes what a search for settings found for programs, in the form of TuneSchema, followed by a line break.
-func TuneJSON(w io.Writer, t Tune) error { return tunereport.TuneJSON(w, t) }
+func TuneJSON(w io.Writer, t Tune) error { return tunereport.TuneJSON(w, t, recommendation.Of(&t)) }
 
 // TunePlot draws the trade-off curve of a search: which of its settings nothing beats, and where the recommended ones
 // are among them. ok is false when the curve has no two points.

@@ -135,7 +135,11 @@ func (d *draft) planProduction() {
 		batch = min(batch, session/2)
 	}
 	batch, value := d.length("--longest-batch", d.LongestBatch, batch)
-	add("The slowest batch, such as one that waits for a database.", "stall", one, batch+40*time.Second, nil, value, daily)
+	about := "The slowest batch, such as one that waits for a database."
+	if d.profile.HandlerSilent && d.profile.Handler {
+		about += " If the handler calls heartbeat(), give the longest time between two calls."
+	}
+	add(about, "stall", one, batch+40*time.Second, nil, value, daily)
 
 	deploys := d.measuredPerDay("--deploys-per-day", d.DeploysPerDay, d.Measured.DeploysPerDay)
 	crashes := d.measuredPerDay("--crashes-per-day", d.CrashesPerDay, d.Measured.CrashesPerDay)

@@ -363,6 +363,18 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}
 	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
+	// A rebalance timeout has to fit the batches that delay a rejoin, even if no rebalance of the scenario meets one.
+	survived := s.report.Production.Chosen.Batch
+	if r := &ranges[len(ranges)-1]; f.Plan.Config.MaxPollInterval == 0 && survived != safety.Unlimited && x.Batch > 0 && !remedy.SilentInStall(f) {
+		fits := answer.RoundUp(answer.WithMargin(x.Batch))
+		if x.Batch <= survived {
+			fits = min(fits, f.Plan.RebalanceTimeout())
+		} else {
+			s.report.Warnings = append(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(x.Batch.Round(time.Second))+
+				") evicts its member. Shorten the batch, or raise "+r.Key+" to "+remedy.Span(fits)+".")
+		}
+		r.Lowest = max(r.Lowest, fits)
+	}
 	return ranges
 }
 
@@ -404,7 +416,9 @@ func (s *Search) assessProduction(ctx context.Context) {
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
-		s.assessCures(ctx, a)
+		if s.assessCures(ctx, a); len(a.Incurable) > 0 {
+			a.Ranges = nil // no value is safe then
+		}
 		a.Cause = s.cause
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}

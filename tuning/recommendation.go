@@ -160,6 +160,10 @@ func (s *Search) describeAdvice(best *candidate) {
 		if warning := remedy.JoinWarning(f); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
+		if s.outlastsSilentStall(now, f) {
+			r.Warnings = appendNew(r.Warnings, "A stall counts as time without heartbeat(). If the handler awaits it after each "+
+				"message, only the longest message counts, and the session timeout may need no change.")
+		}
 		// The runs show this only if a rebalance happens to overlap the fault.
 		if x := s.expose(then, f, remedy.Usual); x.Poll.Value < x.Session.Value && x.Poll.Tolerates < answer.WithMargin(x.Poll.Longest()) {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("Raise %s to %s, the session timeout. During a rebalance, a shorter value evicts a slow member first.",
@@ -174,6 +178,15 @@ func (s *Search) describeAdvice(best *candidate) {
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
+}
+
+// outlastsSilentStall reports whether a fleet's new session timeout is longer because its stalls send no heartbeats.
+func (s *Search) outlastsSilentStall(now *scenario.Scenario, f *scenario.Fleet) bool {
+	was := remedy.Fleets(now, s.group())[0].Plan.Config
+	expires := func(e scenario.Event) bool {
+		return e.Do == scenario.Stall && remedy.Affects(&e, f) && e.For.Quantile(remedy.Usual)+was.HeartbeatInterval >= was.SessionTimeout
+	}
+	return remedy.SilentInStall(f) && f.Plan.Config.SessionTimeout > was.SessionTimeout && slices.ContainsFunc(now.Events, expires)
 }
 
 func (s *Search) searches(key string) bool {

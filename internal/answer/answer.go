@@ -188,6 +188,7 @@ type Candidate struct {
 type Comparison struct {
 	Headline string
 	Figures  [][]string // a name, A's value and B's value
+	RestsOn  string     // sentences about the inputs that nobody measured; "" if there is none
 }
 
 // Sweep is the answer for a sweep. A sweep does not test the safety floor, so it compares and recommends nothing.

@@ -147,6 +147,8 @@ var (
 	StopCrashLoop = define("stop-crash-loop", "Stop the crash loop", "")
 	RemovePause   = define("remove-pause", "Shorten the pauses (GC, CPU throttling, swap)", "")
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")
+	CallHeartbeat = define("call-heartbeat", "If the stall is slow work, await heartbeat() during it",
+		"A handler that does so already stalls only for the time between two calls")
 	RemoveStall   = define("remove-stall", "Find what blocks the application's poll loop, and put a timeout on it", "")
 	FastAssignor  = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
 	GentleBrokers = define("gentle-brokers",

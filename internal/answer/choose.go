@@ -23,6 +23,7 @@ type Case struct {
 	ShortSession     bool // the session timeout is too short to lower
 	SlowDetection    bool // a crashed member counts for over twice the default session timeout
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
+	SilentHandler    bool // the client sends no heartbeats during its handler, unless the handler asks for them
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
 	GraceExpired     bool  // the kubelet killed a process that was closing
@@ -80,9 +81,12 @@ func (c Case) Fixes() []FixID {
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
-		slowWork := c.Fault == Stall && c.Rated && c.PollExpired && !c.Permanent && !c.Blocking
+		slowWork := c.isSlowWork()
 		add(slowWork, RaisePoll)
+		silent := c.Fault == Stall && c.SessionExpired && c.SilentHandler
+		add(silent && c.Rated, CallHeartbeat)
 		add(c.Fault == Stall && !c.Guessed, RemoveStall)
+		add(silent && !c.Rated, CallHeartbeat)
 		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)
 		add(c.Fault == SlowBatch && c.ScalesBelowLoad, RaiseMinimum) // the backlog of each low phase fills the batches
 		add(c.Fault == SlowCallback, ShortenCallback)
@@ -130,6 +134,11 @@ func (c Case) Fixes() []FixID {
 	return ids
 }
 
+// isSlowWork reports whether a stall that outlasts the poll interval is part of normal operation, and not a hang.
+func (c Case) isSlowWork() bool {
+	return c.Fault == Stall && c.Rated && c.PollExpired && !c.Permanent && !c.Blocking
+}
+
 // Candidates returns the fixes worth simulating: those of Fixes, then those that operators often try for the fault.
 func (c Case) Candidates() []FixID {
 	ids := c.Fixes()
@@ -147,6 +156,9 @@ func (c Case) Candidates() []FixID {
 	case Pause, Network, Coordinator:
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
+		if c.isSlowWork() {
+			return append(ids, RaiseSession, Cooperative)
+		}
 		return append(ids, RaiseSession, RaisePoll, LowerPoll, Cooperative)
 	case SlowAssignor:
 		return append(ids, RaiseSession, LowerSession, Cooperative)

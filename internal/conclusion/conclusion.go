@@ -16,7 +16,13 @@ import (
 
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
-	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r), Rows: rows(r)}
+	a := decide(r)
+	a.Rows = rows(r, &a)
+	return a
+}
+
+func decide(r *reproduce.Reproduction) answer.Incident {
+	a := answer.Incident{Untested: untested(r), Try: -1, Candidates: candidates(r)}
 	a.Repair = cmp.Or(sizeRepair(r), triggerRepair(r))
 	a.BesideCause, a.Stateless = a.Repair != "", assumesStateless(r)
 	a.MaybeBusy = r.Batch == 0 && len(r.Current) == 1 && r.Current[0].Fault == incident.FaultSlow
@@ -105,9 +111,14 @@ var conditionalTitles = map[answer.FixID]string{
 	answer.CloseOnExit: "close on exit, unless killed", answer.LeaveOnClose: "leave on close, unless killed",
 }
 
-func rows(r *reproduce.Reproduction) (all []answer.TestedFix) {
-	for _, f := range r.Fixes {
+func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix) {
+	for n, f := range r.Fixes {
 		row := answer.TestedFix{Effect: effect(&f)}
+		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
+		advised := n == a.Try || slices.ContainsFunc(a.Candidates, func(c answer.Candidate) bool { return c.Best == n })
+		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && !advised {
+			row.Effect = answer.Undecided.Label()
+		}
 		if len(r.Current) > 1 {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}

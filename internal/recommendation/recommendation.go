@@ -57,6 +57,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
+		if a.Costly {
+			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
+		}
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":

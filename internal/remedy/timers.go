@@ -119,6 +119,9 @@ func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Dura
 	return pause, batch, restart
 }
 
+// SilentInStall reports whether a stall stands for a handler that does not call heartbeat(), as in kafkajs.
+func SilentInStall(f *scenario.Fleet) bool { return Profile(f).HandlerSilent && Profile(f).Handler }
+
 func silentInHandler(f *scenario.Fleet) bool {
 	return Profile(f).HandlerSilent && f.Plan.Config.HandlerHeartbeat == 0
 }

@@ -20,7 +20,9 @@ func Side(ctx context.Context, l Loaded) (diff.Side, error) {
 	if _, err := sim.Run(ctx, l.Scenario, &events); err != nil {
 		return diff.Side{}, err
 	}
-	return diff.NewSide(l.Name, TraceHeader(l.Scenario), events.Events), nil
+	side := diff.NewSide(l.Name, TraceHeader(l.Scenario), events.Events)
+	side.Input = l.Scenario
+	return side, nil
 }
 
 // IsTrace reports whether the text is meant to be a recorded trace. No scenario begins with a brace, and no

@@ -26,6 +26,8 @@ type Limits struct {
 	// survives none.
 	Pause, Drop, Batch, Restart time.Duration
 
+	Awaited bool // Batch holds only for a handler that yields to the event loop; one that blocks it is a pause
+
 	Batches time.Duration // the longest of several batches in a row, if that is shorter than Batch; otherwise 0
 
 	ProbedPause, ProbedBatch time.Duration // the longest that no liveness probe ends; 0 if no probe is stricter than Kafka
@@ -87,6 +89,9 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if slices.ContainsFunc(fleets, remedy.RevokesInThreePolls) && l.Batch != Unlimited {
 		l.Batches = (l.Batch / 3).Truncate(time.Second)
 	}
+	l.Awaited = slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool {
+		return remedy.Profile(f).HandlerSilent && !remedy.Profile(f).Handler
+	})
 	l.ProbedPause, l.ProbedBatch = probeLimit(fleets, liveness.InPause, l.Pause), probeLimit(fleets, liveness.InBatch, l.Batch)
 	for _, f := range Floor(s, group) {
 		if r.Harms(ctx, f, ProbeRuns) {
@@ -150,7 +155,7 @@ func (r *Runner) longest(ctx context.Context, s *scenario.Scenario, group string
 	for _, f := range remedy.Fleets(s, group) {
 		timeout = max(timeout, f.Plan.Config.SessionTimeout)
 		if kind == Batch {
-			timeout = max(timeout, min(f.Plan.RebalanceTimeout(), 24*time.Hour))
+			timeout = max(timeout, min(max(f.Plan.RebalanceTimeout(), f.Plan.Config.MaxPollInterval), 24*time.Hour))
 		}
 	}
 	lengths := roundLengths(2*timeout + time.Minute)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"simulate/diff"
@@ -206,6 +207,18 @@ func diffHeadline(a, b *totals) string {
 	return text
 }
 
+// restsOn names the inputs that nobody measured. If B only changes A's scenario, they are those of A.
+func restsOn(r *diff.Result) string {
+	var sentences []string
+	for _, side := range []*diff.Side{&r.A, &r.B} {
+		if side.Input != nil && (sentences == nil || r.A.Name != r.B.Name) {
+			fresh := slices.DeleteFunc(phrase.Unverified(side.Input), func(s string) bool { return slices.Contains(sentences, s) })
+			sentences = append(sentences, fresh...)
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
 	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
@@ -213,6 +226,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
+	c.RestsOn = restsOn(r)
 	row := func(name, inA, inB string) {
 		if inA != "0" || inB != "0" {
 			c.Figures = append(c.Figures, []string{name, inA, inB})

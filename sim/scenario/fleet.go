@@ -126,6 +126,9 @@ func (l *loader) config(t *table, client string, c consumers.Config, fleet assig
 	if client == consumers.KafkaConnect && !t.has(rebalanceTimeoutKey) {
 		t.rename(pollIntervalKey, rebalanceTimeoutKey) // older scenarios had only this name for it
 	}
+	if fromStart, isTruth := t.values["fromBeginning"].(bool); isTruth { // kafkajs's form of auto.offset.reset
+		t.values["fromBeginning"] = map[bool]string{true: "earliest", false: "latest"}[fromStart]
+	}
 	readSettings(t, settings, slices.Concat(otherConsumerKeys, foreign(settings)), &c)
 	l.protocol(t, client, &c, fleet)
 	library, _ := consumers.FindProfile(client)

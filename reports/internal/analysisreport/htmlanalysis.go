@@ -57,6 +57,7 @@ type analysedGroup struct {
 	htmlfmt.Group
 	Figure      *htmlfmt.Figure
 	Summary     summary
+	Others      textfmt.Table // the other incidents
 	Evidence    []htmlfmt.ChainLine
 	Causes      []toldCause
 	StuckUntold int
@@ -161,6 +162,8 @@ func (a *Analysis) htmlGroup(id string, g *incident.Group, groups int) analysedG
 		Rebalances: rebalanceCounts(g) + unseenWords(g),
 	}
 	quoted := map[logs.Place]bool{}
+	h.Others = a.otherIncidents(a.diagnosis(g).Incidents)
+	h.Others.Rows = limited(h.Others.Rows, mostPageRows)
 	h.Evidence = a.quoteOnce(h.Summary.Evidence[:min(len(h.Summary.Evidence), 2)], quoted)
 	for _, line := range a.anomalyLines(g, false) {
 		h.Anomalies.Add("", line)

@@ -300,29 +300,36 @@ func (a *Analysis) repeats(in *finding.Incident) string {
 	return text
 }
 
-func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
-	others := slices.DeleteFunc(slices.Clone(incidents[1:]), func(in finding.Incident) bool { return in.Routine })
-	if len(others) == 0 {
-		return
-	}
+// otherIncidents lists the incidents after the first that are not routine.
+func (a *Analysis) otherIncidents(incidents []finding.Incident) textfmt.Table {
 	table := textfmt.Table{Head: []string{"", "Other incidents", "When", "Downtime", "Healthy evictions"}, Align: "lllrr"}
-	for i := range limited(others, most) {
-		in := &others[i]
-		when, downtime := t.a.often(in), noTime
+	for i := 1; i < len(incidents); i++ {
+		in := &incidents[i]
+		if in.Routine {
+			continue
+		}
+		when, downtime := a.often(in), noTime
 		if in.Count == 1 {
-			when = t.a.second(in.Starts[0])
+			when = a.second(in.Starts[0])
 		}
 		if in.Downtime > 0 {
 			if downtime = textfmt.PartitionMinutes(in.Downtime); in.MaybeBusy {
 				downtime = "up to " + downtime
 			}
 		}
-		table.Rows = append(table.Rows, []string{strconv.Itoa(i + 2), textfmt.Clean(in.Title), when, downtime, healthyEvictions(in)})
+		number := strconv.Itoa(len(table.Rows) + 2)
+		table.Rows = append(table.Rows, []string{number, textfmt.Clean(in.Title), when, downtime, healthyEvictions(in)})
 	}
-	if most > 0 {
+	return table
+}
+
+func (t *analysisText) otherIncidents(incidents []finding.Incident, most int) {
+	table := t.a.otherIncidents(incidents)
+	more := len(table.Rows) - most
+	if table.Rows = limited(table.Rows, most); len(table.Rows) > 0 {
 		t.Table(table)
 	}
-	if more := len(others) - most; more > 0 {
+	if more > 0 {
 		t.Line("... and " + metrics.Plural(more, "more incident") + " (--verbose)")
 	}
 }

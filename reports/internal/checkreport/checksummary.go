@@ -59,7 +59,7 @@ func markdownExpectation(m *cifmt.Markdown, f *check.CheckedFile, e *runner.Expe
 	if words := fileUpdateWords(f, e); words != "" {
 		m.Line("  - " + cifmt.Inert(words))
 	}
-	for _, t := range expectationBecause(f, e, known{}) {
+	for _, t := range becauseInFull(f, e) {
 		m.Line("  - " + cifmt.Inert(t.String()))
 	}
 	for _, command := range fileReplays(f, e) {

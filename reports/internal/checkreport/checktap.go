@@ -94,7 +94,7 @@ func (t *tap) diagnostics(f *check.CheckedFile, e *runner.Expectation) {
 		t.line(in + "update: " + yamlString(words))
 	}
 	var because []string
-	for _, line := range expectationBecause(f, e, known{}) {
+	for _, line := range becauseInFull(f, e) {
 		because = append(because, line.String())
 	}
 	if because != nil {

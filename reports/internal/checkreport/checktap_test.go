@@ -54,7 +54,7 @@ func tapWanted(f *check.CheckedFile) string {
 			if words := fileUpdateWords(f, e); words != "" {
 				sub.texts = append(sub.texts, words)
 			}
-			for _, line := range expectationBecause(f, e, known{}) {
+			for _, line := range becauseInFull(f, e) {
 				sub.texts = append(sub.texts, line.String())
 			}
 			sub.texts = append(sub.texts, fileReplays(f, e)...)

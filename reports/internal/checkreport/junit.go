@@ -116,7 +116,7 @@ func fileDetail(f *check.CheckedFile, e *runner.Expectation) string {
 	if words := fileUpdateWords(f, e); words != "" {
 		lines = append(lines, words)
 	}
-	for _, t := range expectationBecause(f, e, known{}) {
+	for _, t := range becauseInFull(f, e) {
 		lines = append(lines, t.String())
 	}
 	return strings.Join(append(lines, fileReplays(f, e)...), "\n")

@@ -47,6 +47,17 @@ func expectationBecause(f *check.CheckedFile, e *runner.Expectation, above known
 	return []told{{"", "no matching event occurred"}}
 }
 
+// becauseInFull is expectationBecause for a format in which each failure stands alone. It adds what nobody measured.
+func becauseInFull(f *check.CheckedFile, e *runner.Expectation) []told {
+	list := expectationBecause(f, e, known{})
+	if !e.Pass && f.Report.Input != nil {
+		for _, sentence := range phrase.Unverified(f.Report.Input) {
+			list = append(list, told{"", sentence})
+		}
+	}
+	return list
+}
+
 // waitedFor names the faults that blocked the responsible rebalance. A report has only those of its own seed.
 func waitedFor(f *check.CheckedFile, e *runner.Expectation) []told {
 	r := e.Responsible

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"simulate/incident"
+	"simulate/internal/conclusion"
 	"simulate/reports/internal/reporttest"
 	"simulate/reproduce"
 )
@@ -30,6 +31,6 @@ func TestCaveatsAreShown(t *testing.T) {
 		if err := writeText(&b, r); err != nil || !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 			t.Errorf("want %q (error: %v) in\n%s", want, err, &b)
 		}
-		reporttest.KeepsSchema(t, schema, want, func(w io.Writer) error { return ReproductionJSON(w, r) })
+		reporttest.KeepsSchema(t, schema, want, func(w io.Writer) error { return ReproductionJSON(w, r, conclusion.Of(&r)) })
 	}
 }

@@ -32,7 +32,8 @@ func title(f *reproduce.Fix) string {
 	return cmp.Or(directions[answer.FixID(f.ID)], f.Title)
 }
 
-// shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall.
+// shown returns the indexes of the fixes in the table: the best under each hypothesis, then the best overall. A shorter
+// table is a prefix of a longer one, so a letter names the same fix in every format.
 func (p *page) shown() []int {
 	var rows []int
 	if p.a.Try >= 0 {
@@ -43,12 +44,12 @@ func (p *page) shown() []int {
 			rows = append(rows, c.Best)
 		}
 	}
+	slices.Sort(rows)
 	for i := range p.r.Fixes {
 		if !slices.Contains(rows, i) && len(rows) < p.fixes {
 			rows = append(rows, i)
 		}
 	}
-	slices.Sort(rows)
 	return rows
 }
 

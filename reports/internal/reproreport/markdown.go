@@ -2,6 +2,7 @@ package reproreport
 
 import (
 	"io"
+	"regexp"
 	"strings"
 
 	"simulate/internal/answer"
@@ -20,6 +21,8 @@ func Markdown(w io.Writer, r reproduce.Reproduction, a answer.Incident) error {
 	return err
 }
 
+var continuation = regexp.MustCompile(`\\\n *`)
+
 // Labelled writes the first text after the label. In Markdown, the others follow as a list.
 func (p *page) Labelled(label string, texts ...string) {
 	if p.markdown == nil {
@@ -30,6 +33,8 @@ func (p *page) Labelled(label string, texts ...string) {
 	if label != "" {
 		prefix += "**" + label + "**: "
 	}
+	// A properties line that is continued to fit a terminal stays one item.
+	texts = strings.Split(continuation.ReplaceAllString(strings.Join(texts, "\n"), ""), "\n")
 	for _, text := range texts {
 		if text = strings.TrimSpace(text); text != "" {
 			p.markdown.Line(prefix + cifmt.Inert(text))

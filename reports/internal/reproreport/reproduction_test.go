@@ -86,7 +86,7 @@ func TestReproductionText(t *testing.T) {
 func TestReproductionJSON(t *testing.T) {
 	schema := reporttest.Compile(t, "reproduction")
 	for name, r := range reproductions() {
-		write := func(w io.Writer) error { return ReproductionJSON(w, r) }
+		write := func(w io.Writer) error { return ReproductionJSON(w, r, conclusion.Of(&r)) }
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
 			t.Fatal(err)
@@ -97,7 +97,8 @@ func TestReproductionJSON(t *testing.T) {
 }
 
 func TestHostileNamesInReproduction(t *testing.T) {
-	reporttest.CheckInert(t, "json", reproductionOf, ReproductionJSON, reporttest.TextJSONShape)
+	write := func(w io.Writer, r reproduce.Reproduction) error { return ReproductionJSON(w, r, conclusion.Of(&r)) }
+	reporttest.CheckInert(t, "json", reproductionOf, write, reporttest.TextJSONShape)
 }
 
 func TestMarkdown(t *testing.T) {

@@ -2,8 +2,10 @@ package reproreport
 
 import (
 	"io"
+	"slices"
 
 	"simulate/incident"
+	"simulate/internal/answer"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/reproduce"
 )
@@ -12,8 +14,9 @@ import (
 const ReproductionSchema = "simulate.reproduction/1"
 
 // ReproductionJSON writes it for programs, in the form of ReproductionSchema, followed by a line break.
-func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
+func ReproductionJSON(w io.Writer, r reproduce.Reproduction, a answer.Incident) error {
 	return jsonfmt.Encode(w, reproductionJSON{
+		Answer: newAnswerJSON(&r, &a),
 		Schema: ReproductionSchema, Group: r.Group, From: r.From, To: r.To, View: viewOf(r.ClientView), Scenario: jsonfmt.Given(r.Scenario),
 		Runs: r.Runs, Ended: r.Ended, Interrupted: r.Ended == reproduce.SearchInterrupted, Complete: r.Complete(),
 		Rebalances: repeatedJSON(r.Rebalances), Stays: repeatedJSON(r.Stays),
@@ -35,10 +38,36 @@ func ReproductionJSON(w io.Writer, r reproduce.Reproduction) error {
 		Blocker: (*blockerJSON)(r.Blocker), Protocol: r.Protocol, Goal: (*goalJSON)(r.Goal),
 		Incident: r.Selection.Incident, Incidents: r.Selection.Incidents, Truncated: r.Selection.Truncated, Routine: r.Routine,
 		Current: jsonfmt.Each(r.Current, newOutcome),
-		Fixes: jsonfmt.Each(r.Fixes, func(f *reproduce.Fix) fixJSON {
-			return fixJSON{f.ID, f.Title, f.Effect, jsonfmt.Each(f.Outcomes, newOutcome), jsonfmt.Each(f.Config, jsonfmt.Itself), jsonfmt.Each(f.Notes, jsonfmt.Itself), f.Guess}
-		}),
+		Fixes:   newFixesJSON(r.Fixes, a.Rows),
 	})
+}
+
+type answerJSON struct {
+	Headline string   `json:"headline"`
+	Repair   *string  `json:"repair"`
+	Try      *string  `json:"try"`
+	Cautions []string `json:"cautions"`
+}
+
+func newAnswerJSON(r *reproduce.Reproduction, a *answer.Incident) answerJSON {
+	j := answerJSON{Headline: headline(r), Repair: jsonfmt.Given(a.Repair)}
+	if a.Try >= 0 {
+		j.Try = &r.Fixes[a.Try].ID
+	}
+	cautions := append(jsonfmt.Each(a.First, func(f *answer.Fix) string { return f.Change + "." }), a.Unless, a.Untested, a.Withheld)
+	j.Cautions = slices.DeleteFunc(cautions, func(text string) bool { return text == "" })
+	return j
+}
+
+func newFixesJSON(fixes []reproduce.Fix, rows []answer.TestedFix) []fixJSON {
+	all := []fixJSON{}
+	for i, f := range fixes {
+		all = append(all, fixJSON{
+			ID: f.ID, Title: f.Title, Effect: f.Effect, Label: rows[i].Effect, Outcomes: jsonfmt.Each(f.Outcomes, newOutcome),
+			Config: jsonfmt.Each(f.Config, jsonfmt.Itself), Notes: jsonfmt.Each(f.Notes, jsonfmt.Itself), Guess: f.Guess,
+		})
+	}
+	return all
 }
 
 func viewOf(clients bool) string {
@@ -68,6 +97,7 @@ type reproductionJSON struct {
 	Differences []remainingJSON     `json:"differences"`
 	Doubts      []string            `json:"doubts"`
 
+	Answer     answerJSON         `json:"answer"`
 	Verdict    reproduce.Verdict  `json:"verdict"`
 	Assumed    *string            `json:"assumed"`
 	Causes     []causeJSON        `json:"causes"`
@@ -136,6 +166,7 @@ type fixJSON struct {
 	ID       string           `json:"id,omitempty"`
 	Title    string           `json:"title"`
 	Effect   reproduce.Effect `json:"effect"`
+	Label    string           `json:"label"`
 	Outcomes []outcomeJSON    `json:"outcomes"`
 	Config   []string         `json:"config"`
 	Notes    []string         `json:"notes"`

@@ -93,7 +93,9 @@ func TestDiff(t *testing.T) {
 	diffGolden(t, "text", func(w io.Writer, r diff.Result) error { return Diff(w, r, verdict.Diff(&r), textfmt.TextOptions{}) })
 }
 
-func TestDiffJSON(t *testing.T) { diffGolden(t, "json", DiffJSON) }
+func TestDiffJSON(t *testing.T) { diffGolden(t, "json", writeDiffJSON) }
+
+func writeDiffJSON(w io.Writer, r diff.Result) error { return DiffJSON(w, r, verdict.Diff(&r)) }
 
 func diffGolden(t *testing.T, kind string, render func(io.Writer, diff.Result) error) {
 	t.Helper()
@@ -127,7 +129,7 @@ func TestDiffJSONKeepsItsSchema(t *testing.T) {
 	schema := reporttest.Compile(t, "diff")
 	for _, r := range allComparisons() {
 		var b bytes.Buffer
-		if err := DiffJSON(&b, r); err != nil {
+		if err := writeDiffJSON(&b, r); err != nil {
 			t.Fatal(err)
 		}
 		value, err := jsonschema.UnmarshalJSON(&b)
@@ -153,7 +155,7 @@ func TestDiffSchemaRefuses(t *testing.T) {
 	}
 	for name, change := range damages {
 		var b bytes.Buffer
-		if err := DiffJSON(&b, diff.Compare(handMadeSide(reporttest.StuckClosed()), handMadeSide(reporttest.Eviction()))); err != nil {
+		if err := writeDiffJSON(&b, diff.Compare(handMadeSide(reporttest.StuckClosed()), handMadeSide(reporttest.Eviction()))); err != nil {
 			t.Fatal(err)
 		}
 		value, err := jsonschema.UnmarshalJSON(&b)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"simulate/diff"
+	"simulate/internal/answer"
 	"simulate/internal/phrase"
 	"simulate/internal/runner"
 	"simulate/reports/internal/jsonfmt"
@@ -16,13 +17,19 @@ import (
 const DiffSchema = "simulate.diff/1"
 
 // DiffJSON writes what two runs have in common and in what they differ, for programs, in the form of DiffSchema.
-func DiffJSON(w io.Writer, r diff.Result) error {
-	return jsonfmt.Encode(w, newDiffJSON(&r))
+func DiffJSON(w io.Writer, r diff.Result, c answer.Comparison) error {
+	j := newDiffJSON(&r)
+	if j.RestsOn = c.RestsOn; !j.Same {
+		j.Summary = c.Headline
+	}
+	return jsonfmt.Encode(w, j)
 }
 
 type diffJSON struct {
 	Schema  string          `json:"schema"`
 	Same    bool            `json:"same"`
+	Summary string          `json:"summary,omitempty"`
+	RestsOn string          `json:"rests_on,omitempty"`
 	A       sideJSON        `json:"a"`
 	B       sideJSON        `json:"b"`
 	Parting *partingJSON    `json:"parting"`

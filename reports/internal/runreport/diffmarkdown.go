@@ -27,6 +27,9 @@ func DiffMarkdown(w io.Writer, r diff.Result, c answer.Comparison) error {
 		}
 		m.Paragraph(text)
 	}
+	if c.RestsOn != "" {
+		m.Paragraph(c.RestsOn)
+	}
 	_, err := io.WriteString(w, m.String())
 	return err
 }

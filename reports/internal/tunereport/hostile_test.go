@@ -18,7 +18,7 @@ func TestHostileNamesInTuning(t *testing.T) {
 	reporttest.CheckInert(t, "sweep json", sweptAs, SweepJSON, reporttest.TextJSONShape)
 	reporttest.CheckInert(t, "csv", sweptAs, SweepCSV, csvShape)
 	reporttest.CheckInert(t, "tune page", tunedAs, tunePage, reporttest.TagShape)
-	reporttest.CheckInert(t, "tune json", tunedAs, TuneJSON, reporttest.TextJSONShape)
+	reporttest.CheckInert(t, "tune json", tunedAs, writeTuneJSON, reporttest.TextJSONShape)
 	reporttest.CheckInert(t, "plots", func(name string) []plotfmt.Plot {
 		tradeOff, _ := TunePlot(tunedAs(name))
 		return append(SweepPlots(sweptAs(name)), tradeOff)

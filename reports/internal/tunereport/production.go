@@ -151,10 +151,14 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
 		}
 	}
-	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0 && len(a.Incurable) == 0
-	of("Longest pause survived", func(l *safety.Limits) string { return probedLimit(l.Pause, l.ProbedPause) })
+	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
+	pause, batch := "Longest pause survived", "Longest batch survived"
+	if a.Current.Awaited {
+		pause, batch = "Longest pause or blocking call", "Longest batch, if it awaits"
+	}
+	of(pause, func(l *safety.Limits) string { return probedLimit(l.Pause, l.ProbedPause) })
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
-	of("Longest batch survived", func(l *safety.Limits) string { return probedLimit(l.Batch, l.ProbedBatch) })
+	of(batch, func(l *safety.Limits) string { return probedLimit(l.Batch, l.ProbedBatch) })
 	if a.Current.Batches+a.Chosen.Batches > 0 {
 		of("Longest batch, three in a row", func(l *safety.Limits) string { return limit(l.Consecutive()) })
 	}
@@ -214,7 +218,7 @@ func limit(d time.Duration) string {
 }
 
 func safeRanges(t *tuning.Tune) (texts []string) {
-	if t.Production == nil || len(t.Production.Incurable) > 0 { // no value is safe then
+	if t.Production == nil {
 		return nil
 	}
 	for _, r := range t.Production.Ranges {

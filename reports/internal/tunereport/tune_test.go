@@ -106,7 +106,7 @@ func TestTuneReports(t *testing.T) {
 	forms := map[string]func(io.Writer, tuning.Tune) error{
 		"text": func(w io.Writer, s tuning.Tune) error {
 			return TuneText(w, s, recommendation.Of(&s), textfmt.TextOptions{})
-		}, "json": TuneJSON,
+		}, "json": writeTuneJSON,
 	}
 	for name, s := range handMadeSearches() {
 		for form, write := range forms {
@@ -154,11 +154,13 @@ func TestTunePlot(t *testing.T) {
 	}
 }
 
+func writeTuneJSON(w io.Writer, t tuning.Tune) error { return TuneJSON(w, t, recommendation.Of(&t)) }
+
 // TestTuneKeepsItsSchema holds that what TuneJSON writes is what the published schema promises, and not a key more.
 func TestTuneKeepsItsSchema(t *testing.T) {
 	schema := reporttest.Compile(t, "tune")
 	for name, s := range handMadeSearches() {
-		reporttest.KeepsSchema(t, schema, name, func(w io.Writer) error { return TuneJSON(w, s) })
+		reporttest.KeepsSchema(t, schema, name, func(w io.Writer) error { return writeTuneJSON(w, s) })
 	}
 }
 

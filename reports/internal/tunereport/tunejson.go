@@ -3,6 +3,7 @@ package tunereport
 import (
 	"io"
 
+	"simulate/internal/answer"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/sim/scenario"
 	"simulate/tuning"
@@ -12,7 +13,17 @@ import (
 const TuneSchema = "simulate.tune/1"
 
 // TuneJSON writes what a search for settings found for programs, in the form of TuneSchema, followed by a line break.
-func TuneJSON(w io.Writer, t tuning.Tune) error { return jsonfmt.Encode(w, newTuneJSON(&t)) }
+func TuneJSON(w io.Writer, t tuning.Tune, headline answer.Finding) error {
+	j := newTuneJSON(&t)
+	j.Answer = headlineJSON{headline.Level.String(), headline.Title, headline.Summary}
+	return jsonfmt.Encode(w, j)
+}
+
+type headlineJSON struct {
+	Level   string `json:"level"`
+	Title   string `json:"title"`
+	Summary string `json:"summary"`
+}
 
 type tuneJSON struct {
 	Schema            string          `json:"schema"`
@@ -43,6 +54,7 @@ type tuneJSON struct {
 	Beside            []tuneStepJSON  `json:"beside"`
 	Curve             []tunePointJSON `json:"curve"`
 
+	Answer         headlineJSON     `json:"answer"`
 	Outcome        tuning.Outcome   `json:"outcome"`
 	Reason         *string          `json:"reason"`
 	JitterMs       jsonfmt.Millis   `json:"jitter_ms"`

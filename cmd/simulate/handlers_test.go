@@ -1,0 +1,42 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestAKafkajsStallIsTimeWithoutHeartbeats(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stall := eventAt("5m", "stall", `who = "app-2"`, `for = "50s"`, "per-day = 1")
+	saveLog(t, loadedTopic, fleetOf("kafkajs", 3, "0s", false)+"\nconfig.fromBeginning = true", stall)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "await heartbeat() during it")
+	wantAll(t, screenOf(t, "show", "app.toml"), `auto.offset.reset = "earliest"`)
+	testenv.Long(t)
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "A stall counts as time without heartbeat()")
+}
+
+func TestDailySlowWorkIsNotCutShort(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("librdkafka", 3, "0s", false), eventAt("5m", "stall", `who = "app-2"`, `for = "7m"`, "per-day = 1"))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "max.poll.interval.ms=15m")
+	wantNone(t, screen, "max.poll.interval.ms=1m ")
+}
+
+func TestTuneStatesTheBatchLimitOfEachClient(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ client, batch, want, not string }{
+		{"aiokafka", "3s", "Longest batch, if it awaits 4m", " any "},
+		{"sarama", "80s", "rebalance.timeout.ms 2m 2m or more", "evicts its member"},
+		{"sarama", "3m", "A rebalance during the longest batch (3m) evicts its member", "2m or more"},
+		{"franz-go", "3m", "Longest batch survived any", "evicts its member"},
+	} {
+		fleet := fleetOf(c.client, 3, "0s", false) + "\nconfig.session.timeout.ms = 45000\nconfig.rebalance.timeout.ms = 120000"
+		saveLog(t, twelvePartitions, fleet, eventAt("5m", "stall", `who = "app-2"`, `for = "`+c.batch+`"`, "per-day = 1"))
+		screen := flatOutput("tune", "app.toml", "-q")
+		wantAll(t, screen, c.want)
+		wantNone(t, screen, c.not)
+	}
+}
