@@ -27,6 +27,7 @@ type application struct {
 	notes []string
 
 	hasSources bool
+	withWorker bool // it is a connector, and its first file is that of the Connect worker
 }
 
 // found is a consumer of an application, or the reason why the application cannot be read.
@@ -160,7 +161,7 @@ func (a *application) consumers(o Options) (all []found) {
 		if a.hasSources && !c.CodeRead && !c.declared {
 			c.Notes = append(c.Notes, "no consumer is found in the source code of "+scenario.Brief(a.name)+"; its keys are assumed to configure one")
 		}
-		if isConsumer && !seen {
+		if ofWorker := a.withWorker && c.selector != sinkScope; isConsumer && !seen && !ofWorker {
 			all = append(all, found{application: a, config: c})
 		}
 	}
@@ -259,7 +260,7 @@ func applicationsOf(p *project.Project, o Options) (all []*application) {
 		a.profiles = map[string]string{}
 		if len(s.Sources) == 0 {
 			for _, separate := range separateApplications(a, s) {
-				separate.notes = unreadManifests(p, separate.files[0], o)
+				separate.notes = append(separate.notes, unreadManifests(p, separate.files[0], o)...)
 				all = append(all, separate)
 			}
 		}
@@ -297,7 +298,35 @@ func separateApplications(a *application, s *project.Service) (all []*applicatio
 			all = append(all, &application{service: a.service, name: strings.TrimSuffix(name, filepath.Ext(name)), files: []File{f}})
 		}
 	}
+	inheritFromWorker(all)
 	return all
+}
+
+var (
+	workerFile    = regexp.MustCompile(`(?m)^\s*(config\.storage\.topic|offset\.storage\.file\.filename)\s*[=:]`)
+	taskSetting   = regexp.MustCompile(`(?m)^\s*consumer\.`)
+	connectorFile = regexp.MustCompile(`connector\.class`)
+)
+
+// inheritFromWorker gives each connector the file of its worker, if that has settings for the consumers of sink tasks.
+func inheritFromWorker(all []*application) {
+	var workers []File
+	for _, a := range all {
+		if workerFile.Match(a.files[0].Text) {
+			workers = append(workers, a.files[0])
+		}
+	}
+	i := slices.IndexFunc(workers, func(f File) bool { return taskSetting.Match(f.Text) })
+	for _, a := range all {
+		switch text := a.files[0].Text; {
+		case i < 0 || !connectorFile.Match(text) || workerFile.Match(text):
+		case len(workers) == 1:
+			a.files, a.withWorker = append(workers[:1:1], a.files...), true
+		default:
+			a.notes = append(a.notes, scenario.Brief(workers[i].Name)+" has settings for sink tasks, but there are several workers; "+
+				"name the files of the connector and its worker")
+		}
+	}
 }
 
 // unreadManifests names the workloads that are called like the group of a file of settings. They may deploy its consumer.

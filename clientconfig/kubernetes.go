@@ -212,7 +212,7 @@ func (m *merger) readObjects() (entries []entry) {
 
 // addConnector reads a sink connector of Strimzi as the properties that Connect gets.
 func (m *merger) addConnector(o manifest) {
-	settings := joinLists(o.under("spec.config."))
+	settings := append(m.inheritedBy(o), joinLists(o.under("spec.config."))...)
 	for _, field := range [][2]string{{"metadata.name", "name"}, {"spec.class", "connector.class"}, {"spec.tasksMax", "tasks.max"}} {
 		if e := o.get(field[0]); e.file != nil {
 			e.spelled = field[1]
@@ -223,6 +223,20 @@ func (m *merger) addConnector(o manifest) {
 		w := m.workloadNamed(cmp.Or(o.name, o.kind), o.object[0])
 		w.entries = append(w.entries, settings...)
 	}
+}
+
+// inheritedBy returns the consumer settings of a Strimzi connector's cluster, as the connector would override them.
+func (m *merger) inheritedBy(connector manifest) (settings []entry) {
+	cluster := connector.get("metadata.labels.strimzi.io/cluster").value
+	for _, o := range m.objects {
+		if o.kind == "KafkaConnect" && o.name == cluster {
+			for _, e := range joinLists(o.under("spec.config.consumer.")) {
+				e.spelled = "consumer.override." + e.spelled
+				settings = append(settings, e)
+			}
+		}
+	}
+	return settings
 }
 
 func (m *merger) addContainers(o manifest) {

@@ -144,11 +144,11 @@ func (d *draft) planProduction() {
 	deploys := d.measuredPerDay("--deploys-per-day", d.DeploysPerDay, d.Measured.DeploysPerDay)
 	crashes := d.measuredPerDay("--crashes-per-day", d.CrashesPerDay, d.Measured.CrashesPerDay)
 	down, value := d.down(d.Measured.CrashAbsence)
-	add("A crash. The session timeout has to detect it.", "restart", one, down+recovery, []row{{"graceful", "false", ""}}, value, crashes)
-	verb, rollout, length := d.deployment()
 	if d.worker() {
 		recovery += 5 * time.Minute // scheduled.rebalance.max.delay.ms
 	}
+	add("A crash. The session timeout has to detect it.", "restart", one, down+recovery, []row{{"graceful", "false", ""}}, value, crashes)
+	verb, rollout, length := d.deployment()
 	add("A deployment.", verb, scenario.Literal(d.fleet), length+recovery, rollout, deploys)
 	d.duration = at
 }

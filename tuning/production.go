@@ -323,61 +323,6 @@ func (s *Search) shortestSafe(ctx context.Context, from *candidate, param int, l
 	return nil
 }
 
-// safeRanges finds the shortest round value of each timeout that is as safe as the chosen one.
-func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safety.Range) {
-	of := best.cell.Loaded.Scenario
-	f, x := remedy.Fleets(of, s.group())[0], s.exposure(of)
-	add := func(param int, bounded bool, least, current, most time.Duration) {
-		r := safety.Range{Key: remedy.Profile(f).OwnName(s.Study.Params[param].Key), Highest: most}
-		r.Assumed = slices.ContainsFunc(s.checks(best), func(c safety.Check) bool {
-			// A pause delays both heartbeats and polls. A batch delays heartbeats only in some clients.
-			return c.Guess != nil && (param == s.knobs.poll || !c.Guess.IsBatch() || remedy.Profile(f).HandlerSilent)
-		})
-		if bounded {
-			r.Lowest = current
-			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
-				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
-				request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout
-				if request < f.Plan.Config.RequestTimeout {
-					r.Request = request
-				}
-			}
-		}
-		ranges = append(ranges, r)
-	}
-	shortest, longest := s.sessionBounds()
-	if x.Pause > s.report.Production.Chosen.Pause && f.Plan.Config.SessionTimeout == longest { // no allowed value is safe
-		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
-			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
-	} else {
-		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
-			longest = min(longest, f.Plan.Config.MaxPollInterval)
-		}
-		blocked := s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase
-		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
-			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
-		}
-		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 && restart <= f.Plan.Config.SessionTimeout {
-			shortest = max(shortest, restart) // with a shorter one, restarts would cause rebalances
-		}
-		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
-	}
-	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
-	// A rebalance timeout has to fit the batches that delay a rejoin, even if no rebalance of the scenario meets one.
-	survived := s.report.Production.Chosen.Batch
-	if r := &ranges[len(ranges)-1]; f.Plan.Config.MaxPollInterval == 0 && survived != safety.Unlimited && x.Batch > 0 && !remedy.SilentInStall(f) {
-		fits := answer.RoundUp(answer.WithMargin(x.Batch))
-		if x.Batch <= survived {
-			fits = min(fits, f.Plan.RebalanceTimeout())
-		} else {
-			s.report.Warnings = append(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(x.Batch.Round(time.Second))+
-				") evicts its member. Shorten the batch, or raise "+r.Key+" to "+remedy.Span(fits)+".")
-		}
-		r.Lowest = max(r.Lowest, fits)
-	}
-	return ranges
-}
-
 // separable looks for a recommended change that needs a full stop, while the others are safe and worth making alone.
 func (s *Search) separable(ctx context.Context, current time.Duration) *safety.Option {
 	now := s.present.cell.Loaded.Scenario
@@ -400,6 +345,9 @@ func (s *Search) separable(ctx context.Context, current time.Duration) *safety.O
 func (s *Search) assessProduction(ctx context.Context) {
 	a, now, then := s.report.Production, s.present.cell.Loaded.Scenario, s.best.cell.Loaded.Scenario
 	a.Current, a.Chosen = s.faults.Limits(ctx, now, s.group()), s.faults.Limits(ctx, then, s.group())
+	if a.Current.Lost+a.Chosen.Lost > 0 {
+		a.Current.Lost, a.Chosen.Lost = s.faults.Lost(ctx, now, s.group()), s.faults.Lost(ctx, then, s.group())
+	}
 	if len(s.silent) > 0 { // a Java consumer sends no heartbeats during a batch that begins in a join
 		a.Current.Batch, a.Chosen.Batch = min(a.Current.Batch, a.Current.Pause), min(a.Chosen.Batch, a.Chosen.Pause)
 	}

@@ -193,6 +193,9 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
 	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic))
+	if remedy.Fleets(classic, s.group())[0].Static && !remedy.Fleets(consumer, s.group())[0].Static {
+		unit += ", with dynamic members in place of static ones"
+	}
 	unit += shorterSession(classic, consumer, s.group())
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.cause.Blame.Fault):

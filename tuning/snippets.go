@@ -46,6 +46,9 @@ var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|over
 // ignores the usual ones, and a more specific key overrides them.
 func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, origin scenario.Origin, usual Snippet) (where string, lines []string) {
 	name := strings.TrimPrefix(c.Key, remedy.Path(f, ""))
+	if remedy.ConnectorOf(f) != "" && origin.Supplier == "" && !origin.Variable {
+		return inConnectorFile(now, f, usual)
+	}
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
 		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
@@ -81,6 +84,28 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		return remedy.InFile(file, usual.Where, usual.Lines)
 	}
 	return usual.Where, usual.Lines
+}
+
+// inConnectorFile writes a change as an override of the connector. The worker's file would change all its connectors.
+func inConnectorFile(now *scenario.Scenario, f *scenario.Fleet, usual Snippet) (where string, lines []string) {
+	group, _ := now.LinkedAt("fleet." + f.Name + ".group") // it comes from the connector's name
+	where, format := group.File, "%s=%s"
+	switch filepath.Ext(group.File) {
+	case ".json":
+		where, format = "the config of "+group.File, "%q: %q,"
+	case ".yaml", ".yml":
+		where, format = "the config of connector "+remedy.ConnectorOf(f)+" in "+group.File, "%s: %s"
+	case ".properties":
+	default:
+		return usual.Where, usual.Lines
+	}
+	for _, line := range usual.Lines {
+		if key, value, isSetting := strings.Cut(strings.ReplaceAll(line, "\\\n  ", ""), "="); isSetting {
+			line = fmt.Sprintf(format, key, value)
+		}
+		lines = append(lines, line)
+	}
+	return where, lines
 }
 
 // applicationFile returns the linked file that takes a new key, or "" if only directories, manifests and code are linked.

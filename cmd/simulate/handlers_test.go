@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strconv"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -38,5 +39,27 @@ func TestTuneStatesTheBatchLimitOfEachClient(t *testing.T) {
 		screen := flatOutput("tune", "app.toml", "-q")
 		wantAll(t, screen, c.want)
 		wantNone(t, screen, c.not)
+	}
+}
+
+func TestTheEndsOfTheSafeRangeSurviveACrash(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "librdkafka"} {
+		crash := eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`)
+		saveLog(t, twelvePartitions, fleetOf(client, 4, "0s", false), crash)
+		var got struct {
+			Production struct {
+				Ranges []struct {
+					Lowest  int `json:"lowest_ms"`
+					Highest int `json:"highest_ms"`
+				} `json:"safe_ranges"`
+			}
+		}
+		decodeOutput(t, &got, "tune", "app.toml", "-q")
+		for _, ms := range []int{got.Production.Ranges[0].Lowest, got.Production.Ranges[0].Highest} {
+			session := "fleet.app.config.session.timeout.ms=" + strconv.Itoa(ms)
+			wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", session), "; 0 healthy evictions")
+		}
 	}
 }

@@ -155,5 +155,5 @@ func TestTheSafeRangeOutlastsStaticRestarts(t *testing.T) {
 	saveLog(t, halfHour, fleetOf("java", 5, "65s", true)+"\non-assign = \"12s\"\npod.kind = \"statefulset\"",
 		eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "session.timeout.ms 45s 2m 1m30s to 30m")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "session.timeout.ms 45s 2m 1m30s to 5m")
 }

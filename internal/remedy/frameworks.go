@@ -25,6 +25,16 @@ func LeaveKey(f *scenario.Fleet) string {
 	return ""
 }
 
+// ConnectorOf returns the sink connector whose tasks a fleet stands for, or "". Connect names their group after it, and
+// turns auto-commit off.
+func ConnectorOf(f *scenario.Fleet) string {
+	name, named := strings.CutPrefix(f.Plan.Group, "connect-")
+	if c := &f.Plan.Config; f.TasksOf != "" || !named || f.Plan.Client != consumers.Newest || c.AutoCommit || c.AutoOffsetReset != "earliest" {
+		return f.TasksOf
+	}
+	return name
+}
+
 // frameworkLines writes one of a framework's own settings. It returns nil if no property or call sets it.
 func frameworkLines(p *consumers.Profile, s *syntax, key, value string) []string {
 	value = strings.Trim(value, `"'`)

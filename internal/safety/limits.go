@@ -8,6 +8,7 @@ import (
 	"sort"
 	"time"
 
+	"simulate/internal/kafka"
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/sim/random"
@@ -37,7 +38,7 @@ type Limits struct {
 
 	OwnDeployment bool // the scenario describes one; otherwise Deployment is that of a standard rolling restart
 
-	Lost time.Duration // the session timeout, if a static member ends a crash sooner by restarting; otherwise 0
+	Lost time.Duration // the outage without a restart, if a static member ends a crash sooner by restarting; otherwise 0
 
 	FailsFloor []string // the faults of the floor that evict healthy members
 }
@@ -107,11 +108,20 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
 	if f := fleets[0]; f.Static && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
-		l.Lost = f.Plan.Config.SessionTimeout
+		l.Lost = r.Lost(ctx, s, group)
 	}
 	l.Deployment, l.OwnDeployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment)), HasDeployment(s, group)
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l
+}
+
+// Lost returns the outage of a crash without a restart.
+func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) time.Duration {
+	f := remedy.Fleets(s, group)[0]
+	if session := f.Plan.Config.SessionTimeout; f.Count == 1 || session > kafka.NewMemberTimeout {
+		return session // no other member takes over within the run
+	}
+	return r.outage(ctx, standard(s, group, scenario.Event{Do: scenario.Kill, Who: members(s, group, scenario.ByAny)}))
 }
 
 // probeLimit returns the lowest limit of the fleets' liveness probes, or 0 if none is below Kafka's limit.
@@ -125,7 +135,7 @@ func probeLimit(fleets []*scenario.Fleet, in func(*scenario.Fleet) liveness.Chec
 }
 
 // ownOr returns the scenario's first event of a kind, alone, or else a standard one.
-func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, standard scenario.Event) Fault {
+func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, other scenario.Event) Fault {
 	for _, e := range s.Events {
 		recovers := e.Do != scenario.Kill || remedy.Fleets(s, group)[0].Count > 1
 		if is(&e) && recovers && concerns(s, group, &e) && e.Plan == nil {
@@ -134,9 +144,14 @@ func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, st
 			return alone(&roomy, group, e)
 		}
 	}
+	return standard(s, group, other)
+}
+
+// standard returns an event that the scenario does not have, alone.
+func standard(s *scenario.Scenario, group string, e scenario.Event) Fault {
 	roomy := *s
 	roomy.Duration = 10 * time.Minute
-	return alone(&roomy, group, standard)
+	return alone(&roomy, group, e)
 }
 
 func (r *Runner) outage(ctx context.Context, f Fault) (mean time.Duration) {

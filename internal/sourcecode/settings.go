@@ -39,6 +39,7 @@ func (p *program) sites(u *unit) (all []site) {
 			i = u.at(i + 1).end
 			continue
 		}
+		all = append(all, p.backOffAt(u, i)...)
 		switch key, from := u.settingAt(i); {
 		case key == "":
 			if key = u.mentionAt(i); key != "" {

@@ -13,10 +13,12 @@ import (
 const ordinaryOutage = time.Minute
 
 // isGuess reports whether the scenario only assumes a fault, and the fault exposes nothing about the configuration. It
-// does that if it gets healthy members evicted, makes them fail, or meets a long session timeout.
+// does that if it gets healthy members evicted, makes them fail, or is a crash that takes long to overcome.
 func (g *group) isGuess(f *harm.Fault) bool {
 	x := g.subject(f)
-	return x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !x.Case().SlowDetection
+	heldBack, _ := g.frameworkWait(f)
+	slowRecovery := x.Case().SlowDetection || f.Kind == answer.Crash && heldBack != ""
+	return x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !slowRecovery
 }
 
 // knownFirst returns the faults by harm, with the guesses last.
@@ -47,4 +49,3 @@ func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
 		f.Cause = slices.Insert(f.Cause, 0, "The scenario only assumes which member it was.")
 	}
 }
-

@@ -167,7 +167,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	}
 	of("Outage in a crash", func(l *safety.Limits) string { return inSeconds(l.Crash) })
 	if a.Current.Lost+a.Chosen.Lost > 0 {
-		of("Outage in a crash, no restart", func(l *safety.Limits) string { return inSeconds(cmp.Or(l.Lost, l.Crash)) })
+		of("Outage in a crash, no restart", func(l *safety.Limits) string { return inSeconds(l.Lost) })
 	}
 	deployment := "Outage in a deployment"
 	if !a.Current.OwnDeployment {

@@ -1,0 +1,82 @@
+package tuning
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/kafka"
+	"simulate/internal/remedy"
+	"simulate/internal/safety"
+	"simulate/sim/scenario"
+)
+
+// safeRanges finds the shortest round value of each timeout that is as safe as the chosen one.
+func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safety.Range) {
+	of := best.cell.Loaded.Scenario
+	f, x := remedy.Fleets(of, s.group())[0], s.exposure(of)
+	add := func(param int, bounded bool, least, current, most time.Duration) {
+		r := safety.Range{Key: remedy.Profile(f).OwnName(s.Study.Params[param].Key), Highest: most}
+		r.Assumed = slices.ContainsFunc(s.checks(best), func(c safety.Check) bool {
+			// A pause delays both heartbeats and polls. A batch delays heartbeats only in some clients.
+			return c.Guess != nil && (param == s.knobs.poll || !c.Guess.IsBatch() || remedy.Profile(f).HandlerSilent)
+		})
+		if bounded {
+			r.Lowest = current
+			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
+				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
+				request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout
+				if request < f.Plan.Config.RequestTimeout {
+					r.Request = request
+				}
+			}
+		}
+		ranges = append(ranges, r)
+	}
+	shortest, longest := s.sessionBounds()
+	if x.Pause > s.report.Production.Chosen.Pause && f.Plan.Config.SessionTimeout == longest { // no allowed value is safe
+		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
+			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
+	} else {
+		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
+			longest = min(longest, f.Plan.Config.MaxPollInterval)
+		}
+		if !f.Plan.Config.ConsumerProtocol { // a new member that waits longer for a crashed one is removed
+			longest = min(longest, max(kafka.NewMemberTimeout, f.Plan.Config.SessionTimeout))
+		}
+		blocked := s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase
+		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
+			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
+		}
+		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 && restart <= f.Plan.Config.SessionTimeout {
+			shortest = max(shortest, restart) // with a shorter one, restarts would cause rebalances
+		}
+		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
+	}
+	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
+	s.fitUnscripted(&ranges[len(ranges)-1], f, x.Batch)
+	return ranges
+}
+
+// fitUnscripted raises the range of the poll or rebalance timeout to fit delays that no run may have met it with: a batch
+// during a rebalance, and the back-off after a failed record.
+func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Duration) {
+	c, survived := &f.Plan.Config, s.report.Production.Chosen.Batch
+	delaysRejoin := c.MaxPollInterval == 0 && survived != safety.Unlimited && !remedy.SilentInStall(f)
+	delay := c.Spring.BackOffBefore(c.Spring.MaxRetries)
+	if delaysRejoin {
+		delay = batch
+	}
+	if delay == 0 || r.Lowest == 0 {
+		return
+	}
+	fits := answer.RoundUp(answer.WithMargin(delay))
+	if delay <= survived {
+		fits = min(fits, f.Plan.RebalanceTimeout())
+	} else if delaysRejoin { // lint warns about a back-off
+		s.report.Warnings = append(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(batch.Round(time.Second))+
+			") evicts its member. Shorten the batch, or raise "+r.Key+" to "+remedy.Span(fits)+".")
+	}
+	r.Lowest = max(r.Lowest, fits)
+}
