@@ -41,7 +41,7 @@ var arrows = map[string][]string{
 
 	"scenarios": {},
 	"timeline":  {"sim/clock", "sim/trace", "sim/wire"},
-	"diff":      {"sim/clock", "sim/metrics", "sim/trace"},
+	"diff":      {"sim/clock", "sim/metrics", "sim/scenario", "sim/trace"},
 	"explain":   {"sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire"},
 	"lint":      {"internal/answer", "internal/liveness", "sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
 	"check":     {"internal/progress", "diff", "explain", "internal/runner", "sim/..."},
@@ -97,9 +97,9 @@ var arrows = map[string][]string{
 	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
 	"internal/picture/logged": {"internal/kafka", "incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
-	"internal/safety": {"internal/answer", "internal/harm", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
+	"internal/safety": {"internal/answer", "internal/harm", "internal/kafka", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
 
-	"tuning": {"internal/answer", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"internal/answer", "internal/kafka", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"internal/sourcecode": {},

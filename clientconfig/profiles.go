@@ -31,6 +31,7 @@ func markProfiles(document []entry, inherited string) {
 		e.profile = condition
 		if rest, ok := strings.CutPrefix(e.spelled, "%"); ok {
 			e.profile, e.spelled, _ = strings.Cut(rest, ".")
+			e.prefix = "%" + e.profile + "."
 		}
 	}
 	slices.SortStableFunc(document, func(a, b entry) int { return min(len(a.profile), 1) - min(len(b.profile), 1) })

@@ -37,6 +37,7 @@ type entry struct {
 	defaulted  bool   // the value uses a placeholder's default
 	referenced bool   // a placeholder of a setting uses it
 	profile    string // the profile expression under which it applies
+	prefix     string // that selects the profile in Quarkus, such as "%prod."; spelled lacks it
 	inactive   string // why it does not apply
 
 	rule  *rule  // nil if the key has nothing to do with Kafka

@@ -50,6 +50,8 @@ func overrides(e, earlier *entry) bool {
 	ofOneListener := func(e *entry) bool { return e.rule == &ownRule && e.scope != "" && e.note != assumedNote }
 	observed := func(e *entry) bool { return e.file.format == Logged || e.file.format == ToolOutput }
 	switch own := e.rule == &ownRule; {
+	case isDefaultFor(e, earlier), isDefaultFor(earlier, e):
+		return isDefaultFor(earlier, e)
 	case e.rule.framework == earlier.rule.framework:
 		return slices.Compare(rank(e), rank(earlier)) >= 0
 	case e.inCode() != earlier.inCode() && !observed(e) && !observed(earlier):
@@ -67,6 +69,20 @@ func overrides(e, earlier *entry) bool {
 	default:
 		return e.layer > earlier.layer || e.layer == earlier.layer && !own
 	}
+}
+
+// passesOn reports whether the framework hands any Kafka key with the prefix of an entry to the consumer.
+func passesOn(e *entry) bool {
+	ofFramework := slices.Contains([]string{"quarkus", "micronaut", "alpakka"}, e.rule.framework)
+	return (ofFramework || strings.Contains(e.spelled, ".kafka-clients.")) && !e.env && strings.HasSuffix(e.spelled, "."+e.key)
+}
+
+// isDefaultFor reports whether a framework uses a value only if another entry is absent, against the usual precedence.
+// Source: Micronaut's KafkaConsumerProcessor, and the configuration inheritance of Alpakka's ConsumerSettings.
+func isDefaultFor(e, other *entry) bool {
+	ofMicronaut := e.rule == &listenerRule && (e.spelled == "sessionTimeout" || e.spelled == "heartbeatInterval")
+	inheritingBlock := other.rule == &ownRule && strings.Contains(other.spelled, ".kafka-clients.")
+	return ofMicronaut && other.rule.framework == "micronaut" || e.rule.framework == "alpakka" && inheritingBlock
 }
 
 // take converts the winning entry of each setting. It reports whether the files say anything about a consumer.
@@ -244,8 +260,8 @@ func (m *merger) one(e *entry) *Left {
 		m.invalid = append(m.invalid, scenario.LinkedValue{Key: "config." + e.key})
 		return nil
 	}
-	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey {
-		s.Spelled, s.Text = e.spelled, e.value
+	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey || e.key == groupKey && passesOn(e) {
+		s.Spelled, s.Text = e.prefix+e.spelled, e.value
 		from := cmp.Or(e.supplier, e)
 		if s.Variable = from.env; from.spelled != e.spelled {
 			s.Supplier = from.spelled

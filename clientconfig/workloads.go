@@ -130,15 +130,19 @@ var (
 	variableKey = regexp.MustCompile(`^((?:.*\.)?(?:env|envs|environment|extraEnv|extraEnvs|extraEnvVars|envVars))(\[\d+\])?(?:\.(.+))?$`)
 	argumentKey = regexp.MustCompile(`(?:^|\.)(args|command|entrypoint)(\[\d+\])?$|_(OPTS|OPTIONS|ARGS)$`)
 	argument    = regexp.MustCompile(`(?:^|\s)(?:-D|--?|--consumer-property\s+)([\w.\[\]-]+)=["']?([^\s"']+)`)
-	spacedFlag  = regexp.MustCompile(`(^|\s)(--[\w.-]+)[ \t]+([^\s=-][^\s=]*)(\s|$)`)
+	bareFlag    = regexp.MustCompile(`^` + flagName + `$`)
+	spacedFlag  = regexp.MustCompile(`(^|\s)` + flagName + `[ \t]+([^\s=-][^\s=]*)(\s|$)`)
 	reference   = regexp.MustCompile(`\$\((\w+)\)`)
 )
+
+// flagName matches --name, and Go's -name unless it could be a few single-letter flags.
+const flagName = `(--[\w.-]+|-[a-z][\w.-]{3,})`
 
 // foldVariables replaces the lists and maps of environment variables by the variables themselves.
 func (m *merger) foldVariables(o object) (all []entry) {
 	for i := 0; i < len(o); i++ {
 		e := o[i]
-		if isFlag := strings.HasPrefix(e.value, "--") && !strings.ContainsAny(e.value, "= "); isFlag && i+1 < len(o) &&
+		if bareFlag.MatchString(e.value) && i+1 < len(o) &&
 			listElement.MatchString(e.spelled) && listElement.MatchString(o[i+1].spelled) && argumentKey.MatchString(e.spelled) {
 			e.value += " " + o[i+1].value
 		}

@@ -280,7 +280,8 @@ func rangeLeavesIdle(v *view) {
 		if len(g.fleets) == 1 && v.converted(g) {
 			c.set = "fleet." + f.Name + ".config." + remoteAssignor + "=uniform"
 		} else if len(g.fleets) == 1 {
-			c.set = "fleet." + f.Name + ".config." + strategy + "=" + cooperativeSticky
+			// A rolling restart needs an assignor that old and new members share, and no change of the rebalance protocol.
+			c = cure{"list roundrobin before range", "fleet." + f.Name + ".config." + strategy + "=roundrobin,range"}
 		}
 		v.report(fleetKey(g.fleets[0], "topics"), c,
 			"range assigns each topic separately, which leaves %s of group %s idle. The %s have %d partitions in total, but at most %d each",

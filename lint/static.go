@@ -295,6 +295,8 @@ func restartLeavesGhost(v *view) {
 		instead := "leave the group on shutdown"
 		if e.Do == scenario.CrashLoop {
 			instead = answer.Clause(answer.Client{}, answer.StopCrashLoop)
+		} else if e.Do == scenario.Restart && !e.Graceful {
+			instead += " (a killed process cannot)"
 		}
 		if c.ConsumerProtocol {
 			v.report(eventKey(i, "do"), cure{instead: instead},

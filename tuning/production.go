@@ -364,7 +364,8 @@ func (s *Search) assessProduction(ctx context.Context) {
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
-		if s.assessCures(ctx, a); len(a.Incurable) > 0 {
+		a.Current.Unformed, a.Chosen.Unformed = s.unformed, s.unformed && s.best == s.present
+		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed {
 			a.Ranges = nil // no value is safe then
 		}
 		a.Cause = s.cause
@@ -380,6 +381,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	cause := verdict.RootCause(&run, s.group())
+	s.unformed = !run.Summary.Group(s.group()).Assigned
 	if cause == nil {
 		if problem := verdict.Unblamed(&run, s.group()); problem != "" {
 			s.report.Warnings = append(s.report.Warnings, problem)
@@ -387,7 +389,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
-	if remedy.HasRates(s.Study.Base.Scenario) && !avoidable {
+	if remedy.HasRates(s.Study.Base.Scenario) && !avoidable && !s.unformed {
 		return nil
 	}
 	return cause

@@ -35,10 +35,12 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		ranges = append(ranges, r)
 	}
 	shortest, longest := s.sessionBounds()
-	if x.Pause > s.report.Production.Chosen.Pause && f.Plan.Config.SessionTimeout == longest { // no allowed value is safe
+	atLimit, survived := f.Plan.Config.SessionTimeout == longest, s.report.Production.Chosen.Pause
+	if atLimit && (x.Pause > survived || best != s.present && answer.WithMargin(x.Pause) > survived) {
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
-	} else {
+	}
+	if !atLimit || x.Pause <= survived { // otherwise no allowed value is safe
 		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
 			longest = min(longest, f.Plan.Config.MaxPollInterval)
 		}

@@ -40,9 +40,10 @@ type Search struct {
 	shortRuns int          // of single faults, which are not among those
 	later     int          // runs that are expected after the current phase
 
-	faults *safety.Runner  // makes the short runs
-	knobs  knobs           // if automatic
-	cause  *answer.Finding // of a script, if planned; nil if no fault harms the group
+	faults   *safety.Runner  // makes the short runs
+	knobs    knobs           // if automatic
+	cause    *answer.Finding // of a script, if planned; nil if no fault harms the group
+	unformed bool            // the group gets no assignment with the current settings
 
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones

@@ -52,7 +52,8 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
 		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
-		if origin.Variable && separator != "=" { // a manifest has several ways to write one
+		// A manifest has several ways to write a variable, and JSON has no dotted keys.
+		if origin.Variable && separator != "=" || filepath.Ext(origin.File) == ".json" {
 			return origin.String(), []string{"Change the value of " + key + " to " + value + "."}
 		}
 		return origin.File, []string{key + separator + value}
@@ -64,6 +65,10 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		return origin.String(), []string{name + "=" + valueLike("", 0, f, name, c.Value)}
 	} else if origin.Key != "" {
 		return origin.String(), usual.Lines
+	}
+	group, _ := now.LinkedAt("fleet." + f.Name + ".group") // it has a key only if its prefix takes every consumer setting
+	if prefix, found := strings.CutSuffix(group.Key, "group.id"); found && name != c.Key && separatorOf(group.KeyFile) != "" {
+		return group.KeyFile, []string{prefix + name + separatorOf(group.KeyFile) + valueLike("", 0, f, name, c.Value)}
 	}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
 		sibling, _ := now.LinkedAt(remedy.Path(f, key))

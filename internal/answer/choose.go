@@ -24,6 +24,7 @@ type Case struct {
 	SlowDetection    bool // a crashed member counts for over twice the default session timeout
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
 	SilentHandler    bool // the client sends no heartbeats during its handler, unless the handler asks for them
+	FixedBatches     bool // a batch takes the same time whatever its records
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
 	GraceExpired     bool  // the kubelet killed a process that was closing
@@ -87,7 +88,9 @@ func (c Case) Fixes() []FixID {
 		add(silent && c.Rated, CallHeartbeat)
 		add(c.Fault == Stall && !c.Guessed, RemoveStall)
 		add(silent && !c.Rated, CallHeartbeat)
-		add(c.Fault == SlowBatch, FewerRecords, ShortenBatches)
+		add(c.Fault == SlowBatch && !c.FixedBatches, FewerRecords)
+		add(c.Fault == SlowBatch, ShortenBatches)
+		add(c.Fault == SlowBatch && c.FixedBatches, FewerRecords)    // it may help in production, but cannot in the scenario
 		add(c.Fault == SlowBatch && c.ScalesBelowLoad, RaiseMinimum) // the backlog of each low phase fills the batches
 		add(c.Fault == SlowCallback, ShortenCallback)
 		add(c.Fault == SlowCallback && c.GraceExpired && !c.StaysOnClose, RaiseGrace)

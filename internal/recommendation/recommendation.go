@@ -46,12 +46,18 @@ func finding(level answer.Level, title, summary string) answer.Finding {
 // otherSettings are the fixes that change a client setting which tune does not vary.
 var otherSettings = []answer.FixID{answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff}
 
+func needsOtherSetting(a *safety.Assessment) bool {
+	return a.Cause != nil && len(a.Cause.Fixes) > 0 && slices.Contains(otherSettings, a.Cause.Fixes[0].ID)
+}
+
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, "KEEP THE CURRENT SETTINGS", "no safe change is worth making"), assumedSettings(a)
 	switch {
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
+	case a.Current.Unformed:
+		return finding(answer.Warn, "FIX THE CAUSE", "the group never forms, and no timeout changes that")
 	case a.Doubt != nil && len(a.Incurable) == 0:
 		guess := a.Doubt.Guess
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
@@ -67,7 +73,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.HasUntestedLongSession() {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
-	case a.Cause != nil && len(a.Cause.Fixes) > 0 && slices.Contains(otherSettings, a.Cause.Fixes[0].ID):
+	case needsOtherSetting(a):
 		f.Title, f.Summary = "FIX THE CAUSE", "no safe change of the timeouts helps enough with it"
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
@@ -85,6 +91,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.Dynamic }) { // the snippet has only a comment
 		f.Summary += ", without static membership"
+	}
+	if needsOtherSetting(a) { // the gain is measured with that fault in place
+		f.Level, f.Title, f.Summary = answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+f.Summary
 	}
 	if unknown := assumedSettings(a); unknown != "" {
 		f.Level, f.Summary = answer.Warn, f.Summary+", if "+unknown

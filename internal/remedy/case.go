@@ -142,6 +142,7 @@ func (x Subject) Case() answer.Case {
 		c.Rated, c.Guessed = known.Rated, known.Guessed
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)

@@ -199,7 +199,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 			steps = append(steps, "Set config.Version to sarama.V2_3_0_0 or later.")
 		}
 	case from.Static && !to.Static:
-		then := "Each old static member keeps its partitions until its session expires."
+		then := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long."
 		if session := to.Plan.Config.SessionTimeout; session > answer.DefaultSession && session == from.Plan.Config.SessionTimeout {
 			then += " Lower the session timeout to " + Span(answer.DefaultSession) +
 				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."

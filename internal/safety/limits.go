@@ -27,7 +27,8 @@ type Limits struct {
 	// survives none.
 	Pause, Drop, Batch, Restart time.Duration
 
-	Awaited bool // Batch holds only for a handler that yields to the event loop; one that blocks it is a pause
+	Unformed bool // the group never gets an assignment, so the other fields say nothing
+	Awaited  bool // Batch holds only for a handler that yields to the event loop; one that blocks it is a pause
 
 	Batches time.Duration // the longest of several batches in a row, if that is shorter than Batch; otherwise 0
 

@@ -43,7 +43,7 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	a := g.answer(false)
 	lead := &a.Findings[0]
 	blamed := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })
-	if !blamed || lead.Level == answer.Good {
+	if keptFromForming := !g.Assigned && lead.Blame != nil; !blamed && !keptFromForming || lead.Level == answer.Good {
 		return nil
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
@@ -59,7 +59,7 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 // Unblamed describes an outage or a growing lag that no fault explains, with its first fix. It returns "" if there is none.
 func Unblamed(r *runner.Report, name string) string {
 	g := newGroup(r, r.Summary.Group(name))
-	f := cmp.Or(g.ignoredTopics(), g.lagging())
+	f := cmp.Or(g.neverFormed(), g.ignoredTopics(), g.lagging())
 	if f == nil || f.Level != answer.Bad || len(f.Fixes) == 0 {
 		return ""
 	}

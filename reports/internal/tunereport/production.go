@@ -23,7 +23,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		return nil
 	}
 	var effect, unsafe, assumed, guesses []string
-	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 {
+	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 && !a.Current.Unformed {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
@@ -144,7 +144,15 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	add := func(label, current, chosen string) {
 		table.Rows = append(table.Rows, cleaned([]string{label, current, chosen})[:len(table.Head)])
 	}
-	of := func(label string, text func(*safety.Limits) string) { add(label, text(&a.Current), text(&a.Chosen)) }
+	of := func(label string, text func(*safety.Limits) string) {
+		cell := func(l *safety.Limits) string {
+			if l.Unformed {
+				return "no group"
+			}
+			return text(l)
+		}
+		add(label, cell(&a.Current), cell(&a.Chosen))
+	}
 	for i, p := range t.Params {
 		shown := safety.IsTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
 		if t.Production.IsDaily() && shown {
