@@ -259,11 +259,15 @@ func (g *group) faults(f *Fold) []Fault {
 	return all
 }
 
-// withoutBystanders drops the waits of healthy clients if the log of the member they waited for is there too.
+// withoutBystanders drops the waits of healthy clients if the log of the member they waited for is there too. Of the
+// clients that waited for one join phase, it keeps the first.
 func withoutBystanders(all []Fault) []Fault {
 	return slices.DeleteFunc(slices.Clone(all), func(wait Fault) bool {
 		return wait.Peer && slices.ContainsFunc(all, func(f Fault) bool {
-			return !f.Peer && f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && max(f.At, f.Until) >= wait.At
+			if f.Peer {
+				return elapsed(f.Until, wait.Until).Abs() < time.Second && cmp.Or(cmp.Compare(f.At, wait.At), cmp.Compare(f.Lines[0].Source, wait.Lines[0].Source)) < 0
+			}
+			return f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && max(f.At, f.Until) >= wait.At
 		})
 	})
 }

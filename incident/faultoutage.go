@@ -33,7 +33,7 @@ func (f *Fault) outage(said []clue) {
 		return
 	case f.Symptom == SymptomExpired, f.Symptom == SymptomRemoved && (all != nil || !slices.Contains(f.Kinds, FaultSlow)):
 		f.Evidence = f.subject() + text + " It lost its membership."
-	case f.Symptom == SymptomCoordinator && (all != nil || !rejoined && said[len(said)-1].kind != logs.CoordinatorFound):
+	case f.Symptom == SymptomCoordinator && (all != nil || !rejoined && !hasCoordinator(said)):
 		f.Evidence = f.subject() + text + " It lost its coordinator."
 	case f.Symptom == SymptomRemoved:
 		f.Evidence = f.subject() + " was removed from the group. At about that time it" + text
@@ -43,4 +43,15 @@ func (f *Fault) outage(said []clue) {
 		return
 	}
 	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
+}
+
+// hasCoordinator reports whether a client's last word on its coordinator is that it found one. Its attempts to reach the
+// previous one may fail for long after that.
+func hasCoordinator(said []clue) bool {
+	for _, c := range slices.Backward(said) {
+		if c.kind == logs.CoordinatorFound || c.unreachable() || coordinatorError(c.text) {
+			return c.kind == logs.CoordinatorFound
+		}
+	}
+	return false
 }

@@ -28,7 +28,7 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		switch next := s.cureCheck(ctx, c, i); {
 		case next == nil || s.objection(ctx, c, next).reason != "":
 		case s.harmful(ctx, c, next, i):
-			a.Costly = true
+			a.Costly = s.cause == nil || s.cause.Blame.Fault != answer.TopicChange // a longer timeout only postpones that
 		default:
 			c = next
 		}

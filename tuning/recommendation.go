@@ -141,6 +141,12 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = slices.Insert(r.Warnings, 0, "A shorter session timeout would shorten each crash, and may gain more. "+
 			"Measure your longest pause, add it to the scenario, and tune again.")
 	}
+	if changed := remedy.Reconfigurations(now, remedy.Fleets(now, s.group())[0]); s.planned && changed != nil {
+		c := changed[0]
+		r.Production.Ranges, r.Production.Overridden = nil, c.Key
+		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
+			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
+	}
 	stalls := s.cause != nil && s.cause.Blame.Fault == answer.Stall // only a production search has a cause
 	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")

@@ -70,9 +70,10 @@ var (
 	ShortenCallback = define("shorten-callback", "Move slow work out of the rebalance callbacks", "")
 	CloseOnExit     = define("close-on-exit", "$close on SIGTERM, within the grace period",
 		"This cannot help after an OOM kill")
-	LeaveOnClose  = define("leave-on-close", "This client does not leave the group when it closes. Make it leave", "")
-	RestartSooner = define("restart-sooner", "Restart static members well within $session", "")
-	RemoveMember  = define("remove-member",
+	LeaveOnClose   = define("leave-on-close", "This client does not leave the group when it closes. Make it leave", "")
+	RestartSooner  = define("restart-sooner", "Restart static members well within $session", "")
+	SecondConsumer = define("second-consumer", "Run a second consumer, so that one can take over", "")
+	RemoveMember   = define("remove-member",
 		"Remove a member that will not return with the admin API (removeMembersFromConsumerGroup)", "")
 	StaggerRollout = define("stagger-rollout",
 		"Stop a consumer only when its replacement is polling: add a readiness probe, or replace fewer at once", "")

@@ -25,6 +25,8 @@ type Case struct {
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
 	SilentHandler    bool // the client sends no heartbeats during its handler, unless the handler asks for them
 	FixedBatches     bool // a batch takes the same time whatever its records
+	Alone            bool // the group has one process, and it was away for longer than its session
+	NoSuccessor      bool // no broker had taken over from the coordinator by the end
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
 	GraceExpired     bool  // the kubelet killed a process that was closing
@@ -59,6 +61,10 @@ func (c Case) Fixes() []FixID {
 	add(c.Guessed && !c.SlowDetection, MeasureFault)
 	switch c.Fault {
 	case Crash:
+		if c.Alone { // no setting ends that outage
+			add(true, SecondConsumer, FindCrash)
+			break
+		}
 		add(c.Returned && !c.Static && !c.Killed && !c.Rated, CloseOnExit)
 		add(!c.Guessed || c.SlowDetection && !c.SessionExpired, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol, RestartSooner)
@@ -75,8 +81,8 @@ func (c Case) Fixes() []FixID {
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
 		add(c.Graceful && c.BriefMove && c.Restored, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
-		add(c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
-		add(!c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
+		add(c.NoSuccessor || c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
+		add(!c.NoSuccessor && !c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
 		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !heartbeatsSuffice, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
@@ -150,6 +156,9 @@ func (c Case) Candidates() []FixID {
 	}
 	switch c.Fault {
 	case Crash, CrashLoop, LivenessProbe:
+		if c.Alone {
+			return ids
+		}
 		if !c.Rated {
 			ids = append(ids, CloseOnExit)
 		}

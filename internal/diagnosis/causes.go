@@ -77,7 +77,7 @@ func describe(c *incident.Cause) string {
 
 // isProbing reports whether Streams rebalances to check on its warm-up replicas.
 func isProbing(c *incident.Cause) bool {
-	return c.Kind == incident.Enforced && strings.Contains(c.Reason, "followup")
+	return c.Kind == incident.Enforced && (strings.Contains(c.Reason, "followup") || strings.Contains(c.Reason, "probing"))
 }
 
 // behind returns the faults that can produce a cause, or else its fixes.

@@ -202,7 +202,7 @@ func transient(k incident.FaultKind) bool {
 func outage(f *incident.Fault) finding.Explanation {
 	return finding.Explanation{
 		Name: "brokers-unreachable", Title: "brokers down or unreachable",
-		Cause: "Brokers were down or unreachable. " + f.Evidence, Lines: f.Lines,
+		Cause: "Brokers were down, or the consumer's network failed. " + f.Evidence, Lines: f.Lines,
 		Fixes: answer.Describe(answer.Client{}, answer.CheckBrokers, answer.ReachBrokers),
 	}
 }

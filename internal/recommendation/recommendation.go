@@ -33,6 +33,9 @@ func Of(t *tuning.Tune) answer.Finding {
 	default:
 		f = change(t, a)
 	}
+	if a := t.Production; a != nil && a.Overridden != "" {
+		f.Summary += "; an event overrides " + a.Overridden
+	}
 	if n := len(t.Warnings); n > 0 {
 		f.Level, f.Title = answer.Warn, f.Title+", "+metrics.Plural(n, "warning")
 	}
@@ -43,11 +46,19 @@ func finding(level answer.Level, title, summary string) answer.Finding {
 	return answer.Finding{Level: level, Title: title, Summary: summary}
 }
 
-// otherSettings are the fixes that change a client setting which tune does not vary.
-var otherSettings = []answer.FixID{answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff}
+// otherSettings are the fixes that change a setting which tune does not vary.
+var otherSettings = []answer.FixID{
+	answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff, answer.RaiseGrace, answer.Stabilize,
+	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
+	answer.LowerTasksDelay, answer.SecondConsumer,
+}
 
+// needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.
 func needsOtherSetting(a *safety.Assessment) bool {
-	return a.Cause != nil && len(a.Cause.Fixes) > 0 && slices.Contains(otherSettings, a.Cause.Fixes[0].ID)
+	if a.Cause == nil || len(a.Cause.Fixes) == 0 {
+		return false
+	}
+	return slices.Contains(otherSettings, a.Cause.Fixes[0].ID) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
@@ -61,6 +72,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Doubt != nil && len(a.Incurable) == 0:
 		guess := a.Doubt.Guess
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
+	case needsOtherSetting(a):
+		f.Title, f.Summary = "FIX THE CAUSE", "no safe change of the timeouts helps enough with it"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.Costly {
@@ -73,8 +86,6 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.HasUntestedLongSession() {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
-	case needsOtherSetting(a):
-		f.Title, f.Summary = "FIX THE CAUSE", "no safe change of the timeouts helps enough with it"
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case len(a.Incurable) == 0 && a.Undecided == nil:

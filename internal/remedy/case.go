@@ -117,6 +117,7 @@ func (x Subject) Case() answer.Case {
 		c.Blocking = false
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
+		c.NoSuccessor = x.Group.State == wire.Dead && worst.Verb == string(scenario.BrokerRestart) && !c.Graceful
 		c.BriefMove = fault.Longest() < quick
 		c.Restored = slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.Of.Restored })
 		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
@@ -142,6 +143,8 @@ func (x Subject) Case() answer.Case {
 		c.Rated, c.Guessed = known.Rated, known.Guessed
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+		onlyProcess := f.Count == 1 && len(Fleets(x.Scenario, x.Group.Name)) == 1 && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
+		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.Members <= f.Plan.Consumers()
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges

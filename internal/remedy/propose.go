@@ -33,7 +33,8 @@ type changer func(*scenario.Scenario, []*scenario.Fleet) []scenario.Change
 
 // Changes returns the overrides that apply the proposal. There are none if the scenario has nothing that it changes.
 func (p *Proposal) Changes(s *scenario.Scenario, group string) []scenario.Change {
-	return p.changes(s, Fleets(s, group))
+	fleets := Fleets(s, group)
+	return withEvents(s, fleets, p.changes(s, fleets))
 }
 
 // Propose returns what is worth simulating for some faults, each fix once. The fixes for the first fault come first.
@@ -387,7 +388,7 @@ func (z *sizer) fewerRecords() Proposal {
 		changed.Plan.Config.MaxPollRecords = records
 		return answer.WithMargin(FullBatch(z.Subject.Scenario, &changed))
 	}
-	now, most := z.fleet.Plan.Config.MaxPollRecords, z.batchLimit()
+	now, most := mostRecords(z.Subject.Scenario, z.fleet), z.batchLimit()
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
 		most = batch(now) / 3
 	}

@@ -213,21 +213,12 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		return append(changeIf(d > f.Plan.RebalanceTimeout() == raises, Path(f, Profile(f).RebalanceTimeoutKey()), Span(d)),
 			changeIf(needsBothKeys(f), Path(f, PollKey), Span(d))...)
 	})
-	overridden := func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
-		return eachEvent(func(e *scenario.Event) (key, value string) {
-			same := func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval == e.Plan.Config.MaxPollInterval }
-			if e.Plan == nil || slices.ContainsFunc(fleets, same) {
-				return "", ""
-			}
-			return "config." + PollKey, Span(d)
-		})(s, fleets)
-	}
 	title := z.Poll.Key + "=" + Span(d)
 	if needsBothKeys(z.fleet) {
 		title = "poll, rebalance timeout " + Span(d)
 	}
 	return Proposal{
 		Title: title, Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
-		changes: both(fleets, overridden),
+		changes: fleets,
 	}
 }

@@ -122,7 +122,9 @@ func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) t
 	if session := f.Plan.Config.SessionTimeout; f.Count == 1 || session > kafka.NewMemberTimeout {
 		return session // no other member takes over within the run
 	}
-	return r.outage(ctx, standard(s, group, scenario.Event{Do: scenario.Kill, Who: members(s, group, scenario.ByAny)}))
+	// The run may pick a process that has no partitions.
+	kill := scenario.Event{Do: scenario.Kill, Who: members(s, group, scenario.ByAny)}
+	return max(r.outage(ctx, standard(s, group, kill)), f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval)
 }
 
 // probeLimit returns the lowest limit of the fleets' liveness probes, or 0 if none is below Kafka's limit.

@@ -78,7 +78,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."
 		own = []answer.FixID{answer.ReadEarliest}
 	}
-	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.slowRestart(fault), stillBusy(fault.Worst()), recurrence(fault), wait)...)
+	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.reconfigured(fault), g.slowRestart(fault), stillBusy(fault.Worst()), recurrence(fault), wait)...)
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
@@ -108,6 +108,21 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	g.markAssumptions(f, fault)
 	return f
+}
+
+// reconfigured names the limits that an event had changed before a fault evicted healthy members, or returns "".
+func (g *group) reconfigured(fault *harm.Fault) string {
+	fleet := g.subject(fault).Fleet()
+	if fleet == nil || fault.Blame().HealthyEvictions == 0 {
+		return ""
+	}
+	var sentences []string
+	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
+		if e := &g.report.Input.Events[r.Event]; e.At <= earliest(fault).At.SinceStart() {
+			sentences = append(sentences, fmt.Sprintf("The %s at %s had changed %s from %s to %s.", e.Do, textfmt.Duration(e.At), r.Key, r.From, r.To))
+		}
+	}
+	return strings.Join(sentences[:min(len(sentences), 2)], " ")
 }
 
 // misleadingFigure names a figure of the report that overstates or hides a fault's harm, or returns "".
@@ -191,6 +206,8 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 		return append([]answer.FixID{answer.FindRestarts}, c.Fixes()...)
 	case worst.Detail == trace.IdleBetweenPolls:
 		return []answer.FixID{answer.ShortIdle}
+	case worst.Verb == string(scenario.DeleteTopic) && fleet != nil && fleet.Plan.Pattern != "" && !c.ConsumerProtocol:
+		return []answer.FixID{answer.StableTopics, answer.UnsubscribeFirst}
 	case worst.Verb == string(scenario.DeleteTopic):
 		return []answer.FixID{answer.ForDeletedTopic(x.Client().ConsumerProtocol)}
 	case fault.Kind == answer.TopicChange && g.worstOutage(fault).Partitions == 0:

@@ -108,6 +108,7 @@ func (g *group) lagging() *answer.Finding {
 		return nil
 	case r.Trend.Growth > 0:
 		return g.withImbalance(g.growing())
+	case r.Lag >= answer.EndlessBacklog/2: // a placeholder of reproduce
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"
 		return g.withImbalance(&answer.Finding{

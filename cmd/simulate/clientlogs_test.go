@@ -1,0 +1,60 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// javaLog writes the lines of a Java consumer, each given as a time of day and a message.
+func javaLog(lines ...string) string {
+	var b strings.Builder
+	for _, line := range lines {
+		at, message, _ := strings.Cut(line, " ")
+		fmt.Fprintf(&b, "[2026-03-10 %s,000] INFO [Consumer clientId=consumer-app-1, groupId=app] %s (org.apache.kafka.clients.Consumer)\n", at, message)
+	}
+	return b.String()
+}
+
+func joinedAt(at string, generation, pod int) string {
+	return fmt.Sprintf("%s Successfully joined group with generation Generation{generationId=%d, "+
+		"memberId='consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339', protocol='range'}", at, generation, pod)
+}
+
+func TestFailedConnectionsToTheOldCoordinatorAreNoOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const lost = "14:10:00 Group coordinator b2:9092 (id: 2147483645 rack: null) is unavailable or invalid due to cause: error response NOT_COORDINATOR."
+	const found = "14:10:01 Discovered group coordinator b3:9092 (id: 2147483644 rack: null)"
+	const failed = "14:10:07 Connection to node 2 (b2:9092) could not be established. Node may not be available."
+	for _, c := range []struct {
+		lines []string
+		want  string
+	}{{[]string{lost, found, failed}, "COORDINATOR LOST"}, {[]string{lost, failed}, "BROKERS UNREACHABLE"}} {
+		save(t, "pod.log", javaLog(append([]string{joinedAt("14:00:00", 7, 1)}, c.lines...)...))
+		wantAll(t, screenOf(t, "analyze", "pod.log"), c.want)
+	}
+}
+
+func TestPodsThatWaitTogetherHaveOneBlocker(t *testing.T) {
+	t.Chdir(t.TempDir())
+	args := []string{"reproduce", "-o", "r.toml"}
+	for pod := range 3 {
+		name := fmt.Sprintf("pod%d.log", pod)
+		save(t, name, javaLog(joinedAt("14:00:00", 7, pod), fmt.Sprintf("14:10:0%d (Re-)joining group", pod), joinedAt("14:13:00", 8, pod)))
+		args = append(args, name)
+		wantNone(t, screenOf(t, args...), "such events")
+		wantNone(t, screenOf(t, "run", "r.toml", "--no-verify"), "also blocked")
+	}
+}
+
+func TestAFailedConnectionOfSaramaIsEvidence(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "pod.log", `[sarama] 2026/03/10 14:00:03 consumer/broker/1 added subscription to t/0
+[sarama] 2026/03/10 14:06:02 Failed to connect to broker b2:9092: dial tcp 10.0.9.2:9092: i/o timeout
+[sarama] 2026/03/10 14:06:11 kafka: error while consuming t/0: kafka server: The provided member is not known in the current generation
+[sarama] 2026/03/10 14:06:15 consumer/broker/1 added subscription to t/0
+`)
+	screen := screenOf(t, "analyze", "pod.log")
+	wantAll(t, screen, "could not connect to a broker", "network loss")
+	wantNone(t, screen, "no connection error")
+}

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestAnOptionAlsoChangesTheRolloutThatOverridesIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fleet := fleetOf("java", 4, "10s", false) + "\nper-record = \"400ms\"\nconfig = { max.poll.records = 20, max.poll.interval.ms = 60000 }"
+	saveLog(t, strings.Replace(loadedTopic, "80/s", "8/s", 1), fleet,
+		eventAt("3m", "rolling-restart", `who = "app"`, "batch = 4", `down = "2m"`, "config.max.poll.records = 500"))
+	wantAll(t, screenOf(t, "run", "app.toml"), "had changed max.poll.records from 20 to 500", "Try A", "event.1.config.max.poll.records=")
+	testenv.Long(t)
+	screen := flatOutput("tune", "app.toml", "-q")
+	wantAll(t, screen, "an event overrides max.poll.records")
+	wantNone(t, screen, "Safe range")
+}
+
+func TestTuneLeadsWithACauseThatNoTimeoutFixes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	four := fleetOf("java", 4, "0s", false)
+	for _, c := range []struct{ fleet, events, fix string }{
+		{fleetOf("java", 1, "20s", false), eventAt("3m", "restart", `who = "app"`, "graceful = false", `down = "3m"`), "Run a second consumer"},
+		{four, eventAt("3m", "delete-topic", `topic = "t"`), "before you delete it"},
+		{four + "\nprocessing = \"20s\"\npod.grace = \"5s\"", eventAt("3m", "rollout", `who = "app"`, `kind = "deployment"`), "terminationGracePeriodSeconds"},
+	} {
+		saveLog(t, loadedTopic, c.fleet, c.events)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), c.fix)
+		if testenv.Scale(false, true) {
+			screen := flatOutput("tune", "app.toml", "-q")
+			wantAll(t, screen, "FIX THE CAUSE", c.fix)
+			wantNone(t, screen, "A longer timeout would", "shorter session timeout may help")
+		}
+	}
+}

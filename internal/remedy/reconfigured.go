@@ -1,0 +1,66 @@
+package remedy
+
+import (
+	"slices"
+	"strconv"
+
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+// limits are the settings that decide whether a member is evicted, each with its value as a change writes it.
+var limits = []struct {
+	key   string
+	value func(*consumers.Config) string
+}{
+	{SessionKey, func(c *consumers.Config) string { return Span(c.SessionTimeout) }},
+	{PollKey, func(c *consumers.Config) string { return Span(c.MaxPollInterval) }},
+	{RecordsKey, func(c *consumers.Config) string { return strconv.Itoa(c.MaxPollRecords) }},
+}
+
+// Reconfiguration is an event's change of a timeout or of the batch size. It overrides the fleet's value from then on.
+type Reconfiguration struct {
+	Event         int // the index in the scenario
+	Key, From, To string
+}
+
+// Reconfigurations lists them for a fleet. A change of the group protocol or of the client is none.
+func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfiguration) {
+	for i := range s.Events {
+		e := &s.Events[i]
+		if e.Plan == nil || !Affects(e, f) || e.Plan.Client != f.Plan.Client {
+			continue
+		}
+		for _, limit := range limits {
+			from, to := limit.value(&f.Plan.Config), limit.value(&e.Plan.Config)
+			ofGroup := limit.key == SessionKey && (f.Plan.Config.ConsumerProtocol || e.Plan.Config.ConsumerProtocol)
+			if from != to && !ofGroup && Profile(f).Has(limit.key) {
+				all = append(all, Reconfiguration{i, limit.key, from, to})
+			}
+		}
+	}
+	return all
+}
+
+// withEvents repeats the changes of fleets in the events that would override them.
+func withEvents(s *scenario.Scenario, fleets []*scenario.Fleet, changes []scenario.Change) []scenario.Change {
+	for _, f := range fleets {
+		for _, r := range Reconfigurations(s, f) {
+			key := "event." + strconv.Itoa(r.Event+1) + ".config." + r.Key
+			i := slices.IndexFunc(changes, func(c scenario.Change) bool { return c.Key == Path(f, r.Key) })
+			if i >= 0 && !slices.ContainsFunc(changes, func(c scenario.Change) bool { return c.Key == key }) {
+				changes = append(changes, scenario.Change{Key: key, Value: changes[i].Value})
+			}
+		}
+	}
+	return changes
+}
+
+// mostRecords returns the highest max.poll.records that a fleet has at any time.
+func mostRecords(s *scenario.Scenario, f *scenario.Fleet) int {
+	most := f.Plan.Config.MaxPollRecords
+	for _, r := range Reconfigurations(s, f) {
+		most = max(most, s.Events[r.Event].Plan.Config.MaxPollRecords)
+	}
+	return most
+}
