@@ -267,9 +267,12 @@ func (m *merger) leaveIneffective(entries []entry, c candidate) {
 	if anonymous {
 		m.note(&c.at, "binding %s has no group, so each process joins a random group of its own and reads every record", scenario.Quote(c.name))
 	}
+	ownBlock := last(entries, func(e *entry) bool { return e.rule.framework == "micronaut" && e.scope != "" })
 	for i := range entries {
 		switch e := &entries[i]; {
 		case e.left != nil:
+		case ownBlock != nil && e.rule.framework == "micronaut" && e.rule.reach == defaultOnly:
+			e.left = &Left{Reason: NotModelled, Why: "Micronaut uses the consumer's own block instead"}
 		case anonymous && e.key == groupKey && e.rule.framework == "spring":
 			e.left = &Left{Reason: NotModelled, Why: "the binder ignores it; set the binding's group"}
 		case tasks != nil && e.key == countKey && e.rule == &factRule:
@@ -323,7 +326,7 @@ func (m *merger) implied(entries []entry, c candidate) (all []entry) {
 		add(c.at, resetKey, "earliest", "Spring Cloud Stream's default for a named group")
 	case name == nil:
 	case c.name == sinkScope:
-		add(*name, groupKey, "connect-"+name.value, "from the connector's name")
+		add(*name, groupKey, "connect-"+name.value, fromConnector)
 	case c.name == streamsScope, r.framework == "quarkus":
 		add(*name, groupKey, name.value, "the application's name")
 	}

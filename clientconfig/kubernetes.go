@@ -229,7 +229,8 @@ func (m *merger) addConnector(o manifest) {
 func (m *merger) inheritedBy(connector manifest) (settings []entry) {
 	cluster := connector.get("metadata.labels.strimzi.io/cluster").value
 	for _, o := range m.objects {
-		if o.kind == "KafkaConnect" && o.name == cluster {
+		own, other := connector.get("metadata.namespace").value, o.get("metadata.namespace").value
+		if sameNamespace := own == other || own == "" || other == ""; o.kind == "KafkaConnect" && o.name == cluster && sameNamespace {
 			for _, e := range joinLists(o.under("spec.config.consumer.")) {
 				e.spelled = "consumer.override." + e.spelled
 				settings = append(settings, e)

@@ -29,7 +29,7 @@ var security = regexp.MustCompile(`^(ssl|sasl|security|https)\.|^(ssl|enable\.ss
 func securityKey(key string) bool { return security.MatchString(key) }
 
 // assumedNote marks a key of the application that may or may not reach the consumer.
-const assumedNote = "assumed to reach the consumer"
+const assumedNote, fromConnector = "assumed to reach the consumer", "from the connector's name"
 
 // overrides reports whether e takes precedence over an earlier entry for the same setting.
 func overrides(e, earlier *entry) bool {
@@ -81,7 +81,7 @@ func passesOn(e *entry) bool {
 // Source: Micronaut's KafkaConsumerProcessor, and the configuration inheritance of Alpakka's ConsumerSettings.
 func isDefaultFor(e, other *entry) bool {
 	ofMicronaut := e.rule == &listenerRule && (e.spelled == "sessionTimeout" || e.spelled == "heartbeatInterval")
-	inheritingBlock := other.rule == &ownRule && strings.Contains(other.spelled, ".kafka-clients.")
+	inheritingBlock := other.rule == &ownRule && other.note != assumedNote && strings.Contains(other.spelled, ".kafka-clients.")
 	return ofMicronaut && other.rule.framework == "micronaut" || e.rule.framework == "alpakka" && inheritingBlock
 }
 
@@ -260,7 +260,7 @@ func (m *merger) one(e *entry) *Left {
 		m.invalid = append(m.invalid, scenario.LinkedValue{Key: "config." + e.key})
 		return nil
 	}
-	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey || e.key == groupKey && passesOn(e) {
+	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey || e.key == groupKey && (passesOn(e) || e.note == fromConnector) {
 		s.Spelled, s.Text = e.prefix+e.spelled, e.value
 		from := cmp.Or(e.supplier, e)
 		if s.Variable = from.env; from.spelled != e.spelled {

@@ -215,7 +215,7 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 		}
 	case c.completed > 0: // of some clients no assignment is ever logged
 		for key := range g.view.clients {
-			until = max(until, f.source(key.source).written)
+			until = max(until, f.source(key.source.Source).written)
 		}
 		if elapsed(c.last, until) > longestSilentWait {
 			return logs.NoTime

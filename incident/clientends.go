@@ -16,7 +16,7 @@ import (
 // max.poll.interval.ms was exceeded by so much.
 func (v *view) repeats(e *logs.Event, reported bool) bool {
 	for key, c := range v.clients {
-		if key.source != e.Place.Source || c.exceeded == 0 {
+		if key.source != e.Place.Log() || c.exceeded == 0 {
 			continue
 		}
 		same := c.exceeded == e.For && (key.name != e.Client || reported)

@@ -36,10 +36,10 @@ type view struct {
 	emptied      bool // every known member has left since then
 }
 
-// clientKey tells clients apart: processes on several machines may have one client id, but log to files of their own.
+// clientKey tells clients apart: processes on several machines may have one client id, but each has its own log.
 type clientKey struct {
 	name   string
-	source int32
+	source logs.Place // see Place.Log
 }
 
 // noJoin is a JoinGroup of which nothing is logged yet.
@@ -50,7 +50,7 @@ var noJoin = ClientJoin{
 // client is one of them.
 type client struct {
 	Client
-	source      int32
+	source      logs.Place
 	standing    standing
 	established bool         // it was a member before its current JoinGroup
 	notified    logs.Instant // the first rebalance notice that it has not followed promptly; NoTime
@@ -203,7 +203,7 @@ func (f *Fold) named(e *logs.Event, g *group) *group {
 }
 
 func (v *view) client(e *logs.Event) *client {
-	key := clientKey{e.Client, e.Place.Source}
+	key := clientKey{e.Client, e.Place.Log()}
 	c := v.clients[key]
 	if c == nil && len(v.order) < mostClients {
 		c = newClient(e.Client)
@@ -216,6 +216,16 @@ func (v *view) client(e *logs.Event) *client {
 		c.Library = e.Library
 	}
 	return c
+}
+
+// writerOf returns the name of the client that had a poll timeout in the log of a line, or "". The view may be nil.
+func (v *view) writerOf(line logs.Place) string {
+	for i := 0; v != nil && i < len(v.order); i++ {
+		if c := v.order[i]; c.source == line.Log() && c.PollTimeouts > 0 {
+			return c.Name
+		}
+	}
+	return ""
 }
 
 func newClient(name string) *client {

@@ -189,10 +189,11 @@ func (g *group) faults(f *Fold) []Fault {
 	var clients []*clientLog
 	byKey := map[clientKey]*clientLog{}
 	for _, c := range g.clues.client.list() {
-		key := clientKey{c.name, c.place.Source}
+		key := clientKey{c.name, c.place.Log()}
 		if byKey[key] == nil {
-			s := f.source(key.source)
-			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: s.pauses.list()}
+			s := f.source(key.source.Source)
+			pauses := slices.DeleteFunc(slices.Clone(s.pauses.list()), func(p clue) bool { return p.place.Log() != key.source })
+			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: pauses}
 			clients = append(clients, byKey[key])
 		}
 		if byKey[key].of.Library == logs.Aiokafka {
@@ -264,8 +265,9 @@ func (g *group) faults(f *Fold) []Fault {
 func withoutBystanders(all []Fault) []Fault {
 	return slices.DeleteFunc(slices.Clone(all), func(wait Fault) bool {
 		return wait.Peer && slices.ContainsFunc(all, func(f Fault) bool {
-			if f.Peer {
-				return elapsed(f.Until, wait.Until).Abs() < time.Second && cmp.Or(cmp.Compare(f.At, wait.At), cmp.Compare(f.Lines[0].Source, wait.Lines[0].Source)) < 0
+			if a, b := f.Lines[0], wait.Lines[0]; f.Peer {
+				earlier := cmp.Or(cmp.Compare(f.At, wait.At), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Line, b.Line)) < 0
+				return earlier && elapsed(f.Until, wait.Until).Abs() < time.Second
 			}
 			return f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && max(f.At, f.Until) >= wait.At
 		})

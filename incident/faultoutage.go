@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -46,11 +47,18 @@ func (f *Fault) outage(said []clue) {
 }
 
 // hasCoordinator reports whether a client's last word on its coordinator is that it found one. Its attempts to reach the
-// previous one may fail for long after that.
+// previous one may fail for long after that, but those to any other broker may not.
 func hasCoordinator(said []clue) bool {
+	const coordinatorNode = math.MaxInt32 / 2 // Java numbers its connection to the coordinator down from MaxInt32
+	failing := map[int32]bool{}
 	for _, c := range slices.Backward(said) {
-		if c.kind == logs.CoordinatorFound || c.unreachable() || coordinatorError(c.text) {
-			return c.kind == logs.CoordinatorFound
+		switch {
+		case c.kind == logs.CoordinatorFound:
+			return len(failing) < 2 && !failing[c.broker] && !failing[math.MaxInt32-c.broker]
+		case c.unreachable(), coordinatorError(c.text), c.kind == logs.ClientError && c.broker > coordinatorNode:
+			return false
+		case c.kind == logs.ClientError:
+			failing[c.broker] = true
 		}
 	}
 	return false

@@ -136,7 +136,7 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	byName := map[string]int{}
 	for _, l := range g.departures.list() {
 		if l.PollTimeout {
-			byName[ClientOf(l.Member)]++
+			byName[cmp.Or(ClientOf(l.Member), g.view.writerOf(l.Line))]++ // a log can begin after the member got its ID
 		}
 	}
 	left := len(byName) // the log of a client may have another name for it than its member id

@@ -32,7 +32,11 @@ func sessionOutsideBounds(v *view) {
 		if least <= session && session <= most {
 			continue
 		}
-		near := min(max(session, least, answer.DefaultSession), most) // the lower limit itself is rarely a safe value
+		usual := answer.DefaultSession // the lower limit itself is rarely a safe value
+		if profileOf(s.plan).PollCoversSession {
+			usual = min(usual, s.plan.Config.MaxPollInterval)
+		}
+		near := min(max(session, least, usual), most)
 		v.report(s.at(sessionTimeout), cure{"choose a session timeout in that range, or change the broker's limits", s.set(sessionTimeout, near)},
 			"%s (%s) is outside the range from group.min.session.timeout.ms (%s) to group.max.session.timeout.ms (%s). "+
 				"%s gets INVALID_SESSION_TIMEOUT and never joins",

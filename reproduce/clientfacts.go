@@ -16,7 +16,7 @@ import (
 
 // writer identifies one client in one source.
 type writer struct {
-	source int32
+	source logs.Place // see Place.Log
 	client string
 }
 

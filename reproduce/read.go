@@ -195,7 +195,7 @@ func (x *selected) events() (all, earlier []logs.Event) {
 }
 
 func (l *Log) keepClient(e *logs.Event) {
-	w := writer{e.Place.Source, e.Client}
+	w := writer{e.Place.Log(), e.Client}
 	if l.writers[w] == nil && len(l.clients) < mostEvents {
 		l.writers[w] = &clientFacts{name: e.Client, lastBeat: map[wire.MemberID]logs.Instant{}}
 		l.clients = append(l.clients, l.writers[w])

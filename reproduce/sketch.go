@@ -46,7 +46,7 @@ func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool) *story 
 	return s
 }
 
-func victim(f *incident.Fault) writer { return writer{f.Lines[0].Source, f.Client} }
+func victim(f *incident.Fault) writer { return writer{f.Lines[0].Log(), f.Client} }
 
 func (s *story) victims() []writer {
 	var all []writer

@@ -237,6 +237,9 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 			continue
 		}
 		r.Config = append(r.Config, found...)
+		if remedy.IsConnector(now, &now.Fleets[i]) {
+			r.Rollout = appendNew(r.Rollout, "If the worker's connector.client.config.override.policy is not All, set consumer.* there instead.")
+		}
 		for _, step := range remedy.Rollout(&now.Fleets[i], f) {
 			r.Rollout = appendNew(r.Rollout, step)
 		}

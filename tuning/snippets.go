@@ -46,7 +46,7 @@ var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|over
 // ignores the usual ones, and a more specific key overrides them.
 func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, origin scenario.Origin, usual Snippet) (where string, lines []string) {
 	name := strings.TrimPrefix(c.Key, remedy.Path(f, ""))
-	if remedy.ConnectorOf(f) != "" && origin.Supplier == "" && !origin.Variable {
+	if remedy.IsConnector(now, f) && f.TasksOf == "" && origin.Supplier == "" && !origin.Variable {
 		return inConnectorFile(now, f, usual)
 	}
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
@@ -99,14 +99,11 @@ func inConnectorFile(now *scenario.Scenario, f *scenario.Fleet, usual Snippet) (
 	case ".json":
 		where, format = "the config of "+group.File, "%q: %q,"
 	case ".yaml", ".yml":
-		where, format = "the config of connector "+remedy.ConnectorOf(f)+" in "+group.File, "%s: %s"
-	case ".properties":
-	default:
-		return usual.Where, usual.Lines
+		where, format = "the config of connector "+strings.TrimPrefix(f.Plan.Group, "connect-")+" in "+group.File, "%s: %s"
 	}
 	for _, line := range usual.Lines {
 		if key, value, isSetting := strings.Cut(strings.ReplaceAll(line, "\\\n  ", ""), "="); isSetting {
-			line = fmt.Sprintf(format, key, value)
+			line = fmt.Sprintf(format, "consumer.override."+key, value)
 		}
 		lines = append(lines, line)
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -29,7 +31,11 @@ func TestFailedConnectionsToTheOldCoordinatorAreNoOutage(t *testing.T) {
 	for _, c := range []struct {
 		lines []string
 		want  string
-	}{{[]string{lost, found, failed}, "COORDINATOR LOST"}, {[]string{lost, failed}, "BROKERS UNREACHABLE"}} {
+	}{
+		{[]string{lost, found, failed}, "COORDINATOR LOST"},
+		{[]string{lost, failed}, "BROKERS UNREACHABLE"},
+		{[]string{lost, found, strings.Replace(failed, "2 (b2", "2147483644 (b3", 1)}, "BROKERS UNREACHABLE"},
+	} {
 		save(t, "pod.log", javaLog(append([]string{joinedAt("14:00:00", 7, 1)}, c.lines...)...))
 		wantAll(t, screenOf(t, "analyze", "pod.log"), c.want)
 	}
@@ -57,4 +63,54 @@ func TestAFailedConnectionOfSaramaIsEvidence(t *testing.T) {
 	screen := screenOf(t, "analyze", "pod.log")
 	wantAll(t, screen, "could not connect to a broker", "network loss")
 	wantNone(t, screen, "no connection error")
+}
+
+// springRollout returns the log of each pod in a deployment that starts a new pod before it stops an old one.
+func springRollout(size int) map[string]string {
+	lines, generation, running := map[int][]string{}, 7, []int{}
+	rebalance := func(at string) {
+		generation++
+		for _, pod := range running {
+			synced := strings.Replace(joinedAt(at+"2", generation, pod), "joined group with", "synced group in", 1)
+			lines[pod] = append(lines[pod], at+"1 (Re-)joining group", joinedAt(at+"2", generation, pod), synced)
+		}
+	}
+	for pod := range size {
+		running = append(running, pod)
+	}
+	rebalance("14:00:0")
+	for old := range size {
+		minute := fmt.Sprintf("14:1%d:", old)
+		running = append(running, size+old)
+		rebalance(minute + "0")
+		running = running[1:]
+		lines[old] = append(lines[old], fmt.Sprintf("%s20 Member consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339 sending LeaveGroup request "+
+			"to coordinator b2:9092 (id: 2147483645 rack: null) due to the consumer unsubscribed from all topics", minute, old))
+		rebalance(minute + "2")
+	}
+	logs := map[string]string{}
+	for pod, own := range lines {
+		logs[fmt.Sprint("app-", pod)] = javaLog(own...)
+	}
+	return logs
+}
+
+func TestMergedLogsOfPodsGiveTheAnswerOfSeparateOnes(t *testing.T) {
+	for size := 3; size <= 5; size++ {
+		t.Chdir(t.TempDir())
+		logs := springRollout(size)
+		var merged []string
+		for _, pod := range slices.Sorted(maps.Keys(logs)) {
+			save(t, "pods/"+pod+".log", logs[pod])
+			for line := range strings.Lines(logs[pod]) {
+				merged = append(merged, "[pod/"+pod+"/app] "+line)
+			}
+		}
+		stamp := func(line string) string { return strings.Fields(line)[2] }
+		slices.SortStableFunc(merged, func(a, b string) int { return strings.Compare(stamp(a), stamp(b)) })
+		save(t, "all.log", strings.Join(merged, ""))
+		apart, _, _ := strings.Cut(screenOf(t, "analyze", "pods"), "Evidence")
+		wantAll(t, apart, fmt.Sprintf("This looks like a deployment: %d members stopped", size), "it needs no fix")
+		wantAll(t, screenOf(t, "analyze", "all.log"), apart)
+	}
 }

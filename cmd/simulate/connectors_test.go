@@ -56,6 +56,12 @@ func TestAConnectorInheritsFromItsWorkerAndGetsOverrides(t *testing.T) {
 	}
 }
 
+func TestAGroupsNameMakesItNoConnector(t *testing.T) {
+	testenv.Long(t)
+	initFrom(t, "consumer.properties", "group.id=connect-events\nenable.auto.commit=false\nauto.offset.reset=earliest\nsession.timeout.ms=10000\n")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "Set in consumer.properties: session.timeout.ms=")
+}
+
 func TestSeveralWorkersAreNotGuessedAt(t *testing.T) {
 	t.Chdir(t.TempDir())
 	save(t, "repo/one.properties", workerProperties)
@@ -81,7 +87,7 @@ func TestOnlyABackOffThatSleepsIsRead(t *testing.T) {
 		"new DefaultErrorHandler(new FixedBackOff(180000L, 3L))":                                                true,
 		"new DefaultErrorHandler(r, new FixedBackOff(3 * 60 * 1000, FixedBackOff.UNLIMITED_ATTEMPTS))":          true,
 		"new DefaultErrorHandler(r, new FixedBackOff(180000L, 3L), new ContainerPausingBackOffHandler(pauser))": false,
-		"new DefaultErrorHandler(new FixedBackOff(1000L, 3L))":                                                  false,
+		"new DefaultErrorHandler(new FixedBackOff(1000L, 9223372036854775807L))":                                false,
 		"new Reconnector(new FixedBackOff(180000L, 3L))":                                                        false,
 	} {
 		t.Chdir(t.TempDir())

@@ -213,7 +213,7 @@ func graceful(f *incident.Fault) bool {
 // loggedShutdowns returns the leaves in clients' own logs, which have no Fault. Such a log would show a poll timeout.
 func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
 	for _, l := range g.Leaves {
-		if !l.PollTimeout && !strings.Contains(l.ClientReason, "unsubscribed") {
+		if !l.PollTimeout && (!strings.Contains(l.ClientReason, "unsubscribed") || !resubscribes(g, &l)) {
 			all = append(all, incident.Fault{
 				Symptom: incident.SymptomLeft, Kinds: kinds{incident.FaultDeployment}, Member: l.Member,
 				Client: incident.ClientOf(l.Member), Since: logs.NoTime, At: l.At, Until: logs.NoTime, Lines: []logs.Place{l.Line},
@@ -221,6 +221,14 @@ func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
 		}
 	}
 	return all
+}
+
+// resubscribes reports whether the consumer that left joined again. Spring unsubscribes whenever it closes a consumer.
+func resubscribes(g *incident.Group, l *incident.Leave) bool {
+	return slices.ContainsFunc(g.Clients, func(c incident.Client) bool {
+		sameConsumer := len(c.Joins) > 0 && c.Joins[0].Line.Log() == l.Line.Log() && (c.Name == "" || c.Name == incident.ClientOf(l.Member))
+		return sameConsumer && joinTime(c.Joins[len(c.Joins)-1]) > l.At
+	})
 }
 
 // onlyGraceful reports whether the logs show nothing but members that start and shut down.

@@ -39,7 +39,7 @@ type repeats struct {
 func (d *diagnoser) repeatsByName() (r repeats) {
 	type consumer struct {
 		name string
-		log  int32 // if the name does not identify it
+		log  logs.Place // if the name does not identify it
 	}
 	last, stops, shared := map[consumer]logs.Instant{}, map[consumer]int{}, d.sharedClientIDs()
 	for _, f := range d.leaves {
@@ -48,7 +48,7 @@ func (d *diagnoser) repeatsByName() (r repeats) {
 		}
 		who := consumer{name: f.Client}
 		if shared[f.Client] && d.ClientView {
-			who.log = f.Lines[0].Source
+			who.log = f.Lines[0].Log()
 		}
 		if at, seen := last[who]; !seen || f.At.Sub(at) >= loopPeriod {
 			stops[who] = 0
@@ -129,7 +129,7 @@ func (d *diagnoser) runningAtSecondLeave() []incident.Client {
 func (d *diagnoser) replacedAtMostTwice(running []incident.Client) bool {
 	stayed := func(c incident.Client) bool {
 		return !slices.ContainsFunc(d.leaves, func(f incident.Fault) bool {
-			sameLog := len(c.Joins) > 0 && f.Lines[0].Source == c.Joins[0].Line.Source
+			sameLog := len(c.Joins) > 0 && f.Lines[0].Log() == c.Joins[0].Line.Log()
 			return sameLog && (c.Name == "" || c.Name == f.Client)
 		})
 	}

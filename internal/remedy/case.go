@@ -143,8 +143,8 @@ func (x Subject) Case() answer.Case {
 		c.Rated, c.Guessed = known.Rated, known.Guessed
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
-		onlyProcess := f.Count == 1 && len(Fleets(x.Scenario, x.Group.Name)) == 1 && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
-		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.Members <= f.Plan.Consumers()
+		onlyProcess := len(x.Group.Joins) <= f.Plan.Consumers()
+		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges

@@ -30,7 +30,7 @@ func OptIn(f *scenario.Fleet) string {
 		return "Add " + franzOptIn + " (franz-go 1.22 or later, which recommends Kafka 4.3 or later). " +
 			"The first balancer must be sticky, cooperative-sticky or range, or the client stays classic."
 	}
-	if ConnectorOf(f) != "" {
+	if f.TasksOf != "" {
 		return "Set consumer.override." + protocolKey + "=consumer in the connector. Remove its overrides of " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + "."
 	}
 	return "Set " + protocolKey + "=consumer. Remove " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + " from the client."

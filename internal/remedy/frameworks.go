@@ -25,14 +25,14 @@ func LeaveKey(f *scenario.Fleet) string {
 	return ""
 }
 
-// ConnectorOf returns the sink connector whose tasks a fleet stands for, or "". Connect names their group after it, and
-// turns auto-commit off.
-func ConnectorOf(f *scenario.Fleet) string {
-	name, named := strings.CutPrefix(f.Plan.Group, "connect-")
-	if c := &f.Plan.Config; f.TasksOf != "" || !named || f.Plan.Client != consumers.Newest || c.AutoCommit || c.AutoOffsetReset != "earliest" {
-		return f.TasksOf
+// IsConnector reports whether a fleet stands for the tasks of a sink connector. In a linked one, the group comes from the
+// connector's name.
+func IsConnector(s *scenario.Scenario, f *scenario.Fleet) bool {
+	if f.TasksOf != "" || !strings.HasPrefix(f.Plan.Group, "connect-") {
+		return f.TasksOf != ""
 	}
-	return name
+	group, _ := s.LinkedAt("fleet." + f.Name + ".group")
+	return group.Key == "name"
 }
 
 // frameworkLines writes one of a framework's own settings. It returns nil if no property or call sets it.

@@ -92,7 +92,7 @@ func StaticObstacle(s *scenario.Scenario, f *scenario.Fleet) string {
 	switch profile := Profile(f); {
 	case profile.AlwaysDynamic:
 		return profile.Name + " does not support static membership"
-	case ConnectorOf(f) != "":
+	case IsConnector(s, f):
 		return "the tasks of a connector share their configuration, so they cannot have unique instance IDs"
 	case s.IsDeployment(f):
 		return "static membership needs stable pod names, and a Deployment has none"

@@ -79,8 +79,8 @@ func syntaxOf(p *consumers.Profile) syntax {
 func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines []string, rest []scenario.Change) {
 	profile := Profile(f)
 	s := syntaxOf(profile)
-	if connector := ConnectorOf(f); connector != "" {
-		s.where, s.line = "the configuration of connector "+connector, "consumer.override.%s=%s"
+	if f.TasksOf != "" {
+		s.where, s.line = "the configuration of connector "+f.TasksOf, "consumer.override.%s=%s"
 	}
 	for _, c := range changes {
 		key, isConfig := strings.CutPrefix(c.Key, Path(f, ""))

@@ -108,7 +108,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
-	if f := fleets[0]; f.Static && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
+	if f := fleets[0]; f.Static && f.Count > 1 && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)
 	}
 	l.Deployment, l.OwnDeployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment)), HasDeployment(s, group)
@@ -119,7 +119,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 // Lost returns the outage of a crash without a restart.
 func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) time.Duration {
 	f := remedy.Fleets(s, group)[0]
-	if session := f.Plan.Config.SessionTimeout; f.Count == 1 || session > kafka.NewMemberTimeout {
+	if session := f.Plan.Config.SessionTimeout; session > kafka.NewMemberTimeout {
 		return session // no other member takes over within the run
 	}
 	// The run may pick a process that has no partitions.

@@ -1,5 +1,7 @@
 package sourcecode
 
+import "strconv"
+
 // The keys of the back-off with which Spring's error handler retries a record.
 const backOffKey, retriesKey = "back-off", "max-retries"
 
@@ -14,7 +16,8 @@ func (p *program) backOffAt(u *unit, i int) (all []site) {
 		return nil
 	}
 	all = []site{p.site(u, i, backOffKey, arguments[0])}
-	if retries := p.site(u, i, retriesKey, arguments[1]); retries.Value != Unknown { // as for UNLIMITED_ATTEMPTS
+	retries := p.site(u, i, retriesKey, arguments[1])
+	if _, err := strconv.ParseInt(retries.Value, 10, 32); err == nil { // otherwise they are unknown or unlimited
 		all = append(all, retries)
 	}
 	return all

@@ -146,7 +146,8 @@ func (p *program) listeners(units []*unit, sites []site) (all []Consumer) {
 				// A factory that is not found by its name may have been given another one in @Bean.
 				unsure := elsewhere && factories[factory] == nil && (len(factories) > 1 || factory == defaultFactory)
 				s.Assumed = s.Assumed || unsure || s.isConditional(-1)
-				if factories[factory][function] || !elsewhere || factories[factory] == nil {
+				ofHandler := s.Key == backOffKey || s.Key == retriesKey // no factory passes those on to another
+				if factories[factory][function] || !elsewhere || factories[factory] == nil && !ofHandler {
 					c.Settings = append(c.Settings, s.Setting)
 				}
 			}

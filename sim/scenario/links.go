@@ -16,8 +16,8 @@ type Origin struct {
 	File         string
 	Line, Column int
 
-	// A consumer setting as the file writes it. Both are "" for other values, except for a group whose key has
-	// a prefix that takes every consumer setting.
+	// A consumer setting as the file writes it. Both are "" for other values, except for a group that comes
+	// from a connector's name, or whose key has a prefix that takes every consumer setting.
 	Key, Text string
 
 	// A placeholder can take the value from another key or a variable, to which the position then points.

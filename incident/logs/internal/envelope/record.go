@@ -97,10 +97,14 @@ func (r *Record) Outside(s *timestamp.Stamp) (timestamp.Stamp, bool) {
 
 // Place is where a record begins.
 type Place struct {
-	Source int32 // index in Reader.Sources
-	Record int32 // position in a JSON document or CSV file, from 1; 0 in other sources
-	Line   int64 // from 1; of a source that is read backwards, too
+	Source int32  // index in Reader.Sources
+	Record int32  // position in a JSON document or CSV file, from 1; 0 in other sources
+	Line   int64  // from 1; of a source that is read backwards, too
+	Pod    uint32 // a hash of the pod, container or host that a shipper names for a client's line; 0 if it names none
 }
+
+// Log returns a value that is equal for all lines of one process's log, even if a source merges several.
+func (p Place) Log() Place { return Place{Source: p.Source, Pod: p.Pod} }
 
 // HeadStamp returns the record's timestamp without looking for its message.
 func (r *Record) HeadStamp() (timestamp.Stamp, bool) {

@@ -74,12 +74,20 @@ func reportedErrors() []template {
 
 func inGroup(_ *message, e *Event) bool { return e.Group != "" }
 
+// failedNode reads N in "Connection to node N (host) could not be established".
+func failedNode(m *message, e *Event) bool {
+	_, rest, _ := bytes.Cut(m.before, []byte("Connection to node "))
+	number, _, _ := bytes.Cut(rest, []byte(" "))
+	e.Broker = Wholly(number)
+	return true
+}
+
 // connectionErrors are failed attempts to connect to a broker.
 func connectionErrors() []template {
 	one, all := saying(ConnectFailed), saying(BrokersDown)
 	consumer := func(m *message, _ *Event) bool { return !containsAny(m.before, "#producer-", "%7|") }
 	return slices.Concat(
-		by(Java, java(ClientError, " could not be established. ", inGroup, one),
+		by(Java, java(ClientError, " could not be established. ", inGroup, one, failedNode),
 			java(ClientError, " due to socket connection setup timeout", inGroup, one)),
 		by(Librdkafka, rdkafka(ClientError, " brokers are down", consumer, all),
 			rdkafka(ClientError, "All broker connections are down", consumer, all),
