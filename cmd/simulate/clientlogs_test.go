@@ -111,6 +111,27 @@ func TestMergedLogsOfPodsGiveTheAnswerOfSeparateOnes(t *testing.T) {
 		save(t, "all.log", strings.Join(merged, ""))
 		apart, _, _ := strings.Cut(screenOf(t, "analyze", "pods"), "Evidence")
 		wantAll(t, apart, fmt.Sprintf("This looks like a deployment: %d members stopped", size), "it needs no fix")
-		wantAll(t, screenOf(t, "analyze", "all.log"), apart)
+		wantAll(t, screenOf(t, "analyze", "all.log"), apart, "(app-0/app)")
+	}
+}
+
+func TestUnsubscribingIsNoShutdownIfThePodReturnsOrTheGroupEnds(t *testing.T) {
+	for name, change := range map[string]func(logs map[string]string){
+		"a pod returns": func(logs map[string]string) {
+			logs["app-0"] += javaLog("14:12:21 (Re-)joining group", joinedAt("14:12:22", 14, 9))
+		},
+		"the new pods never join": func(logs map[string]string) {
+			maps.DeleteFunc(logs, func(pod, _ string) bool { return pod >= "app-3" })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			logs := springRollout(3)
+			change(logs)
+			for pod, text := range logs {
+				save(t, "pods/"+pod+".log", text)
+			}
+			wantNone(t, screenOf(t, "analyze", "pods"), "This looks like a deployment")
+		})
 	}
 }

@@ -2,7 +2,6 @@ package logs
 
 import (
 	"bytes"
-	"hash/crc32"
 	"math"
 	"strings"
 	"time"
@@ -292,8 +291,8 @@ func (f *feed) complete(tag string, e *Event) {
 	if e.Client == "" && e.Library != Broker {
 		e.Client = tag
 	}
-	if tag != "" && e.Library != Broker { // pods often share a client ID
-		e.Place.Pod = crc32.ChecksumIEEE([]byte(tag))
+	if e.Library != Broker { // pods often share a client ID
+		e.Place.Pod = tag
 	}
 	if e.Library == Broker && (e.Broker != f.broker || tag != f.tag) {
 		f.known(tag, e)

@@ -212,8 +212,9 @@ func graceful(f *incident.Fault) bool {
 
 // loggedShutdowns returns the leaves in clients' own logs, which have no Fault. Such a log would show a poll timeout.
 func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
+	closes := unsubscribesToClose(g)
 	for _, l := range g.Leaves {
-		if !l.PollTimeout && (!strings.Contains(l.ClientReason, "unsubscribed") || !resubscribes(g, &l)) {
+		if !l.PollTimeout && (closes || !unsubscribed(l)) {
 			all = append(all, incident.Fault{
 				Symptom: incident.SymptomLeft, Kinds: kinds{incident.FaultDeployment}, Member: l.Member,
 				Client: incident.ClientOf(l.Member), Since: logs.NoTime, At: l.At, Until: logs.NoTime, Lines: []logs.Place{l.Line},
@@ -223,11 +224,19 @@ func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
 	return all
 }
 
-// resubscribes reports whether the consumer that left joined again. Spring unsubscribes whenever it closes a consumer.
-func resubscribes(g *incident.Group, l *incident.Leave) bool {
-	return slices.ContainsFunc(g.Clients, func(c incident.Client) bool {
-		sameConsumer := len(c.Joins) > 0 && c.Joins[0].Line.Log() == l.Line.Log() && (c.Name == "" || c.Name == incident.ClientOf(l.Member))
-		return sameConsumer && joinTime(c.Joins[len(c.Joins)-1]) > l.At
+func unsubscribed(l incident.Leave) bool { return strings.Contains(l.ClientReason, "unsubscribed") }
+
+// unsubscribesToClose reports whether the group went on without any consumer that unsubscribed. Spring unsubscribes
+// whenever it closes a consumer.
+func unsubscribesToClose(g *incident.Group) bool {
+	return !slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool {
+		goesOn, returns := false, false
+		for i := 0; i < len(g.Clients) && unsubscribed(l); i++ {
+			if c := &g.Clients[i]; len(c.Joins) > 0 && joinTime(c.Joins[len(c.Joins)-1]) > l.At {
+				goesOn, returns = true, returns || c.Joins[0].Line.Log() == l.Line.Log()
+			}
+		}
+		return unsubscribed(l) && (returns || !goesOn)
 	})
 }
 

@@ -104,6 +104,14 @@ func (a *Analysis) place(p logs.Place) string {
 	return text
 }
 
+// placeAndPod adds who wrote a client's line, because a client ID often fits every pod.
+func (a *Analysis) placeAndPod(p logs.Place) string {
+	if p.Pod == "" {
+		return a.place(p)
+	}
+	return a.place(p) + " (" + textfmt.Short(strings.TrimPrefix(p.Pod, "pod/")) + ")"
+}
+
 // directory is what the names of all sources begin with, up to a slash; "" when that is nothing.
 func (a *Analysis) directory() string {
 	if len(a.Sources) == 0 {

@@ -221,7 +221,7 @@ func (a *Analysis) tellStay(h *htmlfmt.Group, g *incident.Group, s *incident.Stu
 func (a *Analysis) quoteOnce(lines []logs.Place, quoted map[logs.Place]bool) []htmlfmt.ChainLine {
 	list := make([]htmlfmt.ChainLine, len(lines))
 	for i, place := range lines {
-		list[i] = htmlfmt.ChainLine{When: a.place(place), What: "(quoted above)"}
+		list[i] = htmlfmt.ChainLine{When: a.placeAndPod(place), What: "(quoted above)"}
 		if !quoted[place] {
 			list[i].What, quoted[place] = truncated(spoken(a.Quotes[place]), 400), true
 		}

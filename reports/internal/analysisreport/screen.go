@@ -144,7 +144,7 @@ func (a *Analysis) quoted(line logs.Place) string {
 	if len(a.Quotes[line]) == longestQuote && !logger.MatchString(a.Quotes[line]) {
 		text += "…"
 	}
-	return excerpt(a.place(line), text)
+	return excerpt(a.placeAndPod(line), text)
 }
 
 func (a *Analysis) unknownError(g *incident.Group) (logs.Place, bool) {

@@ -31,7 +31,7 @@ func Summaries(a Analysis) (json.RawMessage, error) {
 		v := groupView{Name: g.Name, Label: textfmt.Clean(g.Name), Level: s.Class(), Headline: s.Label + ": " + s.Headline}
 		v.Facts = append(v.Facts, [2]string{"Cause", s.Cause})
 		for _, line := range s.Evidence[:min(len(s.Evidence), 2)] {
-			v.Facts = append(v.Facts, [2]string{"Evidence", excerpt(a.place(line), spoken(a.Quotes[line]))})
+			v.Facts = append(v.Facts, [2]string{"Evidence", excerpt(a.placeAndPod(line), spoken(a.Quotes[line]))})
 		}
 		v.Facts = append(v.Facts, [2]string{"Also", strings.Join(s.Also, " ")}, [2]string{"Collect", s.Collect})
 		for _, caution := range a.cautions() {

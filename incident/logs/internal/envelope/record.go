@@ -100,7 +100,7 @@ type Place struct {
 	Source int32  // index in Reader.Sources
 	Record int32  // position in a JSON document or CSV file, from 1; 0 in other sources
 	Line   int64  // from 1; of a source that is read backwards, too
-	Pod    uint32 // a hash of the pod, container or host that a shipper names for a client's line; 0 if it names none
+	Pod    string // the pod, container or host that a shipper names for a client's line, or ""
 }
 
 // Log returns a value that is equal for all lines of one process's log, even if a source merges several.
