@@ -131,7 +131,11 @@ func TestUnsubscribingIsNoShutdownIfThePodReturnsOrTheGroupEnds(t *testing.T) {
 			for pod, text := range logs {
 				save(t, "pods/"+pod+".log", text)
 			}
-			wantNone(t, screenOf(t, "analyze", "pods"), "This looks like a deployment")
+			screen := screenOf(t, "analyze", "pods")
+			wantNone(t, screen, "This looks like")
+			if ended := strings.Contains(screen, "may have no members left"); ended != (len(logs) == 3) {
+				t.Errorf("with %d pods: %s", len(logs), screen)
+			}
 		})
 	}
 }

@@ -44,7 +44,8 @@ func isChange(k incident.CauseKind) bool {
 func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	lacksMembers := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves)
-	incomplete := lacksMembers || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
+	unexplainedLeaves := d.ClientView && len(d.leaves) == 0 && slices.ContainsFunc(d.Leaves, unsubscribed)
+	incomplete := lacksMembers || unexplainedLeaves || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
 	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.restartLoop || d.shrunk != nil {
 		return nil
 	}

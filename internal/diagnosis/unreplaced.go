@@ -22,7 +22,10 @@ func (d *diagnoser) joinedAfter(t logs.Instant) bool {
 // notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
 // nothing about a consumer that fails before it joins.
 func (d *diagnoser) notReplaced() findings {
-	if len(d.leaves) == 0 || d.ClientView || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
+	if d.ClientView {
+		return d.allLoggedStopped()
+	}
+	if len(d.leaves) == 0 || d.Members <= 0 || d.State != incident.Stable || d.swings != "" {
 		return nil
 	}
 	series := d.stopSeries()
@@ -39,6 +42,35 @@ func (d *diagnoser) notReplaced() findings {
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "fewer replicas", Check: "the deployment's status"})
 	summary := fmt.Sprintf("shrank from %d members to %d in a deployment", before, d.Members)
 	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
+}
+
+// allLoggedStopped finds the logs of several processes, each of which left the group for good.
+func (d *diagnoser) allLoggedStopped() findings {
+	left := map[logs.Place]logs.Instant{}
+	for _, l := range d.Leaves {
+		if l.PollTimeout {
+			return nil
+		}
+		left[l.Line.Log()] = l.At
+	}
+	stays := func(c incident.Client) bool {
+		if len(c.Joins) == 0 { // a member of a consumer group does not rejoin when others leave
+			return c.Member != "" && !slices.ContainsFunc(d.Leaves, func(l incident.Leave) bool { return l.Member == c.Member })
+		}
+		at, leaves := left[c.Joins[0].Line.Log()]
+		return !leaves || joinTime(c.Joins[len(c.Joins)-1]) > at
+	}
+	if len(left) < 2 || len(d.Leaves) < d.LeaveCount || slices.ContainsFunc(d.Clients, stays) {
+		return nil
+	}
+	last := d.Leaves[len(d.Leaves)-1]
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "members not replaced", Lines: []logs.Place{last.Line},
+		Cause: fmt.Sprintf("All %d processes in these logs left the group, and none joined afterwards.", len(left)),
+	}
+	d.offerFailingConsumers(&e)
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "planned stop, or logs are missing", Check: "the deployment's status; the group's lag"})
+	return foundAt(last.At, finding.Inconclusive, "may have no members left", e)
 }
 
 // drained finds a group whose members left one by one without a replacement, and to which several joined as soon as it was
