@@ -11,16 +11,18 @@ import (
 // javaLog writes the lines of a Java consumer, each given as a time of day and a message.
 func javaLog(lines ...string) string {
 	var b strings.Builder
-	for _, line := range lines {
+	for line := range strings.SplitSeq(strings.Join(lines, "\n"), "\n") {
 		at, message, _ := strings.Cut(line, " ")
 		fmt.Fprintf(&b, "[2026-03-10 %s,000] INFO [Consumer clientId=consumer-app-1, groupId=app] %s (org.apache.kafka.clients.Consumer)\n", at, message)
 	}
 	return b.String()
 }
 
-func joinedAt(at string, generation, pod int) string {
-	return fmt.Sprintf("%s Successfully joined group with generation Generation{generationId=%d, "+
-		"memberId='consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339', protocol='range'}", at, generation, pod)
+// joinedAt returns the two lines with which a consumer completes a rebalance.
+func joinedAt(at string, generation, member int) string {
+	details := fmt.Sprintf("generation Generation{generationId=%d, memberId='consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339', "+
+		"protocol='range'}", generation, member)
+	return at + " Successfully joined group with " + details + "\n" + at + " Successfully synced group in " + details
 }
 
 func TestFailedConnectionsToTheOldCoordinatorAreNoOutage(t *testing.T) {
@@ -32,7 +34,7 @@ func TestFailedConnectionsToTheOldCoordinatorAreNoOutage(t *testing.T) {
 		lines []string
 		want  string
 	}{
-		{[]string{lost, found, failed}, "COORDINATOR LOST"},
+		{[]string{lost, found, failed}, "within 1s. A planned broker restart needs no fix"},
 		{[]string{lost, failed}, "BROKERS UNREACHABLE"},
 		{[]string{lost, found, strings.Replace(failed, "2 (b2", "2147483644 (b3", 1)}, "BROKERS UNREACHABLE"},
 	} {
@@ -71,8 +73,7 @@ func springRollout(size int) map[string]string {
 	rebalance := func(at string) {
 		generation++
 		for _, pod := range running {
-			synced := strings.Replace(joinedAt(at+"2", generation, pod), "joined group with", "synced group in", 1)
-			lines[pod] = append(lines[pod], at+"1 (Re-)joining group", joinedAt(at+"2", generation, pod), synced)
+			lines[pod] = append(lines[pod], at+"1 (Re-)joining group", joinedAt(at+"2", generation, pod))
 		}
 	}
 	for pod := range size {
@@ -137,5 +138,20 @@ func TestUnsubscribingIsNoShutdownIfThePodReturnsOrTheGroupEnds(t *testing.T) {
 				t.Errorf("with %d pods: %s", len(logs), screen)
 			}
 		})
+	}
+}
+
+func TestAResubscriptionIsNoRestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for back, want := range map[string]string{"00": "unsubscribed and at once subscribed again, 8 times", "20": "Restart: 8 members left"} {
+		lines := []string{joinedAt("14:00:00", 7, 0)}
+		for i := range 8 {
+			minute := fmt.Sprintf("14:1%d:", i)
+			lines = append(lines, fmt.Sprintf("%s00 Member consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339 sending LeaveGroup request to "+
+				"coordinator b2:9092 (id: 2147483645 rack: null) due to the consumer unsubscribed from all topics", minute, i),
+				minute+back+" (Re-)joining group", joinedAt(minute+back[:1]+"1", 8+i, i+1))
+		}
+		save(t, "pod.log", javaLog(lines...))
+		wantAll(t, screenOf(t, "analyze", "pod.log"), want)
 	}
 }

@@ -3,11 +3,13 @@ package diagnosis
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/sim/metrics"
 	"simulate/sim/trace"
 )
 
@@ -108,6 +110,13 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 	if c == nil {
 		return e
 	}
+	if n := d.resubscriptions(c); n > 1 && 2*n > len(d.Leaves) {
+		return finding.Explanation{
+			Name: c.Kind.String(), Title: incident.DetailUnsubscribed.Title(incident.FaultDeployment), Lines: c.Lines,
+			Cause: "The application unsubscribed and at once subscribed again, " + metrics.Times(n) + ".",
+			Fixes: d.client.fixes(answer.SubscribeOnce),
+		}
+	}
 	switch faults, fixes := d.behind(c); {
 	case faults != nil:
 		e = d.fromFault(&incident.Fault{Kinds: faults}, blocking || c.Kind == incident.SlowRejoin)
@@ -127,6 +136,25 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 		e.Cause += " A static or librdkafka member also expires if it stops polling."
 	}
 	return e
+}
+
+// resubscriptions counts the apparent restarts after which the same consumer joined sooner than a process can restart.
+func (d *diagnoser) resubscriptions(c *incident.Cause) (n int) {
+	if c.Kind != incident.Restarts {
+		return 0
+	}
+	inBrokerLog := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailUnsubscribed })
+	for _, l := range d.Leaves {
+		atOnce := func(j incident.ClientJoin) bool {
+			return j.Line.Log() == l.Line.Log() && j.Sent != logs.NoTime && j.Sent >= l.At && j.Sent.Sub(l.At) < time.Second
+		}
+		if unsubscribed(l) && slices.ContainsFunc(d.Clients, func(c incident.Client) bool {
+			return c.Name == incident.ClientOf(l.Member) && slices.ContainsFunc(c.Joins, atOnce)
+		}) {
+			n++
+		}
+	}
+	return max(n, len(inBrokerLog))
 }
 
 // mayRejoinAfterErrors reports whether only a broker's log is there, and the library may be one that rejoins whenever its

@@ -32,12 +32,29 @@ func (d *diagnoser) coordinatorLost() findings {
 		return found(finding.Inconclusive, "got a new coordinator, but the log does not show why or how long that took", e)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
+		if away := d.longestAway(); away > 0 && away <= incident.LateJoin && len(f.Kinds) == 1 && d.lostMembers() == 0 {
+			e.Cause += " The consumers last found a new one within " + rounded.Duration(away) + ". A planned broker restart needs no fix."
+			e.Fixes = d.client.fixes(answer.CheckBrokers)
+		}
 	case f != nil && d.unharmedByMoves():
 		e.Cause += " " + d.describeGap(f)
 		e.Fixes = d.client.fixes(answer.CheckBrokers)
 		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// longestAway returns the longest time for which a consumer had no coordinator after it last lost one. It returns 0 if one
+// did not find another.
+func (d *diagnoser) longestAway() (longest time.Duration) {
+	for i := range d.Clients {
+		c := &d.Clients[i]
+		if c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
+			return 0
+		}
+		longest = max(longest, c.CoordinatorAway)
+	}
+	return longest
 }
 
 // describeGap says what the logs show of the time before a broker loaded the group.
