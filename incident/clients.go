@@ -15,6 +15,9 @@ import (
 // mostClients is how many clients of a group are followed.
 const mostClients = 1024
 
+// mostPods is how many of them are told apart by their pod. Later ones share their client ID's place, so they still count.
+const mostPods = mostClients - 128
+
 // view is a group as its clients tell of it, merged by generation.
 type view struct {
 	course       course
@@ -126,6 +129,10 @@ func (g *group) clientView() *view {
 func (c *client) behaviour() clientlib.Behaviour { return clientlib.Of(c.Library, c.Name) }
 
 func (f *Fold) fromClient(g *group, e *logs.Event) {
+	if v := g.clientView(); e.Place.Pod != "" && len(v.order) >= mostPods && v.clients[clientKey{e.Client, e.Place.Log()}] == nil {
+		merged := *e
+		merged.Place.Pod, e = "", &merged
+	}
 	f.note(g, nobody, e)
 	g.touch(e)
 	c := g.clientView().client(e)

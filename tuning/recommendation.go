@@ -147,6 +147,13 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
 			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
 	}
+	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
+	scriptsCallback := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
+	if s.cause != nil && s.cause.Blame.Fault == answer.SlowCallback && scriptsCallback && changesAssignor {
+		r.Production.ByChance = true
+		r.Warnings = slices.Insert(r.Warnings, 0, "A cooperative member runs its revoke callback only if it gives up a partition. "+
+			"The gain may not hold for another member with that callback.")
+	}
 	stalls := s.cause != nil && s.cause.Blame.Fault == answer.Stall // only a production search has a cause
 	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")

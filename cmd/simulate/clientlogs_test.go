@@ -35,6 +35,7 @@ func TestFailedConnectionsToTheOldCoordinatorAreNoOutage(t *testing.T) {
 		want  string
 	}{
 		{[]string{lost, found, failed}, "within 1s. A planned broker restart needs no fix"},
+		{[]string{lost, found, strings.Replace(lost, "10:00", "10:02", 1), strings.Replace(found, "10:01", "10:03", 1)}, "Fix 3"},
 		{[]string{lost, failed}, "BROKERS UNREACHABLE"},
 		{[]string{lost, found, strings.Replace(failed, "2 (b2", "2147483644 (b3", 1)}, "BROKERS UNREACHABLE"},
 	} {
@@ -153,5 +154,27 @@ func TestAResubscriptionIsNoRestart(t *testing.T) {
 		}
 		save(t, "pod.log", javaLog(lines...))
 		wantAll(t, screenOf(t, "analyze", "pod.log"), want)
+	}
+}
+
+func TestALevelOrAThreadIsNoPod(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const timeout = "consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer than max.poll.interval.ms"
+	for _, layout := range []string{"2026-03-10 %[1]s,000 %[2]s [%[3]s]: ", "%[2]s | 2026-03-10 %[1]s,000 | ", "%[3]s | 2026-03-10 %[1]s,000 %[2]s "} {
+		var log strings.Builder
+		for line := range strings.SplitSeq(joinedAt("14:00:00", 7, 1)+"\n14:06:00 "+timeout+"\n"+joinedAt("14:07:00", 9, 2), "\n") {
+			at, message, _ := strings.Cut(line, " ")
+			level, thread := "INFO", "main"
+			if message == timeout {
+				level, thread = "WARN", "kafka-coordinator-heartbeat-thread"
+			}
+			fmt.Fprintf(&log, layout, at, level, thread)
+			log.WriteString("[Consumer clientId=consumer-app-1, groupId=app] " + message + "\n")
+		}
+		save(t, "pod.log", log.String())
+		var got struct{ Groups []struct{ Clients []any } }
+		if decodeOutput(t, &got, "analyze", "pod.log"); len(got.Groups[0].Clients) != 1 {
+			t.Errorf("%q: %d consumers, want 1", layout, len(got.Groups[0].Clients))
+		}
 	}
 }

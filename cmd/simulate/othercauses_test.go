@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -34,5 +35,23 @@ func TestTuneLeadsWithACauseThatNoTimeoutFixes(t *testing.T) {
 			wantAll(t, screen, "FIX THE CAUSE", c.fix)
 			wantNone(t, screen, "A longer timeout would", "shorter session timeout may help")
 		}
+	}
+}
+
+func TestAnAssignorGetsNoCreditForACallbackThatDidNotRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	missed := 0
+	for _, who := range []string{"app-1", "app-2", "app-3", "app-4"} {
+		saveLog(t, twelvePartitions, fleetOf("kafka-python", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
+			eventAt("4m", "slow-revoke", `who = "`+who+`"`, `for = "90s"`)+eventAt("5m", "scale", `who = "app"`, "to = 5"))
+		if screen := screenOf(t, "run", "app.toml", "--verbose"); strings.Contains(screen, "nothing was revoked") {
+			missed++
+			if !regexp.MustCompile(`cooperative-sticky [\d.< ]+ undecided`).MatchString(screen) {
+				t.Errorf("want cooperative-sticky undecided in\n%s", screen)
+			}
+		}
+	}
+	if missed == 0 {
+		t.Error("the callback ran for every member")
 	}
 }

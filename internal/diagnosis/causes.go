@@ -146,7 +146,8 @@ func (d *diagnoser) resubscriptions(c *incident.Cause) (n int) {
 	inBrokerLog := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailUnsubscribed })
 	for _, l := range d.Leaves {
 		atOnce := func(j incident.ClientJoin) bool {
-			return j.Line.Log() == l.Line.Log() && j.Sent != logs.NoTime && j.Sent >= l.At && j.Sent.Sub(l.At) < time.Second
+			unasked := j.Told < l.At // in a merged log, other pods rejoin as soon as they learn of the leave
+			return unasked && j.Line.Log() == l.Line.Log() && j.Sent != logs.NoTime && j.Sent >= l.At && j.Sent.Sub(l.At) < time.Second
 		}
 		if unsubscribed(l) && slices.ContainsFunc(d.Clients, func(c incident.Client) bool {
 			return c.Name == incident.ClientOf(l.Member) && slices.ContainsFunc(c.Joins, atOnce)

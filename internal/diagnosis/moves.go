@@ -33,7 +33,7 @@ func (d *diagnoser) coordinatorLost() findings {
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
 		if away := d.longestAway(); away > 0 && away <= incident.LateJoin && len(f.Kinds) == 1 && d.lostMembers() == 0 {
-			e.Cause += " The consumers last found a new one within " + rounded.Duration(away) + ". A planned broker restart needs no fix."
+			e.Cause += " The consumers found one again within " + rounded.Duration(away) + ". A planned broker restart needs no fix."
 			e.Fixes = d.client.fixes(answer.CheckBrokers)
 		}
 	case f != nil && d.unharmedByMoves():
@@ -44,12 +44,12 @@ func (d *diagnoser) coordinatorLost() findings {
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
 }
 
-// longestAway returns the longest time for which a consumer had no coordinator after it last lost one. It returns 0 if one
-// did not find another.
+// longestAway returns the longest time for which a consumer had no coordinator. It returns 0 if one did not find another,
+// or lost it repeatedly: only the last loss is timed.
 func (d *diagnoser) longestAway() (longest time.Duration) {
 	for i := range d.Clients {
 		c := &d.Clients[i]
-		if c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
+		if c.CoordinatorLost > 1 || c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
 			return 0
 		}
 		longest = max(longest, c.CoordinatorAway)

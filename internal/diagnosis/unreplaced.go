@@ -12,6 +12,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
+	"simulate/sim/wire"
 )
 
 // joinedAfter reports whether any member joined after a time.
@@ -46,27 +47,28 @@ func (d *diagnoser) notReplaced() findings {
 
 // allLoggedStopped finds the logs of several processes, each of which left the group for good.
 func (d *diagnoser) allLoggedStopped() findings {
-	left := map[logs.Place]logs.Instant{}
+	left, processes := map[wire.MemberID]logs.Instant{}, map[logs.Place]bool{}
 	for _, l := range d.Leaves {
 		if l.PollTimeout {
 			return nil
 		}
-		left[l.Line.Log()] = l.At
+		left[l.Member], processes[l.Line.Log()] = l.At, true
 	}
 	stays := func(c incident.Client) bool {
+		at, leaves := left[c.Member]
 		if len(c.Joins) == 0 { // a member of a consumer group does not rejoin when others leave
-			return c.Member != "" && !slices.ContainsFunc(d.Leaves, func(l incident.Leave) bool { return l.Member == c.Member })
+			return c.Member != "" && !leaves
 		}
-		at, leaves := left[c.Joins[0].Line.Log()]
 		return !leaves || joinTime(c.Joins[len(c.Joins)-1]) > at
 	}
-	if len(left) < 2 || len(d.Leaves) < d.LeaveCount || slices.ContainsFunc(d.Clients, stays) {
+	otherNews := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return stays(c) || c.CommitsRefused > 0 })
+	if len(processes) < 2 || len(d.Leaves) < d.LeaveCount || otherNews {
 		return nil
 	}
 	last := d.Leaves[len(d.Leaves)-1]
 	e := finding.Explanation{
 		Name: incident.Restarts.String(), Title: "members not replaced", Lines: []logs.Place{last.Line},
-		Cause: fmt.Sprintf("All %d processes in these logs left the group, and none joined afterwards.", len(left)),
+		Cause: fmt.Sprintf("All %d processes in these logs left the group, and none joined afterwards.", len(processes)),
 	}
 	d.offerFailingConsumers(&e)
 	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "planned stop, or logs are missing", Check: "the deployment's status; the group's lag"})

@@ -103,7 +103,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	if slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.Dynamic }) { // the snippet has only a comment
 		f.Summary += ", without static membership"
 	}
-	if needsOtherSetting(a) { // the gain is measured with that fault in place
+	if needsOtherSetting(a) || a.ByChance { // the gain is measured with that fault in place
 		f.Level, f.Title, f.Summary = answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+f.Summary
 	}
 	if unknown := assumedSettings(a); unknown != "" {

@@ -128,7 +128,12 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
 	} else if r.Effect.Gains() {
-		r.Notes = slices.Concat(r.Notes, b.skippedEvent(&r), r.Costs)
+		skipped := b.skippedEvent(&r)
+		// Which member gives up partitions is chance, so another one with the same callback would still meet it.
+		if skipped != nil && p.ID == answer.Cooperative {
+			r.Effect = answer.Undecided
+		}
+		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)
 	}
 	return r, err
 }

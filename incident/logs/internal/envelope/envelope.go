@@ -246,6 +246,22 @@ func (r *Record) tagged() bool {
 	return false
 }
 
+// guessTag takes a word for the writer's name, unless it is a level or a thread. Some layouts put those in its place.
+func (r *Record) guessTag(word []byte) {
+	var buffer [len("warning")]byte
+	lower := buffer[:0]
+	for i := 0; i < len(word) && len(word) <= len(buffer); i++ {
+		lower = append(lower, word[i]|0x20)
+	}
+	switch string(lower) {
+	case "trace", "debug", "info", "warn", "warning", "error", "fatal", "main":
+	default:
+		if !bytes.Contains(word, []byte("hread")) {
+			r.Tag = word
+		}
+	}
+}
+
 func isNamed(c byte) bool {
 	return ascii.IsLetter(c) || ascii.IsDigit(c) || c == '.' || c == '-' || c == '_' || c == '/'
 }
@@ -258,7 +274,7 @@ func (r *Record) composed(name int) bool {
 	if i == len(r.Text) || r.Text[i] != '|' || i+1 < len(r.Text) && r.Text[i+1] != ' ' || ascii.AllDigits(r.Text[:name]) {
 		return false
 	}
-	r.Tag = r.Text[:name]
+	r.guessTag(r.Text[:name])
 	r.take(min(i+2, len(r.Text)))
 	return true
 }
@@ -275,7 +291,7 @@ func (r *Record) syslog() bool {
 	if len(words) == 0 || len(words) > 2 || words[0][0] == '[' || s.Date == timestamp.FullDate && (len(words) != 2 || !bytes.HasSuffix(words[1], []byte("]"))) {
 		return false
 	}
-	r.Tag = words[0]
+	r.guessTag(words[0])
 	r.take(s.End + colon + 2)
 	return true
 }
