@@ -260,7 +260,8 @@ func (m *merger) one(e *entry) *Left {
 		m.invalid = append(m.invalid, scenario.LinkedValue{Key: "config." + e.key})
 		return nil
 	}
-	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey || e.key == groupKey && (passesOn(e) || e.note == fromConnector) {
+	showsWhereKeysGo := e.key == groupKey && (passesOn(e) || e.note == fromConnector)
+	if kind := kinds[e.key]; kind == scenario.MillisKey || kind == scenario.NumberKey || kind == scenario.AssignorsKey || showsWhereKeysGo {
 		s.Spelled, s.Text = e.prefix+e.spelled, e.value
 		from := cmp.Or(e.supplier, e)
 		if s.Variable = from.env; from.spelled != e.spelled {

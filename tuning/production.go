@@ -345,8 +345,10 @@ func (s *Search) separable(ctx context.Context, current time.Duration) *safety.O
 func (s *Search) assessProduction(ctx context.Context) {
 	a, now, then := s.report.Production, s.present.cell.Loaded.Scenario, s.best.cell.Loaded.Scenario
 	a.Current, a.Chosen = s.faults.Limits(ctx, now, s.group()), s.faults.Limits(ctx, then, s.group())
-	if a.Current.Lost+a.Chosen.Lost > 0 {
-		a.Current.Lost, a.Chosen.Lost = s.faults.Lost(ctx, now, s.group()), s.faults.Lost(ctx, then, s.group())
+	if a.Current.Lost > 0 && a.Chosen.Lost == 0 { // the table needs both
+		a.Chosen.Lost = s.faults.Lost(ctx, then, s.group())
+	} else if a.Chosen.Lost > 0 && a.Current.Lost == 0 {
+		a.Current.Lost = s.faults.Lost(ctx, now, s.group())
 	}
 	if len(s.silent) > 0 { // a Java consumer sends no heartbeats during a batch that begins in a join
 		a.Current.Batch, a.Chosen.Batch = min(a.Current.Batch, a.Current.Pause), min(a.Chosen.Batch, a.Chosen.Pause)

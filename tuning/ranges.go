@@ -61,7 +61,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	return ranges
 }
 
-// fitUnscripted raises the range of the poll or rebalance timeout to fit delays that no run may have met it with: a batch
+// fitUnscripted raises the range of the poll or rebalance timeout to fit two delays that the runs may lack: a batch
 // during a rebalance, and the back-off after a failed record.
 func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Duration) {
 	c, survived := &f.Plan.Config, s.report.Production.Chosen.Batch

@@ -71,7 +71,8 @@ func (d *diagnoser) allLoggedStopped() findings {
 		Cause: fmt.Sprintf("All %d processes in these logs left the group, and none joined afterwards.", len(processes)),
 	}
 	d.offerFailingConsumers(&e)
-	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "planned stop, or logs are missing", Check: "the deployment's status; the group's lag"})
+	harmless := finding.Candidate{Cause: "planned stop, or logs are missing", Check: "the deployment's status; the group's lag"}
+	e.Candidates = append(e.Candidates, harmless)
 	return foundAt(last.At, finding.Inconclusive, "may have no members left", e)
 }
 

@@ -24,7 +24,7 @@ type Reconfiguration struct {
 	Key, From, To string
 }
 
-// Reconfigurations lists them for a fleet. A change of the group protocol or of the client is none.
+// Reconfigurations lists the reconfigurations of a fleet. It leaves out changes of the client or the group protocol.
 func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfiguration) {
 	for i := range s.Events {
 		e := &s.Events[i]

@@ -78,7 +78,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."
 		own = []answer.FixID{answer.ReadEarliest}
 	}
-	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.reconfigured(fault), g.slowRestart(fault), stillBusy(fault.Worst()), recurrence(fault), wait)...)
+	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.reconfigured(fault), g.slowRestart(fault),
+		stillBusy(fault.Worst()), recurrence(fault), wait)...)
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
