@@ -24,8 +24,8 @@ type causes struct {
 	hinted         removals // whose message blames the poll loop
 	missedJoin     removals // that followed a rebalance notice
 	wait           joinWait
-	replaced       int                // members whose session expired while their successor waited
-	replacedRounds [NumCauseKinds]int // rebalances that these successors began, by their earlier attribution
+	replaced       int                  // members whose session expired while their successor waited
+	replacedRounds [NumCauseKinds]int32 // rebalances that these successors began, by their earlier attribution
 
 	silent         silences
 	newcomers      *newcomers // nil: nobody came with an id that nobody had

@@ -81,8 +81,8 @@ func (c *causes) retractRestarts(out *Group) {
 	}
 	restarts.signs -= c.replaced
 	for kind, n := range c.replacedRounds {
-		restarts.rebalances -= n
-		c.tallies[kind].rebalances += n
+		restarts.rebalances -= int(n)
+		c.tallies[kind].rebalances += int(n)
 	}
 	c.replaced = 0
 }

@@ -129,9 +129,9 @@ func (g *group) clientView() *view {
 func (c *client) behaviour() clientlib.Behaviour { return clientlib.Of(c.Library, c.Name) }
 
 func (f *Fold) fromClient(g *group, e *logs.Event) {
-	if v := g.clientView(); e.Place.Pod != "" && len(v.order) >= mostPods && v.clients[clientKey{e.Client, e.Place.Log()}] == nil {
+	if v := g.clientView(); e.Place.Pod != nil && len(v.order) >= mostPods && v.clients[clientKey{e.Client, e.Place.Log()}] == nil {
 		merged := *e
-		merged.Place.Pod, e = "", &merged
+		merged.Place.Pod, e = nil, &merged
 	}
 	f.note(g, nobody, e)
 	g.touch(e)

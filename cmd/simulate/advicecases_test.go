@@ -172,7 +172,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{"an autoscaler in a broker log", flapping, "", "analyze", `grew and shrank at least twice, between 4 and 7 members.*7 rebalances.*autoscaling`},
 		{"an autoscaler in reproduce", flapping, "", "reproduce", `grew and shrank at least twice.*current [\d.]+/0/.*Fix If it is an autoscaler.*stabilization window`},
-		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^KEEP THE CURRENT SETTINGS.*heartbeat.interval.ms=1s would save`},
+		{"tune does not advise a gain that run would call none", flapping, "", "tune", `^FIX THE CAUSE[^:]*: no safe change.*heartbeat.interval.ms=1s would save`},
 		{"a small gain needs no restart of its own", `pod.kind = "deployment"`, twoRollouts, "tune", `^RECOMMENDED: [1-4][.\d]*s less.*Rollout The gain is small`},
 		{
 			"a poll timeout may be a hang", "config.max.poll.interval.ms = 60000", `{ at = "2m", do = "stall", who = "app-2", for = "90s" }`,
@@ -310,7 +310,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"tune changes nothing beside a probe that kills pods during boot",
 			"boot = { min = \"20s\", max = \"55s\" }\npod.liveness = { initial-delay = \"15s\", period = \"10s\", failures = 3 }", rollout,
-			"tune", `^KEEP THE CURRENT SETTINGS.*add a startup probe`,
+			"tune", `^FIX THE CAUSE[^:]*: no safe change.*add a startup probe`,
 		},
 		{
 			"lint names the broker's limit beside a crash", kip848,

@@ -46,6 +46,7 @@ type feed struct {
 	brokers map[string]int32  // by tag, the broker that last said who it is
 	tag     string            // of the last one of them
 	broker  int32
+	pods    map[string]*string
 	stamps  stampNotes
 
 	exported  bool  // the lines come from an export.Sorter
@@ -291,8 +292,8 @@ func (f *feed) complete(tag string, e *Event) {
 	if e.Client == "" && e.Library != Broker {
 		e.Client = tag
 	}
-	if e.Library != Broker { // pods often share a client ID
-		e.Place.Pod = tag
+	if tag != "" && e.Library != Broker { // pods often share a client ID
+		e.Place.Pod = f.pod(tag)
 	}
 	if e.Library == Broker && (e.Broker != f.broker || tag != f.tag) {
 		f.known(tag, e)
@@ -306,6 +307,18 @@ func (f *feed) complete(tag string, e *Event) {
 	if len(e.ClientReason) > maxText {
 		e.ClientReason = strings.ToValidUTF8(e.ClientReason[:maxText], "")
 	}
+}
+
+// pod returns the one pointer for a tag, or nil if the source has too many.
+func (f *feed) pod(tag string) *string {
+	const maxPods = 4096
+	if f.pods == nil {
+		f.pods = map[string]*string{}
+	}
+	if f.pods[tag] == nil && len(f.pods) < maxPods {
+		f.pods[tag] = new(tag)
+	}
+	return f.pods[tag]
 }
 
 // known gives a broker that does not say who it is the number that it said before, by who wrote the line.

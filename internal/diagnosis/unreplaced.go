@@ -12,7 +12,6 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
-	"simulate/sim/wire"
 )
 
 // joinedAfter reports whether any member joined after a time.
@@ -47,15 +46,15 @@ func (d *diagnoser) notReplaced() findings {
 
 // allLoggedStopped finds the logs of several processes, each of which left the group for good.
 func (d *diagnoser) allLoggedStopped() findings {
-	left, processes := map[wire.MemberID]logs.Instant{}, map[logs.Place]bool{}
+	left, processes := map[string]logs.Instant{}, map[logs.Place]bool{}
 	for _, l := range d.Leaves {
 		if l.PollTimeout {
 			return nil
 		}
-		left[l.Member], processes[l.Line.Log()] = l.At, true
+		left[string(l.Member)], processes[l.Line.Log()] = l.At, true
 	}
 	stays := func(c incident.Client) bool {
-		at, leaves := left[c.Member]
+		at, leaves := left[string(c.Member)]
 		if len(c.Joins) == 0 { // a member of a consumer group does not rejoin when others leave
 			return c.Member != "" && !leaves
 		}

@@ -57,3 +57,11 @@ func (x Subject) Provenance() Provenance {
 func HasRates(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
 }
+
+// PicksSlowRevoker reports whether a scenario gives a slow revoke callback to only some members. Under a cooperative
+// assignor, it is chance whether those give up a partition and run it.
+func PicksSlowRevoker(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.SlowRevoke && len(e.Who) > 0 && e.Who[0].Kind != scenario.ByFleet
+	})
+}

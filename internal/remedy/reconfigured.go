@@ -24,6 +24,10 @@ type Reconfiguration struct {
 	Key, From, To string
 }
 
+func (r Reconfiguration) path() string {
+	return "event." + strconv.Itoa(r.Event+1) + ".config." + r.Key
+}
+
 // Reconfigurations lists the reconfigurations of a fleet. It leaves out changes of the client or the group protocol.
 func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfiguration) {
 	for i := range s.Events {
@@ -46,7 +50,7 @@ func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfigur
 func withEvents(s *scenario.Scenario, fleets []*scenario.Fleet, changes []scenario.Change) []scenario.Change {
 	for _, f := range fleets {
 		for _, r := range Reconfigurations(s, f) {
-			key := "event." + strconv.Itoa(r.Event+1) + ".config." + r.Key
+			key := r.path()
 			i := slices.IndexFunc(changes, func(c scenario.Change) bool { return c.Key == Path(f, r.Key) })
 			if i >= 0 && !slices.ContainsFunc(changes, func(c scenario.Change) bool { return c.Key == key }) {
 				changes = append(changes, scenario.Change{Key: key, Value: changes[i].Value})

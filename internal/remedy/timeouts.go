@@ -213,12 +213,22 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		return append(changeIf(d > f.Plan.RebalanceTimeout() == raises, Path(f, Profile(f).RebalanceTimeoutKey()), Span(d)),
 			changeIf(needsBothKeys(f), Path(f, PollKey), Span(d))...)
 	})
+	// A rollout can set a shorter interval than d although the fleet's own needs no change.
+	rollouts := func(s *scenario.Scenario, fleets []*scenario.Fleet) (all []scenario.Change) {
+		for _, f := range fleets {
+			for _, r := range Reconfigurations(s, f) {
+				change := scenario.Change{Key: r.path(), Value: Span(d)}
+				all = append(all, changeIf(r.Key == PollKey && !slices.Contains(all, change), change.Key, change.Value)...)
+			}
+		}
+		return all
+	}
 	title := z.Poll.Key + "=" + Span(d)
 	if needsBothKeys(z.fleet) {
 		title = "poll, rebalance timeout " + Span(d)
 	}
 	return Proposal{
 		Title: title, Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
-		changes: fleets,
+		changes: both(fleets, rollouts),
 	}
 }

@@ -129,8 +129,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
 	} else if r.Effect.Gains() {
 		skipped := b.skippedEvent(&r)
-		// Which member gives up partitions is chance, so another one with the same callback would still meet it.
-		if skipped != nil && p.ID == answer.Cooperative {
+		if skipped != nil && p.ID == answer.Cooperative && remedy.PicksSlowRevoker(b.Scenario) {
 			r.Effect = answer.Undecided
 		}
 		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)

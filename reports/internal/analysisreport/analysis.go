@@ -106,10 +106,10 @@ func (a *Analysis) place(p logs.Place) string {
 
 // placeAndPod adds who wrote a client's line, because a client ID often fits every pod.
 func (a *Analysis) placeAndPod(p logs.Place) string {
-	if p.Pod == "" {
+	if p.Pod == nil {
 		return a.place(p)
 	}
-	return a.place(p) + " (" + textfmt.Short(strings.TrimPrefix(p.Pod, "pod/")) + ")"
+	return a.place(p) + " (" + textfmt.Short(strings.TrimPrefix(*p.Pod, "pod/")) + ")"
 }
 
 // directory is what the names of all sources begin with, up to a slash; "" when that is nothing.

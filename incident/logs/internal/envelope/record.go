@@ -97,10 +97,12 @@ func (r *Record) Outside(s *timestamp.Stamp) (timestamp.Stamp, bool) {
 
 // Place is where a record begins.
 type Place struct {
-	Source int32  // index in Reader.Sources
-	Record int32  // position in a JSON document or CSV file, from 1; 0 in other sources
-	Line   int64  // from 1; of a source that is read backwards, too
-	Pod    string // the pod, container or host that a shipper names for a client's line, or ""
+	Source int32 // index in Reader.Sources
+	Record int32 // position in a JSON document or CSV file, from 1; 0 in other sources
+	Line   int64 // from 1; of a source that is read backwards, too
+
+	// The pod, container or host that a shipper names for a client's line, or nil. Lines of one source share the pointer.
+	Pod *string
 }
 
 // Log returns a value that is equal for all lines of one process's log, even if a source merges several.
