@@ -233,7 +233,10 @@ func (g *group) faults(f *Fold) []Fault {
 		runs = append(runs, l.runs()...)
 	}
 	if !g.brokered() {
-		all = append(all, unannounced(runs)...)
+		exits := unannounced(runs)
+		slices.SortStableFunc(exits, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+		noteCrashLoops(exits)
+		all = append(all, exits...)
 	}
 	for _, l := range runs {
 		for _, fault := range l.faults() {

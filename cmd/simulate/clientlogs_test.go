@@ -178,3 +178,18 @@ func TestALevelOrAThreadIsNoPod(t *testing.T) {
 		}
 	}
 }
+
+func TestAPodThatIsKilledAgainAndAgainIsInACrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	log := javaLog(joinedAt("14:00:00", 7, 0))
+	for i := 1; i <= 4; i++ {
+		minute := 10 + 3*i
+		log += javaLog(fmt.Sprintf("14:%d:00 Subscribed to topic(s): t", minute),
+			fmt.Sprintf("14:%d:00 Discovered group coordinator b2:9092 (id: 2147483645 rack: null)", minute),
+			fmt.Sprintf("14:%d:01 (Re-)joining group", minute), joinedAt(fmt.Sprintf("14:%d:31", minute), 7+i, i))
+		save(t, "pod.log", log)
+		if screen := screenOf(t, "reproduce", "pod.log", "-o", "r.toml"); strings.Contains(screen, "crash loop") != (i >= 3) {
+			t.Errorf("after %d restarts: %s", i, screen)
+		}
+	}
+}

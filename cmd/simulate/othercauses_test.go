@@ -55,3 +55,10 @@ func TestAnAssignorGetsNoCreditForACallbackThatDidNotRun(t *testing.T) {
 		t.Error("the callback ran for every member")
 	}
 }
+
+func TestDiffNamesEvictionsThatAddNoDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("java", 4, "0s", true), eventAt("5m", "rolling-restart", `who = "app"`, `down = "15s"`, `gap = "1m"`))
+	screen := flatOutput("diff", "app.toml", "--set-b", "session.timeout.ms=15s")
+	wantAll(t, screen, "but more evictions and rebalances", "Evictions of stopped members 0 4")
+}

@@ -25,6 +25,7 @@ type totals struct {
 
 	longest                     time.Duration
 	errors, members, partitions int
+	stale                       int   // evictions of members whose process had gone
 	lag, commitLag              int64 // the latter is what the timing of commits alone explains
 	unformed                    bool  // some group has no downtime to measure
 
@@ -54,6 +55,7 @@ func sum(run *metrics.Summary, startup bool) *totals {
 		}
 		t.errors += len(g.Survived())
 		t.members += g.Members
+		t.stale += len(slices.DeleteFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.Alive }))
 		t.partitions += g.Partitions
 		t.unformed = t.unformed || !g.Assigned
 		for n := range g.Rebalances {
@@ -204,6 +206,9 @@ func diffHeadline(a, b *totals) string {
 	if objection := a.objection(b); objection != "" && objection != moreDowntime && overall != "less" && a.Failures == b.Failures {
 		return text + ", but A " + objection
 	}
+	if overall != "less" && !worse && b.stale > a.stale && b.Rebalances > a.Rebalances { // as when static members outlast their session
+		return text + ", but more evictions and rebalances"
+	}
 	return text
 }
 
@@ -241,6 +246,9 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 		row(name, textfmt.PartitionMinutes(a.Downtime), textfmt.PartitionMinutes(b.Downtime))
 	}
 	count("Healthy evictions", a.HealthyEvictions, b.HealthyEvictions)
+	if a.stale != b.stale {
+		count("Evictions of stopped members", a.stale, b.stale)
+	}
 	count("Rebalances", a.Rebalances, b.Rebalances)
 	row("Longest rebalance", textfmt.Duration(a.longest), textfmt.Duration(b.longest))
 	count("Times stuck", a.Stuck, b.Stuck)
