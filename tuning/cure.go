@@ -28,7 +28,8 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		switch next := s.cureCheck(ctx, c, i); {
 		case next == nil || s.objection(ctx, c, next).reason != "":
 		case s.harmful(ctx, c, next, i):
-			a.Costly = s.cause == nil || s.cause.Blame.Fault != answer.TopicChange // a longer timeout only postpones that
+			a.PartlyCurable = s.blames(answer.Coordinator)
+			a.Costly = !a.PartlyCurable && !s.blames(answer.TopicChange) // a longer timeout only postpones that
 		default:
 			c = next
 		}
@@ -86,7 +87,8 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	now := from.cell.Loaded.Scenario
 	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
 	curesScript := i >= 0 && s.checks(from)[i].Name == safety.WholeScenario
-	if loops || s.causeHoldsRebalance(now) { // the group would pay for the cure in every crash, or in every rebalance
+	// The group would pay for the cure in every crash, in every rebalance, or in its own failovers.
+	if loops || s.causeHoldsRebalance(now) || s.blames(answer.Coordinator) {
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now) {
@@ -104,6 +106,11 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	}
 	effect := impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group()))
 	return effect == answer.Harmful || loops && effect == answer.TradeOff
+}
+
+// blames reports whether a fault is the cause in the scenario's script.
+func (s *Search) blames(fault answer.Fault) bool {
+	return s.cause != nil && s.cause.Blame.Fault == fault
 }
 
 // toleratesLongerStall reports whether a change raises a timeout that removes a stalled member.

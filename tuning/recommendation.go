@@ -148,7 +148,7 @@ func (s *Search) describeAdvice(best *candidate) {
 			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
 	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
-	if s.cause != nil && s.cause.Blame.Fault == answer.SlowCallback && changesAssignor && remedy.PicksSlowRevoker(now) {
+	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {
 		r.Production.ByChance = true
 		r.Warnings = slices.Insert(r.Warnings, 0, "A cooperative member runs its revoke callback only if it gives up a partition. "+
 			"The gain may not hold for another member with that callback.")

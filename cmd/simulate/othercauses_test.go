@@ -62,3 +62,14 @@ func TestDiffNamesEvictionsThatAddNoDowntime(t *testing.T) {
 	screen := flatOutput("diff", "app.toml", "--set-b", "session.timeout.ms=15s")
 	wantAll(t, screen, "but more evictions and rebalances", "Evictions of stopped members 0 4")
 }
+
+func TestTuneDoesNotMeetTheFloorAtTheCostOfTheScriptedFailover(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions+"\nbrokers.count = 3", fleetOf("kafkajs", 3, "0s", false),
+		eventAt("76s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "53s"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "session.timeout.ms=1m", "HARMFUL")
+	screen := flatOutput("tune", "app.toml", "-q")
+	wantAll(t, screen, "prevents some of them, but adds downtime")
+	wantNone(t, screen, "sessionTimeout:")
+}

@@ -36,6 +36,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 			harm = "fatal errors (" + a.Fatal + ")"
 		} else if a.Costly {
 			why = " A longer timeout would, but rebalances would then wait for it."
+		} else if a.PartlyCurable {
+			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
 		} else if safety.OfBrokers(a.Incurable) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
 		}
