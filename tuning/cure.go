@@ -87,8 +87,9 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	now := from.cell.Loaded.Scenario
 	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
 	curesScript := i >= 0 && s.checks(from)[i].Name == safety.WholeScenario
+	curesFailover := i >= 0 && safety.OfBrokers([]string{s.checks(from)[i].Name})
 	// The group would pay for the cure in every crash, in every rebalance, or in its own failovers.
-	if loops || s.causeHoldsRebalance(now) || s.blames(answer.Coordinator) {
+	if loops || s.causeHoldsRebalance(now) || curesFailover && s.blames(answer.Coordinator) {
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now) {
