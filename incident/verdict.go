@@ -135,9 +135,14 @@ func (g *group) lostSessions() int {
 func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	byName := map[string]int{}
 	for _, l := range g.departures.list() {
-		if l.PollTimeout {
-			byName[cmp.Or(ClientOf(l.Member), g.view.writerOf(l.Line))]++ // a log can begin after the member got its ID
+		if !l.PollTimeout {
+			continue
 		}
+		name := ClientOf(l.Member)
+		if name == "" { // a log can begin after the member got its ID
+			name = g.view.writerOf(l.Line)
+		}
+		byName[name]++
 	}
 	left := len(byName) // the log of a client may have another name for it than its member id
 	limit := ""

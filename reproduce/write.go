@@ -147,6 +147,9 @@ func (d *draft) throws() bool {
 // guessesOf lists the assumed keys of a fleet that later commands should not rely on. A timeout is among them if the
 // length of a scripted fault follows from it.
 func (d *draft) guessesOf(f *fleet) (keys []string) {
+	if !d.final { // the search writes many drafts, and reads none of this
+		return nil
+	}
 	if f.client.origin == assumed {
 		keys = append(keys, "client")
 	}
@@ -165,7 +168,7 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line := func(format string, args ...any) { fmt.Fprintf(b, format+"\n", args...) }
 	line("\n[[fleet]]\nname   = %s\ngroup  = %s\ntopics = [\"topic-1\"]\ncount  = %d", quoted(f.name), quoted(d.group()), len(f.members))
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
-	if guesses := d.guessesOf(f); d.final && guesses != nil {
+	if guesses := d.guessesOf(f); guesses != nil {
 		line("assumed = %s", quotedList(guesses))
 	}
 	profile, _ := consumers.FindProfile(f.client.value)

@@ -230,15 +230,17 @@ func unsubscribed(l incident.Leave) bool { return strings.Contains(l.ClientReaso
 // unsubscribesToClose reports whether the group went on without any consumer that unsubscribed. Spring unsubscribes
 // whenever it closes a consumer.
 func unsubscribesToClose(g *incident.Group) bool {
-	return !slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool {
-		goesOn, returns := false, false
-		for i := 0; i < len(g.Clients) && unsubscribed(l); i++ {
-			if c := &g.Clients[i]; len(c.Joins) > 0 && joinTime(c.Joins[len(c.Joins)-1]) > l.At {
-				goesOn, returns = true, returns || c.Joins[0].Line.Log() == l.Line.Log()
-			}
+	for _, l := range g.Leaves {
+		if !unsubscribed(l) {
+			continue
 		}
-		return unsubscribed(l) && (returns || !goesOn)
-	})
+		joinsLater := func(c incident.Client) bool { return len(c.Joins) > 0 && joinTime(c.Joins[len(c.Joins)-1]) > l.At }
+		returns := func(c incident.Client) bool { return joinsLater(c) && c.Joins[0].Line.Log() == l.Line.Log() }
+		if !slices.ContainsFunc(g.Clients, joinsLater) || slices.ContainsFunc(g.Clients, returns) {
+			return false
+		}
+	}
+	return true
 }
 
 // onlyGraceful reports whether the logs show nothing but members that start and shut down.

@@ -217,8 +217,9 @@ func (z *sizer) poll(d time.Duration) Proposal {
 	rollouts := func(s *scenario.Scenario, fleets []*scenario.Fleet) (all []scenario.Change) {
 		for _, f := range fleets {
 			for _, r := range Reconfigurations(s, f) {
-				change := scenario.Change{Key: r.path(), Value: Span(d)}
-				all = append(all, changeIf(r.Key == PollKey && !slices.Contains(all, change), change.Key, change.Value)...)
+				if change := (scenario.Change{Key: r.path(), Value: Span(d)}); r.Key == PollKey && !slices.Contains(all, change) {
+					all = append(all, change)
+				}
 			}
 		}
 		return all

@@ -16,21 +16,31 @@ const ordinaryOutage = time.Minute
 // does that if it gets healthy members evicted, makes them fail, or is a crash that takes long to overcome.
 func (g *group) isGuess(f *harm.Fault) bool {
 	x := g.subject(f)
+	if !x.Provenance().Guessed || f.Blame().HealthyEvictions+len(f.Failures) > 0 {
+		return false
+	}
 	heldBack, _ := g.frameworkWait(f)
 	slowRecovery := x.Case().SlowDetection || f.Kind == answer.Crash && heldBack != ""
-	return x.Provenance().Guessed && f.Blame().HealthyEvictions+len(f.Failures) == 0 && !slowRecovery
+	return !slowRecovery
 }
 
 // knownFirst returns the faults by harm, with the guesses last.
 func (g *group) knownFirst() []*harm.Fault {
-	guesses := slices.DeleteFunc(slices.Clone(g.faults), func(f *harm.Fault) bool { return !g.isGuess(f) })
-	return append(slices.DeleteFunc(slices.Clone(g.faults), g.isGuess), guesses...)
+	var known, guesses []*harm.Fault
+	for _, f := range g.faults {
+		if g.isGuess(f) {
+			guesses = append(guesses, f)
+		} else {
+			known = append(known, f)
+		}
+	}
+	return append(known, guesses...)
 }
 
 // isOrdinaryGuess reports whether a fault is a guess from which the group recovers as any group would.
 func (g *group) isOrdinaryGuess(f *harm.Fault) bool {
 	lasting := slices.ContainsFunc(f.Outages, func(o metrics.Outage) bool { return o.Open || o.For() > ordinaryOutage })
-	return g.isGuess(f) && !lasting && len(f.Occurrences) == 1 && g.HealthyEvictions() == 0
+	return !lasting && len(f.Occurrences) == 1 && g.HealthyEvictions() == 0 && g.isGuess(f)
 }
 
 // markAssumptions keeps a finding from stating as fact what the scenario only assumes.

@@ -101,6 +101,9 @@ func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
 	return f
 }
 
+// isPlaceholder reports whether a lag comes from the endless backlog that reproduce writes.
+func isPlaceholder(lag int64) bool { return lag >= answer.EndlessBacklog/2 }
+
 // lagging reports any other growing lag, and a large backlog at the end.
 func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
@@ -108,7 +111,7 @@ func (g *group) lagging() *answer.Finding {
 		return nil
 	case r.Trend.Growth > 0:
 		return g.withImbalance(g.growing())
-	case r.Lag >= answer.EndlessBacklog/2: // a placeholder of reproduce
+	case isPlaceholder(r.Lag):
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"
 		return g.withImbalance(&answer.Finding{

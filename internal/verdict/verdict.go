@@ -147,7 +147,7 @@ func (g *group) impact(b *answer.Blame) string {
 	var repeated, lag string
 	if r := g.Records; r != nil {
 		var uncommitted string
-		if r.MaxLag < answer.EndlessBacklog/2 { // a higher lag is only a placeholder
+		if !isPlaceholder(r.MaxLag) {
 			lag, uncommitted = "peak lag "+textfmt.Count(r.MaxLag), " and "+textfmt.Count(r.Lag)+" still uncommitted"
 		}
 		// A consumer that processes batches and commits none counts as consuming.

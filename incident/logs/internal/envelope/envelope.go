@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"bytes"
+	"slices"
 
 	"simulate/incident/logs/internal/ascii"
 	"simulate/incident/logs/internal/timestamp"
@@ -248,19 +249,13 @@ func (r *Record) tagged() bool {
 
 // guessTag takes a word for the writer's name, unless it is a level or a thread. Some layouts put those in its place.
 func (r *Record) guessTag(word []byte) {
-	var buffer [len("warning")]byte
-	lower := buffer[:0]
-	for i := 0; i < len(word) && len(word) <= len(buffer); i++ {
-		lower = append(lower, word[i]|0x20)
-	}
-	switch string(lower) {
-	case "trace", "debug", "info", "warn", "warning", "error", "fatal", "main":
-	default:
-		if !bytes.Contains(word, []byte("hread")) {
-			r.Tag = word
-		}
+	is := func(name string) bool { return len(word) == len(name) && bytes.EqualFold(word, []byte(name)) }
+	if !slices.ContainsFunc(notWriters, is) && !bytes.Contains(word, []byte("hread")) {
+		r.Tag = word
 	}
 }
+
+var notWriters = []string{"trace", "debug", "info", "warn", "warning", "error", "fatal", "main"}
 
 func isNamed(c byte) bool {
 	return ascii.IsLetter(c) || ascii.IsDigit(c) || c == '.' || c == '-' || c == '_' || c == '/'
