@@ -281,8 +281,8 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 	for _, v := range t.draft.broker {
 		r.Settings = append(r.Settings, Inferred{Key: v.key, Value: v.value, Origin: string(v.origin), Why: v.why})
 	}
-	if d := t.draft; d.story.subscribed+d.story.partitions+len(d.story.clients) == 0 {
-		count := strconv.Itoa(d.topics * d.partitions())
+	if partitions, guessed := t.draft.partitionCount(); guessed {
+		count := strconv.Itoa(t.draft.topics * partitions)
 		r.Settings = append(r.Settings, Inferred{Key: "partitions", Value: count, Origin: string(assumed), Why: "downtime grows with it"})
 	}
 	if slices.ContainsFunc(s.story.lives, t.draft.guessesRestart) {

@@ -34,12 +34,18 @@ func (s *story) loggedSize() (partitions, members int) {
 }
 
 func (d *draft) partitions() int {
+	count, _ := d.partitionCount()
+	return count
+}
+
+// partitionCount returns the partitions of each topic, and whether no log line bounds their number.
+func (d *draft) partitionCount() (count int, guessed bool) {
 	if d.story.subscribed > 0 {
-		return min(d.story.subscribed, starter.MostPartitions)
+		return min(d.story.subscribed, starter.MostPartitions), false
 	}
 	logged, members := d.story.loggedSize()
 	if s := d.story; s.partitions > 0 {
-		return cmp.Or(d.choices.partitions, min(s.partitions, starter.MostPartitions))
+		return cmp.Or(d.choices.partitions, min(s.partitions, starter.MostPartitions)), false
 	} else if s.consumer {
 		members = len(s.processes)
 	}
@@ -50,10 +56,11 @@ func (d *draft) partitions() int {
 			}
 		}
 	}
+	count = logged
 	if logged == 0 || len(d.story.clients) < max(members, 2) { // other members may hold higher partitions
-		logged = max(logged, usualPartitions, members)
+		count = max(logged, usualPartitions, members)
 	}
-	return cmp.Or(d.choices.partitions, logged)
+	return cmp.Or(d.choices.partitions, count), count > logged
 }
 
 // group returns what the group is called in the scenario: by its own name, if expectations can say that.
