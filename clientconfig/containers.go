@@ -83,10 +83,18 @@ func (m *merger) noteContainer(w *workload) {
 		scenario.Quote(w.container), verb, m.option("consumer"), strings.Join(others, " or "))
 }
 
-// checkInstanceID warns if all replicas get the same group.instance.id. A log shows only one process, code may extend
+// randomPlaceholder matches a value that Spring, Micronaut or Quarkus generates at each start, unless it is only a default.
+var randomPlaceholder = regexp.MustCompile(`(^|[^:])\$\{(random\.|quarkus\.uuid)`)
+
+// checkInstanceID notes a random group.instance.id, and warns if all replicas get the same group.instance.id. A log shows only one process, code may extend
 // the application's own key, and a variable such as HOSTNAME may replace a default, so none of these counts.
 func (m *merger) checkInstanceID(e *entry) {
 	c := m.config
+	if c.Static != nil && e != nil && !e.defaulted && e.doubt == "" && randomPlaceholder.MatchString(e.value) {
+		random := *c.Static
+		random.Key, random.Value = "random-instance-id", true
+		c.Deployment = append(c.Deployment, random)
+	}
 	if c.Static == nil || e == nil || e.defaulted || hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
 		e.rule == &ownRule && !e.env || e.doubt != "" || e.file.format == Logged || e.file.format == ToolOutput {
 		return

@@ -117,6 +117,29 @@ func (m *merger) chooseClient(entries []entry) []entry {
 	return entries
 }
 
+// keepClassic sets franz-go's opt-in to the consumer protocol aside if the broker lacks its first balancer. The entries
+// may be nil.
+func (m *merger) keepClassic(protocol, balancers *entry) {
+	if m.config.Client == "franz-go" && protocol != nil && protocol.inCode() && balancers != nil && strings.HasPrefix(balancers.value, "roundrobin") {
+		protocol.left = &Left{Reason: NoEffect, Why: "franz-go stays classic with the round-robin balancer"}
+	}
+}
+
+// checkProtocolVersion reports group.protocol=consumer for a binding whose librdkafka is too old for it. The property
+// exists since 2.4, and the protocol is generally available since 2.12. e decides the setting, and may be nil.
+func (m *merger) checkProtocolVersion(e *entry) {
+	l := m.library("confluent-kafka")
+	switch version := scenario.Brief(l.version); {
+	case e == nil || e.left != nil || !strings.EqualFold(e.value, "consumer"):
+	case l.before(2, 4):
+		why := l.name + " " + version + " does not start with the consumer protocol; upgrade to 2.12 or later"
+		m.assume(e, why)
+		m.note(e, "%s", why)
+	case l.before(2, 12):
+		m.note(e, "in %s %s, the consumer protocol is not ready for production; upgrade to 2.12 or later", l.name, version)
+	}
+}
+
 // checkBootVersion handles spring.kafka.consumer.max-poll-interval, which Spring Boot has since 3.5.
 func (m *merger) checkBootVersion(e *entry) {
 	if e.key != "max.poll.interval.ms" || e.rule.prefix != "spring.kafka.consumer." || e.referenced {

@@ -103,6 +103,7 @@ func (m *merger) take(entries []entry) (relevant bool) {
 			framework = e.rule.framework
 		}
 	}
+	m.keepClassic(winners["group.protocol"], winners[assignorKey])
 	for i := range entries {
 		e := &entries[i]
 		if w := winners[e.key]; e.left == nil && w != e {
@@ -131,6 +132,7 @@ func (m *merger) take(entries []entry) (relevant bool) {
 		relevant = relevant || e.left == nil || e.left.Reason < OfBroker
 	}
 	m.checkInstanceID(winners[instanceKey])
+	m.checkProtocolVersion(winners["group.protocol"])
 	if (framework == "quarkus" || framework == "alpakka") && m.config.Client == "java" {
 		m.note(nil, "%s keeps polling while records are processed; the simulated Java consumer does not", framework)
 	}

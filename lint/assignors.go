@@ -131,7 +131,38 @@ func (v *view) agreed(fleets []int, f *scenario.Fleet) []string {
 	return all
 }
 
+// assignorSteps says how a running fleet gets from one list of assignors to another that shares none with it.
+func assignorSteps(f *scenario.Fleet, from, to []string) string {
+	mixes := slices.Contains(from, cooperativeSticky) != slices.Contains(to, cooperativeSticky)
+	if profile := profileOf(&f.Plan); profile.OneProtocol && mixes {
+		return "stop every consumer, then start them with the new assignor; " + profile.Name + " cannot list an eager and a cooperative one"
+	}
+	return "do two rolling restarts: first list both assignors, then remove the old one"
+}
+
+// assignorsLeftBaseline reports linked assignors that the pods of config-baseline cannot share a group with.
+func (v *view) assignorsLeftBaseline() {
+	for _, d := range v.Drifts {
+		i := slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Name == d.Fleet })
+		if d.Key != "config."+strategy || i < 0 {
+			continue
+		}
+		f := &v.Fleets[i]
+		was, now := profileOf(&f.Plan).Config.Assignors, clientAssignors(&f.Plan)
+		if d.Was != "" {
+			was = strings.Split(d.Was, ",")
+		}
+		recreated := v.happensTo(f, func(e scenario.Event) bool { return e.Do == scenario.Rollout && replacesAllAtOnce(&e, f) })
+		if now != nil && len(common(was, now)) == 0 && !recreated {
+			v.report(fleetKey(i, d.Key), cure{instead: assignorSteps(f, was, now) + ". Then update config-baseline"},
+				"%s now lists %s, and config-baseline has %s. While pods with the old list run, new pods get "+
+					"INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(now, ", "), scenario.Brief(strings.Join(was, ", ")))
+		}
+	}
+}
+
 func oneStepAssignorChange(v *view) {
+	v.assignorsLeftBaseline()
 	running, next := map[string][]string{}, map[string][]string{}
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
@@ -154,12 +185,7 @@ func oneStepAssignorChange(v *view) {
 				continue
 			}
 			if others := v.stay(e, f, running); others != nil && comes != nil && len(common(others, comes)) == 0 {
-				c := cure{instead: "do two rolling restarts: first list both assignors, then remove the old one"}
-				mixes := slices.Contains(others, cooperativeSticky) != slices.Contains(comes, cooperativeSticky)
-				if profile, _ := consumers.FindProfile(f.Plan.Client); profile.OneProtocol && mixes {
-					c.instead = "stop every consumer, then start them with the new assignor; " + profile.Name + " cannot list an eager and a cooperative one"
-				}
-				v.report(v.changeOf(i), c,
+				v.report(v.changeOf(i), cure{instead: assignorSteps(f, others, comes)},
 					"%s restarts with %s while other members of group %s list %s. Restarted members get "+
 						"INCONSISTENT_GROUP_PROTOCOL until the last old member is gone", f.Name, strings.Join(comes, ", "), f.Plan.Group, strings.Join(others, ", "))
 			}

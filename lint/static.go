@@ -46,7 +46,7 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 
 func staticSessionBelowRestart(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f running) {
-		if f.Static && !leaves(e, f.Fleet) && !renamesPods(e) {
+		if f.Static && !leaves(e, f.Fleet) && !renamesPods(e) && !f.RandomInstanceID {
 			v.awayTooLong(eventKey(i, "down"), e, f, rare(e.Down)+rare(f.Plan.Boot))
 		}
 	})
@@ -173,7 +173,11 @@ func staticIDRandom(v *view) {
 	const text = "instance ID %s looks randomly generated. After a deployment, each old ID keeps its partitions until its session expires"
 	c := cure{instead: "use stable IDs, such as StatefulSet pod names"}
 	for i := range v.Fleets {
-		if f := &v.Fleets[i]; f.Static && randomSuffix.MatchString(f.Name) {
+		if f := &v.Fleets[i]; f.RandomInstanceID {
+			v.report(fleetKey(i, "random-instance-id"), cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"},
+				"each process of %s generates a new group.instance.id. After a restart, the old member keeps its partitions until "+
+					"its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
+		} else if f.Static && randomSuffix.MatchString(f.Name) {
 			v.report(fleetKey(i, "name"), c, text, f.Member(1))
 		}
 	}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"simulate/sim/clock"
@@ -191,6 +192,9 @@ func (w *world) boot(a *actor) {
 
 func (w *world) startConsumer(a *actor) {
 	a.life++
+	if a.fleet.RandomInstanceID && a.life > 1 && a.instance != "" {
+		a.instance = a.name + "-start" + strconv.Itoa(int(a.life))
+	}
 	w.tickets += 1 << 32
 	a.restarts = w.cluster.brokers[0].restarts
 	var cores consumers.Cores // nil: unlimited

@@ -78,6 +78,9 @@ func (d *draft) expectations(ctx context.Context) error {
 		if limit == "" {
 			continue
 		}
+		if e.metric == "members" && d.Link != nil && d.has("count") { // more replicas are no regression
+			limit = strings.Replace(limit, "==", ">=", 1)
+		}
 		all := []row{{"that", scenario.Literal(d.query(e).String() + " " + limit), e.comment}}
 		if e.afterStart {
 			all = append(all, row{"from", scenario.Span(d.firstEvent), ""})

@@ -217,7 +217,7 @@ func (d *draft) consumers() {
 	if static := (row{"static", strconv.FormatBool(d.static()), d.defaultNote("group.instance.id", "")}); d.Link == nil || d.Static {
 		all = append(all, d.flagOr(d.Static || d.profile.AlwaysDynamic, "static", static))
 	}
-	all = append(all,
+	all = append(all, d.given("random-instance-id", row{key: "random-instance-id"}),
 		row{"start", "{ every = " + scenario.Span(every) + " }", "assumed"},
 		row{"boot", `{ p50 = "3s", p99 = "6s" }`, "assumed: time to the first poll()"},
 		d.given("poll-timeout", row{key: "poll-timeout"}), d.perRecord,
@@ -229,6 +229,26 @@ func (d *draft) consumers() {
 		all = append(all, assumedRow(d.assumedOfFleet()))
 	}
 	d.rows("[[fleet]]", all...)
+	if d.Link != nil {
+		d.baseline()
+	}
+}
+
+// baseline records the linked values, so that a failed check can name what changed.
+func (d *draft) baseline() {
+	var entries []string
+	for _, s := range d.Config.ScenarioSettings() {
+		if _, isTable := s.Value.(map[string]any); !isTable {
+			entries = append(entries, "  "+scenario.Literal(s.Key+"="+fmt.Sprint(s.Value))+",\n")
+		}
+	}
+	if entries == nil {
+		return
+	}
+	d.text.WriteByte('\n')
+	d.comment("", "The linked values that the limits below were measured with. They do not affect a run. A failed check "+
+		"lists those that have changed.")
+	d.text.WriteString("config-baseline = [\n" + strings.Join(entries, "") + "]\n")
 }
 
 // assumedOfFleet lists the guesses in [[fleet]] that can decide a recommendation.

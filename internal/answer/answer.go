@@ -3,6 +3,7 @@
 package answer
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -120,10 +121,19 @@ type Blame struct {
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	HealthyEvictions int
 	Blocking         bool // a rebalance was stuck on it
+	Guessed          bool // the scenario only assumes the fault
 }
 
 // BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.
 func (b *Blame) BlockingStall() bool { return b.Fault == Stall && b.Blocking }
+
+// LeadsWithLesserFault reports whether the first finding has its place only because a worse fault is assumed.
+func (g *Group) LeadsWithLesserFault() bool {
+	first := g.Findings[0].Blame
+	return first != nil && first.Downtime > 0 && first.HealthyEvictions == 0 && slices.ContainsFunc(g.Findings[1:], func(f Finding) bool {
+		return f.Blame != nil && f.Blame.Guessed && f.Blame.Downtime > 2*(first.Downtime+first.Futile)
+	})
+}
 
 // Group is the answer for one consumer group.
 type Group struct {
@@ -188,6 +198,7 @@ type Candidate struct {
 type Comparison struct {
 	Headline string
 	Figures  [][]string // a name, A's value and B's value
+	Rollout  string     // how to get from A to B, if one rolling restart cannot; otherwise ""
 	RestsOn  string     // sentences about the inputs that nobody measured; "" if there is none
 }
 

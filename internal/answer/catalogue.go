@@ -45,6 +45,7 @@ var (
 		"A member's partitions wait until it returns")
 	Dynamic = define("dynamic-membership", "Remove $instance, so that a consumer frees its partitions when it closes",
 		"Each restart then causes rebalances")
+	NamedInstance  = define("named-instance-id", "Take $instance from a name that survives a restart, such as a StatefulSet's pod name", "")
 	StableInstance = define("stable-instance-id", "Use a StatefulSet, so that each $instance survives a restart", "")
 	UniqueInstance = define("unique-instance-id",
 		"Give each process its own $instance, and stop the old process before its replacement starts", "")
@@ -134,6 +135,9 @@ var (
 		"Stale members count towards the limit")
 	AllowMigration = define("allow-migration",
 		"Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol", "")
+	ClassicProtocol = define("classic-protocol", "Set group.protocol=classic in the consumers", "")
+	EnableProtocol  = define("enable-consumer-protocol",
+		"Upgrade the brokers to Kafka 4, raise the feature group.version to 1, and list consumer in group.coordinator.rebalance.protocols", "")
 	FinishMigration = define("finish-migration",
 		"Finish the migration: the group returns to the classic protocol when it loses its last migrated member", "")
 	MigrateWhenStable = define("migrate-when-stable", "Start consumers with the consumer protocol only after the classic group is Stable", "")

@@ -17,6 +17,7 @@ type Case struct {
 	Outage           bool // see IsOutage and HangingPause
 	Static           bool // the members have instance IDs
 	Renamed          bool // a replacement gets another instance ID, as in a Deployment
+	RandomID         bool // so does each restarted process, because it generates the ID
 	StaysOnClose     bool // the client sends no LeaveGroup when it closes
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
@@ -66,8 +67,9 @@ func (c Case) Fixes() []FixID {
 			break
 		}
 		add(c.Returned && !c.Static && !c.Killed && !c.Rated, CloseOnExit)
+		add(c.Returned && c.RandomID, NamedInstance)
 		add(!c.Guessed || c.SlowDetection && !c.SessionExpired, FindCrash)
-		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol, RestartSooner)
+		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol && !c.RandomID, RestartSooner)
 		add(c.SessionExpired && !c.ShortSession, LowerSession)
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
@@ -112,7 +114,8 @@ func (c Case) Fixes() []FixID {
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.Autoscaled, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
-		add(c.Static && c.Renamed, StableInstance)
+		add(c.Renamed && c.RandomID, NamedInstance)
+		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
 		add(c.Static && c.SessionExpired && c.Returned && !c.Renamed, RestartSooner, RaiseSession)
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
 		add(c.Static, Dynamic)

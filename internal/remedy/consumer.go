@@ -33,7 +33,11 @@ func OptIn(f *scenario.Fleet) string {
 	if f.TasksOf != "" {
 		return "Set consumer.override." + protocolKey + "=consumer in the connector. Remove its overrides of " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + "."
 	}
-	return "Set " + protocolKey + "=consumer. Remove " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + " from the client."
+	version := ""
+	if f.Plan.Client == "librdkafka" {
+		version = " (librdkafka 2.12 or later)"
+	}
+	return "Set " + protocolKey + "=consumer" + version + ". Remove " + SessionKey + ", " + HeartbeatKey + " and " + AssignorKey + " from the client."
 }
 
 // RemoteAssignor says how the fleet's client asks the broker for the uniform or the range assignor.

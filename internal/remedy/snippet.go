@@ -160,13 +160,16 @@ func (s *syntax) duration(value string) string {
 	return fmt.Sprintf("%d * time.Millisecond", d.Milliseconds())
 }
 
+// OneRestart begins the first step of each rollout that needs no more than that.
+const OneRestart = "One rolling restart"
+
 // Rollout returns the steps that take a running fleet from one configuration to another.
 func Rollout(from, to *scenario.Fleet) []string {
 	before, after := from.Plan.Config.Assignors, to.Plan.Config.Assignors
 	was, will := assignors.Cooperative(before), assignors.Cooperative(after)
 	shared := slices.ContainsFunc(after, func(name string) bool { return slices.Contains(before, name) })
 	profile := Profile(to)
-	step := "One rolling restart."
+	step := OneRestart + "."
 	switch {
 	case to.Plan.Config.ConsumerProtocol && !from.Plan.Config.ConsumerProtocol:
 		step += " " + OptIn(to)
@@ -177,7 +180,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 	case was && !will:
 		step = "Full stop: stop every consumer, then start them with the new settings. A running group cannot safely return to an eager assignor."
 	case was != will && shared:
-		step = fmt.Sprintf("One rolling restart, because the consumers already list %s beside %s.",
+		step = fmt.Sprintf(OneRestart+", because the consumers already list %s beside %s.",
 			Cooperative, before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })])
 	case !shared && len(before) > 0 && len(after) > 0:
 		step = fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s. Going straight to the final "+

@@ -15,8 +15,12 @@ type LinkedSetting struct {
 	Origin scenario.Origin
 }
 
-// linkedSettings finds the settings of a cause in the linked files.
+// linkedSettings finds the settings of a cause in the linked files. If some linked values have changed since the
+// expectations were set, the others are left out: they passed before.
 func linkedSettings(s *scenario.Scenario, group string, settings []explain.Setting) (all []LinkedSetting) {
+	suspected := func(o scenario.Origin) bool {
+		return s.Drifts == nil || slices.ContainsFunc(s.Drifts, func(d scenario.Drift) bool { return d.Origin == o })
+	}
 	for _, setting := range settings {
 		paths, key := []string{"broker." + setting.Name}, "config."+setting.Name
 		if setting.Name == "group.instance.id" {
@@ -29,7 +33,7 @@ func linkedSettings(s *scenario.Scenario, group string, settings []explain.Setti
 			}
 		}
 		for _, path := range paths {
-			if o, ok := s.Origins[path]; ok && !slices.Contains(all, LinkedSetting{setting.Name, o}) {
+			if o, ok := s.Origins[path]; ok && suspected(o) && !slices.Contains(all, LinkedSetting{setting.Name, o}) {
 				all = append(all, LinkedSetting{setting.Name, o})
 			}
 		}

@@ -18,15 +18,19 @@ const (
 	requestKey     = "request.timeout.ms"
 	blockKey       = "BlockRebalanceOnPoll"
 	commitKey      = "enable.auto.commit"
+	instanceKey    = "group.instance.id"
 )
+
+// franzOptIn is the option that selects the consumer protocol in franz-go.
+const franzOptIn = "ServerSideBalancer"
 
 // spellings lists what the client libraries call each setting. Kafka's own name counts in any case and with any
 // separators, and so does its Java constant. "name()" is a function whose first argument is the value.
 var spellings = map[string]string{
 	groupKey:                  "ConsumerGroup() withGroupId() setGroupId() NewConsumerGroup() NewConsumerGroupFromClient()",
 	applicationKey:            "",
-	"group.instance.id":       "Group.InstanceId InstanceID() withGroupInstanceId()",
-	"group.protocol":          "",
+	instanceKey:               "Group.InstanceId InstanceID() withGroupInstanceId()",
+	"group.protocol":          franzOptIn + "()",
 	"group.remote.assignor":   "",
 	"session.timeout.ms":      "sessionTimeout Session.Timeout SessionTimeout() withSessionTimeout() WithSessionTimeoutMs()",
 	"heartbeat.interval.ms":   "heartbeatInterval Heartbeat.Interval HeartbeatInterval() withHeartbeatInterval()",

@@ -79,6 +79,10 @@ func (p *program) site(u *unit, i int, key string, from int) site {
 		s.Value = "false"
 	} else if key == blockKey {
 		s.Value = "true"
+	} else if s.Name == franzOptIn {
+		s.Value = "consumer"
+	} else if key == instanceKey && u.isRandom(from, 0) {
+		s.Value = randomValue
 	} else if value := u.enumerated(key, from); value != "" {
 		s.Value = value
 	} else {
@@ -178,7 +182,7 @@ func (u *unit) callAt(i int) (key string, from int) {
 		if n := 1 - strings.Count(name, "FromClient"); len(arguments) > n && strings.HasPrefix(u.chain(i), "sarama.") {
 			return key, arguments[n]
 		}
-	case name == "DisableAutoCommit", key == blockKey:
+	case name == "DisableAutoCommit", name == franzOptIn, key == blockKey:
 		return key, i
 	case len(arguments) == 0, u.assignedAt(i+2) > 0, u.isScript() && u.is(i+2, "{"):
 	case strings.HasSuffix(name, "KafkaConsumer") && (u.extension != ".py" || u.is(i+2, "*")):

@@ -97,7 +97,9 @@ func (u *unit) quoted(s *scanner.Scanner, quote rune, start int) string {
 	for range closing {
 		s.Next()
 	}
-	if interpolated {
+	if interpolated && interpolatesRandom(text.String()) {
+		return randomString
+	} else if interpolated {
 		return Unknown
 	}
 	return text.String()

@@ -46,7 +46,7 @@ func (g *group) isOrdinaryGuess(f *harm.Fault) bool {
 // markAssumptions keeps a finding from stating as fact what the scenario only assumes.
 func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
 	known := g.subject(fault).Provenance()
-	if known.Guessed || known.Undecided {
+	if f.Blame.Guessed = known.Guessed; known.Guessed || known.Undecided {
 		f.Summary = "after an assumed " + fault.Kind.Name() + ", " + f.Summary
 	}
 	if known.Undecided {

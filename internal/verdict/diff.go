@@ -12,9 +12,11 @@ import (
 	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/phrase"
+	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 )
 
 // totals are the key figures of a run, over all its groups.
@@ -224,6 +226,24 @@ func restsOn(r *diff.Result) string {
 	return strings.Join(sentences, " ")
 }
 
+// difficultRollout gives the steps for a change of assignor that one rolling restart cannot make. Neither run shows them.
+func difficultRollout(a, b *scenario.Scenario) string {
+	if a == nil || b == nil {
+		return ""
+	}
+	for i := range b.Fleets {
+		to := &b.Fleets[i]
+		j := slices.IndexFunc(a.Fleets, func(f scenario.Fleet) bool { return f.Name == to.Name && f.Plan.Client == to.Plan.Client })
+		if j < 0 {
+			continue
+		}
+		if step := remedy.Rollout(&a.Fleets[j], to)[0]; !strings.HasPrefix(step, remedy.OneRestart) {
+			return "One rolling restart cannot take " + textfmt.Short(to.Name) + " from A to B. " + step
+		}
+	}
+	return ""
+}
+
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
 	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
@@ -231,7 +251,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
-	c.RestsOn = restsOn(r)
+	c.RestsOn, c.Rollout = restsOn(r), difficultRollout(r.A.Input, r.B.Input)
 	row := func(name, inA, inB string) {
 		if inA != "0" || inB != "0" {
 			c.Figures = append(c.Figures, []string{name, inA, inB})

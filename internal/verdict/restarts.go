@@ -164,6 +164,8 @@ func (g *group) staleMember(fault *harm.Fault) string {
 	switch c := g.subject(fault).Case(); {
 	case !fault.Kind.Planned() || fault.Kind == answer.Startup:
 		return ""
+	case c.Renamed && c.RandomID:
+		return "Each process generates a new group.instance.id, so it joins as another member."
 	case c.Renamed:
 		return "A Deployment gives each new pod a new group.instance.id; a StatefulSet keeps the ID."
 	case c.Static:

@@ -13,6 +13,8 @@ import (
 // versionOf matches what of a client's name is a version.
 var versionOf = regexp.MustCompile(`-[0-9].*$`)
 
+const randomIDKey = "random-instance-id"
+
 func (l *loader) fleet(t *table) Fleet {
 	t.must("name")
 	f := Fleet{
@@ -24,6 +26,7 @@ func (l *loader) fleet(t *table) Fleet {
 	if t.has("name") && !l.bad[t.at("name")] {
 		l.checkName(t.at("name"), "a fleet", f.Name)
 	}
+	f.RandomInstanceID = t.truth(randomIDKey, false) && f.Static
 	start := t.sub("start", "[fleet.start]", startKeys)
 	f.StartAt = start.duration("at", 0)
 	f.StartEvery = start.duration("every", 0)

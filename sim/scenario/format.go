@@ -94,6 +94,9 @@ func (w *writer) fleet(f *Fleet) {
 	w.pair("count", strconv.Itoa(f.Count))
 	w.pair("client", literal(p.Client))
 	w.pair("static", strconv.FormatBool(f.Static))
+	if f.RandomInstanceID {
+		w.pair(randomIDKey, "true")
+	}
 	w.pair("start", fmt.Sprintf("{ at = %s, every = %s }", span(f.StartAt), span(f.StartEvery)))
 	w.pair("boot", distribution(p.Boot))
 	w.pair("poll-timeout", span(p.PollTimeout))

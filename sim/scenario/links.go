@@ -64,6 +64,8 @@ type links struct {
 	origins      map[string]Origin // by path
 	unset        []string          // paths that an override resets to their default
 	linkWarnings []Warning
+	filled       map[filledValue]bool
+	drifts       []Drift
 
 	assumedLinks map[string][]string // by the path of a fleet: the keys whose values its files do not show
 }
@@ -78,7 +80,7 @@ func (l *loader) linkFleets() bool {
 			l.linkFleet(t)
 			continue
 		}
-		for _, key := range []string{"config-profile", "config-consumer"} {
+		for _, key := range []string{"config-profile", "config-consumer", baselineKey} {
 			if t.has(key) {
 				l.wrongKey(t.at(key), "%s needs config-from", key)
 			}
@@ -120,12 +122,13 @@ func (l *loader) linkFleet(t *table) {
 	}
 	l.linkWarnings = append(l.linkWarnings, warnings...)
 	if l.origins == nil {
-		l.origins, l.assumedLinks = map[string]Origin{}, map[string][]string{}
+		l.origins, l.assumedLinks, l.filled = map[string]Origin{}, map[string][]string{}, map[filledValue]bool{}
 	}
 	l.origins[at] = Origin{File: link.Paths[0], Line: 1, Column: 1}
 	for _, v := range values {
 		l.linkValue(t, v)
 	}
+	l.compareBaseline(t, values)
 	// A manifest bounds an autoscaler, but does not say what the load is.
 	if a, ok := t.values["autoscaler"].(map[string]any); ok && a["demand"] == nil && a["lag"] == nil {
 		a["demand"] = []any{map[string]any{"at": "0s", "members": t.values["count"]}}
@@ -215,6 +218,7 @@ func (l *loader) fill(path string, values map[string]any, key string, v LinkedVa
 	switch {
 	case values[key] == nil || linked:
 		values[key], l.origins[path] = v.Value, v.Origin
+		l.filled[filledValue{v.Key, v.Origin}] = true
 	case l.flagOf(path) == "":
 		l.linkWarnings = append(l.linkWarnings, Warning(fmt.Sprintf("%s (%s) hides the value at %s; remove it to follow that file",
 			key, l.source(path), v.Origin)))
@@ -277,7 +281,7 @@ func (l *loader) recordOrigins(s *Scenario) {
 	if s.Origins = l.origins; s.Origins == nil {
 		return
 	}
-	s.Overrides = map[string]string{}
+	s.Overrides, s.Drifts = map[string]string{}, l.drifts
 	for _, path := range slices.Concat(sortedKeys(l.places.spots), sortedKeys(l.flags)) {
 		if strings.Contains(path, "].config.") {
 			flag, _, _ := strings.Cut(l.flags[path], " ")
@@ -290,7 +294,7 @@ func (l *loader) recordOrigins(s *Scenario) {
 // already reported.
 func CheckLinked(client string, values []LinkedValue) []Mistake {
 	l := &loader{raw: raw{map[string]any{"duration": "1m"}, locate(nil)}, flags: map[string]string{}, bad: map[string]bool{}}
-	l.origins = map[string]Origin{}
+	l.origins, l.filled = map[string]Origin{}, map[filledValue]bool{}
 	fleet := &table{l: l, path: "fleet[0]", values: map[string]any{"name": "f", "pattern": ".*", "client": client}}
 	l.tree["fleet"] = []any{fleet.values}
 	for _, v := range values {

@@ -82,6 +82,7 @@ var fleetKeys = []key{
 	{name: "name", form: aName, means: "fleet name, the prefix of its member names", more: "fleet name; its members are `<name>-1`, `<name>-2` and so on", must: true},
 	{name: "count", form: whole(1, mostMembers), means: "initial number of members", absent: "1"},
 	{name: "static", form: aTruth, means: "whether to use static membership, with the member name as `group.instance.id`", absent: "`false`"},
+	{name: randomIDKey, form: aTruth, means: "whether a static member takes a new `group.instance.id` at each start, such as a UUID", absent: "`false`"},
 	{name: "start", form: tableOf(startKeys), means: "start schedule: `{ at, every }`", absent: "all at time 0"},
 	{name: "client", form: aClient, means: "client library", absent: "`\"java\"`"},
 	{name: "group", form: aGroup, means: "consumer group ID", absent: "the fleet name"},
@@ -104,6 +105,7 @@ var fleetKeys = []key{
 	{name: "config-from", form: someTexts, means: "configuration files and manifests to read at every load, relative to the scenario file"},
 	{name: "config-profile", form: someTexts, means: "active profiles for config-from", absent: "those that the files activate"},
 	{name: "config-consumer", form: aText, means: "name or group of the consumer to read, if config-from has several"},
+	{name: baselineKey, form: someTexts, means: "the values of config-from when the expectations were set, as `KEY=VALUE`; a failed check lists the differences"},
 	{name: assumedKey, form: someTexts, means: "keys of this table, or `config.KEY`, whose values are guesses; tune does not rely on them", absent: "none"},
 	{name: "member-ids", form: idsOfMembers, means: "fixed member IDs for the coordinator to hand out, by member name", absent: "random"},
 }

@@ -70,6 +70,8 @@ type Scenario struct {
 	// Both are keyed by the paths of Places, and nil unless a fleet has config-from.
 	Origins   map[string]Origin // of linked values; "fleet[N].config-from" has the fleet's first file
 	Overrides map[string]string // the scenario line or flag of each consumer setting that has one
+
+	Drifts []Drift // by fleet, then by key
 }
 
 // Topic is a topic and how many partitions it has at the start.
@@ -90,6 +92,9 @@ type Fleet struct {
 	Name   string
 	Count  int  // how many are started at the beginning
 	Static bool // group.instance.id is the member's name
+
+	// RandomInstanceID gives each process of a Static fleet a new group.instance.id, as a UUID does.
+	RandomInstanceID bool
 
 	// Instance is the group.instance.id of the only member of a fleet that is not Static; recordings need it.
 	Instance string

@@ -275,7 +275,8 @@ func someMembers() schema {
 
 func fleetTable() schema {
 	s := tableOf(fleetKeys)()
-	s["dependencies"] = schema{"config-profile": []string{"config-from"}, "config-consumer": []string{"config-from"}}
+	needsLink := []string{"config-from"}
+	s["dependencies"] = schema{"config-profile": needsLink, "config-consumer": needsLink, baselineKey: needsLink}
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/cifmt"
+	"simulate/sim/scenario"
 )
 
 // CheckAnnotations writes what a check came to as workflow commands of GitHub Actions, one a line: an error for each
@@ -31,6 +32,19 @@ func CheckAnnotations(w io.Writer, c check.Checked) error {
 	return err
 }
 
+// likeliestLine returns the linked line that is the most direct cause of a failure, or else the first that has changed.
+func likeliestLine(f *check.CheckedFile, e *runner.Expectation) (scenario.Origin, bool) {
+	if r := e.Responsible; r != nil && len(r.Linked) > 0 {
+		return r.Linked[0].Origin, true
+	}
+	for _, d := range fileDrifts(f) {
+		if d.Origin.File != "" {
+			return d.Origin, true
+		}
+	}
+	return scenario.Origin{}, false
+}
+
 func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	var list []cifmt.Annotation
 	add := func(a cifmt.Annotation) {
@@ -42,8 +56,8 @@ func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	for i := range f.Report.Expectations {
 		if e := &f.Report.Expectations[i]; !e.Pass {
 			add(cifmt.Annotation{Command: "error", Line: e.Line, Title: textfmt.Clean(e.That) + ": " + phrase.GotWords(e), Message: fileDetail(f, e)})
-			if r := e.Responsible; r != nil && len(r.Linked) > 0 { // the most direct cause
-				a, o := list[len(list)-1], r.Linked[0].Origin
+			if o, found := likeliestLine(f, e); found {
+				a := list[len(list)-1]
 				a.File, a.Line = textfmt.Clean(o.File), o.Line
 				add(a)
 			}

@@ -44,6 +44,17 @@ type checkedFileJSON struct {
 	Warnings     []string                 `json:"warnings"`
 	ClientModel  string                   `json:"client_model,omitempty"`
 	SkipQuiet    bool                     `json:"skip_quiet,omitempty"`
+	Changed      []driftJSON              `json:"changed,omitempty"`
+	RestsOn      string                   `json:"rests_on,omitempty"`
+}
+
+type driftJSON struct {
+	Fleet string  `json:"fleet"`
+	Key   string  `json:"key"`
+	Was   *string `json:"was"`
+	Now   *string `json:"now"`
+	File  string  `json:"file,omitempty"`
+	Line  int     `json:"line,omitempty"`
 }
 
 type checkedExpectationJSON struct {
@@ -112,6 +123,12 @@ func newCheckedFileJSON(f *check.CheckedFile) checkedFileJSON {
 		ClientModel:  r.Scenario.ClientModel,
 		SkipQuiet:    r.Scenario.SkipQuiet,
 		Warnings:     jsonfmt.Each(phrase.AllWarnings(r), jsonfmt.Itself),
+	}
+	for _, d := range fileDrifts(f) {
+		j.Changed = append(j.Changed, driftJSON{d.Fleet, d.Key, jsonfmt.Given(d.Was), jsonfmt.Given(d.Now), d.Origin.File, d.Origin.Line})
+	}
+	if r.Input != nil {
+		j.RestsOn = strings.Join(phrase.Unverified(r.Input), " ")
 	}
 	if f.Problem == "" {
 		j.Scenario, j.Seed, j.Replay = &r.Scenario.Name, &r.Scenario.Seed, new(fileReplay(f))

@@ -48,6 +48,12 @@ func writeFailedFile(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 		word = p.Bad("CUT") + " "
 	}
 	p.Line(word + "  " + textfmt.Clean(f.Name) + ": " + fileWords(f))
+	if drifts := fileDrifts(f); drifts != nil {
+		p.Line("  Changed since the expectations were set:")
+		for _, d := range drifts {
+			p.Para("    ", "      ", phrase.DriftWords(d))
+		}
+	}
 	told := shown{}
 	for i := range f.Report.Expectations {
 		if e := &f.Report.Expectations[i]; !e.Pass {
@@ -71,7 +77,7 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 		failed := slices.ContainsFunc(f.Report.Expectations, func(e runner.Expectation) bool {
 			return e.Responsible != nil && e.Responsible.Moment.Group == g.Name
 		})
-		if failed && verdict.Blame != nil && len(verdict.Fixes) > 0 {
+		if failed && verdict.Blame != nil && len(verdict.Fixes) > 0 && !g.LeadsWithLesserFault() {
 			where := ""
 			if len(a.Groups) > 1 {
 				where = " in " + textfmt.Short(g.Name)

@@ -12,6 +12,7 @@ import (
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/runreport"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
 
@@ -51,11 +52,22 @@ func expectationBecause(f *check.CheckedFile, e *runner.Expectation, above known
 func becauseInFull(f *check.CheckedFile, e *runner.Expectation) []told {
 	list := expectationBecause(f, e, known{})
 	if !e.Pass && f.Report.Input != nil {
+		for _, d := range slices.Backward(fileDrifts(f)) {
+			list = slices.Insert(list, 0, told{"changed", phrase.DriftWords(d)})
+		}
 		for _, sentence := range phrase.Unverified(f.Report.Input) {
 			list = append(list, told{"", sentence})
 		}
 	}
 	return list
+}
+
+// fileDrifts returns the linked values that have changed since the expectations were set.
+func fileDrifts(f *check.CheckedFile) []scenario.Drift {
+	if f.Report.Input == nil {
+		return nil
+	}
+	return f.Report.Input.Drifts
 }
 
 // waitedFor names the faults that blocked the responsible rebalance. A report has only those of its own seed.

@@ -43,6 +43,9 @@ func writeComparison(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
 	if a, b := r.A.Header.StuckAfter, r.B.Header.StuckAfter; a != b {
 		p.Para("   ", "   ", "Stuck threshold: "+metrics.Duration(a)+" in A, "+metrics.Duration(b)+" in B")
 	}
+	if c.Rollout != "" {
+		p.Para("", "", c.Rollout)
+	}
 	if c.RestsOn != "" {
 		p.Para("", "", c.RestsOn)
 	}

@@ -19,7 +19,7 @@ const DiffSchema = "simulate.diff/1"
 // DiffJSON writes what two runs have in common and in what they differ, for programs, in the form of DiffSchema.
 func DiffJSON(w io.Writer, r diff.Result, c answer.Comparison) error {
 	j := newDiffJSON(&r)
-	if j.RestsOn = c.RestsOn; !j.Same {
+	if j.RestsOn, j.Rollout = c.RestsOn, c.Rollout; !j.Same {
 		j.Summary = c.Headline
 	}
 	return jsonfmt.Encode(w, j)
@@ -29,6 +29,7 @@ type diffJSON struct {
 	Schema  string          `json:"schema"`
 	Same    bool            `json:"same"`
 	Summary string          `json:"summary,omitempty"`
+	Rollout string          `json:"rollout,omitempty"`
 	RestsOn string          `json:"rests_on,omitempty"`
 	A       sideJSON        `json:"a"`
 	B       sideJSON        `json:"b"`

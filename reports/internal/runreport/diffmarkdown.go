@@ -27,6 +27,9 @@ func DiffMarkdown(w io.Writer, r diff.Result, c answer.Comparison) error {
 		}
 		m.Paragraph(text)
 	}
+	if c.Rollout != "" {
+		m.Paragraph(c.Rollout)
+	}
 	if c.RestsOn != "" {
 		m.Paragraph(c.RestsOn)
 	}
