@@ -36,6 +36,14 @@ func (s *Search) sessionBounds() (least, most time.Duration) {
 	return base.Broker.MinSessionTimeout, base.Broker.MaxSessionTimeout
 }
 
+// sessionLimitKey names the broker setting behind the upper one of sessionBounds.
+func (s *Search) sessionLimitKey() string {
+	if s.Study.Params[s.knobs.session].Key == remedy.GroupSessionKey {
+		return "group.consumer.max.session.timeout.ms"
+	}
+	return "group.max.session.timeout.ms"
+}
+
 // withCompanions adds the settings that a changed configuration needs (see remedy.Companions). A longer timeout
 // also needs a liveness probe that waits for the faults that it covers.
 func (s *Search) withCompanions(at Point) Point {

@@ -147,6 +147,11 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 // nil if they achieve nothing.
 func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candidate {
 	ladders, point := s.cureLadders(from), slices.Clone(from.cell.Point)
+	if s.checks(from)[i].HoldsRebalance { // a longer session timeout would pass too, but only through its companion
+		p := &remedy.Fleets(from.cell.Loaded.Scenario, s.group())[0].Plan
+		longer := durations(roundBetween(max(p.RebalanceTimeout()+1, p.Config.SessionTimeout), slices.Max(answer.RoundTimeouts)))
+		ladders = []ladder{{s.knobs.poll, append([]string{point[s.knobs.poll]}, longer...)}}
+	}
 	for _, l := range ladders {
 		point[l.param] = l.values[len(l.values)-1]
 	}

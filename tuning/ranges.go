@@ -40,6 +40,14 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	}
+	if silence := x.Pause + f.Plan.Config.HeartbeatInterval; silence > longest && silence < answer.LongestForPauses {
+		needed := min(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval), answer.LongestForPauses)
+		s.report.Production.AboveLimit = needed
+		if !atLimit {
+			s.report.Warnings = append(s.report.Warnings, "The brokers allow a session timeout of at most "+remedy.Span(longest)+
+				". To outlast the pause, raise "+s.sessionLimitKey()+" on them, and use "+remedy.Span(needed)+".")
+		}
+	}
 	if !atLimit || x.Pause <= survived { // otherwise no allowed value is safe
 		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
 			longest = min(longest, f.Plan.Config.MaxPollInterval)

@@ -146,6 +146,10 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Production.Ranges, r.Production.Overridden = nil, c.Key
 		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
 			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
+	} else if event := remedy.Migration(now, remedy.Fleets(now, s.group())[0]); s.planned && event >= 0 {
+		r.Production.Ranges, r.Production.Overridden = nil, remedy.SessionKey
+		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d moves the group to the consumer protocol, where the brokers set "+
+			"the session timeout. To tune that state, set group.protocol in the fleet and remove the event.", event+1))
 	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
 	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {

@@ -46,6 +46,9 @@ var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|over
 // ignores the usual ones, and a more specific key overrides them.
 func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, origin scenario.Origin, usual Snippet) (where string, lines []string) {
 	name := strings.TrimPrefix(c.Key, remedy.Path(f, ""))
+	if c.Key == "fleet."+f.Name+".static" && origin.Line > 0 && c.Value == "false" {
+		return origin.String(), []string{"Remove " + remedy.Profile(f).OwnName("group.instance.id") + "."}
+	}
 	if remedy.IsConnector(now, f) && f.TasksOf == "" && origin.Supplier == "" && !origin.Variable {
 		return inConnectorFile(now, f, usual)
 	}

@@ -78,6 +78,10 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.Costly {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
+		} else if a.Overridden != "" {
+			f.Summary = "the fleet's own settings do not prevent it"
+		} else if a.AboveLimit > 0 {
+			f.Summary = "shorten the fault, or let the brokers allow a session timeout of " + textfmt.Duration(a.AboveLimit)
 		}
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")

@@ -35,6 +35,8 @@ type Assessment struct {
 	TooSmall     *Option  // the largest gain that is not worth a change
 	Undecided    *Option  // the largest gain that depends on a guess
 
+	AboveLimit time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
+
 	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
 	ByChance         bool   // the change may only let a scripted fault miss its member
 	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""

@@ -76,16 +76,22 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 	events := []scenario.Event{lasting(scenario.Stall, one, length)}
 	if f := remedy.Fleets(s, group)[0]; f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" {
 		// Such a client has only a rebalance timeout, which needs a rebalance to expire.
-		events = append(events, scenario.Event{At: time.Second, Do: scenario.Scale, Who: all[:1], To: min(f.Count, mostProbed) + 1})
+		events = append(events, oneMoreMember(s, group))
 	}
 	return probe(s, group, "a batch", events...)
+}
+
+// oneMoreMember starts a rebalance just after the other fault of a probe.
+func oneMoreMember(s *scenario.Scenario, group string) scenario.Event {
+	to := min(remedy.Fleets(s, group)[0].Count, mostProbed) + 1
+	return scenario.Event{At: time.Second, Do: scenario.Scale, Who: members(s, group, scenario.ByFleet)[:1], To: to}
 }
 
 // Limits finds the limits of a group by search.
 func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string) Limits {
 	l := Limits{Pause: r.longest(ctx, s, group, Pause), Drop: r.longest(ctx, s, group, Drop), Batch: r.longest(ctx, s, group, Batch)}
 	fleets := remedy.Fleets(s, group)
-	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !f.Static || s.IsDeployment(f) }) {
+	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !f.Static || f.RandomInstanceID || s.IsDeployment(f) }) {
 		l.Restart = r.longest(ctx, s, group, Restart)
 	}
 	if slices.ContainsFunc(fleets, remedy.RevokesInThreePolls) && l.Batch != Unlimited {

@@ -106,6 +106,8 @@ type Check struct {
 	Runs   int    // that have to pass
 	Guess  *Guess // set if the fault's length is assumed
 	Floor  bool   // it is part of the safety floor
+
+	HoldsRebalance bool // a member keeps heartbeating while a rebalance waits for it, so only the rebalance timeout matters
 }
 
 // scriptRuns is how many runs of a whole script have to pass. Each holds several faults.
@@ -177,9 +179,16 @@ func checkOf(s *scenario.Scenario, group string, e scenario.Event) Check {
 		}
 	}
 	e.At, e.Every, e.Times, e.Until, e.For = 0, nil, 0, 0, random.Constant(e.For.Quantile(remedy.Usual))
-	c := Check{Fault: probe(s, group, describe(&e), e), Runs: ProbeRuns, Guess: lengthGuess(&e)}
+	during, rebalance := "", []scenario.Event(nil)
+	if f := remedy.Fleets(s, group)[0]; e.Do == scenario.Stall && remedy.HoldsOnlyRebalances(f) {
+		during, rebalance = " during a rebalance", []scenario.Event{oneMoreMember(s, group)}
+	}
+	fault := func() Fault {
+		return probe(s, group, describe(&e)+during, append([]scenario.Event{e}, rebalance...)...)
+	}
+	c := Check{Fault: fault(), Runs: ProbeRuns, Guess: lengthGuess(&e), HoldsRebalance: rebalance != nil}
 	e.For.A = time.Duration(margin(c.Guess) * float64(e.For.A))
-	c.Longer = probe(s, group, describe(&e), e)
+	c.Longer = fault()
 	return c
 }
 

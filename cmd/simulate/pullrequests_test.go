@@ -1,0 +1,176 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const ledgerManifest = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: repo}
+spec:
+  replicas: 3
+  template:
+    spec:
+      terminationGracePeriodSeconds: 60
+      containers:
+        - {name: repo, image: repo:1}
+`
+
+const ledgerCode = `import org.apache.kafka.clients.consumer.*;
+class Main { void run() {
+  p.put(ConsumerConfig.GROUP_ID_CONFIG, "app");
+  p.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, System.getenv("POD_NAME"));
+  p.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 60000);
+  p.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, RangeAssignor.class.getName());
+  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);
+}}
+`
+
+// guardLedger writes a repository and its linked scenario, and returns a function that makes one edit to the original.
+func guardLedger(t *testing.T) (edit func(from, to string)) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	edit = func(from, to string) {
+		save(t, "repo/app.yaml", strings.Replace(ledgerManifest, from, to, 1))
+		save(t, "repo/Main.java", strings.Replace(ledgerCode, from, to, 1))
+	}
+	edit("", "")
+	screenOf(t, "init", "guard.toml", "--from", "repo", "--link", "-q")
+	return edit
+}
+
+func TestAFailedCheckNamesWhatChanged(t *testing.T) {
+	edit := guardLedger(t)
+	var unchanged struct{ Files []struct{ Changed []any } }
+	if decodeOutput(t, &unchanged, "check", "guard.toml"); unchanged.Files[0].Changed != nil {
+		t.Errorf("changed without an edit: %v", unchanged.Files[0].Changed)
+	}
+	for _, c := range []struct{ from, to, want string }{
+		{"60000", "6000", "repo/Main.java:5: session.timeout.ms is 6000 (was 60000)"},
+		{"replicas: 3", "replicas: 2", "repo/app.yaml:5: count is 2 (was 3)"},
+		{"StatefulSet", "Deployment", "repo/app.yaml:2: pod.kind is deployment (was statefulset)"},
+		{"GROUP_INSTANCE_ID_CONFIG", "CLIENT_ID_CONFIG", "group.instance.id is no longer set"},
+		{`System.getenv("POD_NAME")`, `"app-" + UUID.randomUUID()`, "repo/Main.java:4: random-instance-id is true (was not set)"},
+	} {
+		edit(c.from, c.to)
+		for _, args := range [][]string{{"check"}, {"check", "--format", "tap"}, {"run", "--no-verify"}} {
+			wantAll(t, flatOutput(append(args, "guard.toml")...), c.want)
+		}
+		if c.from != "60000" {
+			wantNone(t, flatOutput("check", "guard.toml"), "sets session.timeout.ms")
+		}
+	}
+	edit("replicas: 3", "replicas: 4")
+	wantAll(t, screenOf(t, "check", "guard.toml"), "1 passed")
+}
+
+func TestAValueThatTheScenarioOverridesIsNoChange(t *testing.T) {
+	edit := guardLedger(t)
+	edit("100", "50")
+	failing := []string{"run", "guard.toml", "--no-verify", "--set", "session.timeout.ms=6000"}
+	wantAll(t, flatOutput(failing...), "max.poll.records is 50 (was 100)")
+	wantNone(t, flatOutput(append(failing, "--set", "max.poll.records=10")...), "Changed")
+	text, err := os.ReadFile("guard.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "guard.toml", strings.Replace(string(text), `"count=3"`, `"count"`, 1))
+	_, err = simulate("show", "guard.toml")
+	wantAll(t, fmt.Sprint(err), "guard.toml:", `"count" is not a baseline entry; write KEY=VALUE`)
+}
+
+func TestAnAssignorChangeThatOneRestartCannotMakeIsReported(t *testing.T) {
+	edit := guardLedger(t)
+	const rule = "one-step-assignor-change"
+	edit("RangeAssignor", "CooperativeStickyAssignor")
+	wantAll(t, flatOutput("lint", "guard.toml"), "repo/Main.java:6", rule, "two rolling restarts")
+	edit("RangeAssignor.class", "List.of(CooperativeStickyAssignor.class, RangeAssignor.class)")
+	wantNone(t, flatOutput("lint", "guard.toml"), rule)
+	for client, needsMore := range map[string]bool{"librdkafka": true, "java": false} {
+		saveLog(t, twelvePartitions, fleetOf(client, 3, "0s", false), "")
+		page := flatOutput("diff", "app.toml", "--set-b", "partition.assignment.strategy=cooperative-sticky")
+		if strings.Contains(page, "One rolling restart cannot take app from A to B. Full stop") != needsMore {
+			t.Errorf("%s:\n%s", client, page)
+		}
+	}
+}
+
+func TestARandomInstanceIDIsFoundUnlessItIsAFallback(t *testing.T) {
+	java := func(statements string) string {
+		return "import org.apache.kafka.clients.consumer.*;\nclass A { void run() {\n" + statements + "\np.put(\"group.instance.id\", id);\n}}"
+	}
+	python := func(value string) string {
+		return "from confluent_kafka import Consumer\nc = Consumer({'group.id': 'app', 'group.instance.id': " + value + "})\n"
+	}
+	const spring = "spring.kafka.consumer.group-id=app\nspring.kafka.consumer.properties.group.instance.id="
+	for _, c := range []struct {
+		file, text string
+		random     bool
+	}{
+		{"A.java", java(`String id = UUID.randomUUID().toString();`), true},
+		{"A.java", java(`String id = System.getenv("POD") + "-" + System.currentTimeMillis();`), true},
+		{"A.java", java(`String id = String.format("app-%s", UUID.randomUUID());`), true},
+		{"A.java", java(`String id = System.getenv().getOrDefault("POD", UUID.randomUUID().toString());`), false},
+		{"A.java", java(`String id = pod != null ? pod : UUID.randomUUID().toString();`), false},
+		{"A.java", java(`String id = UUID.nameUUIDFromBytes(pod.getBytes()).toString();`), false},
+		{"a.py", python(`f"app-{uuid.uuid4()}"`), true},
+		{"a.py", python(`os.getenv("POD", str(uuid.uuid4()))`), false},
+		{"a.py", python(`os.getenv("POD") or str(uuid.uuid4())`), false},
+		{"a.py", python(`str(uuid.uuid5(NS, socket.gethostname()))`), false},
+		{"application.properties", spring + "app-${random.uuid}", true},
+		{"application.properties", spring + "${POD_NAME:${random.uuid}}", false},
+	} {
+		t.Chdir(t.TempDir())
+		save(t, "repo/"+c.file, c.text)
+		if page := flatOutput("lint", "repo"); strings.Contains(page, "static-id-random") != c.random {
+			t.Errorf("%s\n%s", c.text, page)
+		}
+	}
+}
+
+func TestEveryRestartWithARandomInstanceIDLeavesAStaleMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	restarts := eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "2m"`)
+	for _, client := range []string{"java", "librdkafka", "spring", "sarama"} {
+		saveLog(t, twelvePartitions, fleetOf(client, 3, "0s", true)+"\nrandom-instance-id = true", restarts)
+		expect(t, "evictions(app) == 3")
+		wantAll(t, screenOf(t, "run", "app.toml"), "from a name that survives a restart", "dynamic membership")
+	}
+}
+
+func TestTheConsumerProtocolIsReadWithItsConditions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for balancer, migrated := range map[string]bool{"CooperativeSticky": true, "RoundRobin": false} {
+		save(t, "go/main.go", `package main
+import "github.com/twmb/franz-go/pkg/kgo"
+var c, _ = kgo.NewClient(kgo.ConsumerGroup("app"), kgo.ServerSideBalancer(), kgo.Balancers(kgo.`+balancer+`Balancer()))`)
+		if page := screenOf(t, "init", "--from", "go"); strings.Contains(page, `group.protocol = "consumer"`) != migrated {
+			t.Errorf("%s:\n%s", balancer, page)
+		}
+	}
+	save(t, "py/app.py", "from confluent_kafka import Consumer\nc = Consumer({'group.id': 'app', 'group.protocol': 'consumer'})\n")
+	for version, want := range map[string]string{"1.9.2": "does not start", "2.8.0": "not ready for production", "2.12.0": ""} {
+		save(t, "py/requirements.txt", "confluent-kafka=="+version+"\n")
+		if page := warningsOf(t, "lint", "py"); !strings.Contains(page, want) || strings.Contains(page, "upgrade") != (want != "") {
+			t.Errorf("%s:\n%s", version, page)
+		}
+	}
+}
+
+func TestTuneNamesTheLimitThatKeepsItFromACure(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	pause := eventAt("10m", "pause", `who = "app-2"`, `for = "70s"`)
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false)+"\nconfig.group.protocol = \"consumer\"", pause)
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "let the brokers allow a session timeout of 1m30s", "group.consumer.max.session.timeout.ms")
+	migration := eventAt("3m", "rolling-restart", `who = "app"`, `config.group.protocol = "consumer"`)
+	saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), migration+pause)
+	page := flatOutput("tune", "app.toml", "-q")
+	wantAll(t, page, "Event 1 moves the group to the consumer protocol")
+	wantNone(t, page, "no reasonable setting")
+}
