@@ -188,6 +188,10 @@ func (f *Fold) beginnings() *group {
 	return f.groups[""]
 }
 
+func timedOutInLibrdkafka(c *client) bool {
+	return c.Library == logs.Librdkafka && c.PollTimeouts+c.SessionsLost > 0
+}
+
 func troubled(c *client) bool {
 	return c.PollTimeouts+c.SessionsLost+c.Evicted+c.Fenced > 0
 }
@@ -333,6 +337,9 @@ func (f *Fold) warnings(a *Analysis) []string {
 	}
 	for _, gap := range f.uncovered {
 		say("the logs have a gap of %s between two files; a rebalance may have ended during the gap", metrics.Duration(gap.To.Sub(gap.From)))
+	}
+	if g := f.groups[""]; g != nil && g.view != nil && len(f.groups) > 1 && slices.ContainsFunc(g.view.order, timedOutInLibrdkafka) {
+		say("a client log names no group; to combine it with the other logs, select its group with --group")
 	}
 	if f.homeless > 0 {
 		say("skipped %s without a group name", metrics.Plural(f.homeless, "broker record"))

@@ -193,3 +193,22 @@ func TestAPodThatIsKilledAgainAndAgainIsInACrashLoop(t *testing.T) {
 		}
 	}
 }
+
+func TestATimeoutOfLibrdkafkaJoinsTheSelectedGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const member = "rdkafka-00000001-07d4-4edc-9143-1193e6c3f339"
+	save(t, "server.log", "[2026-11-03 10:05:00,210] INFO [GroupCoordinator 1]: Preparing to rebalance group app in state PreparingRebalance "+
+		"with old generation 7 (__consumer_offsets-3) (reason: Removing member "+member+" on LeaveGroup) (kafka.coordinator.group.GroupCoordinator)\n")
+	save(t, "app.log", "%4|1793700300.200|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 213ms "+
+		"(adjust max.poll.interval.ms for long-running message processing): leaving group\n")
+	wantAll(t, flatOutput("analyze", "server.log", "app.log"), "select its group with --group")
+	wantAll(t, flatOutput("analyze", "server.log", "app.log", "--group", "app"), "POLL TIMEOUT: app", "assumed to belong to the selected one")
+	wantNone(t, flatOutput("analyze", "server.log", "app.log", "--group", "a*"), "assumed to belong")
+}
+
+func TestAClusterWithoutTheConsumerProtocolIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "pod.log", javaLog("14:00:00 ConsumerGroupHeartbeatRequest failed due to unsupported version response on broker side: "+
+		"The cluster does not support the new CONSUMER group protocol."))
+	wantAll(t, screenOf(t, "analyze", "pod.log"), "CANNOT JOIN", "group.protocol=classic")
+}

@@ -156,10 +156,22 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key = s.key
+		s.assumeGroup(r.options.Groups)
 		if r.wanted(&s.next.Event) {
 			return
 		}
 		s.source.passOver(s.next.Group, r.options.Groups)
+	}
+}
+
+// assumeGroup gives librdkafka's timeouts to the one group that is asked for. At its default level, its log names none.
+func (s *stream) assumeGroup(asked []string) {
+	e := &s.next.Event
+	s.namesGroup = s.namesGroup || e.Group != ""
+	timeout := e.Library == Librdkafka && (e.Kind == PollTimeout || e.Kind == SessionLost)
+	if timeout && !s.namesGroup && len(asked) == 1 && !strings.ContainsAny(asked[0], `*?[\`) {
+		e.Group = asked[0]
+		s.source.addWarning("it names no group, and is assumed to belong to the selected one")
 	}
 }
 

@@ -14,5 +14,8 @@ const (
 // Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
 const NewMemberTimeout = 5 * time.Minute
 
+// ProtocolUnsupported names the error of a consumer whose cluster lacks the consumer protocol, or has it disabled.
+const ProtocolUnsupported = "consumer-protocol-unsupported"
+
 // RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
 const RollbackRefused = "rollback-refused"

@@ -3,6 +3,8 @@ package messages
 import (
 	"bytes"
 	"slices"
+
+	"simulate/internal/kafka"
 )
 
 // Texts of ClientError. Errors of the protocol keep Kafka's names.
@@ -38,6 +40,7 @@ func reportedErrors() []template {
 	return slices.Concat(
 		connectionErrors(),
 		by(Java, java(ClientError, "=UNKNOWN_TOPIC_OR_PARTITION", inGroup, saying(MissingTopic)),
+			java(ClientError, "does not support the new CONSUMER group protocol", saying(kafka.ProtocolUnsupported)),
 			java(SyncFailed, "Unexpected error from SyncGroup: {text}", unlessFenced)),
 		by(Librdkafka, rdkafka(ClientError, "Subscribed topic not available: {any}Unknown topic", saying(MissingTopic))),
 		// rd_kafka_err2str, which the bindings for Python, Go, .NET, Ruby, Node, Rust and PHP all print.
