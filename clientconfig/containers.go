@@ -90,10 +90,13 @@ var randomPlaceholder = regexp.MustCompile(`(^|[^:])\$\{(random\.|quarkus\.uuid)
 // the application's own key, and a variable such as HOSTNAME may replace a default, so none of these counts.
 func (m *merger) checkInstanceID(e *entry) {
 	c := m.config
+	named := func(how string) {
+		s := *c.Static
+		s.Key, s.Value = "instance-ids", how
+		c.Deployment = append(c.Deployment, s)
+	}
 	if c.Static != nil && e != nil && !e.defaulted && e.doubt == "" && randomPlaceholder.MatchString(e.value) {
-		random := *c.Static
-		random.Key, random.Value = "random-instance-id", true
-		c.Deployment = append(c.Deployment, random)
+		named("random")
 	}
 	if c.Static == nil || e == nil || e.defaulted || hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
 		e.rule == &ownRule && !e.env || e.doubt != "" || e.file.format == Logged || e.file.format == ToolOutput {
@@ -102,8 +105,9 @@ func (m *merger) checkInstanceID(e *entry) {
 	if slices.ContainsFunc(c.Deployment, func(s Setting) bool {
 		return (s.Key == countKey || s.Key == "autoscaler.max") && s.Value.(int64) > 1
 	}) {
-		c.SharedInstanceID, c.Static.Note = true, "assumed: each pod gets its own ID"
-		m.note(e, "%s. Use a StatefulSet's pod name as the ID. The simulation assumes unique IDs", SharedInstanceIDText)
+		c.SharedInstanceID = true
+		named("shared")
+		m.note(e, "%s. Use a StatefulSet's pod name as the ID", SharedInstanceIDText)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 // placeholders replaces ${NAME}, ${NAME:default} and ${NAME:-default} with what the files say, or with the default.
 type placeholders struct {
+	random bool                // the value that is being resolved has a part that is generated at each start
 	values map[string][]*entry // by squashed name, in ascending precedence
 	left   int                 // replacements that may still be made
 	open   []*entry            // being resolved, so that X=${X:-1} does not find itself
@@ -29,6 +30,9 @@ const springDash = "in Spring, the default in ${NAME:-value} starts with the min
 
 // unknownValue marks text that is filled in at build or deployment time.
 const unknownValue = "$~"
+
+// randomValue stands for a value that differs at each start.
+const randomValue = "${random.uuid}"
 
 var (
 	// secret matches names of settings whose values must never get anywhere.
@@ -64,9 +68,12 @@ func (p *placeholders) resolve(e *entry) {
 	if p.springDash = false; !strings.Contains(e.value, "${") {
 		return
 	}
-	p.left, p.open, p.defaulted = mostReplacements, []*entry{e}, false
+	p.left, p.open, p.defaulted, p.random = mostReplacements, []*entry{e}, false, false
 	value, from, ok := p.text(e.value)
 	if !ok {
+		if p.random && e.key == instanceKey { // it comes through another key or a variable
+			e.value = randomValue
+		}
 		return
 	}
 	if e.inCode() && from == nil && strings.HasPrefix(e.value, "${--") && e.key != topicsKey {
@@ -122,6 +129,7 @@ func (p *placeholders) text(text string) (value string, from *entry, ok bool) {
 // one returns what the inside of a placeholder stands for.
 func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 	name, otherwise, hasDefault := strings.Cut(strings.TrimPrefix(inside, "env:"), ":")
+	p.random = p.random || !p.defaulted && randomPlaceholder.MatchString("${"+name)
 	provider := slices.Contains([]string{"file", "directory", "vault", "configmaps", "sm"}, name)
 	if p.left--; p.left < 0 || provider || isSecret(name) {
 		return "", nil, false

@@ -113,12 +113,18 @@ func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
 	left := func(o *client) bool {
 		return o.Name == c.Name && o.left != logs.NoTime && at.Sub(o.left) <= restartWithin
 	}
+	sameInstance := func(o *client) bool { return c.Instance != "" && o.Instance == c.Instance && o.left != logs.NoTime }
 	switch {
 	case g.brokered():
 		return NumCauseKinds
 	case slices.ContainsFunc(g.view.order, left):
 		if c.Member == "" && !c.returnCounted { // otherwise noteReturn counts it
 			g.causes.returned, c.returnCounted = g.causes.returned+1, true
+		}
+		return Restarts
+	case slices.ContainsFunc(g.view.order, sameInstance): // that is a restart, however long it took
+		if !c.returnCounted {
+			g.causes.staticReplaced, c.returnCounted = g.causes.staticReplaced+1, true
 		}
 		return Restarts
 	case g.view.hasOthers(c) && g.view.course.completed > 0:

@@ -27,7 +27,7 @@ func replacesAllAtOnce(e *scenario.Event, f *scenario.Fleet) bool {
 // staticDeployments reports static members whose pods get new names.
 func (v *view) staticDeployments() {
 	for i := range v.Fleets {
-		if f := &v.Fleets[i]; f.Static && v.IsDeployment(f) && !f.RandomInstanceID {
+		if f := &v.Fleets[i]; f.Static && v.IsDeployment(f) && !f.RandomInstanceID && !f.SharedInstanceID {
 			v.report(fleetKey(i, "static"), cure{"use a StatefulSet, or dynamic membership", "fleet." + f.Name + ".static=false"},
 				"%s is a Deployment, so each new pod has a new group.instance.id. Each old member keeps its partitions "+
 					"until its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))

@@ -229,6 +229,18 @@ func pollIntervalAboveStuckAfter(v *view) {
 	}
 }
 
+// regularStall returns the longest stall of a fleet that has a daily rate and a measured length.
+func (v *view) regularStall(f *scenario.Fleet) (longest time.Duration) {
+	for i := range v.Events {
+		e := &v.Events[i]
+		affects := slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, f) })
+		if v.transientStall(e) && affects && e.PerDay > 0 && !slices.Contains(e.Assumed, "for") {
+			longest = max(longest, rare(e.For))
+		}
+	}
+	return longest
+}
+
 func pollIntervalBelowRejoin(v *view) {
 	for _, s := range classic(v.setups(maxPollInterval, rebalanceTimeout, heartbeat)) {
 		p, profile := s.plan, profileOf(s.plan)
@@ -237,6 +249,8 @@ func pollIntervalBelowRejoin(v *view) {
 		batch, revoke := rare(work), s.callback("on-revoke", p.OnRevoke)
 		if !s.finishesBatch() {
 			batch = 0
+		} else if !s.watchesPolls() { // no other rule covers their stalls
+			batch = max(batch, v.regularStall(s.fleet))
 		}
 		need := p.Config.HeartbeatInterval + batch
 		if !assignors.Cooperative(p.Config.Assignors) {

@@ -174,7 +174,7 @@ func staticIDRandom(v *view) {
 	c := cure{instead: "use stable IDs, such as StatefulSet pod names"}
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.RandomInstanceID {
-			v.report(fleetKey(i, "random-instance-id"), cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"},
+			v.report(fleetKey(i, "instance-ids"), cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"},
 				"each process of %s generates a new group.instance.id. After a restart, the old member keeps its partitions until "+
 					"its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
 		} else if f.Static && randomSuffix.MatchString(f.Name) {
@@ -189,6 +189,12 @@ func staticIDRandom(v *view) {
 }
 
 func instanceIDTaken(v *view) {
+	for i := range v.Fleets {
+		if f := &v.Fleets[i]; f.SharedInstanceID && v.most[f.Name] > 1 {
+			v.report(fleetKey(i, "instance-ids"), cure{"use a StatefulSet's pod name as the ID", "fleet." + f.Name + ".instance-ids=stable"},
+				"all replicas have the same group.instance.id, so the pods fence each other")
+		}
+	}
 	for i := range v.Events {
 		e := &v.Events[i]
 		if e.Instance == nil || len(e.Who) != 1 || *e.Instance == e.Who[0].Name {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"simulate/incident"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
@@ -109,6 +110,9 @@ func causeOf(f *finding.Finding) Cause {
 func triggerOf(f *finding.Finding) incident.FaultDetail {
 	if f.Verdict != finding.Frequent || f.Rank > 0 || f.Name == incident.NewMembers.String() && len(f.Candidates) > 0 {
 		return incident.NoDetail
+	}
+	if len(f.Fixes) > 0 && f.Fixes[0].ID == answer.PauseInsteadOfStop {
+		return faultdetail.Recreated
 	}
 	return map[string]incident.FaultDetail{
 		incident.Enforced.String(): faultdetail.Requested, incident.MetadataChanges.String(): faultdetail.Metadata,

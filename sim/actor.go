@@ -127,7 +127,9 @@ func (w *world) newActor(f *fleet, name string) *actor {
 // adopt makes plan the one that the next process is started from.
 func (a *actor) adopt(plan *consumers.Plan) {
 	a.plan, a.instance = plan, a.fleet.Instance
-	if a.fleet.Static {
+	if a.fleet.SharedInstanceID {
+		a.instance = a.fleet.Name
+	} else if a.fleet.Static {
 		a.instance = a.container.PodName(a.name)
 	}
 }

@@ -36,6 +36,7 @@ var pinned = []expected{
 	{metric: "downtime", afterStart: true, comment: "summed over partitions"},
 	{metric: "stuck", comment: "rebalances longer than 30s"},
 	{metric: "members", final: true, comment: "at the end"},
+	{metric: "lag", comment: "at the end: the consumers keep up"},
 	{metric: "state", final: true, comment: "at the end"},
 }
 
@@ -71,15 +72,16 @@ func (d *draft) expectations(ctx context.Context) error {
 		d.comment("", d.warning)
 	}
 	for i, e := range pinned {
-		if len(measured[i]) < runs || e.final && d.unsettled > 0 {
+		if len(measured[i]) < runs || e.final && d.unsettled > 0 || !d.expects(e) {
 			continue
+		}
+		if e.metric == "lag" { // the timing of commits alone can change it by this much
+			const seconds = 30
+			measured[i] = append(measured[i], metrics.Value{Type: metrics.CountType, Count: int64(seconds * max(1, d.arrival))})
 		}
 		limit := e.limit(measured[i])
 		if limit == "" {
 			continue
-		}
-		if e.metric == "members" && d.Link != nil && d.has("count") { // more replicas are no regression
-			limit = strings.Replace(limit, "==", ">=", 1)
 		}
 		all := []row{{"that", scenario.Literal(d.query(e).String() + " " + limit), e.comment}}
 		if e.afterStart {
@@ -89,6 +91,12 @@ func (d *draft) expectations(ctx context.Context) error {
 		d.rows("", all...)
 	}
 	return nil
+}
+
+// expects reports whether a metric gets a limit. Linked replicas may change, as long as the consumers keep up.
+func (d *draft) expects(e expected) bool {
+	scalable := d.Link != nil && d.has("count") && d.loaded()
+	return (e.metric != "members" || !scalable) && (e.metric != "lag" || scalable)
 }
 
 func (d *draft) query(e expected) metrics.Query {
@@ -149,6 +157,9 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		}
 		if g := whole.Group(d.named()); g != nil && isUnsettled(g, &s.Fleets[0]) {
 			d.unsettled++
+		}
+		if g := whole.Group(d.named()); g != nil && g.Records != nil {
+			d.arrival = max(d.arrival, g.Records.Trend.Arrival)
 		}
 		for i, e := range pinned {
 			summary := &whole

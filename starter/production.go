@@ -139,7 +139,12 @@ func (d *draft) planProduction() {
 	if d.profile.HandlerSilent && d.profile.Handler {
 		about += " If the handler calls heartbeat(), give the longest time between two calls."
 	}
-	add(about, "stall", one, batch+40*time.Second, nil, value, daily)
+	if !d.worker() {
+		add(about, "stall", one, batch+40*time.Second, nil, value, daily)
+	} else if d.LongestBatch != nil {
+		d.caveats = append(d.caveats, "WARNING: --longest-batch is not used, because a task's batch does not delay its worker.\n"+
+			"Fix: tune the connector's consumers; select them with --consumer.")
+	}
 
 	deploys := d.measuredPerDay("--deploys-per-day", d.DeploysPerDay, d.Measured.DeploysPerDay)
 	crashes := d.measuredPerDay("--crashes-per-day", d.CrashesPerDay, d.Measured.CrashesPerDay)

@@ -69,8 +69,9 @@ type draft struct {
 	firstEvent      time.Duration
 	rate, perRecord row
 	guesses         []string
-	unformed        int // runs in which the group was never Stable
-	unsettled       int // see isUnsettled
+	unformed        int     // runs in which the group was never Stable
+	unsettled       int     // see isUnsettled
+	arrival         float64 // records a second
 	warning         string
 	caveats         []string
 
@@ -110,7 +111,7 @@ func Draft(o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return Result{Text: []byte(d.text.String()), Guesses: d.guesses}, nil
+	return Result{Text: []byte(d.text.String()), Guesses: d.guesses, Caveats: d.caveats}, nil
 }
 
 // Minimal returns a scenario that has only the configuration, for static checks. It loads with c.Linker. Topics of

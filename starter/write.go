@@ -217,7 +217,7 @@ func (d *draft) consumers() {
 	if static := (row{"static", strconv.FormatBool(d.static()), d.defaultNote("group.instance.id", "")}); d.Link == nil || d.Static {
 		all = append(all, d.flagOr(d.Static || d.profile.AlwaysDynamic, "static", static))
 	}
-	all = append(all, d.given("random-instance-id", row{key: "random-instance-id"}),
+	all = append(all, d.given("instance-ids", row{key: "instance-ids"}),
 		row{"start", "{ every = " + scenario.Span(every) + " }", "assumed"},
 		row{"boot", `{ p50 = "3s", p99 = "6s" }`, "assumed: time to the first poll()"},
 		d.given("poll-timeout", row{key: "poll-timeout"}), d.perRecord,

@@ -147,11 +147,6 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 // nil if they achieve nothing.
 func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candidate {
 	ladders, point := s.cureLadders(from), slices.Clone(from.cell.Point)
-	if s.checks(from)[i].HoldsRebalance { // a longer session timeout would pass too, but only through its companion
-		p := &remedy.Fleets(from.cell.Loaded.Scenario, s.group())[0].Plan
-		longer := durations(roundBetween(max(p.RebalanceTimeout()+1, p.Config.SessionTimeout), slices.Max(answer.RoundTimeouts)))
-		ladders = []ladder{{s.knobs.poll, append([]string{point[s.knobs.poll]}, longer...)}}
-	}
 	for _, l := range ladders {
 		point[l.param] = l.values[len(l.values)-1]
 	}
@@ -172,13 +167,22 @@ func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candida
 		return !s.faults.Worse(ctx, check.Fault, then.Fault, then.Runs)
 	}
 	var best *candidate
-	for _, l := range ladders {
-		best = nil
+	climb := func(l ladder) *candidate {
 		for _, point[l.param] = range l.values {
 			if c, err := s.at(point); err == nil && c.obstacle == "" && passes(c) {
-				best = c
-				break
+				return c
 			}
+		}
+		return nil
+	}
+	for _, l := range ladders {
+		best = climb(l)
+	}
+	// A longer session timeout raises the rebalance timeout with it, and that alone may be the cure.
+	if k := &s.knobs; best != nil && k.poll >= 0 && best.cell.Point[k.poll] != point[k.poll] {
+		point[k.poll] = best.cell.Point[k.poll]
+		if i := slices.IndexFunc(ladders, func(l ladder) bool { return l.param == k.session }); i >= 0 {
+			best = cmp.Or(climb(ladders[i]), best)
 		}
 	}
 	return best

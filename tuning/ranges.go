@@ -66,7 +66,28 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	}
 	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
 	s.fitUnscripted(&ranges[len(ranges)-1], f, x.Batch)
+	s.warnOfBatch(best, x.Batch)
 	return ranges
+}
+
+// warnOfBatch names the risks of a measured batch that the chosen settings survive.
+func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
+	f, survived := remedy.Fleets(best.cell.Loaded.Scenario, s.group())[0], s.report.Production.Chosen.Batch
+	ofStall := batch > remedy.FullBatch(best.cell.Loaded.Scenario, f) // so the time per record does not decide it
+	guessed := slices.ContainsFunc(s.report.Production.Guesses, func(g safety.Guess) bool {
+		return g.IsBatch() && (!ofStall || g.Set == "--longest-batch")
+	})
+	if guessed || survived == safety.Unlimited || batch > survived {
+		return
+	}
+	longest := "the longest batch (" + remedy.Span(batch.Round(time.Second)) + ")"
+	if batch > kafka.NewMemberTimeout && !f.Plan.Config.ConsumerProtocol {
+		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
+			"after 5m of that. It then joins again. Shorten the batch if you can.")
+	} else if 6*batch > 5*survived {
+		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
+			"Shorten it, or allow for "+remedy.Span(answer.RoundUp(answer.WithMargin(batch)))+".")
+	}
 }
 
 // fitUnscripted raises the range of the poll or rebalance timeout to fit two delays that the runs may lack: a batch

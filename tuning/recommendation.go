@@ -173,7 +173,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	for _, f := range remedy.Fleets(then, s.group()) {
-		if warning := remedy.JoinWarning(f); warning != "" {
+		if warning := remedy.JoinWarning(f, s.exposure(then).Batch); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
 		if s.outlastsSilentStall(now, f) {

@@ -212,3 +212,27 @@ func TestAClusterWithoutTheConsumerProtocolIsNamed(t *testing.T) {
 		"The cluster does not support the new CONSUMER group protocol."))
 	wantAll(t, screenOf(t, "analyze", "pod.log"), "CANNOT JOIN", "group.protocol=classic")
 }
+
+func TestConsumersThatOneProcessKeepsCreatingAreNoScaleUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, restarts := range []bool{false, true} {
+		var log strings.Builder
+		for n := 1; n <= 8; n++ {
+			lines := javaLog(fmt.Sprintf("14:%02d:00 Subscribed to topic(s): t", 2*n),
+				fmt.Sprintf("14:%02d:00 Discovered group coordinator b2:9092 (id: 2147483645 rack: null)", 2*n),
+				fmt.Sprintf("14:%02d:00 (Re-)joining group", 2*n), joinedAt(fmt.Sprintf("14:%02d:01", 2*n), 2*n, n),
+				fmt.Sprintf("14:%02d:30 Member consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339 sending LeaveGroup request to coordinator "+
+					"b2:9092 (id: 2147483645 rack: null) due to the consumer is being closed", 2*n+1, n))
+			if !restarts {
+				lines = strings.ReplaceAll(lines, "consumer-app-1", fmt.Sprint("consumer-app-", n))
+			}
+			log.WriteString(lines)
+		}
+		save(t, "pod.log", log.String())
+		for _, args := range [][]string{{"analyze"}, {"reproduce", "-o", fmt.Sprint(restarts, ".toml")}} {
+			if page := flatOutput(append(args, "pod.log")...); strings.Contains(page, "and resume the consumer") == restarts {
+				t.Errorf("%s, restarts %v:\n%s", args[0], restarts, page)
+			}
+		}
+	}
+}

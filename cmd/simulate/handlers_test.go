@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"strconv"
 	"testing"
 
@@ -61,5 +62,37 @@ func TestTheEndsOfTheSafeRangeSurviveACrash(t *testing.T) {
 			session := "fleet.app.config.session.timeout.ms=" + strconv.Itoa(ms)
 			wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", session), "; 0 healthy evictions")
 		}
+	}
+}
+
+// The rule: after tune's change, a scale-up during the longest batch evicts nobody, and lint has no objection.
+func TestTheTunedRebalanceTimeoutOutlastsTheBatch(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const rule = "poll-interval-below-rejoin"
+	batch := eventAt("5m", "stall", `who = "app-2"`, `for = "90s"`, "per-day = 1")
+	for client, config := range map[string]string{
+		"sarama": "session.timeout.ms = 30000", "kafkajs": "session.timeout.ms = 180000", "franz-go": "BlockRebalanceOnPoll = true",
+	} {
+		saveLog(t, twelvePartitions, fleetOf(client, 3, "0s", false)+"\nconfig."+config, batch)
+		wantAll(t, flatOutput("lint", "app.toml"), rule)
+		screenOf(t, "tune", "app.toml", "-q", "--apply")
+		wantNone(t, flatOutput("lint", "app.toml"), rule)
+		tuned, err := os.ReadFile("app.toml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		save(t, "app.toml", string(tuned)+"\n"+eventAt("5m2s", "scale", `who = "app"`, "to = 4"))
+		expect(t, "healthy_evictions(app) == 0")
+		screenOf(t, "check", "app.toml")
+	}
+}
+
+func TestTuneNamesTheRisksOfASurvivedBatch(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for batch, want := range map[string]string{"280s": "with less than 20% to spare", "7m": "drops a new member after 5m"} {
+		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), eventAt("5m", "stall", `who = "app-2"`, `for = "`+batch+`"`, "per-day = 1"))
+		wantAll(t, flatOutput("tune", "app.toml", "-q"), want)
 	}
 }

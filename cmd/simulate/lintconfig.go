@@ -117,15 +117,6 @@ func addFindings(result *reports.Linted, c *clientconfig.Config, disabled []stri
 			})
 		}
 	}
-	if c.SharedInstanceID {
-		skipped = append(skipped, "static-id-changes") // a literal ID never changes
-		if rule, ok := lint.Find("instance-id-taken"); ok && !slices.Contains(disabled, rule.ID) {
-			findings = append(findings, lint.Finding{
-				Rule: rule, File: c.Static.File, Line: c.Static.Line, Column: c.Static.Column,
-				Text: clientconfig.SharedInstanceIDText, Instead: "use a StatefulSet's pod name as the ID",
-			})
-		}
-	}
 	for _, found := range append(findings, lint.Check(s, text, skipped...)...) {
 		if found.Set = ""; found.File != "" && !slices.Contains(result.Findings, found) {
 			result.Findings = append(result.Findings, found)

@@ -52,10 +52,11 @@ func TestAFailedCheckNamesWhatChanged(t *testing.T) {
 	}
 	for _, c := range []struct{ from, to, want string }{
 		{"60000", "6000", "repo/Main.java:5: session.timeout.ms is 6000 (was 60000)"},
-		{"replicas: 3", "replicas: 2", "repo/app.yaml:5: count is 2 (was 3)"},
+		{"image: repo:1", "image: repo:1, env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}]", "instance-ids is random"},
 		{"StatefulSet", "Deployment", "repo/app.yaml:2: pod.kind is deployment (was statefulset)"},
 		{"GROUP_INSTANCE_ID_CONFIG", "CLIENT_ID_CONFIG", "group.instance.id is no longer set"},
-		{`System.getenv("POD_NAME")`, `"app-" + UUID.randomUUID()`, "repo/Main.java:4: random-instance-id is true (was not set)"},
+		{`System.getenv("POD_NAME")`, `"app-" + UUID.randomUUID()`, "repo/Main.java:4: instance-ids is random (was not set)"},
+		{`System.getenv("POD_NAME")`, `"app-1"`, "repo/Main.java:4: instance-ids is shared (was not set)"},
 	} {
 		edit(c.from, c.to)
 		for _, args := range [][]string{{"check"}, {"check", "--format", "tap"}, {"run", "--no-verify"}} {
@@ -65,8 +66,45 @@ func TestAFailedCheckNamesWhatChanged(t *testing.T) {
 			wantNone(t, flatOutput("check", "guard.toml"), "sets session.timeout.ms")
 		}
 	}
+	edit("  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);", "")
+	wantAll(t, screenOf(t, "check", "guard.toml"), "1 passed", "max.poll.records is not set (was 100)")
+	edit("100", "limit(all, 2)")
+	wantAll(t, screenOf(t, "check", "guard.toml"), "max.poll.records has a value that the files do not show")
+}
+
+func TestReplicasMayChangeWhileTheConsumersKeepUp(t *testing.T) {
+	edit := guardLedger(t)
+	screenOf(t, "init", "loaded.toml", "--from", "repo", "--link", "-q", "--rate", "150/s", "--per-record", "10ms")
 	edit("replicas: 3", "replicas: 4")
-	wantAll(t, screenOf(t, "check", "guard.toml"), "1 passed")
+	wantAll(t, screenOf(t, "check", "loaded.toml"), "1 passed")
+	edit("replicas: 3", "replicas: 1")
+	wantAll(t, flatOutput("check", "loaded.toml"), "repo/app.yaml:5: count is 1 (was 3)", "lag(app) <=")
+}
+
+func TestATimeoutInCodeIsReadOrMarkedUnknown(t *testing.T) {
+	franz := func(before, value string) string {
+		return "package main\nimport \"github.com/twmb/franz-go/pkg/kgo\"\nfunc main() {\n" + before +
+			"\nkgo.NewClient(kgo.ConsumerGroup(\"app\"), kgo.SessionTimeout(" + value + "))\n}"
+	}
+	const read, script = "session.timeout.ms = 12000", "import { Kafka } from 'kafkajs'\nkafka.consumer({ groupId: 'app', ...%s })"
+	for _, c := range []struct {
+		files map[string]string
+		want  string
+	}{
+		{map[string]string{"main.go": franz("", "12000")}, "session.timeout.ms is set here, value unknown"},
+		{map[string]string{
+			"main.go":  franz(`session, err := time.ParseDuration(os.Getenv("SESSION"))`, "session"),
+			"app.yaml": deploymentWith("env: [{name: SESSION, value: 12s}]"),
+		}, read},
+		{map[string]string{"app.ts": fmt.Sprintf(script, "limits"), "config.ts": "export const limits = { sessionTimeout: 12_000 }"}, read},
+		{map[string]string{"app.js": fmt.Sprintf(script, "config.limits"), "config.js": "module.exports = { limits: { sessionTimeout: 12000 } }"}, read},
+	} {
+		t.Chdir(t.TempDir())
+		for name, text := range c.files {
+			save(t, "repo/"+name, text)
+		}
+		wantAll(t, screenOf(t, "init", "--from", "repo"), c.want)
+	}
 }
 
 func TestAValueThatTheScenarioOverridesIsNoChange(t *testing.T) {
@@ -123,6 +161,7 @@ func TestARandomInstanceIDIsFoundUnlessItIsAFallback(t *testing.T) {
 		{"a.py", python(`os.getenv("POD") or str(uuid.uuid4())`), false},
 		{"a.py", python(`str(uuid.uuid5(NS, socket.gethostname()))`), false},
 		{"application.properties", spring + "app-${random.uuid}", true},
+		{"application.properties", spring + "${app.id}\napp.id=app-${random.int}", true},
 		{"application.properties", spring + "${POD_NAME:${random.uuid}}", false},
 	} {
 		t.Chdir(t.TempDir())
@@ -137,7 +176,7 @@ func TestEveryRestartWithARandomInstanceIDLeavesAStaleMember(t *testing.T) {
 	t.Chdir(t.TempDir())
 	restarts := eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "2m"`)
 	for _, client := range []string{"java", "librdkafka", "spring", "sarama"} {
-		saveLog(t, twelvePartitions, fleetOf(client, 3, "0s", true)+"\nrandom-instance-id = true", restarts)
+		saveLog(t, twelvePartitions, fleetOf(client, 3, "0s", true)+"\ninstance-ids = \"random\"", restarts)
 		expect(t, "evictions(app) == 3")
 		wantAll(t, screenOf(t, "run", "app.toml"), "from a name that survives a restart", "dynamic membership")
 	}

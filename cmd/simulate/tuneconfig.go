@@ -77,6 +77,7 @@ func (f *tuneFlags) source(t *terminal, c *cobra.Command, name string) (check.So
 	if len(result.Guesses) > 0 {
 		t.notify("Results depend on these guesses. Pass your own values:\n  " + strings.Join(result.Guesses, "\n  "))
 	}
+	t.notify(result.Caveats...)
 	source.Text = result.Text
 	return source, nil
 }

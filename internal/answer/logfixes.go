@@ -5,9 +5,10 @@ const IfBusy = " if the consumer was busy, not blocked"
 
 // Problems that only logs show.
 var (
-	CheckRestarts = define("check-restarts", "If no deployment was running, check for failed probes, crash loops and autoscaling", "")
-	KeepConsumer  = define("keep-consumer", "Keep one long-lived consumer, and look for code that keeps creating new ones", "")
-	ReachBrokers  = define("reach-brokers",
+	CheckRestarts      = define("check-restarts", "If no deployment was running, check for failed probes, crash loops and autoscaling", "")
+	KeepConsumer       = define("keep-consumer", "Keep one long-lived consumer, and look for code that keeps creating new ones", "")
+	PauseInsteadOfStop = define("pause-instead-of-stop", "Pause and resume the consumer in place of stopping it, which avoids the rebalances", "")
+	ReachBrokers       = define("reach-brokers",
 		"Check that consumers can reach every broker: bootstrap servers, advertised.listeners, DNS and firewalls", "")
 	CheckBrokers    = define("check-brokers", "Check for stopped or restarting brokers and offline __consumer_offsets partitions", "")
 	LargerRecords   = define("raise-max-message-bytes", "Raise max.message.bytes of __consumer_offsets to fit the group's assignment", "")

@@ -242,6 +242,8 @@ func triggerRepair(r *reproduce.Reproduction) string {
 		return answer.Clause(clientOf(r), answer.StopForcing)
 	case faultdetail.Metadata:
 		return "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
+	case faultdetail.Recreated:
+		return answer.Clause(clientOf(r), answer.PauseInsteadOfStop)
 	case faultdetail.Joins:
 		return "if consumers were added, " + answer.Clause(clientOf(r), answer.ScaleInSteps)
 	}

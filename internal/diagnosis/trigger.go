@@ -21,6 +21,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 	}
 	duringWrites := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailWrites })
 	mostlyWrites := 2*int(d.ByReason[trace.AppendFailed]) > d.Count || 2*len(duringWrites) >= len(d.Faults)
+	created := d.recreatedConsumers()
 	switch store := d.cause(incident.StoreErrors); {
 	case store != nil && mostlyWrites: // clients then rejoin in ways that look like restarts and slow processing
 		return d.fromCause(store, false)
@@ -28,6 +29,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.unknownTrigger()
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
+	case isChange(c.Kind) && len(created) > 2 && 2*len(created) > c.Rebalances:
+		return d.recreating(c, created)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
 		return d.fromFault(restart, false)
 	case isChange(c.Kind) && d.swings != "":

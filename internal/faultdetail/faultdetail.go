@@ -35,6 +35,9 @@ const BackOff = 246
 // FirstPoll marks poll timeouts that follow the assignments. Only the causes of a reproduction have it.
 const FirstPoll = 242
 
+// Recreated marks joins by consumers that running processes keep creating. Only the causes of a reproduction have it.
+const Recreated = 241
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

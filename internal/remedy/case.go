@@ -155,7 +155,7 @@ func (x Subject) Case() answer.Case {
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
-		c.RandomID, c.Renamed = f.RandomInstanceID, c.Renamed || f.RandomInstanceID
+		c.RandomID, c.Renamed = f.RandomInstanceID, c.Renamed && !f.SharedInstanceID || f.RandomInstanceID
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
 		c.GraceExpired = c.GraceExpired && !keepsPlace

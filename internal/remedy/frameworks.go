@@ -118,9 +118,8 @@ func OutlastsShutdown(s *scenario.Scenario, f *scenario.Fleet) bool {
 	return c.ShutdownTimeout > 0 && !c.ImmediateStop && FullBatch(s, f) > c.ShutdownTimeout
 }
 
-// HoldsOnlyRebalances reports whether a long batch gets a member evicted only if a rebalance waits for it. Such a client
-// keeps heartbeating and has no poll interval.
-func HoldsOnlyRebalances(f *scenario.Fleet) bool {
+// HoldsRebalance reports whether a client has no poll interval, but finishes its batch before it rejoins.
+func HoldsRebalance(f *scenario.Fleet) bool {
 	c := &f.Plan.Config
-	return c.MaxPollInterval == 0 && f.TasksOf == "" && (Profile(f).Handler || c.BlockRebalance) && !SilentInStall(f)
+	return c.MaxPollInterval == 0 && f.TasksOf == "" && (Profile(f).Handler || c.BlockRebalance)
 }

@@ -171,14 +171,18 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 	return room, room >= LeastRequestTimeout(f)
 }
 
-// JoinWarning returns a warning if the client abandons its JoinGroup before a crashed member's session expires, or "".
+// JoinWarning returns a warning if the client abandons its JoinGroup while the rebalance still waits, or "".
 // Sarama and aiokafka wait for that response only as long as for any other.
-func JoinWarning(f *scenario.Fleet) string {
+func JoinWarning(f *scenario.Fleet, batch time.Duration) string {
 	c, client := &f.Plan.Config, Profile(f)
-	if !slices.Contains([]string{"sarama", "aiokafka"}, client.Name) || c.SessionTimeout <= c.RequestTimeout {
+	wait, awaited := c.SessionTimeout, "a crashed member"
+	if batch = min(batch, f.Plan.RebalanceTimeout()).Round(time.Second); HoldsRebalance(f) && batch > wait {
+		wait, awaited = batch, "the longest batch"
+	}
+	if !slices.Contains([]string{"sarama", "aiokafka"}, client.Name) || wait <= c.RequestTimeout {
 		return ""
 	}
-	return "A rebalance can wait " + Span(c.SessionTimeout) + " for a crashed member, but JoinGroup fails after " +
+	return "A rebalance can wait " + Span(wait) + " for " + awaited + ", but JoinGroup fails after " +
 		Span(c.RequestTimeout) + ". A longer " + client.OwnName(RequestKey) + " avoids that error, but tolerates shorter network drops."
 }
 

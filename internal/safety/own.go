@@ -106,8 +106,6 @@ type Check struct {
 	Runs   int    // that have to pass
 	Guess  *Guess // set if the fault's length is assumed
 	Floor  bool   // it is part of the safety floor
-
-	HoldsRebalance bool // a member keeps heartbeating while a rebalance waits for it, so only the rebalance timeout matters
 }
 
 // scriptRuns is how many runs of a whole script have to pass. Each holds several faults.
@@ -155,7 +153,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 	}
 	for _, e := range s.Events {
 		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && concerns(s, group, &e) {
-			checks = append(checks, checkOf(s, group, e))
+			checks = append(checks, checksOf(s, group, e)...)
 		}
 	}
 	harder := *s
@@ -170,8 +168,20 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 	return append(checks, whole)
 }
 
-// checkOf turns a transient fault with a rate into a check.
-func checkOf(s *scenario.Scenario, group string, e scenario.Event) Check {
+// checksOf turns a transient fault with a rate into checks. In some clients, a batch does harm only during a rebalance.
+func checksOf(s *scenario.Scenario, group string, e scenario.Event) []Check {
+	f := remedy.Fleets(s, group)[0]
+	if e.Do != scenario.Stall || !remedy.HoldsRebalance(f) {
+		return []Check{checkOf(s, group, e, "")}
+	}
+	during := checkOf(s, group, e, " during a rebalance", oneMoreMember(s, group))
+	if remedy.SilentInStall(f) {
+		return []Check{checkOf(s, group, e, ""), during}
+	}
+	return []Check{during}
+}
+
+func checkOf(s *scenario.Scenario, group string, e scenario.Event, when string, beside ...scenario.Event) Check {
 	e.Who = slices.Clone(e.Who)
 	for i, who := range e.Who {
 		if who.Kind == scenario.ByMember { // a probe can have fewer members
@@ -179,14 +189,8 @@ func checkOf(s *scenario.Scenario, group string, e scenario.Event) Check {
 		}
 	}
 	e.At, e.Every, e.Times, e.Until, e.For = 0, nil, 0, 0, random.Constant(e.For.Quantile(remedy.Usual))
-	during, rebalance := "", []scenario.Event(nil)
-	if f := remedy.Fleets(s, group)[0]; e.Do == scenario.Stall && remedy.HoldsOnlyRebalances(f) {
-		during, rebalance = " during a rebalance", []scenario.Event{oneMoreMember(s, group)}
-	}
-	fault := func() Fault {
-		return probe(s, group, describe(&e)+during, append([]scenario.Event{e}, rebalance...)...)
-	}
-	c := Check{Fault: fault(), Runs: ProbeRuns, Guess: lengthGuess(&e), HoldsRebalance: rebalance != nil}
+	fault := func() Fault { return probe(s, group, describe(&e)+when, append([]scenario.Event{e}, beside...)...) }
+	c := Check{Fault: fault(), Runs: ProbeRuns, Guess: lengthGuess(&e)}
 	e.For.A = time.Duration(margin(c.Guess) * float64(e.For.A))
 	c.Longer = fault()
 	return c

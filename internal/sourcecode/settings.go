@@ -39,7 +39,7 @@ func (p *program) sites(u *unit) (all []site) {
 			i = u.at(i + 1).end
 			continue
 		}
-		all = append(all, p.backOffAt(u, i)...)
+		all = append(append(all, p.backOffAt(u, i)...), p.spreadAt(u, i)...)
 		switch key, from := u.settingAt(i); {
 		case key == "":
 			if key = u.mentionAt(i); key != "" {
@@ -83,6 +83,8 @@ func (p *program) site(u *unit, i int, key string, from int) site {
 		s.Value = "consumer"
 	} else if key == instanceKey && u.isRandom(from, 0) {
 		s.Value = randomValue
+	} else if u.isNanoseconds(i, key, from) {
+		s.Value = Unknown
 	} else if value := u.enumerated(key, from); value != "" {
 		s.Value = value
 	} else {
@@ -98,6 +100,13 @@ func (p *program) site(u *unit, i int, key string, from int) site {
 		}
 	}
 	return s
+}
+
+// isNanoseconds reports whether Go code gives a time.Duration a bare number. Its author probably meant milliseconds.
+func (u *unit) isNanoseconds(i int, key string, from int) bool {
+	takesDuration := u.language == ".go" && slices.Contains([]string{"sarama", "franz-go", "kafka-go"}, u.client) &&
+		u.at(i).kind == scanner.Ident && strings.HasSuffix(key, ".ms") && !strings.HasSuffix(normalise(u.at(i).text), "ms")
+	return takesDuration && u.at(from).kind == scanner.Int && u.at(from).text != "0" && u.expressionEnd(from) == from+1
 }
 
 // enumerated reads a value that is written as a library's constant or class, such as AutoOffsetReset.Earliest.

@@ -24,7 +24,7 @@ var (
 	lookup = regexp.MustCompile(`(?i)env|config|propert|setting|viper|^conf\.|^cfg\.get`)
 
 	// conversion matches a function that leaves its first argument's value as it is.
-	conversion = regexp.MustCompile(`^(int|int32|int64|str|string|String|Number|parseInt|time\.Duration|Convert\.ToInt32|Optional\.of|Some|` +
+	conversion = regexp.MustCompile(`^(int|int32|int64|str|string|String|Number|parseInt|time\.(Parse)?Duration|strconv\.(Atoi|ParseInt)|Convert\.ToInt32|Optional\.of|Some|` +
 		`(String|Integer|Long|Boolean|int|bool|Number)\.(valueOf|toString|[pP]arse\w*))$`)
 	sameValue       = regexp.MustCompile(`^([tT]oString|toInt|toLong|intValue|toMillis|Milliseconds|TotalMilliseconds|inWholeMilliseconds|inMilliseconds|asJava|split|Split|trim|strip)$`)
 	collection      = regexp.MustCompile(`^(listOf|setOf|arrayOf|List|Set|Seq|(\w+\.)*(asList|singleton|singletonList|(List|Set)\.of))$`)
@@ -392,6 +392,8 @@ func (u *unit) assignments(name string) (all []int) {
 // assignedAt returns where the value starts in "name = value", "name := value" or "name: Type = value", or else 0.
 func (u *unit) assignedAt(i int) int {
 	switch {
+	case u.language == ".go" && u.is(i+1, ",") && u.is(i+2, "_", "err") && u.is(i+3, ":"): // value, err := parse()
+		i += 3
 	case u.is(i+1, ":") && u.at(i+2).kind == scanner.Ident:
 		i += 2
 	case u.language == ".cs" && u.is(i+1, "{"): // { get; set; }

@@ -15,6 +15,7 @@ type Drift struct {
 	Key      string // as in LinkedValue
 	Was, Now string // "" if the files do not set it
 	Origin   Origin // empty if the files no longer set it
+	Unknown  bool   // the files set it, but do not show the value
 }
 
 // compareBaseline records how a fleet's linked values differ from its baseline. The values must be filled in already.
@@ -41,9 +42,9 @@ func (l *loader) compareBaseline(fleet *table, values []LinkedValue) {
 		v, isSet := now[key]
 		switch text := fmt.Sprint(v.Value); {
 		case !isSet:
-			l.drifts = append(l.drifts, Drift{Fleet: name, Key: key, Was: was[key]})
+			l.drifts = append(l.drifts, Drift{Fleet: name, Key: key, Was: was[key], Unknown: slices.Contains(l.assumedLinks[fleet.path], key)})
 		case text != was[key] && l.filled[filledValue{key, v.Origin}]:
-			l.drifts = append(l.drifts, Drift{name, key, was[key], text, v.Origin})
+			l.drifts = append(l.drifts, Drift{Fleet: name, Key: key, Was: was[key], Now: text, Origin: v.Origin})
 		}
 	}
 }

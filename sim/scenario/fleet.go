@@ -13,7 +13,9 @@ import (
 // versionOf matches what of a client's name is a version.
 var versionOf = regexp.MustCompile(`-[0-9].*$`)
 
-const randomIDKey = "random-instance-id"
+const instanceIDsKey = "instance-ids"
+
+var instanceIDs = []string{"stable", "random", "shared"}
 
 func (l *loader) fleet(t *table) Fleet {
 	t.must("name")
@@ -26,7 +28,11 @@ func (l *loader) fleet(t *table) Fleet {
 	if t.has("name") && !l.bad[t.at("name")] {
 		l.checkName(t.at("name"), "a fleet", f.Name)
 	}
-	f.RandomInstanceID = t.truth(randomIDKey, false) && f.Static
+	ids := t.text(instanceIDsKey, instanceIDs[0])
+	if !slices.Contains(instanceIDs, ids) {
+		l.wrong(t.at(instanceIDsKey), "%s is %s; write one of %s", instanceIDsKey, quote(ids), strings.Join(instanceIDs, ", "))
+	}
+	f.RandomInstanceID, f.SharedInstanceID = f.Static && ids == "random", f.Static && ids == "shared"
 	start := t.sub("start", "[fleet.start]", startKeys)
 	f.StartAt = start.duration("at", 0)
 	f.StartEvery = start.duration("every", 0)

@@ -95,7 +95,9 @@ func (w *writer) fleet(f *Fleet) {
 	w.pair("client", literal(p.Client))
 	w.pair("static", strconv.FormatBool(f.Static))
 	if f.RandomInstanceID {
-		w.pair(randomIDKey, "true")
+		w.pair(instanceIDsKey, literal("random"))
+	} else if f.SharedInstanceID {
+		w.pair(instanceIDsKey, literal("shared"))
 	}
 	w.pair("start", fmt.Sprintf("{ at = %s, every = %s }", span(f.StartAt), span(f.StartEvery)))
 	w.pair("boot", distribution(p.Boot))

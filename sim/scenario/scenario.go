@@ -93,8 +93,9 @@ type Fleet struct {
 	Count  int  // how many are started at the beginning
 	Static bool // group.instance.id is the member's name
 
-	// RandomInstanceID gives each process of a Static fleet a new group.instance.id, as a UUID does.
-	RandomInstanceID bool
+	// Two faulty ways in which a Static fleet names its members. At most one is set.
+	RandomInstanceID bool // each process has a new group.instance.id, as with a UUID
+	SharedInstanceID bool // all processes have the same one
 
 	// Instance is the group.instance.id of the only member of a fleet that is not Static; recordings need it.
 	Instance string

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"simulate/check"
@@ -32,17 +33,17 @@ func CheckAnnotations(w io.Writer, c check.Checked) error {
 	return err
 }
 
-// likeliestLine returns the linked line that is the most direct cause of a failure, or else the first that has changed.
-func likeliestLine(f *check.CheckedFile, e *runner.Expectation) (scenario.Origin, bool) {
-	if r := e.Responsible; r != nil && len(r.Linked) > 0 {
-		return r.Linked[0].Origin, true
-	}
+// suspectedLines returns the linked lines that have changed, or else the one that is the most direct cause of a failure.
+func suspectedLines(f *check.CheckedFile, e *runner.Expectation) (all []scenario.Origin) {
 	for _, d := range fileDrifts(f) {
-		if d.Origin.File != "" {
-			return d.Origin, true
+		if d.Origin.File != "" && !slices.Contains(all, d.Origin) {
+			all = append(all, d.Origin)
 		}
 	}
-	return scenario.Origin{}, false
+	if r := e.Responsible; all == nil && r != nil && len(r.Linked) > 0 {
+		all = append(all, r.Linked[0].Origin)
+	}
+	return all
 }
 
 func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
@@ -56,7 +57,7 @@ func fileAnnotations(f *check.CheckedFile) []cifmt.Annotation {
 	for i := range f.Report.Expectations {
 		if e := &f.Report.Expectations[i]; !e.Pass {
 			add(cifmt.Annotation{Command: "error", Line: e.Line, Title: textfmt.Clean(e.That) + ": " + phrase.GotWords(e), Message: fileDetail(f, e)})
-			if o, found := likeliestLine(f, e); found {
+			for _, o := range suspectedLines(f, e) {
 				a := list[len(list)-1]
 				a.File, a.Line = textfmt.Clean(o.File), o.Line
 				add(a)

@@ -90,6 +90,11 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 
 func writePassedFile(p *textfmt.Page, f *check.CheckedFile) {
 	p.Line(p.Good("ok") + "    " + textfmt.Clean(f.Name) + ": " + fileWords(f))
+	for _, d := range fileDrifts(f) {
+		if d.Now == "" { // the setting may only have moved to where it is not read
+			p.Para("  ", "    ", phrase.DriftWords(d)+". Check that, then update config-baseline.")
+		}
+	}
 	writeRaces(p, f)
 	writeCaveats(p, f)
 }

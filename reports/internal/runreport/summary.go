@@ -97,7 +97,7 @@ func writeFirstFailures(p *textfmt.Page, r *runner.Report) {
 	if n == 0 || r.Outcome != runner.Finished {
 		return
 	}
-	for i := 0; r.Input != nil && i < min(len(r.Input.Drifts), firstFailures); i++ {
+	for i := 0; r.Input != nil && i < len(r.Input.Drifts); i++ {
 		p.Para("  ", "    ", "Changed: "+phrase.DriftWords(r.Input.Drifts[i]))
 	}
 	hint := `"simulate check" traces each failure to its cause.`
