@@ -83,9 +83,6 @@ func (m *merger) noteContainer(w *workload) {
 		scenario.Quote(w.container), verb, m.option("consumer"), strings.Join(others, " or "))
 }
 
-// randomPlaceholder matches a value that Spring, Micronaut or Quarkus generates at each start, unless it is only a default.
-var randomPlaceholder = regexp.MustCompile(`(^|[^:])\$\{(random\.|quarkus\.uuid)`)
-
 // checkInstanceID notes a random group.instance.id, and warns if all replicas get the same group.instance.id. A log shows only one process, code may extend
 // the application's own key, and a variable such as HOSTNAME may replace a default, so none of these counts.
 func (m *merger) checkInstanceID(e *entry) {
@@ -95,7 +92,7 @@ func (m *merger) checkInstanceID(e *entry) {
 		s.Key, s.Value = "instance-ids", how
 		c.Deployment = append(c.Deployment, s)
 	}
-	if c.Static != nil && e != nil && !e.defaulted && e.doubt == "" && randomPlaceholder.MatchString(e.value) {
+	if c.Static != nil && e != nil && !e.defaulted && e.doubt == "" && isRandom(e.value) {
 		named("random")
 	}
 	if c.Static == nil || e == nil || e.defaulted || hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
@@ -107,7 +104,8 @@ func (m *merger) checkInstanceID(e *entry) {
 	}) {
 		c.SharedInstanceID = true
 		named("shared")
-		m.note(e, "%s. Use a StatefulSet's pod name as the ID", SharedInstanceIDText)
+		m.note(e, "%s. Use a StatefulSet's pod name as the ID. If a script sets the ID, write instance-ids = \"stable\" in the fleet",
+			SharedInstanceIDText)
 	}
 }
 

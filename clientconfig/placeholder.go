@@ -98,6 +98,23 @@ func (p *placeholders) resolve(e *entry) {
 	}
 }
 
+// isGenerated reports whether Spring, Micronaut or Quarkus makes up a placeholder's value at each start.
+func isGenerated(name string) bool {
+	return strings.HasPrefix(name, "random.") || strings.HasPrefix(name, "quarkus.uuid")
+}
+
+// isRandom reports whether a value has a generated part outside the default of another placeholder.
+func isRandom(value string) bool {
+	for {
+		_, rest, found := strings.Cut(value, "${")
+		end := closing(rest)
+		if !found || end < 0 || isGenerated(rest) {
+			return found && end >= 0
+		}
+		value = rest[end+1:]
+	}
+}
+
 // hasPlaceholder reports whether a value is known only where the client runs.
 func hasPlaceholder(value string) bool { return otherPlaceholder.MatchString(value) }
 
@@ -129,7 +146,7 @@ func (p *placeholders) text(text string) (value string, from *entry, ok bool) {
 // one returns what the inside of a placeholder stands for.
 func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 	name, otherwise, hasDefault := strings.Cut(strings.TrimPrefix(inside, "env:"), ":")
-	p.random = p.random || !p.defaulted && randomPlaceholder.MatchString("${"+name)
+	p.random = p.random || !p.defaulted && isGenerated(name)
 	provider := slices.Contains([]string{"file", "directory", "vault", "configmaps", "sm"}, name)
 	if p.left--; p.left < 0 || provider || isSecret(name) {
 		return "", nil, false

@@ -36,7 +36,7 @@ var pinned = []expected{
 	{metric: "downtime", afterStart: true, comment: "summed over partitions"},
 	{metric: "stuck", comment: "rebalances longer than 30s"},
 	{metric: "members", final: true, comment: "at the end"},
-	{metric: "lag", comment: "at the end: the consumers keep up"},
+	{metric: "lag", comment: "at the end"},
 	{metric: "state", final: true, comment: "at the end"},
 }
 
@@ -119,9 +119,9 @@ func (e expected) limit(values []metrics.Value) string {
 	return "<= " + strings.Trim(scenario.Span(limit.Truncate(5*time.Second)+5*time.Second), `"`)
 }
 
-// isUnsettled reports whether a group ends in a rebalance, or evicts its healthy members more than twice over.
+// isUnsettled reports whether a group ends in a rebalance, evicts its healthy members more than twice over, or fences them.
 func isUnsettled(g *metrics.Group, f *scenario.Fleet) bool {
-	return g.State == wire.PreparingRebalance || g.State.Converging() || g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
+	return f.SharedInstanceID && len(g.Fenced) > 0 || g.State == wire.PreparingRebalance || g.State.Converging() || g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
 }
 
 // measure returns the values of each pinned metric over several seeds, and the number of seeds.

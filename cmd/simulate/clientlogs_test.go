@@ -203,7 +203,10 @@ func TestATimeoutOfLibrdkafkaJoinsTheSelectedGroup(t *testing.T) {
 		"(adjust max.poll.interval.ms for long-running message processing): leaving group\n")
 	wantAll(t, flatOutput("analyze", "server.log", "app.log"), "select its group with --group")
 	wantAll(t, flatOutput("analyze", "server.log", "app.log", "--group", "app"), "POLL TIMEOUT: app", "assumed to belong to the selected one")
-	wantNone(t, flatOutput("analyze", "server.log", "app.log", "--group", "a*"), "assumed to belong")
+	wantAll(t, flatOutput("analyze", "app.log", "--group", "app"), "POLL TIMEOUT: app")
+	for _, other := range []string{"a*", "billing"} {
+		wantNone(t, flatOutput("analyze", "server.log", "app.log", "--group", other), "assumed to belong", "billing lost")
+	}
 }
 
 func TestAClusterWithoutTheConsumerProtocolIsNamed(t *testing.T) {

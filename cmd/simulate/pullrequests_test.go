@@ -86,7 +86,7 @@ func TestATimeoutInCodeIsReadOrMarkedUnknown(t *testing.T) {
 		return "package main\nimport \"github.com/twmb/franz-go/pkg/kgo\"\nfunc main() {\n" + before +
 			"\nkgo.NewClient(kgo.ConsumerGroup(\"app\"), kgo.SessionTimeout(" + value + "))\n}"
 	}
-	const read, script = "session.timeout.ms = 12000", "import { Kafka } from 'kafkajs'\nkafka.consumer({ groupId: 'app', ...%s })"
+	const read, script = "session.timeout.ms = 12000", "import 'kafkajs'\nimport * from './config'\nkafka.consumer({ groupId: 'app', ...%s })"
 	for _, c := range []struct {
 		files map[string]string
 		want  string
@@ -98,6 +98,7 @@ func TestATimeoutInCodeIsReadOrMarkedUnknown(t *testing.T) {
 		}, read},
 		{map[string]string{"app.ts": fmt.Sprintf(script, "limits"), "config.ts": "export const limits = { sessionTimeout: 12_000 }"}, read},
 		{map[string]string{"app.js": fmt.Sprintf(script, "config.limits"), "config.js": "module.exports = { limits: { sessionTimeout: 12000 } }"}, read},
+		{map[string]string{"app.js": fmt.Sprintf(script, "options"), "web.js": "const options = { sessionTimeout: 12000 }"}, "session.timeout.ms = 30000"},
 	} {
 		t.Chdir(t.TempDir())
 		for name, text := range c.files {
@@ -156,6 +157,10 @@ func TestARandomInstanceIDIsFoundUnlessItIsAFallback(t *testing.T) {
 		{"A.java", java(`String id = System.getenv().getOrDefault("POD", UUID.randomUUID().toString());`), false},
 		{"A.java", java(`String id = pod != null ? pod : UUID.randomUUID().toString();`), false},
 		{"A.java", java(`String id = UUID.nameUUIDFromBytes(pod.getBytes()).toString();`), false},
+		{"A.java", java(`String id = loadOrCreate(path, UUID.randomUUID().toString());`), false},
+		{"A.java", java(`String id = System.getenv("POD"); if (id == null) { id = UUID.randomUUID().toString(); }`), false},
+		{"a.py", python("id") + "def other():\n    id = str(uuid.uuid4())\n", false},
+		{"application.properties", spring + "${POD_NAME:local-${random.uuid}}", false},
 		{"a.py", python(`f"app-{uuid.uuid4()}"`), true},
 		{"a.py", python(`os.getenv("POD", str(uuid.uuid4()))`), false},
 		{"a.py", python(`os.getenv("POD") or str(uuid.uuid4())`), false},

@@ -46,6 +46,9 @@ type Reader struct {
 	covered []*stream // that are at their end, and have stamps
 
 	overlap *overlap // nil unless a source is a snapshot
+
+	held     []Event // timeouts without a group; see handOut
+	lastLoss Instant // when the selected group last lost a member; 0
 }
 
 // Unparsed is what tells of a group, and was not understood: the first of these lines, and how many there are.
@@ -78,7 +81,11 @@ func (r *Reader) Each(ctx context.Context, each func(*Event) error) error {
 			continue
 		case err == io.EOF:
 			r.Gaps = gaps(r.covered)
-			return r.drain(each)
+			defer r.skipHeld()
+			if err := r.drain(each); err != nil {
+				return err
+			}
+			return r.releaseHeld(each)
 		case err != nil:
 			return errors.Join(r.drain(each), err)
 		}
@@ -156,22 +163,11 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key = s.key
-		s.assumeGroup(r.options.Groups)
+		s.source.namesGroup = s.source.namesGroup || s.next.Group != ""
 		if r.wanted(&s.next.Event) {
 			return
 		}
 		s.source.passOver(s.next.Group, r.options.Groups)
-	}
-}
-
-// assumeGroup gives librdkafka's timeouts to the one group that is asked for. At its default level, its log names none.
-func (s *stream) assumeGroup(asked []string) {
-	e := &s.next.Event
-	s.namesGroup = s.namesGroup || e.Group != ""
-	timeout := e.Library == Librdkafka && (e.Kind == PollTimeout || e.Kind == SessionLost)
-	if timeout && !s.namesGroup && len(asked) == 1 && !strings.ContainsAny(asked[0], `*?[\`) {
-		e.Group = asked[0]
-		s.source.addWarning("it names no group, and is assumed to belong to the selected one")
 	}
 }
 
@@ -265,7 +261,7 @@ func (r *Reader) give(each func(*Event) error) error {
 		}
 		source.Last = max(source.Last, e.At)
 	}
-	return each(&e.Event)
+	return r.handOut(source, &e.Event, each)
 }
 
 // surplus hands out what is not to be held back.

@@ -50,6 +50,8 @@ type Source struct {
 	format   export.Format // nil unless it is a JSON document or a CSV file
 	wrapping wrapping
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
+
+	namesGroup bool // in some event that has been read
 }
 
 // PassedOver returns how many events of some sources were not asked for, and the first groups of those that were not,

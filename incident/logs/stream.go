@@ -31,8 +31,6 @@ type stream struct {
 	orderGuessed bool   // the order of day and month is not certain
 	dateDoubt    string // the warning about that
 
-	namesGroup bool // in some event so far
-
 	events events
 	next   *entry  // its next event, with a key that does not go back where there are no stamps
 	key    Instant // of the last event that has a stamp

@@ -30,6 +30,14 @@ func (d *diagnoser) recreatedConsumers() (all []*incident.Client) {
 			firstLeave[l.Line.Log()] = l
 		}
 	}
+	for i := range d.Clients { // a closed ID that joins again shows a restart
+		if c := &d.Clients[i]; len(c.Joins) > 0 {
+			log, last := c.Joins[0].Line.Log(), joinTime(c.Joins[len(c.Joins)-1])
+			if l, closed := firstLeave[log]; closed && last > l.At && c.Name == incident.ClientOf(l.Member) {
+				delete(firstLeave, log)
+			}
+		}
+	}
 	for i := range d.Clients {
 		c := &d.Clients[i]
 		if len(c.Joins) == 0 {

@@ -17,6 +17,9 @@ var (
 	// interpolatedCall matches a call inside a string, as in f"orders-{uuid.uuid4()}".
 	interpolatedCall = regexp.MustCompile(`\{(?:str\()?([\w.]+)\(`)
 
+	// formatter matches a function whose result contains its arguments.
+	formatter = regexp.MustCompile(`^(?i:format|formatted|sprintf?|str|string|valueOf|toString|join|concat)$`)
+
 	// alternative matches the start of a fallback or a condition.
 	alternative = regexp.MustCompile(`^([?|]|or|if|when|match|(orElse|getOr|coalesce|Or|default)\w*)$`)
 )
@@ -41,15 +44,31 @@ func (u *unit) isRandom(from, depth int) bool {
 		case alternative.MatchString(t.text):
 			return false
 		case t.kind != scanner.Ident:
-		case u.is(i+1, "(") && lookup.MatchString(t.text):
-			i = u.at(i + 1).end // the arguments are a name and its default
-		case u.is(i+1, "("):
-			random = random || generator.MatchString(u.at(i-2).text+u.at(i-1).text+t.text) || generator.MatchString(t.text)
-		case !u.is(i-1, ".") && depth < mostDepth && len(u.names[t.text]) <= maxOccurrences:
-			if found := u.assignments(t.text); len(found) == 1 && u.assignedAt(found[0]) > 0 {
-				random = random || u.isRandom(u.assignedAt(found[0]), depth+1)
+		case u.is(i+1, "(") && generator.MatchString(u.at(i-2).text+u.at(i-1).text+t.text), u.is(i+1, "(") && generator.MatchString(t.text):
+			random = true
+		case u.is(i+1, "(") && !formatter.MatchString(t.text):
+			i = u.at(i + 1).end // the argument may be a default, or be stored and read back
+		case !u.is(i-1, ".") && depth < mostDepth:
+			if value := u.onlyValue(i); value > 0 {
+				random = random || u.isRandom(value, depth+1)
 			}
 		}
 	}
 	return random
+}
+
+// onlyValue returns where the value of the variable at a token starts, or 0 unless it has exactly one.
+func (u *unit) onlyValue(i int) int {
+	t := u.at(i)
+	if len(u.names[t.text]) > maxOccurrences || t.function >= 0 && u.parameterIndex(t.function, t.text) >= 0 {
+		return 0
+	}
+	found := u.assignments(t.text)
+	if len(found) != 1 {
+		return 0
+	}
+	if at := u.at(found[0]); at.function >= 0 && at.function != t.function || at.branch >= 0 && at.branch != t.branch {
+		return 0
+	}
+	return u.assignedAt(found[0])
 }

@@ -392,7 +392,7 @@ func (u *unit) assignments(name string) (all []int) {
 // assignedAt returns where the value starts in "name = value", "name := value" or "name: Type = value", or else 0.
 func (u *unit) assignedAt(i int) int {
 	switch {
-	case u.language == ".go" && u.is(i+1, ",") && u.is(i+2, "_", "err") && u.is(i+3, ":"): // value, err := parse()
+	case u.language == ".go" && u.is(i+1, ",") && u.is(i+2, "_", "err", "ok") && u.is(i+3, ":"): // value, err := parse()
 		i += 3
 	case u.is(i+1, ":") && u.at(i+2).kind == scanner.Ident:
 		i += 2

@@ -219,7 +219,7 @@ func (l *loader) fill(path string, values map[string]any, key string, v LinkedVa
 	case values[key] == nil || linked:
 		values[key], l.origins[path] = v.Value, v.Origin
 		l.filled[filledValue{v.Key, v.Origin}] = true
-	case l.flagOf(path) == "":
+	case l.flagOf(path) == "" && key != instanceIDsKey: // that value is inferred, and a scenario may correct it
 		l.linkWarnings = append(l.linkWarnings, Warning(fmt.Sprintf("%s (%s) hides the value at %s; remove it to follow that file",
 			key, l.source(path), v.Origin)))
 	}
