@@ -58,6 +58,10 @@ func (f *Fold) Analysis() *Analysis {
 			a.Warnings = append(a.Warnings, fmt.Sprintf("skipped %s that a client logged before it first named its group", metrics.Plural(g.records, "record")))
 			continue
 		}
+		if g.name == "" && f.onlySawBrokerStop(g) {
+			a.Warnings = append(a.Warnings, "a client that names no group could not connect to one broker while coordinators moved, which is expected")
+			continue
+		}
 		history := g.history(f)
 		history.Episodes = f.episodesOf(g)
 		history.sharePartitions(f.read)
@@ -186,6 +190,19 @@ func (f *Fold) beginnings() *group {
 		return nil
 	}
 	return f.groups[""]
+}
+
+// onlySawBrokerStop reports whether clients logged no more than failed connections to single brokers, each at a time when the
+// brokers' logs show coordinators moving.
+func (f *Fold) onlySawBrokerStop(g *group) bool {
+	const brokerRestart = 5 * time.Minute
+	clues, moves := g.clues.client.list(), f.moves.list()
+	unexplained := func(c clue) bool {
+		near := func(m Move) bool { return c.at >= m.At.Add(-time.Minute) && c.at <= m.At.Add(brokerRestart) }
+		ofMove := c.text == logs.ConnectFailed || c.kind == logs.CoordinatorLost || coordinatorError(c.text)
+		return !ofMove || !slices.ContainsFunc(moves, near)
+	}
+	return len(f.groups) > 1 && len(clues) > 0 && !slices.ContainsFunc(clues, unexplained)
 }
 
 func timedOutInLibrdkafka(c *client) bool {
@@ -339,7 +356,7 @@ func (f *Fold) warnings(a *Analysis) []string {
 		say("the logs have a gap of %s between two files; a rebalance may have ended during the gap", metrics.Duration(gap.To.Sub(gap.From)))
 	}
 	if g := f.groups[""]; g != nil && g.view != nil && len(f.groups) > 1 && slices.ContainsFunc(g.view.order, timedOutInLibrdkafka) {
-		say("a client log names no group; to combine it with the other logs, select its group with --group")
+		say("a client log names no group, and its timeouts match the lost members of none or of several; check its time zone")
 	}
 	if f.homeless > 0 {
 		say("skipped %s without a group name", metrics.Plural(f.homeless, "broker record"))
@@ -378,7 +395,7 @@ func (g *group) warnings(say func(string, ...any)) {
 	}
 	for _, c := range g.view.order {
 		if o := c.Offset; o != nil {
-			o.warn(g.name, c.Name, say)
+			o.warn(g.name, cmp.Or(c.Name, "a client"), say)
 		}
 	}
 }

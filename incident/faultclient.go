@@ -63,7 +63,8 @@ func (f *Fault) survived(said []clue) {
 			kinds = []FaultKind{FaultSlow, FaultPause, FaultNetwork}
 		}
 		if firstClue(said, ofKind(logs.ClientError)) != nil {
-			f.conclude("The process survived. It had failed to connect to a broker.", kinds...)
+			others := slices.DeleteFunc(slices.Clone(kinds), func(k FaultKind) bool { return k == FaultNetwork })
+			f.conclude("The process survived. It had failed to connect to a broker.", append([]FaultKind{FaultNetwork}, others...)...)
 			return
 		}
 		f.conclude("The process survived, and these lines show no connection error.", kinds...)

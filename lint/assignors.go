@@ -142,19 +142,16 @@ func assignorSteps(f *scenario.Fleet, from, to []string) string {
 
 // assignorsLeftBaseline reports linked assignors that the pods of config-baseline cannot share a group with.
 func (v *view) assignorsLeftBaseline() {
-	for _, d := range v.Drifts {
-		i := slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Name == d.Fleet })
-		if d.Key != "config."+strategy || i < 0 {
-			continue
-		}
+	for i := range v.Fleets {
 		f := &v.Fleets[i]
+		recorded, changed := v.baseline(f, "config."+strategy)
 		was, now := profileOf(&f.Plan).Config.Assignors, clientAssignors(&f.Plan)
-		if d.Was != "" {
-			was = strings.Split(d.Was, ",")
+		if recorded != "" {
+			was = strings.Split(recorded, ",")
 		}
 		recreated := v.happensTo(f, func(e scenario.Event) bool { return e.Do == scenario.Rollout && replacesAllAtOnce(&e, f) })
-		if now != nil && len(common(was, now)) == 0 && !recreated {
-			v.report(fleetKey(i, d.Key), cure{instead: assignorSteps(f, was, now) + ". Then update config-baseline"},
+		if changed && now != nil && len(common(was, now)) == 0 && !recreated {
+			v.report(fleetKey(i, "config."+strategy), cure{instead: assignorSteps(f, was, now) + ". Then update config-baseline"},
 				"%s now lists %s, and config-baseline has %s. While pods with the old list run, new pods get "+
 					"INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(now, ", "), scenario.Brief(strings.Join(was, ", ")))
 		}

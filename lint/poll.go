@@ -26,6 +26,7 @@ func pollIntervalBelowProcessing(v *view) {
 		v.tooSlow(s, s.at(maxPollInterval), what, d, true)
 		v.backOffTooLong(s)
 	}
+	v.batchOutgrewMeasurement()
 	for i := range v.Events {
 		e := &v.Events[i]
 		if !v.transientStall(e) {
@@ -33,6 +34,27 @@ func pollIntervalBelowProcessing(v *view) {
 		}
 		for _, at := range v.fleetsOf(e.Who) {
 			v.tooSlow(v.setupOf(at), eventKey(i, "for"), thisStall, e.For, v.isolated(e))
+		}
+	}
+}
+
+// batchOutgrewMeasurement reports a max.poll.records that has grown since the longest batch was measured.
+func (v *view) batchOutgrewMeasurement() {
+	for i := range v.Fleets {
+		f := &v.Fleets[i]
+		was, changed := v.baseline(f, "config."+maxPollRecords)
+		measuredWith, err := strconv.Atoi(was)
+		if err != nil {
+			measuredWith = profileOf(&f.Plan).Config.MaxPollRecords
+		}
+		c, measured := &f.Plan.Config, v.regularStall(f)
+		if !changed || measuredWith < 1 || measured >= c.MaxPollInterval {
+			continue
+		}
+		if scaled := seconds(measured / time.Duration(measuredWith) * time.Duration(c.MaxPollRecords)); scaled >= c.MaxPollInterval {
+			v.report(fleetKey(i, "config."+maxPollRecords), cure{instead: "measure the longest batch again, then update the stall and config-baseline"},
+				"the longest batch (%s) was measured with %d records. With %d, it can take %s, but %s is %s",
+				in(measured), measuredWith, c.MaxPollRecords, in(scaled), maxPollInterval, in(c.MaxPollInterval))
 		}
 	}
 }

@@ -132,6 +132,15 @@ func (c cure) withoutSetIf(harmful bool) cure {
 	return c
 }
 
+// baseline returns the value that config-baseline has for a linked key, and whether the files now have a known other one.
+func (v *view) baseline(f *scenario.Fleet, key string) (was string, changed bool) {
+	i := slices.IndexFunc(v.Drifts, func(d scenario.Drift) bool { return d.Fleet == f.Name && d.Key == key && !d.Unknown })
+	if i < 0 {
+		return "", false
+	}
+	return v.Drifts[i].Was, true
+}
+
 // report adds a finding at the key of a path.
 func (v *view) report(path string, c cure, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)

@@ -96,7 +96,15 @@ func (d *draft) expectations(ctx context.Context) error {
 // expects reports whether a metric gets a limit. Linked replicas may change, as long as the consumers keep up.
 func (d *draft) expects(e expected) bool {
 	scalable := d.Link != nil && d.has("count") && d.loaded()
-	return (e.metric != "members" || !scalable) && (e.metric != "lag" || scalable)
+	switch e.metric {
+	case "members":
+		return !scalable
+	case "lag":
+		return scalable
+	case "longest": // after a move to the consumer protocol, that state has no value
+		return d.Link == nil || !d.profile.HasConsumerProtocol()
+	}
+	return true
 }
 
 func (d *draft) query(e expected) metrics.Query {

@@ -218,3 +218,23 @@ func TestTuneNamesTheLimitThatKeepsItFromACure(t *testing.T) {
 	wantAll(t, page, "Event 1 moves the group to the consumer protocol")
 	wantNone(t, page, "no reasonable setting")
 }
+
+func TestALargerBatchPutsItsMeasurementInDoubt(t *testing.T) {
+	edit := guardLedger(t)
+	screenOf(t, "init", "measured.toml", "--from", "repo", "--link", "-q", "--longest-batch", "40s")
+	edit("100", "1000")
+	wantAll(t, flatOutput("lint", "measured.toml"), "repo/Main.java:7", "measured with 100 records. With 1000, it can take 6m40s")
+	wantNone(t, flatOutput("lint", "guard.toml"), "measured with")
+	edit("100", "200")
+	wantNone(t, flatOutput("lint", "measured.toml"), "measured with")
+}
+
+func TestEveryLinkedExpectationHasAValueUnderTheConsumerProtocol(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "repo/consumer.properties", "group.id=app\nmax.poll.records=100\n")
+	screenOf(t, "init", "guard.toml", "--from", "repo/consumer.properties", "--link", "-q")
+	save(t, "repo/consumer.properties", "group.id=app\nmax.poll.records=100\ngroup.protocol=consumer\n")
+	page := flatOutput("check", "guard.toml")
+	wantAll(t, page, "expectations")
+	wantNone(t, page, "no value")
+}

@@ -47,8 +47,7 @@ type Reader struct {
 
 	overlap *overlap // nil unless a source is a snapshot
 
-	held     []Event // timeouts without a group; see handOut
-	lastLoss Instant // when the selected group last lost a member; 0
+	nameless nameless
 }
 
 // Unparsed is what tells of a group, and was not understood: the first of these lines, and how many there are.
@@ -81,11 +80,10 @@ func (r *Reader) Each(ctx context.Context, each func(*Event) error) error {
 			continue
 		case err == io.EOF:
 			r.Gaps = gaps(r.covered)
-			defer r.skipHeld()
 			if err := r.drain(each); err != nil {
 				return err
 			}
-			return r.releaseHeld(each)
+			return r.releaseWhere(func(*Event) bool { return true }, each)
 		case err != nil:
 			return errors.Join(r.drain(each), err)
 		}
@@ -164,6 +162,9 @@ func (r *Reader) advance(s *stream) {
 		}
 		s.next.key = s.key
 		s.source.namesGroup = s.source.namesGroup || s.next.Group != ""
+		if len(r.Sources) > 1 {
+			r.nameless.note(&s.next.Event)
+		}
 		if r.wanted(&s.next.Event) {
 			return
 		}

@@ -127,12 +127,22 @@ type Blame struct {
 // BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.
 func (b *Blame) BlockingStall() bool { return b.Fault == Stall && b.Blocking }
 
-// LeadsWithLesserFault reports whether the first finding has its place only because a worse fault is assumed.
-func (g *Group) LeadsWithLesserFault() bool {
-	first := g.Findings[0].Blame
-	return first != nil && first.Downtime > 0 && first.HealthyEvictions == 0 && slices.ContainsFunc(g.Findings[1:], func(f Finding) bool {
-		return f.Blame != nil && f.Blame.Guessed && f.Blame.Downtime > 2*(first.Downtime+first.Futile)
+// Culprit returns the finding that explains a failed expectation, or nil. It has none if the first finding leads only
+// because a worse fault is assumed. After a change of configuration, advice to remove a scripted fault is no answer either.
+func (g *Group) Culprit(reconfigured bool) *Finding {
+	first := &g.Findings[0]
+	if first.Blame == nil || len(first.Fixes) == 0 {
+		return nil
+	}
+	own := first.Blame
+	outweighed := own.Downtime > 0 && own.HealthyEvictions == 0 && slices.ContainsFunc(g.Findings[1:], func(f Finding) bool {
+		return f.Blame != nil && f.Blame.Guessed && f.Blame.Downtime > 2*(own.Downtime+own.Futile)
 	})
+	removesFault := slices.Contains([]FixID{FindCrash, RemovePause, RemoveStall, MeasureFault}, first.Fixes[0].ID)
+	if outweighed || reconfigured && removesFault {
+		return nil
+	}
+	return first
 }
 
 // Group is the answer for one consumer group.

@@ -193,6 +193,9 @@ func Rollout(from, to *scenario.Fleet) []string {
 	if (will || to.Plan.Config.ConsumerProtocol) && !was && !from.Plan.Config.ConsumerProtocol && profile.Name == "librdkafka" {
 		steps = append(steps, "Rebalance callbacks must use incremental_assign and incremental_unassign.")
 	}
+	if will && !was && profile.Name == "sarama" {
+		steps = append(steps, "It needs sarama v1.60.1 or later.")
+	}
 	switch {
 	case to.Static && !from.Static:
 		steps = append(steps, "Give each consumer a unique instance ID that survives restarts, such as a StatefulSet pod name. A Deployment's pod names do not work.")

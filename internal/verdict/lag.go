@@ -66,6 +66,9 @@ func (g *group) overloaded() *answer.Finding {
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
 	f.Fixes = g.fixes(nil, remedy.Relief(g.report.Input, g.Name))
 	plan := &g.fleets[0].Plan
+	if a := g.fleets[0].Autoscaler; a != nil && !remedy.FollowsLag(g.fleets[0]) && a.Max*plan.Consumers() > g.consumers() {
+		f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler allows %d pods, but in this scenario the load does not make it add any.", a.Max))
+	}
 	switch needed := remedy.ConsumersNeeded(load*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
 	case plan.Client == "sarama":
 		f.Cause = append(f.Cause, "sarama already consumes all partitions in parallel.")

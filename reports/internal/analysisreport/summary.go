@@ -1,6 +1,7 @@
 package analysisreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,7 +55,7 @@ func (a *Analysis) summary(g *incident.Group) summary {
 	s := summary{Verdict: f.Verdict, Label: f.Label(), Headline: a.dated(g, &a.diagnosis(g).Incidents[0]), Cause: shortIDs(f.Cause), Evidence: f.Lines}
 	if others := slices.Clone(a.diagnosis(g).ExpiredWith); others != nil {
 		for i := range others {
-			others[i] = textfmt.Short(others[i])
+			others[i] = cmp.Or(textfmt.Short(others[i]), "an unnamed group")
 		}
 		s.shared = " Sessions also expired then in " + textfmt.Listed(others) + ", which may share a node or network."
 		s.Cause += s.shared

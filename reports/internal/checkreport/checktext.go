@@ -73,11 +73,11 @@ func writeFailedFile(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 // writeVerdict writes the cause and the first fix that run gives for each group with a failed expectation.
 func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 	for _, g := range a.Groups {
-		verdict := &g.Findings[0]
+		verdict := g.Culprit(fileDrifts(f) != nil)
 		failed := slices.ContainsFunc(f.Report.Expectations, func(e runner.Expectation) bool {
 			return e.Responsible != nil && e.Responsible.Moment.Group == g.Name
 		})
-		if failed && verdict.Blame != nil && len(verdict.Fixes) > 0 && !g.LeadsWithLesserFault() {
+		if failed && verdict != nil {
 			where := ""
 			if len(a.Groups) > 1 {
 				where = " in " + textfmt.Short(g.Name)
