@@ -59,7 +59,7 @@ func (f *Fold) Analysis() *Analysis {
 			continue
 		}
 		if g.name == "" && f.onlySawBrokerStop(g) {
-			a.Warnings = append(a.Warnings, "a client that names no group could not connect to one broker while coordinators moved, which is expected")
+			a.Warnings = append(a.Warnings, "a client that names no group failed to reach a broker only while coordinators moved")
 			continue
 		}
 		history := g.history(f)
@@ -192,13 +192,12 @@ func (f *Fold) beginnings() *group {
 	return f.groups[""]
 }
 
-// onlySawBrokerStop reports whether clients logged no more than failed connections to single brokers, each at a time when the
+// onlySawBrokerStop reports whether clients logged only failed connections and a lost coordinator, each just when the
 // brokers' logs show coordinators moving.
 func (f *Fold) onlySawBrokerStop(g *group) bool {
-	const brokerRestart = 5 * time.Minute
 	clues, moves := g.clues.client.list(), f.moves.list()
 	unexplained := func(c clue) bool {
-		near := func(m Move) bool { return c.at >= m.At.Add(-time.Minute) && c.at <= m.At.Add(brokerRestart) }
+		near := func(m Move) bool { return c.at.Sub(m.At).Abs() <= 30*time.Second }
 		ofMove := c.text == logs.ConnectFailed || c.kind == logs.CoordinatorLost || coordinatorError(c.text)
 		return !ofMove || !slices.ContainsFunc(moves, near)
 	}
@@ -356,7 +355,7 @@ func (f *Fold) warnings(a *Analysis) []string {
 		say("the logs have a gap of %s between two files; a rebalance may have ended during the gap", metrics.Duration(gap.To.Sub(gap.From)))
 	}
 	if g := f.groups[""]; g != nil && g.view != nil && len(f.groups) > 1 && slices.ContainsFunc(g.view.order, timedOutInLibrdkafka) {
-		say("a client log names no group, and its timeouts match the lost members of none or of several; check its time zone")
+		say("a client log names no group, and some of its timeouts match no single group; debug=cgrp logs the group")
 	}
 	if f.homeless > 0 {
 		say("skipped %s without a group name", metrics.Plural(f.homeless, "broker record"))

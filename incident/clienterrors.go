@@ -170,7 +170,7 @@ func (e *ClientError) add(name string, line logs.Place) {
 func reportedByApplication(e *logs.Event) bool {
 	switch e.Kind {
 	case logs.CommitRefused, logs.HeartbeatEvicted, logs.PollTimeout, logs.ClientFenced, logs.JoinFailed, logs.ClientError:
-		return e.Client == "" && e.Group == "" && (e.Library == logs.Java || e.Library == logs.Librdkafka)
+		return e.Client == "" && (e.Group == "" || e.Matched) && (e.Library == logs.Java || e.Library == logs.Librdkafka)
 	}
 	return false
 }

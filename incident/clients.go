@@ -168,6 +168,9 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 
 // clientsGroup returns the group that a client's record is about: one that names none is about that of the record before.
 func (f *Fold) clientsGroup(s *source, e *logs.Event) *group {
+	if e.Matched { // that says nothing about the other records of its source or its client ID
+		return f.group(e.Group)
+	}
 	if e.Group == "" {
 		if g := f.clientGroups[e.Client]; g != nil && e.Client != "" {
 			return g

@@ -63,8 +63,7 @@ func (f *Fault) survived(said []clue) {
 			kinds = []FaultKind{FaultSlow, FaultPause, FaultNetwork}
 		}
 		if firstClue(said, ofKind(logs.ClientError)) != nil {
-			others := slices.DeleteFunc(slices.Clone(kinds), func(k FaultKind) bool { return k == FaultNetwork })
-			f.conclude("The process survived. It had failed to connect to a broker.", append([]FaultKind{FaultNetwork}, others...)...)
+			f.conclude("The process survived. It had failed to connect to a broker.", kinds...)
 			return
 		}
 		f.conclude("The process survived, and these lines show no connection error.", kinds...)

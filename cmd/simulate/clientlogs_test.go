@@ -207,11 +207,13 @@ func TestATimeoutOfLibrdkafkaJoinsTheGroupThatLostAMember(t *testing.T) {
 	own := lost("app", "rdkafka", "10:05:00", left)
 	for log, matches := range map[string]bool{
 		own: true,
-		own + lost("other", "rdkafka", "10:05:01", expired): true,
-		own + lost("other", "consumer-1", "10:05:01", left): true,
-		own + lost("other", "rdkafka", "10:05:01", left):    false,
-		lost("app", "rdkafka", "10:05:30", left):            false,
-		lost("app", "rdkafka", "10:05:00", expired):         false,
+		own + lost("other", "rdkafka", "10:05:01", expired):                                            true,
+		own + lost("other", "consumer-1", "10:05:00", left):                                            true,
+		own + lost("other", "rdkafka", "10:05:00", left):                                               false,
+		own + lost("other", "rdkafka", "10:05:00", left) + lost("app", "rdkafka", "11:05:00", expired): false,
+		lost("app", "rdkafka-dlq", "10:05:00", left):                                                   false,
+		lost("app", "rdkafka", "10:05:02", left):                                                       false,
+		lost("app", "rdkafka", "10:05:00", expired):                                                    false,
 	} {
 		save(t, "server.log", log)
 		for _, flags := range [][]string{nil, {"--group", "app"}} {
@@ -259,7 +261,7 @@ func TestAFailedConnectionOfAnUnnamedClientFitsABrokerRestart(t *testing.T) {
 	t.Chdir(t.TempDir())
 	save(t, "app.log", "%3|1793700302.400|FAIL|rdkafka#consumer-1| [thrd:GroupCoordinator]: b1:9092/1: Connect to ipv4#10.0.0.1:9092 failed: "+
 		"Connection refused (after 1ms in state CONNECT)\n") // at 10:05:02
-	for at, expected := range map[string]bool{"10:05:00": true, "09:05:00": false} {
+	for at, expected := range map[string]bool{"10:05:00": true, "10:02:00": false} {
 		line := "[2026-11-03 " + at + ",000] INFO [GroupCoordinator 2]: %s (kafka.coordinator.group.GroupCoordinator)\n"
 		save(t, "server.log", fmt.Sprintf(line+line, "Elected as the group coordinator for partition 3 in epoch 5",
 			"Loading group metadata for app with generation 7"))
@@ -267,19 +269,4 @@ func TestAFailedConnectionOfAnUnnamedClientFitsABrokerRestart(t *testing.T) {
 			t.Errorf("move at %s:\n%s", at, page)
 		}
 	}
-}
-
-func TestAConnectionTimeoutOfKafkaJSPutsTheNetworkFirst(t *testing.T) {
-	t.Chdir(t.TempDir())
-	const member = "app-00000001-07d4-4edc-9143-1193e6c3f339"
-	line := func(at, message, fields string) string {
-		return `{"level":"ERROR","timestamp":"2026-03-10T` + at + `.000Z","logger":"kafkajs","message":"` + message + `",` + fields + "}\n"
-	}
-	own := `"groupId":"app","memberId":"` + member + `"`
-	save(t, "app.log", line("14:00:00", "[ConsumerGroup] Consumer has joined the group", own)+
-		line("14:20:34", "[Connection] Connection timeout", `"broker":"b1:9092","clientId":"app"`)+
-		line("14:20:48", "[Runner] The coordinator is not aware of this member, re-joining the group", own))
-	save(t, "server.log", "[2026-03-10 14:20:30,000] INFO [GroupCoordinator 1]: Member "+member+" in group app has failed, "+
-		"removing it from the group (kafka.coordinator.group.GroupCoordinator)\n")
-	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "failed to connect to a broker", "What would confirm it network loss")
 }

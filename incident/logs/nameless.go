@@ -9,20 +9,19 @@ import (
 	"simulate/sim/wire"
 )
 
-// At its default level, librdkafka never logs its group. The reader holds such records back, and gives them to the group
-// whose coordinator lost a member when the client logged a timeout.
+// At its default level, librdkafka never logs its group. The reader holds such records back. If one coordinator lost such
+// a client just when it logged a timeout, the client's records around that time go to that group.
 const (
-	holdFor   = 3 * time.Minute // connection errors precede a timeout, and the loss can follow it
-	mostHeld  = 1_000
-	mostLost  = 50_000
-	leaveSkew = 5 * time.Second
+	around   = 3 * time.Minute // connection errors precede and follow a timeout
+	mostHeld = 1_000
+	mostLost = 50_000
 )
 
 // nameless holds the records of clients that have not named their group.
 type nameless struct {
 	held   []Event
-	losses []loss           // in the order in which they were read, also those of groups that are not selected
-	groups map[int32]string // by source, once a loss has matched
+	losses []loss    // in the order in which they were read, also those of groups that are not selected
+	handed []timeout // that were released, while later records can still belong to them
 }
 
 // loss is a member that left or expired, as its coordinator logged it.
@@ -32,6 +31,14 @@ type loss struct {
 	member   wire.MemberID
 	left     bool
 	consumer bool // under the consumer protocol, a member ID does not contain the client ID
+}
+
+// timeout is a poll or session timeout of a client.
+type timeout struct {
+	at     Instant
+	log    Place
+	client string
+	group  string // "" if it matches none, or several
 }
 
 // note keeps an event if it is a loss.
@@ -46,83 +53,104 @@ func (n *nameless) note(e *Event) {
 
 // explains reports whether a client's timeout can have caused a loss.
 func (l *loss) explains(e *Event) bool {
+	const uuidLength = 36
 	clientID, _, _ := strings.Cut(e.Client, "#")
+	suffix, hasID := strings.CutPrefix(string(l.member), clientID+"-")
 	switch after := l.at.Sub(e.At); {
-	case !l.consumer && !strings.HasPrefix(string(l.member), clientID+"-"):
+	case !l.consumer && (!hasID || len(suffix) != uuidLength):
 		return false
 	case e.Kind == SessionLost: // a paused process notices late
-		return !l.left && after <= 3*leaveSkew && after >= -2*time.Minute
+		return !l.left && after <= 15*time.Second && after >= -2*time.Minute
 	case l.left:
-		return after.Abs() <= leaveSkew
-	default: // under the consumer protocol, it only stops its heartbeats
-		return l.consumer && after >= 0 && after <= time.Minute
+		return after.Abs() <= time.Second
+	default: // under the consumer protocol, it only stops its heartbeats, and sessions last 45s to 60s
+		return l.consumer && after >= 35*time.Second && after <= time.Minute
 	}
 }
 
-// match gives a source its group, if exactly one group has a loss that a timeout of the source explains.
-func (n *nameless) match(timeout *Event) {
-	group := ""
-	for i := range n.losses {
-		if l := &n.losses[i]; l.explains(timeout) {
-			if group != "" && group != l.group {
-				return
+// groupOf returns the only group with a loss that a timeout explains, or "". A loss that shows the client ID comes first.
+func (n *nameless) groupOf(e *Event) string {
+	for _, consumer := range []bool{false, true} {
+		var groups []string
+		for i := range n.losses {
+			if l := &n.losses[i]; l.consumer == consumer && l.explains(e) && !slices.Contains(groups, l.group) {
+				groups = append(groups, l.group)
 			}
-			group = l.group
+		}
+		if len(groups) == 1 {
+			return groups[0]
+		} else if len(groups) > 1 {
+			break
 		}
 	}
-	if group != "" {
-		n.groups[timeout.Place.Source] = group
+	return ""
+}
+
+// nearest returns the group of the timeout of the same client that is closest to a record, or "".
+func nearest(timeouts []timeout, e *Event) (group string) {
+	least := around + 1
+	for _, t := range timeouts {
+		sameClient := t.log == e.Place.Log() && (t.client == e.Client || e.Client == "") // the application's lines name none
+		if apart := t.at.Sub(e.At).Abs(); sameClient && apart < least {
+			group, least = t.group, apart
+		}
 	}
+	return group
 }
 
 // handOut passes an event on, after the held ones that are due. It holds the event if its group is still open.
 func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error {
 	n := &r.nameless
-	if half := len(n.losses) / 2; half > 0 && e.At != NoTime && n.losses[half].at < e.At.Add(-3*holdFor) {
-		n.losses = slices.Delete(n.losses, 0, half)
-	}
-	if len(n.held) > 0 && e.At != NoTime && n.held[0].At < e.At.Add(-holdFor-time.Minute) { // in batches
-		if err := r.release(e.At.Add(-holdFor), each); err != nil {
-			return err
-		}
-	}
-	if e.Library != Librdkafka || e.At == NoTime || len(r.Sources) == 1 || r.options.Follow {
+	if e.At == NoTime || len(r.Sources) == 1 || r.options.Follow {
 		return each(e)
 	}
-	if from.namesGroup { // its earlier records come first
-		if err := r.releaseWhere(func(held *Event) bool { return held.Place.Source == e.Place.Source }, each); err != nil {
+	isOpen := e.Library == Librdkafka && !from.namesGroup
+	var due func(*Event) bool
+	switch {
+	case len(n.held) == 0:
+	case e.Library == Librdkafka && !isOpen: // its earlier records come first
+		due = func(held *Event) bool { return held.Place.Source == e.Place.Source }
+	case len(n.held) >= mostHeld:
+		until := n.held[mostHeld/2].At
+		due = func(held *Event) bool { return held.At <= until }
+	case n.held[0].At < e.At.Add(-around-time.Minute): // in batches
+		due = func(held *Event) bool { return held.At <= e.At.Add(-around) }
+	}
+	if due != nil && slices.ContainsFunc(n.held, func(held Event) bool { return due(&held) }) {
+		if err := r.release(due, each); err != nil {
 			return err
 		}
+	}
+	oldest := e.At
+	if len(n.held) > 0 {
+		oldest = n.held[0].At
+	}
+	if half := len(n.losses) / 2; half > 0 && n.losses[half].at < oldest.Add(-around) {
+		n.losses = slices.Delete(n.losses, 0, half)
+	}
+	if !isOpen {
 		return each(e)
 	}
 	held := *e
 	held.List, held.Partitions, held.Details = nil, slices.Clone(e.Partitions), nil
-	if n.held = append(n.held, held); len(n.held) > mostHeld {
-		return r.release(n.held[mostHeld/2].At, each)
-	}
+	n.held = append(n.held, held)
 	return nil
 }
 
-// release hands out the held records up to an instant.
-func (r *Reader) release(until Instant, each func(*Event) error) error {
-	return r.releaseWhere(func(e *Event) bool { return e.At <= until }, each)
-}
-
-func (r *Reader) releaseWhere(due func(*Event) bool, each func(*Event) error) error {
+// release hands out the held records that are due.
+func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 	n := &r.nameless
-	if !slices.ContainsFunc(n.held, func(e Event) bool { return due(&e) }) {
-		return nil
-	}
-	if n.groups == nil {
-		n.groups = map[int32]string{}
-	}
-	for i := range n.held {
-		e := &n.held[i]
-		if isOpen := n.groups[e.Place.Source] == "" && !r.Sources[e.Place.Source].namesGroup; isOpen && (e.Kind == PollTimeout || e.Kind == SessionLost) {
-			n.match(e)
+	all, timeouts := n.held, slices.Clone(n.handed)
+	for i := range all {
+		e := &all[i]
+		if e.Kind != PollTimeout && e.Kind != SessionLost || e.Client == "" || r.Sources[e.Place.Source].namesGroup {
+			continue
+		}
+		t := timeout{e.At, e.Place.Log(), e.Client, n.groupOf(e)}
+		if timeouts = append(timeouts, t); due(e) {
+			n.handed = append(n.handed, t)
 		}
 	}
-	all := n.held
 	n.held = nil
 	for i := range all {
 		e := &all[i]
@@ -130,10 +158,11 @@ func (r *Reader) releaseWhere(due func(*Event) bool, each func(*Event) error) er
 			n.held = append(n.held, *e)
 			continue
 		}
-		if e.Group = n.groups[e.Place.Source]; !r.wanted(e) {
+		n.handed = slices.DeleteFunc(n.handed, func(t timeout) bool { return t.at < e.At.Add(-around) })
+		if e.Group = nearest(timeouts, e); !r.wanted(e) {
 			continue
 		}
-		if e.Group != "" {
+		if e.Matched = e.Group != ""; e.Matched {
 			r.Sources[e.Place.Source].addWarning("it names no group, and is matched with one that lost a member at its timeout")
 		}
 		if err := each(e); err != nil {

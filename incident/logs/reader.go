@@ -83,7 +83,7 @@ func (r *Reader) Each(ctx context.Context, each func(*Event) error) error {
 			if err := r.drain(each); err != nil {
 				return err
 			}
-			return r.releaseWhere(func(*Event) bool { return true }, each)
+			return r.release(func(*Event) bool { return true }, each)
 		case err != nil:
 			return errors.Join(r.drain(each), err)
 		}

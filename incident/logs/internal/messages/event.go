@@ -22,6 +22,7 @@ type Event struct {
 	Precision time.Duration     // of the stamp: 1 ms of a broker's, 1 s where nothing finer is printed
 	Zoned     bool              // the stamp names a zone, so that At is UTC
 	Recorded  bool              // it comes from __consumer_offsets or a description of the group, not from a log
+	Matched   bool              // the record names no group; Group is the one that lost such a client then
 	Count     int32             // of partitions: that are assigned, revoked or lost, or are to be; some clients print their number alone
 	Place     envelope.Place
 

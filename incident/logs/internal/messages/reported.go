@@ -75,12 +75,6 @@ func reportedErrors() []template {
 	)
 }
 
-// withoutClientID joins a line of kafkajs's connection with those of its consumer, which have no client ID.
-func withoutClientID(_ *message, e *Event) bool {
-	e.Client = ""
-	return true
-}
-
 func inGroup(_ *message, e *Event) bool { return e.Group != "" }
 
 // failedNode reads N in "Connection to node N (host) could not be established".
@@ -104,9 +98,7 @@ func connectionErrors() []template {
 			rdkafka(ClientError, "Connection setup timed out in state ", consumer, one)),
 		by(Sarama, says(ClientError, "has run out of available brokers", all),
 			says(ClientError, "Failed to connect to broker {any}: dial tcp", one)),
-		by(KafkaJS, js(ClientError, "Connection error: connect E", one, withoutClientID),
-			js(ClientError, "Connection error: read ETIMEDOUT", one, withoutClientID),
-			js(ClientError, "[Connection] Connection timeout", one, withoutClientID)),
+		by(KafkaJS, js(ClientError, "Connection error: connect E", one)),
 		by(KafkaPython, python(ClientError, "NoBrokersAvailable", all), python(ClientError, "Connection failed: KafkaConnectionError", one)),
 		by(Aiokafka, says(ClientError, "Unable connect to node with id ", one)),
 		by(FranzGo, says(ClientError, "unable to open connection to broker", one)),
