@@ -203,7 +203,9 @@ func TestATimeoutOfLibrdkafkaJoinsTheGroupThatLostAMember(t *testing.T) {
 			how + ") (kafka.coordinator.group.GroupCoordinator)\n"
 	}
 	save(t, "app.log", "%4|1793700300.200|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 213ms "+
-		"(adjust max.poll.interval.ms for long-running message processing): leaving group\n") // at 10:05:00
+		"(adjust max.poll.interval.ms for long-running message processing): leaving group\n"+ // at 10:05:00
+		"2026-11-03 10:15:00,000 ERROR KafkaError{code=_MAX_POLL_EXCEEDED,val=-147,"+
+		"str=\"Application maximum poll interval (300000ms) exceeded by 213ms\"}\n")
 	own := lost("app", "rdkafka", "10:05:00", left)
 	for log, matches := range map[string]bool{
 		own: true,
@@ -218,7 +220,7 @@ func TestATimeoutOfLibrdkafkaJoinsTheGroupThatLostAMember(t *testing.T) {
 		save(t, "server.log", log)
 		for _, flags := range [][]string{nil, {"--group", "app"}} {
 			page := flatOutput(append([]string{"analyze", "server.log", "app.log"}, flags...)...)
-			if strings.Contains(page, "POLL TIMEOUT: app") != matches {
+			if strings.Contains(page, "POLL TIMEOUT: app") != matches || matches && strings.Contains(page, "(unnamed)") {
 				t.Errorf("%v:\n%s\n%s", flags, log, page)
 			}
 		}

@@ -12,16 +12,17 @@ import (
 // At its default level, librdkafka never logs its group. The reader holds such records back. If one coordinator lost such
 // a client just when it logged a timeout, the client's records around that time go to that group.
 const (
-	around   = 3 * time.Minute // connection errors precede and follow a timeout
-	mostHeld = 1_000
-	mostLost = 50_000
+	around     = 3 * time.Minute // connection errors precede and follow a timeout
+	echoWithin = time.Hour       // the application reports a poll timeout only when its batch ends
+	mostHeld   = 1_000
+	mostLost   = 50_000
 )
 
 // nameless holds the records of clients that have not named their group.
 type nameless struct {
 	held   []Event
 	losses []loss    // in the order in which they were read, also those of groups that are not selected
-	handed []timeout // that were released, while later records can still belong to them
+	handed []timeout // the latest that were released; later records can still belong to them
 }
 
 // loss is a member that left or expired, as its coordinator logged it.
@@ -88,10 +89,13 @@ func (n *nameless) groupOf(e *Event) string {
 
 // nearest returns the group of the timeout of the same client that is closest to a record, or "".
 func nearest(timeouts []timeout, e *Event) (group string) {
-	least := around + 1
+	least, isEcho := around+1, e.Client == "" && e.Kind == PollTimeout
+	if isEcho {
+		least = echoWithin
+	}
 	for _, t := range timeouts {
 		sameClient := t.log == e.Place.Log() && (t.client == e.Client || e.Client == "") // the application's lines name none
-		if apart := t.at.Sub(e.At).Abs(); sameClient && apart < least {
+		if apart := t.at.Sub(e.At).Abs(); sameClient && apart < least && (!isEcho || t.at <= e.At.Add(time.Second)) {
 			group, least = t.group, apart
 		}
 	}
@@ -151,14 +155,13 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 			n.handed = append(n.handed, t)
 		}
 	}
-	n.held = nil
+	n.held, n.handed = nil, n.handed[max(0, len(n.handed)-mostHeld):]
 	for i := range all {
 		e := &all[i]
 		if !due(e) {
 			n.held = append(n.held, *e)
 			continue
 		}
-		n.handed = slices.DeleteFunc(n.handed, func(t timeout) bool { return t.at < e.At.Add(-around) })
 		if e.Group = nearest(timeouts, e); !r.wanted(e) {
 			continue
 		}
