@@ -2,7 +2,7 @@ package logs
 
 import (
 	"bytes"
-	"net"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -149,7 +149,10 @@ func (p *sampler) stateDetails(e *Event, before, after []string) {
 
 func (p *sampler) memberRow(cells []string, id int) bool {
 	// The host tells a row from a date or a shell prompt.
-	isHost := func(cell string) bool { return cell == "-" || strings.Contains(cell, "/") || net.ParseIP(cell) != nil }
+	isHost := func(cell string) bool {
+		_, notAddress := netip.ParseAddr(cell)
+		return cell == "-" || strings.Contains(cell, "/") || notAddress == nil
+	}
 	if len(cells) <= id || id < len(p.columns)-1 && !slices.ContainsFunc(cells[id:], isHost) {
 		return false
 	}

@@ -66,9 +66,9 @@ func playground(r release, dir string) (files, error) {
 func inliningFlags() []string {
 	flags := []string{"-gcflags=all=-l"}
 	for _, pattern := range []string{
-		"runtime", "internal/...", "math/...", "time", "cmp", "sync/...", "unicode/utf8",
-		"simulate/sim/clock", "simulate/sim/random", "simulate/sim/trace", "simulate/sim/wire",
-		"simulate/sim/consumers/internal/core",
+		"runtime", "internal/runtime/...", "internal/abi", "internal/goarch", "internal/bytealg", "internal/byteorder",
+		"math", "math/bits", "cmp", "sync/atomic", "unicode/utf8",
+		"simulate/sim/clock", "simulate/sim/random", "simulate/sim/wire",
 	} {
 		flags = append(flags, "-gcflags="+pattern+"=")
 	}
