@@ -56,9 +56,13 @@ func (v *view) outlastsGrace() {
 			continue
 		}
 		what, work := v.oneRecord(s)
+		stall, limit := v.regularStall(f), s.plan.Config.Spring.ShutdownTimeout
+		if stall > rare(work) && (limit == 0 || stall <= limit) {
+			what, work = "the longest batch", random.Constant(stall)
+		}
 		batch, revoke := rare(work), s.callback("on-revoke", s.plan.OnRevoke)
 		// Spring's container stops waiting by itself, so no grace period helps with a longer batch.
-		if limit := s.plan.Config.Spring.ShutdownTimeout; !s.finishesBatch() || limit > 0 && batch > limit {
+		if !s.finishesBatch() || limit > 0 && batch > limit {
 			batch = 0
 		}
 		if batch+revoke <= f.Pod.Grace {

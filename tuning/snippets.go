@@ -62,7 +62,7 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		return origin.File, []string{key + separator + value}
 	}
 	if d, err := scenario.ParseDuration(c.Value); origin.Key != "" && err == nil { // source code, in which a number can have any unit
-		return origin.String(), []string{fmt.Sprintf("Change %s to %v seconds, in the unit of that line.", remedy.Profile(f).OwnName(name), d.Seconds())}
+		return origin.String(), []string{fmt.Sprintf("Change %s to %s (%d ms).", remedy.Profile(f).OwnName(name), remedy.Span(d), d.Milliseconds())}
 	}
 	if origin.Key != "" && remedy.Profile(f).OnJava() { // source code, which overrides the configuration
 		return origin.String(), []string{name + "=" + valueLike("", 0, f, name, c.Value)}

@@ -71,7 +71,7 @@ func TestValueInSourceCodeIsGivenInWords(t *testing.T) {
 	f.Plan.Client = "java"
 	origin := scenario.Origin{File: "Timeouts.kt", Line: 4, Key: "SESSION_TIMEOUT_MS_CONFIG", Text: "12000"}
 	where, lines := inLinkedFile(&scenario.Scenario{}, f, scenario.Change{Key: remedy.Path(f, remedy.SessionKey), Value: "30s"}, origin, Snippet{})
-	if where != "Timeouts.kt:4" || fmt.Sprint(lines) != "[Change session.timeout.ms to 30 seconds, in the unit of that line.]" {
+	if where != "Timeouts.kt:4" || fmt.Sprint(lines) != "[Change session.timeout.ms to 30s (30000 ms).]" {
 		t.Errorf("got %s: %q", where, lines)
 	}
 }

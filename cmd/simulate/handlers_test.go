@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -94,5 +95,16 @@ func TestTuneNamesTheRisksOfASurvivedBatch(t *testing.T) {
 	for batch, want := range map[string]string{"280s": "with less than 20% to spare", "7m": "drops a new member after 5m"} {
 		saveLog(t, twelvePartitions, fleetOf("java", 3, "0s", false), eventAt("5m", "stall", `who = "app-2"`, `for = "`+batch+`"`, "per-day = 1"))
 		wantAll(t, flatOutput("tune", "app.toml", "-q"), want)
+	}
+}
+
+func TestACooperativeSessionBelowAFullBatchIsNotShortened(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for assignor, unsafe := range map[string]bool{"cooperative-sticky": true, "range": false} {
+		fleet := fleetOf("java", 3, "0s", false) + "\nper-record = \"400ms\"\nconfig.partition.assignment.strategy = \"" + assignor + `"`
+		saveLog(t, strings.Replace(loadedTopic, "80/s", "1/s", 1), fleet, eventAt("5m", "kill", `who = "app-2"`))
+		if page := flatOutput("run", "app.toml", "--verbose"); strings.Contains(page, "would outlast the session timeout") != unsafe {
+			t.Errorf("%s:\n%s", assignor, page)
+		}
 	}
 }

@@ -238,3 +238,14 @@ func TestEveryLinkedExpectationHasAValueUnderTheConsumerProtocol(t *testing.T) {
 	wantAll(t, page, "expectations")
 	wantNone(t, page, "no value")
 }
+
+func TestAGracePeriodHasToFitTheMeasuredBatch(t *testing.T) {
+	edit := guardLedger(t)
+	edit("GROUP_INSTANCE_ID_CONFIG", "CLIENT_ID_CONFIG") // a static member does not leave anyway
+	for batch, warns := range map[string]bool{"40s": false, "80s": true} {
+		screenOf(t, "init", batch+".toml", "--from", "repo", "--link", "-q", "--longest-batch", batch)
+		if page := flatOutput("lint", batch+".toml"); strings.Contains(page, "has 1m to shut down") != warns {
+			t.Errorf("%s:\n%s", batch, page)
+		}
+	}
+}

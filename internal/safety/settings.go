@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/remedy"
+	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -29,12 +30,14 @@ func Objection(before, after *scenario.Scenario) string {
 		if eventHubs {
 			least = max(least, eventHubsRequest)
 		}
+		// A cooperative member gets records during a join, so for it each shorter session exposes more batches.
+		moreExposed := assignors.Cooperative(will.Assignors) || !remedy.CanExpireInBatch(before, &before.Fleets[i])
 		switch {
 		case eventHubs && will.SessionTimeout != was.SessionTimeout && will.SessionTimeout < eventHubsSession:
 			return "Event Hubs advises a session timeout of at least " + metrics.Brief(eventHubsSession)
 		case eventHubs && will.HeartbeatInterval != was.HeartbeatInterval && will.HeartbeatInterval != eventHubsHeartbeat:
 			return "Event Hubs advises a heartbeat interval of " + metrics.Brief(eventHubsHeartbeat)
-		case shorter && remedy.CanExpireInBatch(after, f) && !remedy.CanExpireInBatch(before, &before.Fleets[i]):
+		case shorter && remedy.CanExpireInBatch(after, f) && moreExposed:
 			return "a full batch would outlast the session timeout, and a Java consumer sends no heartbeats in a batch that begins during a join"
 		case shorter && !fits, will.RequestTimeout < min(was.RequestTimeout, least):
 			return fmt.Sprintf("%s has to stay at %s or more, and fit into the session timeout", remedy.RequestKey, metrics.Brief(least))
