@@ -83,20 +83,24 @@ func (m *merger) noteContainer(w *workload) {
 		scenario.Quote(w.container), verb, m.option("consumer"), strings.Join(others, " or "))
 }
 
-// checkInstanceID notes a random group.instance.id, and warns if all replicas get the same group.instance.id. A log shows only one process, code may extend
-// the application's own key, and a variable such as HOSTNAME may replace a default, so none of these counts.
+// checkInstanceID notes a group.instance.id that is random, or the same in all replicas. A log shows only one process,
+// code may extend the application's own key, and a variable such as HOSTNAME may replace a default, so none of these counts.
 func (m *merger) checkInstanceID(e *entry) {
 	c := m.config
+	if c.Static == nil || e == nil || e.defaulted || e.doubt != "" {
+		return
+	}
 	named := func(how string) {
 		s := *c.Static
 		s.Key, s.Value = "instance-ids", how
 		c.Deployment = append(c.Deployment, s)
 	}
-	if c.Static != nil && e != nil && !e.defaulted && e.doubt == "" && isRandom(e.value) {
+	if isRandom(e.value) {
 		named("random")
+		return
 	}
-	if c.Static == nil || e == nil || e.defaulted || hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
-		e.rule == &ownRule && !e.env || e.doubt != "" || e.file.format == Logged || e.file.format == ToolOutput {
+	if hasPlaceholder(e.value) || strings.Contains(e.value, "$") ||
+		e.rule == &ownRule && !e.env || e.file.format == Logged || e.file.format == ToolOutput {
 		return
 	}
 	if slices.ContainsFunc(c.Deployment, func(s Setting) bool {

@@ -11,13 +11,13 @@ import (
 
 // placeholders replaces ${NAME}, ${NAME:default} and ${NAME:-default} with what the files say, or with the default.
 type placeholders struct {
-	random bool                // the value that is being resolved has a part that is generated at each start
 	values map[string][]*entry // by squashed name, in ascending precedence
 	left   int                 // replacements that may still be made
 	open   []*entry            // being resolved, so that X=${X:-1} does not find itself
 
 	defaulted  bool // the current value uses a default
 	springDash bool // that default has the syntax of a shell, which Spring reads differently
+	random     bool // the current value has a part that is generated at each start
 }
 
 // Bounds on the work for one value: placeholders may stand in what others stand for.
@@ -108,8 +108,11 @@ func isRandom(value string) bool {
 	for {
 		_, rest, found := strings.Cut(value, "${")
 		end := closing(rest)
-		if !found || end < 0 || isGenerated(rest) {
-			return found && end >= 0
+		if !found || end < 0 {
+			return false
+		}
+		if isGenerated(rest) {
+			return true
 		}
 		value = rest[end+1:]
 	}

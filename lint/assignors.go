@@ -145,12 +145,15 @@ func (v *view) assignorsLeftBaseline() {
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
 		recorded, changed := v.baseline(f, "config."+strategy)
+		if !changed {
+			continue
+		}
 		was, now := profileOf(&f.Plan).Config.Assignors, clientAssignors(&f.Plan)
 		if recorded != "" {
 			was = strings.Split(recorded, ",")
 		}
 		recreated := v.happensTo(f, func(e scenario.Event) bool { return e.Do == scenario.Rollout && replacesAllAtOnce(&e, f) })
-		if changed && now != nil && len(common(was, now)) == 0 && !recreated {
+		if now != nil && len(common(was, now)) == 0 && !recreated {
 			v.report(fleetKey(i, "config."+strategy), cure{instead: assignorSteps(f, was, now) + ". Then update config-baseline"},
 				"%s now lists %s, and config-baseline has %s. While pods with the old list run, new pods get "+
 					"INCONSISTENT_GROUP_PROTOCOL", f.Name, strings.Join(now, ", "), scenario.Brief(strings.Join(was, ", ")))

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"simulate/internal/answer"
@@ -138,7 +137,7 @@ func (v *view) longestTolerated(s setup) (pause, stall time.Duration) {
 	}
 	for i := range v.Events {
 		switch e := &v.Events[i]; {
-		case !slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, s.fleet) }):
+		case !v.actsOn(e, s.fleet):
 		case e.Do == scenario.Pause:
 			note(&pause, e.For, s.plan.Config.SessionTimeout)
 		case v.transientStall(e):

@@ -43,12 +43,15 @@ func (v *view) batchOutgrewMeasurement() {
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
 		was, changed := v.baseline(f, "config."+maxPollRecords)
+		if !changed {
+			continue
+		}
 		measuredWith, err := strconv.Atoi(was)
 		if err != nil {
 			measuredWith = profileOf(&f.Plan).Config.MaxPollRecords
 		}
 		c, measured := &f.Plan.Config, v.regularStall(f)
-		if !changed || measuredWith < 1 || measured >= c.MaxPollInterval {
+		if measuredWith < 1 || measured >= c.MaxPollInterval {
 			continue
 		}
 		if scaled := seconds(measured / time.Duration(measuredWith) * time.Duration(c.MaxPollRecords)); scaled >= c.MaxPollInterval {
@@ -223,8 +226,7 @@ func (v *view) slowest(s setup) time.Duration {
 	most := max(rare(batch), rare(s.plan.OnRevoke), rare(s.plan.OnAssign))
 	for i := range v.Events {
 		e := &v.Events[i]
-		if (e.Do == scenario.Stall || e.Do == scenario.SlowRevoke) &&
-			slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, s.fleet) }) {
+		if (e.Do == scenario.Stall || e.Do == scenario.SlowRevoke) && v.actsOn(e, s.fleet) {
 			most = max(most, rare(e.For))
 		}
 	}
@@ -255,8 +257,7 @@ func pollIntervalAboveStuckAfter(v *view) {
 func (v *view) regularStall(f *scenario.Fleet) (longest time.Duration) {
 	for i := range v.Events {
 		e := &v.Events[i]
-		affects := slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, f) })
-		if v.transientStall(e) && affects && e.PerDay > 0 && !slices.Contains(e.Assumed, "for") {
+		if v.transientStall(e) && v.actsOn(e, f) && e.PerDay > 0 && !slices.Contains(e.Assumed, "for") {
 			longest = max(longest, rare(e.For))
 		}
 	}

@@ -104,7 +104,7 @@ func (v *view) silentFor(f *scenario.Fleet, p *consumers.Plan, session time.Dura
 // happensTo reports whether a matching event affects a member of a fleet.
 func (v *view) happensTo(f *scenario.Fleet, matches func(scenario.Event) bool) bool {
 	return slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
-		return matches(e) && slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, f) })
+		return matches(e) && v.actsOn(&e, f)
 	})
 }
 

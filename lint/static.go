@@ -136,8 +136,7 @@ func staticMemberGone(v *view) {
 // startsAgain reports whether an event starts members of a fleet after an instant.
 func (v *view) startsAgain(after time.Duration, f *scenario.Fleet) bool {
 	return slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
-		return (e.Do == scenario.Start || e.Do == scenario.Scale) && e.At >= after &&
-			slices.ContainsFunc(e.Who, func(s scenario.Selector) bool { return v.selects(s, f) })
+		return (e.Do == scenario.Start || e.Do == scenario.Scale) && e.At >= after && v.actsOn(&e, f)
 	})
 }
 

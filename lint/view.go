@@ -306,6 +306,11 @@ func fleetSet(f *scenario.Fleet, key string, d time.Duration) string {
 func fleetKey(i int, key string) string { return "fleet[" + strconv.Itoa(i) + "]." + key }
 func eventKey(i int, key string) string { return "event[" + strconv.Itoa(i) + "]." + key }
 
+// actsOn reports whether an event may act on a member of a fleet.
+func (v *view) actsOn(e *scenario.Event, f *scenario.Fleet) bool {
+	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return v.selects(who, f) })
+}
+
 // fleetsOf returns the fleets that an event may act on.
 func (v *view) fleetsOf(who []scenario.Selector) []int {
 	var all []int

@@ -129,7 +129,9 @@ func (e expected) limit(values []metrics.Value) string {
 
 // isUnsettled reports whether a group ends in a rebalance, evicts its healthy members more than twice over, or fences them.
 func isUnsettled(g *metrics.Group, f *scenario.Fleet) bool {
-	return f.SharedInstanceID && len(g.Fenced) > 0 || g.State == wire.PreparingRebalance || g.State.Converging() || g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
+	fencedEachOther := f.SharedInstanceID && len(g.Fenced) > 0
+	return fencedEachOther || g.State == wire.PreparingRebalance || g.State.Converging() ||
+		g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
 }
 
 // measure returns the values of each pinned metric over several seeds, and the number of seeds.
@@ -163,10 +165,11 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		if v, err := whole.Value(d.query(expected{metric: "longest", arg: "Stable"})); err != nil || v.Duration == 0 {
 			d.unformed++
 		}
-		if g := whole.Group(d.named()); g != nil && isUnsettled(g, &s.Fleets[0]) {
+		g := whole.Group(d.named())
+		if g != nil && isUnsettled(g, &s.Fleets[0]) {
 			d.unsettled++
 		}
-		if g := whole.Group(d.named()); g != nil && g.Records != nil {
+		if g != nil && g.Records != nil {
 			d.arrival = max(d.arrival, g.Records.Trend.Arrival)
 		}
 		for i, e := range pinned {

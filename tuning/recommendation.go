@@ -172,8 +172,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	if !s.planned && (!s.race.holds(best.stressed()) || evictsWhenStressed) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
+	longestBatch := s.exposure(then).Batch
 	for _, f := range remedy.Fleets(then, s.group()) {
-		if warning := remedy.JoinWarning(f, s.exposure(then).Batch); warning != "" {
+		if warning := remedy.JoinWarning(f, longestBatch); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
 		if s.outlastsSilentStall(now, f) {

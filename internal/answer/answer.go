@@ -127,6 +127,18 @@ type Blame struct {
 // BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.
 func (b *Blame) BlockingStall() bool { return b.Fault == Stall && b.Blocking }
 
+// Group is the answer for one consumer group.
+type Group struct {
+	Name     string
+	Findings []Finding // never empty; the first one is the verdict
+	Impact   string
+	Also     string // the other findings and remarks, in brief
+	Others   string // only the names of the other faults
+	Try      int    // the index of the simulated option to try, or -1
+	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions or fatal errors, or -1
+	Options  []Option
+}
+
 // Culprit returns the finding that explains a failed expectation, or nil. It has none if the first finding leads only
 // because a worse fault is assumed. After a change of configuration, advice to remove a scripted fault is no answer either.
 func (g *Group) Culprit(reconfigured bool) *Finding {
@@ -143,18 +155,6 @@ func (g *Group) Culprit(reconfigured bool) *Finding {
 		return nil
 	}
 	return first
-}
-
-// Group is the answer for one consumer group.
-type Group struct {
-	Name     string
-	Findings []Finding // never empty; the first one is the verdict
-	Impact   string
-	Also     string // the other findings and remarks, in brief
-	Others   string // only the names of the other faults
-	Try      int    // the index of the simulated option to try, or -1
-	Next     int    // Try, or else the index of a trade-off that avoids healthy evictions or fatal errors, or -1
-	Options  []Option
 }
 
 // Option is how a simulated option relates to the verdict.

@@ -154,8 +154,8 @@ func (x Subject) Case() answer.Case {
 		c.HasMargin = answer.WithMargin(fault.Longest())+usualHeartbeat(f) < f.Plan.Config.SessionTimeout
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
-		c.Static, c.Renamed, c.StaysOnClose = f.Static, f.Static && x.Scenario.IsDeployment(f), LeaveKey(f) != ""
-		c.RandomID, c.Renamed = f.RandomInstanceID, c.Renamed && !f.SharedInstanceID || f.RandomInstanceID
+		c.Static, c.RandomID, c.StaysOnClose = f.Static, f.RandomInstanceID, LeaveKey(f) != ""
+		c.Renamed = c.RandomID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol
 		c.GraceExpired = c.GraceExpired && !keepsPlace

@@ -67,16 +67,22 @@ func RevokesInThreePolls(f *scenario.Fleet) bool {
 	return f.Plan.Config.ConsumerProtocol && Profile(f).OnJava()
 }
 
-// Migrated returns a classic fleet with the settings of the event that moves it to the consumer protocol, or nil.
+// Migration returns the index of the event that moves a classic fleet to the consumer protocol, or -1.
+func Migration(s *scenario.Scenario, f *scenario.Fleet) int {
+	return slices.IndexFunc(s.Events, func(e scenario.Event) bool {
+		return !f.Plan.Config.ConsumerProtocol && e.Plan != nil && e.Plan.Config.ConsumerProtocol && Affects(&e, f)
+	})
+}
+
+// Migrated returns a classic fleet with the settings of that event, or nil.
 func Migrated(s *scenario.Scenario, f *scenario.Fleet) *scenario.Fleet {
-	for i := range s.Events {
-		if e := &s.Events[i]; !f.Plan.Config.ConsumerProtocol && e.Plan != nil && e.Plan.Config.ConsumerProtocol && Affects(e, f) {
-			after := *f
-			after.Plan.Config = e.Plan.Config
-			return &after
-		}
+	i := Migration(s, f)
+	if i < 0 {
+		return nil
 	}
-	return nil
+	after := *f
+	after.Plan.Config = s.Events[i].Plan.Config
+	return &after
 }
 
 // Revocation compares the three polls that a Java consumer can need to revoke a partition with the time that it has.

@@ -46,13 +46,6 @@ func Reconfigurations(s *scenario.Scenario, f *scenario.Fleet) (all []Reconfigur
 	return all
 }
 
-// Migration returns the index of the event that moves a classic fleet to the consumer protocol, or -1.
-func Migration(s *scenario.Scenario, f *scenario.Fleet) int {
-	return slices.IndexFunc(s.Events, func(e scenario.Event) bool {
-		return e.Plan != nil && Affects(&e, f) && e.Plan.Config.ConsumerProtocol && !f.Plan.Config.ConsumerProtocol
-	})
-}
-
 // withEvents repeats the changes of fleets in the events that would override them.
 func withEvents(s *scenario.Scenario, fleets []*scenario.Fleet, changes []scenario.Change) []scenario.Change {
 	for _, f := range fleets {

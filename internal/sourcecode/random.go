@@ -44,7 +44,7 @@ func (u *unit) isRandom(from, depth int) bool {
 		case alternative.MatchString(t.text):
 			return false
 		case t.kind != scanner.Ident:
-		case u.is(i+1, "(") && generator.MatchString(u.at(i-2).text+u.at(i-1).text+t.text), u.is(i+1, "(") && generator.MatchString(t.text):
+		case u.is(i+1, "(") && generator.MatchString(u.chain(i)):
 			random = true
 		case u.is(i+1, "(") && !formatter.MatchString(t.text):
 			i = u.at(i + 1).end // the argument may be a default, or be stored and read back

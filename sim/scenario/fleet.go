@@ -28,10 +28,7 @@ func (l *loader) fleet(t *table) Fleet {
 	if t.has("name") && !l.bad[t.at("name")] {
 		l.checkName(t.at("name"), "a fleet", f.Name)
 	}
-	ids := t.text(instanceIDsKey, instanceIDs[0])
-	if !slices.Contains(instanceIDs, ids) {
-		l.wrong(t.at(instanceIDsKey), "%s is %s; write one of %s", instanceIDsKey, quote(ids), strings.Join(instanceIDs, ", "))
-	}
+	ids := t.word(instanceIDsKey, instanceIDs)
 	f.RandomInstanceID, f.SharedInstanceID = f.Static && ids == "random", f.Static && ids == "shared"
 	start := t.sub("start", "[fleet.start]", startKeys)
 	f.StartAt = start.duration("at", 0)

@@ -3,7 +3,6 @@ package scenario
 import (
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // RolloutKind says what kind of workload replaces its pods.
@@ -56,11 +55,7 @@ func (t *table) portion(key string, absent Portion) Portion {
 }
 
 func (l *loader) rolloutKind(t *table) RolloutKind {
-	kind := t.text("kind", rolloutKinds[0])
-	if !slices.Contains(rolloutKinds, kind) {
-		l.wrong(t.at("kind"), "kind is %s; write one of %s", quote(kind), strings.Join(rolloutKinds, ", "))
-	}
-	return RolloutKind(kind)
+	return RolloutKind(t.word("kind", rolloutKinds))
 }
 
 // checkRollout makes sure that there is something to replace and that it can move.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"simulate/sim/random"
@@ -291,4 +292,13 @@ func (t *table) instant(key string) *time.Duration {
 		return nil
 	}
 	return &d
+}
+
+// word reads a text that has to be one of some words. The first is the default.
+func (t *table) word(key string, words []string) string {
+	text := t.text(key, words[0])
+	if !slices.Contains(words, text) {
+		t.l.wrong(t.at(key), "%s is %s; write one of %s", key, quote(text), strings.Join(words, ", "))
+	}
+	return text
 }

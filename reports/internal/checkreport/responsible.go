@@ -52,8 +52,8 @@ func expectationBecause(f *check.CheckedFile, e *runner.Expectation, above known
 func becauseInFull(f *check.CheckedFile, e *runner.Expectation) []told {
 	list := expectationBecause(f, e, known{})
 	if !e.Pass && f.Report.Input != nil {
-		for _, d := range slices.Backward(fileDrifts(f)) {
-			list = slices.Insert(list, 0, told{"changed", phrase.DriftWords(d)})
+		for i, d := range f.Report.Input.Drifts {
+			list = slices.Insert(list, i, told{"changed", phrase.DriftWords(d)})
 		}
 		for _, sentence := range phrase.Unverified(f.Report.Input) {
 			list = append(list, told{"", sentence})
