@@ -15,8 +15,6 @@ import (
 	"simulate/sim/metrics"
 )
 
-var analysisTemplate = htmlfmt.ParsedPage("analysis.gohtml")
-
 // Of how many groups a page tells, and how many it lists.
 const (
 	mostPageGroups = 50
@@ -29,7 +27,7 @@ const mostLanes = 500
 // AnalysisHTML writes what logs say as one page that needs nothing else: for each group a timeline, with the lines of
 // the logs behind each rebalance, and below it what AnalysisText says.
 func AnalysisHTML(w io.Writer, a Analysis) error {
-	return htmlfmt.WritePage(w, analysisTemplate(), newAnalysisPage(&a))
+	return htmlfmt.WritePage(w, "analysis.gohtml", newAnalysisPage(&a))
 }
 
 type analysisPage struct {

@@ -19,8 +19,6 @@ type Comparison struct {
 	Figures
 }
 
-var comparisonTemplate = ParsedPage("comparison.gohtml")
-
 // Stack adds pictures on one axis. It skips those of a group that never existed.
 func (c *Comparison) Stack(pictures ...picture.Picture) {
 	pictures = slices.DeleteFunc(pictures, func(p picture.Picture) bool { return len(p.State.Segments) == 0 })
@@ -30,4 +28,4 @@ func (c *Comparison) Stack(pictures ...picture.Picture) {
 }
 
 // Write writes the page.
-func (c *Comparison) Write(w io.Writer) error { return WritePage(w, comparisonTemplate(), c) }
+func (c *Comparison) Write(w io.Writer) error { return WritePage(w, "comparison.gohtml", c) }

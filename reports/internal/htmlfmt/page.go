@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"simulate/internal/stable"
@@ -20,17 +19,6 @@ type ChainLine struct{ When, What string }
 
 //go:embed html
 var htmlFiles embed.FS
-
-// ParsedPage reads the template of a page, with the parts that pages share, when it is first needed.
-func ParsedPage(name string) func() *template.Template {
-	return sync.OnceValue(func() *template.Template {
-		return template.Must(template.New(name).Funcs(template.FuncMap{
-			"style":        func() template.CSS { return template.CSS(File("page.css")) },
-			"pictureStyle": func() template.CSS { return template.CSS(File("picture.css")) },
-			"script":       func() template.JS { return template.JS(File("timeline.js")) },
-		}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+name))
-	})
-}
 
 func File(name string) string {
 	text, err := htmlFiles.ReadFile("html/" + name)
@@ -44,9 +32,18 @@ func File(name string) string {
 const MostChains = 1000
 
 // WritePage writes a whole page or nothing.
-func WritePage(w io.Writer, t *template.Template, page any) error {
+func WritePage(w io.Writer, file string, page any) error { return WriteTemplate(w, file, file, page) }
+
+// WriteTemplate is WritePage for a template that a file defines. It parses the file on each call, because a package variable
+// would link the parser into the playground, which writes no page.
+func WriteTemplate(w io.Writer, file, name string, page any) error {
+	t := template.Must(template.New(file).Funcs(template.FuncMap{
+		"style":        func() template.CSS { return template.CSS(File("page.css")) },
+		"pictureStyle": func() template.CSS { return template.CSS(File("picture.css")) },
+		"script":       func() template.JS { return template.JS(File("timeline.js")) },
+	}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+file))
 	var b bytes.Buffer
-	if err := t.Execute(&b, page); err != nil {
+	if err := t.ExecuteTemplate(&b, name, page); err != nil {
 		return err
 	}
 	_, err := b.WriteTo(w)

@@ -15,17 +15,15 @@ import (
 	"simulate/sim/metrics"
 )
 
-var htmlTemplate = htmlfmt.ParsedPage("run.gohtml")
-
 // HTML writes the report as one self-contained page: the verdict and the picture, then the details. The Report needs its
 // course, which check.Course adds.
 func HTML(w io.Writer, r runner.Report, a answer.Run) error {
-	return htmlfmt.WritePage(w, htmlTemplate(), newHTMLPage(&r, a))
+	return htmlfmt.WritePage(w, "run.gohtml", newHTMLPage(&r, a))
 }
 
 // CompactHTML writes a finished run for a narrow frame. The timeline follows the verdict, so that two runs line up.
 func CompactHTML(w io.Writer, r runner.Report, a answer.Run) error {
-	return htmlfmt.WritePage(w, htmlTemplate().Lookup("compact"), newHTMLPage(&r, a))
+	return htmlfmt.WriteTemplate(w, "run.gohtml", "compact", newHTMLPage(&r, a))
 }
 
 type htmlPage struct {

@@ -12,8 +12,6 @@ import (
 	"simulate/tuning"
 )
 
-var sweepTemplate = htmlfmt.ParsedPage("sweep.gohtml")
-
 // SweepHTML writes a sweep as one page that needs nothing else: for each metric its plot, as SweepPlots draws it, and the
 // table of SweepText with all columns.
 func SweepHTML(w io.Writer, s tuning.SweepResult) error {
@@ -21,7 +19,7 @@ func SweepHTML(w io.Writer, s tuning.SweepResult) error {
 	if err != nil {
 		return err
 	}
-	return htmlfmt.WritePage(w, sweepTemplate(), page)
+	return htmlfmt.WritePage(w, "sweep.gohtml", page)
 }
 
 type sweepPage struct {

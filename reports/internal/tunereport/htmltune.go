@@ -10,8 +10,6 @@ import (
 	"simulate/tuning"
 )
 
-var tuneTemplate = htmlfmt.ParsedPage("tune.gohtml")
-
 // TuneHTML writes the content of TuneText and the plots as one self-contained page.
 func TuneHTML(w io.Writer, t tuning.Tune, headline answer.Finding) (err error) {
 	v := newTuneView(&t, headline)
@@ -26,5 +24,5 @@ func TuneHTML(w io.Writer, t tuning.Tune, headline answer.Finding) (err error) {
 			return err
 		}
 	}
-	return htmlfmt.WritePage(w, tuneTemplate(), v)
+	return htmlfmt.WritePage(w, "tune.gohtml", v)
 }
