@@ -55,12 +55,8 @@ func (f *Fold) Analysis() *Analysis {
 		Moves: f.moves.list(), MoveCount: f.moves.count, Groups: make([]Group, 0, len(f.order)),
 	}
 	for _, g := range f.order {
-		if g == f.beginnings() {
-			a.Warnings = append(a.Warnings, fmt.Sprintf("skipped %s that a client logged before it first named its group", metrics.Plural(g.records, "record")))
-			continue
-		}
-		if g.name == "" && f.onlySawBrokerStop(g) {
-			a.Warnings = append(a.Warnings, "a client that names no group failed to reach a broker only while coordinators moved")
+		if reason := f.whyLeftOut(g); reason != "" {
+			a.Warnings = append(a.Warnings, reason)
 			continue
 		}
 		history := g.history(f)
@@ -177,40 +173,6 @@ func (g *Group) covered(gaps []logs.Gap) {
 		}
 		return gone
 	})
-}
-
-// beginnings returns the records that name no group when they are only what stands in logs of clients before these name it:
-// nil when there is a client that never does.
-func (f *Fold) beginnings() *group {
-	for i := range f.sources {
-		if s := &f.sources[i]; s.nameless && s.group == nil {
-			return nil
-		}
-	}
-	if g := f.groups[""]; g != nil && g.view != nil && (len(g.view.errors) > 0 || slices.ContainsFunc(g.view.order, troubled)) {
-		return nil
-	}
-	return f.groups[""]
-}
-
-// onlySawBrokerStop reports whether clients logged only failed connections and a lost coordinator, each just when the
-// brokers' logs show coordinators moving.
-func (f *Fold) onlySawBrokerStop(g *group) bool {
-	clues, moves := g.clues.client.list(), f.moves.list()
-	unexplained := func(c clue) bool {
-		near := func(m Move) bool { return c.at.Sub(m.At).Abs() <= 30*time.Second }
-		ofMove := c.text == logs.ConnectFailed || c.kind == logs.CoordinatorLost || coordinatorError(c.text)
-		return !ofMove || !slices.ContainsFunc(moves, near)
-	}
-	return len(f.groups) > 1 && len(clues) > 0 && !slices.ContainsFunc(clues, unexplained)
-}
-
-func timedOutInLibrdkafka(c *client) bool {
-	return c.Library == logs.Librdkafka && c.PollTimeouts+c.SessionsLost > 0
-}
-
-func troubled(c *client) bool {
-	return c.PollTimeouts+c.SessionsLost+c.Evicted+c.Fenced > 0
 }
 
 // until is the end of the last state.
@@ -352,6 +314,10 @@ func (f *Fold) warnings(a *Analysis) []string {
 	}
 	if a.LeftOut > 0 {
 		say("skipped about %d groups after the first %d (%d records); select others with --group", a.LeftOut, f.options.MaxGroups, f.others.records)
+	}
+	if f.unselected > 0 {
+		say("skipped %s without a group name and without a match in the selected group; omit --group to see the rest",
+			metrics.Plural(f.unselected, "client error"))
 	}
 	if f.noStamps > 0 {
 		say("%d of %d records have no timestamp; they are counted, but their durations are unknown", f.noStamps, f.records)

@@ -15,8 +15,9 @@ import (
 // repeats reports whether an application logs what its library has logged already, which it was told as an error: that its
 // max.poll.interval.ms was exceeded by so much.
 func (v *view) repeats(e *logs.Event, reported bool) bool {
+	ownLeave := e.Matched && e.Member != ""
 	for key, c := range v.clients {
-		if key.source != e.Place.Log() || c.exceeded == 0 {
+		if key.source != e.Place.Log() || c.exceeded == 0 || ownLeave {
 			continue
 		}
 		same := c.exceeded == e.For && (key.name != e.Client || reported)

@@ -2,7 +2,6 @@ package incident
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -164,52 +163,6 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 	if g.from != logs.NoTime {
 		f.from = min(f.from, g.from)
 	}
-}
-
-// clientsGroup returns the group that a client's record is about: one that names none is about that of the record before.
-func (f *Fold) clientsGroup(s *source, e *logs.Event) *group {
-	if e.Matched { // that says nothing about the other records of its source or its client ID
-		return f.group(e.Group)
-	}
-	if e.Group == "" {
-		if g := f.clientGroups[e.Client]; g != nil && e.Client != "" {
-			return g
-		}
-		if s.group != nil {
-			return s.group
-		}
-	}
-	g := f.group(e.Group)
-	if e.Group == "" && g != nil {
-		s.nameless = true
-		if g.records == 0 {
-			f.nameless = e.Place.Source
-		} else if f.nameless != e.Place.Source {
-			f.nameless = nobody // of several sources
-		}
-	}
-	if e.Group != "" {
-		g = f.named(e, g)
-		s.group = g
-		if len(f.clientGroups) < mostLive {
-			f.clientGroups[e.Client] = g
-		}
-	}
-	return g
-}
-
-// named gives records without a group, with which a source began, to the group that it names afterwards.
-func (f *Fold) named(e *logs.Event, g *group) *group {
-	nameless := f.groups[""]
-	if nameless == nil || g == nil || g.records > 0 || f.nameless != e.Place.Source {
-		return g
-	}
-	delete(f.groups, "")
-	f.order = slices.DeleteFunc(f.order, func(o *group) bool { return o == g })
-	nameless.name = e.Group
-	f.groups[e.Group] = nameless
-	f.recent = nameless
-	return nameless
 }
 
 func (v *view) client(e *logs.Event) *client {

@@ -186,7 +186,8 @@ func (c *classifier) removal(i int, symptom Symptom) {
 			return
 		}
 		from := i
-		if c.preparing > c.completed {
+		heardOfIt := symptom == SymptomNotRejoined && c.logOf[f.Member] == nil && c.unnamedLog(&f) != nil // so it returns afterwards
+		if c.preparing > c.completed && !heardOfIt {
 			from = c.completed
 		}
 		c.succeed(&f, from)

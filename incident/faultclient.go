@@ -47,6 +47,17 @@ func (f *Fault) heartbeating(said []clue) bool {
 	}) && f.busy(said, f.At)
 }
 
+// stillRevoking concludes slow processing if a client heard of its removal at once, and was still revoking its partitions.
+func (f *Fault) stillRevoking(said []clue) bool {
+	told := firstClue(said, clue.rejected)
+	if told == nil || told.during != kafka.Revoking || told.at == logs.NoTime || elapsed(f.At, told.at).Abs() >= prompt {
+		return false
+	}
+	f.Lines, f.Decisive = append(f.Lines, told.place), told.place
+	f.conclude("It kept sending heartbeats, and was still waiting for AllowRebalance or for its revoke callback.", FaultSlow)
+	return true
+}
+
 // survived explains why a running process lost its membership. A client that is cut off notices on time and recovers
 // later. A paused one notices only when it resumes, and then reaches the coordinator at once.
 func (f *Fault) survived(said []clue) {

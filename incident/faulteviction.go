@@ -56,7 +56,7 @@ func (c *classifier) evicted(f *Fault, i int) {
 			"LeaveGroup.", FaultCrash, FaultNetwork)
 	case c.justLoaded(f):
 		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)
-	case f.Symptom == SymptomNotRejoined && f.heartbeating(said):
+	case f.Symptom == SymptomNotRejoined && (f.heartbeating(said) || f.stillRevoking(said)):
 	case alive >= 0 && (f.Successor != "" || own.end >= f.At):
 		if f.survived(said); slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork}) && c.together(i) {
 			f.conclude("Other members expired at the same time.", FaultNetwork, FaultPause)

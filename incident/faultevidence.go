@@ -23,6 +23,7 @@ type clue struct {
 	generation int32
 	broker     int32
 	at         logs.Instant
+	ordered    logs.Instant // in a clientLog: at, or for a line of a stack trace, the last timestamp before it
 	took       time.Duration
 	place      logs.Place
 	member     wire.MemberID
@@ -178,7 +179,7 @@ type clientLog struct {
 // between returns the clues after one time, up to and including another. NoTime is no bound.
 func (l *clientLog) between(from, to logs.Instant) []clue {
 	after := func(t logs.Instant) int {
-		i, _ := slices.BinarySearchFunc(l.clues, t+1, func(c clue, t logs.Instant) int { return cmp.Compare(c.at, t) })
+		i, _ := slices.BinarySearchFunc(l.clues, t+1, func(c clue, t logs.Instant) int { return cmp.Compare(c.ordered, t) })
 		return i
 	}
 	if to == logs.NoTime {
@@ -201,6 +202,11 @@ func (g *group) faults(f *Fold) []Fault {
 		}
 		if byKey[key].of.Library == logs.Aiokafka {
 			c.library = logs.Aiokafka
+		}
+		if earlier := byKey[key].clues; c.at == logs.NoTime && len(earlier) > 0 {
+			c.ordered = earlier[len(earlier)-1].ordered
+		} else {
+			c.ordered = c.at
 		}
 		byKey[key].clues = append(byKey[key].clues, c)
 	}
@@ -319,8 +325,12 @@ func (l *clientLog) align(completed map[int32]logs.Instant) {
 func (l *clientLog) shift(offset time.Duration) {
 	l.aligned, l.shifted = true, l.shifted+offset
 	for i := range l.clues {
-		if c := &l.clues[i]; c.at != logs.NoTime {
+		c := &l.clues[i]
+		if c.at != logs.NoTime {
 			c.at = c.at.Add(-offset)
+		}
+		if c.ordered != logs.NoTime {
+			c.ordered = c.ordered.Add(-offset)
 		}
 	}
 	for i := range l.pauses {

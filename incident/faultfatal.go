@@ -25,8 +25,10 @@ type fatalError struct {
 	clue
 	members     map[string][]wire.MemberID // that its log had then, by group
 	group       string                     // of a log that names none: the only group that lost a member then
-	maySurvive  bool                       // it may have been caught, or have ended only a thread
-	mayBeResult bool                       // a pause or an outage can cause it, after the eviction
+	named       bool                       // group is that of its log, which has no member ID
+	inJVM       bool
+	maySurvive  bool // it may have been caught, or have ended only a thread
+	mayBeResult bool // a pause or an outage can cause it, after the eviction
 }
 
 // noteFatalError keeps the fatal error that an event reports, if any.
@@ -45,6 +47,7 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 		return
 	}
 	fatal := fatalError{clue: c, members: map[string][]wire.MemberID{}, maySurvive: e.ClientReason == kafka.MaySurvive, group: e.Group}
+	fatal.inJVM = e.Library == logs.Java
 	for _, g := range f.order {
 		for i := 0; g.view != nil && i < len(g.view.order); i++ {
 			if own := g.view.order[i]; own.source == e.Place.Log() && own.Member != "" && fatal.concerns(own.Name) {
@@ -52,7 +55,15 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 			}
 		}
 	}
+	if hidesMemberID := len(fatal.members) == 0 && s.group != nil && s.group.view != nil; hidesMemberID && fatal.isCertain() {
+		fatal.group, fatal.named = s.group.name, true
+	}
 	s.fatal.add(fatal, &f.room)
+}
+
+// isCertain reports whether the error ended a whole process that is not a JVM. The Java consumer logs its member ID.
+func (e *fatalError) isCertain() bool {
+	return e.kind == logs.FatalError && e.name == "" && !e.maySurvive && !e.inJVM
 }
 
 // explains reports whether the error can have caused a fault.
@@ -96,8 +107,14 @@ func (g *group) noteFatalErrors(f *Fold, all []Fault, clients []*clientLog) []Fa
 				all = g.blameOwnLog(f, all, &e)
 			case e.name != "":
 				e.blame(e.victim(all, false, func(f *Fault) bool { return e.concerns(f.Client) }), "The application's log")
+			case e.named && g.brokered():
+				e.blame(e.victim(all, false, notJava), "A consumer's log")
+			case e.named:
+				if exit := g.exitOf("", &e); g.covers(f, &e) && e.blame(&exit, "Its log") {
+					all = append(all, exit)
+				}
 			case e.kind == logs.FatalError && e.group != "" && !e.recursHarmlessly(logged):
-				victim := e.victim(all, false, func(f *Fault) bool { return f.Library != logs.Java && f.behaviour().Library != logs.Java })
+				victim := e.victim(all, false, notJava)
 				if e.blame(victim, "A log that names no group") {
 					victim.Evidence += " Check that it is this consumer's log."
 				}
@@ -106,6 +123,8 @@ func (g *group) noteFatalErrors(f *Fold, all []Fault, clients []*clientLog) []Fa
 	}
 	return all
 }
+
+func notJava(f *Fault) bool { return f.Library != logs.Java && f.behaviour().Library != logs.Java }
 
 // blameOwnLog explains the stops of the members in whose log the error is. Without a broker's log, it adds those stops.
 func (g *group) blameOwnLog(f *Fold, all []Fault, e *fatalError) []Fault {

@@ -32,6 +32,7 @@ type Fold struct {
 	noStamps     int
 	read         []*logs.Source // once the reader has ended
 	uncovered    []logs.Gap
+	unselected   int // errors of clients that name no group, while only some groups are selected
 	homeless     int // records of coordinators of which nobody knows the group
 
 	episodeRoom int

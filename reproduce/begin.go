@@ -2,6 +2,7 @@ package reproduce
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident/logs"
@@ -127,6 +128,9 @@ func (d *draft) giveFleets() {
 	}
 	encoded, needed := d.consumerLibrary()
 	for _, p := range s.processes {
+		if strings.HasPrefix(peers.value, logged.value+"-") { // client IDs show the library's version
+			logged = peers
+		}
 		options := []setting{s.library(p), logged, c.configured, peers, silent, encoded, needed}
 		consumer := slices.ContainsFunc(p.lives, func(l *life) bool { return l.consumer })
 		if s.silent(p) {

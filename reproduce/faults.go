@@ -44,6 +44,10 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	} else if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
 	}
+	const blocks = "BlockRebalanceOnPoll"
+	if fleet := d.fleetOf(p); a.do == scenario.Stall && fleet.client.value == "franz-go" && fleet.setting(blocks).origin != given {
+		fleet.settings = set(fleet.settings, setting{blocks, "true", assumed, "without it, a batch does not delay a rebalance"})
+	}
 	// Streams and static members close without a LeaveGroup. Any other member that stopped without one was not closed.
 	switch fleet := d.fleetOf(p); {
 	case kind == incident.FaultRestart && fleet.streams() && !fleet.leavesOnClose():

@@ -43,6 +43,14 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	}))]
 }
 
+// joinedTooEarly reports whether the presumed successor of a member is another consumer with the same client ID. A process that
+// survives a missed rebalance rejoins only after its eviction.
+func (h hypothesis) joinedTooEarly(f *incident.Fault) bool {
+	kind := h.pick(f)
+	return f.Symptom == incident.SymptomNotRejoined && f.Successor != "" && f.Until < f.At &&
+		(kind == incident.FaultSlow || kind == incident.FaultPause)
+}
+
 // silencers are the faults that can make a session expire. The logs list the likeliest three; the user may know better.
 var silencers = []incident.FaultKind{incident.FaultCrash, incident.FaultRestart, incident.FaultPause, incident.FaultNetwork, incident.FaultSlow}
 

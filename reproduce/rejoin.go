@@ -13,7 +13,7 @@ import (
 )
 
 // revoking are the reasons of cooperative members that have given partitions away.
-var revoking = []string{"need to revoke partitions and re-join", "after revoking what we lost"}
+var revoking = []string{"need to revoke partitions and re-join", "after revoking what we lost", "cooperative rejoin after revoking"}
 
 // naturalReasons are others with which clients rejoin because of what happened before; the simulated ones do so, too.
 var naturalReasons = []string{"rebalance failed due to", "encountered "}

@@ -372,7 +372,7 @@ func (s *story) processFor(l *life, h hypothesis) *process {
 		return s.consumerProcess(l, h)
 	}
 	for _, p := range s.processes {
-		if f := p.lives[len(p.lives)-1].fault; f != nil && s.succeeds(l, f) {
+		if f := p.lives[len(p.lives)-1].fault; f != nil && s.succeeds(l, f) && !h.joinedTooEarly(f) {
 			return p
 		}
 	}
@@ -381,7 +381,7 @@ func (s *story) processFor(l *life, h hypothesis) *process {
 		if last.pending || last.owner() != l.owner() {
 			continue
 		}
-		if f := last.fault; f != nil && (f.Successor != "" || h.pick(f) == incident.FaultDuplicate && last.until == l.from) {
+		if f := last.fault; f != nil && (f.Successor != "" && !h.joinedTooEarly(f) || h.pick(f) == incident.FaultDuplicate && last.until == l.from) {
 			continue
 		}
 		if loaded := s.lostAt(last, l); loaded >= 0 {

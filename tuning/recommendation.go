@@ -247,6 +247,9 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 		if found, rest = snippets(now, f, rest); len(found) == 0 {
 			continue
 		}
+		if _, oneRestart := remedy.Restarts(&now.Fleets[i], f); !oneRestart {
+			found[0].Where += ", but not in one rolling restart (see Rollout)"
+		}
 		r.Config = append(r.Config, found...)
 		if remedy.IsConnector(now, &now.Fleets[i]) {
 			r.Rollout = appendNew(r.Rollout, "If the worker's connector.client.config.override.policy is not All, set consumer.* there instead.")

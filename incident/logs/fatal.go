@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"strings"
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
@@ -43,16 +42,10 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 func (l *loss) mayHaveStopped(e *Event) bool {
 	after := l.at.Sub(e.At)
 	switch {
-	case e.Library == Java, l.java(), e.For >= longestRestart:
+	case e.Library == Java, l.library() == Java, e.For >= longestRestart:
 		return false
 	case l.left: // a consumer closes before the runtime prints the error
 		return after >= -5*time.Second && after <= max(0, e.For)+2*time.Second
 	}
 	return after >= 0 && after <= 2*time.Minute
-}
-
-// java reports whether a member has the default client ID of the Java consumer, of Streams or of Connect.
-func (l *loss) java() bool {
-	id := string(l.member)
-	return strings.HasPrefix(id, "consumer-") || strings.Contains(id, "-StreamThread-") || strings.HasPrefix(id, "connector-consumer-")
 }

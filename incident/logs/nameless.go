@@ -4,13 +4,10 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"simulate/sim/trace"
-	"simulate/sim/wire"
 )
 
-// At its default level, librdkafka never logs its group. The reader holds such records back. If one coordinator lost such
-// a client just when it logged a timeout, the client's records around that time go to that group.
+// At its default level, librdkafka never logs its group, and neither does an application that logs a library's error. The reader
+// holds such records back. If one group lost such a client just then, the client's records around that time go to that group.
 const (
 	around     = 3 * time.Minute // connection errors precede and follow a timeout
 	echoWithin = time.Hour       // the application reports a poll timeout only when its batch ends
@@ -25,16 +22,7 @@ type nameless struct {
 	handed []timeout // the latest that were released; later records can still belong to them
 }
 
-// loss is a member that left or expired, as its coordinator logged it.
-type loss struct {
-	at       Instant
-	group    string
-	member   wire.MemberID
-	left     bool
-	consumer bool // under the consumer protocol, a member ID does not contain the client ID
-}
-
-// timeout is a poll or session timeout of a client.
+// timeout is a client's record that shows its loss.
 type timeout struct {
 	at     Instant
 	log    Place
@@ -42,66 +30,89 @@ type timeout struct {
 	group  string // "" if it matches none, or several
 }
 
+// naming is the first record of a source that names a group.
+type naming struct {
+	at    Instant
+	log   Place
+	line  int64
+	group string
+}
+
 // note keeps an event if it is a loss.
 func (n *nameless) note(e *Event) {
-	starts := func(reason trace.Reason) bool { return e.Kind == Preparing && e.Reason == reason }
-	left := starts(trace.Left) || e.Kind == MemberLeft || e.Kind == ConsumerLeft
-	expired := starts(trace.SessionExpired) || e.Kind == MemberFailed || e.Kind == ConsumerFenced
-	if (left || expired) && e.At != NoTime && len(n.losses) < mostLost {
-		n.losses = append(n.losses, loss{e.At, e.Group, e.Member, left, e.Kind >= ConsumerJoined})
+	l, ok := lossIn(e)
+	if !ok || len(n.losses) >= mostLost {
+		return
+	}
+	if len(e.List) == 0 {
+		n.losses = append(n.losses, l)
+	}
+	for _, l.member = range e.List {
+		n.losses = append(n.losses, l)
 	}
 }
 
-// explains reports whether a client's timeout can have caused a loss.
-func (l *loss) explains(e *Event) bool {
-	const uuidLength = 36
-	clientID, _, _ := strings.Cut(e.Client, "#")
-	suffix, hasID := strings.CutPrefix(string(l.member), clientID+"-")
-	switch after := l.at.Sub(e.At); {
-	case e.Kind == FatalError:
-		return l.mayHaveStopped(e)
-	case !l.consumer && (!hasID || len(suffix) != uuidLength):
-		return false
-	case e.Kind == SessionLost: // a paused process notices late
-		return !l.left && after <= 15*time.Second && after >= -2*time.Minute
-	case l.left:
-		return after.Abs() <= time.Second
-	default: // under the consumer protocol, it only stops its heartbeats, and sessions last 45s to 60s
-		return l.consumer && after >= 35*time.Second && after <= time.Minute
-	}
-}
-
-// groupOf returns the only group with a loss that a timeout explains, or "". A loss that shows the client ID comes first.
-func (n *nameless) groupOf(e *Event) string {
+// lossOf returns a loss that a record explains, if all of them are in one group. A loss that shows the client ID comes first.
+func (n *nameless) lossOf(e *Event) (found loss) {
 	for _, consumer := range []bool{false, true} {
-		var groups []string
 		for i := range n.losses {
-			if l := &n.losses[i]; l.consumer == consumer && l.explains(e) && !slices.Contains(groups, l.group) {
-				groups = append(groups, l.group)
+			switch l := &n.losses[i]; {
+			case l.consumer != consumer || !l.explains(e):
+			case found.group == "":
+				found = *l
+			case found.group != l.group:
+				return loss{}
+			case found.member != l.member:
+				found.member = ""
 			}
 		}
-		if len(groups) == 1 {
-			return groups[0]
-		} else if len(groups) > 1 {
+		if found.group != "" {
 			break
 		}
 	}
-	return ""
+	return found
 }
 
-// nearest returns the group of the timeout of the same client that is closest to a record, or "".
-func nearest(timeouts []timeout, e *Event) (group string) {
-	least, isEcho := around+1, e.Client == "" && e.Kind == PollTimeout
-	if isEcho {
+// match finds the group of a record that shows a loss. It reports false if other records should not follow this one.
+func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
+	l := n.lossOf(e)
+	t := timeout{e.At, e.Place.Log(), e.Client, l.group}
+	if e.Kind == PollTimeout && !strings.Contains(e.Client, "#") {
+		e.Member = l.member // it tells a new timeout from an echo
+	}
+	switch {
+	case isEcho(e):
+		return t, l.group != ""
+	case e.Kind == PollTimeout, e.Kind == SessionLost:
+		return t, true
+	}
+	if cause := nearest(earlier, e); cause != nil && cause.group != "" {
+		t.group = cause.group
+	}
+	return t, t.group != ""
+}
+
+// isEcho reports whether a poll timeout lacks the client's name, as when the application logs the library's error.
+func isEcho(e *Event) bool {
+	return e.Kind == PollTimeout && e.Library == Librdkafka && !strings.Contains(e.Client, "#")
+}
+
+// nearest returns the timeout of the same client that is closest to a record, or nil.
+func nearest(timeouts []timeout, e *Event) (found *timeout) {
+	least, afterBatch := around+1, isEcho(e) || e.Client == "" && isUnknownMember(e)
+	if afterBatch {
 		least = echoWithin
 	}
-	for _, t := range timeouts {
-		sameClient := t.log == e.Place.Log() && (t.client == e.Client || e.Client == "") // the application's lines name none
-		if apart := t.at.Sub(e.At).Abs(); sameClient && apart < least && (!isEcho || t.at <= e.At.Add(time.Second)) {
-			group, least = t.group, apart
+	for i := range timeouts {
+		t := &timeouts[i]
+		if t.log != e.Place.Log() || t.client != e.Client && strings.Contains(e.Client, "#") { // the application's lines name none
+			continue
+		}
+		if apart := t.at.Sub(e.At).Abs(); apart < least && (!afterBatch || t.at <= e.At.Add(time.Second)) {
+			found, least = t, apart
 		}
 	}
-	return group
+	return found
 }
 
 // handOut passes an event on, after the held ones that are due. It holds the event if its group is still open.
@@ -110,11 +121,17 @@ func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error 
 	if e.At == NoTime || len(r.Sources) == 1 || r.options.Follow {
 		return each(e)
 	}
-	isOpen := (e.Library == Librdkafka || e.Kind == FatalError && e.Client == "") && !from.namesGroup
+	mayLackGroup := e.Kind >= ClientError && e.Library != Broker && e.Library != Java && e.Library != Connect
+	isOpen := (mayLackGroup || e.Kind == FatalError && e.Client == "") && !from.namesGroup
+	// An excerpt can begin with a line that omits the group.
+	if first := &from.firstNamed; e.Group == "" && e.Client == "" && e.Library != Librdkafka && mayLackGroup && showsLoss(e) &&
+		first.log == e.Place.Log() && e.Place.Line < first.line && first.at.Sub(e.At).Abs() < time.Second {
+		e.Group = first.group
+	}
 	var due func(*Event) bool
 	switch {
 	case len(n.held) == 0:
-	case e.Library == Librdkafka && !isOpen: // its earlier records come first
+	case mayLackGroup && !isOpen: // its earlier records come first
 		due = func(held *Event) bool { return held.Place.Source == e.Place.Source }
 	case len(n.held) >= mostHeld:
 		until := n.held[mostHeld/2].At
@@ -138,7 +155,7 @@ func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error 
 		return each(e)
 	}
 	held := *e
-	held.List, held.Partitions, held.Details = nil, slices.Clone(e.Partitions), nil
+	held.List, held.Partitions = nil, slices.Clone(e.Partitions)
 	n.held = append(n.held, held)
 	return nil
 }
@@ -149,10 +166,13 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 	all, timeouts := n.held, slices.Clone(n.handed)
 	for i := range all {
 		e := &all[i]
-		if e.Kind != PollTimeout && e.Kind != SessionLost || e.Client == "" || r.Sources[e.Place.Source].namesGroup {
+		if !showsLoss(e) || r.Sources[e.Place.Source].namesGroup {
 			continue
 		}
-		t := timeout{e.At, e.Place.Log(), e.Client, n.groupOf(e)}
+		t, ok := n.match(e, timeouts)
+		if !ok {
+			continue
+		}
 		if timeouts = append(timeouts, t); due(e) {
 			n.handed = append(n.handed, t)
 		}
@@ -164,16 +184,18 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 			n.held = append(n.held, *e)
 			continue
 		}
-		if e.Kind != FatalError {
-			e.Group = nearest(timeouts, e)
-		} else if !r.Sources[e.Place.Source].namesGroup {
-			e.Group = n.groupOf(e)
+		if e.Kind == FatalError {
+			if !r.Sources[e.Place.Source].namesGroup {
+				e.Group = n.lossOf(e).group
+			}
+		} else if t := nearest(timeouts, e); t != nil {
+			e.Group = t.group
 		}
 		if !r.wanted(e) {
 			continue
 		}
 		if e.Matched = e.Group != ""; e.Matched && e.Kind != FatalError {
-			r.Sources[e.Place.Source].addWarning("it names no group, and is matched with one that lost a member at its timeout")
+			r.Sources[e.Place.Source].addWarning("it names no group, and is matched with one that lost a member at that time")
 		}
 		if err := each(e); err != nil {
 			return err

@@ -164,7 +164,9 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key = s.key
-		s.source.namesGroup = s.source.namesGroup || s.next.Group != ""
+		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup {
+			s.source.namesGroup, s.source.firstNamed = true, naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
+		}
 		if len(r.Sources) > 1 {
 			r.nameless.note(&s.next.Event)
 		}

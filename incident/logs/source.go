@@ -51,6 +51,7 @@ type Source struct {
 	wrapping wrapping
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 
+	firstNamed naming
 	namesGroup bool // in some event that has been read
 }
 

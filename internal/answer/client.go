@@ -25,6 +25,8 @@ type Client struct {
 	ConsumerProtocol bool // KIP-848: the group owns the session timeout and the heartbeat interval
 }
 
+const fullStop = "a full stop"
+
 var clients = map[string]Client{
 	"java": {
 		Session: "session.timeout.ms", Heartbeat: "heartbeat.interval.ms", Poll: "max.poll.interval.ms",
@@ -42,7 +44,7 @@ var clients = map[string]Client{
 		Session: "session.timeout.ms", Heartbeat: "heartbeat.interval.ms", Poll: "max.poll.interval.ms",
 		Instance: "group.instance.id", Assignors: "partition.assignment.strategy", Close: "Close the consumer",
 		Shorten:     "Process fewer messages per poll, or pause() and keep polling",
-		Cooperative: "Set partition.assignment.strategy to cooperative-sticky", Switch: "a full stop",
+		Cooperative: "Set partition.assignment.strategy to cooperative-sticky", Switch: fullStop,
 	},
 	"franz-go": {
 		Session: "kgo.SessionTimeout", Heartbeat: "kgo.HeartbeatInterval", Poll: "kgo.RebalanceTimeout",

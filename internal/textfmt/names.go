@@ -91,5 +91,10 @@ func AndOthers(name string, all int) string {
 	return name + " and " + metrics.Plural(all-1, "other")
 }
 
-// Capital returns a non-empty text with its first letter in upper case.
-func Capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+// Capital returns a non-empty text with its first letter in upper case, unless it begins with the name of a setting.
+func Capital(text string) string {
+	if word, _, _ := strings.Cut(text, " "); strings.ContainsAny(strings.TrimRight(word, ".,:;"), "._=") {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
+}
