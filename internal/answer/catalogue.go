@@ -130,7 +130,10 @@ var (
 		"Lower group.initial.rebalance.delay.ms on the brokers",
 		"Each later start causes a rebalance")
 	RaiseInitialDelay = define("raise-initial-delay", "Set group.initial.rebalance.delay.ms on the brokers to its default of 3s", "")
-	RaiseMaxSize      = define("raise-max-size",
+	KeepOffsets       = define("keep-offsets",
+		"Raise the brokers' offsets.retention.minutes above the longest stop, or run a consumer before the offsets expire", "")
+	Replay       = define("replay-records", "Replay those records with kafka-consumer-groups.sh --reset-offsets --to-datetime", "")
+	RaiseMaxSize = define("raise-max-size",
 		"Raise the brokers' group.max.size (group.consumer.max.size under the consumer protocol), or run fewer consumers",
 		"Stale members count towards the limit")
 	AllowMigration = define("allow-migration",

@@ -24,6 +24,7 @@ type Case struct {
 	ShortSession     bool // the session timeout is too short to lower
 	SlowDetection    bool // a crashed member counts for over twice the default session timeout
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
+	Skips            bool // the consumers start at the end of new partitions
 	SilentHandler    bool // the client sends no heartbeats during its handler, unless the handler asks for them
 	FixedBatches     bool // a batch takes the same time whatever its records
 	Alone            bool // the group has one process, and it was away for longer than its session
@@ -134,6 +135,7 @@ func (c Case) Fixes() []FixID {
 		add(c.SessionExpired, RaiseSession)
 		add(!c.SessionExpired, LowerHeartbeat)
 	case TopicChange:
+		add(c.Skips, ReadEarliest)
 		add(c.Unwatched, WatchPartitions)
 		add(!c.Unwatched, RefreshMetadata)
 	default:

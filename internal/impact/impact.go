@@ -21,6 +21,8 @@ type Impact struct {
 	Stopped, LongestWait                          time.Duration
 	Rebalances, HealthyEvictions, Stuck, Failures int
 
+	Skipped, Redelivered int64 // records
+
 	fenced  int
 	exited  int // members that a timeout removed after their process had exited
 	peakLag int64
@@ -57,7 +59,8 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		i.Downtime += g.StartupDowntime
 	}
 	if r := g.Records; r != nil {
-		i.peakLag, i.lastLag = r.MaxLag, r.Lag
+		i.Skipped, i.Redelivered = r.Skipped, int64(r.Redelivered)
+		i.peakLag, i.lastLag = r.MaxLag+r.Skipped, r.Lag // skipping records is no way to lower the lag
 	}
 	return i
 }
@@ -142,6 +145,9 @@ var (
 
 	Stalls = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, 0.5, "stalls"}
 
+	// Loss is 1 for a run that skips records.
+	Loss = Measure{func(i Impact) float64 { return float64(min(1, i.Skipped)) }, 0.5, "loss"}
+
 	// Background is the part of downtime that no change can affect.
 	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}
 
@@ -156,7 +162,7 @@ var (
 
 // Secondary lists what the judge weighs besides downtime, healthy evictions and rebalances. Sweeps store the values in this
 // order, so add new measures at the end.
-var Secondary = []Measure{Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background}
+var Secondary = []Measure{Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss}
 
 func (m Measure) sample(runs []Impact) []float64 {
 	values := make([]float64, len(runs))
@@ -279,8 +285,10 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
 	switch {
-	case failures > 0 || evictions > 0 || progress < 0:
+	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0:
 		return answer.Harmful
+	case trend(Loss) < 0 && down.Trend <= 0:
+		return answer.Helps
 	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
 	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || wait <= 0 && (evictions < 0 || halvesRebalances)):

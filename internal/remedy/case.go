@@ -82,6 +82,12 @@ func (x Subject) oneRecordTooSlow(f *scenario.Fleet) bool {
 	return !RevokesInThreePolls(f) && f.Plan.PerRecord.Quantile(0.5) > tolerated
 }
 
+// skipsNewRecords reports whether consumers start at the end of the partitions that a fault added.
+func (x Subject) skipsNewRecords() bool {
+	adds := func(o *harm.Occurrence) bool { return o.Verb == string(scenario.Partitions) }
+	return x.Group.Records != nil && x.Group.Records.Skipped > 0 && slices.ContainsFunc(x.Fault.Occurrences, adds)
+}
+
 // Case returns the circumstances that decide the fixes for the subject's fault.
 func (x Subject) Case() answer.Case {
 	fault, worst := x.Fault, x.Fault.Worst()
@@ -107,6 +113,7 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
+	c.Skips = x.skipsNewRecords()
 	onlyDelays := fault.Kind == answer.SlowBatch && !c.SessionExpired && !c.PollExpired
 	c.ScalesBelowLoad = (c.Autoscaled || onlyDelays) && x.SteadyReplicas() > 0
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly

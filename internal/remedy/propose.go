@@ -111,6 +111,11 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.RefreshMetadata:
 		const maxAge = 30 * time.Second
 		return when(c.MetadataMaxAge > maxAge, setting("metadata.max.age.ms", Span(maxAge)))
+	case answer.ReadEarliest:
+		p := setting("auto.offset.reset", "earliest")
+		p.Cost = "A new group, or one whose offsets expired, then reads its topics from the start."
+		_, backlog := Traffic(s, z.Subject.Group.Name) // the simulated group is new, so it would read that too
+		return when(backlog == 0, p)
 	case answer.ManualCommit:
 		return setting("enable.auto.commit", "false")
 	case answer.Static:

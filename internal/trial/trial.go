@@ -16,6 +16,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
+	"simulate/internal/textfmt"
 	"simulate/lint"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -235,7 +236,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
 	rated, needs := remedy.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
-	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls}
+	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Loss}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
 		if hidesLoop := r.ID == answer.Static && slices.Contains(r.Faults, answer.CrashLoop); !hidesLoop {
@@ -269,6 +270,11 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 	fewer := func(m impact.Measure) bool { return m.Mean(after) < m.Mean(before) }
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
+	}
+	if was, is := before[0], after[0]; r.Effect.Gains() && is.Skipped < was.Skipped {
+		notes = append(notes, "Skipped records fall from "+textfmt.Count(was.Skipped)+" to "+textfmt.Count(is.Skipped)+".")
+	} else if r.Effect == answer.TradeOff && 2*is.Redelivered < was.Redelivered {
+		notes = append(notes, "Redelivered records fall from "+textfmt.Count(was.Redelivered)+" to "+textfmt.Count(is.Redelivered)+".")
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {

@@ -51,6 +51,8 @@ func sum(run *metrics.Summary, startup bool) *totals {
 		t.Stuck += of.Stuck
 		t.HealthyEvictions += of.HealthyEvictions
 		t.Failures += of.Failures
+		t.Skipped += of.Skipped
+		t.Redelivered += of.Redelivered
 		t.initial += impact.StartupDowntime(g)
 		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
 			t.native++
@@ -90,6 +92,8 @@ func (t *totals) objection(other *totals) string {
 		switch {
 		case rises(impact.Stalls):
 			text = "does not recover by the end"
+		case rises(impact.Loss):
+			text = "skips " + records(g.Records.Skipped)
 		case rises(impact.HealthyEvictions):
 			text = "evicts more healthy consumers"
 		case impact.Judge(before, after, was.Partitions) != answer.Harmful:
@@ -131,6 +135,8 @@ func (t *totals) drawback(other *totals) string {
 		return objection + " and " + either
 	case objection != "":
 		return objection
+	case t.Skipped > 0:
+		return "still skips " + records(t.Skipped)
 	case t.some(impact.Stalled):
 		return either
 	case t.some(fallsBehind) && other.some(fallsBehind):
@@ -282,6 +288,8 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if a.members != b.members {
 		count("Members at the end", a.members, b.members)
 	}
+	row("Skipped records", textfmt.Count(a.Skipped), textfmt.Count(b.Skipped))
+	row("Redelivered records", textfmt.Count(a.Redelivered), textfmt.Count(b.Redelivered))
 	row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
 	return c
 }

@@ -40,7 +40,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if crashLoop != nil && refusedAfterCrashes(fault) { // those errors end with the loop
 		failed, crashLoop = crashLoop, failed
 	}
-	symptoms := found(failed, g.pollLoop(fault), g.probeLoop(fault), crashLoop, first, second,
+	symptoms := found(failed, g.skippedNew(fault), g.pollLoop(fault), g.probeLoop(fault), crashLoop, first, second,
 		g.evicted(fault, false), g.coordinatorMoved(fault), frequent, g.outage(fault), g.probeRestart(fault))
 	if errors := found(g.threw(fault)); fault.Kind == answer.ClientError && len(fault.Failures) == 0 {
 		symptoms = append(errors, symptoms...)
@@ -74,9 +74,11 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
 	wait, own := g.frameworkWait(fault)
-	if g.skipsNewRecords(fault) {
+	if g.skipsNewTopic(fault) && !g.subject(fault).Case().Skips {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."
 		own = []answer.FixID{answer.ReadEarliest}
+	} else if g.outlastsRetention(fault) {
+		wait, f.Fixes = "The group's offsets expired meanwhile, so auto.offset.reset decides where it resumes.", g.fixes(fault, answer.KeepOffsets)
 	}
 	f.Cause = nonEmpty(append(f.Cause, g.misleadingFigure(fault), g.reconfigured(fault), g.slowRestart(fault),
 		stillBusy(fault.Worst()), recurrence(fault), wait)...)
@@ -236,13 +238,6 @@ func blocked(fault *harm.Fault) string {
 		text += fmt.Sprintf(". %d rebalances waited like this", len(long))
 	}
 	return text + "."
-}
-
-// skipsNewRecords reports whether consumers start at the end of partitions that had waited for them.
-func (g *group) skipsNewRecords(fault *harm.Fault) bool {
-	adds := fault.Kind == answer.TopicChange && fault.Worst().Verb != string(scenario.DeleteTopic)
-	return adds && g.Records != nil && g.worstOutage(fault).Partitions > 0 &&
-		g.all(func(f *scenario.Fleet) bool { return f.Plan.Config.AutoOffsetReset == "latest" })
 }
 
 // stillBusy says what kept a process from closing within its grace period.

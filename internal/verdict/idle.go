@@ -23,7 +23,9 @@ func (g *group) scheduled() bool {
 	otherEvent := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool {
 		return e.Verb != string(scenario.Stop) && e.Verb != string(scenario.Start)
 	})
-	if len(g.Events) <= 2 || otherEvent || 2*g.timeWithoutMembers() <= g.report.At.SinceStart() {
+	// One event has a happening for each consumer.
+	occasions := slices.CompactFunc(slices.Clone(g.Events), func(a, b metrics.Happening) bool { return a.Verb == b.Verb })
+	if len(occasions) <= 2 || otherEvent || 2*g.timeWithoutMembers() <= g.report.At.SinceStart() {
 		return false
 	}
 	var longestGap, gap time.Duration

@@ -120,7 +120,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		}
 	}
 	byHarm = append(byHarm, found(probe)...)
-	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
+	others := found(overloaded, g.skippedExpired(), g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
 	slices.SortStableFunc(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
 		findings = slices.Concat(findings, others, byHarm)
@@ -144,17 +144,7 @@ func (g *group) answer(alerted bool) answer.Group {
 
 // impact states the harm to the group, and the share of the verdict's fault, which may be nil.
 func (g *group) impact(b *answer.Blame) string {
-	var repeated, lag string
-	if r := g.Records; r != nil {
-		var uncommitted string
-		if !isPlaceholder(r.MaxLag) {
-			lag, uncommitted = "peak lag "+textfmt.Count(r.MaxLag), " and "+textfmt.Count(r.Lag)+" still uncommitted"
-		}
-		// A consumer that processes batches and commits none counts as consuming.
-		if r.Redelivered > 1 && (g.has(metrics.ViciousCircle) || impact.Stalled(g.Group, g.report.At)) {
-			repeated = textfmt.Count(r.Redelivered) + " records delivered again" + uncommitted + ", which downtime does not count"
-		}
-	}
+	first, last := g.recordsHarm()
 	total := textfmt.PartitionMinutes(g.Downtime)
 	downtime := total + " partition-minutes of downtime"
 	switch {
@@ -170,8 +160,10 @@ func (g *group) impact(b *answer.Blame) string {
 		downtime += " (plus " + textfmt.PartitionMinutes(b.Futile) + " without progress)"
 	}
 	evictions, rebalances := metrics.Plural(g.HealthyEvictions(), "healthy eviction"), metrics.Plural(len(g.Rebalances), "rebalance")
-	return strings.Join(nonEmpty(repeated, downtime, evictions, rebalances, lag), "; ")
+	return joined(first, downtime, evictions, rebalances, last)
 }
+
+func joined(clauses ...string) string { return strings.Join(nonEmpty(clauses...), "; ") }
 
 func (g *group) has(kind metrics.AnomalyKind) bool {
 	return slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == kind })
@@ -263,7 +255,8 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 	}
 	top := slices.MinFunc(helpful, func(i, j int) int {
 		x, y := &a.Options[i], &a.Options[j]
-		return cmp.Or(x.HealthyEvictions-y.HealthyEvictions, impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
+		return cmp.Or(cmp.Compare(min(1, x.Skipped), min(1, y.Skipped)), x.HealthyEvictions-y.HealthyEvictions,
+			impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
 			len(x.Changes)-len(y.Changes))
 	})
 	gain := func(i int) time.Duration {
@@ -275,7 +268,7 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
-			if o := &a.Options[i]; o.ID == fix.ID && o.HealthyEvictions <= tolerated && 2*gain(i) >= gain(top) {
+			if o := &a.Options[i]; o.ID == fix.ID && o.HealthyEvictions <= tolerated && (o.Skipped == 0 || a.Options[top].Skipped > 0) && 2*gain(i) >= gain(top) {
 				return i
 			}
 		}

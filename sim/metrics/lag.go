@@ -19,6 +19,10 @@ type Records struct {
 	Redelivered  int        // that an application got although one of the group had got them before
 	Redeliveries []Redelivery
 
+	// With auto.offset.reset=latest, a member starts at the end of a partition that has no committed offset.
+	Skipped      int64 // never delivered, because their partition was new or its offset was deleted
+	MaybeSkipped int64 // passed over before a partition's first commit; the previous owner may have processed some
+
 	Trend LagTrend
 }
 
@@ -45,6 +49,7 @@ type readings struct {
 	from    partitions.Table[origin] // now
 	changes []reading
 	toggles []toggle
+	resets  resets
 	held    map[wire.TopicPartition]int64 // the constant lag of partitions whose commits are coalesced; for look-up only
 }
 
@@ -69,9 +74,15 @@ type toggle struct {
 // committed takes in a commit.
 func (r *readings) committed(e *trace.Event, logs *records.Logs) {
 	for i, tp := range e.Partitions {
-		if i < len(e.Offsets) {
-			r.set(e.At, tp, e.Offsets[i])
+		if i >= len(e.Offsets) {
+			break
 		}
+		if e.Offsets[i] >= 0 {
+			delete(r.resets.resume, tp)
+		} else if from := *r.from.At(tp); from.known {
+			r.resets.expect(tp, resume{from.offset, true})
+		}
+		r.set(e.At, tp, e.Offsets[i])
 	}
 	if e.Text == trace.Coalesced && logs != nil {
 		r.hold(e, logs)
@@ -95,7 +106,12 @@ func (r *readings) hold(e *trace.Event, logs *records.Logs) {
 // began takes in where a member begins to read, which counts while nothing is committed.
 func (r *readings) began(e *trace.Event) {
 	for i, tp := range e.Partitions {
-		if !r.from.At(tp).known && i < len(e.Offsets) {
+		if i >= len(e.Offsets) {
+			break
+		}
+		_, held := r.held[tp]
+		known := r.from.At(tp).known
+		if r.resets.position(e.At, tp, e.Offsets[i], !known && !held); !known {
 			r.set(e.At, tp, e.Offsets[i])
 		}
 	}
@@ -121,6 +137,17 @@ func (r *readings) set(at clock.Time, tp wire.TopicPartition, offset int64) {
 		r.changes = r.changes[:n-1]
 	}
 	*from, r.changes = to, push(r.changes, now)
+}
+
+// grown notes the new partitions of a topic that the group reads.
+func (r *readings) grown(topic string, had, has int32) {
+	first := wire.TopicPartition{Topic: topic}
+	if _, held := r.held[first]; !held && !r.from.At(first).known {
+		return
+	}
+	for p := had; p < has; p++ {
+		r.resets.expect(wire.TopicPartition{Topic: topic, Partition: p}, resume{exact: true})
+	}
 }
 
 // forget lets a topic that is gone count no longer.
@@ -152,7 +179,11 @@ func (f *Fold) logsChanged(topic string, e trace.Event) {
 	switch {
 	case f.logs == nil:
 	case e.Members > 0:
+		_, had := f.logs.All(topic, e.At)
 		f.logs.Grow(topic, int(e.Members), e.At)
+		for _, h := range f.groups {
+			h.read.grown(topic, int32(had), e.Members)
+		}
 	default:
 		f.logs.Delete(topic, e.At)
 		for _, h := range f.groups {
@@ -232,6 +263,7 @@ func (h *history) records(p period) *Records {
 	for _, again := range r.Redeliveries {
 		r.Redelivered += again.Records
 	}
+	h.read.resets.sum(p, r)
 	h.eachLag(p, func(w *lagWalk, _, until clock.Time) {
 		r.Lag = w.lag(until)
 		if r.Lag > r.MaxLag {

@@ -90,6 +90,9 @@ type recordsJSON struct {
 	MaxLagAtMs  jsonfmt.Millis `json:"max_lag_at_ms"`
 	Redelivered int            `json:"redelivered"`
 	LagGrowing  bool           `json:"lag_growing"`
+
+	Skipped      int64 `json:"skipped,omitempty"`
+	MaybeSkipped int64 `json:"maybe_skipped,omitempty"`
 }
 
 type routineJSON struct {
@@ -247,7 +250,7 @@ func newGroupJSON(g *metrics.Group, a *runner.Advice) groupJSON {
 	}
 	j.HealthyEvictions = g.HealthyEvictions()
 	if r := g.Records; r != nil {
-		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered, r.Trend.Growth > 0}
+		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered, r.Trend.Growth > 0, r.Skipped, r.MaybeSkipped}
 	}
 	if r := g.Routine; r != nil {
 		j.Routine = &routineJSON{r.Heartbeats, r.Commits, r.Polls}

@@ -1,0 +1,95 @@
+package verdict
+
+import (
+	"slices"
+
+	"simulate/internal/answer"
+	"simulate/internal/harm"
+	"simulate/internal/impact"
+	"simulate/internal/remedy"
+	"simulate/internal/textfmt"
+	"simulate/sim/consumers"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+	"simulate/sim/wire"
+)
+
+// The functions in this file report records that a group skipped or received twice.
+
+func records(n int64) string {
+	if n == 1 {
+		return "1 record"
+	}
+	return textfmt.Count(n) + " records"
+}
+
+func (g *group) skipped(cause ...string) *answer.Finding {
+	brief := "skipped " + records(g.Records.Skipped)
+	return &answer.Finding{Level: answer.Bad, Title: "RECORDS SKIPPED", Summary: g.name + " " + brief, Brief: brief, Cause: cause}
+}
+
+// skippedNew reports the records that reached new partitions before the consumers did.
+func (g *group) skippedNew(fault *harm.Fault) *answer.Finding {
+	if !g.subject(fault).Case().Skips {
+		return nil
+	}
+	return g.skipped(happened(fault.Worst()),
+		"With auto.offset.reset=latest, the records that reach a new partition before its first consumer are never consumed.")
+}
+
+// skipsNewTopic reports whether consumers start at the end of a new topic. Such a topic has no simulated records to count.
+func (g *group) skipsNewTopic(fault *harm.Fault) bool {
+	return fault.Worst().Verb == string(scenario.CreateTopic) && g.Records != nil && g.worstOutage(fault).Partitions > 0 &&
+		g.all(func(f *scenario.Fleet) bool { return f.Plan.Config.AutoOffsetReset == "latest" })
+}
+
+// skippedExpired reports the records that a group passed over because it had lost its offsets.
+func (g *group) skippedExpired() *answer.Finding {
+	if g.Records == nil || g.Records.Skipped == 0 || slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return g.skippedNew(f) != nil }) {
+		return nil
+	}
+	f := g.skipped("Its committed offsets had expired or were deleted.", "With auto.offset.reset=latest, it resumed at the end of its partitions.")
+	f.Fixes = g.fixes(nil, answer.Replay)
+	return f
+}
+
+// recordsHarm returns what happened to records that downtime does not show. The first part outweighs the downtime.
+func (g *group) recordsHarm() (first, last string) {
+	r := g.Records
+	if r == nil {
+		return "", ""
+	}
+	var uncommitted, again, lag string
+	if !isPlaceholder(r.MaxLag) {
+		lag, uncommitted = "peak lag "+textfmt.Count(r.MaxLag), " and "+textfmt.Count(r.Lag)+" still uncommitted"
+	}
+	// A consumer that processes batches and commits none counts as consuming.
+	looping := g.has(metrics.ViciousCircle) || impact.Stalled(g.Group, g.report.At)
+	switch {
+	case r.Redelivered > 1 && looping:
+		first = records(int64(r.Redelivered)) + " delivered again" + uncommitted + ", which downtime does not count"
+	case r.MaybeSkipped > 0 && len(harm.Timeouts(g.Group)) > 0:
+		first = "up to " + records(r.MaybeSkipped) + " skipped: members rejoined before a first commit, with auto.offset.reset=latest"
+	case r.Redelivered > 1 && lag != "":
+		again = textfmt.Count(int64(r.Redelivered)) + " redelivered"
+	}
+	return first, joined(lag, again)
+}
+
+// outlastsRetention reports whether a fault left the group empty until its offsets expired.
+func (g *group) outlastsRetention(fault *harm.Fault) bool {
+	s, outage := g.report.Input, g.worstOutage(fault)
+	return s != nil && fault.Kind.Exits() && min(g.Longest[wire.Empty], outage.For()) >= s.Broker.OffsetsRetention
+}
+
+// blockedCommits says what a commit without a coordinator does to processing, or returns "".
+func (g *group) blockedCommits() string {
+	manual := func(f *scenario.Fleet) bool { return !f.Plan.Config.AutoCommit }
+	switch {
+	case !g.all(manual):
+		return ""
+	case g.all(func(f *scenario.Fleet) bool { return remedy.Profile(f).Framework == consumers.Spring }):
+		return "Spring waits for each commit, so processing stopped too. Downtime does not count that."
+	}
+	return "A synchronous commit would stop processing too. That is not simulated."
+}
