@@ -15,7 +15,7 @@ import (
 // repeats reports whether an application logs what its library has logged already, which it was told as an error: that its
 // max.poll.interval.ms was exceeded by so much.
 func (v *view) repeats(e *logs.Event, reported bool) bool {
-	ownLeave := e.Matched && e.Member != ""
+	ownLeave := e.Reason == trace.Left
 	for key, c := range v.clients {
 		if key.source != e.Place.Log() || c.exceeded == 0 || ownLeave {
 			continue

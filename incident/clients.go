@@ -269,7 +269,9 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	case logs.ClientFenced:
 		c.Fenced++
 		c.standing.fenced = true
-		g.causes.fenced(e)
+		if !g.causes.fencedAfterDelay && !g.causes.fencedOtherwise { // otherwise the broker has logged it
+			g.causes.fenced(e)
+		}
 	case logs.PartitionsRevoked, logs.PartitionsLost:
 		c.partitions(g, e, at)
 		v.lostPartitions(g, c, e, at)

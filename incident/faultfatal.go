@@ -55,7 +55,8 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 			}
 		}
 	}
-	if hidesMemberID := len(fatal.members) == 0 && s.group != nil && s.group.view != nil; hidesMemberID && fatal.isCertain() {
+	sameLog := func(c *client) bool { return c.source == e.Place.Log() }
+	if s.group != nil && s.group.view != nil && slices.ContainsFunc(s.group.view.order, sameLog) && len(fatal.members) == 0 && fatal.isCertain() {
 		fatal.group, fatal.named = s.group.name, true
 	}
 	s.fatal.add(fatal, &f.room)

@@ -240,7 +240,7 @@ const heartbeatLoad = "the broker load of more frequent heartbeats is not simula
 
 func (s *Search) describeConfig(now, then *scenario.Scenario) {
 	r := &s.report
-	rest := []scenario.Change(r.Changes)
+	rest, difficult := []scenario.Change(r.Changes), false
 	for i := range then.Fleets {
 		f := &then.Fleets[i]
 		var found []Snippet
@@ -248,6 +248,7 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 			continue
 		}
 		if _, oneRestart := remedy.Restarts(&now.Fleets[i], f); !oneRestart {
+			difficult = true
 			found[0].Where += ", but not in one rolling restart (see Rollout)"
 		}
 		r.Config = append(r.Config, found...)
@@ -260,6 +261,9 @@ func (s *Search) describeConfig(now, then *scenario.Scenario) {
 		if f.Plan.Config.HeartbeatInterval < now.Fleets[i].Plan.Config.HeartbeatInterval {
 			r.Untested = appendNew(r.Untested, heartbeatLoad)
 		}
+	}
+	if difficult { // the easy step of another fleet would contradict it
+		r.Rollout = slices.DeleteFunc(r.Rollout, func(step string) bool { return step == remedy.OneRestart+"." })
 	}
 	for _, group := range then.Groups() {
 		var lines []string

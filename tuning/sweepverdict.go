@@ -89,7 +89,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		maps.Copy(shifts, c.shifts)
 		shift := func(m impact.Measure) impact.Shift { return shifts[m.Name] }
 		v.Effects[i] = impact.Weigh(shift, sweptPartitions)
-		trends = append(trends, shift(impact.Stuck).Trend, impact.LagTrend(shift, sweptPartitions))
+		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Loss).Trend, impact.LagTrend(shift, sweptPartitions))
 		if stalls := shift(impact.Stalls); min(stalls.Before, stalls.After) > 0.5 {
 			stalled++
 		}

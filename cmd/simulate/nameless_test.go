@@ -56,6 +56,9 @@ func TestANamelessErrorJoinsItsGroup(t *testing.T) {
 			for _, at := range brokerTimes(t, c.loss) {
 				onTime, late = onTime+lineAt(at.Add(c.after), c.line), late+lineAt(at.Add(4*time.Minute), c.line)
 			}
+			if echo, isLibrary := strings.CutSuffix(c.line, ": leaving group"); isLibrary {
+				onTime = strings.Replace(onTime, "\n", "\n"+lineAt(brokerTimes(t, c.loss)[0].Add(300*time.Millisecond), echo), 1)
+			}
 			save(t, "app.log", onTime)
 			for _, selection := range [][]string{nil, {"--group", "app"}} {
 				screen := screenOf(t, append([]string{"analyze", "server.log", "app.log"}, selection...)...)

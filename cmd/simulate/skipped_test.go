@@ -37,7 +37,7 @@ func TestRecordsOfNewPartitionsAreCounted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for seed := range testenv.Scale[uint64](2, 8) {
 		r := rand.New(rand.NewPCG(seed, 67))
-		rate, at := 20+r.IntN(200), 330+r.IntN(200)
+		rate, at := 20+r.IntN(200), 330+r.IntN(150)
 		saveLoaded(t, `duration = "15m"`, rate, fleetOf("java", 1+r.IntN(4), "0s", false),
 			eventAt(fmt.Sprint(at, "s"), "partitions", `topic = "t"`, "count = 12"))
 		if got, _ := skippedRecords(t); got < rate/2*(600-at) || got > (rate+1)/2*(615-at) {
@@ -48,6 +48,9 @@ func TestRecordsOfNewPartitionsAreCounted(t *testing.T) {
 		}
 		wantAll(t, screenOf(t, "run", "app.toml"), "RECORDS SKIPPED: app skipped", "--set-b fleet.app.config.auto.offset.reset=earliest")
 		wantAll(t, screenOf(t, "run", "app.toml", "--set", "metadata.max.age.ms=30s"), "RECORDS SKIPPED")
+		early := screenOf(t, "run", "app.toml", "--set", "duration=9m30s")
+		wantAll(t, early, "are never consumed", "auto.offset.reset=earliest")
+		wantNone(t, early, "HARMFUL")
 		screen := flatOutput("diff", "app.toml", "--set-b", "auto.offset.reset=earliest")
 		wantAll(t, screen, "but A skips", "Skipped records")
 		wantNone(t, screen, "twice the peak lag")
@@ -81,7 +84,7 @@ func TestExpiredOffsetsAreNamed(t *testing.T) {
 		t.Errorf("%d records skipped in 170h at 1/s", got)
 	}
 	screen := screenOf(t, "run", "app.toml")
-	wantAll(t, screen, "offsets expired", "skipped 612,", "offsets.retention.minutes")
+	wantAll(t, screen, "offsets expired", "RECORDS SKIPPED: app skipped 612,", "offsets.retention.minutes")
 	wantNone(t, screen, "readiness probe", "scheduled job")
 	wantNone(t, screenOf(t, "run", "app.toml", "--set", "event.2.at=160h", "--set", "duration=160h5m"), "expired", "skipped", "scheduled job")
 }

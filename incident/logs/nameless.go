@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"simulate/sim/trace"
 )
 
 // At its default level, librdkafka never logs its group, and neither does an application that logs a library's error. The reader
@@ -20,6 +22,9 @@ type nameless struct {
 	held   []Event
 	losses []loss    // in the order in which they were read, also those of groups that are not selected
 	handed []timeout // the latest that were released; later records can still belong to them
+
+	lastGroup     string // that a coordinator logged
+	severalGroups bool
 }
 
 // timeout is a client's record that shows its loss.
@@ -40,6 +45,10 @@ type naming struct {
 
 // note keeps an event if it is a loss.
 func (n *nameless) note(e *Event) {
+	if e.Library == Broker && e.Group != "" {
+		n.severalGroups = n.severalGroups || n.lastGroup != "" && n.lastGroup != e.Group
+		n.lastGroup = e.Group
+	}
 	l, ok := lossIn(e)
 	if !ok || len(n.losses) >= mostLost {
 		return
@@ -52,49 +61,44 @@ func (n *nameless) note(e *Event) {
 	}
 }
 
-// lossOf returns a loss that a record explains, if all of them are in one group. A loss that shows the client ID comes first.
-func (n *nameless) lossOf(e *Event) (found loss) {
+// groupOf returns the only group with a loss that a record explains, or "". A loss that shows the client ID comes first.
+func (n *nameless) groupOf(e *Event) string {
 	for _, consumer := range []bool{false, true} {
+		var groups []string
 		for i := range n.losses {
-			switch l := &n.losses[i]; {
-			case l.consumer != consumer || !l.explains(e):
-			case found.group == "":
-				found = *l
-			case found.group != l.group:
-				return loss{}
-			case found.member != l.member:
-				found.member = ""
+			if l := &n.losses[i]; l.consumer == consumer && l.explains(e) && !slices.Contains(groups, l.group) {
+				groups = append(groups, l.group)
 			}
 		}
-		if found.group != "" {
+		if len(groups) == 1 {
+			return groups[0]
+		} else if len(groups) > 1 {
 			break
 		}
 	}
-	return found
+	return ""
 }
 
 // match finds the group of a record that shows a loss. It reports false if other records should not follow this one.
 func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
-	l := n.lossOf(e)
-	t := timeout{e.At, e.Place.Log(), e.Client, l.group}
-	if e.Kind == PollTimeout && !strings.Contains(e.Client, "#") {
-		e.Member = l.member // it tells a new timeout from an echo
-	}
-	switch {
+	t := timeout{e.At, e.Place.Log(), e.Client, ""}
+	switch cause := nearest(earlier, e); {
 	case isEcho(e):
-		return t, l.group != ""
+		return t, false
 	case e.Kind == PollTimeout, e.Kind == SessionLost:
+		t.group = n.groupOf(e)
 		return t, true
-	}
-	if cause := nearest(earlier, e); cause != nil && cause.group != "" {
+	case cause != nil && (cause.group != "" || isRefusal(e)): // only the first of several refusals can start with a rollout
 		t.group = cause.group
+	case !isRefusal(e) || !n.severalGroups: // no coordinator logs a refusal, and some other group is often in a rollout
+		t.group = n.groupOf(e)
 	}
-	return t, t.group != ""
+	return t, t.group != "" || isRefusal(e)
 }
 
-// isEcho reports whether a poll timeout lacks the client's name, as when the application logs the library's error.
+// isEcho reports whether an application logs a poll timeout that its library returned as an error.
 func isEcho(e *Event) bool {
-	return e.Kind == PollTimeout && e.Library == Librdkafka && !strings.Contains(e.Client, "#")
+	return e.Kind == PollTimeout && e.Library == Librdkafka && !strings.Contains(e.Client, "#") && e.Reason != trace.Left
 }
 
 // nearest returns the timeout of the same client that is closest to a record, or nil.
@@ -186,7 +190,7 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 		}
 		if e.Kind == FatalError {
 			if !r.Sources[e.Place.Source].namesGroup {
-				e.Group = n.lossOf(e).group
+				e.Group = n.groupOf(e)
 			}
 		} else if t := nearest(timeouts, e); t != nil {
 			e.Group = t.group

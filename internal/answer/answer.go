@@ -216,7 +216,7 @@ type Comparison struct {
 type Sweep struct {
 	Effects  []Effect // of each configuration against the baseline; empty for the baseline
 	Lead     int      // the configuration that the headline is about, or -1
-	Trends   []int    // of its downtime, healthy evictions, rebalances, stuck rebalances and lag: -1, 0 or +1
+	Trends   []int    // of its downtime, healthy evictions, rebalances, stuck rebalances, skipped records and lag: -1, 0 or +1
 	Sooner   bool     // it evicts a healthy consumer sooner
 	PeakLag  float64  // its peak lag divided by that of the baseline; 0 if either has none
 	Stalled  bool     // no configuration recovers by the end of a run

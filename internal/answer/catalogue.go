@@ -85,13 +85,14 @@ var (
 		"Raise initialDelaySeconds (pod.liveness.initial-delay) above the boot time, or add a startup probe", "")
 	LongerStartupProbe = define("longer-startup-probe",
 		"Raise failureThreshold (pod.startup.failures) until the probe allows for the slowest boot", "")
-	Stabilize     = define("stabilize-autoscaler", "Scale less often, with a longer stabilization window", "Spare pods run for longer")
-	RaiseMinimum  = define("raise-min-replicas", "Raise the autoscaler's minimum, so that it carries the steady load", "")
-	ScaleInSteps  = define("scale-in-steps", "Scale in fewer, larger steps", "")
-	StartTogether = define("start-together", "Start the consumers together", "")
-	AddConsumers  = define("add-consumers", "Process records faster, or add consumers (up to one per partition)", "")
-	AddPartitions = define("add-partitions", "Process records faster, or add both partitions and consumers", "")
-	UseMemberID   = define("use-member-id",
+	Stabilize         = define("stabilize-autoscaler", "Scale less often, with a longer stabilization window", "Spare pods run for longer")
+	RaiseMinimum      = define("raise-min-replicas", "Raise the autoscaler's minimum, so that it carries the steady load", "")
+	RaiseLagThreshold = define("raise-lag-threshold", "Raise the autoscaler's lag threshold above the records that arrive between two commits", "")
+	ScaleInSteps      = define("scale-in-steps", "Scale in fewer, larger steps", "")
+	StartTogether     = define("start-together", "Start the consumers together", "")
+	AddConsumers      = define("add-consumers", "Process records faster, or add consumers (up to one per partition)", "")
+	AddPartitions     = define("add-partitions", "Process records faster, or add both partitions and consumers", "")
+	UseMemberID       = define("use-member-id",
 		"Find out why the client abandons its JoinGroup, and make it wait for its JoinGroup response", "")
 	StableTopics    = define("stable-topics", "Create topics and partitions in advance, and narrow subscription patterns", "")
 	FindRestarts    = define("find-restarts", "Find what keeps restarting the consumer, such as a liveness probe", "")

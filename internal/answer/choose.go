@@ -40,6 +40,10 @@ type Case struct {
 	LongPoll         bool  // the poll interval tolerates a stall that the default would end
 	BriefMove        bool  // the next coordinator took over at once
 	Restored         bool  // it loaded a member that had just left
+	InRollout        bool  // the coordinator moved during a deployment
+	ProbedInBatch    bool  // a liveness probe failed during an ordinary batch
+	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
+	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
@@ -71,18 +75,19 @@ func (c Case) Fixes() []FixID {
 		add(c.Returned && c.RandomID, NamedInstance)
 		add(!c.Guessed || c.SlowDetection && !c.SessionExpired, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol && !c.RandomID, RestartSooner)
-		add(c.SessionExpired && !c.ShortSession, LowerSession)
+		add((c.SessionExpired || c.HoldsPlace) && !c.ShortSession, LowerSession)
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
 		add(c.Hung, RemoveStall)
 		add(true, TolerantProbe)
+		add(c.ProbedInBatch && !c.FixedBatches, FewerRecords)
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		heartbeatsSuffice := c.FewHeartbeats && c.HasMargin
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
-		add(c.Graceful && c.BriefMove && c.Restored, RestartApart)
+		add(c.Graceful && c.BriefMove && c.Restored || c.InRollout, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
 		add(c.NoSuccessor || c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.NoSuccessor && !c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
@@ -112,8 +117,10 @@ func (c Case) Fixes() []FixID {
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
 	case Deployment, Scaling:
+		leavesStaleMembers := c.Static && c.SessionExpired
 		add(c.ScalesBelowLoad, RaiseMinimum)
-		add(c.Autoscaled, Stabilize)
+		add(c.LowLagThreshold, RaiseLagThreshold)
+		add(c.Autoscaled && !leavesStaleMembers, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Renamed && c.RandomID, NamedInstance)
 		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
@@ -169,6 +176,9 @@ func (c Case) Candidates() []FixID {
 		}
 		return append(ids, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Deployment, Scaling:
+		if c.Autoscaled {
+			ids = append(ids, Stabilize)
+		}
 		return append(ids, ImmediateStop, FewerRecords, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Pause, Network, Coordinator:
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)

@@ -135,7 +135,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	switch {
 	case restarts && e.Cause < 0:
 		if o.Kind = answer.LivenessProbe; p != nil {
-			o.Detail = cmp.Or(latest(p.faults, e.At), &Occurrence{}).Kind.Name()
+			o.Detail = p.behindProbe(e.At).Name()
 		}
 	case restarts && e.Cause > 0 && !f.scenario.Events[e.Cause-1].Graceful:
 		o.Kind = answer.Crash

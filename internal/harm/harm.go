@@ -54,6 +54,11 @@ func (o *Occurrence) For() time.Duration {
 	return o.Until.Sub(o.At)
 }
 
+// ProbedInBatch reports whether a liveness probe restarted the process during a long batch.
+func (o *Occurrence) ProbedInBatch() bool {
+	return o.Kind == answer.LivenessProbe && o.Detail == answer.SlowBatch.Name()
+}
+
 // Away is the time from the exit of a process until its replacement first tried to join, or 0 if none did.
 func (o *Occurrence) Away() time.Duration { return max(0, o.rejoined.Sub(o.At)) }
 

@@ -199,6 +199,17 @@ func (f *Fold) fleetOf(p *process) *scenario.Fleet {
 
 func (p *process) fleet() string { return p.name[:max(0, strings.LastIndex(p.name, "-"))] }
 
+// behindProbe returns the kind of fault or long batch during which a liveness probe failed, or "".
+func (p *process) behindProbe(at clock.Time) answer.Fault {
+	if o := latest(p.faults, at); o != nil {
+		return o.Kind
+	}
+	if w := p.work; w.Kind == answer.SlowBatch && w.Until >= at && at.Sub(w.At) >= Noticeable && p.held > 0 {
+		return w.Kind
+	}
+	return ""
+}
+
 // suffers notes an event that acts on the process.
 func (p *process) suffers(o *Occurrence) {
 	switch o.Kind {

@@ -21,7 +21,7 @@ type Impact struct {
 	Stopped, LongestWait                          time.Duration
 	Rebalances, HealthyEvictions, Stuck, Failures int
 
-	Skipped, Redelivered int64 // records
+	Skipped, Unread, Redelivered int64 // records; see metrics.Skipped
 
 	fenced  int
 	exited  int // members that a timeout removed after their process had exited
@@ -59,8 +59,8 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		i.Downtime += g.StartupDowntime
 	}
 	if r := g.Records; r != nil {
-		i.Skipped, i.Redelivered = r.Skipped, int64(r.Redelivered)
-		i.peakLag, i.lastLag = r.MaxLag+r.Skipped, r.Lag // skipping records is no way to lower the lag
+		i.Skipped, i.Unread, i.Redelivered = r.Skipped.NewPartitions+r.Skipped.LostOffsets, r.Skipped.Unread, int64(r.Redelivered)
+		i.peakLag, i.lastLag = r.MaxLag+i.Skipped+i.Unread, r.Lag // skipping records is no way to lower the lag
 	}
 	return i
 }
@@ -145,8 +145,8 @@ var (
 
 	Stalls = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.stalled] }, 0.5, "stalls"}
 
-	// Loss is 1 for a run that skips records.
-	Loss = Measure{func(i Impact) float64 { return float64(min(1, i.Skipped)) }, 0.5, "loss"}
+	// Loss is 1 for a run that skips records, or never reads a new partition.
+	Loss = Measure{func(i Impact) float64 { return float64(min(1, i.Skipped+i.Unread)) }, 0.5, "loss"}
 
 	// Background is the part of downtime that no change can affect.
 	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}

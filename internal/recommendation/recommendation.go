@@ -50,7 +50,7 @@ func finding(level answer.Level, title, summary string) answer.Finding {
 var otherSettings = []answer.FixID{
 	answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff, answer.RaiseGrace, answer.Stabilize,
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
-	answer.LowerTasksDelay, answer.SecondConsumer,
+	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.
@@ -58,7 +58,8 @@ func needsOtherSetting(a *safety.Assessment) bool {
 	if a.Cause == nil || len(a.Cause.Fixes) == 0 {
 		return false
 	}
-	return slices.Contains(otherSettings, a.Cause.Fixes[0].ID) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
+	other := func(fix answer.Fix) bool { return slices.Contains(otherSettings, fix.ID) }
+	return slices.ContainsFunc(a.Cause.Fixes, other) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.

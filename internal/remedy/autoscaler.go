@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"math"
 	"strconv"
 	"time"
 
@@ -36,6 +37,32 @@ func (x Subject) SteadyReplicas() int {
 		return 0
 	}
 	return replicas
+}
+
+// LagThreshold returns a threshold per replica at which uncommitted records alone add no replica beyond those that the load
+// needs. It returns 0 if the autoscaler's own threshold is near that or above, or if the consumers commit after each batch.
+func (x Subject) LagThreshold() int {
+	f := x.Fleet()
+	if f == nil || !FollowsLag(f) || !f.Plan.Config.AutoCommit {
+		return 0
+	}
+	perSecond, _ := Traffic(x.Scenario, x.Group.Name)
+	needed := perSecond * f.Plan.Config.AutoCommitInterval.Seconds() / float64(max(1, f.Autoscaler.Min, x.SteadyReplicas()))
+	if needed < 2*float64(f.Autoscaler.Lag) {
+		return 0
+	}
+	digit := math.Pow(10, math.Floor(math.Log10(headroom*needed)))
+	return int(digit * math.Ceil(headroom*needed/digit))
+}
+
+func (z *sizer) raiseLagThreshold() Proposal {
+	n := strconv.Itoa(z.Subject.LagThreshold())
+	return Proposal{
+		Title: "autoscaler.lag=" + n, Cost: "A real backlog then adds replicas later.",
+		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			return changeIf(FollowsLag(f), "fleet."+f.Name+".autoscaler.lag", n)
+		}),
+	}
 }
 
 func (z *sizer) raiseMinimum() Proposal {

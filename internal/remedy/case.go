@@ -82,10 +82,22 @@ func (x Subject) oneRecordTooSlow(f *scenario.Fleet) bool {
 	return !RevokesInThreePolls(f) && f.Plan.PerRecord.Quantile(0.5) > tolerated
 }
 
+// movesInRollout reports whether a broker restarted while a deployment was stopping members.
+func (x Subject) movesInRollout() bool {
+	const step = 30 * time.Second
+	rolls := slices.ContainsFunc(x.Group.Events, func(e metrics.Happening) bool {
+		return e.Verb == string(scenario.Rollout) || e.Verb == string(scenario.RollingRestart)
+	})
+	return rolls && slices.ContainsFunc(x.Fault.Occurrences, func(o *harm.Occurrence) bool {
+		near := func(l metrics.Leave) bool { return !l.PollTimeout && l.At.Sub(o.At).Abs() < step }
+		return o.Verb == string(scenario.BrokerRestart) && slices.ContainsFunc(x.Group.Leaves, near)
+	})
+}
+
 // skipsNewRecords reports whether consumers start at the end of the partitions that a fault added.
 func (x Subject) skipsNewRecords() bool {
 	adds := func(o *harm.Occurrence) bool { return o.Verb == string(scenario.Partitions) }
-	return x.Group.Records != nil && x.Group.Records.Skipped > 0 && slices.ContainsFunc(x.Fault.Occurrences, adds)
+	return x.Group.Records != nil && x.Group.Records.Skipped.NewPartitions > 0 && slices.ContainsFunc(x.Fault.Occurrences, adds)
 }
 
 // Case returns the circumstances that decide the fixes for the subject's fault.
@@ -113,6 +125,8 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
+	c.LowLagThreshold = c.Autoscaled && x.LagThreshold() > 0
+	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)
 	c.Skips = x.skipsNewRecords()
 	onlyDelays := fault.Kind == answer.SlowBatch && !c.SessionExpired && !c.PollExpired
 	c.ScalesBelowLoad = (c.Autoscaled || onlyDelays) && x.SteadyReplicas() > 0
@@ -128,6 +142,7 @@ func (x Subject) Case() answer.Case {
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
 		c.NoSuccessor = x.Group.State == wire.Dead && worst.Verb == string(scenario.BrokerRestart) && !c.Graceful
+		c.InRollout = x.movesInRollout()
 		c.BriefMove = fault.Longest() < quick
 		c.Restored = slices.ContainsFunc(removals, func(r harm.Removal) bool { return r.Of.Restored })
 		c.SlowLoad = x.Scenario != nil && 2*x.Scenario.Load.Quantile(Usual) >= fault.Longest()
@@ -153,6 +168,7 @@ func (x Subject) Case() answer.Case {
 		c.Rated, c.Guessed = known.Rated, known.Guessed
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
+		c.HoldsPlace = c.SlowDetection && f.Static && !c.SessionExpired && worst.Away() > 2*answer.DefaultSession
 		onlyProcess := len(x.Group.Joins) <= f.Plan.Consumers()
 		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0

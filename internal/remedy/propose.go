@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/liveness"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -163,6 +164,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return z.tolerantProbe()
 	case answer.Stabilize:
 		return z.stabilize()
+	case answer.RaiseLagThreshold:
+		return z.raiseLagThreshold()
 	case answer.RaiseMinimum:
 		return z.raiseMinimum()
 	case answer.StartTogether:
@@ -382,6 +385,9 @@ func (z *sizer) longestBatch() time.Duration {
 func (z *sizer) batchLimit() time.Duration {
 	if !z.Blocking && z.Subject.Fault.Worst().Verb == string(scenario.Stall) {
 		return z.longestBatch()
+	}
+	if probe := liveness.InBatch(z.fleet).Limit(); z.ProbedInBatch && probe > 0 {
+		return min(z.longestBatch(), z.Subject.Scenario.StuckAfter, probe)
 	}
 	return min(z.longestBatch(), z.Subject.Scenario.StuckAfter)
 }

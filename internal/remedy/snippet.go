@@ -160,28 +160,31 @@ func (s *syntax) duration(value string) string {
 	return fmt.Sprintf("%d * time.Millisecond", d.Milliseconds())
 }
 
+// OneRestart is the usual rollout of a client setting.
+const OneRestart = "One rolling restart"
+
 // Restarts says how a running fleet gets from one configuration to another, and whether one rolling restart does that.
 func Restarts(from, to *scenario.Fleet) (step string, one bool) {
-	const oneRestart, fullStop = "One rolling restart", "Full stop: stop every consumer, then start them with the new settings. "
+	const fullStop = "Full stop: stop every consumer, then start them with the new settings. "
 	before, after := from.Plan.Config.Assignors, to.Plan.Config.Assignors
 	was, will := assignors.Cooperative(before), assignors.Cooperative(after)
 	shared := slices.ContainsFunc(after, func(name string) bool { return slices.Contains(before, name) })
 	switch profile := Profile(to); {
 	case to.Plan.Config.ConsumerProtocol && !from.Plan.Config.ConsumerProtocol:
-		return oneRestart + ". " + OptIn(to), true
+		return OneRestart + ". " + OptIn(to), true
 	case from.Plan.Config.ConsumerProtocol:
 	case was != will && profile.OneProtocol:
 		return fullStop + profile.Name + " cannot mix eager and cooperative assignors.", false
 	case was && !will:
 		return fullStop + "A running group cannot safely return to an eager assignor.", false
 	case was != will && shared:
-		return fmt.Sprintf(oneRestart+", because the consumers already list %s beside %s.",
+		return fmt.Sprintf(OneRestart+", because the consumers already list %s beside %s.",
 			Cooperative, before[slices.IndexFunc(before, func(name string) bool { return name != Cooperative })]), true
 	case !shared && len(before) > 0 && len(after) > 0:
 		return fmt.Sprintf("Two rolling restarts: first list both %s and %s, then remove %[2]s. Going straight to the final "+
 			"list makes consumers fail.", after[0], before[0]), false
 	}
-	return oneRestart + ".", true
+	return OneRestart + ".", true
 }
 
 // Rollout returns the steps that take a running fleet from one configuration to another.

@@ -59,7 +59,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 			p.Undecided = "The scenario has no pause, so it cannot show what this costs. Measure your pauses first."
 		}
 		stale := slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return !r.Healthy })
-		return when(d < z.Session.Value && (stale || z.Blocking), p)
+		return when(d < z.Session.Value && (stale || z.Blocking || z.HoldsPlace), p)
 	case answer.RaisePoll:
 		revocation, _ := SlowRevocation(z.Subject.Scenario, z.fleet)
 		p := z.poll(answer.Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))

@@ -16,7 +16,6 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
-	"simulate/internal/textfmt"
 	"simulate/lint"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -271,10 +270,13 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
 	}
-	if was, is := before[0], after[0]; r.Effect.Gains() && is.Skipped < was.Skipped {
-		notes = append(notes, "Skipped records fall from "+textfmt.Count(was.Skipped)+" to "+textfmt.Count(is.Skipped)+".")
-	} else if r.Effect == answer.TradeOff && 2*is.Redelivered < was.Redelivered {
-		notes = append(notes, "Redelivered records fall from "+textfmt.Count(was.Redelivered)+" to "+textfmt.Count(is.Redelivered)+".")
+	switch was, is := before[0], after[0]; {
+	case r.Effect.Gains() && was.Skipped > 0 && is.Skipped > 0:
+		notes = append(notes, "It still skips records.")
+	case r.Effect.Gains() && was.Skipped > 0 && is.Unread == 0:
+		notes = append(notes, "It skips no record.")
+	case r.Effect == answer.TradeOff && 2*is.Redelivered < was.Redelivered:
+		notes = append(notes, "It avoids most redelivered records.")
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {

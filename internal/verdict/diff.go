@@ -52,6 +52,7 @@ func sum(run *metrics.Summary, startup bool) *totals {
 		t.HealthyEvictions += of.HealthyEvictions
 		t.Failures += of.Failures
 		t.Skipped += of.Skipped
+		t.Unread += of.Unread
 		t.Redelivered += of.Redelivered
 		t.initial += impact.StartupDowntime(g)
 		if len(g.Rebalances) > 0 && g.Rebalances[0].ConsumerGroup {
@@ -92,8 +93,10 @@ func (t *totals) objection(other *totals) string {
 		switch {
 		case rises(impact.Stalls):
 			text = "does not recover by the end"
+		case rises(impact.Loss) && after[0].Skipped == 0:
+			text = "never reads the new partitions"
 		case rises(impact.Loss):
-			text = "skips " + records(g.Records.Skipped)
+			text = "skips " + records(after[0].Skipped)
 		case rises(impact.HealthyEvictions):
 			text = "evicts more healthy consumers"
 		case impact.Judge(before, after, was.Partitions) != answer.Harmful:
@@ -136,7 +139,7 @@ func (t *totals) drawback(other *totals) string {
 	case objection != "":
 		return objection
 	case t.Skipped > 0:
-		return "still skips " + records(t.Skipped)
+		return "skips " + records(t.Skipped)
 	case t.some(impact.Stalled):
 		return either
 	case t.some(fallsBehind) && other.some(fallsBehind):
@@ -289,6 +292,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 		count("Members at the end", a.members, b.members)
 	}
 	row("Skipped records", textfmt.Count(a.Skipped), textfmt.Count(b.Skipped))
+	row("Records in unread partitions", textfmt.Count(a.Unread), textfmt.Count(b.Unread))
 	row("Redelivered records", textfmt.Count(a.Redelivered), textfmt.Count(b.Redelivered))
 	row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
 	return c

@@ -74,7 +74,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
 	wait, own := g.frameworkWait(fault)
-	if g.skipsNewTopic(fault) && !g.subject(fault).Case().Skips {
+	if g.willSkip(fault) {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."
 		own = []answer.FixID{answer.ReadEarliest}
 	} else if g.outlastsRetention(fault) {

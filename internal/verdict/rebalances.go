@@ -195,10 +195,14 @@ func (g *group) coordinatorMoved(fault *harm.Fault) *answer.Finding {
 	if long := slices.DeleteFunc(fault.InOrder(), func(o *harm.Occurrence) bool { return o.For() < time.Second }); len(long) > 1 {
 		brief = "no coordinator " + metrics.Times(len(long)) + ", for up to " + textfmt.Duration(longest.For())
 	}
-	return &answer.Finding{
+	f := &answer.Finding{
 		Level: answer.Warn, Title: "COORDINATOR UNAVAILABLE", Summary: g.name + " had " + brief, Brief: brief,
 		Cause: []string{happened(longest), "Commits and heartbeats fail until a broker has loaded the group."},
 	}
+	if g.subject(fault).Case().InRollout {
+		f.Cause = append(f.Cause, "A deployment was running. With other timing, a LeaveGroup is lost, and the group waits for that member's session.")
+	}
+	return f
 }
 
 // commitsFailed reports a time in which the coordinator could store no offsets. Consumers work on, so it adds no downtime.
@@ -233,6 +237,8 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	switch s := g.report.Input; {
 	case fault.Kind == answer.Startup && s != nil && s.Broker.InitialRebalanceDelay == 0:
 		f.Cause = append(f.Cause, "group.initial.rebalance.delay.ms is 0, so the coordinator did not wait for the others.")
+	case g.subject(fault).Case().LowLagThreshold:
+		f.Cause = append(f.Cause, "It follows the lag, and the records that arrive between two commits exceed its threshold.")
 	case fault.Kind == answer.Scaling && slices.ContainsFunc(g.fleets, remedy.FollowsLag):
 		f.Cause = append(f.Cause, "It follows the lag, so the lag that a rebalance builds can start the next one.")
 	}
@@ -283,6 +289,9 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	f.Cause = []string{cmp.Or(happened(cause), "The outage started at "+at(o.Since)+".")}
 	if c := g.subject(fault).Case(); fault.Kind == answer.Deployment && c.Static {
 		f.Cause = append(f.Cause, "A static member's partitions wait until it returns.")
+	} else if c.HoldsPlace {
+		f.Cause = append(f.Cause, "A static member keeps its partitions until it returns or its session timeout ("+
+			textfmt.Duration(g.subject(fault).Fleet().Plan.Config.SessionTimeout)+") expires.")
 	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && c.StopsOthers {
 		longest := slices.MaxFunc(fault.Triggered, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
 		f.Cause = append(f.Cause, fmt.Sprintf("The deployment caused %s of up to %s, in which the running consumers gave up their partitions.",

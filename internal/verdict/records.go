@@ -23,8 +23,8 @@ func records(n int64) string {
 	return textfmt.Count(n) + " records"
 }
 
-func (g *group) skipped(cause ...string) *answer.Finding {
-	brief := "skipped " + records(g.Records.Skipped)
+func (g *group) skipped(n int64, cause ...string) *answer.Finding {
+	brief := "skipped " + records(n)
 	return &answer.Finding{Level: answer.Bad, Title: "RECORDS SKIPPED", Summary: g.name + " " + brief, Brief: brief, Cause: cause}
 }
 
@@ -33,23 +33,29 @@ func (g *group) skippedNew(fault *harm.Fault) *answer.Finding {
 	if !g.subject(fault).Case().Skips {
 		return nil
 	}
-	return g.skipped(happened(fault.Worst()),
+	return g.skipped(g.Records.Skipped.NewPartitions, happened(fault.Worst()),
 		"With auto.offset.reset=latest, the records that reach a new partition before its first consumer are never consumed.")
 }
 
-// skipsNewTopic reports whether consumers start at the end of a new topic. Such a topic has no simulated records to count.
-func (g *group) skipsNewTopic(fault *harm.Fault) bool {
-	return fault.Worst().Verb == string(scenario.CreateTopic) && g.Records != nil && g.worstOutage(fault).Partitions > 0 &&
+// willSkip reports whether consumers start at the end of new partitions whose records are not counted as skipped. A new topic has
+// no simulated records, and the run can end before a member finds a partition.
+func (g *group) willSkip(fault *harm.Fault) bool {
+	adds := fault.Kind == answer.TopicChange && fault.Worst().Verb != string(scenario.DeleteTopic)
+	return adds && g.Records != nil && g.worstOutage(fault).Partitions > 0 && !g.subject(fault).Case().Skips &&
 		g.all(func(f *scenario.Fleet) bool { return f.Plan.Config.AutoOffsetReset == "latest" })
 }
 
-// skippedExpired reports the records that a group passed over because it had lost its offsets.
-func (g *group) skippedExpired() *answer.Finding {
-	if g.Records == nil || g.Records.Skipped == 0 || slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return g.skippedNew(f) != nil }) {
+// lostOffsets reports the records that a group passed over because its offsets were gone.
+func (g *group) lostOffsets() *answer.Finding {
+	if g.Records == nil || g.Records.Skipped.LostOffsets == 0 {
 		return nil
 	}
-	f := g.skipped("Its committed offsets had expired or were deleted.", "With auto.offset.reset=latest, it resumed at the end of its partitions.")
-	f.Fixes = g.fixes(nil, answer.Replay)
+	why, fixes := "Its committed offsets were deleted.", []answer.FixID{answer.Replay}
+	if slices.ContainsFunc(g.faults, g.outlastsRetention) {
+		why, fixes = "Its committed offsets expired while it had no members.", append(fixes, answer.KeepOffsets)
+	}
+	f := g.skipped(g.Records.Skipped.LostOffsets, why, "With auto.offset.reset=latest, it resumed at the end of its partitions.")
+	f.Fixes = g.fixes(nil, fixes...)
 	return f
 }
 
@@ -68,8 +74,8 @@ func (g *group) recordsHarm() (first, last string) {
 	switch {
 	case r.Redelivered > 1 && looping:
 		first = records(int64(r.Redelivered)) + " delivered again" + uncommitted + ", which downtime does not count"
-	case r.MaybeSkipped > 0 && len(harm.Timeouts(g.Group)) > 0:
-		first = "up to " + records(r.MaybeSkipped) + " skipped: members rejoined before a first commit, with auto.offset.reset=latest"
+	case r.Skipped.BeforeCommit > 0 && len(harm.Timeouts(g.Group)) > 0:
+		first = "up to " + records(r.Skipped.BeforeCommit) + " skipped: members rejoined before a first commit, with auto.offset.reset=latest"
 	case r.Redelivered > 1 && lag != "":
 		again = textfmt.Count(int64(r.Redelivered)) + " redelivered"
 	}

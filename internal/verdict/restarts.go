@@ -67,14 +67,24 @@ func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
 	const leastRestarts = 3
 	repeatsWork := g.Records != nil && g.Records.Redelivered > 1 && impact.Stalled(g.Group, g.report.At)
-	if fault.Kind != answer.LivenessProbe || len(fault.Occurrences) < leastRestarts || !repeatsWork {
+	if fault.Kind != answer.LivenessProbe || len(fault.Occurrences) < leastRestarts {
 		return nil
 	}
-	return &answer.Finding{
+	last := fault.InOrder()[len(fault.Occurrences)-1]
+	goesOn := last.ProbedInBatch() && last.At > g.report.At/3*2 && g.Records != nil && g.Records.Trend.Growth > 0
+	if !repeatsWork && !goesOn {
+		return nil
+	}
+	f := &answer.Finding{
 		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "restart loop",
 		Summary: "a liveness probe restarted consumers of " + g.name + " " + metrics.Times(len(fault.Occurrences)),
 		Cause:   []string{happened(fault.Worst()), "Each new process reads the uncommitted records again."},
 	}
+	if !repeatsWork {
+		f.Summary += ", and that goes on"
+		f.Cause[1] = "The backlog fills each batch of the new processes, so the probe fails again."
+	}
+	return f
 }
 
 // crashLoop reports the member that crashed most harmfully.

@@ -95,7 +95,7 @@ func found(candidates ...*answer.Finding) (all []answer.Finding) {
 func (g *group) answer(alerted bool) answer.Group {
 	// These conditions keep the group from working whatever its faults cost.
 	ignored := g.ignoredTopics()
-	findings, overloaded, probe := found(g.neverFormed(), ignored), g.overloaded(), g.earlyProbe()
+	findings, overloaded, probe := found(g.neverFormed(), ignored, g.lostOffsets()), g.overloaded(), g.earlyProbe()
 	if probe != nil && (probe.Level == answer.Bad || len(findings) > 0) {
 		findings, probe = append(found(probe), findings...), nil
 	}
@@ -120,7 +120,7 @@ func (g *group) answer(alerted bool) answer.Group {
 		}
 	}
 	byHarm = append(byHarm, found(probe)...)
-	others := found(overloaded, g.skippedExpired(), g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
+	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
 	slices.SortStableFunc(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
 		findings = slices.Concat(findings, others, byHarm)

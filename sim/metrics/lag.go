@@ -19,11 +19,8 @@ type Records struct {
 	Redelivered  int        // that an application got although one of the group had got them before
 	Redeliveries []Redelivery
 
-	// With auto.offset.reset=latest, a member starts at the end of a partition that has no committed offset.
-	Skipped      int64 // never delivered, because their partition was new or its offset was deleted
-	MaybeSkipped int64 // passed over before a partition's first commit; the previous owner may have processed some
-
-	Trend LagTrend
+	Skipped Skipped
+	Trend   LagTrend
 }
 
 // Redelivery is a batch with records that an application of the group had got before.
@@ -80,7 +77,7 @@ func (r *readings) committed(e *trace.Event, logs *records.Logs) {
 		if e.Offsets[i] >= 0 {
 			delete(r.resets.resume, tp)
 		} else if from := *r.from.At(tp); from.known {
-			r.resets.expect(tp, resume{from.offset, true})
+			r.resets.expect(tp, resume{from.offset, lostOffset})
 		}
 		r.set(e.At, tp, e.Offsets[i])
 	}
@@ -146,7 +143,7 @@ func (r *readings) grown(topic string, had, has int32) {
 		return
 	}
 	for p := had; p < has; p++ {
-		r.resets.expect(wire.TopicPartition{Topic: topic, Partition: p}, resume{exact: true})
+		r.resets.expect(wire.TopicPartition{Topic: topic, Partition: p}, resume{cause: newPartition})
 	}
 }
 
@@ -263,7 +260,7 @@ func (h *history) records(p period) *Records {
 	for _, again := range r.Redeliveries {
 		r.Redelivered += again.Records
 	}
-	h.read.resets.sum(p, r)
+	r.Skipped = h.read.resets.sum(p, h.logs)
 	h.eachLag(p, func(w *lagWalk, _, until clock.Time) {
 		r.Lag = w.lag(until)
 		if r.Lag > r.MaxLag {

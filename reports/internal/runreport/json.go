@@ -250,7 +250,8 @@ func newGroupJSON(g *metrics.Group, a *runner.Advice) groupJSON {
 	}
 	j.HealthyEvictions = g.HealthyEvictions()
 	if r := g.Records; r != nil {
-		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered, r.Trend.Growth > 0, r.Skipped, r.MaybeSkipped}
+		j.Records = &recordsJSON{r.Lag, r.MaxLag, jsonfmt.At(r.MaxAt), r.Redelivered, r.Trend.Growth > 0,
+			r.Skipped.NewPartitions + r.Skipped.LostOffsets, r.Skipped.BeforeCommit}
 	}
 	if r := g.Routine; r != nil {
 		j.Routine = &routineJSON{r.Heartbeats, r.Commits, r.Polls}

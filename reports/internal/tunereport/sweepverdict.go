@@ -60,7 +60,9 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 // sweepLead compares one configuration with the baseline.
 func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	var better, worse []string
-	for i, less := range []string{"less downtime", "fewer healthy evictions", "fewer rebalances", "fewer stuck rebalances", "less lag"} {
+	for i, less := range []string{
+		"less downtime", "fewer healthy evictions", "fewer rebalances", "fewer stuck rebalances", "fewer skipped records", "less lag",
+	} {
 		if _, noun, _ := strings.Cut(less, " "); v.Trends[i] > 0 {
 			worse = append(worse, "more "+noun)
 		} else if v.Trends[i] < 0 {

@@ -3,6 +3,8 @@ package messages
 import (
 	"bytes"
 	"strconv"
+
+	"simulate/sim/trace"
 )
 
 // librdkafka are the messages of librdkafka, to 2.16, under any of its wrappers. A wrapper may leave out the facility and the
@@ -31,7 +33,7 @@ func librdkafka() []template {
 		rdkafka(HeartbeatFailed, "Group \"{group}\" heartbeat error response in state ", afterColon, heartbeatAnswer),
 		rdkafka(SessionLost, "Consumer group session timed out (in join-state {any}) after {ms} ms without a successful response from "+
 			"the group coordinator (broker {broker}, last error was {text})", unlessSuccess),
-		rdkafka(PollTimeout, "Application maximum poll interval ({text}ms) exceeded by {ms}ms", inMillis),
+		rdkafka(PollTimeout, "Application maximum poll interval ({text}ms) exceeded by {ms}ms", inMillis, leavingGroup),
 		rdkafka(PollTimeout, "Maximum application poll interval (max.poll.interval.ms) exceeded", notDebug),
 		rdkafka(PollTimeout, "Local_MaxPollExceeded", onlyErrorCode), // .NET
 		rdkafka(PollTimeout, "_MAX_POLL_EXCEEDED", onlyErrorCode),    // Python, Node, C
@@ -166,6 +168,14 @@ func inMillis(_ *message, e *Event) bool {
 	_, err := strconv.Atoi(e.Text)
 	e.Text += " ms"
 	return err == nil
+}
+
+// leavingGroup marks the library's own line where a wrapper has dropped the client's name. The application's echo ends earlier.
+func leavingGroup(m *message, e *Event) bool {
+	if e.Client == "" && containsAny(m.after, "leaving group") {
+		e.Reason = trace.Left
+	}
+	return true
 }
 
 // newMemberID reads "\"m\" -> \"\"". Older and newer versions write "(not-set)" where there is none.
