@@ -17,7 +17,7 @@ import (
 var fatalDetails = map[string]FaultDetail{
 	kafka.OutOfMemory: faultdetail.OutOfMemory, kafka.UnhandledError: faultdetail.Unhandled,
 	kafka.TaskFailed: faultdetail.TaskFailed, logs.UnreadableRecord: faultdetail.Unreadable,
-	kafka.ServiceError: faultdetail.ServiceError,
+	kafka.ServiceError: faultdetail.ServiceError, kafka.Unauthorized: faultdetail.Unauthorized,
 }
 
 // fatalError is an error that ended a process or a consumer, between at and at+took.

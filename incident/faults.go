@@ -89,6 +89,8 @@ const (
 // Title returns the name of a kind of fault under this circumstance.
 func (d FaultDetail) Title(k FaultKind) string {
 	switch {
+	case d == faultdetail.Unauthorized:
+		return "access denied"
 	case d == faultdetail.OutOfMemory:
 		return "out of memory"
 	case d == faultdetail.Unreadable:

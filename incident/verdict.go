@@ -146,7 +146,7 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	}
 	left := len(byName) // the log of a client may have another name for it than its member id
 	limit := ""
-	loops := map[string]overrunSeries{}
+	loops, ofLeaves := map[string]overrunSeries{}, maps.Clone(byName)
 	if g.view != nil {
 		for _, c := range g.view.order {
 			if d := c.pollInterval(); d > 0 {
@@ -155,8 +155,8 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 			if c.overruns.longest.count > loops[c.Name].count {
 				loops[c.Name] = c.overruns.longest
 			}
-			if name := c.Name; c.PollTimeouts > 0 && byName[name] == 0 {
-				byName[name] = c.PollTimeouts
+			if name := c.Name; c.PollTimeouts > 0 && ofLeaves[name] == 0 {
+				byName[name] += c.PollTimeouts // pods often share the name
 			}
 		}
 	}

@@ -135,8 +135,12 @@ func (s subject) advice(r *fixtrial.Result) (notes noteList) {
 
 // guessFor returns the assumed setting from which the value of a fix is derived, or "".
 func (f *fleet) guessFor(id answer.FixID) (guess string) {
+	keys := sizedBy[id]
+	if id == answer.ShortenBatches && f.profile().HandlerSilent {
+		keys = []string{sessionTimeout}
+	}
 	for _, v := range f.settings {
-		if v.origin == assumed && slices.Contains(sizedBy[id], v.key) {
+		if v.origin == assumed && slices.Contains(keys, v.key) {
 			if guess = v.key + "=" + v.value; strings.HasSuffix(v.key, ".ms") {
 				guess = v.key + "=" + remedy.Span(v.duration())
 			}

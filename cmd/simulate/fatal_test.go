@@ -47,8 +47,10 @@ func TestAFatalErrorExplainsTheExitAtItsTime(t *testing.T) {
 		{"INFO", "panic: assignment to entry in nil map\n\ngoroutine 7 [running]:", "Unhandled error.", "nil map"},
 		{"INFO", "Unhandled exception. System.FormatException: bad date", "Unhandled error.", "bad date"},
 		{"INFO", pythonError + "KeyError: 'id'", "Unhandled error.", "app.log:5 KeyError"},
+		{"INFO", "thread 'main' panicked at src/main.rs:9:5:\ncalled `Option::unwrap()` on a `None` value", "Unhandled error.", "main.rs"},
 
-		{"ERROR", pythonError + "KeyError: 'id'", "", ""}, // it was caught
+		{"INFO", "thread 'tokio-runtime-worker' panicked at src/job.rs:9:5:", "", ""}, // only its task ends
+		{"ERROR", pythonError + "KeyError: 'id'", "", ""},                             // it was caught
 		{`level=error`, pythonError + "KeyError: 'id'", "", ""},
 		{"INFO received SIGTERM", pythonError + "KeyError: 'id'", "", ""},
 		{"INFO", pythonError + "KeyboardInterrupt", "", ""},
@@ -81,6 +83,17 @@ func TestAFatalErrorExplainsTheExitAtItsTime(t *testing.T) {
 		wantAll(t, screen, "Cause Unhandled error.", "Fix Fix or catch this error", "Next: simulate analyze")
 		wantNone(t, screen, "routine", "Try ", "No consumer timeout")
 	}
+}
+
+func TestARefusedContainerIsNoPoisonRecord(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const container = "[2026-03-10 10:20:00,000] ERROR KafkaMessageListenerContainer : "
+	save(t, "app.log", javaLog(joinedAt("10:19:00", 4, 1))+
+		container+"Authentication/Authorization Exception and no authExceptionRetryInterval set\n"+
+		container+"Fatal consumer exception; stopping container\n")
+	screen := screenOf(t, "analyze", "app.log")
+	wantAll(t, screen, "CLIENT ERROR: app lost 1 member", "Access denied.", "ACLs")
+	wantNone(t, screen, "Fix or catch")
 }
 
 func TestHandledErrorsAreNoProblem(t *testing.T) {

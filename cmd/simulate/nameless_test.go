@@ -84,6 +84,18 @@ func TestAnErrorOfAnotherLibraryIsNotMatched(t *testing.T) {
 	wantNone(t, screenOf(t, "analyze", "server.log", "app.log"), "CLIENT ERROR")
 }
 
+func TestPodsThatShareANameAreCountedTogether(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"25m\"\n[[topic]]\nname = \"t\"\npartitions = 12", fleetOf("librdkafka", 3, "0s", false),
+		eventAt("2m", "stall", `who = "app-1"`, `for = "6m"`)+eventAt("11m", "stall", `who = "app-2"`, `for = "6m"`))
+	shareClientID(t, "rdkafka")
+	for i, at := range brokerTimes(t, "has left") {
+		save(t, fmt.Sprint("pod", i, ".log"), lineAt(at, "WARN MAXPOLL [rdkafka#consumer-1] [thrd:main]: "+
+			"Application maximum poll interval (300000ms) exceeded by 287ms: leaving group"))
+	}
+	wantAll(t, screenOf(t, "analyze", "server.log", "pod0.log", "pod1.log"), "stopped polling, twice", "max.poll.interval.ms (5m), twice")
+}
+
 // sarama logs its group but no member ID.
 func TestAPanicCountsInALogThatNamesItsGroup(t *testing.T) {
 	t.Chdir(t.TempDir())

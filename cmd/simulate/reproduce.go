@@ -287,13 +287,14 @@ func (f *reproduceFlags) write(t *terminal, r *reproduce.Result) error {
 	return err
 }
 
-func (f *reproduceFlags) warned(t *terminal) (lines string) {
+func (f *reproduceFlags) warned(t *terminal) string {
+	var p textfmt.Page
 	for _, w := range f.warnings {
 		if !t.quiet {
-			lines += "warning: " + w + "\n"
+			p.Para("warning: ", "  ", w)
 		}
 	}
-	return lines
+	return p.String()
 }
 
 // givenConfig reads --from; nil without it.

@@ -32,6 +32,7 @@ var (
 		"Skip or dead-letter records that cannot be deserialized (ErrorHandlingDeserializer in Spring, the deserialization exception "+
 			"handler in Streams), or seek past this one", "")
 	SkipPoison      = define("skip-poison", "If the consumers keep failing on one record, skip it or send it to a dead-letter topic", "")
+	RestoreAccess   = define("restore-access", "Check the credentials and the topic's ACLs. Spring retries only with authExceptionRetryInterval", "")
 	CheckService    = define("check-service", "Check the service or the brokers that the error names, and retry instead of stopping", "")
 	FixMemory       = define("fix-memory", "Find what fills the memory, such as a leak or large batches, or raise the limit", "")
 	RestartTasks    = define("restart-tasks", "Fix the error, then restart the failed tasks: Connect does not restart them", "")

@@ -54,6 +54,8 @@ func (d *diagnoser) fatalFixes(f *incident.Fault) []answer.Fix {
 		ids = append(ids, answer.FixMemory)
 	case faultdetail.Unreadable:
 		ids = append(ids, answer.SkipUnreadable)
+	case faultdetail.Unauthorized:
+		ids = append(ids, answer.RestoreAccess)
 	case faultdetail.ServiceError:
 		ids = append(ids, answer.CheckService)
 	default:

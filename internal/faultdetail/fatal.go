@@ -6,6 +6,7 @@ const (
 	Unreadable   // a record could not be deserialized
 	TaskFailed   // Connect killed a sink task
 	ServiceError // a timeout or a failed connection was not handled
+	Unauthorized // the brokers refused its credentials, or access to a topic
 	Unhandled    // any other exception or panic
 )
 

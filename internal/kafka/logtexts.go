@@ -5,6 +5,7 @@ const (
 	OutOfMemory    = "out-of-memory"
 	TaskFailed     = "task-failed"
 	ServiceError   = "service-error" // a timeout or a failed connection
+	Unauthorized   = "unauthorized"
 	UnhandledError = "unhandled-error"
 )
 

@@ -36,7 +36,12 @@ func Clean(s string) string {
 }
 
 // Short cleans a name and shortens a long one.
-func Short(name string) string { return Shorten(name, longestName) }
+func Short(name string) string {
+	if len(name) > longestName { // kafka-go's default client ID ends with this, after the host that tells members apart
+		name = strings.TrimSuffix(name, " (github.com/segmentio/kafka-go)")
+	}
+	return Shorten(name, longestName)
+}
 
 // Shorten cleans a text and cuts the middle out of a long one: both ends tell texts apart.
 func Shorten(text string, most int) string {

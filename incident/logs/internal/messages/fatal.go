@@ -16,6 +16,7 @@ func fatalErrors() []template {
 	return by(Java,
 		says(FatalError, "Task threw an uncaught and unrecoverable exception", namedIn("WorkerSinkTask{id=", "}", "connector-consumer-"),
 			fatalCause, saying(kafka.TaskFailed)),
+		says(FatalError, "Exception and no authExceptionRetryInterval set", saying(kafka.Unauthorized)), // Spring
 		streams("The streams client is going to shut down now"),
 		streams("sent shutdown request for the entire application"),
 		streams("Replacing thread in the streams uncaught exception handler"),
@@ -52,6 +53,8 @@ func causeIn(message []byte, trace [][]byte) string {
 		return kafka.OutOfMemory
 	case mentioned(message, trace, "RecordDeserializationException", "upon a deserialization error", "ValueDeserializationError"):
 		return UnreadableRecord
+	case mentioned(message, trace, "errors.TopicAuthorizationException", "errors.SaslAuthenticationException"):
+		return kafka.Unauthorized
 	case mentioned(message, trace, "WakeupException", "Interrupt", "SystemExit", "Cancelled", "Canceled", "context canceled",
 		"closed channel", "onsumer closed", "was closed", "been closed", "loop stopped", "loop is closed", "multi-threaded access",
 		"CommitFailed", "maximum poll interval"):
@@ -83,6 +86,7 @@ const (
 var lastWords = []string{
 	"Terminating due to java.lang.OutOfMemoryError", "Aborting due to java.lang.OutOfMemoryError", threadException,
 	"panic: ", "fatal error: ", "FATAL ERROR: ", "Unhandled exception. ", traceback,
+	"thread 'main' panicked at ",
 }
 
 // lastWordsIn returns a line from where a runtime's report begins, or nil. "kubectl logs --timestamps" puts a time before it.
