@@ -102,8 +102,9 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	var subjects []remedy.Subject
 	for _, f := range faults {
 		// The judge sees overruns only if they stop the group's progress.
-		if f.Troubles() || len(f.Overruns) > 0 && impact.Stalled(g, v.now.To) {
-			subjects = append(subjects, remedy.Subject{Scenario: v.scenario, Group: g, Fault: f})
+		x := remedy.Subject{Scenario: v.scenario, Group: g, Fault: f}
+		if f.Troubles() || x.SkipsNewRecords() || len(f.Overruns) > 0 && impact.Stalled(g, v.now.To) {
+			subjects = append(subjects, x)
 		}
 	}
 	proposals := remedy.Propose(subjects...)

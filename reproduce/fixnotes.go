@@ -79,6 +79,7 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)
 	}
+	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
 	notes.add(f.minor, "This addresses one of the lesser faults, not the first cause.")
 	notes.add(r.ID == answer.Static && s.draft.fleets[0].setting(sessionTimeout).origin == assumed,
 		"It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+

@@ -44,11 +44,12 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 }
 
 // joinedTooEarly reports whether the presumed successor of a member is another consumer with the same client ID. A process that
-// survives a missed rebalance rejoins only after its eviction.
+// survives rejoins only after its eviction. librdkafka does so earlier after a network fault, but then a pause is no candidate.
 func (h hypothesis) joinedTooEarly(f *incident.Fault) bool {
 	kind := h.pick(f)
-	return f.Symptom == incident.SymptomNotRejoined && f.Successor != "" && f.Until < f.At &&
-		(kind == incident.FaultSlow || kind == incident.FaultPause)
+	evicted := f.Symptom == incident.SymptomNotRejoined || f.Symptom == incident.SymptomExpired && slices.Contains(f.Kinds, incident.FaultRestart)
+	survives := kind == incident.FaultSlow || kind == incident.FaultPause || kind == incident.FaultNetwork && slices.Contains(f.Kinds, incident.FaultPause)
+	return evicted && survives && f.Successor != "" && f.Until < f.At
 }
 
 // silencers are the faults that can make a session expire. The logs list the likeliest three; the user may know better.

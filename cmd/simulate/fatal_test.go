@@ -49,6 +49,7 @@ func TestAFatalErrorExplainsTheExitAtItsTime(t *testing.T) {
 		{"INFO", pythonError + "KeyError: 'id'", "Unhandled error.", "app.log:5 KeyError"},
 		{"INFO", "thread 'main' panicked at src/main.rs:9:5:\ncalled `Option::unwrap()` on a `None` value", "Unhandled error.", "main.rs"},
 
+		{"INFO", "thread 'main' panicked at src/main.rs:9:5:\ncommit error: UnknownMemberId (Broker: Unknown member)", "", ""},
 		{"INFO", "thread 'tokio-runtime-worker' panicked at src/job.rs:9:5:", "", ""}, // only its task ends
 		{"ERROR", pythonError + "KeyError: 'id'", "", ""},                             // it was caught
 		{`level=error`, pythonError + "KeyError: 'id'", "", ""},

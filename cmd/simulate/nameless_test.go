@@ -153,3 +153,19 @@ func TestABusyFranzConsumerIsReproduced(t *testing.T) {
 		`err: UNKNOWN_MEMBER_ID: The coordinator is not aware of this member.`))
 	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "Cause Slow processing.", "still waiting for AllowRebalance")
 }
+
+// A scale-up during a network fault looks like a restart if all members share a client ID. Each candidate needs its own run.
+func TestANewcomerIsNotTakenForTheEvictedMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("java", 4, "0s", false),
+		eventAt("5m", "drop", `who = "app-2"`, `for = "2m"`)+eventAt("5m30s", "scale", `who = "app"`, "to = 5"))
+	shareClientID(t, "consumer-app-1")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "If restart", "If pause", "The logs cannot decide")
+}
+
+func TestTheNextCommandDoesNotAssumeThatAllIsWell(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"30m\"\n[[topic]]\nname = \"t\"\npartitions = 12", fleetOf("librdkafka", 4, "0s", false),
+		eventAt("7m", "stall", `who = "app-2"`, `for = "7m"`)+eventAt("21m", "stall", `who = "app-4"`, `for = "7m"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "If deployment", "--assume slow-processing")
+}

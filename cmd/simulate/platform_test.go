@@ -46,3 +46,12 @@ func TestStaleStaticMembersAreNoReasonToScaleLessOften(t *testing.T) {
 	wantAll(t, screen, "Fix Remove group.instance.id")
 	wantNone(t, screen, "Scale less often")
 }
+
+func TestEvictionsThatHaveEndedAreNoLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "40m"`, 30, "client = \"spring\"\ncount = 3\nconfig = { back-off = \"6m\", back-off-max = \"6m\", max-retries = 3 }",
+		eventAt("10m", "fail-records", `who = "app-2"`, `for = "14m"`))
+	change := []string{"diff", "app.toml", "--set-b", "max.poll.records=10"}
+	wantNone(t, flatOutput(change...), "does not recover")
+	wantAll(t, flatOutput(append(change, "--set", "event.1.for=30m")...), "does not recover")
+}

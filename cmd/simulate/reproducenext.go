@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/conclusion"
 	"simulate/internal/textfmt"
@@ -61,7 +62,11 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
 	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && !advice.BesideCause && repeatable:
-		return append(f.command, "--assume "+string(r.Current[0].Fault))
+		next := r.Current[0].Fault
+		if next == incident.FaultDeployment { // assuming that would only end the search
+			next = r.Current[1].Fault
+		}
+		return append(f.command, "--assume "+string(next))
 	case r.Goal == nil || len(r.Goal.Set) > mostChanges || advice.Try < 0:
 		return []string{"explain", textfmt.ShellWord(f.out)}
 	}

@@ -47,7 +47,9 @@ func TestRecordsOfNewPartitionsAreCounted(t *testing.T) {
 			t.Errorf("earliest skips %d and %d records", exact, maybe)
 		}
 		wantAll(t, screenOf(t, "run", "app.toml"), "RECORDS SKIPPED: app skipped", "--set-b fleet.app.config.auto.offset.reset=earliest")
-		wantAll(t, screenOf(t, "run", "app.toml", "--set", "metadata.max.age.ms=30s"), "RECORDS SKIPPED")
+		for _, sooner := range []string{"metadata.max.age.ms=30s", "group.protocol=consumer"} {
+			wantAll(t, screenOf(t, "run", "app.toml", "--set", sooner), "RECORDS SKIPPED", "--set-b fleet.app.config.auto.offset.reset=earliest")
+		}
 		early := screenOf(t, "run", "app.toml", "--set", "duration=9m30s")
 		wantAll(t, early, "are never consumed", "auto.offset.reset=earliest")
 		wantNone(t, early, "HARMFUL")
@@ -87,6 +89,13 @@ func TestExpiredOffsetsAreNamed(t *testing.T) {
 	wantAll(t, screen, "offsets expired", "RECORDS SKIPPED: app skipped 612,", "offsets.retention.minutes")
 	wantNone(t, screen, "readiness probe", "scheduled job")
 	wantNone(t, screenOf(t, "run", "app.toml", "--set", "event.2.at=160h", "--set", "duration=160h5m"), "expired", "skipped", "scheduled job")
+}
+
+func TestTuneNamesDeletedOffsets(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "10m"`, 10, "count = 2",
+		eventAt("2m", "stop", `who = "app"`)+eventAt("3m", "delete-group", `group = "app"`)+eventAt("4m", "start", `who = "app"`))
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "Replay the skipped records")
 }
 
 func TestBlockedCommitsAreStated(t *testing.T) {

@@ -39,7 +39,11 @@ func (l *loss) explains(e *Event) bool {
 	case isRefusal(e): // no coordinator logs it, but a rollout also stops an old member
 		return l.left && after.Abs() <= time.Minute
 	case isUnknownMember(e):
-		return !l.left && after <= time.Second && after >= -around
+		window := around
+		if l.library() == NoLibrary && !strings.Contains(e.Client, "#") { // nothing but the time ties them together
+			window = time.Minute
+		}
+		return !l.left && after <= time.Second && after >= -window
 	case e.Kind == SessionLost: // a paused process notices late
 		return !l.left && after <= 15*time.Second && after >= -2*time.Minute
 	case l.left:

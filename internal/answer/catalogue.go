@@ -133,7 +133,7 @@ var (
 	RaiseInitialDelay = define("raise-initial-delay", "Set group.initial.rebalance.delay.ms on the brokers to its default of 3s", "")
 	KeepOffsets       = define("keep-offsets",
 		"Raise the brokers' offsets.retention.minutes above the longest stop, or run a consumer before the offsets expire", "")
-	Replay       = define("replay-records", "Replay those records with kafka-consumer-groups.sh --reset-offsets --to-datetime", "")
+	Replay       = define("replay-records", "Replay the skipped records with kafka-consumer-groups.sh --reset-offsets --to-datetime", "")
 	RaiseMaxSize = define("raise-max-size",
 		"Raise the brokers' group.max.size (group.consumer.max.size under the consumer protocol), or run fewer consumers",
 		"Stale members count towards the limit")

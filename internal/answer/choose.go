@@ -45,6 +45,7 @@ type Case struct {
 	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
 	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool
+	Reverses         bool // the autoscaler added consumers soon after it had removed some
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
 }
@@ -117,10 +118,10 @@ func (c Case) Fixes() []FixID {
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
 	case Deployment, Scaling:
-		leavesStaleMembers := c.Static && c.SessionExpired
+		onlyStaleMembers := c.Static && c.SessionExpired && !c.Reverses
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)
-		add(c.Autoscaled && !leavesStaleMembers, Stabilize)
+		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Renamed && c.RandomID, NamedInstance)
 		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
@@ -176,9 +177,6 @@ func (c Case) Candidates() []FixID {
 		}
 		return append(ids, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Deployment, Scaling:
-		if c.Autoscaled {
-			ids = append(ids, Stabilize)
-		}
 		return append(ids, ImmediateStop, FewerRecords, PersistState, Standbys, LowerTasksDelay, Static, LowerSession, Cooperative)
 	case Pause, Network, Coordinator:
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)

@@ -106,7 +106,16 @@ func Stalled(g *metrics.Group, end clock.Time) bool {
 			redelivered = append(redelivered, batch.At)
 		}
 	}
-	return recurs(evicted) || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
+	return recurs(evicted) && !overdue(evicted, end) || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
+}
+
+// overdue reports whether a series has ended: it has been quiet for ten minutes, and for twice as long as ever before.
+func overdue(times []clock.Time, end clock.Time) bool {
+	var longest time.Duration
+	for i := 1; i < len(times); i++ {
+		longest = max(longest, times[i].Sub(times[i-1]))
+	}
+	return end.Sub(times[len(times)-1]) > max(2*longest, 10*time.Minute)
 }
 
 // StartupDowntime sums the outages that begin during a group's first rebalance and end before any scripted event.

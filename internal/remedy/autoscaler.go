@@ -39,15 +39,19 @@ func (x Subject) SteadyReplicas() int {
 	return replicas
 }
 
-// LagThreshold returns a threshold per replica at which uncommitted records alone add no replica beyond those that the load
-// needs. It returns 0 if the autoscaler's own threshold is near that or above, or if the consumers commit after each batch.
+// LagThreshold returns a threshold per replica at which uncommitted records alone add no replica to the minimum. It returns 0
+// if the autoscaler's own is near that or above, if the minimum cannot carry the load, or if each batch is committed.
 func (x Subject) LagThreshold() int {
 	f := x.Fleet()
 	if f == nil || !FollowsLag(f) || !f.Plan.Config.AutoCommit {
 		return 0
 	}
+	replicas := max(1, f.Autoscaler.Min)
+	if SteadyLoad(x.Scenario, f, replicas*f.Plan.Consumers()) >= 1 {
+		return 0
+	}
 	perSecond, _ := Traffic(x.Scenario, x.Group.Name)
-	needed := perSecond * f.Plan.Config.AutoCommitInterval.Seconds() / float64(max(1, f.Autoscaler.Min, x.SteadyReplicas()))
+	needed := perSecond * f.Plan.Config.AutoCommitInterval.Seconds() / float64(replicas)
 	if needed < 2*float64(f.Autoscaler.Lag) {
 		return 0
 	}
@@ -84,16 +88,16 @@ func (z *sizer) stabilize() Proposal {
 		return Proposal{}
 	}
 	now := z.fleet.Autoscaler.Stabilization
-	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.longestDip())))
+	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.Subject.longestDip())))
 	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
 		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
 	})}
 }
 
 // longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.
-func (z *sizer) longestDip() (longest time.Duration) {
+func (x Subject) longestDip() (longest time.Duration) {
 	const brief = 15 * time.Minute
-	steps := z.Subject.Fault.InOrder()
+	steps := x.Fault.InOrder()
 	for i := 1; i < len(steps); i++ {
 		if dip := steps[i].At.Sub(steps[i-1].At); steps[i].Returned && !steps[i-1].Returned && dip <= brief {
 			longest = max(longest, dip)

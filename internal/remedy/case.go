@@ -85,17 +85,23 @@ func (x Subject) oneRecordTooSlow(f *scenario.Fleet) bool {
 // movesInRollout reports whether a broker restarted while a deployment was stopping members.
 func (x Subject) movesInRollout() bool {
 	const step = 30 * time.Second
-	rolls := slices.ContainsFunc(x.Group.Events, func(e metrics.Happening) bool {
-		return e.Verb == string(scenario.Rollout) || e.Verb == string(scenario.RollingRestart)
-	})
-	return rolls && slices.ContainsFunc(x.Fault.Occurrences, func(o *harm.Occurrence) bool {
-		near := func(l metrics.Leave) bool { return !l.PollTimeout && l.At.Sub(o.At).Abs() < step }
+	byDeployment := func(l metrics.Leave) bool {
+		for _, e := range slices.Backward(x.Group.Events) {
+			if verb := scenario.Verb(e.Verb); e.At <= l.At && verb != scenario.BrokerRestart {
+				return !l.PollTimeout && (verb == scenario.Rollout || verb == scenario.RollingRestart)
+			}
+		}
+		return false
+	}
+	// A longer outage does its harm whenever it happens.
+	return x.Fault.Longest() < step && slices.ContainsFunc(x.Fault.Occurrences, func(o *harm.Occurrence) bool {
+		near := func(l metrics.Leave) bool { return l.At.Sub(o.At).Abs() < step && byDeployment(l) }
 		return o.Verb == string(scenario.BrokerRestart) && slices.ContainsFunc(x.Group.Leaves, near)
 	})
 }
 
-// skipsNewRecords reports whether consumers start at the end of the partitions that a fault added.
-func (x Subject) skipsNewRecords() bool {
+// SkipsNewRecords reports whether consumers start at the end of the partitions that a fault added.
+func (x Subject) SkipsNewRecords() bool {
 	adds := func(o *harm.Occurrence) bool { return o.Verb == string(scenario.Partitions) }
 	return x.Group.Records != nil && x.Group.Records.Skipped.NewPartitions > 0 && slices.ContainsFunc(x.Fault.Occurrences, adds)
 }
@@ -125,9 +131,9 @@ func (x Subject) Case() answer.Case {
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
-	c.LowLagThreshold = c.Autoscaled && x.LagThreshold() > 0
+	c.LowLagThreshold, c.Reverses = c.Autoscaled && x.LagThreshold() > 0, c.Autoscaled && x.longestDip() > 0
 	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)
-	c.Skips = x.skipsNewRecords()
+	c.Skips = x.SkipsNewRecords()
 	onlyDelays := fault.Kind == answer.SlowBatch && !c.SessionExpired && !c.PollExpired
 	c.ScalesBelowLoad = (c.Autoscaled || onlyDelays) && x.SteadyReplicas() > 0
 	var stopped time.Duration // in partition-time, if the partitions are spread evenly

@@ -340,7 +340,8 @@ func startsAgain(s *scenario.Scenario, fleets []*scenario.Fleet, ended *scenario
 	}
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
 		startsMember := e.Do == scenario.Start && slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return Affects(&e, f) })
-		return startsMember && ((e.At-ended.At).Abs() <= time.Minute || e.At >= ended.At && slices.ContainsFunc(e.Who, maySelectIt))
+		near := e.At >= ended.At-2*time.Minute && e.At <= ended.At+time.Minute // a rollout can start a new pod well before
+		return startsMember && (near || e.At >= ended.At && slices.ContainsFunc(e.Who, maySelectIt))
 	})
 }
 

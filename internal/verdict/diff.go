@@ -138,8 +138,8 @@ func (t *totals) drawback(other *totals) string {
 		return objection + " and " + either
 	case objection != "":
 		return objection
-	case t.Skipped > 0:
-		return "skips " + records(t.Skipped)
+	case t.Skipped > 0: // so does the other run, or there would be an objection
+		return "still skips " + records(t.Skipped)
 	case t.some(impact.Stalled):
 		return either
 	case t.some(fallsBehind) && other.some(fallsBehind):

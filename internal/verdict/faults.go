@@ -213,6 +213,8 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 		return []answer.FixID{answer.StableTopics, answer.UnsubscribeFirst}
 	case worst.Verb == string(scenario.DeleteTopic):
 		return []answer.FixID{answer.ForDeletedTopic(x.Client().ConsumerProtocol)}
+	case c.Skips && g.worstOutage(fault).Partitions == 0:
+		return []answer.FixID{answer.ReadEarliest}
 	case fault.Kind == answer.TopicChange && g.worstOutage(fault).Partitions == 0:
 		return []answer.FixID{answer.StableTopics}
 	case fault.Kind == answer.TopicChange && !c.Unwatched && g.all(func(f *scenario.Fleet) bool {

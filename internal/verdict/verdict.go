@@ -42,6 +42,9 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
 	a := g.answer(false)
 	lead := &a.Findings[0]
+	if lead.Title == skippedTitle && lead.Blame == nil && len(g.faults) > 0 { // the offsets were lost during a fault
+		lead.Blame, a.Others = g.faults[0].Blame(), ""
+	}
 	blamed := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool { return lead.Blame != nil && f.Kind == lead.Blame.Fault })
 	if keptFromForming := !g.Assigned && lead.Blame != nil; !blamed && !keptFromForming || lead.Level == answer.Good {
 		return nil

@@ -16,7 +16,6 @@ func fatalErrors() []template {
 	return by(Java,
 		says(FatalError, "Task threw an uncaught and unrecoverable exception", namedIn("WorkerSinkTask{id=", "}", "connector-consumer-"),
 			fatalCause, saying(kafka.TaskFailed)),
-		says(FatalError, "Exception and no authExceptionRetryInterval set", saying(kafka.Unauthorized)), // Spring
 		streams("The streams client is going to shut down now"),
 		streams("sent shutdown request for the entire application"),
 		streams("Replacing thread in the streams uncaught exception handler"),
@@ -45,6 +44,12 @@ func stoppedContainer(m *message, e *Event) bool {
 	return true
 }
 
+// refusedContainer notes that Spring is about to stop a container that the brokers refused.
+func refusedContainer(_ *message, e *Event) bool {
+	e.Text, e.ClientReason = ConsumerCrashed, kafka.Unauthorized
+	return true
+}
+
 // causeIn classifies an error by its message and its stack trace. It returns "" for one that follows from a shutdown or an
 // eviction, and causes neither.
 func causeIn(message []byte, trace [][]byte) string {
@@ -57,7 +62,7 @@ func causeIn(message []byte, trace [][]byte) string {
 		return kafka.Unauthorized
 	case mentioned(message, trace, "WakeupException", "Interrupt", "SystemExit", "Cancelled", "Canceled", "context canceled",
 		"closed channel", "onsumer closed", "was closed", "been closed", "loop stopped", "loop is closed", "multi-threaded access",
-		"CommitFailed", "maximum poll interval"):
+		"CommitFailed", "maximum poll interval", "UnknownMemberId", "Unknown member", "IllegalGeneration", "PollExceeded"):
 		return ""
 	case mentioned(message, trace, "TimeoutE", " timeout", "timed out", "deadline exceeded", "ConnectionE", "ConnectionRe", "dial tcp",
 		"onnection refused", "onnection reset", "onnection closed", "closed the connection", "connect to", "NotEnoughReplicas", "navailable"):
@@ -79,6 +84,7 @@ func isFrame(line []byte) bool {
 
 const (
 	traceback       = "Traceback (most recent call last):"
+	rustPanic       = "thread 'main' panicked at "
 	threadException = `Exception in thread "`
 )
 
@@ -86,7 +92,7 @@ const (
 var lastWords = []string{
 	"Terminating due to java.lang.OutOfMemoryError", "Aborting due to java.lang.OutOfMemoryError", threadException,
 	"panic: ", "fatal error: ", "FATAL ERROR: ", "Unhandled exception. ", traceback,
-	"thread 'main' panicked at ",
+	rustPanic,
 }
 
 // lastWordsIn returns a line from where a runtime's report begins, or nil. "kubectl logs --timestamps" puts a time before it.
@@ -123,6 +129,8 @@ func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
 	switch {
 	case message == nil:
 		return 0, false
+	case bytes.HasPrefix(message, []byte(rustPanic)) && bytes.HasSuffix(message, []byte(":")) && len(trace) == 0:
+		return 0, false // its message was read as an error of the Kafka client
 	case bytes.HasPrefix(message, []byte(traceback)):
 		below, maySurvive = 1+slices.IndexFunc(trace, func(line []byte) bool { return line[0] != ' ' }), true
 		if below == 0 || !containsAny(trace[0], "in <module>", "in _run_module_as_main") {

@@ -22,6 +22,7 @@ func frameworks() []template {
 		says(NoKind, "Backoff {any} exhausted for "), // the error handler skipped a record, and the consumer goes on
 		says(ClientFenced, "'group.instance.id' has been fenced"),
 		says(ClientError, "Fatal consumer exception; stopping container", stoppedContainer),
+		says(ClientError, "Exception and no authExceptionRetryInterval set", refusedContainer),
 		says(ClientError, "Stopping container due to an Error", stoppedContainer),
 	)
 }
