@@ -91,7 +91,9 @@ func TestARefusedContainerIsNoPoisonRecord(t *testing.T) {
 	const container = "[2026-03-10 10:20:00,000] ERROR KafkaMessageListenerContainer : "
 	save(t, "app.log", javaLog(joinedAt("10:19:00", 4, 1))+
 		container+"Authentication/Authorization Exception and no authExceptionRetryInterval set\n"+
-		container+"Fatal consumer exception; stopping container\n")
+		container+"Fatal consumer exception; stopping container\n"+
+		javaLog("10:20:00 Member consumer-app-1-00000001-07d4-4edc-9143-1193e6c3f339 sending LeaveGroup request to coordinator "+
+			"k:9092 (id: 2147483646 rack: null) due to the consumer unsubscribed from all topics"))
 	screen := screenOf(t, "analyze", "app.log")
 	wantAll(t, screen, "CLIENT ERROR: app lost 1 member", "Access denied.", "ACLs")
 	wantNone(t, screen, "Fix or catch")
