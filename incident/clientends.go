@@ -186,6 +186,9 @@ func (c *client) failedHeartbeat(e *logs.Event, at logs.Instant) {
 
 // lostCoordinator takes that a client lost its coordinator.
 func (g *group) lostCoordinator(c *client, e *logs.Event, at logs.Instant) {
+	if c.CoordinatorLostAt == logs.NoTime || c.CoordinatorAway >= 0 {
+		c.awaySince = at
+	}
 	c.CoordinatorLost++
 	c.CoordinatorLostAt, c.CoordinatorHeld, c.CoordinatorAway = at, -1, -1
 	if c.found != logs.NoTime {
@@ -223,7 +226,7 @@ func (g *group) foundCoordinator(c *client, e *logs.Event, at logs.Instant) {
 	c.CoordinatorFound++
 	c.found = at
 	if c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
-		c.CoordinatorAway = at.Sub(c.CoordinatorLostAt)
+		c.CoordinatorAway, c.LongestAway = at.Sub(c.CoordinatorLostAt), max(c.LongestAway, elapsed(c.awaySince, at))
 	}
 	n := len(c.Coordinators)
 	if e.Broker < 0 || n > 0 && c.Coordinators[n-1] == e.Broker {

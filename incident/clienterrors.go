@@ -57,12 +57,16 @@ func (g *group) noteAssignment(c *client, e *logs.Event) {
 		c.alone = e.Members == 1
 	case isAssignment(e.Kind) && e.Count > 0:
 		c.owned, c.syncErrors = true, 0
-		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic)
+		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic, kafka.AuthenticationFailed)
 	case e.Kind == logs.PartitionsAssigned && e.Count == 0 && c.alone && !c.owned && e.Library != logs.Java:
 		g.addError(EmptyAssignment, e.Place)
 	case e.Kind == logs.Synced:
 		c.syncErrors = 0
 	}
+}
+
+func (v *view) logged(name string) bool {
+	return slices.ContainsFunc(v.errors, func(e ClientError) bool { return e.Name == name })
 }
 
 func (v *view) forgetErrors(names ...string) {
@@ -118,6 +122,9 @@ func (g *group) noteError(c *client, e *logs.Event) {
 		} else {
 			g.addError(logs.UnknownError, e.Place)
 		}
+	case name == logs.ConsumerCrashed && (e.ClientReason == kafka.Unauthorized || e.ClientReason == kafka.OutOfMemory):
+		g.addError(e.ClientReason, e.Place)
+	case name == logs.ConsumerCrashed && g.view.logged(kafka.Unauthorized): // Spring's second line about it
 	case name == logs.RevokeCommitFailed: // harmless unless it took long; see stuckCommit
 	case name == logs.GroupFull:
 		g.causes.tallies[OverCapacity].sign(e.Place)

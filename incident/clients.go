@@ -67,6 +67,7 @@ type client struct {
 	left        logs.Instant // when it last left; NoTime
 	parts       partitions
 	found       logs.Instant  // when it was last told who is its coordinator; NoTime
+	awaySince   logs.Instant  // when it last went from having a coordinator to having none
 	beat        logs.Instant  // its last heartbeat; NoTime
 	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
 	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded

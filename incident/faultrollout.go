@@ -46,6 +46,13 @@ func (c *classifier) noteRollouts(members int) {
 			}
 		}
 	}
+	for _, steps := range c.surges(members) {
+		if isRollout(steps, restartWithin, usualGroupSession) {
+			for _, f := range steps {
+				f.Successor, f.Until, f.Kinds = "", logs.NoTime, []FaultKind{FaultCrash}
+			}
+		}
+	}
 	for _, stops := range inSeries(c.faults, c.mayHaveStoppedSilently) {
 		// Otherwise all client IDs returned, which already shows the restarts.
 		renamed := slices.ContainsFunc(stops, func(f *Fault) bool { return f.Successor == "" })
@@ -100,6 +107,18 @@ func (c *classifier) noteRollouts(members int) {
 			}
 		}
 	}
+}
+
+// surges returns the steady series of expiries in which only the last member seems not to return. If a deployment starts each
+// new pod a step ahead and all share a client ID, the next pod looks like the return of the one before.
+func (c *classifier) surges(members int) [][]*Fault {
+	const fewest = 3
+	expired := func(f *Fault) bool { return c.mayHaveRestartedSlowly(f) || c.mayHaveStoppedSilently(f) }
+	return slices.DeleteFunc(inSeries(c.faults, expired), func(steps []*Fault) bool {
+		last := len(steps) - 1
+		stayedAway := func(f *Fault) bool { return !c.mayHaveRestartedSlowly(f) }
+		return len(steps) < max(fewest, members) || slices.IndexFunc(steps, stayedAway) != last || !atSteadyPace(steps)
+	})
 }
 
 // mayHaveStoppedSilently reports whether a dynamic member expired whose process probably exited, and no client log shows why.

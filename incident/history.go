@@ -318,6 +318,7 @@ type Client struct {
 	CoordinatorLostAt logs.Instant  // the last time; NoTime: it did not
 	CoordinatorHeld   time.Duration // then, since it had found it; below 0: unknown
 	CoordinatorAway   time.Duration // from then until it found one again; below 0: it did not
+	LongestAway       time.Duration // the longest time without a coordinator that ended
 }
 
 // ClientJoin is one JoinGroup of a client. An instant is NoTime when it is not logged.

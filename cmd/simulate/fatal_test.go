@@ -95,7 +95,7 @@ func TestARefusedContainerIsNoPoisonRecord(t *testing.T) {
 		javaLog("10:20:00 Member consumer-app-1-00000001-07d4-4edc-9143-1193e6c3f339 sending LeaveGroup request to coordinator "+
 			"k:9092 (id: 2147483646 rack: null) due to the consumer unsubscribed from all topics"))
 	screen := screenOf(t, "analyze", "app.log")
-	wantAll(t, screen, "CLIENT ERROR: app lost 1 member", "Access denied.", "ACLs")
+	wantAll(t, screen, "CLIENT ERROR", "The brokers refused the consumer's credentials", "ACLs")
 	wantNone(t, screen, "Fix or catch")
 }
 

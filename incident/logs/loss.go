@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/incident/logs/internal/messages"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -34,7 +35,7 @@ func (l *loss) explains(e *Event) bool {
 		return l.fenced && e.Kind == ClientFenced && after <= time.Second && after >= -15*time.Second
 	case e.Kind == FatalError:
 		return l.mayHaveStopped(e)
-	case !l.mayBe(e):
+	case !l.mayBe(e), e.Text == messages.AuthenticationFailed: // that only follows a timeout of the same client
 		return false
 	case isRefusal(e): // no coordinator logs it, but a rollout also stops an old member
 		return l.left && after.Abs() <= time.Minute
@@ -87,7 +88,8 @@ func (l *loss) library() Library {
 
 // showsLoss reports whether a client's record can be matched with a loss.
 func showsLoss(e *Event) bool {
-	return e.Kind == PollTimeout || e.Kind == SessionLost || e.Kind == ClientFenced || isUnknownMember(e) || isRefusal(e)
+	return e.Kind == PollTimeout || e.Kind == SessionLost || e.Kind == ClientFenced || isUnknownMember(e) || isRefusal(e) ||
+		e.Text == messages.AuthenticationFailed
 }
 
 func isUnknownMember(e *Event) bool {

@@ -190,7 +190,9 @@ func (s *Source) passOver(group string, asked []string) {
 
 // wentBack notes how far the next event is before the one above it.
 func (s *stream) wentBack() {
-	if back := s.key.Sub(s.next.At); s.key > s.next.At && back > s.source.Back && !s.source.Reversed {
+	samePod := s.pod == s.next.Place.Pod // kubectl prints one pod after another
+	s.pod = s.next.Place.Pod
+	if back := s.key.Sub(s.next.At); samePod && s.key > s.next.At && back > s.source.Back && !s.source.Reversed {
 		s.source.Back, s.source.BackAt = back, s.next.Place.Line
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 // stream is a source that is being read, or waits for it.
 type stream struct {
+	pod        *string // of its last event
 	source     *Source
 	index      int32
 	path       string

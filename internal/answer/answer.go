@@ -209,6 +209,7 @@ type Comparison struct {
 	Headline string
 	Figures  [][]string // a name, A's value and B's value
 	Rollout  string     // how to get from A to B, if one rolling restart cannot; otherwise ""
+	Warnings []string   // of lint, about B alone
 	RestsOn  string     // sentences about the inputs that nobody measured; "" if there is none
 }
 

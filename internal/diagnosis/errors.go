@@ -20,10 +20,11 @@ type knownError struct {
 }
 
 const (
-	clientError  = string(finding.ClientError) // as the name of a cause
-	rejected     = "rejected a consumer"
-	unapplied    = "has a consumer that cannot apply its assignment"
-	noPartitions = "has a consumer that gets no partitions"
+	clientError    = string(finding.ClientError) // as the name of a cause
+	rejected       = "rejected a consumer"
+	unapplied      = "has a consumer that cannot apply its assignment"
+	stoppedOnError = "has a consumer that stopped on an error"
+	noPartitions   = "has a consumer that gets no partitions"
 )
 
 func rootError(summary, cause string, fixes ...answer.FixID) knownError {
@@ -85,6 +86,11 @@ var knownErrors = map[string]knownError{
 	kafka.RetriesExhausted: laterError("has a consumer that stopped after a connection failed",
 		"kafkajs ran out of retries on a connection. If the quoted error is about a broker, that broker or the network failed.",
 		answer.CheckBrokers, answer.ReachBrokers, answer.RestartConsumer),
+	kafka.AuthenticationFailed: rootError("has a consumer that cannot authenticate",
+		"This is no rebalance problem. Its connections fail on the credentials or on a TLS certificate.", answer.RenewCredentials),
+	kafka.Unauthorized: laterError(stoppedOnError, "The brokers refused the consumer's credentials, or its access to a topic or the group.",
+		answer.RestoreAccess, answer.RestartConsumer),
+	kafka.OutOfMemory: laterError(stoppedOnError, "The consumer ran out of memory.", answer.FixMemory),
 	logs.CallbackFailed: laterError("has a consumer whose rebalance callback failed",
 		"The application's rebalance listener threw an exception.", answer.FixError),
 	logs.UnknownError: laterError("has a consumer that logged an unrecognised error",
@@ -95,7 +101,7 @@ func describeError(name string) knownError {
 	if known, ok := knownErrors[name]; ok {
 		return known
 	}
-	return laterError("has a consumer that stopped on an error", "An unhandled error stopped the consumer.", answer.FixError)
+	return laterError(stoppedOnError, "An unhandled error stopped the consumer.", answer.FixError)
 }
 
 // explainError returns the cause and the fixes of an error that a client logged.
@@ -107,12 +113,18 @@ func (c *client) explainError(name string, lines []logs.Place) finding.Explanati
 	}
 }
 
+// leastRefusals is the number of failed authentications that a token renewal does not explain.
+const leastRefusals = 3
+
 // clientErrors returns a rule for the errors that are causes in themselves, or for the others.
 func clientErrors(root bool) rule {
 	return func(d *diagnoser) (all findings) {
 		for _, logged := range d.Errors {
-			explained := logged.Name == logs.ConsumerCrashed && d.worst(Fatal) != nil
-			if known := describeError(logged.Name); known.root == root && !explained {
+			known := describeError(logged.Name)
+			explained := known.summary == stoppedOnError && d.worst(Fatal) != nil ||
+				logged.Name == kafka.Unauthorized && d.logged(logs.GroupUnauthorized)
+			retried := logged.Name == kafka.AuthenticationFailed && (logged.Count < leastRefusals || d.logged(kafka.Unauthorized))
+			if known.root == root && !explained && !retried {
 				all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
 			}
 		}

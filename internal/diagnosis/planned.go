@@ -44,6 +44,8 @@ func isChange(k incident.CauseKind) bool {
 func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
 	lacksMembers := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves)
+	newPods := lacksMembers && d.onlyNewPods()
+	lacksMembers = lacksMembers && !newPods
 	unexplainedLeaves := d.ClientView && len(d.leaves) == 0 && slices.ContainsFunc(d.Leaves, unsubscribed)
 	incomplete := lacksMembers || unexplainedLeaves || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
 	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.restartLoop || d.shrunk != nil {
@@ -73,6 +75,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
 		}
+	case newPods:
+		e.Name, e.Title, e.Lines = incident.NewMembers.String(), incident.FaultDeployment.Title(), newcomers.Lines
+		e.Cause = "a deployment, seen from its new pods: " + metrics.Plural(len(d.Clients), "consumer") + " started once each"
 	case newcomers != nil && d.grew(), newcomers == nil && d.onlyJoins():
 		e.Name, e.Title, e.Cause = incident.NewMembers.String(), "scale-up", "a scale-up or a gradual startup: new members joined"
 		e.Lines = cmp.Or(newcomers, &incident.Cause{}).Lines
@@ -116,6 +121,20 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e
+}
+
+// onlyNewPods reports whether each client started once, in a log of its own, and the leave of one old pod for each explains the
+// other rebalances.
+func (d *diagnoser) onlyNewPods() bool {
+	pods, joins := map[logs.Place]bool{}, d.cause(incident.NewMembers)
+	for i := range d.Clients {
+		if c := &d.Clients[i]; len(c.Joins) > 0 {
+			pods[c.Joins[0].Line.Log()] = true
+		}
+	}
+	n := len(d.Clients)
+	return n > 1 && len(pods) == n && len(d.leaves) == 0 && joins != nil && joins.Rebalances >= n-1 && joins.Rebalances <= n &&
+		d.unexplained() <= n*roundsAfterLeave
 }
 
 // startsWithoutDelay reports whether an empty group formed at once, and then rebalanced for members that started with the first.

@@ -157,8 +157,20 @@ type emptying struct {
 	members int
 }
 
+// knowsAllMembers reports whether the log of a consumer group names every member. No line gives the size of such a group, so
+// it must begin with the first epoch, or show that a member had joined before it was lost.
+func (d *diagnoser) knowsAllMembers() bool {
+	joinedInLog := func(m incident.Member) bool {
+		return m.Joined != logs.NoTime && m.Left != logs.NoTime && m.Joined < m.Left
+	}
+	return hasFirstEpoch(d.Group) || d.Isolated || slices.ContainsFunc(d.Fleet, joinedInLog)
+}
+
 // emptiedBy returns the long times for which some faults left the group without members.
 func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
+	if d.Consumer && !d.knowsAllMembers() {
+		return nil
+	}
 	for _, s := range d.Spans {
 		if s.State != incident.Empty || s.Open || s.Lost || d.ClientView {
 			continue

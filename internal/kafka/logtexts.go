@@ -18,5 +18,8 @@ const (
 	InTransaction = "in-transaction"
 )
 
+// AuthenticationFailed is the client error of a connection whose credentials or certificate were refused.
+const AuthenticationFailed = "authentication-failed"
+
 // RetriesExhausted is the client error of a kafkajs consumer that gave up on a connection.
 const RetriesExhausted = "retries-exhausted"

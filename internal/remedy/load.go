@@ -74,9 +74,13 @@ func OnlyOverloaded(s *scenario.Scenario, group string) string {
 }
 
 // SteadyLoad returns Load for a fixed number of consumers. It is 0 if the group has other fleets, or if an event changes the
-// topics or the settings.
+// capacity, the topics or the settings.
 func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
-	reconfigures := func(e scenario.Event) bool { return e.Topic != "" || e.Plan != nil || e.Do == scenario.Subscribe }
+	// More partitions add no capacity while each consumer has some already. sarama consumes them in parallel.
+	allBusy := f.Plan.Client != "sarama" && !slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool { return t.Partitions < consumers })
+	reconfigures := func(e scenario.Event) bool {
+		return e.Topic != "" && (e.Do != scenario.Partitions || !allBusy) || e.Plan != nil || e.Do == scenario.Subscribe
+	}
 	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
 		return 0
 	}

@@ -158,6 +158,18 @@ func (t *totals) drawback(other *totals) string {
 	return ""
 }
 
+// worseThanDowntime names a harm that a higher downtime must not hide, or returns "".
+func (t *totals) worseThanDowntime(other *totals) string {
+	objection := t.objection(other)
+	switch {
+	case objection != "" && !strings.HasPrefix(objection, moreDowntime) && t.Failures == other.Failures:
+		return objection
+	case t.lag > 2*other.lag+t.commitLag:
+		return "ends " + textfmt.Count(t.lag) + " records behind instead of " + textfmt.Count(other.lag)
+	}
+	return ""
+}
+
 // groupWhere returns the first group of both runs in which a condition holds for the change from the other run, or "".
 func (t *totals) groupWhere(other *totals, holds func(shift impact.Shifts, partitions int) bool) string {
 	for i := range other.run.Groups {
@@ -208,8 +220,18 @@ func diffHeadline(a, b *totals) string {
 	case worse:
 		text = "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A" + small
 	}
-	if drawback := b.drawback(a); drawback != "" && !worse {
-		return text + ", but " + drawback
+	if a.partitions != b.partitions && min(a.partitions, b.partitions) > 0 && a.Failures == b.Failures {
+		each := func(t *totals) time.Duration { return t.Downtime / time.Duration(t.partitions) }
+		text = "B has " + textfmt.Duration(each(b)) + " of downtime per partition (A has " + textfmt.Duration(each(a)) + ")"
+		worse = true // totals of other partition counts are no reason to object
+	}
+	switch harms := b.worseThanDowntime(a); {
+	case overall == "less" && a.Failures == b.Failures && b.some(impact.Stalled) && !a.some(impact.Stalled):
+		return "B does not recover by the end, so its downtime understates the harm"
+	case worse && harms != "":
+		return text + ", and " + harms
+	case !worse && b.drawback(a) != "":
+		return text + ", but " + b.drawback(a)
 	}
 	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
 		link := map[bool]string{false: ", and", true: ", but"}[worse]
@@ -258,6 +280,19 @@ func difficultRollout(a, b *scenario.Scenario) string {
 	return ""
 }
 
+// newWarnings returns the first things that lint finds in B and not in A. A run need not show what they warn of.
+func newWarnings(a, b *scenario.Scenario) (all []string) {
+	const most = 2
+	if a == nil || b == nil {
+		return nil
+	}
+	found := remedy.Introduced(remedy.Lint(a), remedy.Lint(b))
+	for _, f := range found[:min(most, len(found))] {
+		all = append(all, "New in B: "+textfmt.Clean(remedy.Warning(b, f)))
+	}
+	return all
+}
+
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
 	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
@@ -265,6 +300,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
+	c.Warnings = newWarnings(r.A.Input, r.B.Input)
 	c.RestsOn, c.Rollout = restsOn(r), difficultRollout(r.A.Input, r.B.Input)
 	row := func(name, inA, inB string) {
 		if inA != "0" || inB != "0" {

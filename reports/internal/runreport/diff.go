@@ -38,13 +38,19 @@ func writeComparison(p *textfmt.Page, r *diff.Result, c answer.Comparison) {
 		p.Table(textfmt.Table{Head: []string{"One run each", "A", "B"}, Align: "l", Rows: c.Figures})
 	}
 	p.Blank()
+	if c.Rollout != "" {
+		p.Para("", "", c.Rollout)
+	}
+	for _, warning := range c.Warnings {
+		p.Para("", "", warning)
+	}
+	if c.Rollout != "" || c.Warnings != nil {
+		p.Blank()
+	}
 	writeSide(p, "A", &r.A)
 	writeSide(p, "B", &r.B)
 	if a, b := r.A.Header.StuckAfter, r.B.Header.StuckAfter; a != b {
 		p.Para("   ", "   ", "Stuck threshold: "+metrics.Duration(a)+" in A, "+metrics.Duration(b)+" in B")
-	}
-	if c.Rollout != "" {
-		p.Para("", "", c.Rollout)
 	}
 	if c.RestsOn != "" {
 		p.Para("", "", c.RestsOn)

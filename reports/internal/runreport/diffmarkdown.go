@@ -30,6 +30,9 @@ func DiffMarkdown(w io.Writer, r diff.Result, c answer.Comparison) error {
 	if c.Rollout != "" {
 		m.Paragraph(c.Rollout)
 	}
+	for _, warning := range c.Warnings {
+		m.Paragraph(warning)
+	}
 	if c.RestsOn != "" {
 		m.Paragraph(c.RestsOn)
 	}

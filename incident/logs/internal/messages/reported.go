@@ -30,6 +30,9 @@ const (
 	UnknownError           = "unrecognised-error"
 )
 
+// AuthenticationFailed is a text of ClientError that is not part of the public API.
+const AuthenticationFailed = kafka.AuthenticationFailed
+
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop. Clients print that text for any
 // commit of a removed member, so it is a hint and no measurement.
 const SlowPollHint = "max.poll.interval.ms"
@@ -87,11 +90,18 @@ func failedNode(m *message, e *Event) bool {
 
 // connectionErrors are failed attempts to connect to a broker.
 func connectionErrors() []template {
-	one, all := saying(ConnectFailed), saying(BrokersDown)
+	one, all, refused := saying(ConnectFailed), saying(BrokersDown), saying(kafka.AuthenticationFailed)
+	ofConsumer := func(_ *message, e *Event) bool { return e.Client != "" }
 	consumer := func(m *message, _ *Event) bool { return !containsAny(m.before, "#producer-", "%7|") }
 	return slices.Concat(
 		by(Java, java(ClientError, " could not be established. ", inGroup, one, failedNode),
+			java(ClientError, "Error connecting to node ", inGroup, one),
+			java(ClientError, " failed authentication due to: ", inGroup, refused),
 			java(ClientError, " due to socket connection setup timeout", inGroup, one)),
+		by(Librdkafka, rdkafka(ClientError, "SASL authentication error", ofConsumer, refused),
+			rdkafka(ClientError, "alert certificate expired", ofConsumer, refused),
+			rdkafka(ClientError, "certificate verify failed", ofConsumer, refused),
+			rdkafka(ClientError, "Failed to resolve '", consumer, one)),
 		by(Librdkafka, rdkafka(ClientError, " brokers are down", consumer, all),
 			rdkafka(ClientError, "All broker connections are down", consumer, all),
 			rdkafka(ClientError, "Connect to ipv{any} failed: ", consumer, one),
