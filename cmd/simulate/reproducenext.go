@@ -63,7 +63,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return []string{"check", textfmt.ShellWord(f.out)}
 	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && !advice.BesideCause && repeatable:
 		next := r.Current[0].Fault
-		if next == incident.FaultDeployment { // assuming that would only end the search
+		if harmless := 10*r.Current[0].Downtime < r.Current[1].Downtime; next == incident.FaultDeployment && harmless { // it has no fix to show
 			next = r.Current[1].Fault
 		}
 		return append(f.command, "--assume "+string(next))
