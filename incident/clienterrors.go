@@ -57,7 +57,8 @@ func (g *group) noteAssignment(c *client, e *logs.Event) {
 		c.alone = e.Members == 1
 	case isAssignment(e.Kind) && e.Count > 0:
 		c.owned, c.syncErrors = true, 0
-		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic, kafka.AuthenticationFailed)
+		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic)
+		c.refusals = refusals{}
 	case e.Kind == logs.PartitionsAssigned && e.Count == 0 && c.alone && !c.owned && e.Library != logs.Java:
 		g.addError(EmptyAssignment, e.Place)
 	case e.Kind == logs.Synced:
@@ -122,6 +123,8 @@ func (g *group) noteError(c *client, e *logs.Event) {
 		} else {
 			g.addError(logs.UnknownError, e.Place)
 		}
+	case name == kafka.AuthenticationFailed:
+		g.noteRefusal(c, e)
 	case name == logs.ConsumerCrashed && (e.ClientReason == kafka.Unauthorized || e.ClientReason == kafka.OutOfMemory):
 		g.addError(e.ClientReason, e.Place)
 	case name == logs.ConsumerCrashed && g.view.logged(kafka.Unauthorized): // Spring's second line about it
@@ -139,6 +142,30 @@ func (g *group) noteError(c *client, e *logs.Event) {
 		g.addError(name, e.Place)
 	case e.Kind == logs.ClientStopped && !unknownMember(name):
 		g.addError(logs.ConsumerCrashed, e.Place)
+	}
+}
+
+// refusals is a client's latest series of failed authentications.
+type refusals struct {
+	count       int
+	first, last logs.Instant
+}
+
+// noteRefusal reports failed authentications once they persist. A token renewal can fail for a moment, on each connection.
+func (g *group) noteRefusal(c *client, e *logs.Event) {
+	const least, leastSpan, longestGap = 3, time.Minute, 2 * time.Minute
+	r := &c.refusals
+	if r.count == 0 || elapsed(r.last, e.At) > longestGap {
+		*r = refusals{first: e.At}
+	}
+	r.count, r.last = r.count+1, e.At
+	switch {
+	case r.count >= least && elapsed(r.first, r.last) >= leastSpan:
+		g.view.forgetErrors(logs.UnknownError)
+		g.addError(kafka.AuthenticationFailed, e.Place)
+	case e.Library == logs.Java && !g.view.logged(kafka.Unauthorized): // it throws the error to the application
+		g.addError(logs.UnknownError, e.Place)
+		g.view.firstUnknown = e.At
 	}
 }
 

@@ -72,6 +72,7 @@ type client struct {
 	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
 	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded
 	overruns    overruns
+	refusals    refusals
 	leaves      []Leave      // the first maxLines
 	asked       logs.Place   // where it was last told of a rebalance
 	askedFrom   logs.Instant // when it was told so for the first time since it last sent JoinGroup

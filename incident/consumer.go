@@ -116,6 +116,7 @@ func (g *group) bumped(e *logs.Event, at logs.Instant) {
 		k.epoch, k.stable = e.Generation, 0
 		g.quiet()
 		k.now = &Epoch{Epoch: e.Generation, At: at, Until: at, Computed: logs.NoTime, Lines: []logs.Place{e.Place}}
+		k.now.NoTopics = e.Kind == logs.EpochBumped && e.Text == "0"
 		if g.course.state == Empty && len(g.live) == 0 { // nobody has to reach it
 			k.kept.add(*k.now, g.room)
 			k.now = nil

@@ -192,6 +192,8 @@ type Epoch struct {
 	Superseded bool          // another epoch came before all had reached it
 	Open       bool
 	Lines      []logs.Place
+
+	NoTopics bool // its metadata hash is 0: no member subscribes to a topic
 }
 
 // MaxReached is how many members of an epoch are kept.

@@ -25,6 +25,8 @@ func (f *Fold) whyLeftOut(g *group) string {
 		return "a client that names no group failed to reach a broker only while coordinators moved"
 	case g.view != nil && !slices.ContainsFunc(g.view.order, func(c *client) bool { return !f.onlyEchoes(c) }):
 		return fmt.Sprintf("skipped %s in which an application repeats a poll timeout, probably in another time zone", records)
+	case len(f.order) > 1 && g.view != nil && g.view.course.count+len(g.view.errors)+g.clues.client.count == 0:
+		return fmt.Sprintf("skipped %s of a client that names no group and shows no lasting trouble", records)
 	case besideLoss && g.from == logs.NoTime && g.view != nil && len(g.view.errors) == 0 && !slices.ContainsFunc(g.view.order, showsCause):
 		return fmt.Sprintf("skipped %s of a client without a timestamp or a group name", records)
 	}

@@ -25,6 +25,7 @@ func TestConnectionErrorsAloneAreAnAnswer(t *testing.T) {
 		{repeatedLine(5, java+"Error connecting to node kafka-0:9092 (id: 0 rack: null)"), "BROKERS UNREACHABLE"},
 		{repeatedLine(5, java+"Connection to node 2 (k/10.2.0.7:9092) failed authentication due to: SSL handshake failed"), "cannot authenticate"},
 		{repeatedLine(5, fmt.Sprintf(expired, "consumer")), "cannot authenticate"},
+		{strings.Repeat(repeatedLine(1, fmt.Sprintf(expired, "consumer")), 4), "INCONCLUSIVE"},
 		{repeatedLine(1, fmt.Sprintf(expired, "consumer")), "INCONCLUSIVE"},
 		{repeatedLine(5, fmt.Sprintf(expired, "producer")), "INCONCLUSIVE"},
 		{repeatedLine(1, "ERROR KafkaMessageListenerContainer : Stopping container due to an Error") +
@@ -35,21 +36,23 @@ func TestConnectionErrorsAloneAreAnAnswer(t *testing.T) {
 	}
 }
 
-// No line gives the size of a consumer group, so a log that begins late cannot show that it was empty.
+// No line gives the size of a consumer group, so a log that begins late shows that it was empty only by a metadata hash of 0.
 func TestALateLogShowsNoEmptyConsumerGroup(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLog(t, twelvePartitions, fleetOf("java", 4, "0s", false)+withKIP848, eventAt("5m", "drop", `who = ["app-1", "app-2"]`, `for = "3m"`))
-	log, _ := os.ReadFile("server.log")
-	var late string
-	for line := range strings.Lines(string(log)) {
-		if line >= "[2026-01-01 00:04" {
-			late += line
+	for size, want := range map[int]func(*testing.T, string, ...string){4: wantNone, 2: wantAll} {
+		saveLog(t, twelvePartitions, fleetOf("java", size, "0s", false)+withKIP848, eventAt("5m", "drop", `who = ["app-1", "app-2"]`, `for = "3m"`))
+		log, _ := os.ReadFile("server.log")
+		var late string
+		for line := range strings.Lines(string(log)) {
+			if line >= "[2026-01-01 00:04" {
+				late += line
+			}
 		}
+		save(t, "server.log", late)
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "lost 2 members")
+		want(t, screen, "was empty")
 	}
-	save(t, "server.log", late)
-	screen := screenOf(t, "analyze", "server.log")
-	wantAll(t, screen, "lost 2 members")
-	wantNone(t, screen, "was empty")
 }
 
 // Each new pod joins well before an old one expires, so the next pod looks like that member's return.
@@ -59,7 +62,7 @@ func TestASurgeWithoutLeavesIsADeployment(t *testing.T) {
 		var events string
 		for i := range size {
 			at := time.Duration(120+100*i) * time.Second
-			events += eventAt((at+32*time.Second).String(), "kill", fmt.Sprintf(`who = "app-%d"`, i+1))
+			events += eventAt((at + 32*time.Second).String(), "kill", fmt.Sprintf(`who = "app-%d"`, i+1))
 		}
 		others := fmt.Sprintf("\n[[fleet]]\nname = \"new\"\ngroup = \"app\"\ntopics = [\"t\"]\ncount = %d\nstart = { at = \"2m\", every = \"100s\" }\n", size)
 		saveLog(t, "duration = \"15m\"\n[[topic]]\nname = \"t\"\npartitions = 12", fleetOf("java", size, "0s", false)+others, events)
@@ -74,7 +77,9 @@ func TestNewPodsAloneAreNoFrequentRebalances(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var log string
 	for pod := range 3 {
-		at := func(generation, second int) string { return fmt.Sprintf("14:%02d:%02d", generation/3, generation%3*20+second) }
+		at := func(generation, second int) string {
+			return fmt.Sprintf("14:%02d:%02d", generation/3, generation%3*20+second)
+		}
 		lines := []string{at(2*pod, 0) + " Discovered group coordinator k:9092 (id: 2147483646 rack: null)", at(2*pod, 0) + " (Re-)joining group"}
 		for generation := 2 * pod; generation < 6; generation++ {
 			if generation > 2*pod {

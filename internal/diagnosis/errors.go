@@ -113,9 +113,6 @@ func (c *client) explainError(name string, lines []logs.Place) finding.Explanati
 	}
 }
 
-// leastRefusals is the number of failed authentications that a token renewal does not explain.
-const leastRefusals = 3
-
 // clientErrors returns a rule for the errors that are causes in themselves, or for the others.
 func clientErrors(root bool) rule {
 	return func(d *diagnoser) (all findings) {
@@ -123,8 +120,7 @@ func clientErrors(root bool) rule {
 			known := describeError(logged.Name)
 			explained := known.summary == stoppedOnError && d.worst(Fatal) != nil ||
 				logged.Name == kafka.Unauthorized && d.logged(logs.GroupUnauthorized)
-			retried := logged.Name == kafka.AuthenticationFailed && (logged.Count < leastRefusals || d.logged(kafka.Unauthorized))
-			if known.root == root && !explained && !retried {
+			if known.root == root && !explained {
 				all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
 			}
 		}

@@ -47,10 +47,11 @@ func (d *diagnoser) coordinatorLost() findings {
 // longestAway returns the longest time for which a consumer had no coordinator. It returns 0 if one did not find another,
 // or lost it more often than a rolling restart of the brokers explains.
 func (d *diagnoser) longestAway() (longest time.Duration) {
-	const mostMoves = 4
+	const mostMoves, shortestRestart = 4, 30 * time.Second
 	for i := range d.Clients {
 		c := &d.Clients[i]
-		if c.CoordinatorLost > mostMoves || c.CoordinatorLost > 1 && len(c.Coordinators) < 2 || c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
+		flaps := c.CoordinatorLost > 1 && (len(c.Coordinators) < 2 || c.CoordinatorHeld < shortestRestart)
+		if c.CoordinatorLost > mostMoves || flaps || c.CoordinatorLostAt != logs.NoTime && c.CoordinatorAway < 0 {
 			return 0
 		}
 		longest = max(longest, c.LongestAway)

@@ -126,15 +126,16 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 // onlyNewPods reports whether each client started once, in a log of its own, and the leave of one old pod for each explains the
 // other rebalances.
 func (d *diagnoser) onlyNewPods() bool {
-	pods, joins := map[logs.Place]bool{}, d.cause(incident.NewMembers)
+	const lastStep = 2 * time.Minute
+	pods, joins, lastStart := map[logs.Place]bool{}, d.cause(incident.NewMembers), logs.NoTime
 	for i := range d.Clients {
 		if c := &d.Clients[i]; len(c.Joins) > 0 {
-			pods[c.Joins[0].Line.Log()] = true
+			pods[c.Joins[0].Line.Log()], lastStart = true, max(lastStart, c.Joins[0].Sent, c.Joins[0].Answered)
 		}
 	}
 	n := len(d.Clients)
-	return n > 1 && len(pods) == n && len(d.leaves) == 0 && joins != nil && joins.Rebalances >= n-1 && joins.Rebalances <= n &&
-		d.unexplained() <= n*roundsAfterLeave
+	return n > 1 && len(pods) == n && len(d.Rebalances) > 0 && len(d.leaves) == 0 && joins != nil && joins.Rebalances >= n-1 && joins.Rebalances <= n &&
+		d.unexplained() <= n*roundsAfterLeave && d.Rebalances[len(d.Rebalances)-1].At <= lastStart.Add(lastStep)
 }
 
 // startsWithoutDelay reports whether an empty group formed at once, and then rebalanced for members that started with the first.

@@ -158,12 +158,13 @@ type emptying struct {
 }
 
 // knowsAllMembers reports whether the log of a consumer group names every member. No line gives the size of such a group, so
-// it must begin with the first epoch, or show that a member had joined before it was lost.
+// it must begin with the first epoch, have an epoch without subscriptions, or show that a member had joined before it was lost.
 func (d *diagnoser) knowsAllMembers() bool {
 	joinedInLog := func(m incident.Member) bool {
 		return m.Joined != logs.NoTime && m.Left != logs.NoTime && m.Joined < m.Left
 	}
-	return hasFirstEpoch(d.Group) || d.Isolated || slices.ContainsFunc(d.Fleet, joinedInLog)
+	return hasFirstEpoch(d.Group) || d.Isolated || slices.ContainsFunc(d.Fleet, joinedInLog) ||
+		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return e.NoTopics })
 }
 
 // emptiedBy returns the long times for which some faults left the group without members.

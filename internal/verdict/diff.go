@@ -138,12 +138,12 @@ func (t *totals) drawback(other *totals) string {
 		return objection + " and " + either
 	case objection != "":
 		return objection
-	case t.Skipped > 0: // so does the other run, or there would be an objection
-		return "still skips " + records(t.Skipped)
 	case t.some(impact.Stalled):
 		return either
 	case t.some(fallsBehind) && other.some(fallsBehind):
 		return "keeps falling behind too"
+	case t.Skipped > 0: // so does the other run, or there would be an objection
+		return "still skips " + records(t.Skipped)
 	case t.groupWhere(other, func(shift impact.Shifts, _ int) bool { return impact.EvictsSooner(shift) }) != "":
 		return "evicts a healthy consumer sooner"
 	case slower != "" && len(t.run.Groups) > 1:
@@ -220,18 +220,20 @@ func diffHeadline(a, b *totals) string {
 	case worse:
 		text = "B has " + textfmt.PartitionMinutes(change) + " partition-minutes more downtime than A" + small
 	}
-	if a.partitions != b.partitions && min(a.partitions, b.partitions) > 0 && a.Failures == b.Failures {
-		each := func(t *totals) time.Duration { return t.Downtime / time.Duration(t.partitions) }
-		text = "B has " + textfmt.Duration(each(b)) + " of downtime per partition (A has " + textfmt.Duration(each(a)) + ")"
-		worse = true // totals of other partition counts are no reason to object
+	drawback := b.drawback(a)
+	oneGroup := len(a.run.Groups) == 1 && len(b.run.Groups) == 1
+	if oneGroup && a.partitions != b.partitions && min(a.partitions, b.partitions) > 0 && a.Failures == b.Failures {
+		inA, inB := a.Downtime/time.Duration(a.partitions), b.Downtime/time.Duration(b.partitions)
+		text = "B has " + textfmt.Duration(inB) + " of downtime per partition (A has " + textfmt.Duration(inA) + ")"
+		worse = inB > inA || strings.HasPrefix(drawback, moreDowntime) // that objection compares the totals
 	}
 	switch harms := b.worseThanDowntime(a); {
 	case overall == "less" && a.Failures == b.Failures && b.some(impact.Stalled) && !a.some(impact.Stalled):
 		return "B does not recover by the end, so its downtime understates the harm"
 	case worse && harms != "":
 		return text + ", and " + harms
-	case !worse && b.drawback(a) != "":
-		return text + ", but " + b.drawback(a)
+	case !worse && drawback != "":
+		return text + ", but " + drawback
 	}
 	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
 		link := map[bool]string{false: ", and", true: ", but"}[worse]

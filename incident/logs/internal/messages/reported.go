@@ -91,7 +91,7 @@ func failedNode(m *message, e *Event) bool {
 // connectionErrors are failed attempts to connect to a broker.
 func connectionErrors() []template {
 	one, all, refused := saying(ConnectFailed), saying(BrokersDown), saying(kafka.AuthenticationFailed)
-	ofConsumer := func(_ *message, e *Event) bool { return e.Client != "" }
+	ofConsumer := func(m *message, e *Event) bool { return e.Client != "" && !containsAny(m.after, "Local: ") } // as when a broker stops
 	consumer := func(m *message, _ *Event) bool { return !containsAny(m.before, "#producer-", "%7|") }
 	return slices.Concat(
 		by(Java, java(ClientError, " could not be established. ", inGroup, one, failedNode),
@@ -100,8 +100,7 @@ func connectionErrors() []template {
 			java(ClientError, " due to socket connection setup timeout", inGroup, one)),
 		by(Librdkafka, rdkafka(ClientError, "SASL authentication error", ofConsumer, refused),
 			rdkafka(ClientError, "alert certificate expired", ofConsumer, refused),
-			rdkafka(ClientError, "certificate verify failed", ofConsumer, refused),
-			rdkafka(ClientError, "Failed to resolve '", consumer, one)),
+			rdkafka(ClientError, "certificate verify failed", ofConsumer, refused)),
 		by(Librdkafka, rdkafka(ClientError, " brokers are down", consumer, all),
 			rdkafka(ClientError, "All broker connections are down", consumer, all),
 			rdkafka(ClientError, "Connect to ipv{any} failed: ", consumer, one),
