@@ -48,7 +48,8 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 func (h hypothesis) joinedTooEarly(f *incident.Fault) bool {
 	kind := h.pick(f)
 	evicted := f.Symptom == incident.SymptomNotRejoined || f.Symptom == incident.SymptomExpired && slices.Contains(f.Kinds, incident.FaultRestart)
-	survives := kind == incident.FaultSlow || kind == incident.FaultPause || kind == incident.FaultNetwork && slices.Contains(f.Kinds, incident.FaultPause)
+	cutOff := kind == incident.FaultNetwork && slices.Contains(f.Kinds, incident.FaultPause)
+	survives := kind == incident.FaultSlow || kind == incident.FaultPause || cutOff
 	return evicted && survives && f.Successor != "" && f.Until < f.At
 }
 

@@ -97,6 +97,11 @@ func TestARefusedContainerIsNoPoisonRecord(t *testing.T) {
 	screen := screenOf(t, "analyze", "app.log")
 	wantAll(t, screen, "CLIENT ERROR", "The brokers refused the consumer's credentials", "ACLs")
 	wantNone(t, screen, "Fix or catch")
+
+	save(t, "app.log", javaLog(joinedAt("10:19:00", 4, 1))+
+		container+"Authentication/Authorization Exception and no authExceptionRetryInterval set\n\n"+
+		"org.apache.kafka.common.errors.GroupAuthorizationException: Not authorized to access group: app\n")
+	wantAll(t, screenOf(t, "analyze", "app.log"), "Spring stopped the listener container", "Restart the failed consumers")
 }
 
 func TestHandledErrorsAreNoProblem(t *testing.T) {

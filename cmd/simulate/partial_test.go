@@ -64,7 +64,8 @@ func TestASurgeWithoutLeavesIsADeployment(t *testing.T) {
 			at := time.Duration(120+100*i) * time.Second
 			events += eventAt((at + 32*time.Second).String(), "kill", fmt.Sprintf(`who = "app-%d"`, i+1))
 		}
-		others := fmt.Sprintf("\n[[fleet]]\nname = \"new\"\ngroup = \"app\"\ntopics = [\"t\"]\ncount = %d\nstart = { at = \"2m\", every = \"100s\" }\n", size)
+		others := fmt.Sprintf("\n[[fleet]]\nname = \"new\"\ngroup = \"app\"\ntopics = [\"t\"]\n"+
+			"count = %d\nstart = { at = \"2m\", every = \"100s\" }\n", size)
 		saveLog(t, "duration = \"15m\"\n[[topic]]\nname = \"t\"\npartitions = 12", fleetOf("java", size, "0s", false)+others, events)
 		log, _ := os.ReadFile("server.log")
 		save(t, "server.log", strings.ReplaceAll(string(log), "new-", "app-"))
@@ -83,7 +84,8 @@ func TestNewPodsAloneAreNoFrequentRebalances(t *testing.T) {
 		lines := []string{at(2*pod, 0) + " Discovered group coordinator k:9092 (id: 2147483646 rack: null)", at(2*pod, 0) + " (Re-)joining group"}
 		for generation := 2 * pod; generation < 6; generation++ {
 			if generation > 2*pod {
-				lines = append(lines, at(generation, 2)+" Request joining group due to: group is already rebalancing", at(generation, 2)+" (Re-)joining group")
+				lines = append(lines, at(generation, 2)+" Request joining group due to: group is already rebalancing",
+					at(generation, 2)+" (Re-)joining group")
 			}
 			lines = append(lines, joinedAt(at(generation, 3), 20+generation, pod))
 		}

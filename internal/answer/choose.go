@@ -81,8 +81,8 @@ func (c Case) Fixes() []FixID {
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
 		add(c.Hung, RemoveStall)
+		add(c.ProbedInBatch && !c.FixedBatches, FewerRecords) // such a batch also delays rebalances and shutdowns
 		add(true, TolerantProbe)
-		add(c.ProbedInBatch && !c.FixedBatches, FewerRecords)
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:

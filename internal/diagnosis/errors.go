@@ -121,7 +121,12 @@ func clientErrors(root bool) rule {
 			explained := known.summary == stoppedOnError && d.worst(Fatal) != nil ||
 				logged.Name == kafka.Unauthorized && d.logged(logs.GroupUnauthorized)
 			if known.root == root && !explained {
-				all = append(all, found(known.verdict, known.summary, d.client.explainError(logged.Name, logged.Lines))...)
+				e := d.client.explainError(logged.Name, logged.Lines)
+				if logged.Name == logs.GroupUnauthorized && d.logged(kafka.Unauthorized) {
+					e.Cause += " Spring stopped the listener container, and does not start it again."
+					e.Fixes = append(e.Fixes, d.client.fixes(answer.RestartConsumer)...)
+				}
+				all = append(all, found(known.verdict, known.summary, e)...)
 			}
 		}
 		return all

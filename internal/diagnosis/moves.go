@@ -35,6 +35,7 @@ func (d *diagnoser) coordinatorLost() findings {
 		if away := d.longestAway(); away > 0 && away <= incident.LateJoin && len(f.Kinds) == 1 && d.lostMembers() == 0 {
 			e.Cause += " The consumers found one again within " + rounded.Duration(away) + ". A planned broker restart needs no fix."
 			e.Fixes = d.client.fixes(answer.CheckBrokers)
+			return found(finding.CoordinatorLost, "got a new coordinator within "+rounded.Duration(away), e)
 		}
 	case f != nil && d.unharmedByMoves():
 		e.Cause += " " + d.describeGap(f)

@@ -134,8 +134,12 @@ func (d *diagnoser) onlyNewPods() bool {
 		}
 	}
 	n := len(d.Clients)
-	return n > 1 && len(pods) == n && len(d.Rebalances) > 0 && len(d.leaves) == 0 && joins != nil && joins.Rebalances >= n-1 && joins.Rebalances <= n &&
-		d.unexplained() <= n*roundsAfterLeave && d.Rebalances[len(d.Rebalances)-1].At <= lastStart.Add(lastStep)
+	if n < 2 || len(pods) != n || joins == nil || len(d.leaves) > 0 || len(d.Rebalances) == 0 {
+		return false
+	}
+	startedOnce := joins.Rebalances == n || joins.Rebalances == n-1 // the first start may count as the startup
+	settled := d.Rebalances[len(d.Rebalances)-1].At <= lastStart.Add(lastStep)
+	return startedOnce && settled && d.unexplained() <= n*roundsAfterLeave
 }
 
 // startsWithoutDelay reports whether an empty group formed at once, and then rebalanced for members that started with the first.

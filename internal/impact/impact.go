@@ -106,7 +106,8 @@ func Stalled(g *metrics.Group, end clock.Time) bool {
 			redelivered = append(redelivered, batch.At)
 		}
 	}
-	return recurs(evicted) && !overdue(evicted, end) || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
+	keepsEvicting := recurs(evicted) && !overdue(evicted, end)
+	return keepsEvicting || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
 }
 
 // overdue reports whether a series has ended: it has been quiet for ten minutes, and for twice as long as ever before.

@@ -243,9 +243,9 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 	return all
 }
 
-// best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that leave
-// the fewest evictions, or only those of other faults, it takes the first in the catalogue's order that has at least half
-// of the greatest gain.
+// best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that skip no
+// records and leave the fewest evictions, or only those of other faults, it takes the first in the catalogue's order that has
+// at least half of the greatest gain.
 func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
 	var helpful []int // by ascending downtime
 	for i, o := range a.Options {
@@ -271,7 +271,9 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
-			if o := &a.Options[i]; o.ID == fix.ID && o.HealthyEvictions <= tolerated && (o.Skipped == 0 || a.Options[top].Skipped > 0) && 2*gain(i) >= gain(top) {
+			o := &a.Options[i]
+			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
+			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) {
 				return i
 			}
 		}
