@@ -98,10 +98,10 @@ func TestARefusedContainerIsNoPoisonRecord(t *testing.T) {
 	wantAll(t, screen, "CLIENT ERROR", "The brokers refused the consumer's credentials", "ACLs")
 	wantNone(t, screen, "Fix or catch")
 
-	save(t, "app.log", javaLog(joinedAt("10:19:00", 4, 1))+
+	save(t, "app.log", javaLog("10:18:54 (Re-)joining group", joinedAt("10:19:00", 4, 1))+
 		container+"Authentication/Authorization Exception and no authExceptionRetryInterval set\n\n"+
 		"org.apache.kafka.common.errors.GroupAuthorizationException: Not authorized to access group: app\n")
-	wantAll(t, screenOf(t, "analyze", "app.log"), "Spring stopped the listener container", "Restart the failed consumers")
+	wantAll(t, screenOf(t, "analyze", "app.log"), "Spring stopped the listener container", "Restart the failed consumers", "Downtime unknown")
 }
 
 func TestHandledErrorsAreNoProblem(t *testing.T) {

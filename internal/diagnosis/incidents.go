@@ -331,7 +331,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
-		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError ||
+		failed := verdict == finding.ClientError && len(faults[i]) == 0 // the consumer may be down still
+		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
 		if d.From != logs.NoTime && !unmeasured {
