@@ -18,16 +18,21 @@ func (f *Fold) whyLeftOut(g *group) string {
 	}
 	records := metrics.Plural(g.records, "record")
 	besideLoss := slices.ContainsFunc(f.order, func(o *group) bool { return o != g && o.evictions.count+o.departures.count > 0 })
+	var clients []*client
+	if g.view != nil {
+		clients = g.view.order
+	}
+	errorFree := len(clients) > 0 && len(g.view.errors) == 0
 	switch {
 	case g == f.beginnings():
 		return fmt.Sprintf("skipped %s that a client logged before it first named its group", records)
 	case f.onlySawBrokerStop(g):
 		return "a client that names no group failed to reach a broker only while coordinators moved"
-	case g.view != nil && !slices.ContainsFunc(g.view.order, func(c *client) bool { return !f.onlyEchoes(c) }):
+	case errorFree && !slices.ContainsFunc(clients, func(c *client) bool { return !f.onlyEchoes(c) }):
 		return fmt.Sprintf("skipped %s in which an application repeats a poll timeout, probably in another time zone", records)
-	case len(f.order) > 1 && g.view != nil && g.view.course.count+len(g.view.errors)+g.clues.client.count == 0:
+	case errorFree && len(f.order) > 1 && g.view.course.count+g.clues.client.count == 0:
 		return fmt.Sprintf("skipped %s of a client that names no group and shows no lasting trouble", records)
-	case besideLoss && g.from == logs.NoTime && g.view != nil && len(g.view.errors) == 0 && !slices.ContainsFunc(g.view.order, showsCause):
+	case errorFree && besideLoss && g.from == logs.NoTime && !slices.ContainsFunc(clients, showsCause):
 		return fmt.Sprintf("skipped %s of a client without a timestamp or a group name", records)
 	}
 	return ""

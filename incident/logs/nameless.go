@@ -13,6 +13,7 @@ import (
 const (
 	around     = 3 * time.Minute // connection errors precede and follow a timeout
 	echoWithin = time.Hour       // the application reports a poll timeout only when its batch ends
+	sameBurst  = 10 * time.Second
 	mostHeld   = 1_000
 	mostLost   = 50_000
 )
@@ -41,6 +42,15 @@ type naming struct {
 	log   Place
 	line  int64
 	group string
+}
+
+// follows reports whether the group is named right after a record that omits it, as at the start of an excerpt. A librdkafka
+// process can have several clients.
+func (n *naming) follows(e *Event) bool {
+	if e.Place.Line >= n.line || e.Group != "" || e.Client != "" || e.Library == Librdkafka {
+		return false
+	}
+	return n.log == e.Place.Log() && n.at.Sub(e.At).Abs() < time.Second && showsLoss(e)
 }
 
 // note keeps an event if it is a loss.
@@ -90,6 +100,9 @@ func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
 		return t, true
 	case cause != nil && (cause.group != "" || isRefusal(e)): // only the first of several refusals can start with a rollout
 		t.group = cause.group
+		if cause.at.Sub(e.At).Abs() < sameBurst { // an error loop would otherwise make the search quadratic
+			return t, false
+		}
 	case !isRefusal(e) || !n.severalGroups: // no coordinator logs a refusal, and some other group is often in a rollout
 		t.group = n.groupOf(e)
 	}
@@ -127,10 +140,8 @@ func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error 
 	}
 	mayLackGroup := e.Kind >= ClientError && e.Library != Broker && e.Library != Java && e.Library != Connect
 	isOpen := (mayLackGroup || e.Kind == FatalError && e.Client == "") && !from.namesGroup
-	// An excerpt can begin with a line that omits the group.
-	if first := &from.firstNamed; e.Group == "" && e.Client == "" && e.Library != Librdkafka && mayLackGroup && showsLoss(e) &&
-		first.log == e.Place.Log() && e.Place.Line < first.line && first.at.Sub(e.At).Abs() < time.Second {
-		e.Group = first.group
+	if mayLackGroup && from.firstNamed.follows(e) {
+		e.Group = from.firstNamed.group
 	}
 	var due func(*Event) bool
 	switch {
