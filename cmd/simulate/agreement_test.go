@@ -178,10 +178,10 @@ fleet = [{ name = "orders", topics = ["orders"], count = 3, per-record = "800ms"
 	save(t, pauses, strings.Replace(head, `"earliest"`, `"earliest", "max.poll.records" = 20`, 1)+
 		`event = [{ at = "2m", every = "1m", until = "35m", do = "pause", who = "orders", for = "30s" }]`)
 	for want, args := range map[string][]string{
-		"DIFFERENT: B does not recover by the end, so its downtime understates the harm One":      {pauses, loops},
-		"more downtime than A, but A does not recover by the end One":    {loops, pauses},
-		"same downtime as A, but does not recover by the end either One": {loops, "--set-b", "fleet.orders.config.max.poll.interval.ms=301s"},
-		"less downtime than A One":                                       {loops, "--set-b", fewerRecords},
+		"DIFFERENT: B does not recover by the end, so its downtime understates the harm One": {pauses, loops},
+		"more downtime than A, but A does not recover by the end One":                        {loops, pauses},
+		"same downtime as A, but does not recover by the end either One":                     {loops, "--set-b", "fleet.orders.config.max.poll.interval.ms=301s"},
+		"less downtime than A One": {loops, "--set-b", fewerRecords},
 	} {
 		if page := flatOutput(append([]string{"diff"}, args...)...); !strings.Contains(page, want) {
 			t.Errorf("want %q in\n%.400s", want, page)
