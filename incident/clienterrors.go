@@ -58,7 +58,7 @@ func (g *group) noteAssignment(c *client, e *logs.Event) {
 	case isAssignment(e.Kind) && e.Count > 0:
 		c.owned, c.syncErrors = true, 0
 		g.view.forgetErrors(EmptyAssignment, logs.MissingTopic)
-		c.refusals = refusals{}
+		c.failedLogins = failedLogins{}
 	case e.Kind == logs.PartitionsAssigned && e.Count == 0 && c.alone && !c.owned && e.Library != logs.Java:
 		g.addError(EmptyAssignment, e.Place)
 	case e.Kind == logs.Synced:
@@ -124,7 +124,7 @@ func (g *group) noteError(c *client, e *logs.Event) {
 			g.addError(logs.UnknownError, e.Place)
 		}
 	case name == kafka.AuthenticationFailed:
-		g.noteRefusal(c, e)
+		g.noteFailedLogin(c, e)
 	case name == logs.ConsumerCrashed && (e.ClientReason == kafka.Unauthorized || e.ClientReason == kafka.OutOfMemory):
 		g.addError(e.ClientReason, e.Place)
 	case name == logs.ConsumerCrashed && g.view.logged(kafka.Unauthorized): // Spring's second line about it
@@ -145,18 +145,18 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	}
 }
 
-// refusals is a client's latest series of failed authentications.
-type refusals struct {
+// failedLogins is a client's latest series of failed authentications.
+type failedLogins struct {
 	count       int
 	first, last logs.Instant
 }
 
-// noteRefusal reports failed authentications once they persist. A token renewal can fail for a moment, on each connection.
-func (g *group) noteRefusal(c *client, e *logs.Event) {
+// noteFailedLogin reports failed authentications once they persist. A token renewal can fail for a moment, on each connection.
+func (g *group) noteFailedLogin(c *client, e *logs.Event) {
 	const least, leastSpan, longestGap = 3, time.Minute, 2 * time.Minute
-	r := &c.refusals
+	r := &c.failedLogins
 	if r.count == 0 || elapsed(r.last, e.At) > longestGap {
-		*r = refusals{first: e.At}
+		*r = failedLogins{first: e.At}
 	}
 	r.count, r.last = r.count+1, e.At
 	switch {

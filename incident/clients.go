@@ -72,7 +72,6 @@ type client struct {
 	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
 	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded
 	overruns    overruns
-	refusals    refusals
 	leaves      []Leave      // the first maxLines
 	asked       logs.Place   // where it was last told of a rebalance
 	askedFrom   logs.Instant // when it was told so for the first time since it last sent JoinGroup
@@ -87,6 +86,7 @@ type client struct {
 	lateID      bool         // it read the answer with its member ID only after the shortest session timeout
 	syncErrors  int          // consecutive SyncGroup requests that failed with an unexpected error
 
+	failedLogins  failedLogins
 	returnCounted bool // it was counted as a restart before it had a member ID
 }
 

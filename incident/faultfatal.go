@@ -26,14 +26,13 @@ type fatalError struct {
 	members     map[string][]wire.MemberID // that its log had then, by group
 	group       string                     // of a log that names none: the only group that lost a member then
 	named       bool                       // group is that of its log, which has no member ID
-	inJVM       bool
-	maySurvive  bool // it may have been caught, or have ended only a thread
-	mayBeResult bool // a pause or an outage can cause it, after the eviction
+	maySurvive  bool                       // it may have been caught, or have ended only a thread
+	mayBeResult bool                       // a pause or an outage can cause it, after the eviction
 }
 
 // noteFatalError keeps the fatal error that an event reports, if any.
 func (f *Fold) noteFatalError(s *source, e *logs.Event) {
-	c := clue{kind: e.Kind, at: e.At, place: e.Place}
+	c := clue{kind: e.Kind, library: e.Library, at: e.At, place: e.Place}
 	switch {
 	case e.Kind == logs.FatalError:
 		c.text, c.took, c.name = e.Text, e.For, e.Client
@@ -47,7 +46,6 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 		return
 	}
 	fatal := fatalError{clue: c, members: map[string][]wire.MemberID{}, maySurvive: e.ClientReason == kafka.MaySurvive, group: e.Group}
-	fatal.inJVM = e.Library == logs.Java
 	for _, g := range f.order {
 		for i := 0; g.view != nil && i < len(g.view.order); i++ {
 			if own := g.view.order[i]; own.source == e.Place.Log() && own.Member != "" && fatal.concerns(own.Name) {
@@ -64,7 +62,7 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 
 // isCertain reports whether the error ended a whole process that is not a JVM. The Java consumer logs its member ID.
 func (e *fatalError) isCertain() bool {
-	return e.kind == logs.FatalError && e.name == "" && !e.maySurvive && !e.inJVM
+	return e.kind == logs.FatalError && e.name == "" && !e.maySurvive && e.library != logs.Java
 }
 
 // explains reports whether the error can have caused a fault.

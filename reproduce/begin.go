@@ -127,10 +127,10 @@ func (d *draft) giveFleets() {
 		silent = setting{"client", c.silent, assumed, "members give no join reason; this library fits the log best"}
 	}
 	encoded, needed := d.consumerLibrary()
+	if strings.HasPrefix(peers.value, logged.value+"-") { // client IDs show the library's version
+		logged = peers
+	}
 	for _, p := range s.processes {
-		if strings.HasPrefix(peers.value, logged.value+"-") { // client IDs show the library's version
-			logged = peers
-		}
 		options := []setting{s.library(p), logged, c.configured, peers, silent, encoded, needed}
 		consumer := slices.ContainsFunc(p.lives, func(l *life) bool { return l.consumer })
 		if s.silent(p) {

@@ -35,21 +35,22 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	} else if f != nil && len(f.Kinds) == 1 {
 		a.note = "from the logs: " + kind.Title()
 	}
+	fleet := d.fleetOf(p)
 	// franz-go revokes without a poll, so only its callback can delay a consumer group.
-	if fleet := d.fleetOf(p); (f != nil && (f.Callback || f.Detail == faultdetail.Revoking) || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
+	if (f != nil && (f.Callback || f.Detail == faultdetail.Revoking) || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
 		a.do = scenario.SlowRevoke
 	}
 	if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
 		a.do, a.note = scenario.SlowRevoke, "this stands for an offset commit that fails before the member rejoins"
-	} else if kind == incident.FaultSlow && d.fleetOf(p).client.value == "aiokafka" {
+	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
 	}
 	const blocks = "BlockRebalanceOnPoll"
-	if fleet := d.fleetOf(p); a.do == scenario.Stall && fleet.client.value == "franz-go" && fleet.setting(blocks).origin != given {
+	if a.do == scenario.Stall && fleet.client.value == "franz-go" && fleet.setting(blocks).origin != given {
 		fleet.settings = set(fleet.settings, setting{blocks, "true", assumed, "without it, a batch does not delay a rebalance"})
 	}
 	// Streams and static members close without a LeaveGroup. Any other member that stopped without one was not closed.
-	switch fleet := d.fleetOf(p); {
+	switch {
 	case kind == incident.FaultRestart && fleet.streams() && !fleet.leavesOnClose():
 		a.do = scenario.Stop
 	case kind == incident.FaultDeployment && f != nil && f.Symptom <= incident.SymptomRemoved && !fleet.streams() && !fleet.static:

@@ -15,8 +15,8 @@ import (
 const tenHours = `duration = "10h"
 topic = [{ name = "t", partitions = 12 }]`
 
-// saveLog saves the broker log of one fleet as server.log.
-func saveLog(t *testing.T, head, fleet, events string) {
+// saveApp writes app.toml, in which the fleet app reads the topic t.
+func saveApp(t *testing.T, head, fleet, events string) {
 	t.Helper()
 	save(t, "app.toml", fmt.Sprintf(`%s
 [[fleet]]
@@ -25,6 +25,12 @@ topics = ["t"]
 start.every = "300ms"
 %s
 %s`, head, fleet, events))
+}
+
+// saveLog saves the broker log of one fleet as server.log.
+func saveLog(t *testing.T, head, fleet, events string) {
+	t.Helper()
+	saveApp(t, head, fleet, events)
 	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
 	if err != nil {
 		t.Fatal(err)

@@ -11,8 +11,7 @@ import (
 
 func saveLoaded(t *testing.T, head string, rate int, fleet, events string) {
 	t.Helper()
-	save(t, "app.toml", fmt.Sprintf("%s\n[[topic]]\nname = \"t\"\npartitions = 6\nrate = \"%d/s\"\n"+
-		"[[fleet]]\nname = \"app\"\ntopics = [\"t\"]\nstart.every = \"300ms\"\n%s\n%s", head, rate, fleet, events))
+	saveApp(t, fmt.Sprintf("%s\n[[topic]]\nname = \"t\"\npartitions = 6\nrate = \"%d/s\"", head, rate), fleet, events)
 }
 
 func skippedRecords(t *testing.T, args ...string) (exact, maybe int) {

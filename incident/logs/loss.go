@@ -41,7 +41,7 @@ func (l *loss) explains(e *Event) bool {
 		return l.left && after.Abs() <= time.Minute
 	case isUnknownMember(e):
 		window := around
-		if l.library() == NoLibrary && !strings.Contains(e.Client, "#") { // nothing but the time ties them together
+		if l.library() == NoLibrary && !namesClient(e) { // nothing but the time ties them together
 			window = time.Minute
 		}
 		return !l.left && after <= time.Second && after >= -window
@@ -91,6 +91,9 @@ func showsLoss(e *Event) bool {
 	return e.Kind == PollTimeout || e.Kind == SessionLost || e.Kind == ClientFenced || isUnknownMember(e) || isRefusal(e) ||
 		e.Text == messages.AuthenticationFailed
 }
+
+// namesClient reports whether a record has librdkafka's name for its client, such as rdkafka#consumer-1.
+func namesClient(e *Event) bool { return strings.Contains(e.Client, "#") }
 
 func isUnknownMember(e *Event) bool {
 	return (e.Kind == HeartbeatEvicted || e.Kind == CommitRefused) && ProtocolError(e.Text) == "UNKNOWN_MEMBER_ID"

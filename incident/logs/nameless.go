@@ -2,7 +2,6 @@ package logs
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/sim/trace"
@@ -111,7 +110,7 @@ func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
 
 // isEcho reports whether an application logs a poll timeout that its library returned as an error.
 func isEcho(e *Event) bool {
-	return e.Kind == PollTimeout && e.Library == Librdkafka && !strings.Contains(e.Client, "#") && e.Reason != trace.Left
+	return e.Kind == PollTimeout && e.Library == Librdkafka && !namesClient(e) && e.Reason != trace.Left
 }
 
 // nearest returns the timeout of the same client that is closest to a record, or nil.
@@ -122,7 +121,7 @@ func nearest(timeouts []timeout, e *Event) (found *timeout) {
 	}
 	for i := range timeouts {
 		t := &timeouts[i]
-		if t.log != e.Place.Log() || t.client != e.Client && strings.Contains(e.Client, "#") { // the application's lines name none
+		if t.log != e.Place.Log() || t.client != e.Client && namesClient(e) { // the application's lines name none
 			continue
 		}
 		if apart := t.at.Sub(e.At).Abs(); apart < least && (!afterBatch || t.at <= e.At.Add(time.Second)) {
@@ -139,7 +138,7 @@ func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error 
 		return each(e)
 	}
 	mayLackGroup := e.Kind >= ClientError && e.Library != Broker && e.Library != Java && e.Library != Connect
-	isOpen := (mayLackGroup || e.Kind == FatalError && e.Client == "") && !from.namesGroup
+	isOpen := (mayLackGroup || e.Kind == FatalError && e.Client == "") && !from.namesGroup()
 	if mayLackGroup && from.firstNamed.follows(e) {
 		e.Group = from.firstNamed.group
 	}
@@ -181,7 +180,7 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 	all, timeouts := n.held, slices.Clone(n.handed)
 	for i := range all {
 		e := &all[i]
-		if !showsLoss(e) || r.Sources[e.Place.Source].namesGroup {
+		if !showsLoss(e) || r.Sources[e.Place.Source].namesGroup() {
 			continue
 		}
 		t, ok := n.match(e, timeouts)
@@ -200,7 +199,7 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 			continue
 		}
 		if e.Kind == FatalError {
-			if !r.Sources[e.Place.Source].namesGroup {
+			if !r.Sources[e.Place.Source].namesGroup() {
 				e.Group = n.groupOf(e)
 			}
 		} else if t := nearest(timeouts, e); t != nil {

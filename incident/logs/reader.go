@@ -164,8 +164,8 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key = s.key
-		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup {
-			s.source.namesGroup, s.source.firstNamed = true, naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
+		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup() {
+			s.source.firstNamed = naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
 		}
 		if len(r.Sources) > 1 {
 			r.nameless.note(&s.next.Event)

@@ -51,9 +51,10 @@ type Source struct {
 	wrapping wrapping
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 
-	firstNamed naming
-	namesGroup bool // in some event that has been read
+	firstNamed naming // among the events that have been read
 }
+
+func (s *Source) namesGroup() bool { return s.firstNamed.group != "" }
 
 // PassedOver returns how many events of some sources were not asked for, and the first groups of those that were not,
 // sorted.

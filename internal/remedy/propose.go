@@ -387,10 +387,11 @@ func (z *sizer) batchLimit() time.Duration {
 	if !z.Blocking && z.Subject.Fault.Worst().Verb == string(scenario.Stall) {
 		return z.longestBatch()
 	}
+	limit := min(z.longestBatch(), z.Subject.Scenario.StuckAfter)
 	if probe := liveness.InBatch(z.fleet).Limit(); z.ProbedInBatch && probe > 0 {
-		return min(z.longestBatch(), z.Subject.Scenario.StuckAfter, probe)
+		limit = min(limit, probe)
 	}
-	return min(z.longestBatch(), z.Subject.Scenario.StuckAfter)
+	return limit
 }
 
 // fewerRecords proposes the largest round batch that fits the limit with the margin.

@@ -127,6 +127,9 @@ func fallsBehind(g *metrics.Group, _ clock.Time) bool {
 	return g.Records != nil && g.Records.Trend.Growth > 0
 }
 
+// endsBehind reports whether a run ends with over twice the lag of another, beyond what the timing of commits explains.
+func (t *totals) endsBehind(other *totals) bool { return t.lag > 2*other.lag+t.commitLag }
+
 // drawback is the objection, or else another reason not to take a run for an improvement.
 func (t *totals) drawback(other *totals) string {
 	const either = "does not recover by the end either"
@@ -150,7 +153,7 @@ func (t *totals) drawback(other *totals) string {
 		return moreDowntime + " in group " + textfmt.Short(slower)
 	case t.Stuck > other.Stuck:
 		return "is stuck more often"
-	case t.lag > 2*other.lag+t.commitLag:
+	case t.endsBehind(other):
 		return "has more lag at the end"
 	case t.groupWhere(other, func(shift impact.Shifts, partitions int) bool { return impact.LagTrend(shift, partitions) > 0 }) != "":
 		return "has over twice the peak lag"
@@ -164,7 +167,7 @@ func (t *totals) worseThanDowntime(other *totals) string {
 	switch {
 	case objection != "" && !strings.HasPrefix(objection, moreDowntime) && t.Failures == other.Failures:
 		return objection
-	case t.lag > 2*other.lag+t.commitLag:
+	case t.endsBehind(other):
 		return "ends " + textfmt.Count(t.lag) + " records behind instead of " + textfmt.Count(other.lag)
 	}
 	return ""

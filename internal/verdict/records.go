@@ -32,7 +32,7 @@ func (g *group) skipped(n int64, cause ...string) *answer.Finding {
 
 // skippedNew reports the records that reached new partitions before the consumers did.
 func (g *group) skippedNew(fault *harm.Fault) *answer.Finding {
-	if !g.subject(fault).Case().Skips {
+	if !g.subject(fault).SkipsNewRecords() {
 		return nil
 	}
 	return g.skipped(g.Records.Skipped.NewPartitions, happened(fault.Worst()),
@@ -43,7 +43,7 @@ func (g *group) skippedNew(fault *harm.Fault) *answer.Finding {
 // no simulated records, and the run can end before a member finds a partition.
 func (g *group) willSkip(fault *harm.Fault) bool {
 	adds := fault.Kind == answer.TopicChange && fault.Worst().Verb != string(scenario.DeleteTopic)
-	return adds && g.Records != nil && g.worstOutage(fault).Partitions > 0 && !g.subject(fault).Case().Skips &&
+	return adds && g.Records != nil && g.worstOutage(fault).Partitions > 0 && !g.subject(fault).SkipsNewRecords() &&
 		g.all(func(f *scenario.Fleet) bool { return f.Plan.Config.AutoOffsetReset == "latest" })
 }
 
@@ -86,8 +86,12 @@ func (g *group) recordsHarm() (first, last string) {
 
 // outlastsRetention reports whether a fault left the group empty until its offsets expired.
 func (g *group) outlastsRetention(fault *harm.Fault) bool {
-	s, outage := g.report.Input, g.worstOutage(fault)
-	return s != nil && fault.Kind.Exits() && min(g.Longest[wire.Empty], outage.For()) >= s.Broker.OffsetsRetention
+	s := g.report.Input
+	if s == nil || !fault.Kind.Exits() || g.Longest[wire.Empty] < s.Broker.OffsetsRetention {
+		return false
+	}
+	outage := g.worstOutage(fault)
+	return outage.For() >= s.Broker.OffsetsRetention
 }
 
 // blockedCommits says what a commit without a coordinator does to processing, or returns "".

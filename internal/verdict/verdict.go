@@ -181,7 +181,7 @@ func (g *group) also(findings []answer.Finding) string {
 		}
 		remarks = append(remarks, f.Brief)
 	}
-	return strings.Join(nonEmpty(append(remarks, g.migration(), g.surplus())...), "; ")
+	return joined(append(remarks, g.migration(), g.surplus())...)
 }
 
 func otherFaults(findings []answer.Finding) string {
