@@ -370,7 +370,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed {
 			a.Ranges = nil // no value is safe then
 		}
-		a.Cause = s.cause
+		a.Cause, a.Unblamed = s.cause, s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
 }
@@ -386,7 +386,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	s.unformed = !run.Summary.Group(s.group()).Assigned
 	if cause == nil {
 		if problem := verdict.Unblamed(&run, s.group()); problem != "" {
-			s.report.Warnings = append(s.report.Warnings, problem)
+			s.report.Warnings, s.unblamed = append(s.report.Warnings, problem), true
 		}
 		return nil
 	}

@@ -44,6 +44,7 @@ type Search struct {
 	knobs    knobs           // if automatic
 	cause    *answer.Finding // of a script, if planned; nil if no fault harms the group
 	unformed bool            // the group gets no assignment with the current settings
+	unblamed bool            // see safety.Assessment
 
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones

@@ -69,6 +69,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 	headlines := []answer.Effect{answer.Helps, answer.TradeOff, answer.Harmful}
 	var lead []float64
 	stalled := 0
+	v.Behind, v.Overloaded = s.behind()
 	for i := range s.Cells {
 		c, base := &s.Cells[i], &s.Cells[s.Base]
 		if i == s.Base || c.Impact == nil || base.Impact == nil {
@@ -87,6 +88,11 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		failures := func(c *SweepCell) float64 { return float64(c.Fatal.Count) / float64(c.Runs) }
 		shifts[impact.Failures.Name] = impact.Shift{Trend: impact.Material(failures(base), failures(c), impact.Failures.Noise)}
 		maps.Copy(shifts, c.shifts)
+		if size := c.shifts[impact.Partitions.Name]; size.Before != size.After {
+			down := c.shifts[impact.PerPartition.Name]
+			down.Before, down.After = down.Before*size.Before, down.After*size.Before
+			shifts[impactMeasures[0].Name], trends[0], v.PerPartition = down, down.Trend, true
+		}
 		shift := func(m impact.Measure) impact.Shift { return shifts[m.Name] }
 		v.Effects[i] = impact.Weigh(shift, sweptPartitions)
 		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Loss).Trend, impact.LagTrend(shift, sweptPartitions))
@@ -98,7 +104,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			v.Effects[i] = answer.TradeOff
 		}
 		kind := slices.Index(headlines, v.Effects[i])
-		rank := []float64{float64(kind), math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
+		rank := []float64{float64(kind), math.Round(shift(impact.Behind).After), math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
 		moves := slices.ContainsFunc(trends, func(trend int) bool { return trend != 0 })
 		if kind >= 0 && moves && (lead == nil || slices.Compare(rank, lead) < 0) {
 			v.Lead, v.Trends, v.Sooner, lead = i, trends, sooner, rank
@@ -131,6 +137,20 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 	}
 	return v
+}
+
+// behind returns answer.Sweep's Behind and Overloaded.
+func (s *SweepResult) behind() (each []bool, overloaded bool) {
+	mostly := func(c *SweepCell, m impact.Measure) bool { return c.shifts[m.Name].After > 0.5 }
+	overloaded = true
+	for i := range s.Cells {
+		each = append(each, mostly(&s.Cells[i], impact.Behind))
+		overloaded = overloaded && each[i] && !mostly(&s.Cells[i], impact.Stalls)
+	}
+	if !slices.Contains(each, true) {
+		return nil, false
+	}
+	return each, overloaded
 }
 
 // shiftOf reads a difference from the baseline. It has a trend if it is material and its interval excludes 0.

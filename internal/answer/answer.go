@@ -223,6 +223,10 @@ type Sweep struct {
 	Stalled  bool     // no configuration recovers by the end of a run
 	Extremes []Extreme
 	Unsure   bool // some difference has no confidence interval
+
+	Behind       []bool // whether the lag of each configuration keeps growing; nil if none does
+	Overloaded   bool   // it does in all, although their groups make progress
+	PerPartition bool   // the partition counts differ, so the effects compare the downtime per partition
 }
 
 // Extreme names the configurations with the lowest and the highest value of a metric that the parameters change.

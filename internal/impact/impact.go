@@ -29,6 +29,9 @@ type Impact struct {
 	lastLag int64
 	allowed time.Duration // the sum of the silences after which healthy members were evicted
 	stalled bool
+	behind  bool // see FallsBehind
+
+	partitions int
 
 	background time.Duration // the downtime, if the change in question cannot affect the group
 }
@@ -44,6 +47,7 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
+		behind: FallsBehind(g, run.To), partitions: g.Partitions,
 	}
 	for j := range g.Evictions {
 		if !g.Evictions[j].Alive {
@@ -110,6 +114,16 @@ func Stalled(g *metrics.Group, end clock.Time) bool {
 	return keepsEvicting || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
 }
 
+// FallsBehind reports whether a group's consumers are too slow: its lag rises to the peak over at least the last quarter of a
+// run, and is over twice what its downtime explains. Any other rise may be a passing fault.
+func FallsBehind(g *metrics.Group, end clock.Time) bool {
+	r := g.Records
+	if r == nil || r.Trend.Growth == 0 || r.Trend.Since > end-end/4 || r.MaxAt <= r.Trend.Since {
+		return false
+	}
+	return float64(r.Lag) > 2*r.Trend.Arrival*g.Downtime.Seconds()/float64(max(1, g.Partitions))
+}
+
 // overdue reports whether a series has ended: it has been quiet for ten minutes, and for twice as long as ever before.
 func overdue(times []clock.Time, end clock.Time) bool {
 	var longest time.Duration
@@ -158,6 +172,13 @@ var (
 	// Loss is 1 for a run that skips records, or never reads a new partition.
 	Loss = Measure{func(i Impact) float64 { return float64(min(1, i.Skipped+i.Unread)) }, 0.5, "loss"}
 
+	// Behind is 1 for a run whose consumers do not keep up.
+	Behind = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.behind] }, 0.5, "behind"}
+
+	// Partitions and PerPartition let a sweep compare the downtime of groups that differ in size.
+	Partitions   = count("partitions", func(i Impact) int { return i.partitions })
+	PerPartition = Measure{func(i Impact) float64 { return (i.Downtime - i.background).Seconds() / float64(max(1, i.partitions)) }, 1, "per_partition"}
+
 	// Background is the part of downtime that no change can affect.
 	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}
 
@@ -172,7 +193,9 @@ var (
 
 // Secondary lists what the judge weighs besides downtime, healthy evictions and rebalances. Sweeps store the values in this
 // order, so add new measures at the end.
-var Secondary = []Measure{Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss}
+var Secondary = []Measure{
+	Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
+}
 
 func (m Measure) sample(runs []Impact) []float64 {
 	values := make([]float64, len(runs))
@@ -252,11 +275,21 @@ func Judge(before, after []Impact, partitions int) answer.Effect {
 	return Weigh(Between(before, after), partitions)
 }
 
-// LagTrend returns +1 if a change doubles the peak lag, and -1 if the run ends twice as far behind without the change as it
-// ever is with it. Both show what downtime misses, such as batches that are never committed, or consumers that are too slow.
+// CapacityTrend returns +1 if the consumers keep up only without a change, and -1 if they keep up only with it.
+func CapacityTrend(shift Shifts) int {
+	if trend := shift(Behind).Trend; trend == shift(lastLag).Trend {
+		return trend
+	}
+	return 0
+}
+
+// LagTrend is CapacityTrend, or else +1 if a change doubles the peak lag, and -1 if the run ends twice as far behind without
+// the change as it ever is with it. All show what downtime misses, such as batches that are never committed, or consumers that are too slow.
 func LagTrend(shift Shifts, partitions int) int {
 	doubles := func(from, to float64) bool { return to > 2*from+float64(10*partitions) }
 	switch peak, last := shift(PeakLag), shift(lastLag); {
+	case CapacityTrend(shift) != 0:
+		return CapacityTrend(shift)
 	case doubles(peak.Before, peak.After):
 		return +1
 	case last.Trend < 0 && doubles(peak.After, last.Before):
@@ -295,7 +328,7 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
 	switch {
-	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0:
+	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || CapacityTrend(shift) > 0:
 		return answer.Harmful
 	case trend(Loss) < 0 && down.Trend <= 0:
 		return answer.Helps

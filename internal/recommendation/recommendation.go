@@ -84,6 +84,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		} else if a.AboveLimit > 0 {
 			f.Summary = "shorten the fault, or let the brokers allow a session timeout of " + textfmt.Duration(a.AboveLimit)
 		}
+	case a.Unblamed:
+		f.Title, f.Summary = "FIX THE CAUSE", "no timeout helps with the problem in the warning"
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -74,7 +75,15 @@ func sum(run *metrics.Summary, startup bool) *totals {
 	return t
 }
 
-const moreDowntime = "has more downtime"
+// Two objections that the headline treats apart.
+const (
+	moreDowntime = "has more downtime"
+	tooSlow      = "does not keep up with the load"
+)
+
+func (t *totals) lagOf(group string) int64 {
+	return cmp.Or(t.run.Group(group).Records, &metrics.Records{}).Lag
+}
 
 // objection says what the judge holds against one run in comparison with another, or returns "". It is never "" if the
 // judge calls the change harmful for a group.
@@ -105,6 +114,8 @@ func (t *totals) objection(other *totals) string {
 			text = "has more fatal consumer errors"
 		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
 			text = "has requests refused for their group.instance.id"
+		case impact.CapacityTrend(impact.Between(before, after)) > 0:
+			text = tooSlow + ": it ends " + textfmt.Count(g.Records.Lag) + " records behind instead of " + textfmt.Count(other.lagOf(g.Name))
 		case rises(impact.Downtime(was.Partitions)):
 			text = moreDowntime
 		default:
@@ -233,6 +244,8 @@ func diffHeadline(a, b *totals) string {
 	switch harms := b.worseThanDowntime(a); {
 	case overall == "less" && a.Failures == b.Failures && b.some(impact.Stalled) && !a.some(impact.Stalled):
 		return "B does not recover by the end, so its downtime understates the harm"
+	case !worse && strings.HasPrefix(drawback, tooSlow) && a.Failures == b.Failures:
+		return "B " + drawback
 	case worse && harms != "":
 		return text + ", and " + harms
 	case !worse && drawback != "":

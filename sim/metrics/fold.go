@@ -447,7 +447,15 @@ func Prefix(id wire.MemberID) string {
 // Summary looks at the run from its start to an instant, with all events at that instant. Stays that are
 // open are cut there. The instant may be any up to the last recorded event and beyond it.
 func (f *Fold) Summary(end clock.Time) Summary {
-	return f.summarize(period{from: 0, to: end, before: end.Add(1)})
+	whole := period{from: 0, to: end, before: end.Add(1)}
+	s := f.summarize(whole)
+	for i, h := range f.groups { // a window has neither value
+		g := &s.Groups[i]
+		if g.Partitions = h.holding.total; g.Records != nil {
+			g.Records.Trend = h.lagTrend(whole, g.Records)
+		}
+	}
+	return s
 }
 
 // Window looks at the half-open window [from, to): what happened in it, and times clipped to it. The

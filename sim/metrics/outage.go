@@ -69,8 +69,8 @@ func (f *Fold) Outages(group string, end clock.Time) []Outage {
 	return f.group(group).outages(period{to: end, before: end.Add(1)})
 }
 
-// Detailed is Summary with what reports need to explain a run: each group's Partitions, Outages and Events, Stuck.Stopped
-// and Records.Trend. No metric depends on them, so sweeps do not compute them.
+// Detailed is Summary with what reports need to explain a run: each group's Outages and Events, and Stuck.Stopped.
+// No metric depends on them, so sweeps do not compute them.
 func (f *Fold) Detailed(end clock.Time) Summary {
 	s := f.Summary(end)
 	for i, h := range f.groups {
@@ -80,7 +80,6 @@ func (f *Fold) Detailed(end clock.Time) Summary {
 }
 
 func (h *history) addContext(g *Group, p period) {
-	g.Partitions = h.holding.total
 	g.Outages = h.outages(p)
 	g.Events = within(h.faults, p, func(e Happening) clock.Time { return e.At })
 	for i := range g.Stuck {
@@ -90,8 +89,5 @@ func (h *history) addContext(g *Group, p period) {
 	if g.Consumer != nil {
 		g.Consumer.Migrated = h.migrated(p)
 		g.Consumer.OnlyClassic = h.size(p) > 0 && g.Consumer.Migrated == 0
-	}
-	if g.Records != nil {
-		g.Records.Trend = h.lagTrend(p, g.Records)
 	}
 }

@@ -32,6 +32,9 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 		v = verdict{"bad", "CONSUMER FAILED", fmt.Sprintf("fatal consumer errors in %d of %s", failing, metrics.Plural(len(s.Cells), "configuration"))}
 	case len(s.Cells) == 1:
 		v = verdict{"warn", "ONE CONFIGURATION", "there is nothing to compare it with"}
+	case judged.Overloaded:
+		v = verdict{"bad", "LAG GROWING", "no configuration keeps up with the load"}
+		findings = append(findings, "Process records faster, or try more consumers (up to one per partition).")
 	case judged.Lead >= 0 && judged.Effects[judged.Lead] == answer.Harmful:
 		v = verdict{"warn", "EFFECT FOUND", sweepLead(s, &judged)}
 	case judged.Lead >= 0 && judged.Effects[judged.Lead] == answer.TradeOff:
@@ -50,6 +53,9 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 	if lag := len(judged.Trends) - 1; judged.Lead >= 0 && judged.Trends[lag] != 0 && judged.PeakLag > 0 {
 		findings = append(findings, fmt.Sprintf("With %s, the peak lag is %.0f%% of the baseline's.",
 			sweepCellLabel(s, &s.Cells[judged.Lead]), 100*judged.PeakLag))
+	}
+	if judged.PerPartition {
+		findings = append(findings, "The partition counts differ, so the effects compare the downtime per partition.")
 	}
 	if judged.Unsure && (v.Word == "EFFECT FOUND" || v.Word == "TRADE-OFF") {
 		v.Level, v.Text = "warn", v.Text+"; differences without an interval may be random"
@@ -74,7 +80,16 @@ func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	}
 	parts := []string{textfmt.ListedTo(len(better), better), textfmt.ListedTo(len(worse), worse)}
 	parts = slices.DeleteFunc(parts, func(text string) bool { return text == "" })
-	return textfmt.Clean(sweepCellLabel(s, &s.Cells[v.Lead]) + " has " + strings.Join(parts, " but ") + " than " + sweepCellLabel(s, &s.Cells[s.Base]))
+	lead, base := sweepCellLabel(s, &s.Cells[v.Lead]), sweepCellLabel(s, &s.Cells[s.Base])
+	text := lead + " has " + strings.Join(parts, " but ") + " than " + base
+	switch {
+	case v.Behind == nil:
+	case v.Behind[v.Lead] && !v.Behind[s.Base]:
+		text = lead + " does not keep up with the load, but " + base + " does"
+	case v.Behind[v.Lead]:
+		text += ", but does not keep up with the load either"
+	}
+	return textfmt.Clean(text)
 }
 
 const impactHeading = "Impact on all groups"
@@ -103,13 +118,19 @@ func impactRows(of *tuning.SweepResult) [][]string {
 	if s == nil {
 		return nil
 	}
-	rows := [][]string{{"Downtime,\npartition-min", "Healthy\nevictions", "Rebalances", "Effect"}}
-	for i, effect := range of.Verdict().Effects {
+	rows, judged := [][]string{{"Downtime,\npartition-min", "Healthy\nevictions", "Rebalances", "Effect"}}, of.Verdict()
+	if judged.Behind != nil {
+		rows[0] = slices.Insert(rows[0], len(s.Metrics), "Keeps\nup")
+	}
+	for i, effect := range judged.Effects {
 		var row []string
 		for m := range s.Metrics {
 			c, mean := sweepScaleOf(s, m), s.Cells[i].Metrics[m]
 			mean.Interval = nil // the effect allows for it
 			row = append(row, c.estimate(&mean))
+		}
+		if judged.Behind != nil {
+			row = append(row, map[bool]string{false: "yes", true: "no"}[judged.Behind[i]])
 		}
 		rows = append(rows, append(row, cmp.Or(effect.Label(), "baseline")))
 	}

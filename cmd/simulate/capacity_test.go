@@ -1,0 +1,67 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strconv"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Fewer consumers restart sooner, so they have less downtime. No command may approve a count that cannot carry the load.
+func TestNoCommandApprovesAnOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale[uint64](1, 6) {
+		// Three consumers have room for this rate, and two do not.
+		rate := 230 + rand.New(rand.NewPCG(seed, 70)).IntN(30)
+		saveLoaded(t, `duration = "20m"`, rate, "count = 6\nper-record = \"10ms\"", eventAt("3m", "rolling-restart", `who = "app"`))
+		sweep := func(counts string) string {
+			return flatOutput("sweep", "app.toml", "--replications", "3", "--param", "fleet.app.count="+counts)
+		}
+		wantAll(t, sweep("6,2"), "app.count=2 does not keep up", "yes baseline", "no HARMFUL")
+		wantAll(t, sweep("1,2,6"), "EFFECT FOUND: app.count=6 has")
+		wantAll(t, sweep("1,2"), "LAG GROWING: no configuration keeps up")
+		wantNone(t, sweep("6,3"), "Keeps", "keep up")
+		wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.count=2"), "B does not keep up with the load")
+	}
+}
+
+func TestAStallAtTheEndIsNoOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "10m"`, 100, "count = 3", eventAt("4m", "stall", `who = "app-1"`, `for = "8m"`))
+	wantNone(t, flatOutput("sweep", "app.toml", "--replications", "3", "--param", "max.poll.interval.ms=2m,10m"), "Keeps", "keep up")
+}
+
+func TestASweepComparesDowntimePerPartition(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"10m\"\n"+twelvePartitionsOnly, "count = 3", eventAt("3m", "kill", `who = "app-1"`))
+	screen := flatOutput("sweep", "app.toml", "--replications", "3", "--param", "topic.t.partitions=12,48")
+	wantAll(t, screen, "NO CLEAR EFFECT", "downtime per partition")
+}
+
+const twelvePartitionsOnly = "[[topic]]\nname = \"t\"\npartitions = 12"
+
+func TestTuneDoesNotKeepAnAssignorThatCannotKeepUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const topic = "[[topic]]\nname = %q\npartitions = 2\nrate = \"150/s\"\n"
+	save(t, "app.toml", "duration = \"10m\"\n"+fmt.Sprintf(topic, "a")+fmt.Sprintf(topic, "b")+
+		"[[fleet]]\nname = \"app\"\ntopics = [\"a\", \"b\"]\ncount = 4\nper-record = \"10ms\"\n")
+	wantAll(t, flatOutput("tune", "app.toml"), "FIX THE CAUSE", "roundrobin")
+}
+
+// The timing of commits alone moves the lag by many seconds of records.
+func TestTheLagLimitOfInitHasAFloor(t *testing.T) {
+	guardLedger(t)
+	screenOf(t, "init", "app.toml", "--from", "repo", "--link", "-q", "--rate", "200/s", "--per-record", "1ms")
+	text, _ := os.ReadFile("app.toml")
+	limit := regexp.MustCompile(`"lag\([^)]*\) <= (\d+)"`).FindSubmatch(text)
+	if limit == nil {
+		t.Fatalf("no lag limit in\n%s", text)
+	}
+	if n, _ := strconv.Atoi(string(limit[1])); n < 30*200 {
+		t.Errorf("the lag limit is %d", n)
+	}
+}
