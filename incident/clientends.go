@@ -12,22 +12,6 @@ import (
 	"simulate/sim/wire"
 )
 
-// repeats reports whether an application logs what its library has logged already, which it was told as an error: that its
-// max.poll.interval.ms was exceeded by so much.
-func (v *view) repeats(e *logs.Event, reported bool) bool {
-	ownLeave := e.Reason == trace.Left
-	for key, c := range v.clients {
-		if key.source != e.Place.Log() || c.exceeded == 0 || ownLeave {
-			continue
-		}
-		same := c.exceeded == e.For && (key.name != e.Client || reported)
-		if same || e.For == 0 && c.standing.polledLate {
-			return true
-		}
-	}
-	return false
-}
-
 // refused takes that the group does not take a client, for its assignors; each client counts once.
 func (g *group) refused(c *client, e *logs.Event) {
 	if t := &g.causes.tallies[NoCommonAssignor]; c.refused {

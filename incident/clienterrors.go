@@ -226,7 +226,7 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 	}
 	gap := lateRejoin
 	if isNotice(e) && !c.behaviour().OneNotice {
-		gap = time.Minute
+		gap = longestNoticeGap
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation
 	if !advanced && (at.Sub(c.askedTo) <= gap || e.Text != c.askedText) {

@@ -86,6 +86,9 @@ type client struct {
 	lateID      bool         // it read the answer with its member ID only after the shortest session timeout
 	syncErrors  int          // consecutive SyncGroup requests that failed with an unexpected error
 
+	stalled      bool          // librdkafka has logged a poll timeout, and the application has not polled since
+	longestStall time.Duration // between two polls; 0 if the log does not show it
+
 	failedLogins  failedLogins
 	returnCounted bool // it was counted as a restart before it had a member ID
 }
@@ -110,11 +113,14 @@ func (f *Fold) client(s *source, e *logs.Event) {
 		return
 	}
 	stackTrace := e.Kind == logs.CommitRefused && e.At == logs.NoTime && s.written != logs.NoTime && g.epochs.found.Clients
-	if stackTrace || e.Kind == logs.PollTimeout && g.clientView().repeats(e, reported) {
+	switch {
+	case stackTrace:
 		g.touch(e)
-		return
+	case e.Kind == logs.PollTimeout:
+		f.pollTimeout(g, e, reported)
+	default:
+		f.fromClient(g, e)
 	}
-	f.fromClient(g, e)
 }
 
 func (g *group) clientView() *view {
@@ -138,6 +144,12 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 	g.touch(e)
 	c := g.clientView().client(e)
 	if c == nil {
+		return
+	}
+	if e.ClientReason == nextPoll { // it rejoins then, but the log need not show more of that
+		if c.longestStall = max(c.longestStall, e.For); !g.view.joinsLogged {
+			g.clues.fromClient(e, &f.clueRoom)
+		}
 		return
 	}
 	if connectionError(e) { // it says nothing about the group's state

@@ -13,6 +13,9 @@ import (
 // longWait is a wait for a JoinGroup response that the initial rebalance delay does not explain.
 const longWait = 10 * time.Second
 
+// longestNoticeGap is the longest time between two notices of one rebalance, in a client that logs one for each heartbeat.
+const longestNoticeGap = time.Minute
+
 const coordinatorUnavailable = "COORDINATOR_NOT_AVAILABLE"
 
 // silentKinds returns what can stop the heartbeats of a running process.
@@ -220,17 +223,35 @@ func (f *Fault) episode(said []clue) {
 	}
 }
 
+// lateJoin concludes slow processing if a client did not follow the notices of a rebalance.
 func (f *Fault) lateJoin(said []clue) bool {
-	until := f.At
-	for _, c := range said {
-		if c.kind == logs.HeartbeatRebalances && (f.Until == logs.NoTime || c.at <= f.Until) {
-			until = c.at
+	if f.Until != logs.NoTime && firstClue(said, ofKind(logs.JoinSent)) != nil {
+		return elapsed(f.At, f.Until) > LateJoin && f.busy(said, f.Until)
+	}
+	// A log of warnings has no joins. Notices that are further apart than heartbeats belong to separate rebalances.
+	notices := slices.DeleteFunc(slices.Clone(said), func(c clue) bool {
+		return c.kind != logs.HeartbeatRebalances || f.Until != logs.NoTime && c.at > f.Until
+	})
+	var longest time.Duration
+	var first, last, from int
+	for i, c := range notices {
+		if i > 0 && elapsed(notices[i-1].at, c.at) > longestNoticeGap {
+			from = i
+		}
+		if took := elapsed(notices[from].at, c.at); took > longest {
+			longest, first, last = took, from, i
 		}
 	}
-	if firstClue(said, ofKind(logs.JoinSent)) != nil {
-		until = max(until, f.Until)
+	if longest <= LateJoin {
+		return false
 	}
-	return elapsed(f.At, until) > LateJoin && f.busy(said, until)
+	if first > 0 {
+		f.At, f.Lines, said = notices[first].at, nil, said[slices.Index(said, notices[first]):]
+	}
+	if last < len(notices)-1 {
+		f.Until = notices[last].at
+	}
+	return f.busy(said, notices[last].at)
 }
 
 // waited explains a slow JoinGroup response, which another member causes.

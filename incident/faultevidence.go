@@ -258,15 +258,18 @@ func (g *group) faults(f *Fold) []Fault {
 			}
 		}
 	}
+	if !g.brokered() {
+		noteSharedTimeouts(all)
+	}
 	all = withoutBystanders(g.noteFatalErrors(f, all, clients))
 	for i := range all {
+		for _, l := range clients {
+			all[i].noteLimit(l)
+		}
 		all[i].notePause(clients)
 		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {
 			f.Evidence = f.subject() + " was fenced after a late request with its former member ID."
 			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)
-		}
-		for _, l := range clients {
-			all[i].noteLimit(l)
 		}
 		if !all[i].UsesConsumerProtocol() {
 			all[i].others = max(1, g.members-1)

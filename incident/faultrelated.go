@@ -35,6 +35,24 @@ func shareSurvival(all []Fault) {
 	}
 }
 
+// noteSharedTimeouts makes a pause less likely for sessions that timed out together in the logs of separate processes.
+func noteSharedTimeouts(all []Fault) {
+	cutOff := func(f *Fault) bool {
+		return f.Symptom == SymptomExpired && f.At != logs.NoTime && f.Kinds[0] == FaultNetwork
+	}
+	for i := range all {
+		f := &all[i]
+		together := func(o Fault) bool {
+			return cutOff(&o) && o.Lines[0].Log() != f.Lines[0].Log() && elapsed(o.At, f.At).Abs() < LateJoin
+		}
+		if cutOff(f) && slices.Contains(f.Kinds, FaultPause) && slices.ContainsFunc(all, together) {
+			f.Also = append(f.Also, FaultPause)
+			f.conclude("A consumer in another log timed out at the same time, so check the coordinator and their shared network.",
+				FaultNetwork, FaultCoordinator)
+		}
+	}
+}
+
 // doubtLongPauses makes a pause the last candidate for a member that stayed away for longer than pauses usually last.
 func doubtLongPauses(all []Fault) {
 	const longestPause = 5 * time.Minute

@@ -114,6 +114,7 @@ func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
 		return o.Name == c.Name && o.left != logs.NoTime && at.Sub(o.left) <= restartWithin
 	}
 	sameInstance := func(o *client) bool { return c.Instance != "" && o.Instance == c.Instance && o.left != logs.NoTime }
+	wasMember := func(o *client) bool { return o != c && o.established && o.generation != logs.Unknown } // in an earlier episode
 	switch {
 	case g.brokered():
 		return NumCauseKinds
@@ -127,7 +128,7 @@ func (g *group) startedFor(c *client, at logs.Instant) CauseKind {
 			g.causes.staticReplaced, c.returnCounted = g.causes.staticReplaced+1, true
 		}
 		return Restarts
-	case g.view.hasOthers(c) && g.view.course.completed > 0:
+	case g.view.hasOthers(c) && (g.view.course.completed > 0 || slices.ContainsFunc(g.view.order, wasMember)):
 		return NewMembers
 	}
 	return Startup

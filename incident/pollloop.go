@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/kafka"
 	"simulate/internal/rounded"
+	"simulate/sim/trace"
 )
 
 // leastLoop is how many poll timeouts in a row make a loop.
@@ -55,4 +56,49 @@ func (c *client) pollInterval() time.Duration { return loggedLimit(c.PollInterva
 func loggedLimit(text string) time.Duration {
 	d, _ := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
 	return d
+}
+
+// pollTimeout takes a poll timeout once, although both the library and the application may log it.
+func (f *Fold) pollTimeout(g *group, e *logs.Event, reported bool) {
+	v := g.clientView()
+	if c := v.repeated(e, reported); c != nil {
+		if end := c.endOfStall(e, reported); end != nil {
+			f.fromClient(g, end)
+		} else {
+			g.touch(e)
+		}
+		return
+	}
+	f.fromClient(g, e)
+	if c := v.clients[clientKey{e.Client, e.Place.Log()}]; c != nil {
+		c.stalled = e.Library == logs.Librdkafka && (!reported || e.Reason == trace.Left)
+	}
+}
+
+// repeated returns the client whose poll timeout the application logs again, after it got that error. It returns nil for a new one.
+func (v *view) repeated(e *logs.Event, reported bool) *client {
+	ownLeave := e.Reason == trace.Left
+	for _, c := range v.order {
+		same := c.exceeded == e.For && (c.Name != e.Client || reported) || e.For == 0 && c.standing.polledLate
+		if c.source == e.Place.Log() && c.exceeded != 0 && !ownLeave && same {
+			return c
+		}
+	}
+	return nil
+}
+
+// nextPoll is the reason of an event that ends a stall. Its For is the time between the two polls.
+const nextPoll = "next poll"
+
+// endOfStall returns that event for the first repetition of a poll timeout, or nil. librdkafka returns the error from the next poll.
+func (c *client) endOfStall(e *logs.Event, reported bool) *logs.Event {
+	late, ofApplication := elapsed(c.left, e.At), reported || !strings.Contains(e.Client, "#consumer-")
+	sameClock := e.Zoned || late < quarter // librdkafka's own timestamps are in UTC
+	first := c.stalled
+	if c.stalled = false; !first || !ofApplication || late < prompt || !sameClock {
+		return nil
+	}
+	end := *e
+	end.Kind, end.Client, end.ClientReason, end.Text, end.For = logs.JoinSent, c.Name, nextPoll, "", c.pollInterval()+c.exceeded+late
+	return &end
 }

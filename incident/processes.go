@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -194,9 +195,13 @@ func (f *Fault) notePause(clients []*clientLog) {
 	if f.Symptom < SymptomPollTimeout || f.Symptom > SymptomRemoved || f.At == logs.NoTime || faultdetail.Fatal(uint8(f.Detail)) {
 		return
 	}
+	least := slowJoin
+	if f.Symptom == SymptomPollTimeout { // a short pause is only a small part of a long batch
+		least = cmp.Or(f.limit, kafka.DefaultPollInterval) / 2
+	}
 	for _, l := range clients {
 		pause := firstClue(l.pauses, func(p clue) bool {
-			return p.took >= slowJoin && f.At >= p.at.Add(-p.took-longWait) && f.At <= p.at.Add(longWait)
+			return p.took >= least && p.at != logs.NoTime && f.At >= p.at.Add(-p.took-longWait) && f.At <= p.at.Add(longWait)
 		})
 		own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
 		if pause != nil && firstClue(l.clues, own) != nil {

@@ -147,11 +147,13 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	left := len(byName) // the log of a client may have another name for it than its member id
 	limit := ""
 	loops, ofLeaves := map[string]overrunSeries{}, maps.Clone(byName)
+	var stall time.Duration
 	if g.view != nil {
 		for _, c := range g.view.order {
 			if d := c.pollInterval(); d > 0 {
 				limit = " (" + metrics.Duration(d) + ")"
 			}
+			stall = max(stall, c.longestStall)
 			if c.overruns.longest.count > loops[c.Name].count {
 				loops[c.Name] = c.overruns.longest
 			}
@@ -178,6 +180,8 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	text += likewise(cmp.Or(left, len(byName)) - 1)
 	if loop := loops[who]; loop.count >= leastLoop {
 		text += ". " + loop.sentence()
+	} else if stall > 0 {
+		text += ". The application got that error from its next poll, so the time between polls was up to " + rounded.Duration(stall)
 	} else if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer
 		text += ". The length of the stall is unknown: \"exceeded by\" is only how late the client noticed"
 	}

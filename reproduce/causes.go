@@ -27,7 +27,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		if text, restarts := diagnosis.BeyondDeployment(x.incident); restarts {
 			all[0].Evidence, all[0].Detail = text, faultdetail.Loop
 		} else if text != "" && o.Assume == "" {
-			all[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text}
+			all[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text, Detail: faultdetail.Unfinished}
 		}
 	}
 	onlyUsualWaits := routine && !slices.ContainsFunc(all, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits
@@ -57,7 +57,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		}
 		unexplainedWait := (worst.Symptom == incident.SymptomLateJoin || diagnosis.MissedTogether(g, &worst)) &&
 			len(worst.Kinds) > 1 && worst.Detail == incident.NoDetail
-		if unexplainedWait && len(all) == 0 && sizeChange.Evidence == "" {
+		if unexplainedWait && worst.Peer { // this client committed in time
+			worst.Evidence += " Find that member first: its log shows a late JoinGroup, or ends."
+		} else if unexplainedWait && len(all) == 0 && sizeChange.Evidence == "" {
 			worst.Evidence += faultdetail.RuleOutCommits
 		}
 		if len(all) == 0 && len(worst.Kinds) > 1 {
@@ -89,7 +91,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 func causeWithoutFault(g *incident.Group) []Cause {
 	f := diagnosis.Diagnose(g, incident.Options{})[0]
 	c := causeOf(&f)
-	if diagnosis.EndsInJoinPhase(g) {
+	if stuck := diagnosis.StillStuck(g, &f); stuck != "" {
+		c.Evidence, c.Detail = stuck, faultdetail.Unfinished
+	} else if diagnosis.EndsInJoinPhase(g) {
 		c.Evidence = strings.TrimSpace("The log ends during a rebalance, which may be stuck: add the later lines. " + c.Evidence)
 	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
 		c.Faults, c.Detail = []incident.FaultKind{incident.FaultSlow, incident.FaultNetwork}, faultdetail.Assigning

@@ -37,12 +37,17 @@ type Log struct {
 
 // Read reads a source to its end. What it read is returned beside an error.
 func Read(ctx context.Context, source incident.Source) (*Log, error) {
-	l := newLog()
-	analysis, err := incident.Analyze(ctx, keeper{source, l}, incident.Options{})
-	l.Analysis = analysis
+	l, fold := newLog(), incident.NewFold(incident.Options{})
+	err := source.Each(ctx, func(e *logs.Event) error {
+		l.keep(e)
+		fold.Add(e)
+		return nil
+	})
 	if reader, ok := source.(*logs.Reader); ok {
+		fold.Read(reader)
 		l.sources = reader.Sources
 	}
+	l.Analysis = fold.Analysis()
 	return l, err
 }
 
@@ -58,19 +63,6 @@ func eventsOf(ctx context.Context, source incident.Source, group string) ([]logs
 		return nil
 	})
 	return l.events[group], err
-}
-
-// keeper hands events on, and keeps them.
-type keeper struct {
-	incident.Source
-	log *Log
-}
-
-func (k keeper) Each(ctx context.Context, each func(*logs.Event) error) error {
-	return k.Source.Each(ctx, func(e *logs.Event) error {
-		k.log.keep(e)
-		return each(e)
-	})
 }
 
 // keep copies an event that a story is told from.

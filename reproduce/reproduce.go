@@ -272,6 +272,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		Rebalances: t.rebalances, Stays: t.stays, Furthest: t.furthest, Remaining: t.remaining(), Doubts: t.draft.doubts(),
 	}
 	r.Causes = s.causes(x, o, sizeChange)
+	if len(r.Causes) > 0 && r.Causes[0].Detail == faultdetail.Unfinished && r.Verdict != NotReproduced {
+		r.Verdict = PartlyReproduced // the run lacks the wait
+	}
 	for _, f := range t.draft.fleets {
 		r.Members += len(f.members)
 		for _, v := range slices.Concat([]setting{f.client}, f.settings) {

@@ -154,7 +154,7 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 		rest = 0
 	case !transient(kind):
 		a.at = at - timer
-	case fault.Symptom == incident.SymptomPollTimeout, kind == incident.FaultNetwork && fault.Symptom == incident.SymptomExpired && rest > time.Second:
+	case fault.Symptom == incident.SymptomPollTimeout, kind == incident.FaultNetwork && outlastsTimer(fault, timer, rest):
 		a.at, a.lasts, a.guessed = at-timer, timer+max(cmp.Or(rest, timer/2), f.heartbeat()), rest == 0
 	default: // the client noticed when the fault was over
 		a.lasts, a.guessed = cmp.Or(fault.For, timer*3/2), fault.For == 0
@@ -197,4 +197,10 @@ func (d *draft) compareSketch(events []logs.Event, revocation time.Duration) *co
 		c.score.removals++
 	}
 	return c
+}
+
+// outlastsTimer reports whether a client was still cut off when its session timer fired. rest is the time until it rejoined, or 0.
+func outlastsTimer(fault *incident.Fault, timer, rest time.Duration) bool {
+	onTime := (fault.For - timer).Abs() < time.Second
+	return fault.Symptom == incident.SymptomExpired && (rest > time.Second || rest == 0 && onTime)
 }

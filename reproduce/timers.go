@@ -69,7 +69,9 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	needed := time.Duration(0) // by the hypothesis, not by the log
 	if s.sketch {
 		b, _ = d.sketchBounds(f)
-		needed, b.least = b.least, 0
+		if logged := b.most > 0 && (b.most-b.least).Abs() < time.Second; !logged {
+			needed, b.least = b.least, 0
+		}
 	}
 	for _, l := range lives {
 		if l.end == notRejoined && d.fate(l) != incident.FaultSlow {

@@ -277,6 +277,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting is needed."
 	case r.Deserted:
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
+	case firstDetail(r) == faultdetail.Unfinished:
+		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
 	case len(r.Current) == 0 && hasDetail(r, faultdetail.Filtered):
 		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:

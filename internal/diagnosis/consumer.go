@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"simulate/incident"
@@ -43,6 +44,10 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	} else {
 		offer(&e, "restart after a crash", "the old member's session expires", answer.Describe(static, answer.RetryUnreleased))
 		offer(&e, incident.FaultDuplicate.Title(), "both processes keep running", answer.Describe(static, answer.UniqueInstance))
+		if f := d.fault(incident.SymptomFenced); f != nil && len(f.Kinds) == 1 && !d.ClientView {
+			e.Cause += " The log shows no expiry of its session, so it was probably still running."
+			slices.Reverse(e.Candidates)
+		}
 	}
 	return e
 }

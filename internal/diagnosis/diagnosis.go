@@ -75,6 +75,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The group's lag and size: these logs do not show whether its consumers keep up, or whether some fail to join."
 	case f.Verdict == finding.CoordinatorLost && len(g.Brokers) == 1 && worst.Group.TimeIn[incident.Elsewhere] > 0:
 		return "The other brokers' logs, to see whether one of them took the group over."
+	case f.Verdict == finding.Inconclusive && !g.ClientView && g.State == incident.Elsewhere:
+		return "The new coordinator's log. \"kafka-consumer-groups.sh --describe --state\" names that broker."
 	case BeginsInJoinPhase(g) && worst.From == g.From && f.Verdict.Problem():
 		return "Earlier lines: the log begins during a rebalance, so it may lack the start of the incident and most of its downtime."
 	case omitsEnds(g):
@@ -141,12 +143,20 @@ func BeginsInJoinPhase(g *incident.Group) bool {
 	return r.Headless && !r.IsStartup() && slices.ContainsFunc(g.Faults, accompanies)
 }
 
+// StillStuck describes a finding about a join phase that is stuck when a broker's log ends. It returns "" for any other.
+func StillStuck(g *incident.Group, f *finding.Finding) string {
+	if f.Verdict != finding.Stuck || !EndsInJoinPhase(g) {
+		return ""
+	}
+	return "The group " + f.Summary + ". A member is slow or has crashed: add the later lines."
+}
+
 // BeyondDeployment describes what a deployment does not explain in an incident whose only faults are shutdowns: a rebalance
 // that does not end, or consumers that keep restarting. It returns "" if there is nothing.
 func BeyondDeployment(in *finding.Incident) (text string, restarts bool) {
 	switch lead, client := &in.Findings[0], newDiagnoser(in.Group, incident.Options{}).onlyLeaver(); {
-	case lead.Verdict == finding.Stuck && EndsInJoinPhase(in.Group):
-		return "The group " + lead.Summary + ". A member is slow or has crashed: add the later lines.", false
+	case StillStuck(in.Group, lead) != "":
+		return StillStuck(in.Group, lead), false
 	case lead.Verdict == finding.Frequent && client != "":
 		return noDeployment(client), true
 	case lead.Title == repeatedRestart:

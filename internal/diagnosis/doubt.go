@@ -135,6 +135,8 @@ func (d *diagnoser) incomplete() findings {
 	case e.Cause == "" && !d.eventful() && !d.ClientView && d.fault(incident.SymptomCoordinator) != nil:
 		load := d.fault(incident.SymptomCoordinator)
 		e = finding.Explanation{Name: incident.CoordinatorMoved.String(), Title: incident.FaultCoordinator.Title(), Cause: load.Evidence, Lines: load.Lines}
+	case e.Name == incident.NewMembers.String() && EndsInJoinPhase(d.Group) && !omitsEnds(d.Group):
+		e.Fixes = nil // a few joins are no problem, but the open rebalance may be
 	case e.Cause != "", d.UsedConsumerProtocol():
 	case d.State == incident.CompletingRebalance:
 		e = d.missingSync()
@@ -193,7 +195,7 @@ func (d *diagnoser) unknownState() findings {
 		e.Cause = strings.Replace(e.Cause, needsNoFix, "If it was planned and the group's lag did not grow, it needs no fix.", 1)
 		return found(finding.Inconclusive, "had no eviction, but this log cannot show a slow rebalance", e)
 	}
-	return found(finding.Inconclusive, "shows no problem, but its final state is unknown", finding.Explanation{})
+	return found(finding.Inconclusive, "shows no problem, but its final state is unknown", *cmp.Or(d.moved, &finding.Explanation{}))
 }
 
 func (d *diagnoser) unexplainedRebalances() findings {

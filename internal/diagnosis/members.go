@@ -145,7 +145,11 @@ func (d *diagnoser) eviction() findings {
 	case n > 0:
 		return d.evictions.finding(finding.Eviction, d.explain(f, c, false))
 	case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
-		return found(finding.Eviction, "has a consumer whose session timed out", d.explain(f, d.cause(incident.SessionTimeouts), false))
+		summary := "has a consumer whose session timed out"
+		if n := len(slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool { return c.SessionsLost == 0 })); n > 1 {
+			summary = "has " + metrics.Plural(n, "consumer") + " whose sessions timed out"
+		}
+		return found(finding.Eviction, summary, d.explain(f, d.cause(incident.SessionTimeouts), false))
 	case f != nil && d.reconcilingClients():
 		return foundAt(f.At, finding.Eviction, "has a consumer that was removed", d.explain(f, nil, false))
 	}

@@ -109,8 +109,11 @@ func (d *diagnoser) disruptiveLoad(f incident.Fault) bool {
 // interval, and none cost a member or a long rebalance. Otherwise it returns nil.
 func (d *diagnoser) briefMoves() *finding.Explanation {
 	c := d.cause(incident.CoordinatorMoved)
-	if c == nil || d.ClientView || d.From == logs.NoTime || d.UnseenCount > 0 {
+	if c == nil || d.From == logs.NoTime || d.UnseenCount > 0 {
 		return nil
+	}
+	if d.ClientView {
+		return d.briefMovesOfClients(c)
 	}
 	var longest time.Duration
 	moves := 0
@@ -143,6 +146,20 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: c.Lines,
 		Cause: fmt.Sprintf("The coordinator moved %s, as in a graceful broker restart. The group %skept its members. This needs no fix.",
 			metrics.Times(moves), gap),
+	}
+}
+
+// briefMovesOfClients is briefMoves for clients' logs. A broker must have told each client of the move.
+func (d *diagnoser) briefMovesOfClients(c *incident.Cause) *finding.Explanation {
+	other := func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator || len(f.Kinds) > 1 }
+	away := d.longestAway()
+	if len(d.Faults) == 0 || slices.ContainsFunc(d.Faults, other) || away == 0 || away > incident.LateJoin || d.lostMembers() > 0 {
+		return nil
+	}
+	return &finding.Explanation{
+		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: d.Faults[0].Lines,
+		Cause: "The coordinator moved, as in a graceful broker restart. The consumers found it again within " + rounded.Duration(away) +
+			", and none logged an eviction. A planned restart needs no fix.",
 	}
 }
 

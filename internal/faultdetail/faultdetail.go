@@ -38,6 +38,9 @@ const FirstPoll = 242
 // Recreated marks joins by consumers that running processes keep creating. Only the causes of a reproduction have it.
 const Recreated = 241
 
+// Unfinished marks a log that ends in a join phase without showing a fault. Only the causes of a reproduction have it.
+const Unfinished = Unhandled - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -190,7 +190,7 @@ func (t *analysisText) quote(margin string, place logs.Place) {
 
 // What a layout and Kafka's own prefix put before a message of the coordinator or of a client, and a logger behind it.
 var (
-	stamped  = regexp.MustCompile(`^(?:[A-Z]+,? )?\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z?(?: #\d+)?\]? +(?:[A-Z]+ +)?(?:-- : )?|^.*?\[thrd:[^\]]*\]: `)
+	stamped  = regexp.MustCompile(`^.*?\[thrd:[^\]]*\]: |^(?:[A-Z]+,? )?\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z?(?: #\d+)?\]? +(?:[A-Z]+ +)?(?:-- : )?`)
 	spring   = regexp.MustCompile(`^.*? --- \[.*? : |^- (?:\S+ - )?[A-Z]+ - `) // or Python's usual layout
 	envelope = regexp.MustCompile(`^.*?\[(?:GroupCoordinator|GroupMetadataManager|Group Metadata Manager|Consumer|Worker) [^\]]*\]:? `)
 	logger   = regexp.MustCompile(` \((?:kafka|org\.apache\.kafka)\.[\w.$:]+(?:\).*)?$`)

@@ -283,7 +283,8 @@ func (r *Record) syslog() bool {
 	}
 	colon := bytes.Index(b[s.End:], []byte(": "))
 	words := bytes.Fields(b[s.End:max(s.End, s.End+colon)])
-	if len(words) == 0 || len(words) > 2 || words[0][0] == '[' || s.Date == timestamp.FullDate && (len(words) != 2 || !bytes.HasSuffix(words[1], []byte("]"))) {
+	hasProgram := len(words) == 2 && words[1][0] != '[' && bytes.HasSuffix(words[1], []byte("]")) // "[name]" alone is a thread
+	if len(words) == 0 || len(words) > 2 || words[0][0] == '[' || s.Date == timestamp.FullDate && !hasProgram {
 		return false
 	}
 	r.guessTag(words[0])

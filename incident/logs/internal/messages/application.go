@@ -13,7 +13,19 @@ func pauses() []template {
 	return by(Java,
 		says(ProcessPaused, "Thread starvation or clock leap detected (housekeeper delta=", housekeeperDelta), // HikariCP
 		says(ProcessPaused, "Detected pause in JVM or host machine (eg GC): pause of approximately {ms}ms"),   // JvmPauseMonitor
+		says(ProcessPaused, ") Pause Full (", gcPause), says(ProcessPaused, ") Pause Young (", gcPause),       // -Xlog:gc
 	)
+}
+
+// gcPause reads the end of "GC(8) Pause Full (System.gc()) 7980M->7712M(8192M) 58211.402ms". It passes over a pause that is
+// shorter than any usual session timeout, and the line that only announces a pause.
+func gcPause(m *message, e *Event) bool {
+	const shortest = 10 * time.Second
+	e.For, _ = time.ParseDuration(string(m.after[bytes.LastIndexByte(m.after, ' ')+1:]))
+	if e.For < shortest {
+		e.Kind = NoKind
+	}
+	return true
 }
 
 // housekeeperDelta reads "1d2h3m4s5ms6µs". The smaller units are often garbled by the log's encoding.
