@@ -119,7 +119,8 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 			return err
 		}
 	}
-	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Jittered: bench.Jittered, Current: impact.Of(v.now, g.Name, bench.Startup)}
+	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Jittered: bench.Jittered}
+	advice.Current = impact.Of(v.scenario, v.now, g.Name, bench.Startup)
 	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), most))*(1+bench.Jittered+bench.Stressed))
 	var results []trial.Result
 	for _, p := range proposals {

@@ -96,6 +96,9 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	if g.view.echoes(c, e) {
 		return
 	}
+	if c.CoordinatorLostAt != logs.NoTime && logs.ProtocolError(name) == "COORDINATOR_LOAD_IN_PROGRESS" { // it is found, but serves nobody yet
+		c.LongestAway = max(c.LongestAway, elapsed(c.awaySince, e.At))
+	}
 	switch e.Kind {
 	case logs.ClientError, logs.JoinFailed, logs.SyncFailed, logs.HeartbeatFailed, logs.CommitRefused, logs.PartitionsLost:
 	case logs.ClientStopped:

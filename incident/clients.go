@@ -88,6 +88,7 @@ type client struct {
 
 	stalled      bool          // librdkafka has logged a poll timeout, and the application has not polled since
 	longestStall time.Duration // between two polls; 0 if the log does not show it
+	endedStalls  int           // those whose end the log shows
 
 	failedLogins  failedLogins
 	returnCounted bool // it was counted as a restart before it had a member ID
@@ -147,7 +148,8 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 		return
 	}
 	if e.ClientReason == nextPoll { // it rejoins then, but the log need not show more of that
-		if c.longestStall = max(c.longestStall, e.For); !g.view.joinsLogged {
+		c.longestStall, c.endedStalls = max(c.longestStall, e.For), c.endedStalls+1
+		if !g.view.joinsLogged {
 			g.clues.fromClient(e, &f.clueRoom)
 		}
 		return

@@ -124,7 +124,7 @@ func (l *clientLog) faults() []Fault {
 			own = cmp.Or(c.member, own)
 		}
 		consumer = c.consumer || consumer && c.kind != logs.JoinAnswered
-		if !c.joined() && i < len(clues)-1 {
+		if !c.joined() && c.during != nextPoll && i < len(clues)-1 {
 			continue
 		}
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}

@@ -71,7 +71,7 @@ func (f *Fold) Add(e *logs.Event) {
 	}
 	s := f.source(e.Place.Source)
 	if e.Kind == logs.ProcessPaused {
-		s.pauses.add(clue{at: e.At, took: e.For, place: e.Place}, &f.room)
+		s.pauses.add(clue{at: e.At, took: e.For, place: e.Place, library: e.Library}, &f.room)
 		return
 	}
 	f.noteFatalError(s, e)

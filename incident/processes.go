@@ -7,7 +7,6 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
-	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
 
@@ -190,14 +189,20 @@ func (r *run) firstWait() time.Duration {
 	return r.clues[end].took
 }
 
+// longPause is the shortest pause that outranks other evidence.
+const longPause = 30 * time.Second
+
 // notePause decides a lost membership if the application logged that its whole process was paused at the time.
 func (f *Fault) notePause(clients []*clientLog) {
 	if f.Symptom < SymptomPollTimeout || f.Symptom > SymptomRemoved || f.At == logs.NoTime || faultdetail.Fatal(uint8(f.Detail)) {
 		return
 	}
 	least := slowJoin
-	if f.Symptom == SymptomPollTimeout { // a short pause is only a small part of a long batch
-		least = cmp.Or(f.limit, kafka.DefaultPollInterval) / 2
+	switch { // a short pause is only a small part of a long batch, and does not explain failed connections
+	case f.Symptom == SymptomPollTimeout && f.limit > 0:
+		least = f.limit / 2
+	case f.Symptom == SymptomPollTimeout, f.Outage, !slices.Contains(f.Kinds, FaultPause):
+		least = longPause
 	}
 	for _, l := range clients {
 		pause := firstClue(l.pauses, func(p clue) bool {
@@ -207,6 +212,13 @@ func (f *Fault) notePause(clients []*clientLog) {
 		if pause != nil && firstClue(l.clues, own) != nil {
 			f.Decisive, f.Lines, f.Also, f.Outage, f.Handler = pause.place, append(f.Lines, pause.place), nil, false, false
 			f.Evidence = ""
+			if pause.library == logs.Aiokafka {
+				f.conclude(f.subject()+" lost its membership. One task blocked its event loop for "+roughly(pause.took)+" at that time.", FaultSlow)
+				if f.Symptom != SymptomPollTimeout { // it stopped the heartbeats
+					f.Detail, f.limit = faultdetail.Handler, pause.took
+				}
+				return
+			}
 			f.conclude(f.subject()+" lost its membership. The application logged that its process or host was suspended for up to "+
 				roughly(pause.took)+" at that time.", FaultPause)
 			return

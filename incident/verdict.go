@@ -148,12 +148,13 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	limit := ""
 	loops, ofLeaves := map[string]overrunSeries{}, maps.Clone(byName)
 	var stall time.Duration
+	openStalls := 0
 	if g.view != nil {
 		for _, c := range g.view.order {
 			if d := c.pollInterval(); d > 0 {
 				limit = " (" + metrics.Duration(d) + ")"
 			}
-			stall = max(stall, c.longestStall)
+			stall, openStalls = max(stall, c.longestStall), openStalls+c.PollTimeouts-c.endedStalls
 			if c.overruns.longest.count > loops[c.Name].count {
 				loops[c.Name] = c.overruns.longest
 			}
@@ -180,6 +181,8 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	text += likewise(cmp.Or(left, len(byName)) - 1)
 	if loop := loops[who]; loop.count >= leastLoop {
 		text += ". " + loop.sentence()
+	} else if stall > 0 && openStalls > 0 {
+		text += ". One stall lasted " + rounded.Duration(stall) + ", but the log does not show the end of each"
 	} else if stall > 0 {
 		text += ". The application got that error from its next poll, so the time between polls was up to " + rounded.Duration(stall)
 	} else if limit != "" { // librdkafka's "exceeded by" is the delay of its own timer

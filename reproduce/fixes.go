@@ -56,7 +56,7 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 			s.faults = append(s.faults, remedy.Subject{Scenario: s.Scenario, Group: s.Group, Fault: f})
 		}
 	}
-	return s, s.Pin(ctx, impact.Of(&r.Summary, s.Group.Name, false))
+	return s, s.Pin(ctx, impact.Of(s.Scenario, &r.Summary, s.Group.Name, false))
 }
 
 // endsEmpty reports whether all processes have exited by the end of the log.

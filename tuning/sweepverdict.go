@@ -100,7 +100,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			stalled++
 		}
 		sooner := impact.EvictsSooner(shift)
-		if sooner && v.Effects[i] == answer.Helps {
+		if addsLag := trends[len(trends)-1] > 0; (sooner || addsLag) && v.Effects[i] == answer.Helps {
 			v.Effects[i] = answer.TradeOff
 		}
 		kind := slices.Index(headlines, v.Effects[i])
@@ -113,6 +113,8 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			}
 		}
 	}
+	otherEffect := v.Lead >= 0 && slices.ContainsFunc(v.Trends[:len(v.Trends)-1], func(trend int) bool { return trend != 0 })
+	v.Overloaded = v.Overloaded && !otherEffect // the group that falls behind may be another one
 	v.Stalled = stalled > 0 && stalled == len(s.Cells)-1
 	for m, metric := range s.Metrics {
 		x, differs := answer.Extreme{Metric: m, Lowest: -1}, false

@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -23,7 +24,9 @@ func TestNoCommandApprovesAnOverload(t *testing.T) {
 		}
 		wantAll(t, sweep("6,2"), "app.count=2 does not keep up", "yes baseline", "no HARMFUL")
 		wantAll(t, sweep("1,2,6"), "EFFECT FOUND: app.count=6 has")
-		wantAll(t, sweep("1,2"), "LAG GROWING: no configuration keeps up")
+		wantAll(t, sweep("1,2"), "A group falls behind in every configuration")
+		wantAll(t, flatOutput("sweep", "app.toml", "--replications", "2", "--set", "fleet.app.count=1", "--param", "max.poll.records=400,500"),
+			"LAG GROWING: no configuration keeps up")
 		wantNone(t, sweep("6,3"), "Keeps", "keep up")
 		wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.count=2"), "B does not keep up with the load")
 	}
@@ -33,6 +36,18 @@ func TestAStallAtTheEndIsNoOverload(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLoaded(t, `duration = "10m"`, 100, "count = 3", eventAt("4m", "stall", `who = "app-1"`, `for = "8m"`))
 	wantNone(t, flatOutput("sweep", "app.toml", "--replications", "3", "--param", "max.poll.interval.ms=2m,10m"), "Keeps", "keep up")
+}
+
+func TestExpectedLagIsNoOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const scaled = "count = 2\nper-record = \"10ms\"\npod = {}\nautoscaler = { min = 2, max = 6, lag = 2000 }"
+	for fleet, change := range map[string]string{"count = 4": "auto.commit.interval.ms=300000", scaled: "fleet.app.autoscaler.lag=60000"} {
+		saveLoaded(t, `duration = "10m"`, 300, fleet, "")
+		wantNone(t, flatOutput("diff", "app.toml", "--set-b", change), "keep up")
+		wantNone(t, flatOutput("run", "app.toml", "--set", change), "add consumers")
+		key, value, _ := strings.Cut(change, "=")
+		wantNone(t, flatOutput("sweep", "app.toml", "--replications", "2", "--param", key+"=2000,"+value), "Keeps", "helps")
+	}
 }
 
 func TestASweepComparesDowntimePerPartition(t *testing.T) {

@@ -49,6 +49,10 @@ func TestTheNextPollEndsAStall(t *testing.T) {
 	// The application's local time can be hours ahead of librdkafka's.
 	save(t, "app.log", rdkafkaLine(0, "MAXPOLL", exceeded+": leaving group")+lineAt(excerptStart.Add(time.Hour), "ERROR "+exceeded))
 	wantAll(t, flatOutput("analyze", "app.log"), "The length of the stall is unknown")
+	timeout := func(at time.Duration) string { return rdkafkaLine(at, "MAXPOLL", exceeded+": leaving group") }
+	save(t, "app.log", timeout(0)+lineAt(excerptStart.Add(20*time.Second), "ERROR "+exceeded)+timeout(330*time.Second))
+	wantAll(t, flatOutput("analyze", "app.log"), "One stall lasted 5m20s")
+	wantAll(t, reproduceOutput(t, "app.log"), "2 such events")
 }
 
 func TestNoticesOfSeparateRebalancesAreNoStall(t *testing.T) {
@@ -93,6 +97,9 @@ func TestOnlyALongGCPauseExplainsAnEviction(t *testing.T) {
 		expired = "14:09:00 Group coordinator k:9092 (id: 2147483646 rack: null) is unavailable or invalid due to cause: " +
 			"session timed out without receiving a heartbeat response. isDisconnected: false. Rediscovery will be attempted."
 		overran = "14:09:00 consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer"
+
+		stillCutOff = "14:12:00 Attempt to heartbeat with Generation{generationId=7, memberId='consumer-app-1-00000001-07d4-4edc-9143-" +
+			"1193e6c3f339', protocol='range'} and group instance id Optional.empty failed due to UNKNOWN_MEMBER_ID, resetting generation"
 	)
 	for _, c := range []struct {
 		pause, then string
@@ -102,9 +109,11 @@ func TestOnlyALongGCPauseExplainsAnEviction(t *testing.T) {
 		{"Young (Normal) (G1 Evacuation Pause) 980M->712M(8192M) 211.402ms", expired, wantNone},
 		{"Full (System.gc())", expired, wantNone},
 		{"Full (G1 Compaction Pause) 7980M->7712M(8192M) 12211.402ms", overran, wantNone},
+		{"Full (G1 Compaction Pause) 7980M->7712M(8192M) 95211.402ms", overran, wantAll},
+		{"Full (G1 Compaction Pause) 7980M->7712M(8192M) 11211.402ms", expired + "\n" + stillCutOff, wantNone},
 	} {
 		gc := "[2026-03-10T14:09:00.000+0000][info][gc] GC(12) Pause " + c.pause + "\n"
-		save(t, "app.log", javaLog(joinedAt("14:00:00", 7, 1))+gc+javaLog(c.then, joinedAt("14:09:04", 9, 2)))
+		save(t, "app.log", javaLog(joinedAt("14:00:00", 7, 1))+gc+javaLog(c.then, joinedAt("14:12:04", 9, 2)))
 		screen := flatOutput("analyze", "app.log")
 		c.want(t, screen, "was suspended")
 		wantNone(t, screen, "not understood")
@@ -135,4 +144,51 @@ func TestRefusalsBeyondASessionPointToADuplicate(t *testing.T) {
 		save(t, "server.log", log)
 		wantAll(t, flatOutput("analyze", "server.log"), "What would confirm it "+first)
 	}
+}
+
+func TestALoadingCoordinatorIsNotBackYet(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		moved = "14:10:00 Group coordinator k:9092 (id: 2147483646 rack: null) is unavailable or invalid due to cause: error response NOT_COORDINATOR.\n" +
+			"14:10:01 Discovered group coordinator k:9092 (id: 2147483645 rack: null)"
+		loading = "14:13:00 Offset commit failed on partition t-0 at offset 7: The coordinator is loading and hence can't process requests."
+	)
+	save(t, "app.log", javaLog(joinedAt("14:09:00", 7, 1), moved))
+	wantAll(t, flatOutput("analyze", "app.log"), "NO PROBLEM FOUND")
+	save(t, "app.log", javaLog(joinedAt("14:09:00", 7, 1), moved, loading))
+	wantAll(t, flatOutput("analyze", "app.log"), "COORDINATOR LOST")
+}
+
+// A log of errors has no member ID, only the instance ID.
+func TestAFencedConsumerDecidesAReplacement(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "server.log", "[2026-03-10 14:00:00,000] INFO [GroupCoordinator 1]: Static member with groupInstanceId=app-0 and unknown member id "+
+		"joins group app in Stable state. Replacing previously mapped member app-0-8652dbd0-e488-46c8-9ad3-ba328332f05a with this groupInstanceId.\n")
+	for id, want := range map[string]func(*testing.T, string, ...string){"app-0": wantAll, "app-1": wantNone} {
+		save(t, "app.log", fmt.Sprintf("[2026-03-10 14:00:02,000] ERROR [Consumer instanceId=%s, clientId=c, groupId=app] "+
+			"Caught fenced group.instance.id Optional[%[1]s] error in heartbeat thread\n", id))
+		want(t, reproduceOutput(t, "app.log", "server.log"), "The previous process was still running")
+	}
+}
+
+func TestABlockedEventLoopNeedsALongerSession(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "server.log", "[2026-03-10 14:00:10,000] INFO [GroupCoordinator 1]: Member aiokafka-0.10.0-7bd9e8a1-ff29-4d0e-8f2e-84fcb06dbee0 "+
+		"in group app has failed, removing it from the group\n")
+	var log string
+	for _, line := range []string{
+		"13:59:00,000 INFO aiokafka Joined group 'app' (generation 6) with member_id aiokafka-0.10.0-7bd9e8a1-ff29-4d0e-8f2e-84fcb06dbee0",
+		"14:00:25,000 WARNING asyncio Executing <Task pending name='Task-1' coro=<consume() running at main.py:41>> took 25.004 seconds",
+		"14:00:25,030 ERROR aiokafka.consumer.group_coordinator Heartbeat session expired - marking coordinator dead",
+		"14:00:25,040 WARNING aiokafka.consumer.group_coordinator Marking the coordinator dead (node 1)for group app.",
+	} {
+		log += "app-1  | 2026-03-10 " + line + "\n"
+	}
+	save(t, "app.log", log)
+	screen := flatOutput("analyze", "app.log", "server.log")
+	wantAll(t, screen, "blocked its event loop for 25s", "Raise session_timeout_ms")
+	wantNone(t, screen, "max_poll_interval_ms")
+	_, excerpt, _ := strings.Cut(log, "\n")
+	save(t, "app.log", excerpt)
+	wantNone(t, flatOutput("analyze", "app.log", "server.log"), "unnamed")
 }

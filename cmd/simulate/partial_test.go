@@ -108,7 +108,7 @@ func TestACoordinatorThatMovesBackNeedsNoFix(t *testing.T) {
 	}
 	for found, want := range map[string]func(*testing.T, string, ...string){"14:01:01": wantAll, "14:03:00": wantNone} {
 		save(t, "app.log", javaLog(move("14:01:00", found, 2), move("14:05:00", "14:05:01", 1)))
-		want(t, screenOf(t, "analyze", "app.log"), "A planned restart needs no fix")
+		want(t, screenOf(t, "analyze", "app.log"), "A planned broker restart needs no fix")
 	}
 }
 

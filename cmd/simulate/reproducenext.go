@@ -58,7 +58,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 		return slices.Concat(f.command, []string{"-o " + name})
 	case (r.Verdict == reproduce.NotReproduced || lacksCause || len(r.Hypotheses) == 0 && r.Goal == nil) && repeatable:
 		flags := slices.IndexFunc(f.command, func(word string) bool { return strings.HasPrefix(word, "--") }) // --output is one
-		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups))
+		return slices.Concat([]string{"analyze"}, f.command[1:flags], repeatedFlag("--group", f.groups), []string{"--verbose"})
 	case r.Goal != nil && r.Goal.Written:
 		return []string{"check", textfmt.ShellWord(f.out)}
 	case len(r.Current) > 1 && len(r.Fixes) > 0 && advice.Try < 0 && advice.Candidates != nil && !advice.BesideCause && repeatable:

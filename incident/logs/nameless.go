@@ -46,7 +46,7 @@ type naming struct {
 // follows reports whether the group is named right after a record that omits it, as at the start of an excerpt. A librdkafka
 // process can have several clients.
 func (n *naming) follows(e *Event) bool {
-	if e.Place.Line >= n.line || e.Group != "" || e.Client != "" || e.Library == Librdkafka {
+	if e.Place.Line >= n.line || e.Group != "" || namesClient(e) || e.Library == Librdkafka {
 		return false
 	}
 	return n.log == e.Place.Log() && n.at.Sub(e.At).Abs() < time.Second && showsLoss(e)

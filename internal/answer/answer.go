@@ -225,7 +225,7 @@ type Sweep struct {
 	Unsure   bool // some difference has no confidence interval
 
 	Behind       []bool // whether the lag of each configuration keeps growing; nil if none does
-	Overloaded   bool   // it does in all, although their groups make progress
+	Overloaded   bool   // it does in all, although their groups make progress, and only their lag differs
 	PerPartition bool   // the partition counts differ, so the effects compare the downtime per partition
 }
 

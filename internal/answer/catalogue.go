@@ -154,7 +154,7 @@ var (
 	MeasureFault  = define("measure-fault", "Measure this fault, because the result depends on it", "")
 	ConfirmFault  = define("confirm-fault", "Confirm the kind of fault first: others fit the same logs, and need other fixes", "")
 	StopCrashLoop = define("stop-crash-loop", "Stop the crash loop", "")
-	RemovePause   = define("remove-pause", "Shorten the pauses (GC, CPU throttling, swap)", "")
+	RemovePause   = define("remove-pause", "Shorten the pauses ($pauses)", "")
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")
 	CallHeartbeat = define("call-heartbeat", "If the stall is slow work, await heartbeat() during it",
 		"A handler that does so already stalls only for the time between two calls")

@@ -19,6 +19,7 @@ type Client struct {
 	Shorten     string // how to spend less time between polls
 	Cooperative string // how to switch to cooperative rebalancing
 	Switch      string // how to roll that out
+	pauses      string // what can stop its heartbeats, if that is more than a pause of the process
 
 	StaysOnClose     bool // it sends no LeaveGroup when it closes, unless it is told to
 	Probed           bool // a liveness probe restarts it during the fault, whatever its timeouts
@@ -75,6 +76,7 @@ var clients = map[string]Client{
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms and rebalance_timeout_ms",
 		Instance: "group_instance_id", Assignors: "partition_assignment_strategy", Request: "request_timeout_ms",
 		Records: "max_poll_records", Close: "Await consumer.stop()", Shorten: "Move blocking calls off the event loop",
+		pauses: "blocking calls on the event loop, GC, CPU throttling",
 	},
 	"ruby-kafka": {
 		Session: "session_timeout", Heartbeat: "heartbeat_interval", Poll: "session_timeout and rebalance_timeout",
@@ -109,6 +111,6 @@ func (c Client) names() map[string]string {
 	return map[string]string{
 		"session": c.Session, "heartbeat": c.Heartbeat, "poll": c.Poll, "instance": c.Instance, "assignors": c.Assignors,
 		"request": c.Request, "records": c.Records, "close": c.Close, "shorten": c.Shorten, "cooperative": c.Cooperative,
-		"switch": c.Switch,
+		"switch": c.Switch, "pauses": cmp.Or(c.pauses, "GC, CPU throttling, swap"),
 	}
 }

@@ -415,7 +415,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		id, known = answer.UniqueInstance, true
 	}
 	if work, isWork := diagnosis.SlowWork[firstDetail(r)]; fault == incident.FaultSlow && isWork {
-		id = work.Fix
+		if id = work.Fix; id == answer.ShortenHandler && library(r) == "aiokafka" {
+			return answer.Clause(clientOf(r), answer.ShortenBatches) // its heartbeats need the event loop
+		}
 	}
 	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
 	staysOnClose := tested(r, answer.LeaveOnClose)

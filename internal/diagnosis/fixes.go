@@ -58,7 +58,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	case incident.FaultNetwork: // some libraries give up their member ID when the connection fails, whatever the timeout
 		x.Fault, x.SessionExpired = answer.Network, !d.anotherMayHaveCrashed(f) && len(f.Kinds) < 3 && c.library != logs.KafkaGo
 	case incident.FaultSlow:
-		x.Fault, x.SessionExpired, x.PollExpired = answer.Stall, false, true
+		silent := f.Detail == faultdetail.Handler
+		x.Fault, x.SessionExpired, x.PollExpired = answer.Stall, silent, !silent
 		switch {
 		case f.Detail == incident.DetailCommit:
 			return c.fixes(answer.SubscribeByName)

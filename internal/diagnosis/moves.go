@@ -158,8 +158,8 @@ func (d *diagnoser) briefMovesOfClients(c *incident.Cause) *finding.Explanation 
 	}
 	return &finding.Explanation{
 		Name: c.Kind.String(), Title: incident.FaultCoordinator.Title(), Lines: d.Faults[0].Lines,
-		Cause: "The coordinator moved, as in a graceful broker restart. The consumers found it again within " + rounded.Duration(away) +
-			", and none logged an eviction. A planned restart needs no fix.",
+		Cause: "The coordinator moved. No consumer logged an eviction, and each found it again within " + rounded.Duration(away) +
+			". A planned broker restart needs no fix.",
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/harm"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -29,7 +30,7 @@ type Impact struct {
 	lastLag int64
 	allowed time.Duration // the sum of the silences after which healthy members were evicted
 	stalled bool
-	behind  bool // see FallsBehind
+	behind  bool // its consumers are too slow
 
 	partitions int
 
@@ -37,7 +38,8 @@ type Impact struct {
 }
 
 // Of summarises a run of a group. Startup counts as downtime if the caller asks for it, and if it never ends.
-func Of(run *metrics.Summary, group string, startup bool) Impact {
+// The scenario may be nil.
+func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) Impact {
 	g := run.Group(group)
 	if g == nil {
 		return Impact{}
@@ -47,7 +49,7 @@ func Of(run *metrics.Summary, group string, startup bool) Impact {
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
-		behind: FallsBehind(g, run.To), partitions: g.Partitions,
+		behind: fallsBehind(g, run.To) && !MayScaleUp(s, g) && !AwaitsCommit(s, g), partitions: g.Partitions,
 	}
 	for j := range g.Evictions {
 		if !g.Evictions[j].Alive {
@@ -112,16 +114,6 @@ func Stalled(g *metrics.Group, end clock.Time) bool {
 	}
 	keepsEvicting := recurs(evicted) && !overdue(evicted, end)
 	return keepsEvicting || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
-}
-
-// FallsBehind reports whether a group's consumers are too slow: its lag rises to the peak over at least the last quarter of a
-// run, and is over twice what its downtime explains. Any other rise may be a passing fault.
-func FallsBehind(g *metrics.Group, end clock.Time) bool {
-	r := g.Records
-	if r == nil || r.Trend.Growth == 0 || r.Trend.Since > end-end/4 || r.MaxAt <= r.Trend.Since {
-		return false
-	}
-	return float64(r.Lag) > 2*r.Trend.Arrival*g.Downtime.Seconds()/float64(max(1, g.Partitions))
 }
 
 // overdue reports whether a series has ended: it has been quiet for ten minutes, and for twice as long as ever before.
@@ -275,22 +267,12 @@ func Judge(before, after []Impact, partitions int) answer.Effect {
 	return Weigh(Between(before, after), partitions)
 }
 
-// CapacityTrend returns +1 if the consumers keep up only without a change, and -1 if they keep up only with it.
-func CapacityTrend(shift Shifts) int {
-	if trend := shift(Behind).Trend; trend == shift(lastLag).Trend {
-		return trend
-	}
-	return 0
-}
-
-// LagTrend is CapacityTrend, or else +1 if a change doubles the peak lag, and -1 if the run ends twice as far behind without
-// the change as it ever is with it. All show what downtime misses, such as batches that are never committed, or consumers that are too slow.
+// LagTrend returns +1 if a change overloads the consumers or doubles the peak lag, and -1 if the run ends twice as far behind
+// without the change as it ever is with it. Both show what downtime misses, such as batches that are never committed.
 func LagTrend(shift Shifts, partitions int) int {
 	doubles := func(from, to float64) bool { return to > 2*from+float64(10*partitions) }
 	switch peak, last := shift(PeakLag), shift(lastLag); {
-	case CapacityTrend(shift) != 0:
-		return CapacityTrend(shift)
-	case doubles(peak.Before, peak.After):
+	case Overloads(shift), doubles(peak.Before, peak.After):
 		return +1
 	case last.Trend < 0 && doubles(peak.After, last.Before):
 		return -1
@@ -328,7 +310,7 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
 	switch {
-	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || CapacityTrend(shift) > 0:
+	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || Overloads(shift):
 		return answer.Harmful
 	case trend(Loss) < 0 && down.Trend <= 0:
 		return answer.Helps

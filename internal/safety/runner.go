@@ -161,7 +161,7 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 	if g == nil {
 		return Result{}, nil
 	}
-	result := Result{Impact: impact.Of(&summary, f.Group, f.Startup), Evicted: len(g.Evictions)}
+	result := Result{Impact: impact.Of(&s, &summary, f.Group, f.Startup), Evicted: len(g.Evictions)}
 	for _, o := range overruns.List {
 		if o.Group == f.Group && o.At >= clock.At(f.From) {
 			result.Overruns++

@@ -98,8 +98,8 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 			return r, err
 		}
 		b.Runs++
-		r.Shown, r.Impact = &run, impact.Of(&run, b.Group.Name, b.Startup)
-		before, after = []impact.Impact{impact.Of(b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
+		r.Shown, r.Impact = &run, impact.Of(r.Scenario, &run, b.Group.Name, b.Startup)
+		before, after = []impact.Impact{impact.Of(b.Scenario, b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
 		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1
 		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {

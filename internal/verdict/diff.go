@@ -14,6 +14,7 @@ import (
 	"simulate/internal/impact"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
+	"simulate/internal/runner"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -24,7 +25,8 @@ import (
 type totals struct {
 	impact.Impact
 	run     *metrics.Summary
-	startup bool // the downtime includes the startup
+	input   *scenario.Scenario // nil for a trace
+	startup bool               // the downtime includes the startup
 
 	longest                     time.Duration
 	errors, members, partitions int
@@ -37,16 +39,20 @@ type totals struct {
 }
 
 // totalsOf sums up two runs. As in the options of a run, a stuck startup counts as downtime.
-func totalsOf(a, b *metrics.Summary) (inA, inB *totals) {
+func totalsOf(a, b *metrics.Summary, inputA, inputB *scenario.Scenario) (inA, inB *totals) {
 	startup := slices.ContainsFunc(slices.Concat(a.Groups, b.Groups), func(g metrics.Group) bool { return harm.StuckAtStartup(&g) })
-	return sum(a, startup), sum(b, startup)
+	return sum(a, inputA, startup), sum(b, inputB, startup)
 }
 
-func sum(run *metrics.Summary, startup bool) *totals {
-	t := &totals{run: run, startup: startup}
+func (t *totals) of(group string, startup bool) impact.Impact {
+	return impact.Of(t.input, t.run, group, startup)
+}
+
+func sum(run *metrics.Summary, input *scenario.Scenario, startup bool) *totals {
+	t := &totals{run: run, input: input, startup: startup}
 	for i := range run.Groups {
 		g := &run.Groups[i]
-		of := impact.Of(run, g.Name, startup)
+		of := t.of(g.Name, startup)
 		t.Downtime += of.Downtime
 		t.Rebalances += of.Rebalances
 		t.Stuck += of.Stuck
@@ -91,12 +97,12 @@ func (t *totals) objection(other *totals) string {
 	for i := range t.run.Groups {
 		g, was := &t.run.Groups[i], other.run.Group(t.run.Groups[i].Name)
 		if was == nil {
-			if impact.Of(t.run, g.Name, t.startup).HealthyEvictions > 0 && t.HealthyEvictions > other.HealthyEvictions {
+			if t.of(g.Name, t.startup).HealthyEvictions > 0 && t.HealthyEvictions > other.HealthyEvictions {
 				return "evicts healthy consumers in group " + textfmt.Short(g.Name)
 			}
 			continue
 		}
-		before, after := []impact.Impact{impact.Of(other.run, g.Name, t.startup)}, []impact.Impact{impact.Of(t.run, g.Name, t.startup)}
+		before, after := []impact.Impact{other.of(g.Name, t.startup)}, []impact.Impact{t.of(g.Name, t.startup)}
 		rises := func(m impact.Measure) bool { return impact.Trend(before, after, m) > 0 }
 		var text string
 		switch {
@@ -114,7 +120,7 @@ func (t *totals) objection(other *totals) string {
 			text = "has more fatal consumer errors"
 		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
 			text = "has requests refused for their group.instance.id"
-		case impact.CapacityTrend(impact.Between(before, after)) > 0:
+		case impact.Overloads(impact.Between(before, after)):
 			text = tooSlow + ": it ends " + textfmt.Count(g.Records.Lag) + " records behind instead of " + textfmt.Count(other.lagOf(g.Name))
 		case rises(impact.Downtime(was.Partitions)):
 			text = moreDowntime
@@ -188,7 +194,7 @@ func (t *totals) worseThanDowntime(other *totals) string {
 func (t *totals) groupWhere(other *totals, holds func(shift impact.Shifts, partitions int) bool) string {
 	for i := range other.run.Groups {
 		g := &other.run.Groups[i]
-		before, after := []impact.Impact{impact.Of(other.run, g.Name, false)}, []impact.Impact{impact.Of(t.run, g.Name, false)}
+		before, after := []impact.Impact{other.of(g.Name, false)}, []impact.Impact{t.of(g.Name, false)}
 		if t.run.Group(g.Name) != nil && holds(impact.Between(before, after), g.Partitions) {
 			return g.Name
 		}
@@ -277,7 +283,20 @@ func restsOn(r *diff.Result) string {
 			sentences = append(sentences, fresh...)
 		}
 	}
+	if shortensStall(r.A.Input, r.B.Input) {
+		sentences = append(sentences, "B has a shorter stall. If you get that from smaller batches, the same work remains, so the saving is less.")
+	}
 	return strings.Join(sentences, " ")
+}
+
+// shortensStall reports whether a scripted stall is shorter in B, which then lacks the rest of its work.
+func shortensStall(a, b *scenario.Scenario) bool {
+	for i := 0; a != nil && b != nil && i < min(len(a.Events), len(b.Events)); i++ {
+		if was, is := &a.Events[i], &b.Events[i]; was.Do == scenario.Stall && is.Do == was.Do && is.For.Quantile(0.5) < was.For.Quantile(0.5) {
+			return true
+		}
+	}
+	return false
 }
 
 // difficultRollout gives the steps for a change of assignor that one rolling restart cannot make. Neither run shows them.
@@ -313,7 +332,7 @@ func newWarnings(a, b *scenario.Scenario) (all []string) {
 
 // Diff compares two runs.
 func Diff(r *diff.Result) (c answer.Comparison) {
-	a, b := totalsOf(&r.A.Summary, &r.B.Summary)
+	a, b := totalsOf(&r.A.Summary, &r.B.Summary, r.A.Input, r.B.Input)
 	c.Headline = diffHeadline(a, b)
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
@@ -353,8 +372,8 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 }
 
 // changed states what a change of settings did to an incident.
-func changed(before, after *metrics.Summary) answer.Finding {
-	a, b := totalsOf(before, after)
+func changed(r *runner.Report) answer.Finding {
+	a, b := totalsOf(r.Baseline, &r.Summary, r.Input, r.Input)
 	f := answer.Finding{Level: answer.Warn, Title: "CHANGED", Summary: fmt.Sprintf(
 		"downtime from %s to %s partition-minutes, healthy evictions from %d to %d, rebalances from %d to %d",
 		textfmt.PartitionMinutes(a.Downtime), textfmt.PartitionMinutes(b.Downtime),

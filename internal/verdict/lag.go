@@ -8,6 +8,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/impact"
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
@@ -47,9 +48,14 @@ func (g *group) load() float64 {
 
 // scalesUpAgain reports whether the run ends in the low phase of an autoscaler that follows the lag and can carry the load.
 func (g *group) scalesUpAgain() bool {
-	f := g.fleets[0]
 	scaled := slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return fault.Kind == answer.Scaling })
-	return remedy.FollowsLag(f) && scaled && remedy.SteadyLoad(g.report.Input, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
+	return scaled && g.canCarryLoad()
+}
+
+// canCarryLoad reports whether the group has an autoscaler that follows the lag, and whose maximum suffices.
+func (g *group) canCarryLoad() bool {
+	f := g.fleets[0]
+	return remedy.FollowsLag(f) && remedy.SteadyLoad(g.report.Input, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
 }
 
 // overloaded reports lag that grows because the consumers are too slow, whatever else happens to them.
@@ -78,6 +84,15 @@ func (g *group) overloaded() *answer.Finding {
 	default:
 		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %d consumers to catch up, not %d.",
 			g.Partitions, needed, g.consumers()))
+	}
+	return g.withAutoscaler(f)
+}
+
+// withAutoscaler adds to a finding about lag that an autoscaler has yet to add the missing consumers.
+func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
+	if g.load() > 1 && impact.MayScaleUp(g.report.Input, g.Group) && g.canCarryLoad() {
+		f.Cause = append(f.Cause, "The autoscaler is below its maximum and may still add pods. Run longer to see where the lag settles.")
+		f.Fixes = g.fixes(nil, answer.RaiseMinimum)
 	}
 	return f
 }
@@ -110,10 +125,10 @@ func isPlaceholder(lag int64) bool { return lag >= answer.EndlessBacklog/2 }
 // lagging reports any other growing lag, and a large backlog at the end.
 func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
-	case r == nil || g.overloaded() != nil:
+	case r == nil || g.overloaded() != nil || impact.AwaitsCommit(g.report.Input, g.Group):
 		return nil
 	case r.Trend.Growth > 0:
-		return g.withImbalance(g.growing())
+		return g.withAutoscaler(g.withImbalance(g.growing()))
 	case isPlaceholder(r.Lag):
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):
 		brief := textfmt.Count(r.Lag) + " records behind at the end"

@@ -346,7 +346,7 @@ func alerts(r *runner.Report) []answer.Finding {
 		add("INTERRUPTED", "the run is complete, but some options were not simulated")
 	}
 	if r.Baseline != nil {
-		all = append(all, changed(r.Baseline, &r.Summary))
+		all = append(all, changed(r))
 	} else if n := r.Failed() - runner.Unevaluated(r); n > 0 {
 		add("FAILED", "%d of %s", n, metrics.Plural(len(r.Expectations), "expectation"))
 	}

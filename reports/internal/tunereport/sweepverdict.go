@@ -34,7 +34,6 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 		v = verdict{"warn", "ONE CONFIGURATION", "there is nothing to compare it with"}
 	case judged.Overloaded:
 		v = verdict{"bad", "LAG GROWING", "no configuration keeps up with the load"}
-		findings = append(findings, "Process records faster, or try more consumers (up to one per partition).")
 	case judged.Lead >= 0 && judged.Effects[judged.Lead] == answer.Harmful:
 		v = verdict{"warn", "EFFECT FOUND", sweepLead(s, &judged)}
 	case judged.Lead >= 0 && judged.Effects[judged.Lead] == answer.TradeOff:
@@ -45,6 +44,13 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 		v = verdict{"warn", "NO CLEAR EFFECT", "no configuration is clearly better or worse than the baseline"}
 	default:
 		v = verdict{"good", "EFFECT FOUND", fmt.Sprintf("the configurations differ in %d of %s", len(judged.Extremes), metrics.Plural(len(s.Metrics), "metric"))}
+	}
+	if judged.Behind != nil && !slices.Contains(judged.Behind, false) && !judged.Stalled {
+		findings = append(findings, "A group falls behind in every configuration. Speed up its processing, or try more consumers for it "+
+			"(up to one per partition).")
+	}
+	if judged.Lead >= 0 && judged.Behind != nil && judged.Behind[judged.Lead] && v.Level == "good" {
+		v.Level = "warn"
 	}
 	if judged.Stalled {
 		findings = append(findings, "No configuration ends the trouble: each still has evictions, repeated work or a stuck "+
@@ -87,7 +93,7 @@ func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	case v.Behind[v.Lead] && !v.Behind[s.Base]:
 		text = lead + " does not keep up with the load, but " + base + " does"
 	case v.Behind[v.Lead]:
-		text += ", but does not keep up with the load either"
+		text += ", but a group falls behind in both"
 	}
 	return textfmt.Clean(text)
 }

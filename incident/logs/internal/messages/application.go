@@ -10,11 +10,20 @@ import (
 
 // pauses are the lines in which other libraries of an application report that its process did not run.
 func pauses() []template {
-	return by(Java,
+	return append(by(Aiokafka, says(ProcessPaused, "Executing <", slowTask)), by(Java,
 		says(ProcessPaused, "Thread starvation or clock leap detected (housekeeper delta=", housekeeperDelta), // HikariCP
 		says(ProcessPaused, "Detected pause in JVM or host machine (eg GC): pause of approximately {ms}ms"),   // JvmPauseMonitor
 		says(ProcessPaused, ") Pause Full (", gcPause), says(ProcessPaused, ") Pause Young (", gcPause),       // -Xlog:gc
-	)
+	)...)
+}
+
+// slowTask reads the end of asyncio's "Executing <Task pending name='Task-1'> took 25.004 seconds".
+func slowTask(m *message, e *Event) bool {
+	seconds, _ := cut(m.after, "> took ", " seconds")
+	if e.For, _ = time.ParseDuration(string(seconds) + "s"); e.For < 5*time.Second {
+		e.Kind = NoKind
+	}
+	return true
 }
 
 // gcPause reads the end of "GC(8) Pause Full (System.gc()) 7980M->7712M(8192M) 58211.402ms". It passes over a pause that is
