@@ -63,7 +63,7 @@ var arrows = map[string][]string{
 	"internal/textfmt":                {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
 	"reports/internal/tunereport":     renderer("internal/rounded", "internal/safety", "tuning"),
-	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/liveness", "internal/phrase", "internal/remedy", "internal/runner", "internal/textfmt", "sim/..."},
+	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/liveness", "internal/phrase", "internal/remedy", "internal/runner", "internal/textfmt", "lint", "sim/..."},
 
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
@@ -107,7 +107,7 @@ var arrows = map[string][]string{
 	"internal/project":    {"internal/sourcecode", "sim/scenario"},
 
 	"clientconfig": {"internal/project", "internal/sourcecode", "internal/textfmt", "sim/consumers", "sim/scenario"},
-	"starter":      {"clientconfig", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
+	"starter":      {"clientconfig", "internal/impact", "internal/measure", "internal/progress", "internal/runner", "sim", "sim/..."},
 
 	"reproduce": {"internal/kafka", "clientconfig", "internal/faultdetail", "internal/answer", "internal/clientlib", "internal/impact", "internal/trial", "internal/diagnosis", "internal/diagnosis/finding", "internal/progress", "internal/remedy", "incident", "incident/logs", "internal/align", "internal/brokerlog", "internal/runner", "sim", "sim/...", "starter"},
 

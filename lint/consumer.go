@@ -282,13 +282,16 @@ func unsupportedRemoteAssignor(v *view) {
 	}
 }
 
+// revocationPolls is how many polls a Java member of a consumer group can need to give a partition up.
+const revocationPolls = 3
+
 func slowRevocation(v *view) {
 	for _, s := range v.setups(maxPollInterval, groupProtocol) {
 		if !s.plan.Config.ConsumerProtocol || !profileOf(s.plan).OnJava() {
 			continue
 		}
 		what, batch := v.fullBatch(s)
-		interval, need := s.plan.Config.MaxPollInterval, rare(batch)+2*batch.Quantile(0.5)
+		interval, need := s.plan.Config.MaxPollInterval, rare(batch)+(revocationPolls-1)*batch.Quantile(0.5)
 		if rare(batch) < interval && need >= interval {
 			v.report(s.at(maxPollInterval), cure{"shorten the batches, or raise " + maxPollInterval, s.set(maxPollInterval, answer.RoundUp(need+rare(batch)))},
 				"%s, and revoking a partition can take three polls (%s). The coordinator may evict the member after %s (%s)",

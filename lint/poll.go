@@ -198,6 +198,9 @@ func fullBatchAbovePollInterval(v *view) {
 		} else if fits > 1 {
 			fits = int64(float64(fits) / answer.Margin)
 		}
+		if c.ConsumerProtocol && profileOf(s.plan).OnJava() {
+			fits = max(1, fits/revocationPolls)
+		}
 		if i := slices.IndexFunc(answer.RoundRecords, func(n int) bool { return int64(n) <= fits }); i >= 0 {
 			of.set = s.to + maxPollRecords + "=" + strconv.Itoa(answer.RoundRecords[i])
 		}

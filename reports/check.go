@@ -67,6 +67,8 @@ func CheckText(w io.Writer, c Checked, o CheckTextOptions) error {
 	for i := range c.Files {
 		if f := &c.Files[i]; f.Verdict == FileFailed {
 			answers[f.Name] = verdict.Of(&f.Report)
+		} else if f.Verdict == FilePassed {
+			answers[f.Name] = answer.Run{Risks: verdict.Risks(f.Report.Input)}
 		}
 	}
 	return checkreport.CheckText(w, c, answers, o)

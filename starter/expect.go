@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/impact"
 	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/sim"
@@ -35,6 +36,7 @@ var pinned = []expected{
 	{metric: "longest", arg: "PreparingRebalance", comment: "longest join wait"},
 	{metric: "downtime", afterStart: true, comment: "summed over partitions"},
 	{metric: "stuck", comment: "rebalances longer than 30s"},
+	{metric: "probe_restarts", comment: "by a liveness or startup probe"},
 	{metric: "members", final: true, comment: "at the end"},
 	{metric: "lag", comment: "at the end"},
 	{metric: "state", final: true, comment: "at the end"},
@@ -70,6 +72,10 @@ func (d *draft) expectations(ctx context.Context) error {
 		d.warning = fmt.Sprintf("WARNING: group %s keeps rebalancing or evicting in %d of %d runs.\n"+
 			"The limits record that problem. \"simulate run\" shows its cause.", scenario.Brief(d.named()), d.unsettled, runs)
 		d.comment("", d.warning)
+	} else if d.behind > runs/2 {
+		d.warning = fmt.Sprintf("WARNING: group %s cannot keep up with its load in %d of %d runs.\n"+
+			"The limits record that problem. Check the rate, per-record and the replicas.", scenario.Brief(d.named()), d.behind, runs)
+		d.comment("", d.warning)
 	}
 	for i, e := range pinned {
 		if len(measured[i]) < runs || e.final && d.unsettled > 0 || !d.expects(e) {
@@ -101,6 +107,8 @@ func (d *draft) expects(e expected) bool {
 		return !scalable
 	case "lag":
 		return scalable
+	case "probe_restarts": // a later change can add a probe to a linked manifest
+		return d.probed || d.Link != nil && d.has("count")
 	case "longest": // after a move to the consumer protocol, that state has no value
 		return d.Link == nil || !d.profile.HasConsumerProtocol()
 	}
@@ -171,7 +179,9 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		}
 		if g != nil && g.Records != nil {
 			d.arrival = max(d.arrival, g.Records.Trend.Arrival)
+			d.behind += int(impact.Behind.Value(impact.Of(s, &whole, g.Name, false)))
 		}
+		d.probed = s.Fleets[0].Pod != nil && s.Fleets[0].Pod.Liveness != nil
 		for i, e := range pinned {
 			summary := &whole
 			if e.afterStart {

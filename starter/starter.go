@@ -72,6 +72,8 @@ type draft struct {
 	unformed        int     // runs in which the group was never Stable
 	unsettled       int     // see isUnsettled
 	arrival         float64 // records a second
+	behind          int     // runs in which the consumers are too slow
+	probed          bool    // the pods have a liveness probe
 	warning         string
 	caveats         []string
 

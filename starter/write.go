@@ -246,7 +246,7 @@ func (d *draft) baseline() {
 		return
 	}
 	d.text.WriteByte('\n')
-	d.comment("", "The linked values that the limits below were measured with. They do not affect a run. A failed check "+
+	d.comment("", "The linked values that the limits below were measured with. They do not affect a run. A check "+
 		"lists those that have changed.")
 	d.text.WriteString("config-baseline = [\n" + strings.Join(entries, "") + "]\n")
 }

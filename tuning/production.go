@@ -383,6 +383,13 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	cause := verdict.RootCause(&run, s.group())
+	// Whether an autoscaler settles depends on the seed.
+	followsLag := slices.ContainsFunc(remedy.Fleets(s.Study.Base.Scenario, s.group()), remedy.FollowsLag)
+	for r := 1; cause == nil && followsLag && r < fewestCompared; r++ {
+		if other, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(r)); err == nil && other.Outcome == runner.Finished {
+			cause = verdict.RootCause(&other, s.group())
+		}
+	}
 	s.unformed = !run.Summary.Group(s.group()).Assigned
 	if cause == nil {
 		if problem := verdict.Unblamed(&run, s.group()); problem != "" {

@@ -209,6 +209,9 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	case g.Expected > 0:
 		return false, "No: it saves " + amount + unit + ", and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
+	if s.report.Outcome == Recommended { // it may still be better than the current settings
+		unit = " than the recommendation," + unit
+	}
 	return false, "No: it has " + amount + " more downtime" + unit + "."
 }
 

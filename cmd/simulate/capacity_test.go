@@ -80,3 +80,33 @@ func TestTheLagLimitOfInitHasAFloor(t *testing.T) {
 		t.Errorf("the lag limit is %d", n)
 	}
 }
+
+func TestInitWarnsOfAnOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for perRecord, want := range map[string]func(*testing.T, string, ...string){"50ms": wantAll, "5ms": wantNone} {
+		want(t, flatOutput("init", "--members", "3", "--rate", "100/s", "--per-record", perRecord), "cannot keep up with its load")
+	}
+}
+
+func TestOneSeedDoesNotClearAnAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\n[[topic]]\nname = \"t\"\npartitions = 24\nrate = \"300/s\"", `count = 4
+per-record = "20ms"
+boot = "jvm"
+on-assign = "3s"
+pod = {}
+autoscaler = { min = 2, max = 16, lag = 1000, stabilization = "30s" }
+config = { max.poll.records = 100 }`, "")
+	settled := 0
+	for seed := 1; seed <= 8; seed++ {
+		if screen := flatOutput("run", "app.toml", "--no-verify", "--seed", strconv.Itoa(seed)); strings.HasPrefix(screen, "OK") {
+			wantAll(t, screen, "may not settle")
+			if settled++; settled == 1 {
+				wantAll(t, flatOutput("tune", "app.toml", "--seed", strconv.Itoa(seed)), "FIX THE CAUSE", "minimum")
+			}
+		}
+	}
+	if settled == 0 {
+		t.Error("the autoscaler settles with no seed")
+	}
+}

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -247,5 +248,36 @@ func TestAGracePeriodHasToFitTheMeasuredBatch(t *testing.T) {
 		if page := flatOutput("lint", batch+".toml"); strings.Contains(page, "has 1m to shut down") != warns {
 			t.Errorf("%s:\n%s", batch, page)
 		}
+	}
+}
+
+// A restart by a probe is graceful, so it evicts no member.
+func TestAProbeThatRestartsPodsFailsTheCheck(t *testing.T) {
+	edit := guardLedger(t)
+	const probe = "image: repo:1, livenessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 30, periodSeconds: %d, failureThreshold: 2}"
+	edit("image: repo:1", fmt.Sprintf(probe, 30))
+	wantAll(t, flatOutput("check", "guard.toml"), "1 passed", "pod.liveness.period is 30s")
+	edit("image: repo:1", fmt.Sprintf(probe, 2))
+	wantAll(t, flatOutput("check", "guard.toml"), "probe_restarts(app) == 0: got 1", "a probe restarted app-")
+}
+
+func TestAPassedCheckShowsWhatItMayNotTest(t *testing.T) {
+	edit := guardLedger(t)
+	wantNone(t, flatOutput("check", "guard.toml"), "(was", "Lint warns")
+	edit("  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);", "  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);\n"+
+		"  p.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, Integer.MAX_VALUE);")
+	wantAll(t, flatOutput("check", "guard.toml"), "1 passed", "max.poll.interval.ms is 2147483647 (was not set)", "Lint warns:")
+}
+
+// Under the consumer protocol, a revocation takes several polls.
+func TestLintDoesNotWarnOfItsOwnBatchSize(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, perRecord := range []string{"650ms", "800ms", "2s", "7s"} {
+		saveLoaded(t, `duration = "10m"`, 1, fmt.Sprintf("count = 6\nper-record = %q\nconfig = { group.protocol = \"consumer\" }", perRecord), "")
+		fix := regexp.MustCompile(`fleet.app.config.max.poll.records=\d+`).FindString(flatOutput("lint", "app.toml"))
+		if fix == "" {
+			t.Fatalf("no batch size for %s per record", perRecord)
+		}
+		wantNone(t, flatOutput("lint", "app.toml", "--set", fix), "max.poll.interval.ms")
 	}
 }

@@ -3,6 +3,7 @@ package sourcecode
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -34,6 +35,7 @@ var (
 	splitExpression = regexp.MustCompile(`^#\{'(\$\{[^']*\})'(?:\.split\(.*\))?\}$`) // Spring's #{'${name}'.split(',')}
 	beanProperty    = regexp.MustCompile(`^#\{@?(\w+)\.(\w+)(?:\(\))?\}$`)           // Spring's #{settings.getGroup()}
 	constant        = regexp.MustCompile(`^[A-Z][A-Z0-9_]+$`)
+	largestInt      = regexp.MustCompile(`^((Integer|Int)\.MAX_VALUE|(int|Int|Int32)\.MaxValue|math\.MaxInt32)$`)
 	secretName      = regexp.MustCompile(`(?i)passw|pwd|secret|token|jaas|credential|api_?key`)
 
 	millis = map[string]string{"milli": "1", "second": "1000", "minute": "60000", "hour": "3600000"}
@@ -214,6 +216,8 @@ func (e *evaluator) named(u *unit, i int) (value string, next int) {
 			return scale, last + 1
 		case lower == "true", lower == "false":
 			return lower, last + 1
+		case largestInt.MatchString(name):
+			return strconv.Itoa(math.MaxInt32), last + 1
 		case strings.HasPrefix(name, "process.env."):
 			return "${" + u.at(last).text + "}", last + 1
 		}

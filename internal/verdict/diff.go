@@ -16,6 +16,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
+	"simulate/lint"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -318,14 +319,25 @@ func difficultRollout(a, b *scenario.Scenario) string {
 }
 
 // newWarnings returns the first things that lint finds in B and not in A. A run need not show what they warn of.
-func newWarnings(a, b *scenario.Scenario) (all []string) {
-	const most = 2
+func newWarnings(a, b *scenario.Scenario) []string {
 	if a == nil || b == nil {
 		return nil
 	}
-	found := remedy.Introduced(remedy.Lint(a), remedy.Lint(b))
+	return firstWarnings("New in B: ", b, remedy.Introduced(remedy.Lint(a), remedy.Lint(b)))
+}
+
+// Risks returns the first things that lint finds in a scenario whose linked values have changed. The scenario may be nil.
+func Risks(s *scenario.Scenario) []string {
+	if s == nil || s.Drifts == nil {
+		return nil
+	}
+	return firstWarnings("Lint warns: ", s, remedy.Lint(s))
+}
+
+func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {
+	const most = 2
 	for _, f := range found[:min(most, len(found))] {
-		all = append(all, "New in B: "+textfmt.Clean(remedy.Warning(b, f)))
+		all = append(all, label+textfmt.Clean(remedy.Warning(s, f)))
 	}
 	return all
 }

@@ -319,6 +319,9 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 			}
 			f.Cause = append(f.Cause, name+": "+cost+".")
 		}
+		if fault.Kind == answer.Scaling && n > 1 && g.report.Replicated.Planned <= 1 && g.subject(fault).Case().ScalesBelowLoad {
+			f.Cause = append(f.Cause, "With other timing, the autoscaler may not settle: add --replications 10.")
+		}
 	}
 	if g.report.Replicated.Planned > 1 {
 		f.Summary += fmt.Sprintf(" in the first of %d runs", g.report.Replicated.Planned)

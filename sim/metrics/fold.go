@@ -288,6 +288,8 @@ func (f *Fold) faultBegan(e trace.Event) {
 		h.disturb(&e)
 		if e.Cause >= 0 { // a source never rests
 			h.faults = append(h.faults, event)
+		} else if e.Text == "restart" && strings.HasSuffix(e.Operation, " probe") {
+			h.probed = append(h.probed, event)
 		}
 	}
 	if p == nil {

@@ -33,6 +33,7 @@ type history struct {
 	thrown    []Failure
 	refusals  []*refusal
 	faults    []Happening // scenario events that act on the group's processes
+	probed    []Happening // restarts by a liveness or startup probe
 	gaps      []gap       // times in which a live process held nothing after it held something
 	holds     []holdAt
 	down      []holdAt // like holds, for consumed

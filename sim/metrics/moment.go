@@ -66,12 +66,13 @@ const (
 	AnomalyFound
 	EpochBumped
 	PartitionMoved
+	ProbeRestarted
 )
 
 var momentKinds = [...]string{
 	"rebalance", "state-entered", "stay", "member-came", "member-went", "leader-chosen", "eviction", "unused-id", "leave",
 	"fenced", "unnoticed-death", "failure", "partitions-unassigned", "group-stopped", "lag", "redelivery", "anomaly",
-	"epoch-bump", "partition-move",
+	"epoch-bump", "partition-move", "probe-restart",
 }
 
 func (k MomentKind) String() string { return momentKinds[k] }
@@ -187,6 +188,7 @@ var momentRules = map[string]momentRule{
 	"anomalies":       {(*history).momentsOfAnomalies, tooMany},
 
 	"downtime":          {(*history).momentsOfDowntime, longest},
+	"probe_restarts":    {(*history).momentsOfProbeRestarts, tooMany},
 	"epoch_bumps":       {(*history).momentsOfEpochBumps, tooMany},
 	"partition_moves":   {(*history).momentsOfMoves, tooMany},
 	"healthy_evictions": {(*history).momentsOfHealthyEvictions, tooMany},

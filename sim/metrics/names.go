@@ -108,4 +108,5 @@ var Definitions = []Definition{
 	{"healthy_evictions", CountType, OfGroup, NoArgument, "healthy members that lost their membership to any timeout, poll timeouts included; a member is healthy if its process is running or resumes before the run ends"},
 	{"epoch_bumps", CountType, OfGroup, NoArgument, "number of increases of a consumer group's epoch; 0 under the classic protocol"},
 	{"partition_moves", CountType, OfGroup, NoArgument, "number of times a partition was assigned to a consumer other than its last one"},
+	{"probe_restarts", CountType, OfGroup, NoArgument, "number of times a liveness or startup probe restarted a pod of the group"},
 }

@@ -81,11 +81,13 @@ type Group struct {
 	IsSettled bool
 	LastEvent Happening // the event whose begin Settled counts from; no Verb when there is none
 
+	ProbeRestarts int // by a liveness or startup probe
+	Partitions    int // that the group subscribes to at the end of the run; 0 in a window
+
 	// Only Fold.Detailed sets these.
 
-	Partitions int         // that the group subscribes to at the end of the run
-	Outages    []Outage    // the periods that Downtime sums up
-	Events     []Happening // the scripted events that affected the group
+	Outages []Outage    // the periods that Downtime sums up
+	Events  []Happening // the scripted events that affected the group
 }
 
 // Routine counts requests and calls of a group's processes, whether the run took each as an event or skipped it.
@@ -232,7 +234,7 @@ func (h *history) summarize(p period, o Options) Group {
 			g.Joined++
 		}
 	}
-	g.PartitionMoves = h.moves.count(p)
+	g.PartitionMoves, g.ProbeRestarts = h.moves.count(p), len(h.probeRestarts(p))
 	h.addConsumer(&g, p)
 	h.addTimes(&g, p)
 	h.addHolding(&g, p)

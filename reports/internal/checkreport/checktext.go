@@ -34,7 +34,7 @@ func CheckText(w io.Writer, c check.Checked, answers map[string]answer.Run, o Ch
 	for i := range c.Files {
 		f := &c.Files[i]
 		if f.Verdict == check.FilePassed && !o.Quiet {
-			writePassedFile(&p, f)
+			writePassedFile(&p, f, answers[f.Name])
 		}
 	}
 	p.Line(c.Tally())
@@ -75,7 +75,8 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 	for _, g := range a.Groups {
 		verdict := g.Culprit(fileDrifts(f) != nil)
 		failed := slices.ContainsFunc(f.Report.Expectations, func(e runner.Expectation) bool {
-			return e.Responsible != nil && e.Responsible.Moment.Group == g.Name
+			onlyGroup := !e.Pass && len(a.Groups) == 1 // no moment is responsible if it never formed
+			return onlyGroup || e.Responsible != nil && e.Responsible.Moment.Group == g.Name
 		})
 		if failed && verdict != nil {
 			where := ""
@@ -88,12 +89,17 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 	}
 }
 
-func writePassedFile(p *textfmt.Page, f *check.CheckedFile) {
+func writePassedFile(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 	p.Line(p.Good("ok") + "    " + textfmt.Clean(f.Name) + ": " + fileWords(f))
 	for _, d := range fileDrifts(f) {
 		if d.Now == "" { // the setting may only have moved to where it is not read
 			p.Para("  ", "    ", phrase.DriftWords(d)+". Check that, then update config-baseline.")
+		} else {
+			p.Para("  ", "    ", phrase.DriftWords(d))
 		}
+	}
+	for _, risk := range a.Risks {
+		p.Para("  ", "    ", risk)
 	}
 	writeRaces(p, f)
 	writeCaveats(p, f)

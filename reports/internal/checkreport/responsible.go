@@ -169,6 +169,8 @@ func responsibleMomentWords(r *runner.Responsible) string {
 		return fmt.Sprintf("the group epoch rose to %d at %s", m.Generation, phrase.Instant(m.At))
 	case metrics.PartitionMoved:
 		return "a partition moved to " + name + " at " + phrase.Instant(m.At)
+	case metrics.ProbeRestarted:
+		return "a probe restarted " + name + " at " + phrase.Instant(m.At)
 	case metrics.RequestFenced:
 		return "a request of " + name + " was fenced at " + phrase.Instant(m.At) + ": another process had its group.instance.id"
 	case metrics.DeathUnnoticed:

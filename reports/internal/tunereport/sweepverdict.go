@@ -84,6 +84,9 @@ func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	if v.Sooner {
 		worse = append(worse, "earlier evictions of healthy consumers")
 	}
+	if worse == nil && v.Effects[v.Lead] == answer.TradeOff { // too little for a trend
+		worse = []string{"slightly more downtime"}
+	}
 	parts := []string{textfmt.ListedTo(len(better), better), textfmt.ListedTo(len(worse), worse)}
 	parts = slices.DeleteFunc(parts, func(text string) bool { return text == "" })
 	lead, base := sweepCellLabel(s, &s.Cells[v.Lead]), sweepCellLabel(s, &s.Cells[s.Base])
