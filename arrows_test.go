@@ -90,7 +90,7 @@ var arrows = map[string][]string{
 
 	"internal/answer":   {"internal/kafka"},
 	"internal/harm":     {"internal/answer", "sim/..."},
-	"internal/impact":   {"internal/answer", "internal/harm", "sim/..."},
+	"internal/impact":   {"internal/answer", "internal/harm", "internal/remedy", "sim/..."},
 	"internal/liveness": {"internal/answer", "sim/scenario"},
 	"internal/remedy":   {"internal/kafka", "internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
 	"internal/trial":    {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},

@@ -25,6 +25,9 @@ const lagAftermath = time.Minute
 // member came to be removed or failed then. A time without a coordinator belongs to no rebalance.
 func (g *Group) Behind(m *metrics.Moment) Cause {
 	var c Cause
+	if m.Kind == metrics.ProbeRestarted { // no rebalance causes that
+		return c
+	}
 	if i := slices.IndexFunc(g.unserved, func(s *Step) bool { return s.At == m.At }); i >= 0 && m.State == wire.Dead {
 		return Cause{Steps: chainTo(g.unserved[i])}
 	}

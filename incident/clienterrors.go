@@ -96,9 +96,7 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	if g.view.echoes(c, e) {
 		return
 	}
-	if c.CoordinatorLostAt != logs.NoTime && logs.ProtocolError(name) == "COORDINATOR_LOAD_IN_PROGRESS" { // it is found, but serves nobody yet
-		c.LongestAway = max(c.LongestAway, elapsed(c.awaySince, e.At))
-	}
+	c.noteLoading(e)
 	switch e.Kind {
 	case logs.ClientError, logs.JoinFailed, logs.SyncFailed, logs.HeartbeatFailed, logs.CommitRefused, logs.PartitionsLost:
 	case logs.ClientStopped:
@@ -145,6 +143,15 @@ func (g *group) noteError(c *client, e *logs.Event) {
 		g.addError(name, e.Place)
 	case e.Kind == logs.ClientStopped && !unknownMember(name):
 		g.addError(logs.ConsumerCrashed, e.Place)
+	}
+}
+
+// noteLoading extends a client's time without a coordinator while the new one keeps answering that it loads the group.
+func (c *client) noteLoading(e *logs.Event) {
+	const longestGap = 2 * time.Minute // between two commits
+	continues := c.CoordinatorLostAt != logs.NoTime && elapsed(max(c.found, c.loading), e.At) <= longestGap
+	if continues && logs.ProtocolError(e.Text) == "COORDINATOR_LOAD_IN_PROGRESS" {
+		c.LongestAway, c.loading = max(c.LongestAway, elapsed(c.awaySince, e.At)), e.At
 	}
 }
 
@@ -215,7 +222,8 @@ func (e *ClientError) add(name string, line logs.Place) {
 func reportedByApplication(e *logs.Event) bool {
 	switch e.Kind {
 	case logs.CommitRefused, logs.HeartbeatEvicted, logs.PollTimeout, logs.ClientFenced, logs.JoinFailed, logs.ClientError:
-		return e.Client == "" && (e.Group == "" || e.Matched) && (e.Library == logs.Java || e.Library == logs.Librdkafka)
+		unnamed := e.Client == "" || e.Place.Pod != nil && e.Client == *e.Place.Pod // the reader falls back on the pod's name
+		return unnamed && (e.Group == "" || e.Matched) && (e.Library == logs.Java || e.Library == logs.Librdkafka)
 	}
 	return false
 }

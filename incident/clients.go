@@ -68,6 +68,7 @@ type client struct {
 	parts       partitions
 	found       logs.Instant  // when it was last told who is its coordinator; NoTime
 	awaySince   logs.Instant  // when it last went from having a coordinator to having none
+	loading     logs.Instant  // when the coordinator that it then found was last still loading; 0
 	beat        logs.Instant  // its last heartbeat; NoTime
 	told        logs.Instant  // when it was first told of a rebalance since it last sent JoinGroup; NoTime
 	exceeded    time.Duration // by what it said last that max.poll.interval.ms was exceeded
@@ -105,10 +106,14 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	reported := reportedByApplication(e)
 	if reported {
 		named := *e
-		named.Client = s.client
+		named.Client = cmp.Or(s.clients[e.Place.Pod], e.Client)
 		e = &named
+	} else if e.Client != "" {
+		if s.clients == nil {
+			s.clients = map[*string]string{}
+		}
+		s.clients[e.Place.Pod] = e.Client
 	}
-	s.client = cmp.Or(e.Client, s.client)
 	g := f.clientsGroup(s, e)
 	if g == nil {
 		return
@@ -423,6 +428,9 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	o := &v.course
 	behind := c.generation != logs.Unknown && c.generation < o.generation
 	near := o.state != Unknown && at.Sub(o.since) <= max(slack, e.Precision)
+	if last := c.joins.last(); e.Library == logs.Sarama && near && o.state == Stable { // it logs no generation
+		behind = last == nil || last.Synced < o.since
+	}
 	if g.epochs.found.Clients && e.Library == logs.Java && !v.joinsLogged { // the consumer protocol has no join phase
 		return
 	}

@@ -303,7 +303,8 @@ func (c *classifier) replaced(f *Fault) {
 	own, said := c.witness(f)
 	f.Evidence = f.subject() + " rejoined with the same group.instance.id."
 	fencedThen := func(l *clientLog) bool { // a log of errors has the instance ID, but no member ID
-		return (l == own || string(l.of.Instance) == f.Client) && firstClue(l.between(f.At, f.At.Add(time.Minute)), ofKind(logs.ClientFenced)) != nil
+		sameInstance := own == nil && string(l.of.Instance) == f.Client && l != c.logOf[f.Successor]
+		return (l == own || sameInstance) && firstClue(l.between(f.At, f.At.Add(time.Minute)), ofKind(logs.ClientFenced)) != nil
 	}
 	switch {
 	case c.fenced[f.Member] || own != nil && fencedThen(own) || f.At != logs.NoTime && slices.ContainsFunc(c.clients, fencedThen):

@@ -42,11 +42,11 @@ type Fold struct {
 
 // source is what is known of one source.
 type source struct {
-	written  logs.Instant // until when it goes, as far as that is known; NoTime
-	writer   int32        // the broker that wrote its last record; nobody
-	group    *group       // that its clients' last record with a group was about; nil
-	client   string       // the last client that it named
-	nameless bool         // its clients have records that name no group
+	written  logs.Instant       // until when it goes, as far as that is known; NoTime
+	writer   int32              // the broker that wrote its last record; nobody
+	group    *group             // that its clients' last record with a group was about; nil
+	clients  map[*string]string // the last client that each of its pods named; nil is the key without a pod
+	nameless bool               // its clients have records that name no group
 	pauses   kept[clue]
 	fatal    kept[fatalError]
 }

@@ -92,10 +92,10 @@ const nextPoll = "next poll"
 
 // endOfStall returns that event for the first repetition of a poll timeout, or nil. librdkafka returns the error from the next poll.
 func (c *client) endOfStall(e *logs.Event, reported bool) *logs.Event {
-	late, ofApplication := elapsed(c.left, e.At), reported || !strings.Contains(e.Client, "#consumer-")
+	late := elapsed(c.left, e.At)
 	sameClock := e.Zoned || late < quarter // librdkafka's own timestamps are in UTC
 	first := c.stalled
-	if c.stalled = false; !first || !ofApplication || late < prompt || !sameClock {
+	if c.stalled = false; !first || !reported || late < prompt || !sameClock {
 		return nil
 	}
 	end := *e

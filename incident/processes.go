@@ -205,9 +205,16 @@ func (f *Fault) notePause(clients []*clientLog) {
 		least = longPause
 	}
 	for _, l := range clients {
-		pause := firstClue(l.pauses, func(p clue) bool {
-			return p.took >= least && p.at != logs.NoTime && f.At >= p.at.Add(-p.took-longWait) && f.At <= p.at.Add(longWait)
-		})
+		var pause *clue // the longest that began before the loss
+		for i := range l.pauses {
+			p := &l.pauses[i]
+			spans := p.at != logs.NoTime && f.At >= p.at.Add(-p.took) && f.At <= p.at.Add(longWait)
+			// Other libraries send their heartbeats from a thread, whatever the event loop does.
+			matters := p.library != logs.Aiokafka || l.of.Library == logs.Aiokafka || f.Symptom == SymptomPollTimeout
+			if spans && matters && p.took >= least && (pause == nil || p.took > pause.took) {
+				pause = p
+			}
+		}
 		own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
 		if pause != nil && firstClue(l.clues, own) != nil {
 			f.Decisive, f.Lines, f.Also, f.Outage, f.Handler = pause.place, append(f.Lines, pause.place), nil, false, false

@@ -117,7 +117,7 @@ func (s *search) tryBatches() {
 func (d *draft) useBatches() {
 	d.take(func(a act) bool { return a.fault == incident.FaultSlow })
 	for _, f := range d.fleets {
-		if f.setting(remedy.RecordsKey).key == "" && f.profile().Has(remedy.RecordsKey) {
+		if f.setting(remedy.RecordsKey).key == "" && f.profile().Has(remedy.RecordsKey) && f.profile().Config.MaxPollRecords > 0 {
 			records := strconv.Itoa(f.profile().Config.MaxPollRecords)
 			f.settings = append(f.settings, setting{remedy.RecordsKey, records, assumed, "the client's default"})
 		}

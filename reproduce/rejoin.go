@@ -179,7 +179,11 @@ func (d *draft) watchTopics() {
 			f.settings = set(f.settings, setting{"WatchPartitionChanges", "true", assumed, why})
 			f.settings = set(f.settings, setting{"PartitionWatchInterval", `"500ms"`, assumed, why})
 		} else if profile.Has(metadataMaxAge) {
-			f.settings = set(f.settings, setting{metadataMaxAge, "500", assumed, why})
+			age := "500"
+			if profile.Name == "franz-go" { // it accepts no less
+				age = "5000"
+			}
+			f.settings = set(f.settings, setting{metadataMaxAge, age, assumed, why})
 		}
 	}
 }

@@ -210,7 +210,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		return false, "No: it saves " + amount + unit + ", and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
 	}
 	if s.report.Outcome == Recommended { // it may still be better than the current settings
-		unit = " than the recommendation," + unit
+		return false, "No: it adds " + amount + unit + " to the recommendation."
 	}
 	return false, "No: it has " + amount + " more downtime" + unit + "."
 }

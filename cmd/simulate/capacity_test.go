@@ -50,6 +50,12 @@ func TestExpectedLagIsNoOverload(t *testing.T) {
 	}
 }
 
+func TestAnAutoscalerWithTooFewPodsDoesNotKeepUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "10m"`, 500, "count = 2\nper-record = \"10ms\"\npod = {}\nautoscaler = { min = 2, max = 3, lag = 200000 }", "")
+	wantAll(t, flatOutput("sweep", "app.toml", "--replications", "2", "--param", "fleet.app.autoscaler.max=3,4"), "no configuration keeps up")
+}
+
 func TestASweepComparesDowntimePerPartition(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"10m\"\n"+twelvePartitionsOnly, "count = 3", eventAt("3m", "kill", `who = "app-1"`))

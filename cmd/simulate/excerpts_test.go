@@ -11,6 +11,9 @@ import (
 	"simulate/internal/testenv"
 )
 
+const sessionExpired = "Consumer group session timed out (in join-state steady) after 45012 ms without a successful response from " +
+	"the group coordinator (broker 1, last error was Success): revoking assignment and rejoining group"
+
 var excerptStart = time.Date(2026, 3, 10, 14, 0, 0, 0, time.UTC)
 
 // reproduceOutput returns the report of reproduce on one line.
@@ -81,11 +84,9 @@ func TestReproduceSeesWhereALogEnds(t *testing.T) {
 
 func TestSessionsThatExpireTogetherPointAwayFromPauses(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const expired = "Consumer group session timed out (in join-state steady) after 45012 ms without a successful response from " +
-		"the group coordinator (broker 1, last error was Success): revoking assignment and rejoining group"
 	for gap, want := range map[time.Duration]func(*testing.T, string, ...string){time.Second: wantAll, time.Minute: wantNone} {
-		save(t, "a.log", rdkafkaLine(0, "SESSTMOUT", expired))
-		save(t, "b.log", rdkafkaLine(gap, "SESSTMOUT", expired))
+		save(t, "a.log", rdkafkaLine(0, "SESSTMOUT", sessionExpired))
+		save(t, "b.log", rdkafkaLine(gap, "SESSTMOUT", sessionExpired))
 		want(t, flatOutput("analyze", "a.log", "b.log"), "timed out at the same time")
 		wantAll(t, reproduceOutput(t, "a.log", "b.log"), "Inferred: session.timeout.ms=45s")
 	}
@@ -151,12 +152,14 @@ func TestALoadingCoordinatorIsNotBackYet(t *testing.T) {
 	const (
 		moved = "14:10:00 Group coordinator k:9092 (id: 2147483646 rack: null) is unavailable or invalid due to cause: error response NOT_COORDINATOR.\n" +
 			"14:10:01 Discovered group coordinator k:9092 (id: 2147483645 rack: null)"
-		loading = "14:13:00 Offset commit failed on partition t-0 at offset 7: The coordinator is loading and hence can't process requests."
+		loading = "14:11:00 Offset commit failed on partition t-0 at offset 7: The coordinator is loading and hence can't process requests."
 	)
 	save(t, "app.log", javaLog(joinedAt("14:09:00", 7, 1), moved))
 	wantAll(t, flatOutput("analyze", "app.log"), "NO PROBLEM FOUND")
 	save(t, "app.log", javaLog(joinedAt("14:09:00", 7, 1), moved, loading))
 	wantAll(t, flatOutput("analyze", "app.log"), "COORDINATOR LOST")
+	save(t, "app.log", javaLog(joinedAt("14:09:00", 7, 1), moved, strings.Replace(loading, "14:11", "15:11", 1)))
+	wantAll(t, flatOutput("analyze", "app.log"), "Routine Coordinator move (14:10:00)")
 }
 
 // A log of errors has no member ID, only the instance ID.
@@ -188,7 +191,44 @@ func TestABlockedEventLoopNeedsALongerSession(t *testing.T) {
 	screen := flatOutput("analyze", "app.log", "server.log")
 	wantAll(t, screen, "blocked its event loop for 25s", "Raise session_timeout_ms")
 	wantNone(t, screen, "max_poll_interval_ms")
+	save(t, "app.log", lineAt(excerptStart, "WARNING asyncio Executing <Task name='Task-1'> took 35.000 seconds")+rdkafkaLine(0, "SESSTMOUT", sessionExpired))
+	wantNone(t, flatOutput("analyze", "app.log"), "event loop")
 	_, excerpt, _ := strings.Cut(log, "\n")
 	save(t, "app.log", excerpt)
 	wantNone(t, flatOutput("analyze", "app.log", "server.log"), "unnamed")
+}
+
+// However the logs of several pods are merged, the answer is that of their separate files.
+func TestMergedLogsGiveTheSameImpact(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		timedOut = "14:09:00 consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer"
+		refused  = "2026-03-10 14:10:00,000 ERROR app: org.apache.kafka.clients.consumer.CommitFailedException: Offset commit cannot be completed " +
+			"since the consumer is not part of an active group for auto partition assignment; it is likely that the consumer was kicked out.\n"
+	)
+	var sarama string
+	for _, at := range []string{"14:00:06", "14:05:11", "14:05:52"} {
+		for _, line := range []string{"consumer/broker/0 closed dead subscription to t/0",
+			"client/coordinator coordinator for consumergroup app is #0 (k:9092)", "consumer/broker/0 added subscription to t/0"} {
+			sarama += "[sarama] 2026/03/10 " + at + " " + line + "\n"
+		}
+	}
+	joined := javaLog(joinedAt("14:00:00", 7, 1))
+	for want, pods := range map[string][2]string{
+		`"healthy_evictions": 1`: {joined + javaLog(timedOut) + refused + javaLog(joinedAt("14:10:02", 9, 3)), javaLog(joinedAt("14:00:00", 7, 2))},
+		`"rebalances": 3`:        {sarama, sarama},
+	} {
+		var merged string
+		for i, log := range pods {
+			save(t, fmt.Sprintf("%d.log", i), log)
+			for line := range strings.Lines(log) {
+				merged += fmt.Sprintf("[pod/app-%d/app] %s", i, line)
+			}
+		}
+		save(t, "all.log", merged)
+		for _, files := range [][]string{{"0.log", "1.log"}, {"all.log"}} {
+			wantAll(t, flatOutput(append([]string{"analyze", "--format", "json"}, files...)...), want)
+			wantNone(t, flatOutput(append([]string{"analyze", "--verbose"}, files...)...), "app (java): 0 joins")
+		}
+	}
 }

@@ -261,12 +261,26 @@ func TestAProbeThatRestartsPodsFailsTheCheck(t *testing.T) {
 	wantAll(t, flatOutput("check", "guard.toml"), "probe_restarts(app) == 0: got 1", "a probe restarted app-")
 }
 
+func TestAProbeRestartCountsOnceForAllThreads(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelvePartitions, "count = 2\nclient = \"spring\"\nconfig = { concurrency = 3 }\npod = { liveness = { period = \"5s\" } }",
+		eventAt("5m", "pause", `who = "app-1"`, `for = "40s"`)+"[[expect]]\nthat = \"probe_restarts(app) == 0\"\n")
+	screen := flatOutput("check", "app.toml")
+	wantAll(t, screen, "got 1 a probe restarted app-1 at")
+	wantNone(t, screen, "rebalance 1")
+}
+
 func TestAPassedCheckShowsWhatItMayNotTest(t *testing.T) {
 	edit := guardLedger(t)
 	wantNone(t, flatOutput("check", "guard.toml"), "(was", "Lint warns")
 	edit("  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);", "  p.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 100);\n"+
 		"  p.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, Integer.MAX_VALUE);")
 	wantAll(t, flatOutput("check", "guard.toml"), "1 passed", "max.poll.interval.ms is 2147483647 (was not set)", "Lint warns:")
+	screenOf(t, "init", "later.toml", "--from", "repo", "--link", "-q")
+	source, _ := os.ReadFile("repo/Main.java")
+	save(t, "repo/Main.java", strings.Replace(string(source), "100", "90", 1))
+	wantAll(t, flatOutput("check", "later.toml"), "max.poll.records is 90 (was 100)")
+	wantNone(t, flatOutput("check", "later.toml"), "Lint warns:")
 }
 
 // Under the consumer protocol, a revocation takes several polls.

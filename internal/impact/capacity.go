@@ -3,13 +3,14 @@ package impact
 import (
 	"slices"
 
+	"simulate/internal/remedy"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
-// fallsBehind reports whether a group's consumers are too slow: its lag rises to the peak over at least the last quarter of a
-// run, and is over twice what its downtime explains. Any other rise may be a passing fault.
+// fallsBehind reports whether a group's lag rises to its peak over at least the last quarter of a run, and is
+// over twice what its downtime explains. Any other rise may be a passing fault.
 func fallsBehind(g *metrics.Group, end clock.Time) bool {
 	r := g.Records
 	if r == nil || r.Trend.Growth == 0 || r.Trend.Since > end-end/4 || r.MaxAt <= r.Trend.Since {
@@ -18,10 +19,21 @@ func fallsBehind(g *metrics.Group, end clock.Time) bool {
 	return float64(r.Lag) > 2*r.Trend.Arrival*g.Downtime.Seconds()/float64(max(1, g.Partitions))
 }
 
-// MayScaleUp reports whether a group ends below the maximum of an autoscaler that follows its lag.
+// isBehind reports whether a group's consumers are too slow for its load. The scenario may be nil.
+func isBehind(s *scenario.Scenario, g *metrics.Group, end clock.Time) bool {
+	if g.Records == nil || MayScaleUp(s, g) {
+		return false
+	}
+	exceedsCapacity := func(f *scenario.Fleet) bool { // the lag of a slight overload can hide between two commits
+		return f.Autoscaler == nil && g.Members == f.Count*f.Plan.Consumers() && remedy.SteadyLoad(s, f, g.Members) > 1
+	}
+	return hasFleet(s, g, exceedsCapacity) || fallsBehind(g, end) && !AwaitsCommit(s, g)
+}
+
+// MayScaleUp reports whether a group ends below the maximum of an autoscaler that follows its lag and can carry its load.
 func MayScaleUp(s *scenario.Scenario, g *metrics.Group) bool {
 	return hasFleet(s, g, func(f *scenario.Fleet) bool {
-		return f.Autoscaler != nil && f.Autoscaler.Lag > 0 && g.Members < min(g.Partitions, f.Autoscaler.Max*f.Plan.Consumers())
+		return remedy.CanCarryLoad(s, f) && g.Members < min(g.Partitions, f.Autoscaler.Max*f.Plan.Consumers())
 	})
 }
 
@@ -35,8 +47,8 @@ func AwaitsCommit(s *scenario.Scenario, g *metrics.Group) bool {
 }
 
 func hasFleet(s *scenario.Scenario, g *metrics.Group, is func(*scenario.Fleet) bool) bool {
-	return s != nil && slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Plan.Group == g.Name && is(&f) })
+	return s != nil && slices.ContainsFunc(remedy.Fleets(s, g.Name), is)
 }
 
-// Overloads reports whether the consumers keep up only without a change.
-func Overloads(shift Shifts) bool { return shift(Behind).Trend > 0 && shift(lastLag).Trend > 0 }
+// Overloads reports whether the consumers keep up only without a change. A baseline with more lag did not keep up either.
+func Overloads(shift Shifts) bool { return shift(Behind).Trend > 0 && shift(lastLag).Trend >= 0 }

@@ -49,7 +49,7 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
-		behind: fallsBehind(g, run.To) && !MayScaleUp(s, g) && !AwaitsCommit(s, g), partitions: g.Partitions,
+		behind: isBehind(s, g, run.To), partitions: g.Partitions,
 	}
 	for j := range g.Evictions {
 		if !g.Evictions[j].Alive {

@@ -12,6 +12,11 @@ import (
 // FollowsLag reports whether an autoscaler sizes the fleet by its lag.
 func FollowsLag(f *scenario.Fleet) bool { return f.Autoscaler != nil && f.Autoscaler.Lag > 0 }
 
+// CanCarryLoad reports whether a fleet has an autoscaler that follows the lag, may add pods, and whose maximum suffices.
+func CanCarryLoad(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return FollowsLag(f) && f.Autoscaler.ScaleUp.Select != "disabled" && SteadyLoad(s, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
+}
+
 // The capacity, as a multiple of the load, with which consumers also catch up after a rebalance.
 const (
 	headroom      = 1.25

@@ -112,6 +112,24 @@ func Lint(s *scenario.Scenario) []lint.Finding {
 	})
 }
 
+// AtBaseline returns a scenario with the linked values of its config-baseline. It returns nil if they do not load.
+func AtBaseline(s *scenario.Scenario) *scenario.Scenario {
+	var undo []scenario.Override
+	for _, d := range s.Drifts {
+		key := "fleet." + d.Fleet + "." + d.Key
+		o, err := scenario.ParseOverride(key + "=" + d.Was)
+		if err != nil || d.Was == "" {
+			o = scenario.OverrideDefault(key)
+		}
+		undo = append(undo, o)
+	}
+	before, _, err := scenario.Load(s.Name, []byte(s.TOML()), undo...)
+	if err != nil {
+		return nil
+	}
+	return before
+}
+
 // Warning words a finding for a recommendation. If the request timeout is too long, it gives the value that fits.
 func Warning(s *scenario.Scenario, f lint.Finding) string {
 	text := strings.TrimSuffix(f.Text, ".") + "."

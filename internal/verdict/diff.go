@@ -326,12 +326,16 @@ func newWarnings(a, b *scenario.Scenario) []string {
 	return firstWarnings("New in B: ", b, remedy.Introduced(remedy.Lint(a), remedy.Lint(b)))
 }
 
-// Risks returns the first things that lint finds in a scenario whose linked values have changed. The scenario may be nil.
+// Risks returns the first things that lint finds only since a scenario's linked values have changed. The scenario may be nil.
 func Risks(s *scenario.Scenario) []string {
 	if s == nil || s.Drifts == nil {
 		return nil
 	}
-	return firstWarnings("Lint warns: ", s, remedy.Lint(s))
+	found := remedy.Lint(s)
+	if before := remedy.AtBaseline(s); before != nil {
+		found = remedy.Introduced(remedy.Lint(before), found)
+	}
+	return firstWarnings("Lint warns: ", s, found)
 }
 
 func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {

@@ -49,13 +49,7 @@ func (g *group) load() float64 {
 // scalesUpAgain reports whether the run ends in the low phase of an autoscaler that follows the lag and can carry the load.
 func (g *group) scalesUpAgain() bool {
 	scaled := slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return fault.Kind == answer.Scaling })
-	return scaled && g.canCarryLoad()
-}
-
-// canCarryLoad reports whether the group has an autoscaler that follows the lag, and whose maximum suffices.
-func (g *group) canCarryLoad() bool {
-	f := g.fleets[0]
-	return remedy.FollowsLag(f) && remedy.SteadyLoad(g.report.Input, f, f.Autoscaler.Max*f.Plan.Consumers()) <= 1
+	return scaled && remedy.CanCarryLoad(g.report.Input, g.fleets[0])
 }
 
 // overloaded reports lag that grows because the consumers are too slow, whatever else happens to them.
@@ -90,7 +84,7 @@ func (g *group) overloaded() *answer.Finding {
 
 // withAutoscaler adds to a finding about lag that an autoscaler has yet to add the missing consumers.
 func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
-	if g.load() > 1 && impact.MayScaleUp(g.report.Input, g.Group) && g.canCarryLoad() {
+	if g.load() > 1 && impact.MayScaleUp(g.report.Input, g.Group) {
 		f.Cause = append(f.Cause, "The autoscaler is below its maximum and may still add pods. Run longer to see where the lag settles.")
 		f.Fixes = g.fixes(nil, answer.RaiseMinimum)
 	}

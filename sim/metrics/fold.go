@@ -289,7 +289,7 @@ func (f *Fold) faultBegan(e trace.Event) {
 		if e.Cause >= 0 { // a source never rests
 			h.faults = append(h.faults, event)
 		} else if e.Text == "restart" && strings.HasSuffix(e.Operation, " probe") {
-			h.probed = append(h.probed, event)
+			h.noteProbe(event)
 		}
 	}
 	if p == nil {

@@ -58,7 +58,10 @@ func (a *Analysis) headline() string {
 		text = a.sourceNames()
 	}
 	text += ": " + metrics.Plural(len(a.Groups), "group")
-	if a.From == logs.NoTime {
+	switch {
+	case a.Records == 0: // only the records about groups are dated
+		return text
+	case a.From == logs.NoTime:
 		return text + ", no timestamps"
 	}
 	text += ", " + a.time(a.From).Format(dayLayout) + " to " + a.time(a.To).Format(dayLayout) + " (" + timed(a.To.Sub(a.From)) + ")"
