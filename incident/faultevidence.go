@@ -260,6 +260,7 @@ func (g *group) faults(f *Fold) []Fault {
 	}
 	if !g.brokered() {
 		noteSharedTimeouts(all)
+		noteWorkingPeers(all, clients)
 	}
 	all = withoutBystanders(g.noteFatalErrors(f, all, clients))
 	for i := range all {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 )
 
 func connectionError(e *logs.Event) bool {
@@ -44,6 +45,31 @@ func (f *Fault) outage(said []clue) {
 		return
 	}
 	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
+}
+
+// noteWorkingPeers rules the brokers out for a consumer that was cut off while another one completed a rebalance.
+func noteWorkingPeers(all []Fault, clients []*clientLog) {
+	for i := range all {
+		f := &all[i]
+		if !f.evicted() && f.Symptom != SymptomRemoved || !slices.Contains(f.Kinds, FaultNetwork) || !slices.Contains(f.Kinds, FaultCoordinator) {
+			continue
+		}
+		own := slices.IndexFunc(clients, func(l *clientLog) bool { return l.clues[0].place.Log() == f.Lines[0].Log() })
+		if own < 0 || f.Until == logs.NoTime {
+			continue
+		}
+		lost := firstClue(clients[own].between(f.Since, f.Until), clue.unreachable)
+		worked := func(l *clientLog) bool {
+			said := l.between(lost.at.Add(-kafka.DefaultSession), f.Until.Add(-prompt))
+			troubled := func(c clue) bool { return c.unreachable() || c.kind == logs.ClientError || coordinatorError(c.text) }
+			joinedMeanwhile := func(c clue) bool { return c.joined() && c.at > lost.at }
+			return l.clues[0].place.Log() != f.Lines[0].Log() && firstClue(said, joinedMeanwhile) != nil && firstClue(said, troubled) == nil
+		}
+		if lost != nil && lost.at != logs.NoTime && slices.ContainsFunc(clients, worked) {
+			f.Outage = false
+			f.conclude("Another consumer completed a rebalance meanwhile, so the coordinator was working.", FaultNetwork)
+		}
+	}
 }
 
 // hasCoordinator reports whether a client's last word on its coordinator is that it found one. Its attempts to reach the

@@ -179,7 +179,8 @@ func (c *Cell) evaluate(ctx context.Context, r int) (Run, error) {
 		if list := g.FatalErrors(); len(list) > 0 {
 			run.Fatal.add(FatalErrors{len(list), list[0].Name()})
 		}
-		x := impact.Of(c.Loaded.Scenario, &summary, g.Name, false).AtRate(remedy.Traffic(c.Loaded.Scenario, g.Name))
+		perSecond, _ := remedy.Traffic(c.Loaded.Scenario, g.Name)
+		x := impact.Of(c.Loaded.Scenario, &summary, g.Name, false).WithBacklog(c.Loaded.Scenario, g.Name).AtRate(perSecond)
 		if slices.Contains(c.background, g.Name) {
 			x = x.AsBackground()
 		}

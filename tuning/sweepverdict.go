@@ -70,6 +70,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 	var lead []float64
 	stalled := 0
 	v.Behind, v.Overloaded = s.behind()
+	v.Skipped = s.skipped()
 	for i := range s.Cells {
 		c, base := &s.Cells[i], &s.Cells[s.Base]
 		if i == s.Base || c.Impact == nil || base.Impact == nil {
@@ -104,7 +105,12 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			v.Effects[i] = answer.TradeOff
 		}
 		kind := slices.Index(headlines, v.Effects[i])
-		rank := []float64{float64(kind), math.Round(shift(impact.Behind).After), math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
+		// The best configuration loses no records and keeps up. Among harmful ones, the headline is about one that does not.
+		grave := math.Round(shift(impact.Loss).After) + math.Round(shift(impact.Behind).After)
+		if v.Effects[i] == answer.Harmful {
+			grave = -grave
+		}
+		rank := []float64{float64(kind), grave, math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
 		moves := slices.ContainsFunc(trends, func(trend int) bool { return trend != 0 })
 		if kind >= 0 && moves && (lead == nil || slices.Compare(rank, lead) < 0) {
 			v.Lead, v.Trends, v.Sooner, lead = i, trends, sooner, rank
@@ -153,6 +159,17 @@ func (s *SweepResult) behind() (each []bool, overloaded bool) {
 		return nil, false
 	}
 	return each, overloaded
+}
+
+// skipped returns answer.Sweep's Skipped.
+func (s *SweepResult) skipped() (each []float64) {
+	for i := range s.Cells {
+		each = append(each, s.Cells[i].shifts[impact.Lost.Name].After)
+	}
+	if !slices.ContainsFunc(each, func(records float64) bool { return records > 0 }) {
+		return nil
+	}
+	return each
 }
 
 // shiftOf reads a difference from the baseline. It has a trend if it is material and its interval excludes 0.

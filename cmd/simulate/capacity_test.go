@@ -56,6 +56,33 @@ func TestAnAutoscalerWithTooFewPodsDoesNotKeepUp(t *testing.T) {
 	wantAll(t, flatOutput("sweep", "app.toml", "--replications", "2", "--param", "fleet.app.autoscaler.max=3,4"), "no configuration keeps up")
 }
 
+// A batch costs 1s and 10ms per record, so three consumers with 100 records per poll process exactly the load.
+func TestConsumersWithoutHeadroomDoNotKeepUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "15m"`, 150, "count = 3\nprocessing = \"1s\"\nper-record = \"10ms\"", eventAt("3m", "rolling-restart", `who = "app"`))
+	type cell struct {
+		Impact struct {
+			Effect      string
+			FallsBehind bool `json:"falls_behind"`
+		}
+	}
+	cells := decoded[struct{ Cells []cell }](t, "sweep", "app.toml", "--replications", "3", "--param", "max.poll.records=500,100", "--format", "json").Cells
+	if roomy, full := cells[0].Impact, cells[1].Impact; roomy.FallsBehind || !full.FallsBehind || full.Effect != "harmful" {
+		t.Errorf("got %+v and %+v", roomy, full)
+	}
+}
+
+func TestNoCommandPrefersToLoseRecords(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const reset = "auto.offset.reset="
+	saveLoaded(t, `duration = "15m"`, 50, "count = 3", eventAt("6m", "partitions", `topic = "t"`, "count = 12"))
+	screen := flatOutput("sweep", "app.toml", "--replications", "2", "--param", reset+"latest,earliest", "--param", "metadata.max.age.ms=300s,30s")
+	wantAll(t, screen, "EFFECT FOUND: auto.offset.reset=earliest metadata.max.age.ms=30s", "Skipped")
+	saveApp(t, "duration = \"5m\"\n"+twelvePartitionsOnly+"\nbacklog = 20000", "count = 3", "")
+	wantAll(t, flatOutput("diff", "app.toml", "--set", reset+"earliest", "--set-b", reset+"latest"), "skips 20,000 records")
+	wantAll(t, flatOutput("sweep", "app.toml", "--replications", "2", "--param", reset+"earliest,latest"), "20,000 HARMFUL")
+}
+
 func TestASweepComparesDowntimePerPartition(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"10m\"\n"+twelvePartitionsOnly, "count = 3", eventAt("3m", "kill", `who = "app-1"`))

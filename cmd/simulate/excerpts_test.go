@@ -232,3 +232,22 @@ func TestMergedLogsGiveTheSameImpact(t *testing.T) {
 		}
 	}
 }
+
+func TestAWorkingPeerRulesTheBrokersOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		lost = "14:04:00 Group coordinator k:9092 (id: 2147483646 rack: null) is unavailable or invalid due to cause: coordinator unavailable. " +
+			"isDisconnected: true. Rediscovery will be attempted."
+		failed  = "14:04:40 Connection to node 1 (k:9092) could not be established. Node may not be available."
+		evicted = "14:05:00 Request joining group due to: encountered UNKNOWN_MEMBER_ID from HEARTBEAT response"
+	)
+	save(t, "a.log", javaLog(joinedAt("14:00:00", 7, 1), lost, failed, evicted, "14:05:00 (Re-)joining group", joinedAt("14:05:02", 9, 3)))
+	for peer, want := range map[string]string{
+		joinedAt("14:04:20", 8, 2): "the coordinator was working",
+		strings.Replace(lost, ":00", ":01", 1) + "\n" + joinedAt("14:04:20", 8, 2): "BROKERS UNREACHABLE",
+		joinedAt("14:05:02", 9, 2): "BROKERS UNREACHABLE",
+	} {
+		save(t, "b.log", javaLog(joinedAt("14:00:00", 7, 2), peer))
+		wantAll(t, flatOutput("analyze", "a.log", "b.log"), want)
+	}
+}

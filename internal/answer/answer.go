@@ -225,9 +225,10 @@ type Sweep struct {
 	Extremes []Extreme
 	Unsure   bool // some difference has no confidence interval
 
-	Behind       []bool // whether the lag of each configuration keeps growing; nil if none does
-	Overloaded   bool   // it does in all, although their groups make progress, and only their lag differs
-	PerPartition bool   // the partition counts differ, so the effects compare the downtime per partition
+	Behind       []bool    // whether the lag of each configuration keeps growing; nil if none does
+	Overloaded   bool      // it does in all, although their groups make progress, and only their lag differs
+	Skipped      []float64 // the mean of the records that each configuration loses; nil if none does
+	PerPartition bool      // the partition counts differ, so the effects compare the downtime per partition
 }
 
 // Extreme names the configurations with the lowest and the highest value of a metric that the parameters change.

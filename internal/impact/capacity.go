@@ -24,8 +24,9 @@ func isBehind(s *scenario.Scenario, g *metrics.Group, end clock.Time) bool {
 	if g.Records == nil || MayScaleUp(s, g) {
 		return false
 	}
+	const full = 0.99                                 // consumers that are this busy never work off the lag of a rebalance
 	exceedsCapacity := func(f *scenario.Fleet) bool { // the lag of a slight overload can hide between two commits
-		return f.Autoscaler == nil && g.Members == f.Count*f.Plan.Consumers() && remedy.SteadyLoad(s, f, g.Members) > 1
+		return f.Autoscaler == nil && g.Members == f.Count*f.Plan.Consumers() && remedy.LoadWithBatches(s, f, g.Members) > full
 	}
 	return hasFleet(s, g, exceedsCapacity) || fallsBehind(g, end) && !AwaitsCommit(s, g)
 }

@@ -9,6 +9,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/remedy"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -71,10 +72,19 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 	return i
 }
 
-// AtRate returns the impact with its lag in seconds' worth of records, for comparing runs whose load may differ. Records that
-// the group skipped count as lag. Without arrivals, the lag stays in records.
-func (i Impact) AtRate(perSecond float64, skipped int64) Impact {
-	if i.peakLag, i.lastLag = i.peakLag+skipped, i.lastLag+skipped; perSecond > 0 {
+// WithBacklog counts the backlog that a new group skips as lost records, and as lag. That matters between scenarios that differ in it.
+func (i Impact) WithBacklog(s *scenario.Scenario, group string) Impact {
+	if s != nil {
+		_, skipped := remedy.Traffic(s, group)
+		i.Skipped, i.peakLag, i.lastLag = i.Skipped+skipped, i.peakLag+skipped, i.lastLag+skipped
+	}
+	return i
+}
+
+// AtRate returns the impact with its lag in seconds' worth of records, for comparing runs whose load may differ. Without
+// arrivals, the lag stays in records.
+func (i Impact) AtRate(perSecond float64) Impact {
+	if perSecond > 0 {
 		i.peakLag, i.lastLag = int64(float64(i.peakLag)/perSecond), int64(float64(i.lastLag)/perSecond)
 	}
 	return i
@@ -164,6 +174,9 @@ var (
 	// Loss is 1 for a run that skips records, or never reads a new partition.
 	Loss = Measure{func(i Impact) float64 { return float64(min(1, i.Skipped+i.Unread)) }, 0.5, "loss"}
 
+	// Lost counts those records.
+	Lost = Measure{func(i Impact) float64 { return float64(i.Skipped + i.Unread) }, 1, "lost"}
+
 	// Behind is 1 for a run whose consumers do not keep up.
 	Behind = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.behind] }, 0.5, "behind"}
 
@@ -187,6 +200,7 @@ var (
 // order, so add new measures at the end.
 var Secondary = []Measure{
 	Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
+	Lost,
 }
 
 func (m Measure) sample(runs []Impact) []float64 {

@@ -3,8 +3,10 @@ package remedy
 import (
 	"math"
 	"slices"
+	"time"
 
 	"simulate/internal/answer"
+	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
@@ -87,6 +89,15 @@ func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 
 	fixed := *f
 	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
 	return Load(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed)
+}
+
+// LoadWithBatches is SteadyLoad with the fixed cost of a batch, spread over the most records that one can have.
+func LoadWithBatches(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
+	costed := *f
+	if records := f.Plan.Config.MaxPollRecords; records > 0 && Profile(f).Has(RecordsKey) {
+		costed.Plan.PerRecord = random.Constant(Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)/time.Duration(records))
+	}
+	return SteadyLoad(s, &costed, consumers)
 }
 
 // ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions

@@ -46,7 +46,7 @@ func totalsOf(a, b *metrics.Summary, inputA, inputB *scenario.Scenario) (inA, in
 }
 
 func (t *totals) of(group string, startup bool) impact.Impact {
-	return impact.Of(t.input, t.run, group, startup)
+	return impact.Of(t.input, t.run, group, startup).WithBacklog(t.input, group)
 }
 
 func sum(run *metrics.Summary, input *scenario.Scenario, startup bool) *totals {

@@ -59,7 +59,7 @@ func (a *Analysis) headline() string {
 	}
 	text += ": " + metrics.Plural(len(a.Groups), "group")
 	switch {
-	case a.Records == 0: // only the records about groups are dated
+	case a.From == logs.NoTime && len(a.Groups) == 0: // only the records about groups are dated
 		return text
 	case a.From == logs.NoTime:
 		return text + ", no timestamps"

@@ -3,6 +3,7 @@ package tunereport
 import (
 	"io"
 
+	"simulate/internal/answer"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/tuning"
 )
@@ -46,7 +47,32 @@ type sweepCellJSON struct {
 	Runs    int            `json:"runs"`
 	Metrics []estimateJSON `json:"metrics"`
 
-	FatalErrors int `json:"fatal_errors,omitempty"`
+	FatalErrors int              `json:"fatal_errors,omitempty"`
+	Impact      *sweptImpactJSON `json:"impact,omitempty"`
+}
+
+// sweptImpactJSON is a row of the table that leads the text report.
+type sweptImpactJSON struct {
+	Effect           answer.Effect `json:"effect,omitempty"`
+	DowntimeMs       rounded       `json:"downtime_ms"`
+	HealthyEvictions rounded       `json:"healthy_evictions"`
+	Rebalances       rounded       `json:"rebalances"`
+	SkippedRecords   rounded       `json:"skipped_records,omitempty"`
+	FallsBehind      bool          `json:"falls_behind,omitempty"`
+}
+
+func newSweptImpactJSON(c *tuning.SweepCell, v *answer.Sweep, i int) *sweptImpactJSON {
+	if c.Impact == nil {
+		return nil
+	}
+	j := &sweptImpactJSON{
+		Effect: v.Effects[i], FallsBehind: v.Behind != nil && v.Behind[i],
+		DowntimeMs: rounded(c.Impact[0].Mean), HealthyEvictions: rounded(c.Impact[1].Mean), Rebalances: rounded(c.Impact[2].Mean),
+	}
+	if v.Skipped != nil {
+		j.SkippedRecords = rounded(v.Skipped[i])
+	}
+	return j
 }
 
 type estimateJSON struct {
@@ -81,9 +107,10 @@ func newSweepJSON(s *tuning.SweepResult) sweepJSON {
 	if s.UntilCI > 0 {
 		j.UntilCI = there(s.UntilCI)
 	}
+	judged := s.Verdict()
 	for i := range s.Cells {
 		c := &s.Cells[i]
-		cell := sweepCellJSON{Cell: i + 1, Values: c.Values, Runs: c.Runs, FatalErrors: c.Fatal.Count}
+		cell := sweepCellJSON{Cell: i + 1, Values: c.Values, Runs: c.Runs, FatalErrors: c.Fatal.Count, Impact: newSweptImpactJSON(c, &judged, i)}
 		for m := range c.Metrics {
 			cell.Metrics = append(cell.Metrics, newEstimateJSON(s.Metrics[m].Text, &c.Metrics[m]))
 		}

@@ -54,15 +54,15 @@ func hasDefaultMetrics(s *tuning.SweepResult) bool {
 
 // sweepTable labels rows with their configurations.
 func sweepTable(s *tuning.SweepResult, rows [][]string) textfmt.Table {
-	labels := []string{"configuration"}
-	for i := range s.Cells {
-		labels = append(labels, sweepCellLabel(s, &s.Cells[i]))
-		if len(s.Params) == 1 {
-			labels[0], labels[i+1] = settingName(s.Params[0]), settingValue(s.Cells[i].Values[0])
+	each := func(texts []string, word func(string) string) (words []string) {
+		for _, text := range texts {
+			words = append(words, textfmt.Clean(word(text)))
 		}
+		return words
 	}
-	for i := range rows {
-		rows[i] = slices.Insert(rows[i], 0, textfmt.Clean(labels[i]))
+	rows[0] = slices.Insert(rows[0], 0, strings.Join(each(s.Params, settingName), ",\n"))
+	for i := range s.Cells {
+		rows[i+1] = slices.Insert(rows[i+1], 0, strings.Join(each(s.Cells[i].Values, settingValue), ", "))
 	}
 	return textfmt.Table{Head: rows[0], Rows: rows[1:], Align: "l", Indent: 2}
 }

@@ -3,6 +3,7 @@ package tunereport
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -127,16 +128,23 @@ func impactRows(of *tuning.SweepResult) [][]string {
 	if s == nil {
 		return nil
 	}
-	rows, judged := [][]string{{"Downtime,\npartition-min", "Healthy\nevictions", "Rebalances", "Effect"}}, of.Verdict()
-	if judged.Behind != nil {
-		rows[0] = slices.Insert(rows[0], len(s.Metrics), "Keeps\nup")
+	head, judged := []string{"Downtime,\npartition-min", "Healthy\nevictions", "Rebalances"}, of.Verdict()
+	if judged.Skipped != nil {
+		head = append(head, "Skipped\nrecords")
 	}
+	if judged.Behind != nil {
+		head = append(head, "Keeps\nup")
+	}
+	rows := [][]string{append(head, "Effect")}
 	for i, effect := range judged.Effects {
 		var row []string
 		for m := range s.Metrics {
 			c, mean := sweepScaleOf(s, m), s.Cells[i].Metrics[m]
 			mean.Interval = nil // the effect allows for it
 			row = append(row, c.estimate(&mean))
+		}
+		if judged.Skipped != nil {
+			row = append(row, textfmt.Count(int64(math.Ceil(judged.Skipped[i]))))
 		}
 		if judged.Behind != nil {
 			row = append(row, map[bool]string{false: "yes", true: "no"}[judged.Behind[i]])
