@@ -139,6 +139,9 @@ func (c clue) closing() bool {
 
 const leftByItself = "consumer pro-actively leaving the group"
 
+// toldToRejoin reports whether the coordinator told a member of a rebalance.
+func (c clue) toldToRejoin() bool { return isNotice(&logs.Event{Kind: c.kind, Text: c.text}) }
+
 // joined reports whether a client is a member in good standing.
 func (c clue) joined() bool {
 	return c.kind == logs.JoinAnswered || c.kind == logs.Synced || c.kind == logs.PartitionsAssigned

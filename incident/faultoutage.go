@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"simulate/incident/logs"
-	"simulate/internal/kafka"
 )
 
 func connectionError(e *logs.Event) bool {
@@ -47,7 +46,7 @@ func (f *Fault) outage(said []clue) {
 	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
 }
 
-// noteWorkingPeers rules the brokers out for a consumer that was cut off while another one completed a rebalance.
+// noteWorkingPeers rules the brokers out for a consumer that was cut off while another member completed a rebalance.
 func noteWorkingPeers(all []Fault, clients []*clientLog) {
 	for i := range all {
 		f := &all[i]
@@ -59,13 +58,21 @@ func noteWorkingPeers(all []Fault, clients []*clientLog) {
 			continue
 		}
 		lost := firstClue(clients[own].between(f.Since, f.Until), clue.unreachable)
-		worked := func(l *clientLog) bool {
-			said := l.between(lost.at.Add(-kafka.DefaultSession), f.Until.Add(-prompt))
-			troubled := func(c clue) bool { return c.unreachable() || c.kind == logs.ClientError || coordinatorError(c.text) }
-			joinedMeanwhile := func(c clue) bool { return c.joined() && c.at > lost.at }
-			return l.clues[0].place.Log() != f.Lines[0].Log() && firstClue(said, joinedMeanwhile) != nil && firstClue(said, troubled) == nil
+		if lost == nil || lost.at == logs.NoTime {
+			continue
 		}
-		if lost != nil && lost.at != logs.NoTime && slices.ContainsFunc(clients, worked) {
+		peers := slices.DeleteFunc(slices.Clone(clients), func(l *clientLog) bool { return l.clues[0].place.Log() == f.Lines[0].Log() })
+		troubled := func(l *clientLog) bool { // their clocks may differ
+			return slices.ContainsFunc(l.between(lost.at.Add(-quarter), f.Until.Add(quarter)), func(c clue) bool {
+				return c.unreachable() || c.kind == logs.ClientError || coordinatorError(c.text)
+			})
+		}
+		worked := func(l *clientLog) bool {
+			said := l.between(lost.at, f.Until.Add(-prompt))
+			wasMember := len(l.between(logs.NoTime, lost.at)) > 0 || len(said) > 0 && said[0].toldToRejoin()
+			return wasMember && firstClue(said, clue.joined) != nil
+		}
+		if slices.ContainsFunc(peers, worked) && !slices.ContainsFunc(peers, troubled) {
 			f.Outage = false
 			f.conclude("Another consumer completed a rebalance meanwhile, so the coordinator was working.", FaultNetwork)
 		}

@@ -82,7 +82,7 @@ func TestClientsAlone(t *testing.T) {
 	}
 	want := map[string]score{
 		"java": {184, 181, 165}, "franz-go": {33, 33, 33}, "kafka-python": {29, 29, 29}, "librdkafka": {35, 35, 35},
-		"kafka-go": {22, 22, 18}, "sarama": {39, 6, 28}, "kafkajs": {23, 0, 22},
+		"kafka-go": {22, 22, 18}, "sarama": {39, 6, 31}, "kafkajs": {23, 0, 22},
 	}
 	if len(got) > 0 && !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)

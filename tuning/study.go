@@ -179,8 +179,8 @@ func (c *Cell) evaluate(ctx context.Context, r int) (Run, error) {
 		if list := g.FatalErrors(); len(list) > 0 {
 			run.Fatal.add(FatalErrors{len(list), list[0].Name()})
 		}
-		perSecond, _ := remedy.Traffic(c.Loaded.Scenario, g.Name)
-		x := impact.Of(c.Loaded.Scenario, &summary, g.Name, false).WithBacklog(c.Loaded.Scenario, g.Name).AtRate(perSecond)
+		perSecond, skipped := remedy.Traffic(c.Loaded.Scenario, g.Name)
+		x := impact.Of(c.Loaded.Scenario, &summary, g.Name, false).WithBacklog(skipped).AtRate(perSecond)
 		if slices.Contains(c.background, g.Name) {
 			x = x.AsBackground()
 		}

@@ -45,6 +45,9 @@ func (s *Sweep) impact(cell int) (all []MeanEstimate) {
 	return all
 }
 
+// comparableFrom is the number of values that a stored run has since the releases agree on their meaning. Later ones only add values.
+const comparableFrom = 14
+
 // secondaryShifts returns SweepCell.shifts.
 func (s *Sweep) secondaryShifts(cell int) map[string]impact.Shift {
 	shifts := map[string]impact.Shift{}
@@ -52,7 +55,7 @@ func (s *Sweep) secondaryShifts(cell int) map[string]impact.Shift {
 		var before, after []float64
 		for r, at := 0, len(impactTypes)+n; r < s.Plan.Replications; r++ {
 			base, run := s.whole[[2]int{s.Plan.Base, r}].Impact, s.whole[[2]int{cell, r}].Impact
-			if sameRelease := len(base) == len(run); sameRelease && at < len(run) {
+			if shortest := min(len(base), len(run)); at < shortest && (len(base) == len(run) || shortest >= comparableFrom) {
 				before, after = append(before, base[at]), append(after, run[at])
 			}
 		}

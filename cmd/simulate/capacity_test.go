@@ -81,6 +81,10 @@ func TestNoCommandPrefersToLoseRecords(t *testing.T) {
 	saveApp(t, "duration = \"5m\"\n"+twelvePartitionsOnly+"\nbacklog = 20000", "count = 3", "")
 	wantAll(t, flatOutput("diff", "app.toml", "--set", reset+"earliest", "--set-b", reset+"latest"), "skips 20,000 records")
 	wantAll(t, flatOutput("sweep", "app.toml", "--replications", "2", "--param", reset+"earliest,latest"), "20,000 HARMFUL")
+	wantNone(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.count=4"), "skip")
+	save(t, "other.toml", "duration = \"5m\"\ntopic = [{ name = \"audit\", partitions = 3, backlog = 900 }, { name = \"t\", partitions = 3 }]\n"+
+		"[[fleet]]\nname = \"app\"\npattern = \"t.*\"\n")
+	wantAll(t, flatOutput("sweep", "other.toml", "--replications", "2", "--param", reset+"earliest,latest"), "NO CLEAR EFFECT")
 }
 
 func TestASweepComparesDowntimePerPartition(t *testing.T) {

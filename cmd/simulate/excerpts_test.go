@@ -250,4 +250,7 @@ func TestAWorkingPeerRulesTheBrokersOut(t *testing.T) {
 		save(t, "b.log", javaLog(joinedAt("14:00:00", 7, 2), peer))
 		wantAll(t, flatOutput("analyze", "a.log", "b.log"), want)
 	}
+	// A pod that starts after an outage knows nothing of it.
+	save(t, "b.log", javaLog("14:04:45 (Re-)joining group", joinedAt("14:04:46", 8, 2)))
+	wantAll(t, flatOutput("analyze", "a.log", "b.log"), "BROKERS UNREACHABLE")
 }

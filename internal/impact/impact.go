@@ -9,7 +9,6 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
-	"simulate/internal/remedy"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -72,12 +71,9 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 	return i
 }
 
-// WithBacklog counts the backlog that a new group skips as lost records, and as lag. That matters between scenarios that differ in it.
-func (i Impact) WithBacklog(s *scenario.Scenario, group string) Impact {
-	if s != nil {
-		_, skipped := remedy.Traffic(s, group)
-		i.Skipped, i.peakLag, i.lastLag = i.Skipped+skipped, i.peakLag+skipped, i.lastLag+skipped
-	}
+// WithBacklog counts a backlog that a new group skips as lost records, and as lag.
+func (i Impact) WithBacklog(skipped int64) Impact {
+	i.Skipped, i.peakLag, i.lastLag = i.Skipped+skipped, i.peakLag+skipped, i.lastLag+skipped
 	return i
 }
 

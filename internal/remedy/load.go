@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/sim/consumers"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
@@ -37,23 +38,32 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 	return busy / float64(max(1, min(members, partitions)))
 }
 
-// Traffic returns the records per second of a group's topics, and the backlog that it skips. A pattern counts for all topics.
+// Traffic returns the records per second of a group's topics, and the backlog that it skips. A group that may have
+// committed offsets skips none.
 func Traffic(s *scenario.Scenario, group string) (perSecond float64, skipped int64) {
 	fleets := Fleets(s, group)
+	isNew := s.OffsetsLog == "" && !slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Do == scenario.Commit })
 	for _, t := range s.Topics {
-		reads := func(f *scenario.Fleet) bool { return f.Plan.Pattern != "" || slices.Contains(f.Plan.Topics, t.Name) }
-		i := slices.IndexFunc(fleets, reads)
+		i := slices.IndexFunc(fleets, func(f *scenario.Fleet) bool { return reads(f, t.Name) })
 		if i < 0 {
 			continue
 		}
 		if t.Rate.Records > 0 {
 			perSecond += float64(t.Rate.Records) / t.Rate.Per.Seconds()
 		}
-		if fleets[i].Plan.Config.AutoOffsetReset == "latest" {
+		if isNew && fleets[i].Plan.Config.AutoOffsetReset == "latest" {
 			skipped += t.Backlog
 		}
 	}
 	return perSecond, skipped
+}
+
+func reads(f *scenario.Fleet, topic string) bool {
+	if f.Plan.Pattern == "" {
+		return slices.Contains(f.Plan.Topics, topic)
+	}
+	pattern, err := consumers.CompilePattern(f.Plan.Pattern)
+	return err == nil && pattern.MatchString(topic)
 }
 
 // Relief returns the fix for a group that cannot keep up.

@@ -117,6 +117,14 @@ func AtBaseline(s *scenario.Scenario) *scenario.Scenario {
 	var undo []scenario.Override
 	for _, d := range s.Drifts {
 		key := "fleet." + d.Fleet + "." + d.Key
+		switch table, rest, _ := strings.Cut(d.Key, "."); table {
+		case "rollout": // it belongs to events
+			continue
+		case "broker", "brokers":
+			key = d.Key
+		case "partitions":
+			key = "topic." + rest + ".partitions"
+		}
 		o, err := scenario.ParseOverride(key + "=" + d.Was)
 		if err != nil || d.Was == "" {
 			o = scenario.OverrideDefault(key)

@@ -59,6 +59,9 @@ func pieces(text string, most int) []string {
 	for _, word := range strings.Split(text, " ") {
 		for Columns(word) > most {
 			cut := len(string([]rune(word)[:most]))
+			if dot := strings.LastIndexByte(word[:cut], '.'); dot >= cut/2 { // a setting reads better in its parts
+				cut = dot + 1
+			}
 			list = append(list, word[:cut])
 			word = word[cut:]
 		}

@@ -16,7 +16,6 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
-	"simulate/lint"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -27,6 +26,7 @@ type totals struct {
 	impact.Impact
 	run     *metrics.Summary
 	input   *scenario.Scenario // nil for a trace
+	rival   *scenario.Scenario // the input of the other run
 	startup bool               // the downtime includes the startup
 
 	longest                     time.Duration
@@ -42,15 +42,22 @@ type totals struct {
 // totalsOf sums up two runs. As in the options of a run, a stuck startup counts as downtime.
 func totalsOf(a, b *metrics.Summary, inputA, inputB *scenario.Scenario) (inA, inB *totals) {
 	startup := slices.ContainsFunc(slices.Concat(a.Groups, b.Groups), func(g metrics.Group) bool { return harm.StuckAtStartup(&g) })
-	return sum(a, inputA, startup), sum(b, inputB, startup)
+	return sum(a, inputA, inputB, startup), sum(b, inputB, inputA, startup)
 }
 
+// of returns the impact on a group. A skipped backlog counts only as far as the other run does not skip it too.
 func (t *totals) of(group string, startup bool) impact.Impact {
-	return impact.Of(t.input, t.run, group, startup).WithBacklog(t.input, group)
+	var more int64
+	if t.input != nil && t.rival != nil {
+		_, own := remedy.Traffic(t.input, group)
+		_, other := remedy.Traffic(t.rival, group)
+		more = max(0, own-other)
+	}
+	return impact.Of(t.input, t.run, group, startup).WithBacklog(more)
 }
 
-func sum(run *metrics.Summary, input *scenario.Scenario, startup bool) *totals {
-	t := &totals{run: run, input: input, startup: startup}
+func sum(run *metrics.Summary, input, rival *scenario.Scenario, startup bool) *totals {
+	t := &totals{run: run, input: input, rival: rival, startup: startup}
 	for i := range run.Groups {
 		g := &run.Groups[i]
 		of := t.of(g.Name, startup)
@@ -251,7 +258,7 @@ func diffHeadline(a, b *totals) string {
 	switch harms := b.worseThanDowntime(a); {
 	case overall == "less" && a.Failures == b.Failures && b.some(impact.Stalled) && !a.some(impact.Stalled):
 		return "B does not recover by the end, so its downtime understates the harm"
-	case !worse && strings.HasPrefix(drawback, tooSlow) && a.Failures == b.Failures:
+	case strings.HasPrefix(drawback, tooSlow) && a.Failures == b.Failures:
 		return "B " + drawback
 	case worse && harms != "":
 		return text + ", and " + harms
@@ -316,34 +323,6 @@ func difficultRollout(a, b *scenario.Scenario) string {
 		}
 	}
 	return ""
-}
-
-// newWarnings returns the first things that lint finds in B and not in A. A run need not show what they warn of.
-func newWarnings(a, b *scenario.Scenario) []string {
-	if a == nil || b == nil {
-		return nil
-	}
-	return firstWarnings("New in B: ", b, remedy.Introduced(remedy.Lint(a), remedy.Lint(b)))
-}
-
-// Risks returns the first things that lint finds only since a scenario's linked values have changed. The scenario may be nil.
-func Risks(s *scenario.Scenario) []string {
-	if s == nil || s.Drifts == nil {
-		return nil
-	}
-	found := remedy.Lint(s)
-	if before := remedy.AtBaseline(s); before != nil {
-		found = remedy.Introduced(remedy.Lint(before), found)
-	}
-	return firstWarnings("Lint warns: ", s, found)
-}
-
-func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {
-	const most = 2
-	for _, f := range found[:min(most, len(found))] {
-		all = append(all, label+textfmt.Clean(remedy.Warning(s, f)))
-	}
-	return all
 }
 
 // Diff compares two runs.

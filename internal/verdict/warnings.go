@@ -1,0 +1,36 @@
+package verdict
+
+import (
+	"simulate/internal/remedy"
+	"simulate/internal/textfmt"
+	"simulate/lint"
+	"simulate/sim/scenario"
+)
+
+// newWarnings returns the first things that lint finds in B and not in A. A run need not show what they warn of.
+func newWarnings(a, b *scenario.Scenario) []string {
+	if a == nil || b == nil {
+		return nil
+	}
+	return firstWarnings("New in B: ", b, remedy.Introduced(remedy.Lint(a), remedy.Lint(b)))
+}
+
+// Risks returns the first things that lint finds only since a scenario's linked values have changed. The scenario may be nil.
+func Risks(s *scenario.Scenario) []string {
+	if s == nil || s.Drifts == nil {
+		return nil
+	}
+	found := remedy.Lint(s)
+	if before := remedy.AtBaseline(s); before != nil {
+		found = remedy.Introduced(remedy.Lint(before), found)
+	}
+	return firstWarnings("Lint warns: ", s, found)
+}
+
+func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {
+	const most = 2
+	for _, f := range found[:min(most, len(found))] {
+		all = append(all, label+textfmt.Clean(remedy.Warning(s, f)))
+	}
+	return all
+}
