@@ -147,3 +147,19 @@ config = { max.poll.records = 100 }`, "")
 		t.Error("the autoscaler settles with no seed")
 	}
 }
+
+// An earlier release stored fewer values for each run.
+func TestShardsOfTwoReleasesAreComparedByTheirCommonMeasures(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "10m"`, 300, "count = 3", "")
+	for _, shard := range []string{"1", "2"} {
+		screenOf(t, "sweep", "app.toml", "--replications", "3", "--param", "fleet.app.per-record=5ms,15ms", "--shard", shard+"/2", "--state", shard+".jsonl")
+	}
+	state, _ := os.ReadFile("1.jsonl")
+	earlier := regexp.MustCompile(`("impact":\[(?:[^,\]]+,){14}[^,\]]+)[^\]]*`).ReplaceAll(state, []byte("$1"))
+	if len(earlier) == len(state) {
+		t.Fatalf("no run was shortened in\n%s", state)
+	}
+	save(t, "1.jsonl", string(earlier))
+	wantAll(t, flatOutput("merge", "1.jsonl", "2.jsonl"), "HARMFUL")
+}

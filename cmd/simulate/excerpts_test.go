@@ -254,3 +254,13 @@ func TestAWorkingPeerRulesTheBrokersOut(t *testing.T) {
 	save(t, "b.log", javaLog("14:04:45 (Re-)joining group", joinedAt("14:04:46", 8, 2)))
 	wantAll(t, flatOutput("analyze", "a.log", "b.log"), "BROKERS UNREACHABLE")
 }
+
+// A scenario with a value that the library refuses does not load, and the search then falls back on Java.
+func TestReproduceKeepsTheLibraryForATopicChange(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, fleetOf("franz-go", 3, "0s", false), eventAt("6m", "partitions", `topic = "t"`, "count = 18"))
+	shareClientID(t, "kgo")
+	screenOf(t, "reproduce", "server.log", "--incident", "all", "-o", "incident.toml")
+	text, _ := os.ReadFile("incident.toml")
+	wantAll(t, string(text), `"franz-go"`, `"partitions"`)
+}

@@ -110,7 +110,8 @@ func (a *Analysis) dated(g *incident.Group, in *finding.Incident) string {
 			when = a.second(first) + " to " + when
 		}
 	}
-	if f.Verdict == finding.Stuck && slices.ContainsFunc(in.Group.Stuck, func(s incident.Stuck) bool { return s.Open && s.Since == f.At }) { // the summary names the end of the log
+	stillOpen := func(s incident.Stuck) bool { return s.Open && s.Since == f.At }
+	if f.Verdict == finding.Stuck && slices.ContainsFunc(in.Group.Stuck, stillOpen) { // the summary names the end of the log
 		when = "since " + when
 	}
 	return headline(g, f) + " (" + when + ")"
