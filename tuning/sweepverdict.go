@@ -100,6 +100,9 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		shift := func(m impact.Measure) impact.Shift { return shifts[m.Name] }
 		v.Effects[i] = impact.Weigh(shift, sweptPartitions)
 		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Loss).Trend, impact.LagTrend(shift, sweptPartitions))
+		if lag := &trends[len(trends)-1]; *lag == 0 && impact.Relieves(shift) {
+			*lag, v.Effects[i] = -1, relieved(v.Effects[i], shift)
+		}
 		if stalls := shift(impact.Stalls); min(stalls.Before, stalls.After) > 0.5 {
 			stalled++
 		}
@@ -109,11 +112,12 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 		kind := slices.Index(headlines, v.Effects[i])
 		// The best configuration loses no records and keeps up. Among harmful ones, the headline is about one that does not.
+		const mostGrave = 5 // it ranks each harmful one after all others
 		grave := math.Round(shift(impact.Loss).After) + math.Round(shift(impact.Behind).After)
 		if v.Effects[i] == answer.Harmful {
-			grave = -grave
+			grave = mostGrave - grave
 		}
-		rank := []float64{float64(kind), grave, math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
+		rank := []float64{grave, float64(kind), math.Round(4 * c.Impact[1].Mean), c.Impact[0].Mean}
 		moves := slices.ContainsFunc(trends, func(trend int) bool { return trend != 0 })
 		if kind >= 0 && moves && (lead == nil || slices.Compare(rank, lead) < 0) {
 			v.Lead, v.Trends, v.Sooner, lead = i, trends, sooner, rank
@@ -148,6 +152,18 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 	}
 	return v
+}
+
+// relieved returns the effect of a configuration that also eases an overload. Only downtime can be its price.
+func relieved(effect answer.Effect, shift impact.Shifts) answer.Effect {
+	rises := func(m impact.Measure) bool { return shift(m).Trend > 0 }
+	switch {
+	case effect == answer.NoGain:
+		return answer.Helps
+	case effect == answer.Harmful && !slices.ContainsFunc([]impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Loss, impact.Stalls}, rises):
+		return answer.TradeOff
+	}
+	return effect
 }
 
 // behind returns answer.Sweep's Behind and Overloaded.

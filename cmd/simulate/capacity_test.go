@@ -32,6 +32,15 @@ func TestNoCommandApprovesAnOverload(t *testing.T) {
 	}
 }
 
+// Each further consumer costs a little in a restart, but takes its share of the load.
+func TestMoreConsumersNeverHarmAnOverloadedGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "20m"`, 550, "count = 1\nper-record = \"10ms\"", eventAt("3m", "restart", `who = "app-1"`, `down = "10s"`))
+	screen := flatOutput("sweep", "app.toml", "--replications", "3", "--param", "fleet.app.count=1,2,3,6")
+	wantAll(t, screen, ": app.count=6 has")
+	wantNone(t, screen, "HARMFUL", "no gain")
+}
+
 func TestAStallAtTheEndIsNoOverload(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLoaded(t, `duration = "10m"`, 100, "count = 3", eventAt("4m", "stall", `who = "app-1"`, `for = "8m"`))

@@ -211,7 +211,7 @@ func (t *totals) groupWhere(other *totals, holds func(shift impact.Shifts, parti
 }
 
 func catchesUp(shift impact.Shifts, partitions int) bool {
-	return impact.LagTrend(shift, partitions) < 0
+	return impact.LagTrend(shift, partitions) < 0 || impact.Relieves(shift)
 }
 
 // trend compares B's downtime with A's, allowing for the noise of so many partitions.
