@@ -55,7 +55,8 @@ func hasFleet(s *scenario.Scenario, g *metrics.Group, is func(*scenario.Fleet) b
 // Overloads reports whether the consumers keep up only without a change. A baseline with more lag did not keep up either.
 func Overloads(shift Shifts) bool { return shift(Behind).Trend > 0 && shift(lastLag).Trend >= 0 }
 
-// Relieves reports whether a change leaves less lag in a group that makes progress, but is too slow without it.
+// Relieves reports whether a change removes a quarter of the final lag of a group that makes progress, but is too slow.
 func Relieves(shift Shifts) bool {
-	return shift(Behind).Before > 0.5 && shift(Stalls).Before < 0.5 && shift(lastLag).Trend < 0
+	lag := shift(lastLag)
+	return shift(Behind).Before > 0.5 && shift(Stalls).Before < 0.5 && lag.Trend < 0 && lag.After <= 0.75*lag.Before
 }
