@@ -199,7 +199,7 @@ func (p *sarama) release() bool {
 		return false
 	}
 	if !p.session.reconciling {
-		p.fetch.claims = false
+		p.fetch.claims, p.fetch.yields = false, clock.Never
 	}
 	if p.handlersBusy() {
 		return false
