@@ -53,7 +53,8 @@ func noteWorkingPeers(all []Fault, clients []*clientLog) {
 		if !f.evicted() && f.Symptom != SymptomRemoved || !slices.Contains(f.Kinds, FaultNetwork) || !slices.Contains(f.Kinds, FaultCoordinator) {
 			continue
 		}
-		own := slices.IndexFunc(clients, func(l *clientLog) bool { return l.clues[0].place.Log() == f.Lines[0].Log() })
+		isOwn := func(l *clientLog) bool { return l.clues[0].place.Log() == f.Lines[0].Log() }
+		own := slices.IndexFunc(clients, isOwn)
 		if own < 0 || f.Until == logs.NoTime {
 			continue
 		}
@@ -61,7 +62,7 @@ func noteWorkingPeers(all []Fault, clients []*clientLog) {
 		if lost == nil || lost.at == logs.NoTime {
 			continue
 		}
-		peers := slices.DeleteFunc(slices.Clone(clients), func(l *clientLog) bool { return l.clues[0].place.Log() == f.Lines[0].Log() })
+		peers := slices.DeleteFunc(slices.Clone(clients), isOwn)
 		troubled := func(l *clientLog) bool { // their clocks may differ
 			return slices.ContainsFunc(l.between(lost.at.Add(-quarter), f.Until.Add(quarter)), func(c clue) bool {
 				return c.unreachable() || c.kind == logs.ClientError || coordinatorError(c.text)

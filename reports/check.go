@@ -67,7 +67,7 @@ func CheckText(w io.Writer, c Checked, o CheckTextOptions) error {
 	for i := range c.Files {
 		if f := &c.Files[i]; f.Verdict == FileFailed {
 			answers[f.Name] = verdict.Of(&f.Report)
-		} else if f.Verdict == FilePassed {
+		} else if f.Verdict == FilePassed && !o.Quiet {
 			answers[f.Name] = answer.Run{Risks: verdict.Risks(f.Report.Input)}
 		}
 	}

@@ -153,6 +153,7 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 			d.caveats = append(d.caveats, "WARNING: "+c.Text+".\nFix: "+c.Instead+".")
 		}
 	}
+	d.probed = base.Fleets[0].Pod != nil && base.Fleets[0].Pod.Liveness != nil
 	loaded := runner.Loaded{Scenario: base}
 	values = make([][]metrics.Value, len(pinned))
 	progress.From(ctx).Begin("measuring expectations", fewestRuns)
@@ -181,7 +182,6 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 			d.arrival = max(d.arrival, g.Records.Trend.Arrival)
 			d.behind += int(impact.Behind.Value(impact.Of(s, &whole, g.Name, false)))
 		}
-		d.probed = s.Fleets[0].Pod != nil && s.Fleets[0].Pod.Liveness != nil
 		for i, e := range pinned {
 			summary := &whole
 			if e.afterStart {

@@ -154,9 +154,11 @@ func StillStuck(g *incident.Group, f *finding.Finding) string {
 // BeyondDeployment describes what a deployment does not explain in an incident whose only faults are shutdowns: a rebalance
 // that does not end, or consumers that keep restarting. It returns "" if there is nothing.
 func BeyondDeployment(in *finding.Incident) (text string, restarts bool) {
-	switch lead, client := &in.Findings[0], newDiagnoser(in.Group, incident.Options{}).onlyLeaver(); {
-	case StillStuck(in.Group, lead) != "":
-		return StillStuck(in.Group, lead), false
+	lead := &in.Findings[0]
+	if stuck := StillStuck(in.Group, lead); stuck != "" {
+		return stuck, false
+	}
+	switch client := newDiagnoser(in.Group, incident.Options{}).onlyLeaver(); {
 	case lead.Verdict == finding.Frequent && client != "":
 		return noDeployment(client), true
 	case lead.Title == repeatedRestart:

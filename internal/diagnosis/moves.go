@@ -32,7 +32,7 @@ func (d *diagnoser) coordinatorLost() findings {
 		return found(finding.Inconclusive, "got a new coordinator, but the log does not show why or how long that took", e)
 	case f != nil && d.ClientView:
 		e = d.fromFault(f, false)
-		if away := d.longestAway(); away > 0 && away <= incident.LateJoin && len(f.Kinds) == 1 && d.lostMembers() == 0 {
+		if away, brief := d.brieflyAway(); brief && len(f.Kinds) == 1 {
 			e.Cause += " The consumers found one again within " + rounded.Duration(away) + ". A planned broker restart needs no fix."
 			e.Fixes = d.client.fixes(answer.CheckBrokers)
 			return found(finding.CoordinatorLost, "got a new coordinator within "+rounded.Duration(away), e)
@@ -43,6 +43,12 @@ func (d *diagnoser) coordinatorLost() findings {
 		return found(finding.CoordinatorLost, "got a new coordinator and kept its members", e)
 	}
 	return found(finding.CoordinatorLost, "lost its coordinator, or got a new one", e)
+}
+
+// brieflyAway returns longestAway, and whether each consumer found its coordinator again soon and kept its membership.
+func (d *diagnoser) brieflyAway() (time.Duration, bool) {
+	away := d.longestAway()
+	return away, away > 0 && away <= incident.LateJoin && d.lostMembers() == 0
 }
 
 // longestAway returns the longest time for which a consumer had no coordinator. It returns 0 if one did not find another,
@@ -152,8 +158,8 @@ func (d *diagnoser) briefMoves() *finding.Explanation {
 // briefMovesOfClients is briefMoves for clients' logs. A broker must have told each client of the move.
 func (d *diagnoser) briefMovesOfClients(c *incident.Cause) *finding.Explanation {
 	other := func(f incident.Fault) bool { return f.Symptom != incident.SymptomCoordinator || len(f.Kinds) > 1 }
-	away := d.longestAway()
-	if len(d.Faults) == 0 || slices.ContainsFunc(d.Faults, other) || away == 0 || away > incident.LateJoin || d.lostMembers() > 0 {
+	away, brief := d.brieflyAway()
+	if !brief || len(d.Faults) == 0 || slices.ContainsFunc(d.Faults, other) {
 		return nil
 	}
 	return &finding.Explanation{

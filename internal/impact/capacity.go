@@ -13,7 +13,7 @@ import (
 // over twice what its downtime explains. Any other rise may be a passing fault.
 func fallsBehind(g *metrics.Group, end clock.Time) bool {
 	r := g.Records
-	if r == nil || r.Trend.Growth == 0 || r.Trend.Since > end-end/4 || r.MaxAt <= r.Trend.Since {
+	if r.Trend.Growth == 0 || r.Trend.Since > end-end/4 || r.MaxAt <= r.Trend.Since {
 		return false
 	}
 	return float64(r.Lag) > 2*r.Trend.Arrival*g.Downtime.Seconds()/float64(max(1, g.Partitions))

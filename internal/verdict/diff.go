@@ -95,8 +95,8 @@ const (
 	tooSlow      = "does not keep up with the load"
 )
 
-func (t *totals) lagOf(group string) int64 {
-	return cmp.Or(t.run.Group(group).Records, &metrics.Records{}).Lag
+func endsWith(lag, otherLag int64) string {
+	return "ends " + textfmt.Count(lag) + " records behind instead of " + textfmt.Count(otherLag)
 }
 
 // objection says what the judge holds against one run in comparison with another, or returns "". It is never "" if the
@@ -129,7 +129,7 @@ func (t *totals) objection(other *totals) string {
 		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
 			text = "has requests refused for their group.instance.id"
 		case impact.Overloads(impact.Between(before, after)):
-			text = tooSlow + ": it ends " + textfmt.Count(g.Records.Lag) + " records behind instead of " + textfmt.Count(other.lagOf(g.Name))
+			text = tooSlow + ": it " + endsWith(g.Records.Lag, cmp.Or(was.Records, &metrics.Records{}).Lag)
 		case rises(impact.Downtime(was.Partitions)):
 			text = moreDowntime
 		default:
@@ -193,7 +193,7 @@ func (t *totals) worseThanDowntime(other *totals) string {
 	case objection != "" && !strings.HasPrefix(objection, moreDowntime) && t.Failures == other.Failures:
 		return objection
 	case t.endsBehind(other):
-		return "ends " + textfmt.Count(t.lag) + " records behind instead of " + textfmt.Count(other.lag)
+		return endsWith(t.lag, other.lag)
 	}
 	return ""
 }
@@ -267,7 +267,7 @@ func diffHeadline(a, b *totals) string {
 	}
 	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
 		link := map[bool]string{false: ", and", true: ", but"}[worse]
-		return text + link + " ends " + textfmt.Count(b.lag) + " records behind instead of " + textfmt.Count(a.lag)
+		return text + link + " " + endsWith(b.lag, a.lag)
 	}
 	// A difference can be a tenth of the smaller downtime but not of the larger one. The text has compared them already.
 	if objection := a.objection(b); objection != "" && objection != moreDowntime && overall != "less" && a.Failures == b.Failures {
