@@ -16,6 +16,9 @@ type saramaHeartbeatLoop struct {
 	wakes   clock.Time // when it goes on, unless it waits for an answer
 	retries int        // Metadata.Retry.Max, of what fails in a row
 	pauses  bool       // when an answer comes, it waits for Metadata.Retry.Backoff
+
+	// The session's last heartbeat request. The session keeps its member ID when Consume() has had to forget it.
+	request wire.Request
 }
 
 func (p *sarama) heartBegins() {
@@ -60,7 +63,15 @@ func (p *sarama) beat() {
 		p.inquire(saramaHeartCaller, wire.FindCoordinator)
 		return
 	}
-	p.call(saramaHeartCaller, core.CoordinatorConn, p.HeartbeatRequest())
+	p.noteMembership()
+	p.call(saramaHeartCaller, core.CoordinatorConn, h.request)
+}
+
+// noteMembership lets the heartbeats carry the member's generation, if it has one.
+func (p *sarama) noteMembership() {
+	if p.Generation != wire.NoGeneration {
+		p.heart.request = p.HeartbeatRequest()
+	}
 }
 
 // heartInformed goes on when it has looked for the coordinator. What it does after an error that the coordinator

@@ -76,6 +76,7 @@ func (p *sarama) joinErred(api wire.API, err wire.Err) {
 
 // forget gives up a member id that the coordinator does not know any more.
 func (p *sarama) forget(api wire.API, err wire.Err) {
+	p.noteMembership()
 	p.RecordReset(api.String(), err, "")
 	p.RequestRejoin(core.Encountered(api, err))
 }
