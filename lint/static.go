@@ -44,6 +44,11 @@ func leaves(e *scenario.Event, f *scenario.Fleet) bool {
 	return e.Close.Operation == consumers.LeaveGroup
 }
 
+// leavesOnClose reports whether a fleet's dynamic members send LeaveGroup when they close.
+func leavesOnClose(f *scenario.Fleet) bool {
+	return f.Plan.Config.LeaveOnClose || f.Plan.Config.Streams.LeaveGroup
+}
+
 func staticSessionBelowRestart(v *view) {
 	v.eachRestart(func(i int, e *scenario.Event, f running) {
 		if f.Static && !leaves(e, f.Fleet) && !renamesPods(e) && !f.RandomInstanceID {
@@ -173,7 +178,11 @@ func staticIDRandom(v *view) {
 	c := cure{instead: "use stable IDs, such as StatefulSet pod names"}
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.RandomInstanceID {
-			v.report(fleetKey(i, "instance-ids"), cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"},
+			fix := cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"}
+			if !leavesOnClose(f) { // a dynamic member would stay behind too
+				fix = cure{instead: fix.instead + " that leaves the group on close"}
+			}
+			v.report(fleetKey(i, "instance-ids"), fix,
 				"each process of %s generates a new group.instance.id. After a restart, the old member keeps its partitions until "+
 					"its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
 		} else if f.Static && randomSuffix.MatchString(f.Name) {

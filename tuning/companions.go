@@ -54,6 +54,9 @@ func (s *Search) withCompanions(at Point) Point {
 	if k.request >= 0 {
 		p[k.request] = ""
 	}
+	if k.leave >= 0 && k.static >= 0 && s.present.settings[k.static] == "true" { // only dynamic members have to leave
+		p[k.leave] = strconv.FormatBool(p[k.static] == "false")
+	}
 	changed := false
 	for i, value := range p {
 		changed = changed || value != "" && value != s.present.settings[i]

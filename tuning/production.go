@@ -99,6 +99,9 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
 		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
 	}
+	if s.waitsForMetadata() {
+		return cured, best
+	}
 	exhausted := map[int]bool{}
 	for range s.Study.Params { // enough rounds to change every setting
 		next := s.bestMove(ctx, best, exhausted, a)
@@ -114,6 +117,14 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		best = s.tried(s.withoutRestartCover(ctx, s.simplified(ctx, best, noParam)))
 	}
 	return cured, best
+}
+
+// waitsForMetadata reports whether the script's downtime is mostly a wait for a metadata refresh. Any change that moves
+// that timer would seem to gain.
+func (s *Search) waitsForMetadata() bool {
+	return s.blames(answer.TopicChange) && slices.ContainsFunc(s.Study.Base.Scenario.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Partitions
+	})
 }
 
 // simplified reverts each change that the others have made unnecessary, except that of one parameter.

@@ -106,8 +106,12 @@ func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Du
 	if delay <= survived {
 		fits = min(fits, f.Plan.RebalanceTimeout())
 	} else if delaysRejoin { // lint warns about a back-off
+		fix := "Shorten the batch, or raise " + r.Key + " to " + remedy.Span(fits) + "."
+		if s.report.Production.Costly {
+			fix = "Shorten the batch."
+		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(batch.Round(time.Second))+
-			") evicts its member. Shorten the batch, or raise "+r.Key+" to "+remedy.Span(fits)+".")
+			") evicts its member. "+fix)
 	}
 	r.Lowest = max(r.Lowest, fits)
 }

@@ -92,11 +92,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
 	if len(r.Rollout) > 0 && r.Production.IsMinor() {
-		when := "The gain is small, so this can wait for the next deployment."
-		if r.Production.Cause != nil {
-			when = "Fix the cause first: these settings gain little."
-		}
-		r.Rollout = slices.Insert(r.Rollout, 0, when)
+		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")
 	}
 	if fatal := average(best.fresh().sample(s.column(fatalErrors))); fatal > 0 {
 		r.Margin.FatalErrors = true

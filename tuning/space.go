@@ -149,7 +149,7 @@ func (s *Search) defaultParams() []Param {
 		if x.ProbeThreshold(f, math.MaxInt64, math.MaxInt64) > 0 {
 			probe.Paths = append(probe.Paths, liveness.ThresholdKey(f))
 		}
-		if key := remedy.LeaveKey(f); key != "" && !f.Static {
+		if key := remedy.LeaveKey(f); key != "" {
 			leave.Key, leave.Paths = key, append(leave.Paths, remedy.Path(f, key))
 		}
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {

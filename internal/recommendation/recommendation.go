@@ -62,6 +62,12 @@ func needsOtherSetting(a *safety.Assessment) bool {
 	return slices.ContainsFunc(a.Cause.Fixes, other) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
 }
 
+// leavesStaleMembers reports whether the first fix of the cause is for members that stay behind when their process ends.
+func leavesStaleMembers(a *safety.Assessment) bool {
+	forStale := []answer.FixID{answer.CloseOnExit, answer.StableInstance, answer.NamedInstance}
+	return len(a.Cause.Fixes) > 0 && slices.Contains(forStale, a.Cause.Fixes[0].ID)
+}
+
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, "KEEP THE CURRENT SETTINGS", "no safe change is worth making"), assumedSettings(a)
@@ -90,7 +96,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
-		if a.HasUntestedLongSession() {
+		if a.HasUntestedLongSession() || leavesStaleMembers(a) {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:
@@ -107,7 +113,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
-	if needsOtherSetting(a) || a.ByChance { // the gain is measured with that fault in place
+	if needsOtherSetting(a) || a.ByChance || a.Cause != nil && a.IsMinor() { // the gain is measured with that fault in place
 		f = finding(answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+cmp.Or(gain(t), "a small gain"))
 	}
 	if slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.Dynamic }) { // the snippet has only a comment
@@ -166,6 +172,8 @@ func productionGain(a *safety.Assessment) string {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
 	} else if len(a.Cured) > 0 && slices.Contains(a.Incurable, safety.WholeScenario) && a.Daily.Chosen > a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions only in "+a.Cured[0])
+	} else if len(a.Cured) > 0 && a.Cured[0] != safety.WholeScenario && !slices.Contains(a.Incurable, safety.WholeScenario) {
+		parts = append(parts, "fewer healthy evictions in "+a.Cured[0])
 	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions")
 	} else if a.Relaxed {
