@@ -34,6 +34,9 @@ const unknownValue = "$~"
 // randomValue stands for a value that differs at each start.
 const randomValue = "${random.uuid}"
 
+// sameInAllPods names a placeholder whose unknown value is the same in all replicas.
+const sameInAllPods = "~same"
+
 var (
 	// secret matches names of settings whose values must never get anywhere.
 	secret = regexp.MustCompile(`(?i)pass|pwd|secret|token|jaas|credential|private|(^|[._])(ssl|sasl|security)([._]|$)|key-?_?store|(api|access)[-_.]?key|user[-_.]?info|connection[-_.]?string`)
@@ -150,6 +153,9 @@ func (p *placeholders) text(text string) (value string, from *entry, ok bool) {
 func (p *placeholders) one(inside string) (value string, from *entry, ok bool) {
 	name, otherwise, hasDefault := strings.Cut(strings.TrimPrefix(inside, "env:"), ":")
 	p.random = p.random || !p.defaulted && isGenerated(name)
+	if name == sameInAllPods && p.open[0].key == instanceKey { // only whether the IDs differ matters
+		return "same", nil, true
+	}
 	provider := slices.Contains([]string{"file", "directory", "vault", "configmaps", "sm"}, name)
 	if p.left--; p.left < 0 || provider || isSecret(name) {
 		return "", nil, false

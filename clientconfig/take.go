@@ -177,6 +177,9 @@ func (m *merger) translate(e *entry) {
 		e.key, e.value, e.note = "enable.auto.commit", "false", "disabled by auto.commit.interval.ms = 0"
 	case e.key == "metadata.max.age.ms":
 		e.left = &Left{Reason: NotModelled, Why: "in librdkafka this is the metadata cache lifetime, not the refresh interval"}
+	case e.key == "max.poll.records" && e.inCode():
+		e.left = &Left{Reason: NotModelled, Why: "the model polls one message, not the num_messages of consume(). " +
+			"The longest batch has to cover a full one"}
 	case e.key == "request.timeout.ms":
 		e.left = ofProducer
 	case renamed[e.key] != "" && !strings.HasPrefix(e.value, "-"):

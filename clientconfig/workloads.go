@@ -185,8 +185,11 @@ func (m *merger) namedVariable(o object) entry {
 		e = o[0]
 		e.value = unknownValue
 	}
-	if o.get("valueFrom.fieldRef.fieldPath").value == "metadata.uid" { // it differs for each pod, also in a StatefulSet
+	switch o.get("valueFrom.fieldRef.fieldPath").value {
+	case "metadata.uid", "status.podIP": // it differs for each new pod, also in a StatefulSet
 		e.value = randomValue
+	case "metadata.namespace", "spec.serviceAccountName":
+		e.value = "${" + sameInAllPods + "}"
 	}
 	e.spelled, e.env, e.value = below("", o.get("name").value), true, reference.ReplaceAllString(e.value, "$${$1}")
 	return e

@@ -85,6 +85,11 @@ func (d *draft) expectations(ctx context.Context) error {
 			const seconds = 30
 			measured[i] = append(measured[i], metrics.Value{Type: metrics.CountType, Count: int64(seconds * max(1, d.arrival))})
 		}
+		if e.metric == "rebalances" && d.scalable() { // more replicas or a readiness probe add some to each rollout
+			most := slices.MaxFunc(measured[i], metrics.Compare)
+			most.Count *= 2
+			measured[i], e.comment = []metrics.Value{most}, e.comment+"; allows twice the replicas"
+		}
 		limit := e.limit(measured[i])
 		if limit == "" {
 			continue
@@ -99,14 +104,16 @@ func (d *draft) expectations(ctx context.Context) error {
 	return nil
 }
 
-// expects reports whether a metric gets a limit. Linked replicas may change, as long as the consumers keep up.
+// scalable reports whether the linked replicas may change, as long as the consumers keep up.
+func (d *draft) scalable() bool { return d.Link != nil && d.has("count") && d.loaded() }
+
+// expects reports whether a metric gets a limit.
 func (d *draft) expects(e expected) bool {
-	scalable := d.Link != nil && d.has("count") && d.loaded()
 	switch e.metric {
 	case "members":
-		return !scalable
+		return !d.scalable()
 	case "lag":
-		return scalable
+		return d.scalable()
 	case "probe_restarts": // a later change can add a probe to a linked manifest
 		return d.probed || d.Link != nil && d.has("count")
 	case "longest": // after a move to the consumer protocol, that state has no value

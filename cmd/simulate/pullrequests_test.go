@@ -54,6 +54,8 @@ func TestAFailedCheckNamesWhatChanged(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"60000", "6000", "repo/Main.java:5: session.timeout.ms is 6000 (was 60000)"},
 		{"image: repo:1", "image: repo:1, env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}]", "instance-ids is random"},
+		{"image: repo:1", "image: repo:1, env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]", "instance-ids is random"},
+		{"image: repo:1", "image: repo:1, env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}]", "instance-ids is shared"},
 		{"StatefulSet", "Deployment", "repo/app.yaml:2: pod.kind is deployment (was statefulset)"},
 		{"GROUP_INSTANCE_ID_CONFIG", "CLIENT_ID_CONFIG", "group.instance.id is no longer set"},
 		{`System.getenv("POD_NAME")`, `"app-" + UUID.randomUUID()`, "repo/Main.java:4: instance-ids is random (was not set)"},
@@ -80,6 +82,42 @@ func TestReplicasMayChangeWhileTheConsumersKeepUp(t *testing.T) {
 	wantAll(t, screenOf(t, "check", "loaded.toml"), "1 passed")
 	edit("replicas: 3", "replicas: 1")
 	wantAll(t, flatOutput("check", "loaded.toml"), "repo/app.yaml:5: count is 1 (was 3)", "lag(app) <=")
+}
+
+func TestALinkedLimitAllowsTheRebalancesOfMoreReplicas(t *testing.T) {
+	t.Chdir(t.TempDir())
+	deploy := func(replicas string) {
+		save(t, "repo/app.yaml", strings.NewReplacer("StatefulSet", "Deployment", "replicas: 3", replicas).Replace(ledgerManifest))
+	}
+	deploy("replicas: 3")
+	save(t, "repo/consumer.properties", "group.id=app\npartition.assignment.strategy=cooperative-sticky\n")
+	screenOf(t, "init", "guard.toml", "--from", "repo", "--link", "-q", "--rate", "50/s", "--per-record", "10ms", "--partitions", "12")
+	deploy("replicas: 6")
+	wantAll(t, screenOf(t, "check", "guard.toml"), "1 passed")
+}
+
+func TestTheNamespaceInAnInstanceIDDoesNotHideThePodName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const env = "image: repo:1, env: [{name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}]"
+	save(t, "repo/app.yaml", strings.Replace(ledgerManifest, "image: repo:1", env, 1))
+	save(t, "repo/consumer.properties", "group.id=${NS}-app\ngroup.instance.id=${NS}-${HOSTNAME}\n")
+	wantNone(t, flatOutput("init", "--from", "repo"), "shared", "same-app")
+}
+
+func TestARenamedGroupIsNotReportedAsATypingError(t *testing.T) {
+	guardLedger(t)(`"app"`, `"app-v2"`)
+	_, err := simulate("check", "guard.toml")
+	wantAll(t, fmt.Sprint(err), "repo/Main.java:3 renames it, and a new group has no committed offsets", `write "app-v2"`)
+}
+
+func TestABatchOfConsumeIsReportedAsNotModelled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const note = "num_messages of consume()"
+	script := "from confluent_kafka import Consumer\nc = Consumer({'group.id': 'app'})\nc.%s(num_messages=500)\n"
+	save(t, "repo/main.py", fmt.Sprintf(script, "consume"))
+	wantAll(t, flatOutput("init", "--from", "repo"), note)
+	save(t, "repo/main.py", fmt.Sprintf(script, "seed"))
+	wantNone(t, flatOutput("init", "--from", "repo"), note)
 }
 
 func TestATimeoutInCodeIsReadOrMarkedUnknown(t *testing.T) {

@@ -118,7 +118,7 @@ func AtBaseline(s *scenario.Scenario) *scenario.Scenario {
 	for _, d := range s.Drifts {
 		key := "fleet." + d.Fleet + "." + d.Key
 		switch table, rest, _ := strings.Cut(d.Key, "."); table {
-		case "rollout": // it belongs to events
+		case "rollout", "group": // events and expectations depend on them
 			continue
 		case "broker", "brokers":
 			key = d.Key

@@ -36,7 +36,7 @@ var spellings = map[string]string{
 	"heartbeat.interval.ms":   "heartbeatInterval Heartbeat.Interval HeartbeatInterval() withHeartbeatInterval()",
 	"max.poll.interval.ms":    "maxPollInterval withMaxPollInterval() WithMaxPollIntervalMs()",
 	"rebalance.timeout.ms":    "rebalanceTimeout Rebalance.Timeout RebalanceTimeout()",
-	"max.poll.records":        "withMaxPollRecords()",
+	"max.poll.records":        "withMaxPollRecords() num_messages",
 	"auto.commit.interval.ms": "autoCommitInterval AutoCommit.Interval AutoCommitInterval()",
 	"num.stream.threads":      "",
 	requestKey:                "",

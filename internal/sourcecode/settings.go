@@ -212,6 +212,8 @@ func (u *unit) concernsConsumer(i int, key string) bool {
 	switch isCall := u.is(i+1, "("); {
 	case aboutOthers.MatchString(owner) && !strings.Contains(strings.ToLower(owner), "consumer"):
 		return false
+	case normalise(t.text) == "nummessages":
+		return u.client == "librdkafka" && u.is(t.parent-1, "consume")
 	case key == requestKey:
 		return strings.Contains(strings.ToLower(near), "consumer")
 	case u.isProperty(i, key):

@@ -78,7 +78,7 @@ func (l *loader) resolve() *Scenario {
 	}
 	events := t.tables("event", eventKeys)
 	l.cast = newCast(s.Fleets, events)
-	l.cast.inLog = l.inLog
+	l.cast.inLog, l.cast.drifts = l.inLog, l.drifts
 	if !l.bad["replications"] {
 		l.cast.replications = s.Replications
 	}

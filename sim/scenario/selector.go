@@ -18,6 +18,8 @@ type cast struct {
 	most   map[string]int          // fleet -> its highest member number at any time, scale included
 
 	replications int // 0 when unknown
+
+	drifts []Drift // one of them may have renamed a group
 }
 
 func newCast(fleets []Fleet, events []*table) *cast {
@@ -225,6 +227,11 @@ func (c *cast) callSelector(text, verb, name string) (s Selector, problem string
 }
 
 func (c *cast) noGroup(name string) string {
+	if i := slices.IndexFunc(c.drifts, func(d Drift) bool { return d.Key == "group" && d.Was == name && d.Now != "" }); i >= 0 {
+		d := c.drifts[i]
+		return fmt.Sprintf("no group %s: %s renames it, and a new group has no committed offsets; if that is intended, write %s",
+			quote(name), d.Origin, quote(d.Now))
+	}
 	return fmt.Sprintf("no group %s%s", quote(name), didYouMean(name, c.groups))
 }
 

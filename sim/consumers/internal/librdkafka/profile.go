@@ -71,6 +71,7 @@ var Profile = core.NewProfile(core.Profile{
 	NotModelled: []string{
 		"librdkafka: signal delivery delay in Python, statistics",
 		"librdkafka: socket.connection.setup.timeout.ms (connection setup times out after 10s, like ApiVersions)",
+		"librdkafka: consume() of several messages (script a stall for the time of a full batch)",
 		"librdkafka: prefetching and its size limits (the application checks for records every 200ms)",
 	},
 }, core.Machine{
