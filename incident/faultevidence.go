@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -175,6 +177,7 @@ type clientLog struct {
 
 	of      *client
 	pauses  []clue // that the application logged
+	errors  []clue // that it logged and survived
 	aligned bool
 	shifted time.Duration // by which its clock is ahead
 }
@@ -199,8 +202,10 @@ func (g *group) faults(f *Fold) []Fault {
 		key := clientKey{c.name, c.place.Log()}
 		if byKey[key] == nil {
 			s := f.source(key.source.Source)
-			pauses := slices.DeleteFunc(slices.Clone(s.pauses.list()), func(p clue) bool { return p.place.Log() != key.source })
-			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: pauses}
+			own := func(all []clue) []clue {
+				return slices.DeleteFunc(slices.Clone(all), func(c clue) bool { return c.place.Log() != key.source })
+			}
+			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: own(s.pauses.list()), errors: own(s.errors.list())}
 			clients = append(clients, byKey[key])
 		}
 		if byKey[key].of.Library == logs.Aiokafka {
@@ -279,6 +284,7 @@ func (g *group) faults(f *Fold) []Fault {
 			all[i].others = max(1, g.members-1)
 		}
 	}
+	noteApplicationErrors(all, clients)
 	stable.Sort(all, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
@@ -304,7 +310,11 @@ func withoutBystanders(all []Fault) []Fault {
 				earlier := cmp.Or(cmp.Compare(f.At, wait.At), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Line, b.Line)) < 0
 				return earlier && elapsed(f.Until, wait.Until).Abs() < time.Second
 			}
-			return f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && max(f.At, f.Until) >= wait.At
+			until := max(f.At, f.Until)
+			if f.Symptom == SymptomRemoved && faultdetail.Fatal(uint8(f.Detail)) { // its session outlives the process
+				until = f.At.Add(kafka.DefaultSession)
+			}
+			return f.Symptom <= SymptomLateJoin && f.Since <= wait.Until && until >= wait.At
 		})
 	})
 }
@@ -340,8 +350,10 @@ func (l *clientLog) shift(offset time.Duration) {
 			c.ordered = c.ordered.Add(-offset)
 		}
 	}
-	for i := range l.pauses {
-		l.pauses[i].at = l.pauses[i].at.Add(-offset)
+	for _, logged := range [][]clue{l.pauses, l.errors} {
+		for i := range logged {
+			logged[i].at = logged[i].at.Add(-offset)
+		}
 	}
 	l.end = l.end.Add(-offset)
 }

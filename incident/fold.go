@@ -7,21 +7,23 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 )
 
 // Fold turns events into an Analysis, one after the other. Its memory does not grow with their number.
 type Fold struct {
-	options  Options
-	room     room
-	clueRoom room
-	groups   map[string]*group
-	order    []*group // in the order of appearance
-	recent   *group   // that the last record was about
-	sources  []source
-	writers  writers
-	shards   map[shard][]*group
-	moves    kept[Move]
-	others   otherNames
+	options   Options
+	room      room
+	clueRoom  room
+	errorRoom room
+	groups    map[string]*group
+	order     []*group // in the order of appearance
+	recent    *group   // that the last record was about
+	sources   []source
+	writers   writers
+	shards    map[shard][]*group
+	moves     kept[Move]
+	others    otherNames
 
 	clientGroups map[string]*group // of a client, by its name, as its records with a group said
 	nameless     int32             // the source of all records that name no group; nobody: of several
@@ -48,6 +50,7 @@ type source struct {
 	clients  map[*string]string // the last client that each of its pods named; nil is the key without a pod
 	nameless bool               // its clients have records that name no group
 	pauses   kept[clue]
+	errors   kept[clue] // that the application survived
 	fatal    kept[fatalError]
 }
 
@@ -58,7 +61,8 @@ type shard struct{ writer, partition int32 }
 func NewFold(o Options) *Fold {
 	o = o.withDefaults()
 	return &Fold{
-		options: o, clueRoom: clueRoom, episodeRoom: episodeRoom, room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
+		options: o, clueRoom: clueRoom, episodeRoom: episodeRoom, errorRoom: errorRoom,
+		room: room{each: max(1, o.MaxKept), left: roomForAll}, groups: map[string]*group{},
 		shards: map[shard][]*group{}, refused: map[shard]logs.Event{}, clientGroups: map[string]*group{}, from: logs.NoTime, to: logs.NoTime,
 	}
 }
@@ -75,7 +79,11 @@ func (f *Fold) Add(e *logs.Event) {
 		return
 	}
 	f.noteFatalError(s, e)
-	if e.Kind == logs.FatalError {
+	endsThread := e.Kind == logs.FatalError && e.Library == logs.Java && e.ClientReason == kafka.MaySurvive
+	if e.Kind == logs.ApplicationError || endsThread {
+		s.errors.add(clue{at: e.At, took: e.For, place: e.Place, text: e.Text}, &f.errorRoom)
+	}
+	if e.Kind == logs.FatalError || e.Kind == logs.ApplicationError {
 		return
 	}
 	f.records++

@@ -64,7 +64,27 @@ func unannounced(runs []*run) []Fault {
 			all = append(all, f)
 		}
 	}
+	for _, r := range runs {
+		if f, found := r.followsUnloggedExit(all); found {
+			all = append(all, f)
+		}
+	}
 	return all
+}
+
+// followsUnloggedExit finds the restart at the start of a log. The process before it logged no member ID, but the new one
+// waited as long as after the next restart.
+func (r *run) followsUnloggedExit(exits []Fault) (f Fault, found bool) {
+	next := slices.IndexFunc(exits, func(o Fault) bool { return o.Member == r.member && o.blocked > 0 })
+	known := slices.ContainsFunc(exits, func(o Fault) bool { return o.Successor == r.firstMember() })
+	if r.joined < 0 || next < 0 || known || r.clues[0].kind != logs.ClientStarted {
+		return f, false
+	}
+	back, waited := firstClue(r.clues, clue.joined), r.firstWait()
+	f = exits[next]
+	f.Member, f.Successor, f.Lines, f.Decisive = "", r.firstMember(), []logs.Place{back.place}, back.place
+	f.Since, f.At, f.Until, f.blocked = logs.NoTime, back.at, r.clues[0].at, waited
+	return f, waited >= slowJoin && (waited-exits[next].blocked).Abs() < prompt
 }
 
 // ended explains the end of a process that was a member and logged no LeaveGroup.
@@ -215,8 +235,7 @@ func (f *Fault) notePause(clients []*clientLog) {
 				pause = p
 			}
 		}
-		own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
-		if pause != nil && firstClue(l.clues, own) != nil {
+		if pause != nil && l.shows(f) {
 			f.Decisive, f.Lines, f.Also, f.Outage, f.Handler = pause.place, append(f.Lines, pause.place), nil, false, false
 			f.Evidence = ""
 			if pause.library == logs.Aiokafka {

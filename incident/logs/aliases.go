@@ -168,5 +168,9 @@ const ProcessPaused = messages.ProcessPaused
 // of error. A report without a timestamp was written within For after At, or at any later time if For is negative.
 const FatalError = messages.FatalError
 
+// ApplicationError is an error that an application's process survived: a call to another service that timed out, or an
+// exception that ended some thread. It is about no group. Text is the kind of error.
+const ApplicationError = messages.ApplicationError
+
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.
 const SlowPollHint = messages.SlowPollHint

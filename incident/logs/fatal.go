@@ -18,9 +18,7 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	if !ok || messages.AnnouncesShutdown(f.line) { // the process still ran
 		return false
 	}
-	if e.Place = r.Place; !f.exported && !f.source.Reversed {
-		e.Place.Line += int64(below)
-	}
+	e.Place = f.placeBelow(r, below)
 	if s, stamped := r.HeadStamp(); stamped { // by the container runtime, whose zone may not be the application's
 		e.At, e.Zoned = f.calendar.Instant(&s)
 		e.At = e.At.Add(-f.source.Outside)
@@ -34,6 +32,36 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	}
 	f.complete(f.names.Text(r.Tag), e)
 	e.Client = ""
+	return true
+}
+
+// placeBelow returns the place of a further line of the held record. below is 0 for its first line.
+func (f *feed) placeBelow(r *envelope.Record, below int) Place {
+	if below == 0 || len(f.places) != len(r.More) || f.source.Reversed {
+		return r.Place
+	}
+	return f.places[below-1]
+}
+
+// timesOut reads an application's record about a call that timed out, without its time.
+func (f *feed) timesOut(tag string, r *envelope.Record, e *Event) bool {
+	if _, ofBroker := f.brokers[tag]; ofBroker {
+		return false
+	}
+	below, ok := messages.CallTimeout(r, e)
+	e.Place = f.placeBelow(r, below)
+	return ok
+}
+
+// callTimeout reads such a record with its time.
+func (f *feed) callTimeout(r *envelope.Record, e *Event) bool {
+	tag := f.names.Text(r.Tag)
+	s, stamped := r.HeadStamp()
+	if !stamped || !f.timesOut(tag, r, e) {
+		return false
+	}
+	e.At, e.Zoned = f.calendar.Instant(&s)
+	f.complete(tag, e)
 	return true
 }
 

@@ -134,11 +134,12 @@ func nearest(timeouts []timeout, e *Event) (found *timeout) {
 // handOut passes an event on, after the held ones that are due. It holds the event if its group is still open.
 func (r *Reader) handOut(from *Source, e *Event, each func(*Event) error) error {
 	n := &r.nameless
-	if e.At == NoTime || len(r.Sources) == 1 || r.options.Follow {
+	alone := len(r.Sources) == 1 && len(n.held) == 0 && (e.Kind != FatalError || e.Place.Pod == nil)
+	if e.At == NoTime || alone || r.options.Follow {
 		return each(e)
 	}
 	mayLackGroup := e.Kind >= ClientError && e.Library != Broker && e.Library != Java && e.Library != Connect
-	isOpen := (mayLackGroup || e.Kind == FatalError && e.Client == "") && !from.namesGroup()
+	isOpen := mayLackGroup && !from.namesGroup() || e.Kind == FatalError && e.Client == "" && !from.hasGroupFor(e)
 	if mayLackGroup && from.firstNamed.follows(e) {
 		e.Group = from.firstNamed.group
 	}
@@ -199,7 +200,7 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 			continue
 		}
 		if e.Kind == FatalError {
-			if !r.Sources[e.Place.Source].namesGroup() {
+			if !r.Sources[e.Place.Source].hasGroupFor(e) {
 				e.Group = n.groupOf(e)
 			}
 		} else if t := nearest(timeouts, e); t != nil {

@@ -167,7 +167,8 @@ func (r *Reader) advance(s *stream) {
 		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup() {
 			s.source.firstNamed = naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
 		}
-		if len(r.Sources) > 1 {
+		s.source.namedByClient = s.source.namedByClient || s.next.Group != "" && s.next.Library != Broker
+		if len(r.Sources) > 1 || s.isTagged() {
 			r.nameless.note(&s.next.Event)
 		}
 		if r.wanted(&s.next.Event) {
@@ -261,6 +262,9 @@ func (r *Reader) give(each func(*Event) error) error {
 	if e == nil || r.repeats(&e.Event) {
 		source.Duplicates++
 		return nil
+	}
+	if e.Kind == ApplicationError { // it counts as unrelated, because most such errors are
+		return each(&e.Event)
 	}
 	source.Events++
 	if e.At != NoTime {

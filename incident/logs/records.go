@@ -49,10 +49,11 @@ type feed struct {
 	pods    map[string]*string
 	stamps  stampNotes
 
-	exported  bool  // the lines come from an export.Sorter
-	unwrapped int64 // the number of the line that current holds
-	widths    []int // of the lines of the held record
-	cause     Place // of the last exception in its stack trace; zero if it has none
+	exported  bool    // the lines come from an export.Sorter
+	unwrapped int64   // the number of the line that current holds
+	widths    []int   // of the lines of the held record
+	places    []Place // of its further lines
+	cause     Place   // of the last exception in its stack trace; zero if it has none
 }
 
 // next reads the next event into e. At the end it returns io.EOF, or what went wrong; errIdle when there is nothing for now.
@@ -140,7 +141,7 @@ func (f *feed) alone(at Instant, start int, e *Event) bool {
 	r := &f.single
 	r.Text, r.Start = f.line, start
 	r.Place = Place{Source: f.index, Line: f.lines.number}
-	if !f.find(r, e) {
+	if !f.find(r, e) && !f.timesOut(f.head.tag, r, e) {
 		return false
 	}
 	f.calendar.Last = at
@@ -204,6 +205,9 @@ func (f *feed) belongs() bool {
 		if h.Add(text); len(f.widths) == len(h.More) && !c.Outer {
 			f.widths = append(f.widths, widthOf(f.line))
 		}
+		if len(f.places) < len(h.More) {
+			f.places = append(f.places, c.Place)
+		}
 	}
 	return true
 }
@@ -219,7 +223,7 @@ func (f *feed) begin() bool {
 		return false
 	}
 	c.Keep()
-	f.cause = Place{}
+	f.cause, f.places = Place{}, f.places[:0]
 	f.widths = append(f.widths[:0], widthOf(f.line))
 	c.Indent = len(f.line) - len(bytes.TrimLeft(f.line, " "))
 	c.Padded = bytes.HasSuffix(f.line, []byte(" "))
@@ -271,7 +275,7 @@ func (f *feed) finish(r *envelope.Record, e *Event) bool {
 	f.stamps.after(r)
 	if !said {
 		f.checkEventHubs(r)
-		return f.fatal(r, e)
+		return f.fatal(r, e) || f.callTimeout(r, e)
 	}
 	if fatal := e.Kind == FatalError || e.Text == ConsumerCrashed; fatal && f.cause.Line > 0 {
 		e.Place.Line, e.Place.Record = f.cause.Line, f.cause.Record

@@ -51,10 +51,17 @@ type Source struct {
 	wrapping wrapping
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 
-	firstNamed naming // among the events that have been read
+	firstNamed    naming // among the events that have been read
+	namedByClient bool   // one of them is a client's, and has a group
 }
 
 func (s *Source) namesGroup() bool { return s.firstNamed.group != "" }
+
+// hasGroupFor reports whether the source names the group of an event's writer. In the log of several containers, a broker
+// names the groups of all.
+func (s *Source) hasGroupFor(e *Event) bool {
+	return s.namesGroup() && (e.Place.Pod == nil || s.namedByClient)
+}
 
 // PassedOver returns how many events of some sources were not asked for, and the first groups of those that were not,
 // sorted.

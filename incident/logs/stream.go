@@ -92,6 +92,12 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	return s, nil
 }
 
+// isTagged reports whether the last broker's line named its container, so that the source may have other containers too.
+func (s *stream) isTagged() bool {
+	f, isLog := s.events.(*feed)
+	return isLog && f.tag != ""
+}
+
 // cover says that something was logged at an instant.
 func (s *stream) cover(at Instant) {
 	if at != NoTime && (s.from == NoTime || at < s.from) {

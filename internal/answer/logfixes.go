@@ -34,6 +34,7 @@ var (
 	SkipPoison       = define("skip-poison", "If the consumers keep failing on one record, skip it or send it to a dead-letter topic", "")
 	RenewCredentials = define("renew-credentials", "Renew the certificate or the credentials that the error names. No timeout helps", "")
 	RestoreAccess    = define("restore-access", "Check the credentials and the topic's ACLs. Spring retries only with authExceptionRetryInterval", "")
+	RepairService    = define("repair-service", "Repair the service that times out, and pause() the consumer while it is down", "")
 	CheckService     = define("check-service", "Check the service or the brokers that the error names, and retry instead of stopping", "")
 	FixMemory        = define("fix-memory", "Find what fills the memory, such as a leak or large batches, or raise the limit", "")
 	RestartTasks     = define("restart-tasks", "Fix the error, then restart the failed tasks: Connect does not restart them", "")

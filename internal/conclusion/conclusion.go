@@ -68,6 +68,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
 		a.Withheld = "The table holds only if a second process had the same instance ID."
 		return a
+	case firstDetail(r) == faultdetail.Blocked:
+		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
+		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
+		return a
 	case firstDetail(r) == faultdetail.BackOff:
 		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
 		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."

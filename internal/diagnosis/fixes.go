@@ -63,6 +63,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		switch {
 		case f.Detail == incident.DetailCommit:
 			return c.fixes(answer.SubscribeByName)
+		case f.Detail == faultdetail.Blocked:
+			return c.fixes(answer.RepairService, answer.RemoveStall)
 		case f.Detail == incident.DetailWrites:
 			return c.fixes(answer.RepairOffsets)
 		case f.Callback:

@@ -96,13 +96,21 @@ func (d *diagnoser) pollTimeout() findings {
 		return found(finding.PollTimeout, "probably loses members that stop polling", d.fromCause(late, false))
 	}
 	f := cmp.Or(d.fault(incident.SymptomPollTimeout), d.worst(slowRemoval)) // a static member expires instead of leaving
+	if f != nil && Fatal(f) {                                               // fatalErrors reports it
+		return nil
+	}
 	e := d.fromCause(late, false)
 	if f != nil && (f.Callback || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
 		e = d.fromFault(f, false)
 	} else {
 		d.noteCallback(&e)
 	}
-	if d.timedOutTogether() && !TimesOutAfterAssignment(d.Group) {
+	blocked := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == faultdetail.Blocked && f.Decisive.Line > 0 })
+	if blocked != nil {
+		who, _, _ := strings.Cut(strings.TrimSuffix(e.Cause, "."), ". ")
+		e.Cause = who + ". Its log has timeouts of other calls in that time, so it probably waited for a database or a service."
+		e.Lines, e.Fixes = slices.Insert(slices.Clone(e.Lines), 0, blocked.Decisive), d.fixesFor(blocked, incident.FaultSlow, false)
+	} else if d.timedOutTogether() && !TimesOutAfterAssignment(d.Group) {
 		e.Cause += " Most members timed out at the same time, so check what they share, such as a database or a burst of records."
 		if e.Candidates == nil && (f == nil || !f.Callback) {
 			others := slices.DeleteFunc(e.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.RemoveStall })

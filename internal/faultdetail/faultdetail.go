@@ -41,6 +41,9 @@ const Recreated = 241
 // Unfinished marks a log that ends in a join phase without showing a fault. Only the causes of a reproduction have it.
 const Unfinished = Unhandled - 1
 
+// Blocked marks poll timeouts during which the application logged timeouts of calls to another service.
+const Blocked = Unfinished - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

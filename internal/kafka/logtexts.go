@@ -9,6 +9,9 @@ const (
 	UnhandledError = "unhandled-error"
 )
 
+// CallTimedOut is the Text of a logs.ApplicationError for a call to another service than Kafka.
+const CallTimedOut = "call-timed-out"
+
 // MaySurvive is the ClientReason of a fatal error that may have been caught, or have ended only a thread.
 const MaySurvive = "may-survive"
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
+	"simulate/internal/kafka"
 )
 
 // pauses are the lines in which other libraries of an application report that its process did not run.
@@ -49,6 +50,54 @@ func housekeeperDelta(m *message, e *Event) bool {
 		text = text[n+1:]
 	}
 }
+
+// timeoutWords are how libraries for databases and HTTP report a call that took too long. A setting such as timeout=30s is not.
+var timeoutWords = []string{
+	"timed out", "TimeoutE", "ReadTimeout", "statement timeout", "wait timeout exceeded", "deadline exceeded", "DEADLINE_EXCEEDED",
+	"ms exceeded", "ETIMEDOUT", "i/o timeout",
+}
+
+// kafkaWords are in the errors of Kafka's own clients. The name of a listener's thread, which has "Kafka" too, is not.
+var kafkaWords = []string{
+	"clientId=", "kafka.common.", "o.a.k.", "rdkafka", "kafkajs", "KafkaJS", "aiokafka", "sarama", "kafka:", "kafka.errors", "broker",
+	"KafkaError", "KafkaException", "KafkaTimeout", "KafkaProducer",
+}
+
+// CallTimeout reads a warning or an error about a call that timed out, unless Kafka may be what it called. It returns the
+// number of lines between the record's first one and the timeout.
+func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
+	if !isWarningOrError(r.Text[:min(len(r.Text), envelope.HeadSize)]) {
+		return 0, false
+	}
+	lineWith := func(words []string) int {
+		has := func(line []byte) bool { return containsAny(line, words...) && !isCall(line) }
+		return slices.IndexFunc(append([][]byte{r.Text}, r.More...), has)
+	}
+	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 {
+		return 0, false
+	}
+	e.Clear()
+	e.Kind, e.Text = ApplicationError, kafka.CallTimedOut
+	return below, true
+}
+
+// isWarningOrError looks for "warn" or "erro" in any case. It runs on each unrelated line, so it makes only one pass.
+func isWarningOrError(head []byte) bool {
+	const lower, warn, erro = 0x20202020, 'w'<<24 | 'a'<<16 | 'r'<<8 | 'n', 'e'<<24 | 'r'<<16 | 'r'<<8 | 'o'
+	if i := bytes.IndexByte(head, 'I'); i >= 0 && bytes.HasPrefix(head[i:], []byte("INFO ")) {
+		return false
+	}
+	var last uint32
+	for _, c := range head {
+		if last = last<<8 | uint32(c) | lower; last == warn || last == erro {
+			return true
+		}
+	}
+	return false
+}
+
+// isCall reports whether a line is a frame of a stack trace. .NET indents its messages too.
+func isCall(line []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(line, " \t"), []byte("at ")) }
 
 // consumerLoggers begin the names of loggers whose errors are about a consumer, although they do not name its group.
 var consumerLoggers = []string{

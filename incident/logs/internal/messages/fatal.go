@@ -122,10 +122,10 @@ func MayBeFatal(line, previous []byte) bool {
 	return !caught && !AnnouncesShutdown(previous)
 }
 
-// Fatal reads the report of a runtime that an error ended the process, or the thread that polls. It returns the number of
+// Fatal reads the report of a runtime that an error ended the process or a thread. It returns the number of
 // lines between the record's first one and the error's message.
 func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
-	message, trace, maySurvive := lastWordsIn(r.Text), r.More, false
+	message, trace, kind, maySurvive := lastWordsIn(r.Text), r.More, FatalError, false
 	switch {
 	case message == nil:
 		return 0, false
@@ -141,7 +141,7 @@ func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
 		inConsumer := func(frame []byte) bool { return containsAny(frame, "kafka.clients.consumer.") }
 		polls := bytes.HasPrefix(message[len(threadException):], []byte(`main"`)) || slices.ContainsFunc(trace, inConsumer)
 		if !polls {
-			return 0, false
+			kind = ApplicationError
 		}
 		maySurvive = true
 	}
@@ -149,7 +149,7 @@ func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
 	if containsAny(message, threadException, "java.lang.") {
 		e.Library = Java
 	}
-	if e.Kind, e.Text = FatalError, causeIn(message, trace); maySurvive {
+	if e.Kind, e.Text = kind, causeIn(message, trace); maySurvive {
 		e.ClientReason = kafka.MaySurvive
 	}
 	return below, e.Text != ""

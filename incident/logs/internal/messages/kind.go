@@ -103,6 +103,9 @@ const ProcessPaused = Elected - 1
 // FatalError is an application's report that an error ended its process or a consumer. It is about no group.
 const FatalError = ProcessPaused - 1
 
+// ApplicationError is an error that an application's process survived. It is about no group.
+const ApplicationError = FatalError - 1
+
 // Eager is the Text of PartitionsRevoked when a client says that it gives up all that it has before it joins, as eager
 // assignors want it.
 const Eager = "eager"
@@ -158,6 +161,7 @@ var kinds = [NumKinds]string{
 	ClientError:         "client-error",
 	ProcessPaused:       "process-paused",
 	FatalError:          "fatal-error",
+	ApplicationError:    "application-error",
 	CoordinatorFound:    "coordinator-found",
 	CoordinatorLost:     "coordinator-lost",
 	RejoinRequested:     "rejoin-requested",

@@ -1,0 +1,104 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
+	"simulate/sim/metrics"
+)
+
+// The rules in this file explain a poll timeout by the errors that the application logged since its last poll.
+
+// errorRoom bounds the application errors of all sources. They have their own, so that a noisy log displaces nothing else.
+var errorRoom = room{each: 2_000, left: 20_000}
+
+// lastPoll returns when the member of a poll timeout had last polled.
+func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-cmp.Or(f.limit, kafka.DefaultPollInterval)) }
+
+// stalledUntil returns the end of a fault. A log without joins has one fault for all its poll timeouts.
+func (l *clientLog) stalledUntil(f *Fault) logs.Instant {
+	until := max(f.At, f.Until)
+	for _, c := range l.clues {
+		if f.Until == logs.NoTime && c.pollTimeout() {
+			until = max(until, c.at)
+		}
+	}
+	return until.Add(prompt)
+}
+
+// shows reports whether a client log is that of the member of a fault.
+func (l *clientLog) shows(f *Fault) bool {
+	own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
+	return firstClue(l.clues, own) != nil
+}
+
+// noteApplicationErrors marks the poll timeouts whose thread had died, and those of consumers that waited for another service.
+func noteApplicationErrors(all []Fault, clients []*clientLog) {
+	var stalls []*Fault
+	for i := range all {
+		if f := &all[i]; f.Symptom == SymptomPollTimeout && f.At != logs.NoTime && f.Detail == NoDetail && !f.Callback {
+			stalls = append(stalls, f)
+		}
+	}
+	waits := map[*Fault][]clue{}
+	for _, l := range clients {
+		if len(l.errors) == 0 {
+			continue
+		}
+		own := slices.DeleteFunc(slices.Clone(stalls), func(f *Fault) bool { return !l.shows(f) })
+		for _, f := range own {
+			f.noteDeadThread(l)
+		}
+		l.noteTimeouts(own, waits)
+	}
+	stalls = slices.DeleteFunc(stalls, func(f *Fault) bool { return f.Detail != NoDetail })
+	if 2*len(waits) < len(stalls) { // they share one finding, so most of them decide
+		return
+	}
+	for _, f := range stalls {
+		if f.Detail = faultdetail.Blocked; waits[f] != nil {
+			first := waits[f][0].place
+			f.Decisive, f.Lines, f.Also = first, append(f.Lines, first), nil
+			f.conclude("Its log has "+metrics.Plural(len(waits[f]), "timeout")+" of another call in that time.", FaultSlow)
+		}
+	}
+}
+
+// noteTimeouts adds to waits the timeouts that a log has during each stall. It adds none if most are at other times, because
+// other threads of the application can time out all day.
+func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
+	timeouts := slices.DeleteFunc(slices.Clone(l.errors), func(c clue) bool { return c.text != kafka.CallTimedOut })
+	during, explained := make([][]clue, len(stalls)), 0
+	for i, f := range stalls {
+		from, to := f.lastPoll(), l.stalledUntil(f)
+		during[i] = slices.DeleteFunc(slices.Clone(timeouts), func(c clue) bool { return c.at <= from || c.at > to })
+		explained += len(during[i])
+	}
+	for i, f := range stalls {
+		oneLongCall := len(during[i]) == 1 && during[i][0].at >= f.At // one that ended earlier is only a part of the batch
+		if (len(during[i]) > 1 || oneLongCall) && 2*explained > len(timeouts) {
+			waits[f] = during[i]
+		}
+	}
+}
+
+// noteDeadThread blames an uncaught exception if the process outlived it and the consumer never polled again. The heartbeat
+// thread then leaves the group one poll interval after the last poll.
+func (f *Fault) noteDeadThread(l *clientLog) {
+	died := firstClue(l.errors, func(c clue) bool {
+		return c.text != kafka.CallTimedOut && c.at.Add(max(0, c.took)) >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
+	})
+	later := l.between(f.At.Add(time.Second), logs.NoTime)
+	next := firstClue(later, ofKind(logs.JoinSent, logs.CommitRefused, logs.PartitionsLost, logs.ClientStarted))
+	pollsAgain := next != nil && next.kind != logs.ClientStarted
+	if died == nil || pollsAgain {
+		return
+	}
+	f.Detail, f.Decisive, f.Lines, f.Also = fatalDetails[died.text], died.place, append(f.Lines, died.place), nil
+	f.Evidence = ""
+	f.conclude("A thread died of this error, and "+f.subject()+" did not poll again in this log. The process kept running.", FaultSlow)
+}
