@@ -96,13 +96,24 @@ func livenessProbeTooStrict(v *view) {
 		if stall > rare(batch) {
 			what, batch = aStall, random.Constant(stall)
 		}
-		if callback := max(s.callback("on-revoke", s.plan.OnRevoke), s.callback("on-assign", s.plan.OnAssign)); callback > rare(batch) {
+		if callback := v.longestCallback(s); callback > rare(batch) {
 			what, batch = aCallback, random.Constant(callback)
 		}
 		if !v.outlastsProbe(i, what, batch, liveness.InBatch(s.fleet)) {
 			v.outlastsProbe(i, "a pause", random.Constant(pause), liveness.InPause(s.fleet))
 		}
 	}
+}
+
+// longestCallback returns the longest rebalance callback of a fleet, with the scripted ones that its timeout tolerates.
+func (v *view) longestCallback(s setup) time.Duration {
+	longest := max(s.callback("on-revoke", s.plan.OnRevoke), s.callback("on-assign", s.plan.OnAssign))
+	for i := range v.Events {
+		if e := &v.Events[i]; e.Do == scenario.SlowRevoke && v.actsOn(e, s.fleet) && rare(e.For) < s.plan.RebalanceTimeout() {
+			longest = max(longest, s.callback("on-revoke", e.For))
+		}
+	}
+	return longest
 }
 
 // probesDuringBoot reports a probe that can give up before the application has booted.

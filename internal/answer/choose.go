@@ -128,8 +128,10 @@ func (c Case) Fixes() []FixID {
 		add(c.Static && c.SessionExpired && c.Returned && !c.Renamed, RestartSooner, RaiseSession)
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
 		add(c.Static, Dynamic)
-		add(!c.Static && c.SessionExpired && c.StaysOnClose, LeaveOnClose, Static)
-		add(!c.Static && c.SessionExpired && !c.StaysOnClose, Static, LowerSession)
+		leavesStale := !c.Static && c.SessionExpired
+		add(leavesStale && c.StaysOnClose, LeaveOnClose)
+		add(leavesStale && c.Fault == Deployment, Static) // after a scale-down, no process takes the instance ID again
+		add(leavesStale && !c.StaysOnClose, LowerSession)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers, StaggerRollout)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)

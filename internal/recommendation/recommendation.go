@@ -136,7 +136,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // gain summarises what a recommendation changes, including what it makes worse.
 func gain(t *tuning.Tune) string {
 	if t.Production.IsDaily() {
-		return productionGain(t.Production)
+		return productionGain(t)
 	}
 	var parts []string
 	if now := t.Present; now != nil {
@@ -162,14 +162,20 @@ func gain(t *tuning.Tune) string {
 }
 
 // productionGain says what a recommendation cures and saves.
-func productionGain(a *safety.Assessment) string {
+func productionGain(t *tuning.Tune) string {
 	var parts []string
+	a, before, after := t.Production, 0.0, t.Best.HealthyEvictions.Mean
+	if t.Present != nil {
+		before = t.Present.HealthyEvictions.Mean
+	}
 	if a.OnlyErrors {
 		parts = append(parts, "no more fatal errors in "+a.Cured[0])
 	} else if a.OnlyOverruns {
 		parts = append(parts, "no more loop of poll timeouts")
 	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
+	} else if after >= 1 && after < before/2 && slices.Contains(a.Incurable, safety.WholeScenario) {
+		parts = append(parts, fmt.Sprintf("healthy evictions fall from %.0f to %.0f", before, after))
 	} else if len(a.Cured) > 0 && slices.Contains(a.Incurable, safety.WholeScenario) && a.Daily.Chosen > a.Daily.Current {
 		parts = append(parts, "fewer healthy evictions only in "+a.Cured[0])
 	} else if len(a.Cured) > 0 && a.Cured[0] != safety.WholeScenario && !slices.Contains(a.Incurable, safety.WholeScenario) {

@@ -76,14 +76,15 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 	events := []scenario.Event{lasting(scenario.Stall, one, length)}
 	if f := remedy.Fleets(s, group)[0]; f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" {
 		// Such a client has only a rebalance timeout, which needs a rebalance to expire.
-		events = append(events, oneMoreMember(s, group))
+		// A cooperative member is evicted only if another one gives up a partition too, and starts the second round.
+		events = append(events, moreMembers(s, group, 2))
 	}
 	return probe(s, group, "a batch", events...)
 }
 
-// oneMoreMember starts a rebalance just after the other fault of a probe.
-func oneMoreMember(s *scenario.Scenario, group string) scenario.Event {
-	to := min(remedy.Fleets(s, group)[0].Count, mostProbed) + 1
+// moreMembers starts a rebalance just after the other fault of a probe.
+func moreMembers(s *scenario.Scenario, group string, added int) scenario.Event {
+	to := min(remedy.Fleets(s, group)[0].Count, mostProbed) + added
 	return scenario.Event{At: time.Second, Do: scenario.Scale, Who: members(s, group, scenario.ByFleet)[:1], To: to}
 }
 

@@ -174,7 +174,7 @@ func checksOf(s *scenario.Scenario, group string, e scenario.Event) []Check {
 	if e.Do != scenario.Stall || !remedy.HoldsRebalance(f) {
 		return []Check{checkOf(s, group, e, "")}
 	}
-	during := checkOf(s, group, e, " during a rebalance", oneMoreMember(s, group))
+	during := checkOf(s, group, e, " during a rebalance", moreMembers(s, group, 1))
 	if remedy.SilentInStall(f) {
 		return []Check{checkOf(s, group, e, ""), during}
 	}

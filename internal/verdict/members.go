@@ -275,5 +275,9 @@ func (g *group) expiry(r *harm.Removal, who string) string {
 	case r.PollLimit > 0:
 		return "Its heartbeats stopped when " + poll + " expired. " + evicted + "."
 	}
-	return evicted + " when " + session + " (" + metrics.Brief(r.At.Sub(r.Heard)) + ") expired."
+	expired := evicted + " when " + session + " (" + metrics.Brief(r.At.Sub(r.Heard)) + ") expired."
+	if r.Loaded && r.Of.Kind != answer.Coordinator && r.Of.At < r.Heard {
+		expired += " That timer began again at " + at(r.Heard) + ", when a new coordinator loaded the group."
+	}
+	return expired
 }

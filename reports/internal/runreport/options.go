@@ -38,7 +38,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	}
 	for i, option := range a.Options {
 		switch name := textfmt.Clean(option.Name); {
-		case option.Removal && option.Effect == answer.NoGain:
+		case option.Removal && !option.Effect.Gains(): // more harm without a fault is only the timing of the others
 		case option.Removal:
 			removals = append(removals, fmt.Sprintf("%s: %s partition-minutes, %s.", textfmt.Capital(name),
 				textfmt.PartitionMinutes(option.Downtime), metrics.Plural(option.HealthyEvictions, "healthy eviction")))

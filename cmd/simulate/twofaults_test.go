@@ -1,0 +1,56 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const twelveMinutes = `duration = "12m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12 }]`
+
+func TestAnEvictionNamesTheFailoverThatDelayedIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fleet, again = "count = 6\nconfig.session.timeout.ms = 300000", "That timer began again at 5m00s"
+	kill := eventAt("2m", "kill", `who = "app-3"`)
+	saveApp(t, twelveMinutes, fleet, kill+eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "20m"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), again)
+	saveApp(t, twelveMinutes, fleet, kill)
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), again)
+}
+
+func TestStaticMembershipIsNoFixForAScaleDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const static = "Set a stable, unique group.instance.id"
+	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "scale", `who = "app"`, "to = 4"))
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), static)
+	saveApp(t, twelveMinutes, fleetOf("streams", 6, "1s", false), eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), static)
+}
+
+func TestACooperativeHandlerSurvivesOnlyTheRebalanceTimeout(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "client = \"sarama\"\ncount = 6\nconfig.partition.assignment.strategy = \"cooperative-sticky\"",
+		eventAt("3m", "pause", `who = "app-2"`, `for = "3s"`))
+	wantNone(t, screenOf(t, "tune", "app.toml", "-q"), "Longest batch survived any")
+}
+
+func TestTuneCountsTheEvictionsThatItEnds(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "20m"`, 12, "count = 4\nper-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("3m", "drop", `who = "app"`, `for = "4m"`))
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "healthy evictions fall from")
+}
+
+func TestLintWeighsOneFaultAgainstAnother(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 6\npod.liveness = { initial-delay = \"30s\", poll-within = \"20s\" }",
+		eventAt("3m", "slow-revoke", `who = "app-2"`, `for = "70s"`))
+	wantAll(t, flatOutput("lint", "app.toml"), "a rebalance callback takes 1m10s, but the liveness probe")
+	saveApp(t, twelveMinutes, "count = 6",
+		eventAt("1m", "crash-loop", `who = "app-1"`, `up = "20s"`, `down = "10s"`, `until = "5m"`)+eventAt("9m", "pause", `who = "app-2"`, `for = "50s"`))
+	wantAll(t, flatOutput("lint", "app.toml"), "Fix: stop the crash loop first")
+}
