@@ -79,7 +79,7 @@ func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 		explained += len(during[i])
 	}
 	for i, f := range stalls {
-		oneLongCall := len(during[i]) == 1 && during[i][0].at >= f.At // one that ended earlier is only a part of the batch
+		oneLongCall := len(during[i]) == 1 && during[i][0].at >= l.stalledUntil(f).Add(-2*prompt) // it ended the stall
 		if (len(during[i]) > 1 || oneLongCall) && 2*explained > len(timeouts) {
 			waits[f] = during[i]
 		}
@@ -90,7 +90,11 @@ func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 // thread then leaves the group one poll interval after the last poll.
 func (f *Fault) noteDeadThread(l *clientLog) {
 	died := firstClue(l.errors, func(c clue) bool {
-		return c.text != kafka.CallTimedOut && c.at.Add(max(0, c.took)) >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
+		latest := c.at                       // the exception has no timestamp, so this is the line before it
+		if c.kind == logs.ApplicationError { // its thread is known to poll
+			latest = c.at.Add(max(0, c.took))
+		}
+		return c.text != kafka.CallTimedOut && latest >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
 	})
 	later := l.between(f.At.Add(time.Second), logs.NoTime)
 	next := firstClue(later, ofKind(logs.JoinSent, logs.CommitRefused, logs.PartitionsLost, logs.ClientStarted))

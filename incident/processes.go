@@ -84,7 +84,7 @@ func (r *run) followsUnloggedExit(exits []Fault) (f Fault, found bool) {
 	f = exits[next]
 	f.Member, f.Successor, f.Lines, f.Decisive = "", r.firstMember(), []logs.Place{back.place}, back.place
 	f.Since, f.At, f.Until, f.blocked = logs.NoTime, back.at, r.clues[0].at, waited
-	return f, waited >= slowJoin && (waited-exits[next].blocked).Abs() < prompt
+	return f, back.generation != 1 && waited >= slowJoin && (waited-exits[next].blocked).Abs() < prompt
 }
 
 // ended explains the end of a process that was a member and logged no LeaveGroup.

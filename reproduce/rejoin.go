@@ -107,10 +107,11 @@ func (s *story) gives(i int) bool {
 // rejoins says in what an act makes a process rejoin as it did; false when nothing is known that does.
 func (d *draft) rejoins(a *act, p *process, e *logs.Event) bool {
 	profile, _ := consumers.FindProfile(d.fleetOf(p).client.value)
+	leaderRestarted := profile.Name == "franz-go" && hasPrefix(e.ClientReason, "instance group leader restarted")
 	switch {
 	case e.ClientReason == "subscription has changed":
 		d.subscribes(a, e)
-	case profile.OnJava(), slices.Contains(enforcing, profile.Name) && (e.Reason == trace.MemberRejoined || d.story.gives(a.aims)):
+	case profile.OnJava(), leaderRestarted, slices.Contains(enforcing, profile.Name) && (e.Reason == trace.MemberRejoined || d.story.gives(a.aims)):
 		a.do, a.note = scenario.EnforceRebalance, "the member rejoins: "+orUnknown(e.ClientReason)
 	case e.Reason == trace.LeaderRejoined:
 		d.more++

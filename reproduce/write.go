@@ -11,6 +11,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/internal/remedy"
 	"simulate/internal/stable"
 	"simulate/sim/consumers"
 	"simulate/sim/scenario"
@@ -161,13 +162,16 @@ func (d *draft) guessesOf(f *fleet) (keys []string) {
 	if f.client.origin == assumed {
 		keys = append(keys, "client")
 	}
-	silences := func(a act) bool { return a.do == scenario.Pause || a.do == scenario.Drop }
+	silences := func(a act) bool { return a.do == scenario.Pause || a.do == scenario.Drop || a.do == scenario.Kill }
 	if f.setting(sessionTimeout).origin == assumed && slices.ContainsFunc(d.acts, silences) {
 		keys = append(keys, "config."+sessionTimeout)
 	}
 	overruns := func(a act) bool { return a.do == scenario.Stall && a.lasts >= f.patience() }
-	if f.setting(maxPollInterval).origin == assumed && slices.ContainsFunc(d.acts, overruns) {
+	if f.setting(maxPollInterval).origin == assumed && (slices.ContainsFunc(d.acts, overruns) || d.choices.batch > 0) {
 		keys = append(keys, "config."+maxPollInterval)
+	}
+	if f.setting(remedy.RecordsKey).origin == assumed && d.choices.batch > 0 {
+		keys = append(keys, "config."+remedy.RecordsKey)
 	}
 	return keys
 }
@@ -177,6 +181,9 @@ func (d *draft) writeFleet(b *strings.Builder, f *fleet) {
 	line("\n[[fleet]]\nname   = %s\ngroup  = %s\ntopics = [\"topic-1\"]\ncount  = %d", quoted(f.name), quoted(d.group()), len(f.members))
 	line("client = %s  # %s: %s", quoted(f.client.value), f.client.origin, f.client.why)
 	if guesses := d.guessesOf(f); guesses != nil {
+		if slices.ContainsFunc(guesses, func(key string) bool { return key != "client" }) {
+			line("# The events are fitted to the assumed settings. If yours differ, run reproduce again with --set.")
+		}
 		line("assumed = %s", quotedList(guesses))
 	}
 	profile, _ := consumers.FindProfile(f.client.value)

@@ -26,6 +26,12 @@ func stalledLog(before, after string) string {
 	return javaLog(joinedAt("14:00:00", 1, 1)) + before + javaLog("14:30:00 "+javaPollTimeout) + after
 }
 
+// onThread adds the thread "loop" to the consumer's lines, and an assignment that shows it.
+func onThread(log string) string {
+	assigned := javaLog("13:59:59 Adding newly assigned partitions: t-0")
+	return strings.ReplaceAll(assigned+log, "INFO [Consumer ", "INFO [loop] [Consumer ")
+}
+
 func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 	t.Chdir(t.TempDir())
 	rejoined := javaLog("14:33:00 (Re-)joining group", joinedAt("14:33:03", 3, 2))
@@ -44,8 +50,8 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 		} {
 			save(t, "app.log", stalledLog(repeat(25*time.Minute, text), rejoined))
 			screen := flatOutput("analyze", "app.log")
-			wantAll(t, screen, "POLL TIMEOUT", waitedForService, quoted, "Repair the service")
-			wantNone(t, screen, "Lower max.poll.records", "Raise max.poll.interval.ms")
+			wantAll(t, screen, "POLL TIMEOUT", waitedForService, quoted, "Fix 1 Repair the service")
+			wantNone(t, screen, "Raise max.poll.interval.ms")
 
 			save(t, "app.log", stalledLog(repeat(0, text), rejoined)) // they go on all the time
 			wantNone(t, flatOutput("analyze", "app.log"), waitedForService)
@@ -53,6 +59,8 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 		for _, text := range []string{
 			"INFO the request timed out, and the cache was used",
 			"WARN using timeout=30s",
+			"[INFO] ErrorRateMonitor - 0 of 212 calls timed out",
+			"DEBUG batch stats: 0 errors, 0 timed out",
 			"ERROR send failed\norg.apache.kafka.common.errors.TimeoutException: Expiring 1 record(s)",
 		} {
 			save(t, "app.log", stalledLog(repeat(25*time.Minute, text), rejoined))
@@ -63,6 +71,15 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 	save(t, "app.log", stalledLog(applicationLine(26*time.Minute, once), rejoined))
 	wantNone(t, flatOutput("analyze", "app.log"), waitedForService)
 	save(t, "app.log", stalledLog("", applicationLine(32*time.Minute, once)+rejoined))
+	wantNone(t, flatOutput("analyze", "app.log"), waitedForService)
+	for thread, blamed := range map[string]bool{"loop": true, "http-nio-8080-exec-4": false} {
+		own := applicationLine(33*time.Minute, "ERROR ["+thread+"] java.net.SocketTimeoutException: Read timed out")
+		save(t, "app.log", onThread(stalledLog("", own+rejoined)))
+		if screen := flatOutput("analyze", "app.log"); strings.Contains(screen, waitedForService) != blamed {
+			t.Errorf("a timeout in thread %s: %s", thread, screen)
+		}
+	}
+	save(t, "app.log", stalledLog("", applicationLine(33*time.Minute, once)+rejoined))
 	wantAll(t, flatOutput("analyze", "app.log"), waitedForService)
 	screen := reproduceOutput(t, "app.log")
 	wantAll(t, screen, "Repair the service")
@@ -75,17 +92,18 @@ func TestAPollThreadThatDiedIsNoSlowBatch(t *testing.T) {
 		return applicationLine(at, "INFO exporting") + "Exception in thread \"loop\" java.lang.OutOfMemoryError: Java heap space\n" +
 			"\tat com.example.Export.run(Export.java:61)\n"
 	}
-	save(t, "app.log", stalledLog(died(25*time.Minute), ""))
+	save(t, "app.log", onThread(stalledLog(died(25*time.Minute), "")))
 	screen := flatOutput("analyze", "app.log")
 	wantAll(t, screen, "CLIENT ERROR", "Out of memory", "A thread died")
 	wantNone(t, screen, "max.poll.records")
 
 	for name, log := range map[string]string{
 		"the consumer rejoined":   stalledLog(died(25*time.Minute), javaLog("14:33:00 (Re-)joining group", joinedAt("14:33:03", 3, 2))),
+		"another thread died":     stalledLog(strings.Replace(died(25*time.Minute), "loop", "metrics", 1), ""),
 		"the error was earlier":   stalledLog(died(10*time.Minute)+applicationLine(11*time.Minute, "INFO exporting"), ""),
 		"the error followed that": stalledLog("", strings.SplitN(died(0), "\n", 2)[1]),
 	} {
-		save(t, "app.log", log)
+		save(t, "app.log", onThread(log))
 		if screen := flatOutput("analyze", "app.log"); !strings.HasPrefix(screen, "POLL TIMEOUT") {
 			t.Errorf("%s: %s", name, screen)
 		}
@@ -106,6 +124,16 @@ func TestATracebackInTheLogOfSeveralContainersExplainsALeave(t *testing.T) {
 		"worker-1 | Traceback (most recent call last):\nworker-1 |   File \"/app/main.py\", line 51, in <module>\n"+
 		"worker-1 | KeyError: 'user_id'\nworker-1 | "+applicationLine(10*time.Minute+2*time.Second, "INFO starting"))
 	wantAll(t, flatOutput("analyze", "compose.log"), "CLIENT ERROR", "KeyError: 'user_id'")
+
+	// An expiry follows a crash too late for the time to tie it to a container.
+	for container, blamed := range map[string]bool{"app-1": true, "migrate-1": false} {
+		save(t, "compose.log", line(0, "Stabilized group app generation 5 (__consumer_offsets-17) with 2 members")+
+			container+" | "+applicationLine(10*time.Minute, "INFO working")+container+" | panic: assignment to entry in nil map\n"+
+			line(10*time.Minute+45*time.Second, "Member "+member+" in group app has failed, removing it from the group"))
+		if screen := flatOutput("analyze", "compose.log"); strings.Contains(screen, "CLIENT ERROR") != blamed {
+			t.Errorf("a panic in %s: %s", container, screen)
+		}
+	}
 }
 
 func TestTheFirstRestartOfALogCountsWithTheOthers(t *testing.T) {
@@ -119,6 +147,8 @@ func TestTheFirstRestartOfALogCountsWithTheOthers(t *testing.T) {
 	screen := flatOutput("analyze", "app.log")
 	wantAll(t, screen, "lost a member 3 times")
 	wantNone(t, screen, "Other incidents")
+	save(t, "app.log", start(2, 0, 19)+start(5, 1, 19)+start(8, 2, 19)) // generation 1 waits for the initial delay
+	wantAll(t, flatOutput("analyze", "app.log"), "lost a member twice")
 	save(t, "app.log", start(2, 1, 3)+start(5, 2, 19)+start(8, 3, 19))
 	wantAll(t, flatOutput("analyze", "app.log"), "lost a member twice")
 }

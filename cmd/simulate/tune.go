@@ -7,7 +7,6 @@ import (
 	"io"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -329,50 +328,4 @@ func (f *tuneFlags) finish(t *terminal, source check.Source, r reports.Tune, set
 		t.notify(cmp.Or(f.out, source.Name) + " has the recommended settings")
 	}
 	return err
-}
-
-// movedTo adjusts the relative offsets-log in the text of a scenario to the directory of its copy.
-func movedTo(file string, source check.Source, text []byte) ([]byte, error) {
-	loaded, err := source.Load()
-	if err != nil {
-		return nil, err
-	}
-	log := loaded.Scenario.OffsetsLog
-	if log == "" || filepath.IsAbs(log) {
-		return text, nil
-	}
-	moved, err := relativeTo(file, filepath.Join(filepath.Dir(source.Name), log))
-	if err != nil || moved == filepath.Clean(log) {
-		return text, err
-	}
-	return scenario.WithChanges(file, text, []scenario.Change{{Key: "broker.offsets-log", Value: scenario.Literal(moved)}})
-}
-
-// applied returns the text of a scenario with other settings. It loads as the scenario would with --set.
-func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
-	text, err := scenario.WithChanges(source.Name, source.Text, settings)
-	if err != nil {
-		return nil, err
-	}
-	var sets []string
-	for _, c := range settings {
-		sets = append(sets, c.Key+"="+c.Value)
-	}
-	overrides, err := overridesOf("--set", sets)
-	if err != nil {
-		return nil, err
-	}
-	want, err := source.Load(overrides...)
-	if err != nil {
-		return nil, err
-	}
-	source.Text = slices.Clone(text)
-	got, err := source.Load()
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("nothing was written: the recommended settings make the file invalid:\n%w", err)
-	case got.Scenario.TOML() != want.Scenario.TOML():
-		return nil, fmt.Errorf("nothing was written: %s cannot be edited safely; change it by hand", source.Name)
-	}
-	return text, nil
 }

@@ -169,7 +169,7 @@ const ProcessPaused = messages.ProcessPaused
 const FatalError = messages.FatalError
 
 // ApplicationError is an error that an application's process survived: a call to another service that timed out, or an
-// exception that ended some thread. It is about no group. Text is the kind of error.
+// exception that ended the polling thread. It is about no group. Text is the kind of error.
 const ApplicationError = messages.ApplicationError
 
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.

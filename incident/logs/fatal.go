@@ -18,6 +18,9 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	if !ok || messages.AnnouncesShutdown(f.line) { // the process still ran
 		return false
 	}
+	if e.Kind == ApplicationError && !f.polling.died(r.Text) {
+		return false
+	}
 	e.Place = f.placeBelow(r, below)
 	if s, stamped := r.HeadStamp(); stamped { // by the container runtime, whose zone may not be the application's
 		e.At, e.Zoned = f.calendar.Instant(&s)
@@ -50,7 +53,7 @@ func (f *feed) timesOut(tag string, r *envelope.Record, e *Event) bool {
 	}
 	below, ok := messages.CallTimeout(r, e)
 	e.Place = f.placeBelow(r, below)
-	return ok
+	return ok && f.polling.mayHaveWritten(r)
 }
 
 // callTimeout reads such a record with its time.

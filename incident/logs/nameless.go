@@ -2,6 +2,7 @@ package logs
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/sim/trace"
@@ -86,6 +87,16 @@ func (n *nameless) groupOf(e *Event) string {
 		}
 	}
 	return ""
+}
+
+// fitsContainer reports whether a loss can be that of the container with a fatal error, among all those of one log. An
+// expiry can follow minutes later, so the time alone is no evidence.
+func (n *nameless) fitsContainer(e *Event) bool {
+	service := strings.TrimRight(*e.Place.Pod, "-_0123456789")
+	return slices.ContainsFunc(n.losses, func(l loss) bool {
+		named := strings.Contains(service, l.group) || strings.Contains(l.group+" "+string(l.member), service)
+		return l.explains(e) && (l.left || named)
+	})
 }
 
 // match finds the group of a record that shows a loss. It reports false if other records should not follow this one.
@@ -200,7 +211,7 @@ func (r *Reader) release(due func(*Event) bool, each func(*Event) error) error {
 			continue
 		}
 		if e.Kind == FatalError {
-			if !r.Sources[e.Place.Source].hasGroupFor(e) {
+			if s := r.Sources[e.Place.Source]; !s.hasGroupFor(e) && (!s.namesGroup() || n.fitsContainer(e)) {
 				e.Group = n.groupOf(e)
 			}
 		} else if t := nearest(timeouts, e); t != nil {

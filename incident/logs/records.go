@@ -48,6 +48,7 @@ type feed struct {
 	broker  int32
 	pods    map[string]*string
 	stamps  stampNotes
+	polling pollThreads
 
 	exported  bool    // the lines come from an export.Sorter
 	unwrapped int64   // the number of the line that current holds
@@ -161,7 +162,9 @@ func (f *feed) find(r *envelope.Record, e *Event) bool {
 			f.unparsed.Lines = append(f.unparsed.Lines, Line{r.Place, f.shown(r)})
 		}
 	}
-	e.Place = r.Place
+	if e.Place = r.Place; ok {
+		f.polling.note(r, e)
+	}
 	return ok
 }
 

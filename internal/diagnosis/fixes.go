@@ -64,7 +64,11 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		case f.Detail == incident.DetailCommit:
 			return c.fixes(answer.SubscribeByName)
 		case f.Detail == faultdetail.Blocked:
-			return c.fixes(answer.RepairService, answer.RemoveStall)
+			fixes := c.fixes(answer.RepairService, answer.RemoveStall, answer.FewerRecords)
+			if last := &fixes[len(fixes)-1]; last.ID == answer.FewerRecords {
+				last.Change += answer.IfBusy
+			}
+			return fixes
 		case f.Detail == incident.DetailWrites:
 			return c.fixes(answer.RepairOffsets)
 		case f.Callback:

@@ -218,9 +218,11 @@ func Rollout(from, to *scenario.Fleet) []string {
 		}
 		steps = append(steps, "Remove group.instance.id. "+then)
 	}
-	if LeaveKey(from) == leaveOption && LeaveKey(to) == "" {
-		steps = append(steps, answer.ClientNamed(profile.Name).Close+".")
-		if to.Plan.Config.Streams.RestoreTime == 0 {
+	if LeaveKey(from) != "" && LeaveKey(to) == "" {
+		if LeaveKey(from) == leaveOption {
+			steps = append(steps, answer.ClientNamed(profile.Name).Close+".")
+		}
+		if to.Plan.Framework() == consumers.Streams && to.Plan.Config.Streams.RestoreTime == 0 {
 			steps = append(steps, "Tasks then move in each restart: if they have state, set restore-time and compare again.")
 		}
 	}

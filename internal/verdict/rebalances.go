@@ -382,7 +382,8 @@ func (g *group) anomaly() *answer.Finding {
 			unplanned := !fault.Routine && fault.Worst().Verb+fault.Worst().Who != "" && actedDuring(fault, a)
 			// The first join and a planned restart count as flapping too, so one more join proves nothing.
 			addsOneJoin := a.Kind == metrics.FlappingMember && len(fault.Occurrences)+len(fault.Removals) < 2 && len(fault.Triggered) < a.Count
-			if unplanned && !addsOneJoin || fault.Kind == answer.Unknown {
+			addsNoJoin := a.Kind == metrics.FlappingMember && fault.Kind == answer.Pause && len(fault.Removals)+len(fault.Triggered) == 0
+			if unplanned && !addsOneJoin && !addsNoJoin || fault.Kind == answer.Unknown {
 				f := g.anomalyFinding(a)
 				f.Cause, f.Blame = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame()
 				f.Fixes = g.fixes(fault, g.fixesFor(fault)...)

@@ -2,6 +2,7 @@ package messages
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"time"
 
@@ -63,6 +64,9 @@ var kafkaWords = []string{
 	"KafkaError", "KafkaException", "KafkaTimeout", "KafkaProducer",
 }
 
+// lowLevel matches the head of a record at a level below a warning.
+var lowLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO)\b|\b(level=|level":")(trace|debug|info)\b|\b(trce|dbug|debug|info): `)
+
 // CallTimeout reads a warning or an error about a call that timed out, unless Kafka may be what it called. It returns the
 // number of lines between the record's first one and the timeout.
 func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
@@ -73,7 +77,7 @@ func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
 		has := func(line []byte) bool { return containsAny(line, words...) && !isCall(line) }
 		return slices.IndexFunc(append([][]byte{r.Text}, r.More...), has)
 	}
-	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 {
+	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 || lowLevel.Match(r.Text[:min(len(r.Text), envelope.HeadSize)]) {
 		return 0, false
 	}
 	e.Clear()

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"os"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Reproduce lists the timeouts that it guesses, and tune has to be able to replace them.
+func TestTuneAppliesItsAdviceToAnAssumedTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelvePartitions, "count = 3\nassumed = [\"client\", \"config.session.timeout.ms\"]\n[fleet.config]\n"+
+		"session.timeout.ms = 10000  # assumed: fits the log", eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`))
+	screenOf(t, "tune", "app.toml", "--apply", "-q")
+	text, err := os.ReadFile("app.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, string(text), `assumed = ["client"]`)
+	wantNone(t, string(text), "10000", "fits the log")
+}
+
+func TestLaterCommandsKnowWhatReproduceGuessed(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, twelvePartitions, "count = 4\nconfig.session.timeout.ms = 120000", eventAt("4m", "kill", `who = "app-2"`))
+	reproduceOutput(t, "server.log")
+	wantAll(t, screenOf(t, "tune", "incident.toml", "-q"), "CONFIRM FIRST", "only if session.timeout.ms is now")
+}
+
+func TestAShortPauseDoesNotMakeAnotherMemberFlap(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("2m", "pause", `who = "app-4"`, `for = "4s"`, `every = "2m"`, "times = 5")
+	for _, minute := range []string{"2m", "6m", "10m"} {
+		events += eventAt(minute, "scale", `who = "app"`, "to = 5") + eventAt(minute+"100s", "scale", `who = "app"`, "to = 4")
+	}
+	saveApp(t, "duration = \"15m\"\n"+twelvePartitionsOnly, "count = 4", events)
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "Shorten the pauses")
+}
