@@ -2,8 +2,10 @@ package main
 
 import (
 	"os"
+	"strings"
 	"testing"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -19,6 +21,19 @@ func TestTuneAppliesItsAdviceToAnAssumedTimeout(t *testing.T) {
 	}
 	wantAll(t, string(text), `assumed = ["client"]`)
 	wantNone(t, string(text), "10000", "fits the log")
+}
+
+func TestTuneCanEditEveryReproducedScenario(t *testing.T) {
+	for seed := range testenv.Scale[uint64](2, 16) {
+		t.Chdir(t.TempDir())
+		save(t, "app.toml", drawn.Plant(seed+1).Text())
+		log, _ := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+		save(t, "server.log", log)
+		reproduceOutput(t, "server.log")
+		if _, err := simulate("tune", "incident.toml", "-q", "--apply"); err != nil && !strings.HasPrefix(err.Error(), "exit code 1:") {
+			t.Errorf("seed %d: %v", seed+1, err)
+		}
+	}
 }
 
 func TestLaterCommandsKnowWhatReproduceGuessed(t *testing.T) {
