@@ -202,7 +202,7 @@ func (m *merger) see(entries []entry) {
 }
 
 var settingInText = regexp.MustCompile(`(?i)(group[._](min|max)[._])?session[._-]?timeout[._-]?ms|heartbeat[._-]?interval[._-]?ms|max[._-]?poll[._-]?(interval|records)|` +
-	`partition[._-]?assignment[._-]?strategy|group[._-]?instance[._-]?id|group[._-]id|sessionTimeout|rebalanceTimeout`)
+	`partition[._-]?assignment[._-]?strategy|group[._-]?instance[._-]?id|group[._-]id|num\.stream\.threads|sessionTimeout|rebalanceTimeout`)
 
 var lineComment = regexp.MustCompile(`(^|\s)(#|//).*|^\s*([!;*]|/\*).*`)
 

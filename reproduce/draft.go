@@ -40,6 +40,7 @@ type draft struct {
 	duration time.Duration
 
 	final     bool               // it is written for the user, so it lists what it assumes
+	confirmed incident.FaultKind // by the user; ""
 	undecided incident.FaultKind // stands for several faults that fit the logs; "" if there is only one
 }
 
@@ -66,14 +67,15 @@ type act struct {
 	ends  int           // the event that its end is to bring about; -1
 	note  string
 
-	fault    incident.FaultKind // that it stands for; ""
-	earliest time.Duration      // the log shows the member healthy until then; 0
-	delay    time.Duration      // until the callback that it slows down begins
-	guessed  bool               // the log does not show how long it lasts
-	unnamed  bool               // the log does not show which member it affects
-	group    []string           // all members, if it affects several
-	lengths  []time.Duration    // of its repetitions, if they vary
-	followUp bool               // a rejoin that an earlier rebalance caused, but the simulated client did not make
+	fault     incident.FaultKind // that it stands for; ""
+	earliest  time.Duration      // the log shows the member healthy until then; 0
+	delay     time.Duration      // until the callback that it slows down begins
+	guessed   bool               // the log does not show how long it lasts
+	undecided bool               // the log allows other kinds of fault
+	unnamed   bool               // the log does not show which member it affects
+	group     []string           // all members, if it affects several
+	lengths   []time.Duration    // of its repetitions, if they vary
+	followUp  bool               // a rejoin that an earlier rebalance caused, but the simulated client did not make
 }
 
 // pair is a key of an event in a scenario, and its value as TOML.

@@ -30,6 +30,7 @@ func transient(k incident.FaultKind) bool {
 // faultAct returns the event for a fault, without its times. The fault is nil if the classifier did not see it.
 func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process) act {
 	a := act{do: faultVerbs[kind], who: d.member(p), fault: kind, aims: -1, ends: -1, note: "assumed: " + kind.Title()}
+	a.undecided = f != nil && len(f.Kinds) > 1
 	if f != nil && diagnosis.Fatal(f) {
 		a.note = "from the logs: " + f.Detail.Title(kind)
 	} else if f != nil && len(f.Kinds) == 1 {

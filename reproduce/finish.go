@@ -26,7 +26,7 @@ func (d *draft) finished(r *Reproduction) ([]byte, error) {
 	}
 	b.WriteByte('\n')
 	d = d.clone()
-	d.final = true
+	d.final, d.confirmed = true, r.Assumed
 	if h := r.Hypotheses; len(h) > 1 && slices.ContainsFunc(h[1:], func(h Hypothesis) bool { return h.Fits }) {
 		d.undecided = h[0].Fault
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
@@ -289,7 +290,9 @@ func (d *draft) writeAct(b *strings.Builder, a act) {
 		line("%s = %s", p.key, p.value)
 	}
 	var guesses []string
-	if a.fault != "" && a.fault == d.undecided {
+	// A run with assumed settings does not rule the other kinds out. A graceful stop needs no fix that could mislead.
+	open := a.undecided && d.final && a.fault != d.confirmed && a.fault != incident.FaultDeployment
+	if open || a.fault != "" && a.fault == d.undecided {
 		guesses = append(guesses, "do")
 	}
 	if a.unnamed && a.who != "" && d.final {

@@ -24,6 +24,8 @@ func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Chan
 			where, lines = "the container's livenessProbe", []string{"failureThreshold: " + c.Value}
 		} else if rest = append(rest, other...); len(lines) == 0 {
 			continue
+		} else if c.Key == remedy.Path(f, remedy.LeaveOption) { // it is a call, and no key of a file
+			where = "the code that closes Kafka Streams"
 		} else if origin, linked := now.LinkedAt(c.Key); linked {
 			where, lines = inLinkedFile(now, f, c, origin, Snippet{where, lines})
 		}

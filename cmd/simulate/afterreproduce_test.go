@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"strings"
 	"testing"
@@ -52,4 +53,36 @@ func TestAShortPauseDoesNotMakeAnotherMemberFlap(t *testing.T) {
 	}
 	saveApp(t, "duration = \"15m\"\n"+twelvePartitionsOnly, "count = 4", events)
 	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "Shorten the pauses")
+}
+
+func TestAFaultThatTheLogDoesNotDecideStaysAssumed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	restarts := eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "3s"`, `every = "4m"`, "times = 2")
+	saveLog(t, "duration = \"16m\"\n"+twelvePartitionsOnly, fleetOf("java", 4, "1s", true),
+		restarts+eventAt("13m", "pause", `who = "app-2"`, `for = "60s"`))
+	reproduceOutput(t, "server.log")
+	wantAll(t, screenOf(t, "run", "incident.toml", "--no-verify"), "after an assumed", "Confirm the kind of fault first")
+}
+
+func TestNoCommandSoftensACrashLoopFirst(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelvePartitions, "count = 4",
+		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "20s"`, `every = "1m"`, "times = 6"))
+	wantNone(t, screenOf(t, "run", "app.toml"), "graceful=true")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE")
+}
+
+func TestTuneNamesTheExpectationsThatItsChangeOutdates(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelvePartitions, "count = 3\nconfig.session.timeout.ms = 10000", eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`)+
+		"[[expect]]\nthat = \"evictions(app) == 1\"\n[[expect]]\nthat = \"members(app) == 3\"\n")
+	var stdout, stderr bytes.Buffer
+	root := newRoot(&terminal{stdin: strings.NewReader(""), stdout: &stdout, stderr: &stderr})
+	root.SetArgs([]string{"tune", "app.toml", "--apply"})
+	if err := root.Execute(); err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, stderr.String(), "evictions(app) == 1: got 0")
+	wantNone(t, stderr.String(), "members(app)")
 }

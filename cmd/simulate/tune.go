@@ -142,7 +142,7 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 		t.notify(edits)
 	}
 	options := t.textOptions()
-	options.Next = f.next(c, source, &report)
+	options.Next = f.next(c, source, &report, edits != "")
 	if err := errors.Join(f.save(t, report), tuneFormats[f.format](t.stdout, report, options)); err != nil {
 		return err
 	}
@@ -169,6 +169,9 @@ func linkedEdits(s *scenario.Scenario, settings tuning.Settings) string {
 		o, linked := s.LinkedAt(c.Key)
 		linked = linked && (o.Line > 0 || !strings.Contains(c.Key, ".config.consumer.")) // a group's configuration is not in a client's file
 		_, name, _ := strings.Cut(c.Key, ".config.")
+		if name == "leave-group-on-close" && o.Line == 0 {
+			o.File, name = "the code that closes Kafka Streams", "CloseOptions with LEAVE_GROUP"
+		}
 		if strings.HasSuffix(c.Key, ".static") {
 			name = "group.instance.id"
 		}
@@ -317,6 +320,7 @@ func (f *tuneFlags) finish(t *terminal, source check.Source, r reports.Tune, set
 	if err != nil {
 		return err
 	}
+	outdated := outdatedExpectations(source, text)
 	if f.apply {
 		if err = unchanged("--apply", source.Name, source.Text); err == nil {
 			err = replaceFile("--apply", source.Name, text)
@@ -325,7 +329,7 @@ func (f *tuneFlags) finish(t *terminal, source check.Source, r reports.Tune, set
 		err = t.writeScenario(f.out, text)
 	}
 	if err == nil {
-		t.notify(cmp.Or(f.out, source.Name) + " has the recommended settings")
+		t.notify(cmp.Or(f.out, source.Name) + " has the recommended settings" + outdated)
 	}
 	return err
 }

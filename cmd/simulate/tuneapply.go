@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -8,6 +10,8 @@ import (
 	"strings"
 
 	"simulate/check"
+	"simulate/internal/runner"
+	"simulate/internal/textfmt"
 	"simulate/sim/scenario"
 	"simulate/tuning"
 )
@@ -87,4 +91,24 @@ func withoutGuesses(name string, text []byte, got, want *scenario.Scenario) ([]b
 		}
 	}
 	return scenario.WithChanges(name, text, changes)
+}
+
+// outdatedExpectations returns a remark that lists the expectations which fail in the tuned text of a scenario, or "".
+func outdatedExpectations(source check.Source, text []byte) string {
+	source.Text = slices.Clone(text)
+	loaded, err := source.Load()
+	if err != nil || len(loaded.Scenario.Expectations) == 0 {
+		return ""
+	}
+	report, err := runner.Run(context.Background(), loaded)
+	if err != nil || report.Failed() == 0 {
+		return ""
+	}
+	remark := ".\nThese expectations then fail. If they only record the old results, replace them:"
+	for _, e := range report.Expectations {
+		if !e.Pass {
+			remark += fmt.Sprintf("\n  %s: got %s", textfmt.Clean(e.That), cmp.Or(e.Short, e.Got, "no value"))
+		}
+	}
+	return remark
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -58,4 +59,28 @@ func TestTuneDoesNotAdviseATimeoutThatItRejects(t *testing.T) {
 	screen := screenOf(t, "tune", "app.toml", "-q")
 	wantAll(t, screen, "only at a cost in downtime", "Shorten the batch.")
 	wantNone(t, screen, "raise RebalanceTimeout")
+}
+
+// Kafka has no property for CloseOptions, so a linked scenario reads and advises the call.
+func TestLeavingOnCloseIsCodeInALinkedApplication(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const code = "import org.apache.kafka.streams.*;\nclass Main { void stop() { streams.close(%s); } }\n"
+	save(t, "repo/src/main/resources/streams.properties", "application.id=app\nnum.stream.threads=1\n")
+	wantAll(t, screenOf(t, "init", "--from", "repo"), `"streams"`)
+	save(t, "repo/src/main/java/Main.java", fmt.Sprintf(code, "CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)"))
+	wantAll(t, screenOf(t, "init", "--from", "repo"), "leave-group-on-close = true")
+
+	testenv.Long(t)
+	save(t, "repo/src/main/java/Main.java", fmt.Sprintf(code, ""))
+	screenOf(t, "init", "app.toml", "--from", "repo", "--link", "-q", "--deploys-per-day", "10")
+	screen := screenOf(t, "tune", "app.toml", "-q")
+	wantAll(t, screen, "CloseOptions.groupMembershipOperation(LEAVE_GROUP)")
+	wantNone(t, screen, "leave-group-on-close=")
+}
+
+func TestAHealthyRunShowsWhatLintWarnsOf(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, `duration = "5m"`, 1, "count = 3\nper-record = \"800ms\"", "")
+	wantAll(t, screenOf(t, "run", "app.toml"), "OK", "[full-batch-above-poll-interval]")
+	wantNone(t, screenOf(t, "run", "app.toml", "--set", "max.poll.records=100"), "Lint")
 }

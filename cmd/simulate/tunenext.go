@@ -15,7 +15,7 @@ import (
 
 // next returns the command that follows a search: more runs, applying or comparing the result, the migration steps, or
 // else the page with the plots.
-func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune) string {
+func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune, linked bool) string {
 	again := func(more ...string) string {
 		return nextLines(slices.Concat([]string{"tune"}, sameSearch(c, more[0]), more)...)
 	}
@@ -24,6 +24,8 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune)
 	case r.Outcome == tuning.Inconclusive && !r.Cut:
 		return again("--budget", strconv.Itoa(max(2000, 4*r.Budget)))
 	case !r.Met || r.Cut:
+		return again("--verbose")
+	case f.apply && linked: // nothing is written
 		return again("--verbose")
 	case f.apply:
 		return nextLines("run", textfmt.ShellWord(name))

@@ -168,7 +168,7 @@ type Run struct {
 	Alerts []Finding // about the run itself, such as failed expectations
 	Groups []Group   // the worst first
 	Rated  bool      // the faults have daily rates, which only tune weighs
-	Risks  []string  // what lint warns of in a scenario whose linked values have changed; only check sets it
+	Risks  []string  // what lint warns of in a run without a problem; for check, only since linked values changed
 }
 
 // Incident is the answer for a reproduced incident. Indexes refer to its tested fixes, and -1 stands for none.

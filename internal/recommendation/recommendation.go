@@ -113,7 +113,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
-	causeRemains := a.Cause != nil && a.IsMinor() && a.Daily.Chosen > a.Daily.Current*3/4
+	gainsLittle := a.IsMinor() && a.Daily.Chosen > a.Daily.Current*3/4
+	causeRemains := a.Cause != nil && (gainsLittle || a.Cause.Problem() == string(answer.CrashLoop))
 	if needsOtherSetting(a) || a.ByChance || causeRemains { // the gain is measured with that fault in place
 		f = finding(answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+cmp.Or(gain(t), "a small gain"))
 	}

@@ -11,12 +11,13 @@ import (
 	"simulate/sim/scenario"
 )
 
-const leaveOption = "leave-group-on-close"
+// LeaveOption stands for the CloseOptions with which Kafka Streams leaves its group.
+const LeaveOption = "leave-group-on-close"
 
 // LeaveKey returns the setting that makes the fleet leave its group on close. It returns "" if the fleet leaves already.
 func LeaveKey(f *scenario.Fleet) string {
 	if c := &f.Plan.Config; !c.LeaveOnClose && !c.Streams.LeaveGroup {
-		for _, key := range []string{leaveOption, "internal.leave.group.on.close"} {
+		for _, key := range []string{LeaveOption, "internal.leave.group.on.close"} {
 			if Profile(f).Has(key) {
 				return key
 			}
@@ -39,7 +40,7 @@ func IsConnector(s *scenario.Scenario, f *scenario.Fleet) bool {
 func frameworkLines(p *consumers.Profile, s *syntax, key, value string) []string {
 	value = strings.Trim(value, `"'`)
 	switch {
-	case key == leaveOption && value == "true":
+	case key == LeaveOption && value == "true":
 		return []string{"# In code: streams.close(", "#   CloseOptions.groupMembershipOperation(LEAVE_GROUP))"}
 	case key == "shutdown-timeout":
 		return []string{"spring.lifecycle.timeout-per-shutdown-phase=" + s.duration(value)}

@@ -300,7 +300,9 @@ func (z *sizer) dynamic() Proposal {
 
 func (z *sizer) closeOnExit() Proposal {
 	p := Proposal{Title: "close the consumer on exit", Cost: "This cannot help after an OOM kill, a hang or a lost node, so check the exit code first.", size: 1}
-	p.changes = z.exitGracefully(false)
+	if p.changes = z.exitGracefully(false); z.Subject.Fault.IsCrashLoop() {
+		p.Undecided = "A process in a crash loop is often killed, and then it cannot close its consumer. Check the exit code first."
+	}
 	// A process that is killed for good cannot close, and a static one stays a member.
 	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static {
 		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true, changes: z.exitGracefully(true)}

@@ -65,3 +65,10 @@ func PicksSlowRevoker(s *scenario.Scenario) bool {
 		return e.Do == scenario.SlowRevoke && len(e.Who) > 0 && e.Who[0].Kind != scenario.ByFleet
 	})
 }
+
+// hasMeasuredPause reports whether a scenario says how often its longest pause happens, and does not guess its length.
+func hasMeasuredPause(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return e.Do == scenario.Pause && e.PerDay > 0 && !slices.Contains(e.Assumed, "for")
+	})
+}

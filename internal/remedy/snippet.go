@@ -219,7 +219,7 @@ func Rollout(from, to *scenario.Fleet) []string {
 		steps = append(steps, "Remove group.instance.id. "+then)
 	}
 	if LeaveKey(from) != "" && LeaveKey(to) == "" {
-		if LeaveKey(from) == leaveOption {
+		if LeaveKey(from) == LeaveOption {
 			steps = append(steps, answer.ClientNamed(profile.Name).Close+".")
 		}
 		if to.Plan.Framework() == consumers.Streams && to.Plan.Config.Streams.RestoreTime == 0 {

@@ -52,7 +52,10 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		}
 		d := answer.RoundUp(max(floor, z.Session.Required(answer.Margin)+heartbeat))
 		p := z.session(d)
-		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer. Measure your pauses first."
+		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer."
+		if !hasMeasuredPause(z.Subject.Scenario) {
+			p.Cost += " Measure your pauses first."
+		}
 		if blocksRebalances { // a pause that long should fail over, so there is nothing to measure
 			p.Cost = "A restart or a pause of over " + Span(d-heartbeat) + " then evicts the member."
 		} else if !z.Session.Transient {

@@ -90,13 +90,13 @@ func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
 // crashLoop reports the member that crashed most harmfully.
 func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 	worst := fault.Worst().Who
-	if fault.Kind != answer.CrashLoop && (fault.Kind != answer.Crash || !crashesInARow(fault, worst) || scattered(fault)) {
+	if !fault.IsCrashLoop() {
 		return nil
 	}
 	who := textfmt.Short(worst)
 	f := &answer.Finding{
 		Level: answer.Warn, Title: "CRASH LOOP", Summary: who + " kept crashing in group " + g.name, Brief: "repeated crashes of " + who,
-		Cause: []string{"From " + at(crashesOf(fault, worst)[0].At) + ", " + who + " exited repeatedly without leaving the group."},
+		Cause: []string{"From " + at(fault.OccurrencesOf(worst)[0].At) + ", " + who + " exited repeatedly without leaving the group."},
 	}
 	if own := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Who != worst }); len(own) > 0 {
 		f.Summary += " and was evicted " + metrics.Times(len(own))
@@ -121,36 +121,6 @@ func refusedAfterCrashes(fault *harm.Fault) bool {
 	other := func(f metrics.Failure) bool { return f.Err != wire.UnreleasedInstanceID }
 	crashed := fault.Kind == answer.Crash || fault.Kind == answer.CrashLoop || fault.Kind == answer.LivenessProbe
 	return crashed && len(fault.Failures) > 0 && !slices.ContainsFunc(fault.Failures, other)
-}
-
-// crashesOf returns the crashes of one process in order of time.
-func crashesOf(fault *harm.Fault, who string) []*harm.Occurrence {
-	return slices.DeleteFunc(fault.InOrder(), func(o *harm.Occurrence) bool { return o.Who != who })
-}
-
-// scattered reports whether most crashes are of processes that are in no loop, as when nodes are reclaimed.
-func scattered(fault *harm.Fault) bool {
-	loops, single := map[string]bool{}, 0
-	for _, o := range fault.Occurrences {
-		if _, known := loops[o.Who]; !known {
-			loops[o.Who] = crashesInARow(fault, o.Who)
-		}
-		if !loops[o.Who] {
-			single++
-		}
-	}
-	return 2*single > len(fault.Occurrences)
-}
-
-// crashesInARow reports whether a process crashed three times within 20 minutes, which analyze also calls a loop.
-func crashesInARow(fault *harm.Fault, who string) bool {
-	own := crashesOf(fault, who)
-	for i := 2; i < len(own); i++ {
-		if own[i].At.Sub(own[i-2].At) <= 20*time.Minute {
-			return true
-		}
-	}
-	return false
 }
 
 // slowRestart says how long a restarted static member was away at most, if its session expired meanwhile.

@@ -1,6 +1,8 @@
 package verdict
 
 import (
+	"strings"
+
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/lint"
@@ -25,6 +27,16 @@ func Risks(s *scenario.Scenario) []string {
 		found = remedy.Introduced(remedy.Lint(before), found)
 	}
 	return firstWarnings("Lint warns: ", s, found)
+}
+
+// untestedRisk returns the first thing that lint finds, in one sentence. A healthy run may lack the fault that it is about.
+func untestedRisk(s *scenario.Scenario) []string {
+	found := remedy.Lint(s)
+	if len(found) == 0 {
+		return nil
+	}
+	found[0].Text, _, _ = strings.Cut(found[0].Text, ". ")
+	return firstWarnings("", s, found[:1])
 }
 
 func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {

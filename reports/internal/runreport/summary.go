@@ -17,9 +17,9 @@ const firstFailures = 2
 // summary is the opening of a report about one group: verdict, cause and options.
 type summary struct {
 	answer.Finding
-	Name, Impact, Also, Fix string
-	Options                 options
-	states                  textfmt.Facts
+	Name, Impact, Also, Fix, Risk string
+	Options                       options
+	states                        textfmt.Facts
 }
 
 // summariesOf returns the summaries of all groups, the worst first.
@@ -41,6 +41,9 @@ func (d detail) summaries(r *runner.Report, a answer.Run) []summary {
 		if s.Fix, s.Also = phrase.FixWords(fixes[:min(d.fixes, len(fixes))]...), g.Others; d.also {
 			s.Also = g.Also
 		}
+		if n == 0 && a.Risks != nil {
+			s.Risk = a.Risks[0]
+		}
 		all = append(all, s)
 	}
 	return all
@@ -54,6 +57,7 @@ func (s summary) Facts() textfmt.Facts {
 	facts = append(facts, s.states...)
 	facts.Add("Also", s.Also)
 	facts.Add("Fix", s.Fix)
+	facts.Add("Lint", s.Risk)
 	return slices.DeleteFunc(facts, func(f textfmt.Fact) bool { return f.Text == "" })
 }
 
