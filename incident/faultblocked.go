@@ -14,7 +14,7 @@ import (
 // The rules in this file explain a poll timeout by the errors that the application logged since its last poll.
 
 // errorRoom bounds the application errors of all sources. They have their own, so that a noisy log displaces nothing else.
-var errorRoom = room{each: 2_000, left: 20_000}
+var errorRoom = room{each: 500, left: 4_000}
 
 // lastPoll returns when the member of a poll timeout had last polled.
 func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-cmp.Or(f.limit, kafka.DefaultPollInterval)) }

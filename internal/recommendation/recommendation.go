@@ -62,10 +62,10 @@ func needsOtherSetting(a *safety.Assessment) bool {
 	return slices.ContainsFunc(a.Cause.Fixes, other) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
 }
 
-// leavesStaleMembers reports whether the first fix of the cause is for members that stay behind when their process ends.
-func leavesStaleMembers(a *safety.Assessment) bool {
+// leavesStaleMembers reports whether several members stay behind when their process ends, and the first fix prevents that.
+func leavesStaleMembers(cause *answer.Finding) bool {
 	forStale := []answer.FixID{answer.CloseOnExit, answer.StableInstance, answer.NamedInstance}
-	return len(a.Cause.Fixes) > 0 && slices.Contains(forStale, a.Cause.Fixes[0].ID)
+	return len(cause.Blame.Members) > 1 && len(cause.Fixes) > 0 && slices.Contains(forStale, cause.Fixes[0].ID)
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
@@ -96,7 +96,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
-		if a.HasUntestedLongSession() || leavesStaleMembers(a) {
+		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:

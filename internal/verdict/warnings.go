@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"strings"
 
 	"simulate/internal/remedy"
@@ -32,7 +33,8 @@ func Risks(s *scenario.Scenario) []string {
 // untestedRisk returns the first thing that lint finds, in one sentence. A healthy run may lack the fault that it is about.
 func untestedRisk(s *scenario.Scenario) []string {
 	found := remedy.Lint(s)
-	if len(found) == 0 {
+	replacesSettings := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil })
+	if len(found) == 0 || replacesSettings { // the warning may be about the old ones
 		return nil
 	}
 	found[0].Text, _, _ = strings.Cut(found[0].Text, ". ")
