@@ -235,6 +235,8 @@ func (c *codeConsumer) guessClient() string {
 	return ""
 }
 
+const doubledByClient = "doubled by the client"
+
 // adaptConfluentJS translates the kafkajs options of Confluent's JavaScript client, which runs on librdkafka.
 // Source: confluent-kafka-javascript, lib/kafkajs/_consumer.js.
 func adaptConfluentJS(entries []entry, at entry) []entry {
@@ -246,12 +248,16 @@ func adaptConfluentJS(entries []entry, at entry) []entry {
 		}
 		e.key = poll
 		if ms, err := strconv.ParseInt(e.value, 10, 32); err == nil {
-			e.value, e.note = strconv.FormatInt(2*ms, 10), "doubled by the client"
+			e.written, e.value, e.note = e.value, strconv.FormatInt(2*ms, 10), doubledByClient
 			e.remark = confluentJS + " doubles this value to get " + poll + "; set half of any advised value"
 		}
 	}
 	entries = withDefault(entries, at, "session.timeout.ms", "30000", note)
-	entries = withDefault(entries, at, poll, "600000", note)
+	if withPoll := withDefault(entries, at, poll, "600000", note); len(withPoll) > len(entries) {
+		entries = withPoll
+		e := &entries[len(entries)-1]
+		e.spelled, e.written, e.note = "rebalanceTimeout", "300000", "the default, "+doubledByClient
+	}
 	return withDefault(entries, at, assignorKey, "roundrobin", note)
 }
 

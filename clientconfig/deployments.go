@@ -24,8 +24,10 @@ type deployed struct {
 }
 
 var (
-	workloadText = regexp.MustCompile(`(?m)^(services:\s*$|\s*kind: *"?(` + strings.Join(workloadKinds, "|") + `|KafkaConnector)\b)`)
-	supportText  = regexp.MustCompile(`(?m)^kind: *"?(ConfigMap|HorizontalPodAutoscaler|ScaledObject|KafkaTopic)\b`)
+	workloadText  = regexp.MustCompile(`(?m)^(services:\s*$|\s*kind: *"?(` + strings.Join(workloadKinds, "|") + `|KafkaConnector)\b)`)
+	connectText   = regexp.MustCompile(`(?m)^kind: *"?KafkaConnect\b`)
+	connectorText = regexp.MustCompile(`(?m)^kind: *"?KafkaConnector\b`)
+	supportText   = regexp.MustCompile(`(?m)^kind: *"?(ConfigMap|HorizontalPodAutoscaler|ScaledObject|KafkaTopic)\b`)
 
 	// infrastructure matches the images and names of what runs beside an application.
 	infrastructure = regexp.MustCompile(`^(cp-|apache-)?(kafka|broker|redpanda|zookeeper)-?\d*$|schema-registry|kafka-ui|kafdrop|akhq|` +
@@ -131,6 +133,10 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 func (a *application) deployWith(p *project.Project, d deployed) {
 	a.workload, a.files = d.name, append(a.files, d.file)
 	for _, f := range filesOf(p.Manifests) {
+		// A connector takes the settings of its own cluster among these.
+		if connectorText.Match(d.file.Text) && connectText.Match(f.Text) && !workloadText.Match(f.Text) && parses(f) {
+			a.files = append(a.files, f)
+		}
 		if !d.kubernetes || f.Name == d.file.Name || !supportText.Match(f.Text) || workloadText.Match(f.Text) {
 			continue
 		}

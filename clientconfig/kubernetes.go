@@ -231,6 +231,9 @@ func (m *merger) inheritedBy(connector manifest) (settings []entry) {
 	for _, o := range m.objects {
 		own, other := connector.get("metadata.namespace").value, o.get("metadata.namespace").value
 		if sameNamespace := own == other || own == "" || other == ""; o.kind == "KafkaConnect" && o.name == cluster && sameNamespace {
+			if policy := o.get("spec.config.connector.client.config.override.policy"); policy.value == "None" {
+				m.note(&policy, "with this policy, Connect rejects a connector that has consumer.override.*; set consumer.* here instead")
+			}
 			for _, e := range joinLists(o.under("spec.config.consumer.")) {
 				e.spelled = "consumer.override." + e.spelled
 				settings = append(settings, e)

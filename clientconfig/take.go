@@ -275,7 +275,7 @@ func (m *merger) one(e *entry) *Left {
 		if keyIsVariable := e.env || from.env && s.Supplier == ""; !keyIsVariable {
 			s.KeyFile = cmp.Or(e.keyFile, s.File)
 		}
-		if strings.HasPrefix(e.value, e.written) { // it may have a placeholder of its own
+		if strings.HasPrefix(e.value, e.written) || strings.HasSuffix(e.note, doubledByClient) { // it may have a placeholder of its own
 			s.Text = cmp.Or(e.written, e.value)
 		}
 	}

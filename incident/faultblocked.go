@@ -14,7 +14,7 @@ import (
 // The rules in this file explain a poll timeout by the errors that the application logged since its last poll.
 
 // errorRoom bounds the application errors of all sources. They have their own, so that a noisy log displaces nothing else.
-var errorRoom = room{each: 500, left: 4_000}
+var errorRoom = room{each: 200, left: 2_000}
 
 // lastPoll returns when the member of a poll timeout had last polled.
 func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-cmp.Or(f.limit, kafka.DefaultPollInterval)) }
@@ -90,10 +90,7 @@ func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 // thread then leaves the group one poll interval after the last poll.
 func (f *Fault) noteDeadThread(l *clientLog) {
 	died := firstClue(l.errors, func(c clue) bool {
-		latest := c.at                       // the exception has no timestamp, so this is the line before it
-		if c.kind == logs.ApplicationError { // its thread is known to poll
-			latest = c.at.Add(max(0, c.took))
-		}
+		latest := c.at.Add(max(0, c.took)) // the exception has no timestamp, so the lines around it bound its time
 		return c.text != kafka.CallTimedOut && latest >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
 	})
 	later := l.between(f.At.Add(time.Second), logs.NoTime)

@@ -45,7 +45,8 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 	if c.text == "" || e.At == logs.NoTime {
 		return
 	}
-	fatal := fatalError{clue: c, members: map[string][]wire.MemberID{}, maySurvive: e.ClientReason == kafka.MaySurvive, group: e.Group}
+	maySurvive := e.ClientReason == kafka.MaySurvive || e.ClientReason == kafka.EndedPolling
+	fatal := fatalError{clue: c, members: map[string][]wire.MemberID{}, maySurvive: maySurvive, group: e.Group}
 	for _, g := range f.order {
 		for i := 0; g.view != nil && i < len(g.view.order); i++ {
 			if own := g.view.order[i]; own.source == e.Place.Log() && own.Member != "" && fatal.concerns(own.Name) {

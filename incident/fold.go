@@ -79,9 +79,8 @@ func (f *Fold) Add(e *logs.Event) {
 		return
 	}
 	f.noteFatalError(s, e)
-	endsThread := e.Kind == logs.FatalError && e.Library == logs.Java && e.ClientReason == kafka.MaySurvive
-	if e.Kind == logs.ApplicationError || endsThread {
-		s.errors.add(clue{kind: e.Kind, at: e.At, took: e.For, place: e.Place, text: e.Text}, &f.errorRoom)
+	if e.Kind == logs.ApplicationError || e.ClientReason == kafka.EndedPolling {
+		s.errors.add(clue{at: e.At, took: e.For, place: e.Place, text: e.Text}, &f.errorRoom)
 	}
 	if e.Kind == logs.FatalError || e.Kind == logs.ApplicationError {
 		return

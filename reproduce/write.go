@@ -163,7 +163,9 @@ func (d *draft) guessesOf(f *fleet) (keys []string) {
 	if f.client.origin == assumed {
 		keys = append(keys, "client")
 	}
-	silences := func(a act) bool { return a.do == scenario.Pause || a.do == scenario.Drop || a.do == scenario.Kill }
+	silences := func(a act) bool {
+		return a.do == scenario.Pause || a.do == scenario.Drop || a.do == scenario.Kill || a.fault == incident.FaultCrash
+	}
 	if f.setting(sessionTimeout).origin == assumed && slices.ContainsFunc(d.acts, silences) {
 		keys = append(keys, "config."+sessionTimeout)
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // knobs holds the index of each default parameter, or -1 if the group lacks it.
-type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe, leave int }
+type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe, leave, interval int }
 
 func knobsOf(params []Param, poll string) knobs {
 	index := func(suffix string) int {
@@ -23,7 +23,7 @@ func knobsOf(params []Param, poll string) knobs {
 	return knobs{
 		session: index(remedy.SessionKey), heartbeat: index(remedy.HeartbeatKey), poll: index(poll), assignor: index(remedy.AssignorKey),
 		static: index(".static"), records: index(remedy.RecordsKey), request: index(remedy.RequestKey),
-		probe: index(liveness.ThresholdSuffix), leave: index("close"),
+		probe: index(liveness.ThresholdSuffix), leave: index("close"), interval: index(remedy.PollKey),
 	}
 }
 
@@ -73,6 +73,12 @@ func (s *Search) withCompanions(at Point) Point {
 			if d, _ := scenario.ParseDuration(c.Value); changed && i >= 0 && (i == k.poll && d > valueOf(i, 0) || i != k.poll && d <= valueOf(i, d)) {
 				p[i] = c.Value
 			}
+		}
+	}
+	if k.interval >= 0 && k.interval != k.poll { // a longer rebalance timeout alone does not keep a slow member
+		p[k.interval] = ""
+		if d := valueOf(k.poll, 0); p[k.poll] != s.present.settings[k.poll] && d > remedy.Fleets(base, s.group())[0].Plan.Config.MaxPollInterval {
+			p[k.interval] = p[k.poll]
 		}
 	}
 	raised := func(param int, t remedy.Timer) time.Duration { // 0 if the timeout does not grow

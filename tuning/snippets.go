@@ -26,6 +26,9 @@ func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Chan
 			continue
 		} else if c.Key == remedy.Path(f, remedy.LeaveOption) { // it is a call, and no key of a file
 			where = "the code that closes Kafka Streams"
+			if _, linked := now.LinkedAt(c.Key); linked {
+				lines = append(lines, "# That call is not read, so also set "+remedy.LeaveOption+" in the scenario.")
+			}
 		} else if origin, linked := now.LinkedAt(c.Key); linked {
 			where, lines = inLinkedFile(now, f, c, origin, Snippet{where, lines})
 		}
@@ -42,7 +45,7 @@ func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Chan
 }
 
 // passThrough matches the prefixes under which an application hands any key to the consumer.
-var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|override)\.)$`)
+var passThrough = regexp.MustCompile(`(^|(properties|configuration|consumer|override|^kafka\.consumers\.[\w-]+)\.)$`)
 
 // inLinkedFile writes a change with the key that the linked files use. An application that reads keys of its own
 // ignores the usual ones, and a more specific key overrides them.
@@ -63,7 +66,9 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		}
 		return origin.File, []string{key + separator + value}
 	}
-	if d, err := scenario.ParseDuration(c.Value); origin.Key != "" && err == nil { // source code, in which a number can have any unit
+	if d, err := scenario.ParseDuration(c.Value); origin.Key != "" && err == nil && isDoubled(now, c.Key, origin) {
+		return origin.String(), []string{fmt.Sprintf("Set %s to %d. The client doubles it.", origin.Key, d.Milliseconds()/2)}
+	} else if origin.Key != "" && err == nil { // source code, in which a number can have any unit
 		return origin.String(), []string{fmt.Sprintf("Change %s to %s (%d ms).", remedy.Profile(f).OwnName(name), remedy.Span(d), d.Milliseconds())}
 	}
 	if origin.Key != "" && remedy.Profile(f).OnJava() { // source code, which overrides the configuration
@@ -77,6 +82,13 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
 		sibling, _ := now.LinkedAt(remedy.Path(f, key))
+		if section, bound := strings.CutSuffix(sibling.Key, pascalCase(key)); bound && name != c.Key && filepath.Ext(sibling.File) == ".json" {
+			value := valueLike("", 0, f, name, c.Value)
+			if name == remedy.AssignorKey {
+				value = pascalCase(value)
+			}
+			return sibling.File, []string{"Add " + section + pascalCase(name) + " with the value " + value + "."} // .NET ignores other spellings
+		}
 		if sibling.Key == "" || name == c.Key || !remedy.Profile(f).OnJava() {
 			continue
 		}
@@ -94,6 +106,12 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		return remedy.InFile(file, usual.Where, usual.Lines)
 	}
 	return usual.Where, usual.Lines
+}
+
+// isDoubled reports whether a setting is twice the milliseconds that the files give, as in Confluent's JavaScript client.
+func isDoubled(now *scenario.Scenario, key string, origin scenario.Origin) bool {
+	current, _ := scenario.ParseDuration(now.Settings([]string{key})[0])
+	return origin.Text == strconv.FormatInt(current.Milliseconds()/2, 10)
 }
 
 // inConnectorFile writes a change as an override of the connector. The worker's file would change all its connectors.
@@ -135,6 +153,14 @@ func applicationFile(now *scenario.Scenario, f *scenario.Fleet, first string) st
 		}
 	}
 	return ""
+}
+
+// pascalCase spells a name as the properties of .NET's ConsumerConfig do.
+func pascalCase(name string) (spelled string) {
+	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return r == '.' || r == '-' }) {
+		spelled += strings.ToUpper(word[:1]) + word[1:]
+	}
+	return spelled
 }
 
 // separatorOf returns what stands between a key and its value in a file, or "" if it is not a file of keys and values.

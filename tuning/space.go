@@ -118,6 +118,7 @@ func (s *Search) defaultParams() []Param {
 	assignor, static := Param{Key: remedy.AssignorKey}, Param{Key: "fleet." + fleets[0].Name + ".static"}
 	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
 	records, request := Param{Key: remedy.RecordsKey}, Param{Key: remedy.RequestKey}
+	interval := Param{Key: remedy.PollKey} // of a client that also has a rebalance timeout
 	var probe, leave Param
 	var sessions, polls []time.Duration
 	var batchSizes []string
@@ -135,6 +136,9 @@ func (s *Search) defaultParams() []Param {
 			eager = eager || !assignors.Cooperative(f.Plan.Config.Assignors)
 		}
 		poll.Paths = append(poll.Paths, remedy.Path(f, x.Poll.Key))
+		if x.Poll.Key != remedy.PollKey && f.Plan.Config.MaxPollInterval > 0 && remedy.Profile(f).Has(remedy.PollKey) {
+			interval.Paths = append(interval.Paths, remedy.Path(f, interval.Key))
+		}
 		sessions = append(sessions, s.timeouts(x.Session, beat, 0)...)
 		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
 		if profile := remedy.Profile(f); profile.Has(remedy.RecordsKey) && base.HasRecords() && (!profile.Handler || f.Plan.Config.EachBatch) {
@@ -184,6 +188,9 @@ func (s *Search) defaultParams() []Param {
 	}
 	if request.Paths != nil && session.Paths != nil { // withCompanions sets it
 		params = append(params, withCurrent(base, request))
+	}
+	if interval.Paths != nil && poll.Key != interval.Key { // withCompanions sets it
+		params = append(params, withCurrent(base, interval))
 	}
 	if leave.Paths != nil && s.planned {
 		params = append(params, withCurrent(base, leave, "false", "true"))

@@ -24,6 +24,21 @@ func TestTuneAppliesItsAdviceToAnAssumedTimeout(t *testing.T) {
 	wantNone(t, string(text), "10000", "fits the log")
 }
 
+func TestTuneKeepsTheCommentsOfItsUser(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, list := range []string{`["config.session.timeout.ms"]`, "[\n\"config.session.timeout.ms\", # ask the team\n]"} {
+		saveApp(t, twelvePartitions, "count = 3\nassumed = "+list+"\n[fleet.config]\n"+
+			"session.timeout.ms = 10000  # assumed from staging\nmax.poll.interval.ms = 300000  # assumed: the client's default",
+			eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`))
+		before, _ := os.ReadFile("app.toml")
+		_, err := simulate("tune", "app.toml", "--apply", "-q")
+		after, _ := os.ReadFile("app.toml")
+		if refused := strings.Contains(list, "#"); refused != (err != nil) || bytes.Count(after, []byte("#")) != bytes.Count(before, []byte("#")) {
+			t.Errorf("%v:\n%s", err, after)
+		}
+	}
+}
+
 func TestTuneCanEditEveryReproducedScenario(t *testing.T) {
 	for seed := range testenv.Scale[uint64](2, 16) {
 		t.Chdir(t.TempDir())
@@ -71,6 +86,15 @@ func TestNoCommandSoftensACrashLoopFirst(t *testing.T) {
 		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "20s"`, `every = "1m"`, "times = 6"))
 	wantNone(t, screenOf(t, "run", "app.toml"), "graceful=true")
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE")
+
+	var deployments string
+	for _, at := range []string{"2m", "8m", "14m"} {
+		deployments += eventAt(at, "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "60s"`)
+	}
+	saveApp(t, "duration = \"22m\"\n"+twelvePartitionsOnly, "count = 4", deployments)
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "graceful=true")
+	wantNone(t, screen, "CRASH LOOP")
 }
 
 func TestTuneNamesTheExpectationsThatItsChangeOutdates(t *testing.T) {

@@ -72,7 +72,7 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 	wantNone(t, flatOutput("analyze", "app.log"), waitedForService)
 	save(t, "app.log", stalledLog("", applicationLine(32*time.Minute, once)+rejoined))
 	wantNone(t, flatOutput("analyze", "app.log"), waitedForService)
-	for thread, blamed := range map[string]bool{"loop": true, "http-nio-8080-exec-4": false} {
+	for thread, blamed := range map[string]bool{"loop": true, "      loop": true, "http-nio-8080-exec-4": false} {
 		own := applicationLine(33*time.Minute, "ERROR ["+thread+"] java.net.SocketTimeoutException: Read timed out")
 		save(t, "app.log", onThread(stalledLog("", own+rejoined)))
 		if screen := flatOutput("analyze", "app.log"); strings.Contains(screen, waitedForService) != blamed {
@@ -100,6 +100,8 @@ func TestAPollThreadThatDiedIsNoSlowBatch(t *testing.T) {
 	for name, log := range map[string]string{
 		"the consumer rejoined":   stalledLog(died(25*time.Minute), javaLog("14:33:00 (Re-)joining group", joinedAt("14:33:03", 3, 2))),
 		"another thread died":     stalledLog(strings.Replace(died(25*time.Minute), "loop", "metrics", 1), ""),
+		"main died":               stalledLog(strings.Replace(died(25*time.Minute), "loop", "main", 1), ""),
+		"a longer name died":      stalledLog(strings.Replace(died(25*time.Minute), "loop", "audit-loop", 1), ""),
 		"the error was earlier":   stalledLog(died(10*time.Minute)+applicationLine(11*time.Minute, "INFO exporting"), ""),
 		"the error followed that": stalledLog("", strings.SplitN(died(0), "\n", 2)[1]),
 	} {

@@ -139,7 +139,7 @@ func (f *tuneFlags) tune(t *terminal, c *cobra.Command, name string) error {
 		report.Command = f.applyCommand(source.Name)
 	}
 	if edits != "" && report.Met && !f.fromConfiguration && !f.apply && f.out == "" { // before the report, which ends with the next command
-		t.notify(edits)
+		t.notify(edits + outdatedExpectations(source, settings))
 	}
 	options := t.textOptions()
 	options.Next = f.next(c, source, &report, edits != "")
@@ -320,7 +320,7 @@ func (f *tuneFlags) finish(t *terminal, source check.Source, r reports.Tune, set
 	if err != nil {
 		return err
 	}
-	outdated := outdatedExpectations(source, text)
+	outdated := outdatedExpectations(source, settings)
 	if f.apply {
 		if err = unchanged("--apply", source.Name, source.Text); err == nil {
 			err = replaceFile("--apply", source.Name, text)

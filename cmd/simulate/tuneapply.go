@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -33,28 +34,34 @@ func movedTo(file string, source check.Source, text []byte) ([]byte, error) {
 	return scenario.WithChanges(file, text, []scenario.Change{{Key: "broker.offsets-log", Value: scenario.Literal(moved)}})
 }
 
-// applied returns the text of a scenario with other settings. It loads as the scenario would with --set.
-func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
-	text, err := scenario.WithChanges(source.Name, source.Text, settings)
-	if err != nil {
-		return nil, err
-	}
+// loadTuned loads a scenario with the settings of a recommendation.
+func loadTuned(source check.Source, settings tuning.Settings) (runner.Loaded, error) {
 	var sets []string
 	for _, c := range settings {
 		sets = append(sets, c.Key+"="+c.Value)
 	}
 	overrides, err := overridesOf("--set", sets)
 	if err != nil {
-		return nil, err
+		return runner.Loaded{}, err
 	}
-	want, err := source.Load(overrides...)
+	return source.Load(overrides...)
+}
+
+// applied returns the text of a scenario with other settings. It loads as the scenario would with --set.
+func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
+	text, err := scenario.WithChanges(source.Name, source.Text, settings)
 	if err != nil {
 		return nil, err
 	}
+	want, err := loadTuned(source, settings)
+	if err != nil {
+		return nil, err
+	}
+	original := source.Text
 	source.Text = slices.Clone(text)
 	got, err := source.Load()
 	if err == nil {
-		if text, err = withoutGuesses(source.Name, text, got.Scenario, want.Scenario); err != nil {
+		if text, err = withoutGuesses(source.Name, withoutRemarks(original, text), got.Scenario, want.Scenario); err != nil {
 			return nil, err
 		}
 		source.Text = slices.Clone(text)
@@ -69,9 +76,17 @@ func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
 	return text, nil
 }
 
-// settledRemark matches the comment that init and reproduce put behind a value whose key is no longer assumed.
-func settledRemark(key string) *regexp.Regexp {
-	return regexp.MustCompile(`(?m)^(` + regexp.QuoteMeta(strings.TrimPrefix(key, "config.")) + ` *= *[^\s#]+) +# assumed[^\r\n]*`)
+// guessRemark matches a line with the comment that reproduce puts behind a guessed timeout.
+var guessRemark = regexp.MustCompile(`(?m)^(.*\S) +# assumed: (the client's default|fits the log)(; it is at most \w+)?$`)
+
+// withoutRemarks drops that comment from the lines that an edit has changed.
+func withoutRemarks(original, edited []byte) []byte {
+	return guessRemark.ReplaceAllFunc(edited, func(line []byte) []byte {
+		if bytes.Contains(original, line) {
+			return line
+		}
+		return guessRemark.ReplaceAll(line, []byte("$1"))
+	})
 }
 
 // withoutGuesses takes the keys that a recommendation sets off the fleets' lists of assumed keys, as --set does.
@@ -82,21 +97,22 @@ func withoutGuesses(name string, text []byte, got, want *scenario.Scenario) ([]b
 		for _, key := range f.Assumed {
 			if slices.Contains(want.Fleets[i].Assumed, key) {
 				still = append(still, scenario.Literal(key))
-			} else {
-				text = settledRemark(key).ReplaceAll(text, []byte("$1"))
 			}
 		}
 		if len(still) < len(f.Assumed) {
 			changes = append(changes, scenario.Change{Key: "fleet." + f.Name + ".assumed", Value: "[" + strings.Join(still, ", ") + "]"})
 		}
 	}
-	return scenario.WithChanges(name, text, changes)
+	edited, err := scenario.WithChanges(name, text, changes)
+	if err == nil && bytes.Count(edited, []byte("#")) < bytes.Count(text, []byte("#")) {
+		return nil, fmt.Errorf("nothing was written: %s has comments in an assumed list; take the tuned keys off that list by hand", name)
+	}
+	return edited, err
 }
 
-// outdatedExpectations returns a remark that lists the expectations which fail in the tuned text of a scenario, or "".
-func outdatedExpectations(source check.Source, text []byte) string {
-	source.Text = slices.Clone(text)
-	loaded, err := source.Load()
+// outdatedExpectations returns a remark that lists the expectations which fail with a recommendation, or "".
+func outdatedExpectations(source check.Source, settings tuning.Settings) string {
+	loaded, err := loadTuned(source, settings)
 	if err != nil || len(loaded.Scenario.Expectations) == 0 {
 		return ""
 	}
@@ -104,7 +120,7 @@ func outdatedExpectations(source check.Source, text []byte) string {
 	if err != nil || report.Failed() == 0 {
 		return ""
 	}
-	remark := ".\nThese expectations then fail. If they only record the old results, replace them:"
+	remark := "\nThese expectations then fail. If they only record the old results, replace them:"
 	for _, e := range report.Expectations {
 		if !e.Pass {
 			remark += fmt.Sprintf("\n  %s: got %s", textfmt.Clean(e.That), cmp.Or(e.Short, e.Got, "no value"))

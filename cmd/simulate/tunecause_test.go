@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -61,20 +60,16 @@ func TestTuneDoesNotAdviseATimeoutThatItRejects(t *testing.T) {
 	wantNone(t, screen, "raise RebalanceTimeout")
 }
 
-// Kafka has no property for CloseOptions, so a linked scenario reads and advises the call.
+// Kafka has no property for CloseOptions, so tune advises the call.
 func TestLeavingOnCloseIsCodeInALinkedApplication(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const code = "import org.apache.kafka.streams.*;\nclass Main { void stop() { streams.close(%s); } }\n"
 	save(t, "repo/src/main/resources/streams.properties", "application.id=app\nnum.stream.threads=1\n")
 	wantAll(t, screenOf(t, "init", "--from", "repo"), `"streams"`)
-	save(t, "repo/src/main/java/Main.java", fmt.Sprintf(code, "CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)"))
-	wantAll(t, screenOf(t, "init", "--from", "repo"), "leave-group-on-close = true")
 
 	testenv.Long(t)
-	save(t, "repo/src/main/java/Main.java", fmt.Sprintf(code, ""))
 	screenOf(t, "init", "app.toml", "--from", "repo", "--link", "-q", "--deploys-per-day", "10")
 	screen := screenOf(t, "tune", "app.toml", "-q")
-	wantAll(t, screen, "CloseOptions.groupMembershipOperation(LEAVE_GROUP)")
+	wantAll(t, screen, "CloseOptions.groupMembershipOperation(LEAVE_GROUP)", "also set leave-group-on-close in the scenario")
 	wantNone(t, screen, "leave-group-on-close=")
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"simulate/incident/logs/internal/envelope"
 	"simulate/incident/logs/internal/messages"
+	"simulate/internal/kafka"
 )
 
 // longestRestart is the longest time from a crash to the first line of the next process. Kubernetes backs off for 5 minutes.
@@ -18,7 +19,9 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	if !ok || messages.AnnouncesShutdown(f.line) { // the process still ran
 		return false
 	}
-	if e.Kind == ApplicationError && !f.polling.died(r.Text) {
+	if e.ClientReason == kafka.MaySurvive && f.polling.died(r.Text) {
+		e.ClientReason = kafka.EndedPolling
+	} else if e.Kind == ApplicationError {
 		return false
 	}
 	e.Place = f.placeBelow(r, below)

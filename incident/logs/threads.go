@@ -2,8 +2,8 @@ package logs
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
-	"unicode"
 
 	"simulate/incident/logs/internal/envelope"
 )
@@ -28,27 +28,28 @@ func (p *pollThreads) note(r *envelope.Record, e *Event) {
 	}
 }
 
-// lastBracketed returns the last text in brackets that can be a thread's name, and not a time or a level.
+var bracketed = regexp.MustCompile(`[\[(] *([^\[\]()]*[a-z][^\[\]()]*?) *[\])]`)
+
+// lastBracketed returns the last text in brackets or parentheses that can be a thread's name, and not a time or a level.
 func lastBracketed(head []byte) string {
-	for _, part := range slices.Backward(bytes.Split(head, []byte("["))[1:]) {
-		if name, _, closed := bytes.Cut(part, []byte("]")); closed && bytes.ContainsFunc(name, unicode.IsLower) {
-			return string(name)
-		}
+	all := bracketed.FindAllSubmatch(head, -1)
+	if all == nil {
+		return ""
 	}
-	return ""
+	return string(all[len(all)-1][1])
 }
 
 // mayHaveWritten reports whether a polling thread wrote a record, or the log does not show which threads poll.
 func (p pollThreads) mayHaveWritten(r *envelope.Record) bool {
 	field, _ := envelope.FirstOf(r.Fields, threadFields)
-	return len(p) == 0 || slices.ContainsFunc(p, func(name string) bool {
-		return name == field || bytes.Contains(r.Text, []byte("["+name+"]"))
-	})
+	polls := func(found [][]byte) bool { return slices.Contains(p, string(found[1])) }
+	return len(p) == 0 || slices.Contains(p, field) || slices.ContainsFunc(bracketed.FindAllSubmatch(r.Text, -1), polls)
 }
 
-// died reports whether the JVM's report of an uncaught exception names a polling thread. A layout can cut or pad a name.
+// died reports whether the JVM's report of an uncaught exception names a polling thread.
 func (p pollThreads) died(report []byte) bool {
+	const springWidth = 15 // its layout keeps only the end of a longer name
 	return slices.ContainsFunc(p, func(name string) bool {
-		return bytes.Contains(report, append(bytes.TrimSpace([]byte(name)), `" `...))
+		return bytes.Contains(report, []byte(`"`+name+`" `)) || len(name) == springWidth && bytes.Contains(report, []byte(name+`" `))
 	})
 }

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/sim/scenario"
 )
 
 // IsCrashLoop reports whether the fault's worst member keeps crashing, whichever events script that.
 func (f *Fault) IsCrashLoop() bool {
-	return f.Kind == answer.CrashLoop || f.Kind == answer.Crash && f.crashesInARow(f.Worst().Who) && !f.scattered()
+	crashes := f.Kind == answer.Crash && f.Worst().Verb != string(scenario.RollingRestart) // that is a deployment without close()
+	return f.Kind == answer.CrashLoop || crashes && f.crashesInARow(f.Worst().Who) && !f.scattered()
 }
 
 // OccurrencesOf returns the occurrences in one process in order of time.

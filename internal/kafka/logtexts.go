@@ -15,6 +15,9 @@ const CallTimedOut = "call-timed-out"
 // MaySurvive is the ClientReason of a fatal error that may have been caught, or have ended only a thread.
 const MaySurvive = "may-survive"
 
+// EndedPolling replaces MaySurvive if the thread is known to have polled a consumer.
+const EndedPolling = "ended-polling"
+
 // What a client was doing when it learned that it was no longer a member, as the ClientReason of a log event.
 const (
 	Revoking      = "revoking"

@@ -19,7 +19,6 @@ const (
 	blockKey       = "BlockRebalanceOnPoll"
 	commitKey      = "enable.auto.commit"
 	instanceKey    = "group.instance.id"
-	leaveKey       = "leave-group-on-close"
 )
 
 // franzOptIn is the option that selects the consumer protocol in franz-go.
@@ -49,7 +48,6 @@ var spellings = map[string]string{
 	"poll-timeout":            "setPollTimeout()",
 	"idle-between-polls":      "setIdleBetweenPolls()",
 	blockKey:                  "BlockRebalanceOnPoll()",
-	leaveKey:                  "groupMembershipOperation() withGroupMembershipOperation() leaveGroup()",
 	"shutdown-timeout":        "setShutdownTimeout()",
 	topicsKey: "topic GroupTopics subscribe() SubscribeTopics() ConsumeTopics() subscription() KafkaConsumer() " +
 		"AIOKafkaConsumer() subscribeTo()",
@@ -85,7 +83,6 @@ var enumerations = map[string][][2]string{
 		{"manualimmediate", "manual_immediate"}, {"manual", "manual"}, {"record", "record"}, {"batch", "batch"},
 		{"counttime", "count_time"}, {"count", "count"}, {"time", "time"},
 	},
-	leaveKey:         {{"leavegroup", "true"}, {"remainingroup", "false"}},
 	"group.protocol": {{"classic", "classic"}, {"streams", "streams"}, {"consumer", "consumer"}},
 }
 

@@ -214,8 +214,6 @@ func (u *unit) concernsConsumer(i int, key string) bool {
 		return false
 	case normalise(t.text) == "nummessages":
 		return u.client == "librdkafka" && u.is(t.parent-1, "consume")
-	case key == leaveKey: // a plain consumer has such options too
-		return u.client == "streams"
 	case key == requestKey:
 		return strings.Contains(strings.ToLower(near), "consumer")
 	case u.isProperty(i, key):

@@ -33,7 +33,7 @@ func Of(r *runner.Report) answer.Run {
 	slices.SortStableFunc(a.Groups, func(x, y answer.Group) int {
 		return cmp.Or(cmp.Compare(y.Findings[0].Level, x.Findings[0].Level), fatal(y)-fatal(x), cmp.Compare(downtime[y.Name], downtime[x.Name]))
 	})
-	if !alerted && len(a.Groups) > 0 && a.Groups[0].Findings[0].Level == answer.Good && r.Input != nil {
+	if !alerted && len(a.Groups) == 1 && a.Groups[0].Findings[0].Level == answer.Good && r.Input != nil {
 		a.Risks = untestedRisk(r.Input)
 	}
 	return a

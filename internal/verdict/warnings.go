@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"slices"
-	"strings"
 
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
@@ -30,14 +29,13 @@ func Risks(s *scenario.Scenario) []string {
 	return firstWarnings("Lint warns: ", s, found)
 }
 
-// untestedRisk returns the first thing that lint finds, in one sentence. A healthy run may lack the fault that it is about.
+// untestedRisk returns the first thing that lint finds. A healthy run may lack the fault that it is about.
 func untestedRisk(s *scenario.Scenario) []string {
 	found := remedy.Lint(s)
 	replacesSettings := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil })
 	if len(found) == 0 || replacesSettings { // the warning may be about the old ones
 		return nil
 	}
-	found[0].Text, _, _ = strings.Cut(found[0].Text, ". ")
 	return firstWarnings("", s, found[:1])
 }
 
