@@ -333,7 +333,8 @@ func inheritFromWorker(all []*application) {
 func unreadManifests(p *project.Project, settings File, o Options) (notes []string) {
 	for _, f := range filesOf(p.Manifests) {
 		mentioned := slices.ContainsFunc(workloadsOf([]File{f}), func(w deployed) bool {
-			return w.name != "" && strings.Contains(string(settings.Text), "group.id="+w.name)
+			text := string(settings.Text)
+			return w.name != "" && (strings.Contains(text, "group.id="+w.name) || strings.Contains(text, "application.id="+w.name))
 		})
 		if mentioned && f.Name != settings.Name {
 			notes = append(notes, fmt.Sprintf("%s is not read; if it deploys this consumer, add it to %s", scenario.Brief(f.Name), o.option("from")))

@@ -32,7 +32,11 @@ func (l *clientLog) stalledUntil(f *Fault) logs.Instant {
 
 // shows reports whether a client log is that of the member of a fault.
 func (l *clientLog) shows(f *Fault) bool {
-	own := func(c clue) bool { return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) }
+	own := func(c clue) bool {
+		// librdkafka logs no member ID at its default level.
+		sameTimeout := l.of.Member == "" && f.Symptom == SymptomPollTimeout && c.kind == logs.PollTimeout && elapsed(c.at, f.At).Abs() < simultaneous
+		return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) || sameTimeout && c.at != logs.NoTime
+	}
 	return firstClue(l.clues, own) != nil
 }
 

@@ -86,6 +86,23 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 	wantNone(t, screen, "Try A")
 }
 
+// librdkafka names neither its group nor its member, so only the time ties its log to the broker's.
+func TestABrokerLogDoesNotHideTheTimeoutsOfAClient(t *testing.T) {
+	t.Chdir(t.TempDir())
+	broker := func(after time.Duration, text string) string {
+		return applicationLine(after, "INFO [GroupCoordinator 1]: "+text+" (kafka.coordinator.group.GroupCoordinator)")
+	}
+	save(t, "server.log", broker(0, "Stabilized group app generation 5 (__consumer_offsets-17) with 2 members")+
+		broker(30*time.Minute, "Preparing to rebalance group app in state PreparingRebalance with old generation 5 (__consumer_offsets-17) "+
+			"(reason: Removing member rdkafka-10a3d6b2-aa05-411a-b271-5945795e8229 on LeaveGroup; client reason: not provided)")+
+		broker(30*time.Minute+2*time.Second, "Stabilized group app generation 6 (__consumer_offsets-17) with 1 members"))
+	const timeout = "WARNING urllib3.connectionpool: Retrying after connection broken by 'ReadTimeoutError'"
+	save(t, "app.log", applicationLine(27*time.Minute, timeout)+applicationLine(29*time.Minute, timeout)+
+		rdkafkaLine(30*time.Minute, "MAXPOLL", "Application maximum poll interval (300000ms) exceeded by 212ms: leaving group"))
+	wantAll(t, flatOutput("analyze", "app.log"), waitedForService)
+	wantAll(t, flatOutput("analyze", "app.log", "server.log"), waitedForService)
+}
+
 func TestAPollThreadThatDiedIsNoSlowBatch(t *testing.T) {
 	t.Chdir(t.TempDir())
 	died := func(at time.Duration) string {

@@ -104,6 +104,13 @@ func TestTheNamespaceInAnInstanceIDDoesNotHideThePodName(t *testing.T) {
 	wantNone(t, flatOutput("init", "--from", "repo"), "shared", "same-app")
 }
 
+func TestAManifestBesideStreamsPropertiesIsNotSkippedSilently(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "repo/k8s/app.yaml", ledgerManifest)
+	save(t, "repo/streams.properties", "application.id=repo\nsession.timeout.ms=60000\n")
+	wantAll(t, screenOf(t, "init", "--from", "repo"), "app.yaml is not read")
+}
+
 func TestARenamedGroupIsNotReportedAsATypingError(t *testing.T) {
 	guardLedger(t)(`"app"`, `"app-v2"`)
 	_, err := simulate("check", "guard.toml")

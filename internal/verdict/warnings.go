@@ -26,6 +26,9 @@ func Risks(s *scenario.Scenario) []string {
 	if before := remedy.AtBaseline(s); before != nil {
 		found = remedy.Introduced(remedy.Lint(before), found)
 	}
+	if errors := slices.DeleteFunc(slices.Clone(found), func(f lint.Finding) bool { return f.Rule.Severity != lint.Error }); len(errors) > 0 {
+		return firstWarnings("Lint fails: ", s, errors)
+	}
 	return firstWarnings("Lint warns: ", s, found)
 }
 
