@@ -256,7 +256,7 @@ func adaptConfluentJS(entries []entry, at entry) []entry {
 	if withPoll := withDefault(entries, at, poll, "600000", note); len(withPoll) > len(entries) {
 		entries = withPoll
 		e := &entries[len(entries)-1]
-		e.spelled, e.written, e.note = "rebalanceTimeout", "300000", "the default, "+doubledByClient
+		e.spelled, e.written, e.note = poll, "300000", "the default, "+doubledByClient
 	}
 	return withDefault(entries, at, assignorKey, "roundrobin", note)
 }

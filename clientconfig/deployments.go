@@ -131,12 +131,8 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 
 // deployWith adds a workload's file, and the ConfigMaps, autoscalers and topics that belong to it.
 func (a *application) deployWith(p *project.Project, d deployed) {
-	a.workload, a.files = d.name, append(a.files, d.file)
+	a.workload, a.files = d.name, slices.Concat(a.files, []File{d.file}, clustersOf(p, d.file))
 	for _, f := range filesOf(p.Manifests) {
-		// A connector takes the settings of its own cluster among these.
-		if connectorText.Match(d.file.Text) && connectText.Match(f.Text) && !workloadText.Match(f.Text) && parses(f) {
-			a.files = append(a.files, f)
-		}
 		if !d.kubernetes || f.Name == d.file.Name || !supportText.Match(f.Text) || workloadText.Match(f.Text) {
 			continue
 		}
@@ -152,6 +148,19 @@ func (a *application) deployWith(p *project.Project, d deployed) {
 			a.files = append(a.files, f)
 		}
 	}
+}
+
+// clustersOf returns the other files that can hold the Strimzi cluster of a connector. Those of another directory can be
+// for another environment, so one counts only if it is the only one.
+func clustersOf(p *project.Project, connector File) []File {
+	if !connectorText.Match(connector.Text) || connectText.Match(connector.Text) {
+		return nil
+	}
+	all := slices.DeleteFunc(filesOf(p.Manifests), func(f File) bool { return !connectText.Match(f.Text) })
+	several := len(all) > 1
+	return slices.DeleteFunc(all, func(f File) bool {
+		return several && filepath.Dir(f.Name) != filepath.Dir(connector.Name) || workloadText.Match(f.Text) || !parses(f)
+	})
 }
 
 // deployedApplications makes an application of each workload, for a directory whose consumers are only in manifests.

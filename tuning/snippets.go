@@ -59,6 +59,9 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	}
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
 		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
+		if d, err := scenario.ParseDuration(c.Value); err == nil && isDoubled(now, c.Key, origin) {
+			c.Value = remedy.Span(d / 2)
+		}
 		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
 		// A manifest has several ways to write a variable, and JSON has no dotted keys.
 		if origin.Variable && separator != "=" || filepath.Ext(origin.File) == ".json" {
@@ -82,12 +85,13 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.PollKey, remedy.RecordsKey} {
 		sibling, _ := now.LinkedAt(remedy.Path(f, key))
-		if section, bound := strings.CutSuffix(sibling.Key, pascalCase(key)); bound && name != c.Key && filepath.Ext(sibling.File) == ".json" {
+		section, bound := strings.CutSuffix(sibling.Key, pascalCase(key))
+		if bound && strings.HasSuffix(section, ".") && name != c.Key && filepath.Ext(sibling.File) == ".json" {
 			value := valueLike("", 0, f, name, c.Value)
 			if name == remedy.AssignorKey {
 				value = pascalCase(value)
 			}
-			return sibling.File, []string{"Add " + section + pascalCase(name) + " with the value " + value + "."} // .NET ignores other spellings
+			return sibling.File, []string{"Add " + section + pascalCase(name) + " with the value " + value + ",", "if the code binds that section."}
 		}
 		if sibling.Key == "" || name == c.Key || !remedy.Profile(f).OnJava() {
 			continue

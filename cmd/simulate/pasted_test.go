@@ -21,7 +21,7 @@ func TestTuneSpellsANewKeyAsTheApplicationDoes(t *testing.T) {
 		}, "kafka.consumers.app.max.poll.interval.ms: 1200000"},
 		"Confluent's JavaScript client": {map[string]string{
 			"index.js": "const { Kafka } = require('@confluentinc/kafka-javascript').KafkaJS\nkafka.consumer({ kafkaJS: { groupId: 'app' } })\n",
-		}, "Set rebalanceTimeout to 600000"},
+		}, "Set max.poll.interval.ms to 600000"},
 		"aiokafka": {map[string]string{
 			"main.py": "from aiokafka import AIOKafkaConsumer\nc = AIOKafkaConsumer('t', group_id='app')\n",
 		}, "max_poll_interval_ms=1200000"},
@@ -31,7 +31,7 @@ func TestTuneSpellsANewKeyAsTheApplicationDoes(t *testing.T) {
 			for file, text := range c.files {
 				save(t, "repo/"+file, text)
 			}
-			wantAll(t, screenOf(t, "tune", "repo", "--longest-batch", "12m", "--members", "3", "-q"), c.want)
+			wantAll(t, screenOf(t, "tune", "repo", "--longest-batch", "12m", "--members", "3", "-q"), c.want, "Safe range")
 		})
 	}
 }
@@ -44,5 +44,7 @@ func TestAConnectorInheritsFromItsClusterInAnotherFile(t *testing.T) {
 		save(t, "repo/"+cluster+".yaml", "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnect\nmetadata: {name: "+cluster+"}\n"+
 			"spec: {config: {connector.client.config.override.policy: None, consumer.max.poll.interval.ms: "+interval+"}}\n")
 	}
+	save(t, "repo/staging/one.yaml", "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnect\nmetadata: {name: one}\n"+
+		"spec: {config: {consumer.max.poll.interval.ms: 60000}}\n")
 	wantAll(t, screenOf(t, "init", "--from", "repo"), "max.poll.interval.ms = 120000", "Connect rejects a connector")
 }

@@ -77,7 +77,7 @@ func applied(source check.Source, settings tuning.Settings) ([]byte, error) {
 }
 
 // guessRemark matches a line with the comment that reproduce puts behind a guessed timeout.
-var guessRemark = regexp.MustCompile(`(?m)^(.*\S) +# assumed: (the client's default|fits the log)(; it is at most \w+)?$`)
+var guessRemark = regexp.MustCompile(`(?m)^(.*\S) +# assumed: (?:the client's default|fits the log)(?:; it is at most \w+)?(\r?)$`)
 
 // withoutRemarks drops that comment from the lines that an edit has changed.
 func withoutRemarks(original, edited []byte) []byte {
@@ -85,7 +85,7 @@ func withoutRemarks(original, edited []byte) []byte {
 		if bytes.Contains(original, line) {
 			return line
 		}
-		return guessRemark.ReplaceAll(line, []byte("$1"))
+		return guessRemark.ReplaceAll(line, []byte("$1$2"))
 	})
 }
 

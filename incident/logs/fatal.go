@@ -5,7 +5,6 @@ import (
 
 	"simulate/incident/logs/internal/envelope"
 	"simulate/incident/logs/internal/messages"
-	"simulate/internal/kafka"
 )
 
 // longestRestart is the longest time from a crash to the first line of the next process. Kubernetes backs off for 5 minutes.
@@ -15,13 +14,8 @@ const longestRestart = 6 * time.Minute
 // bound its time.
 func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	before := f.stamps.last
-	below, ok := messages.Fatal(r, e)
+	below, ok := messages.Fatal(r, e, f.polling.died)
 	if !ok || messages.AnnouncesShutdown(f.line) { // the process still ran
-		return false
-	}
-	if e.ClientReason == kafka.MaySurvive && f.polling.died(r.Text) {
-		e.ClientReason = kafka.EndedPolling
-	} else if e.Kind == ApplicationError {
 		return false
 	}
 	e.Place = f.placeBelow(r, below)

@@ -30,13 +30,17 @@ func (p *pollThreads) note(r *envelope.Record, e *Event) {
 
 var bracketed = regexp.MustCompile(`[\[(] *([^\[\]()]*[a-z][^\[\]()]*?) *[\])]`)
 
-// lastBracketed returns the last text in brackets or parentheses that can be a thread's name, and not a time or a level.
-func lastBracketed(head []byte) string {
-	all := bracketed.FindAllSubmatch(head, -1)
-	if all == nil {
-		return ""
+// usualThread matches how runtimes and pools name their threads. The name of an application or a source line does not.
+var usualThread = regexp.MustCompile(`^main$|[-#_ ]\d+$`)
+
+// lastBracketed returns the text in brackets or parentheses that is most likely a thread's name.
+func lastBracketed(head []byte) (name string) {
+	for _, found := range bracketed.FindAllSubmatch(head, -1) {
+		if usualThread.Match(found[1]) || !usualThread.MatchString(name) {
+			name = string(found[1])
+		}
 	}
-	return string(all[len(all)-1][1])
+	return name
 }
 
 // mayHaveWritten reports whether a polling thread wrote a record, or the log does not show which threads poll.

@@ -156,7 +156,8 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		add(label, cell(&a.Current), cell(&a.Chosen))
 	}
 	for i, p := range t.Params {
-		shown := safety.IsTimeout(p.Key) || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
+		const timers = 2 // a third timeout only follows the second
+		shown := safety.IsTimeout(p.Key) && len(table.Rows) < timers || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
 		if t.Production.IsDaily() && shown {
 			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
 		}

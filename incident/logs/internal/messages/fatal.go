@@ -123,16 +123,17 @@ func MayBeFatal(line, previous []byte) bool {
 }
 
 // Fatal reads the report of a runtime that an error ended the process or a thread. It returns the number of
-// lines between the record's first one and the error's message.
-func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
-	message, trace, kind, maySurvive := lastWordsIn(r.Text), r.More, FatalError, false
+// lines between the record's first one and the error's message. wasPolling reports whether a report names a thread that
+// has polled a consumer.
+func Fatal(r *envelope.Record, e *Event, wasPolling func(report []byte) bool) (below int, ok bool) {
+	message, trace, kind, reason := lastWordsIn(r.Text), r.More, FatalError, ""
 	switch {
 	case message == nil:
 		return 0, false
 	case bytes.HasPrefix(message, []byte(rustPanic)) && bytes.HasSuffix(message, []byte(":")) && len(trace) == 0:
 		return 0, false // its message was read as an error of the Kafka client
 	case bytes.HasPrefix(message, []byte(traceback)):
-		below, maySurvive = 1+slices.IndexFunc(trace, func(line []byte) bool { return line[0] != ' ' }), true
+		below, reason = 1+slices.IndexFunc(trace, func(line []byte) bool { return line[0] != ' ' }), kafka.MaySurvive
 		if below == 0 || !containsAny(trace[0], "in <module>", "in _run_module_as_main") {
 			return 0, false
 		}
@@ -140,17 +141,19 @@ func Fatal(r *envelope.Record, e *Event) (below int, ok bool) {
 	case bytes.HasPrefix(message, []byte(threadException)):
 		inConsumer := func(frame []byte) bool { return containsAny(frame, "kafka.clients.consumer.") }
 		polls := bytes.HasPrefix(message[len(threadException):], []byte(`main"`)) || slices.ContainsFunc(trace, inConsumer)
+		if reason = kafka.MaySurvive; wasPolling(message) {
+			reason = kafka.EndedPolling
+		} else if !polls {
+			return 0, false
+		}
 		if !polls {
 			kind = ApplicationError
 		}
-		maySurvive = true
 	}
 	e.Clear()
 	if containsAny(message, threadException, "java.lang.") {
 		e.Library = Java
 	}
-	if e.Kind, e.Text = kind, causeIn(message, trace); maySurvive {
-		e.ClientReason = kafka.MaySurvive
-	}
+	e.Kind, e.Text, e.ClientReason = kind, causeIn(message, trace), reason
 	return below, e.Text != ""
 }
