@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -76,17 +77,17 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 // other threads of the application can time out all day.
 func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 	timeouts := slices.DeleteFunc(slices.Clone(l.errors), func(c clue) bool { return c.text != kafka.CallTimedOut })
-	during, explained := make([][]clue, len(stalls)), 0
-	for i, f := range stalls {
+	found, explained := map[*Fault][]clue{}, 0
+	for _, f := range stalls {
 		from, to := f.lastPoll(), l.stalledUntil(f)
-		during[i] = slices.DeleteFunc(slices.Clone(timeouts), func(c clue) bool { return c.at <= from || c.at > to })
-		explained += len(during[i])
-	}
-	for i, f := range stalls {
-		oneLongCall := len(during[i]) == 1 && during[i][0].at >= l.stalledUntil(f).Add(-2*prompt) // it ended the stall
-		if (len(during[i]) > 1 || oneLongCall) && 2*explained > len(timeouts) {
-			waits[f] = during[i]
+		during := slices.DeleteFunc(slices.Clone(timeouts), func(c clue) bool { return c.at <= from || c.at > to })
+		explained += len(during)
+		if endedStall := len(during) == 1 && during[0].at >= to.Add(-2*prompt); endedStall || len(during) > 1 {
+			found[f] = during
 		}
+	}
+	if 2*explained > len(timeouts) {
+		maps.Copy(waits, found)
 	}
 }
 

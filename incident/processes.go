@@ -75,14 +75,17 @@ func unannounced(runs []*run) []Fault {
 // followsUnloggedExit finds the restart at the start of a log. The process before it logged no member ID, but the new one
 // waited as long as after the next restart.
 func (r *run) followsUnloggedExit(exits []Fault) (f Fault, found bool) {
+	if r.joined < 0 || r.clues[0].kind != logs.ClientStarted {
+		return f, false
+	}
+	first := r.firstMember()
 	next := slices.IndexFunc(exits, func(o Fault) bool { return o.Member == r.member && o.blocked > 0 })
-	known := slices.ContainsFunc(exits, func(o Fault) bool { return o.Successor == r.firstMember() })
-	if r.joined < 0 || next < 0 || known || r.clues[0].kind != logs.ClientStarted {
+	if next < 0 || slices.ContainsFunc(exits, func(o Fault) bool { return o.Successor == first }) {
 		return f, false
 	}
 	back, waited := firstClue(r.clues, clue.joined), r.firstWait()
 	f = exits[next]
-	f.Member, f.Successor, f.Lines, f.Decisive = "", r.firstMember(), []logs.Place{back.place}, back.place
+	f.Member, f.Successor, f.Lines, f.Decisive = "", first, []logs.Place{back.place}, back.place
 	f.Since, f.At, f.Until, f.blocked = logs.NoTime, back.at, r.clues[0].at, waited
 	return f, back.generation != 1 && waited >= slowJoin && (waited-exits[next].blocked).Abs() < prompt
 }

@@ -275,10 +275,10 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	loops := func(e scenario.Event) bool { return e.Do == scenario.CrashLoop }
-	if v.crashes(p.Group) && slices.ContainsFunc(v.Events, loops) {
-		return cure{instead: "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead}
-	} else if v.crashes(p.Group) {
+	if v.crashes(p.Group) {
+		if slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Do == scenario.CrashLoop }) {
+			return cure{instead: "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead}
+		}
 		return cure{instead: instead + "; a longer session timeout also prolongs each crash in this scenario"}
 	}
 	if p.Config.ConsumerProtocol {

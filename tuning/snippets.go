@@ -57,9 +57,12 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 	if remedy.IsConnector(now, f) && f.TasksOf == "" && origin.Supplier == "" && !origin.Variable {
 		return inConnectorFile(now, f, usual)
 	}
+	current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
+	d, err := scenario.ParseDuration(c.Value)
+	// Confluent's JavaScript client uses twice the milliseconds that the files give.
+	doubled := err == nil && origin.Text == strconv.FormatInt(current.Milliseconds()/2, 10)
 	if separator := separatorOf(origin.File); origin.Key != "" && (separator != "" || origin.Variable) {
-		current, _ := scenario.ParseDuration(now.Settings([]string{c.Key})[0])
-		if d, err := scenario.ParseDuration(c.Value); err == nil && isDoubled(now, c.Key, origin) {
+		if doubled {
 			c.Value = remedy.Span(d / 2)
 		}
 		key, value := cmp.Or(origin.Supplier, origin.Key), valueLike(origin.Text, current, f, name, c.Value)
@@ -69,7 +72,7 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		}
 		return origin.File, []string{key + separator + value}
 	}
-	if d, err := scenario.ParseDuration(c.Value); origin.Key != "" && err == nil && isDoubled(now, c.Key, origin) {
+	if origin.Key != "" && doubled {
 		return origin.String(), []string{fmt.Sprintf("Set %s to %d. The client doubles it.", origin.Key, d.Milliseconds()/2)}
 	} else if origin.Key != "" && err == nil { // source code, in which a number can have any unit
 		return origin.String(), []string{fmt.Sprintf("Change %s to %s (%d ms).", remedy.Profile(f).OwnName(name), remedy.Span(d), d.Milliseconds())}
@@ -110,12 +113,6 @@ func inLinkedFile(now *scenario.Scenario, f *scenario.Fleet, c scenario.Change, 
 		return remedy.InFile(file, usual.Where, usual.Lines)
 	}
 	return usual.Where, usual.Lines
-}
-
-// isDoubled reports whether a setting is twice the milliseconds that the files give, as in Confluent's JavaScript client.
-func isDoubled(now *scenario.Scenario, key string, origin scenario.Origin) bool {
-	current, _ := scenario.ParseDuration(now.Settings([]string{key})[0])
-	return origin.Text == strconv.FormatInt(current.Milliseconds()/2, 10)
 }
 
 // inConnectorFile writes a change as an override of the connector. The worker's file would change all its connectors.

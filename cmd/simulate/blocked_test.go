@@ -21,6 +21,10 @@ func applicationLine(after time.Duration, text string) string {
 	return "[" + excerptStart.Add(after).Format("2006-01-02 15:04:05,000") + "] " + text + "\n"
 }
 
+func coordinatorLine(after time.Duration, text string) string {
+	return applicationLine(after, "INFO [GroupCoordinator 1]: "+text+" (kafka.coordinator.group.GroupCoordinator)")
+}
+
 // stalledLog returns the log of a consumer that last polls at 14:25 and times out at 14:30. before and after surround that line.
 func stalledLog(before, after string) string {
 	return javaLog(joinedAt("14:00:00", 1, 1)) + before + javaLog("14:30:00 "+javaPollTimeout) + after
@@ -89,13 +93,10 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 // librdkafka names neither its group nor its member, so only the time ties its log to the broker's.
 func TestABrokerLogDoesNotHideTheTimeoutsOfAClient(t *testing.T) {
 	t.Chdir(t.TempDir())
-	broker := func(after time.Duration, text string) string {
-		return applicationLine(after, "INFO [GroupCoordinator 1]: "+text+" (kafka.coordinator.group.GroupCoordinator)")
-	}
-	save(t, "server.log", broker(0, "Stabilized group app generation 5 (__consumer_offsets-17) with 2 members")+
-		broker(30*time.Minute, "Preparing to rebalance group app in state PreparingRebalance with old generation 5 (__consumer_offsets-17) "+
+	save(t, "server.log", coordinatorLine(0, "Stabilized group app generation 5 (__consumer_offsets-17) with 2 members")+
+		coordinatorLine(30*time.Minute, "Preparing to rebalance group app in state PreparingRebalance with old generation 5 (__consumer_offsets-17) "+
 			"(reason: Removing member rdkafka-10a3d6b2-aa05-411a-b271-5945795e8229 on LeaveGroup; client reason: not provided)")+
-		broker(30*time.Minute+2*time.Second, "Stabilized group app generation 6 (__consumer_offsets-17) with 1 members"))
+		coordinatorLine(30*time.Minute+2*time.Second, "Stabilized group app generation 6 (__consumer_offsets-17) with 1 members"))
 	const timeout = "WARNING urllib3.connectionpool: Retrying after connection broken by 'ReadTimeoutError'"
 	save(t, "app.log", applicationLine(27*time.Minute, timeout)+applicationLine(29*time.Minute, timeout)+
 		rdkafkaLine(30*time.Minute, "MAXPOLL", "Application maximum poll interval (300000ms) exceeded by 212ms: leaving group"))
@@ -133,7 +134,7 @@ func TestAPollThreadThatDiedIsNoSlowBatch(t *testing.T) {
 func TestATracebackInTheLogOfSeveralContainersExplainsALeave(t *testing.T) {
 	t.Chdir(t.TempDir())
 	line := func(after time.Duration, text string) string {
-		return "kafka-1  | " + applicationLine(after, "INFO [GroupCoordinator 1]: "+text+" (kafka.coordinator.group.GroupCoordinator)")
+		return "kafka-1  | " + coordinatorLine(after, text)
 	}
 	const member = "rdkafka-10a3d6b2-aa05-411a-b271-5945795e8229"
 	save(t, "compose.log", line(0, "Stabilized group app generation 5 (__consumer_offsets-17) with 1 members")+

@@ -23,9 +23,7 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune,
 	switch {
 	case r.Outcome == tuning.Inconclusive && !r.Cut:
 		return again("--budget", strconv.Itoa(max(2000, 4*r.Budget)))
-	case !r.Met || r.Cut:
-		return again("--verbose")
-	case f.apply && linked: // nothing is written
+	case !r.Met || r.Cut, f.apply && linked: // nothing is written
 		return again("--verbose")
 	case f.apply:
 		return nextLines("run", textfmt.ShellWord(name))

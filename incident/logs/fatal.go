@@ -56,8 +56,11 @@ func (f *feed) timesOut(tag string, r *envelope.Record, e *Event) bool {
 // callTimeout reads such a record with its time.
 func (f *feed) callTimeout(r *envelope.Record, e *Event) bool {
 	tag := f.names.Text(r.Tag)
+	if !f.timesOut(tag, r, e) {
+		return false
+	}
 	s, stamped := r.HeadStamp()
-	if !stamped || !f.timesOut(tag, r, e) {
+	if !stamped {
 		return false
 	}
 	e.At, e.Zoned = f.calendar.Instant(&s)

@@ -11,15 +11,13 @@ import (
 // pollThreads are the names of the threads that poll a source's Java consumers, as its layout prints them.
 type pollThreads []string
 
-var threadFields = []string{"thread_name", "thread", "threadName", "process.thread.name"}
-
 // note takes the thread of a record that only the polling thread writes.
 func (p *pollThreads) note(r *envelope.Record, e *Event) {
 	const most = 256
 	if e.Library != Java || e.Kind != PartitionsAssigned && e.Kind != JoinSent || len(*p) == most {
 		return
 	}
-	name, _ := envelope.FirstOf(r.Fields, threadFields)
+	name, _ := envelope.FirstOf(r.Fields, envelope.ThreadFields)
 	if head, _, found := bytes.Cut(r.Text, []byte("[Consumer ")); name == "" && found {
 		name = lastBracketed(head)
 	}
@@ -45,7 +43,7 @@ func lastBracketed(head []byte) (name string) {
 
 // mayHaveWritten reports whether a polling thread wrote a record, or the log does not show which threads poll.
 func (p pollThreads) mayHaveWritten(r *envelope.Record) bool {
-	field, _ := envelope.FirstOf(r.Fields, threadFields)
+	field, _ := envelope.FirstOf(r.Fields, envelope.ThreadFields)
 	polls := func(found [][]byte) bool { return slices.Contains(p, string(found[1])) }
 	return len(p) == 0 || slices.Contains(p, field) || slices.ContainsFunc(bracketed.FindAllSubmatch(r.Text, -1), polls)
 }

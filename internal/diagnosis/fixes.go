@@ -64,11 +64,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		case f.Detail == incident.DetailCommit:
 			return c.fixes(answer.SubscribeByName)
 		case f.Detail == faultdetail.Blocked:
-			fixes := c.fixes(answer.RepairService, answer.RemoveStall, answer.FewerRecords)
-			if last := &fixes[len(fixes)-1]; last.ID == answer.FewerRecords {
-				last.Change += answer.IfBusy
-			}
-			return fixes
+			return onlyIfBusy(c.fixes(answer.RepairService, answer.RemoveStall, answer.FewerRecords))
 		case f.Detail == incident.DetailWrites:
 			return c.fixes(answer.RepairOffsets)
 		case f.Callback:
@@ -114,7 +110,11 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
 		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession
 	})
-	fixes := c.fixes(append(first, rest...)...)
+	return onlyIfBusy(c.fixes(append(first, rest...)...))
+}
+
+// onlyIfBusy adds its condition to the advice to take fewer records. Logs do not show whether a consumer was busy.
+func onlyIfBusy(fixes []answer.Fix) []answer.Fix {
 	for i := range fixes {
 		if fixes[i].ID == answer.FewerRecords {
 			fixes[i].Change += answer.IfBusy

@@ -34,12 +34,11 @@ func Risks(s *scenario.Scenario) []string {
 
 // untestedRisk returns the first thing that lint finds. A healthy run may lack the fault that it is about.
 func untestedRisk(s *scenario.Scenario) []string {
-	found := remedy.Lint(s)
-	replacesSettings := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil })
-	if len(found) == 0 || replacesSettings { // the warning may be about the old ones
-		return nil
+	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }) {
+		return nil // the warning may be about settings that the event replaces
 	}
-	return firstWarnings("", s, found[:1])
+	found := remedy.Lint(s)
+	return firstWarnings("", s, found[:min(1, len(found))])
 }
 
 func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {

@@ -178,3 +178,6 @@ func validUTF8(s string) string {
 	}
 	return strings.ToValidUTF8(s, "\uFFFD")
 }
+
+// ThreadFields are the names under which JSON layouts write a record's thread.
+var ThreadFields = []string{"thread_name", "thread", "threadName", "process.thread.name"}

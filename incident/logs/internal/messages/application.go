@@ -70,14 +70,15 @@ var lowLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO)\b|\b(level=|level":")(tr
 // CallTimeout reads a warning or an error about a call that timed out, unless Kafka may be what it called. It returns the
 // number of lines between the record's first one and the timeout.
 func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
-	if !isWarningOrError(r.Text[:min(len(r.Text), envelope.HeadSize)]) {
+	head := r.Text[:min(len(r.Text), envelope.HeadSize)]
+	if !isWarningOrError(head) {
 		return 0, false
 	}
 	lineWith := func(words []string) int {
 		has := func(line []byte) bool { return containsAny(line, words...) && !isCall(line) }
 		return slices.IndexFunc(append([][]byte{r.Text}, r.More...), has)
 	}
-	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 || lowLevel.Match(r.Text[:min(len(r.Text), envelope.HeadSize)]) {
+	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 || lowLevel.Match(head) {
 		return 0, false
 	}
 	e.Clear()

@@ -141,13 +141,15 @@ func Fatal(r *envelope.Record, e *Event, wasPolling func(report []byte) bool) (b
 	case bytes.HasPrefix(message, []byte(threadException)):
 		inConsumer := func(frame []byte) bool { return containsAny(frame, "kafka.clients.consumer.") }
 		polls := bytes.HasPrefix(message[len(threadException):], []byte(`main"`)) || slices.ContainsFunc(trace, inConsumer)
-		if reason = kafka.MaySurvive; wasPolling(message) {
+		switch known := wasPolling(message); {
+		case known && polls:
 			reason = kafka.EndedPolling
-		} else if !polls {
+		case known:
+			kind, reason = ApplicationError, kafka.EndedPolling
+		case polls:
+			reason = kafka.MaySurvive
+		default:
 			return 0, false
-		}
-		if !polls {
-			kind = ApplicationError
 		}
 	}
 	e.Clear()

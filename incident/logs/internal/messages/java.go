@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"simulate/incident/logs/internal/envelope"
 	"simulate/sim/wire"
 )
 
@@ -145,7 +146,7 @@ func rejoinReason(m *message, e *Event) bool {
 // heartbeatThread says whether it is the thread for heartbeats that logs; "" when none is named.
 func heartbeatThread(m *message) string {
 	const name = "kafka-coordinator-heartbeat-thread"
-	thread := m.value("thread_name", "thread", "threadName", "process.thread.name")
+	thread := m.value(envelope.ThreadFields...)
 	switch {
 	case bytes.Contains(m.before, []byte(name)), bytes.Contains(m.after, []byte(name)), strings.HasPrefix(thread, name):
 		return HeartbeatThread
