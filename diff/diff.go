@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/stable"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -163,7 +164,7 @@ func process(who, member string) string {
 // inOrder sorts evictions of one instant by name: they happen in the order of ids, which are drawn.
 func inOrder(list []metrics.Eviction) []metrics.Eviction {
 	list = slices.Clone(list)
-	slices.SortStableFunc(list, func(x, y metrics.Eviction) int {
+	stable.Sort(list, func(x, y metrics.Eviction) int {
 		atX, keyX := evictionKey(&x)
 		atY, keyY := evictionKey(&y)
 		return cmp.Or(cmp.Compare(atX, atY), strings.Compare(keyX, keyY))

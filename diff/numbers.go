@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"simulate/internal/stable"
 	"simulate/sim/metrics"
 )
 
@@ -64,7 +65,7 @@ func ofMembers(d metrics.Definition, a, b *metrics.Group) []metrics.Query {
 	for _, j := range slices.Concat(a.Joins, b.Joins) {
 		list = append(list, metrics.Query{Name: d.Name, Subject: j.Who})
 	}
-	slices.SortFunc(list, func(x, y metrics.Query) int { return strings.Compare(x.Subject, y.Subject) })
+	stable.Sort(list, func(x, y metrics.Query) int { return strings.Compare(x.Subject, y.Subject) })
 	return slices.Compact(list)
 }
 

@@ -66,7 +66,7 @@ func (f *Fold) Analysis() *Analysis {
 		g.clues, g.episodes.done, g.episodes.now = clues{}, nil, nil // free the memory for the next groups
 		a.To = max(a.To, a.Groups[len(a.Groups)-1].until())
 	}
-	slices.SortFunc(a.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
+	stable.Sort(a.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
 	a.Warnings, a.zones = append(a.Warnings, f.warnings(a)...), f.zones()
 	return a
 }
@@ -274,7 +274,7 @@ func (g *group) everybody(out *Group) {
 	for _, m := range g.live {
 		out.Fleet = append(out.Fleet, m.Member)
 	}
-	slices.SortFunc(out.Fleet, func(a, b Member) int {
+	stable.Sort(out.Fleet, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(a.Joined, b.Joined), cmp.Compare(a.Left, b.Left), cmp.Compare(a.ID, b.ID))
 	})
 	if g.view == nil {

@@ -304,7 +304,7 @@ func (f *Fold) resume(g *group, e *episode) {
 		g.owns(f, owner)
 		g.members, g.course.heardAt, g.course.heardAfter = s.size, s.settled, logs.AssignmentReceived
 		g.course.resume(s.state, s.generation, e.from)
-		slices.SortFunc(s.members, func(a, b member) int { return cmp.Compare(a.ID, b.ID) })
+		stable.Sort(s.members, func(a, b member) int { return cmp.Compare(a.ID, b.ID) })
 		for _, old := range s.members {
 			m := g.fresh(old.ID, old.Instance)
 			m.Details, m.heard, m.epoch, m.round = old.Details, old.heard, old.epoch, -1

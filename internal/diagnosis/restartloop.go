@@ -11,6 +11,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
+	"simulate/internal/stable"
 	"simulate/sim/metrics"
 )
 
@@ -64,7 +65,7 @@ func (d *diagnoser) repeatsByName() (r repeats) {
 func (d *diagnoser) sharedClientIDs() map[string]bool {
 	shared, busyUntil := map[string]bool{}, map[string]logs.Instant{}
 	joined := slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool { return len(c.Joins) == 0 })
-	slices.SortFunc(joined, func(a, b incident.Client) int { return cmp.Compare(joinTime(a.Joins[0]), joinTime(b.Joins[0])) })
+	stable.Sort(joined, func(a, b incident.Client) int { return cmp.Compare(joinTime(a.Joins[0]), joinTime(b.Joins[0])) })
 	for _, c := range joined {
 		id := cmp.Or(incident.ClientOf(c.Member), c.Name)
 		if until, seen := busyUntil[id]; seen && joinTime(c.Joins[0]) <= until {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/stable"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -270,7 +271,7 @@ func Timeouts(g *metrics.Group) []metrics.Eviction {
 			})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b metrics.Eviction) int { return cmp.Compare(a.At, b.At) })
+	stable.Sort(list, func(a, b metrics.Eviction) int { return cmp.Compare(a.At, b.At) })
 	return list
 }
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"simulate/internal/stable"
 	"simulate/sim/assignors"
 	"simulate/sim/coordinator"
 	"simulate/sim/wire"
@@ -148,7 +149,7 @@ func (g *groupHistory) noteWait(generation *Change, now map[string]*Member) {
 			waits = append(waits, wait{generation, since, generation.StoredMs + usual})
 		}
 	}
-	slices.SortFunc(waits, func(a, b wait) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.by, b.by)) })
+	stable.Sort(waits, func(a, b wait) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.by, b.by)) })
 	if g.waited = nil; len(waits) > 0 && waits[len(waits)/2].since < generation.AtMs {
 		g.waited = &waits[len(waits)/2]
 	}

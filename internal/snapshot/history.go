@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/stable"
 	"simulate/sim/coordinator"
 	"simulate/sim/wire"
 )
@@ -224,8 +225,8 @@ func (h *History) Into(s *Snapshot) {
 	if h.unusable > 0 {
 		s.Note(fmt.Sprintf("records of __consumer_offsets that could not be decoded: %d", h.unusable))
 	}
-	slices.SortFunc(s.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
-	slices.SortStableFunc(s.Changes, func(a, b Change) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	stable.Sort(s.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
+	stable.Sort(s.Changes, func(a, b Change) int { return cmp.Compare(a.AtMs, b.AtMs) })
 }
 
 // complete adds what only records tell to a described group. While a classic group rebalances, its description has

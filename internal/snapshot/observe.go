@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"simulate/internal/stable"
 	"simulate/sim/wire"
 )
 
@@ -130,7 +131,7 @@ func (s *Snapshot) FirstMembers() map[string][]Member {
 		first[k.group] = append(first[k.group], m)
 	}
 	for _, list := range first {
-		slices.SortFunc(list, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+		stable.Sort(list, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	}
 	return first
 }

@@ -14,6 +14,7 @@ import (
 	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
+	"simulate/internal/stable"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -30,7 +31,7 @@ func Of(r *runner.Report) answer.Run {
 		a.Groups, downtime[g.Name] = append(a.Groups, g.answer(alerted)), int64(g.Downtime)
 	}
 	fatal := func(g answer.Group) int { return min(1, len(r.Summary.Group(g.Name).FatalErrors())) }
-	slices.SortStableFunc(a.Groups, func(x, y answer.Group) int {
+	stable.Sort(a.Groups, func(x, y answer.Group) int {
 		return cmp.Or(cmp.Compare(y.Findings[0].Level, x.Findings[0].Level), fatal(y)-fatal(x), cmp.Compare(downtime[y.Name], downtime[x.Name]))
 	})
 	if !alerted && len(a.Groups) == 1 && a.Groups[0].Findings[0].Level == answer.Good && r.Input != nil {
@@ -127,7 +128,7 @@ func (g *group) answer(alerted bool) answer.Group {
 	}
 	byHarm = append(byHarm, found(probe)...)
 	others := found(overloaded, g.retrying(), g.notRolledBack(), g.assignorConflict(), g.lagging(), g.probing(), g.unsettled(), g.imbalance(), g.scaledToZero())
-	slices.SortStableFunc(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
+	stable.Sort(others, func(a, b answer.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	if len(others) > 0 && others[0].Level > worst {
 		findings = slices.Concat(findings, others, byHarm)
 	} else {

@@ -298,7 +298,7 @@ func reasonCounts(by map[trace.Reason]int) []reasonCount {
 			list = append(list, reasonCount{reason, n})
 		}
 	}
-	slices.SortFunc(list, func(x, y reasonCount) int {
+	stable.Sort(list, func(x, y reasonCount) int {
 		return cmp.Or(-cmp.Compare(x.n, y.n), cmp.Compare(x.reason, y.reason))
 	})
 	return list
