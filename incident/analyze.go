@@ -136,7 +136,7 @@ func (g *group) judge(out *Group) {
 	if g.view != nil {
 		out.Errors, out.Refusals = g.view.errors, g.view.refusals
 	}
-	if refused := g.epochs.refusedClassic; refused != nil {
+	if refused := g.epochs.refused; refused != nil && refused.Name != logs.UpgradeRefused { // see Reconciliation.Refused
 		out.Errors = append(slices.Clip(out.Errors), *refused)
 	}
 	g.explained(out)

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -129,6 +130,8 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	case name == logs.ConsumerCrashed && (e.ClientReason == kafka.Unauthorized || e.ClientReason == kafka.OutOfMemory):
 		g.addError(e.ClientReason, e.Place)
 	case name == logs.ConsumerCrashed && g.view.logged(kafka.Unauthorized): // Spring's second line about it
+	case name == logs.UpgradeRefused:
+		g.addError(cmp.Or(e.ClientReason, name), e.Place)
 	case name == logs.RevokeCommitFailed: // harmless unless it took long; see stuckCommit
 	case name == logs.GroupFull:
 		g.causes.tallies[OverCapacity].sign(e.Place)

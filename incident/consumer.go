@@ -25,7 +25,7 @@ type epochs struct {
 	found Reconciliation
 	owner wire.MemberID // of the instance ID that was refused last
 
-	refusedClassic *ClientError // joins of classic members that the migration policy refused
+	refused *ClientError // joins with another protocol than the group's
 
 	loop EpochLoop
 	hash string // of the topics at the last bump
@@ -33,13 +33,8 @@ type epochs struct {
 
 // consumer takes what a coordinator says of a group of the consumer protocol.
 func (g *group) consumer(e *logs.Event, at logs.Instant) {
-	if e.Kind == logs.Migrated && e.Text == logs.UpgradeRefused {
-		g.epochs.found.Refused = []logs.Place{e.Place}
-		return
-	}
-	if e.Kind == logs.Migrated && e.Text == kafka.RollbackRefused {
-		g.epochs.refusedClassic = cmp.Or(g.epochs.refusedClassic, new(ClientError))
-		g.epochs.refusedClassic.add(e.Text, e.Place)
+	if e.Kind == logs.Migrated && (e.Text == logs.UpgradeRefused || e.Text == kafka.RollbackRefused) {
+		g.epochs.noteRefusal(e)
 		return
 	}
 	if e.Kind == logs.Migrated {
@@ -99,6 +94,18 @@ func (g *group) consumer(e *logs.Event, at logs.Instant) {
 		g.evicts(e.Member, max(e.Reason, trace.SessionExpired), e, at)
 		g.settle(at)
 	}
+}
+
+// noteRefusal keeps the coordinator's refusal to mix the two protocols.
+func (k *epochs) noteRefusal(e *logs.Event) {
+	if e.Text == logs.UpgradeRefused {
+		k.found.Refused = []logs.Place{e.Place}
+	}
+	name := cmp.Or(e.ClientReason, e.Text)
+	if k.refused == nil || k.refused.Name != name { // the latest reason counts
+		k.refused = new(ClientError)
+	}
+	k.refused.add(name, e.Place)
 }
 
 // rejoinsAsClassic reports whether a join comes from a classic member that is older than the log. Such a member joins again at

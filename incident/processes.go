@@ -244,7 +244,7 @@ func (f *Fault) notePause(clients []*clientLog) {
 			if pause.library == logs.Aiokafka {
 				f.conclude(f.subject()+" lost its membership. One task blocked its event loop for "+roughly(pause.took)+" at that time.", FaultSlow)
 				if f.Symptom != SymptomPollTimeout { // it stopped the heartbeats
-					f.Detail, f.limit = faultdetail.Handler, pause.took
+					f.Detail, f.limit, f.For = faultdetail.Handler, pause.took, max(f.For, pause.took)
 				}
 				return
 			}

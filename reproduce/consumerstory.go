@@ -18,6 +18,7 @@ type consumerLog struct {
 	last       map[wire.MemberID]logs.Kind // the latest line that was kept about each member
 	cause      logs.Event                  // the membership change that the next epoch bump follows from
 	partitions map[string]bool             // that DEBUG lines assign, until the topics change
+	epoch      int32                       // the latest, or 0 if no line has named one
 	debug      bool
 	changed    bool
 	assignor   string
@@ -28,9 +29,10 @@ func (c *consumerLog) condense(e *logs.Event) bool {
 	last := c.last[e.Member]
 	switch e.Kind {
 	case logs.TargetComputed:
-		c.assignor = e.Text
+		c.assignor, c.epoch = e.Text, max(c.epoch, e.Generation)
 		return false
 	case logs.EpochBumped:
+		c.epoch = e.Generation
 		if e.Reason = trace.MetadataChanged; c.cause.Kind != logs.NoKind && e.At.Sub(c.cause.At) < Within {
 			e.Reason, e.Member = c.cause.Reason, c.cause.Member
 		}
@@ -58,10 +60,41 @@ func (c *consumerLog) condense(e *logs.Event) bool {
 	case logs.ConsumerLeft:
 		e.Reason = trace.Left
 	}
+	if departs(e) && c.epoch > 0 {
+		c.epoch++
+	}
 	if c.last[e.Member] = e.Kind; e.Reason != trace.NoReason && e.Other == "" && e.Text != logs.Temporarily {
 		c.cause = logs.Event{Kind: e.Kind, At: e.At, Reason: e.Reason, Member: e.Member}
 	}
 	return true
+}
+
+func departs(e *logs.Event) bool {
+	return e.Kind == logs.ConsumerFenced || e.Kind == logs.ConsumerLeft && e.Text != logs.Temporarily
+}
+
+// withImpliedBumps adds the epoch bump that follows each departure. Kafka 4.0 does not log that one.
+func (c *consumerLog) withImpliedBumps(events []logs.Event) []logs.Event {
+	all := make([]logs.Event, 0, len(events))
+	epoch, explained := c.epoch, false
+	for _, e := range slices.Backward(events) {
+		switch {
+		case e.Kind == logs.EpochBumped:
+			epoch, explained = e.Generation-1, e.Reason != trace.MemberJoined && e.Member != ""
+		case e.Kind == logs.Migrated: // a departure that converts the group bumps no epoch
+			epoch = 0
+		case departs(&e) && !explained && epoch > 1:
+			all = append(all, logs.Event{
+				Kind: logs.EpochBumped, Group: e.Group, At: e.At, Place: e.Place, Generation: epoch, Reason: e.Reason, Member: e.Member,
+			})
+			epoch--
+		case departs(&e):
+			explained = false
+		}
+		all = append(all, e)
+	}
+	slices.Reverse(all)
+	return all
 }
 
 func ofConsumerGroup(e *logs.Event) bool {

@@ -47,6 +47,9 @@ func Read(ctx context.Context, source incident.Source) (*Log, error) {
 		fold.Read(reader)
 		l.sources = reader.Sources
 	}
+	for group, logged := range l.consumers {
+		l.events[group] = logged.withImpliedBumps(l.events[group])
+	}
 	l.Analysis = fold.Analysis()
 	return l, err
 }

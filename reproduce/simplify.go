@@ -194,10 +194,11 @@ func (d *draft) foldSimultaneous() {
 func (d *draft) foldRecurring(verb scenario.Verb) {
 	recurs := func(a act) bool { return a.do == verb && a.group == nil && !a.followUp }
 	d.foldSeries(recurs, func([]act, act) bool { return true }, func(series []act) []act {
-		if len(series) < 3 {
+		a, all := series[0], lengths(series)
+		overlaps := len(members(series)) == 1 && slices.Max(all) >= period(series) // two faults would merge into one
+		if len(series) < 3 || overlaps {
 			return series
 		}
-		a, all := series[0], lengths(series)
 		if len(members(series)) > 1 {
 			a.who = "any(" + d.group() + ")"
 		}

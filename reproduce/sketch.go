@@ -155,7 +155,7 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	case !transient(kind):
 		a.at = at - timer
 	case fault.Symptom == incident.SymptomPollTimeout, kind == incident.FaultNetwork && outlastsTimer(fault, timer, rest):
-		a.at, a.lasts, a.guessed = at-timer, timer+max(cmp.Or(rest, timer/2), f.heartbeat()), rest == 0
+		a.at, a.lasts, a.guessed = at-timer, timer+max(cmp.Or(rest, d.story.usualRest(fault), timer/2), f.heartbeat()), rest == 0
 	default: // the client noticed when the fault was over
 		a.lasts, a.guessed = cmp.Or(fault.For, timer*3/2), fault.For == 0
 		if healthy := since(fault.Since, fault.At); healthy >= usualSessions[0] {
@@ -172,6 +172,20 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	if d.add(a); kind == incident.FaultRestart || kind == incident.FaultDeployment && fault.Until != logs.NoTime {
 		d.add(act{at: max(at+rest, a.at+time.Second), do: scenario.Start, who: a.who, aims: -1, ends: -1})
 	}
+}
+
+// usualRest returns how long other faults with the same symptom lasted after it appeared, or 0 if no log shows that.
+func (s *story) usualRest(like *incident.Fault) time.Duration {
+	var rests []time.Duration
+	for i := range s.faults {
+		if f := &s.faults[i]; f.Symptom == like.Symptom && since(f.At, f.Until) > 0 {
+			rests = append(rests, since(f.At, f.Until))
+		}
+	}
+	if rests == nil {
+		return 0
+	}
+	return median(rests)
 }
 
 // compareSketch checks that a run shows the most serious symptom of the log.

@@ -139,6 +139,10 @@ var (
 		"Stale members count towards the limit")
 	AllowMigration = define("allow-migration",
 		"Set group.consumer.migration.policy=bidirectional on the brokers, or stop all consumers before changing group.protocol", "")
+	BuiltInAssignor = define("built-in-assignor",
+		"Roll the group to a built-in assignor first, and change group.protocol in a later deployment",
+		"The custom assignor's placement is lost, unless the brokers get a server-side version of it")
+	MigrateOffline  = define("migrate-offline", "Stop all members of the group before you change group.protocol", "")
 	ClassicProtocol = define("classic-protocol", "Set group.protocol=classic in the consumers", "")
 	EnableProtocol  = define("enable-consumer-protocol",
 		"Upgrade the brokers to Kafka 4, raise the feature group.version to 1, and list consumer in group.coordinator.rebalance.protocols", "")

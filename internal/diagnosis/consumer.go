@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/kafka"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -20,8 +21,11 @@ import (
 // up to rebalances.
 func (d *diagnoser) reconcilingClients() bool { return d.ClientView && d.Reconciliation.Clients }
 
+// upgradeObstacles are the refusals that no migration policy lifts. They are reported as errors.
+var upgradeObstacles = []string{kafka.UpgradeCustomAssignor, kafka.UpgradeTooLarge, kafka.UpgradeUnreadable}
+
 func (d *diagnoser) upgradeRefused() findings {
-	if lines := d.Reconciliation.Refused; lines != nil {
+	if lines := d.Reconciliation.Refused; lines != nil && !slices.ContainsFunc(upgradeObstacles, d.logged) {
 		return found(finding.CannotJoin, rejected, d.client.explainError(logs.UpgradeRefused, lines))
 	}
 	return nil

@@ -31,7 +31,7 @@ func (d *diagnoser) notReplaced() findings {
 	series := d.stopSeries()
 	stops := series[len(series)-1] // a scale-down may follow a deployment
 	before := d.sizeBefore(stops[0].At)
-	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before {
+	if len(stops) < before || !graceful(&stops[0]) || 2*d.Members > before || d.restartLoop {
 		return nil
 	}
 	e := finding.Explanation{

@@ -19,3 +19,10 @@ const ProtocolUnsupported = "consumer-protocol-unsupported"
 
 // RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
 const RollbackRefused = "rollback-refused"
+
+// Why the coordinator refuses to convert a classic group although the migration policy allows it.
+const (
+	UpgradeCustomAssignor = "upgrade-refused-for-assignor"
+	UpgradeTooLarge       = "upgrade-refused-for-size"
+	UpgradeUnreadable     = "upgrade-refused-for-metadata"
+)

@@ -42,7 +42,7 @@ func brokerConsumers() []template {
 
 		says(Migrated, "[GroupId {group}] Converted the classic group to a consumer group", text("consumer")),
 		says(Migrated, "[GroupId {group}] Converted the consumer group to a classic group", text("classic")),
-		says(Migrated, "Cannot upgrade classic group {group} to consumer group", text(UpgradeRefused), thrown),
+		says(Migrated, "Cannot upgrade classic group {group} to consumer group", upgradeRefusal, thrown),
 		says(Migrated, "Cannot join the consumer group {group} with the classic protocol because the group migration is disabled", text(kafka.RollbackRefused)),
 		says(Migrated, "[GroupId {group}] Converted the empty classic group to a consumer group", text("consumer")),
 	)
@@ -54,6 +54,19 @@ func text(s string) func(*message, *Event) bool {
 		e.Text = s
 		return true
 	}
+}
+
+// upgradeRefusal reads why a classic group was not converted. ClientReason stays empty for the migration policy.
+func upgradeRefusal(m *message, e *Event) bool {
+	switch e.Text = UpgradeRefused; {
+	case containsAny(m.after, "custom assignor"):
+		e.ClientReason = kafka.UpgradeCustomAssignor
+	case containsAny(m.after, "maximum size"):
+		e.ClientReason = kafka.UpgradeTooLarge
+	case containsAny(m.after, "embedded protocol", "embedded consumer protocol"):
+		e.ClientReason = kafka.UpgradeUnreadable
+	}
+	return true
 }
 
 func leaveReason(_ *message, e *Event) bool {

@@ -45,8 +45,8 @@ func epochRefused(m *message, e *Event) bool {
 		e.Member = m.names.member(member)
 	}
 	if bytes.Contains(m.after, []byte("Cannot upgrade classic group")) {
-		e.Kind, e.Text = ClientError, UpgradeRefused
-		return true
+		e.Kind = ClientError
+		return upgradeRefusal(m, e)
 	}
 	if bytes.Contains(m.after, []byte(" is not a consumer group")) {
 		e.Kind, e.Text = ClientError, GroupDowngraded
