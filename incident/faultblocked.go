@@ -12,13 +12,27 @@ import (
 	"simulate/sim/metrics"
 )
 
-// The rules in this file explain a poll timeout by the errors that the application logged since its last poll.
+// The rules in this file explain a lost member by the errors that its application logged and survived.
 
 // errorRoom bounds the application errors of all sources. They have their own, so that a noisy log displaces nothing else.
 var errorRoom = room{each: 200, left: 2_000}
 
-// lastPoll returns when the member of a poll timeout had last polled.
-func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-cmp.Or(f.limit, kafka.DefaultPollInterval)) }
+// lastPoll returns when a stalled member had last polled.
+func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-f.patience()) }
+
+// patience returns for how long a member may be busy. kafkajs has no limit but its session timeout.
+func (f *Fault) patience() time.Duration {
+	if f.Library == logs.KafkaJS {
+		return cmp.Or(f.limit, kafka.DefaultSession)
+	}
+	return cmp.Or(f.limit, kafka.DefaultPollInterval)
+}
+
+// stalled reports whether a member stopped polling, or probably sent no heartbeats because its handler was running.
+func (f *Fault) stalled() bool {
+	lost := f.Symptom == SymptomExpired || f.Symptom == SymptomRemoved
+	return f.Symptom == SymptomPollTimeout || lost && f.Library == logs.KafkaJS && f.Kinds[0] == FaultSlow
+}
 
 // stalledUntil returns the end of a fault. A log without joins has one fault for all its poll timeouts.
 func (l *clientLog) stalledUntil(f *Fault) logs.Instant {
@@ -45,7 +59,7 @@ func (l *clientLog) shows(f *Fault) bool {
 func noteApplicationErrors(all []Fault, clients []*clientLog) {
 	var stalls []*Fault
 	for i := range all {
-		if f := &all[i]; f.Symptom == SymptomPollTimeout && f.At != logs.NoTime && f.Detail == NoDetail && !f.Callback {
+		if f := &all[i]; f.stalled() && f.At != logs.NoTime && f.Detail == NoDetail && !f.Callback {
 			stalls = append(stalls, f)
 		}
 	}
@@ -59,6 +73,7 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 			f.noteDeadThread(l)
 		}
 		l.noteTimeouts(own, waits)
+		l.noteSlowShutdowns(all)
 	}
 	stalls = slices.DeleteFunc(stalls, func(f *Fault) bool { return f.Detail != NoDetail })
 	if 2*len(waits) < len(stalls) { // they share one finding, so most of them decide
@@ -68,8 +83,35 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 		if f.Detail = faultdetail.Blocked; waits[f] != nil {
 			first := waits[f][0].place
 			f.Decisive, f.Lines, f.Also = first, append(f.Lines, first), nil
-			f.conclude("Its log has "+metrics.Plural(len(waits[f]), "timeout")+" of another call in that time.", FaultSlow)
+			evidence := "Its log has " + metrics.Plural(len(waits[f]), "timeout") + " of another call in that time."
+			if f.Symptom != SymptomPollTimeout {
+				f.Evidence = f.subject() + " lost its membership."
+				evidence += " Its handler probably waited for a database or a service, and kafkajs sends no heartbeats meanwhile."
+			}
+			f.conclude(evidence, FaultSlow)
 		}
+	}
+}
+
+// noteSlowShutdowns explains the evictions that follow a shutdown in which Spring gave up waiting for a listener.
+func (l *clientLog) noteSlowShutdowns(all []Fault) {
+	for i := range all {
+		f := &all[i]
+		gaveUp := firstClue(l.errors, func(c clue) bool {
+			return c.text == kafka.ShutdownTimedOut && c.at <= f.At && elapsed(c.at, f.At) <= longestUsualSession
+		})
+		exited := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
+		unexplained := f.Detail == NoDetail || f.Detail == DetailStays || f.Detail == faultdetail.Hung
+		if gaveUp == nil || !f.evicted() || !exited || !unexplained || !l.shows(f) {
+			continue
+		}
+		kind := FaultRestart
+		if f.Successor == "" {
+			kind = FaultCrash
+		}
+		f.Detail, f.Decisive, f.Lines = faultdetail.SlowShutdown, gaveUp.place, append(f.Lines, gaveUp.place)
+		f.Also, f.Handler, f.Evidence = nil, false, f.evictedBy()
+		f.conclude("Its listener was still running when Spring's shutdown timeout expired, so it never sent LeaveGroup.", kind)
 	}
 }
 
@@ -96,7 +138,7 @@ func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 func (f *Fault) noteDeadThread(l *clientLog) {
 	died := firstClue(l.errors, func(c clue) bool {
 		latest := c.at.Add(max(0, c.took)) // the exception has no timestamp, so the lines around it bound its time
-		return c.text != kafka.CallTimedOut && latest >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
+		return fatalDetails[c.text] != NoDetail && latest >= f.lastPoll().Add(-prompt) && c.at < f.At.Add(-prompt)
 	})
 	later := l.between(f.At.Add(time.Second), logs.NoTime)
 	next := firstClue(later, ofKind(logs.JoinSent, logs.CommitRefused, logs.PartitionsLost, logs.ClientStarted))

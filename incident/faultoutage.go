@@ -38,7 +38,7 @@ func (f *Fault) outage(said []clue) {
 		f.Evidence = f.subject() + text + " It lost its coordinator."
 	case f.Symptom == SymptomRemoved:
 		f.Evidence = f.subject() + " was removed from the group. At about that time it" + text
-		f.Kinds = []FaultKind{FaultCoordinator, FaultNetwork, FaultSlow}
+		f.Kinds = []FaultKind{FaultNetwork, FaultCoordinator, FaultSlow} // a new coordinator starts every session afresh
 		return
 	default:
 		return

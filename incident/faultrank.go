@@ -55,11 +55,11 @@ func Harm(faults []Fault) float64 {
 		case SymptomFenced:
 			return math.Inf(1) // the consumer stays down until its configuration changes
 		case SymptomPollTimeout:
-			own = f.idle(cmp.Or(f.limit, kafka.DefaultPollInterval))
+			own = f.idle(f.patience())
 		case SymptomExpired, SymptomNotRejoined, SymptomRemoved:
 			own = f.idle(kafka.DefaultSession)
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
-				own = f.idle(cmp.Or(f.limit, kafka.DefaultPollInterval))
+				own = f.idle(f.patience())
 			}
 		case SymptomLateJoin:
 			if !f.Peer && !f.ordinaryWait() { // the late member's own fault has the cost

@@ -101,6 +101,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "unhandled timeout or connection error"
 	case d == faultdetail.Unhandled:
 		return "unhandled error"
+	case d == faultdetail.SlowShutdown:
+		return "listener outlasted the shutdown"
 	case k == FaultSlow && d == faultdetail.Assigning:
 		return "slow assignor"
 	case k == FaultSlow && d == faultdetail.Handler:

@@ -30,13 +30,15 @@ func (f *Fold) whyLeftOut(g *group) string {
 		return "a client that names no group failed to reach a broker only while coordinators moved"
 	case errorFree && !slices.ContainsFunc(clients, func(c *client) bool { return !f.onlyEchoes(c) }):
 		return fmt.Sprintf("skipped %s in which an application repeats a poll timeout, probably in another time zone", records)
-	case errorFree && len(f.order) > 1 && g.view.course.count+g.clues.client.count == 0:
+	case errorFree && len(f.order) > 1 && g.view.course.count == 0 && !slices.ContainsFunc(g.clues.client.list(), beyondAssignment):
 		return fmt.Sprintf("skipped %s of a client that names no group and shows no lasting trouble", records)
 	case errorFree && besideLoss && g.from == logs.NoTime && !slices.ContainsFunc(clients, showsCause):
 		return fmt.Sprintf("skipped %s of a client without a timestamp or a group name", records)
 	}
 	return ""
 }
+
+func beyondAssignment(c clue) bool { return !isAssignment(c.kind) }
 
 // onlyEchoes reports whether the last poll timeout of a client is one that the same log has for a named group.
 func (f *Fold) onlyEchoes(c *client) bool {

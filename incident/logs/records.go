@@ -179,6 +179,7 @@ func (f *feed) unwrap() {
 		record := export.ParseLine(f.line)
 		f.line, place.Line, place.Record = record.Text, record.Line, record.Number
 	}
+	f.source.noteKill(f.line, place.Line)
 	f.current.Unwrap(f.line, f.related)
 	f.current.Place = place
 }

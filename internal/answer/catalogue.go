@@ -112,8 +112,11 @@ var (
 
 // Spring, Streams and Connect.
 var (
-	ImmediateStop = define("immediate-stop", "Set immediate-stop, because a batch can outlast Spring's shutdown timeout", "")
-	ShortBackOff  = define("short-back-off",
+	ImmediateStop  = define("immediate-stop", "Set immediate-stop, because a batch can outlast Spring's shutdown timeout", "")
+	FinishListener = define("finish-listener",
+		"Make the listener return within the shutdown timeout: time out its calls, and set immediate-stop",
+		"If one record takes longer, raise the containers' shutdownTimeout, timeout-per-shutdown-phase and the pod's grace period")
+	ShortBackOff = define("short-back-off",
 		"Keep each back-off of the error handler well below $poll, or use ContainerPausingBackOffHandler",
 		"Raise the number of retries too, or failing records are skipped sooner")
 	ShortIdle   = define("short-idle", "Shorten idle-between-polls: a rebalance waits for the sleep", "")

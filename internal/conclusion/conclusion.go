@@ -72,6 +72,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
 		return a
+	case firstDetail(r) == faultdetail.SlowShutdown:
+		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
+		a.Withheld = "Spring closes the consumer already, but only after the listener returns."
+		return a
 	case firstDetail(r) == faultdetail.BackOff:
 		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
 		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."

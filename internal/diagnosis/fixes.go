@@ -35,6 +35,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	if Fatal(f) {
 		return d.fatalFixes(f)
 	}
+	if f.Detail == faultdetail.SlowShutdown {
+		return d.client.fixes(answer.FinishListener)
+	}
 	c, expired := d.client, d.fault(incident.SymptomExpired) != nil
 	if f.Protocol != "" {
 		c.ConsumerProtocol = f.UsesConsumerProtocol()

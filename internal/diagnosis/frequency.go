@@ -76,6 +76,9 @@ func (d *diagnoser) frequent() findings {
 		e.Cause += " The log seems filtered, so it does not show the reasons of the rebalances."
 		e.Candidates = append(e.Candidates, finding.Candidate{Cause: "broker fault", Check: `the reasons in the "Preparing to rebalance" lines`})
 	}
+	if len(e.Candidates) > 0 && d.oneHarmlessBurst() {
+		e.Cause = "One short burst also fits a deployment or a scale-up. " + needsNoFix + " " + e.Cause
+	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
 		if len(e.Candidates) == 0 {
@@ -83,6 +86,15 @@ func (d *diagnoser) frequent() findings {
 		}
 	}
 	return foundAt(at, finding.Frequent, summary, e)
+}
+
+// oneHarmlessBurst reports whether clients logged no fault, and all their rebalances are as close together as in one change.
+func (d *diagnoser) oneHarmlessBurst() bool {
+	n := len(d.Rebalances)
+	if !d.ClientView || n < 2 || n < d.Count || len(d.Faults) > 0 || d.excerpt() {
+		return false
+	}
+	return d.Rebalances[n-1].At.Sub(d.Rebalances[1].At) < cheapChange // the first may be the consumer's start
 }
 
 func noDeployment(onlyLeaver string) string {

@@ -44,6 +44,9 @@ const Unfinished = Unhandled - 1
 // Blocked marks poll timeouts during which the application logged timeouts of calls to another service.
 const Blocked = Unfinished - 1
 
+// SlowShutdown marks the eviction of a member whose process exited while a listener was still running.
+const SlowShutdown = Blocked - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -12,6 +12,9 @@ const (
 // CallTimedOut is the Text of a logs.ApplicationError for a call to another service than Kafka.
 const CallTimedOut = "call-timed-out"
 
+// ShutdownTimedOut is the Text of a logs.ApplicationError for a Spring shutdown that gave up waiting for a Kafka listener.
+const ShutdownTimedOut = "shutdown-timed-out"
+
 // MaySurvive is the ClientReason of a fatal error that may have been caught, or have ended only a thread.
 const MaySurvive = "may-survive"
 

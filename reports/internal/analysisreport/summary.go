@@ -160,8 +160,12 @@ func (s summary) Class() string {
 func (a *Analysis) cautions() []string {
 	var list []string
 	for _, s := range a.Sources {
-		if s.Warning != "" {
-			list = append(list, textfmt.Short(s.Name)+": "+textfmt.Clean(s.Warning))
+		switch text := textfmt.Short(s.Name) + ": " + textfmt.Clean(s.Warning); {
+		case s.Warning == "":
+		case s.Events == 0: // the report says nothing else about this source
+			list = slices.Insert(list, 0, text)
+		default:
+			list = append(list, text)
 		}
 	}
 	if len(list) > 1 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
@@ -17,6 +18,20 @@ func pauses() []template {
 		says(ProcessPaused, "Detected pause in JVM or host machine (eg GC): pause of approximately {ms}ms"),   // JvmPauseMonitor
 		says(ProcessPaused, ") Pause Full (", gcPause), says(ProcessPaused, ") Pause Young (", gcPause),       // -Xlog:gc
 	)...)
+}
+
+// slowShutdowns are the lines in which Spring stops waiting for its beans, before and since version 6.1.
+func slowShutdowns() []template {
+	listenerRuns := func(m *message, e *Event) bool {
+		if e.Text = kafka.ShutdownTimedOut; !containsAny(m.after, "KafkaListenerEndpointRegistry") {
+			e.Kind = NoKind
+		}
+		return true
+	}
+	return by(Java,
+		says(ApplicationError, "Failed to shut down ", listenerRuns),
+		says(ApplicationError, "still running after timeout of ", listenerRuns),
+	)
 }
 
 // slowTask reads the end of asyncio's "Executing <Task pending name='Task-1'> took 25.004 seconds".
@@ -71,20 +86,37 @@ var lowLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO)\b|\b(level=|level":")(tr
 // number of lines between the record's first one and the timeout.
 func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
 	head := r.Text[:min(len(r.Text), envelope.HeadSize)]
-	if !isWarningOrError(head) {
+	if !isWarningOrError(head) && !hasHighLevel(r.Fields) {
 		return 0, false
 	}
 	lineWith := func(words []string) int {
 		has := func(line []byte) bool { return containsAny(line, words...) && !isCall(line) }
 		return slices.IndexFunc(append([][]byte{r.Text}, r.More...), has)
 	}
-	if below = lineWith(timeoutWords); below < 0 || lineWith(kafkaWords) >= 0 || lowLevel.Match(head) {
+	fieldWith := func(words []string) bool {
+		return slices.ContainsFunc(r.Fields, func(f envelope.Field) bool {
+			message, _, _ := strings.Cut(f.Value, "\n") // the rest of a stack trace names Kafka's listener
+			return containsAny([]byte(message), words...) || slices.Contains(words, f.Key)
+		})
+	}
+	if below = lineWith(timeoutWords); below < 0 && fieldWith(timeoutWords) {
+		below = 0
+	}
+	if below < 0 || lineWith(kafkaWords) >= 0 || fieldWith(kafkaWords) || lowLevel.Match(head) {
 		return 0, false
 	}
 	e.Clear()
 	e.Kind, e.Text = ApplicationError, kafka.CallTimedOut
 	return below, true
 }
+
+// hasHighLevel reports whether a structured record is a warning or an error. pino and bunyan number their levels.
+func hasHighLevel(fields []envelope.Field) bool {
+	level, _ := envelope.FirstOf(fields, levelFields)
+	return level == "40" || level == "50" || isWarningOrError([]byte(level))
+}
+
+var levelFields = []string{"level", "log.level", "severity", "levelname", "LogLevel", "@l"}
 
 // isWarningOrError looks for "warn" or "erro" in any case. It runs on each unrelated line, so it makes only one pass.
 func isWarningOrError(head []byte) bool {
