@@ -145,10 +145,24 @@ func (v *view) baseline(f *scenario.Fleet, key string) (was string, changed bool
 func (v *view) report(path string, c cure, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	o := v.origin(path, text)
+	if cause, stated := answer.Causes[v.causeAt(path)]; stated && v.rule.Severity == Warning {
+		c = cure{instead: answer.Clause(answer.ClientNamed(""), cause.Fix)}
+	}
 	f := Finding{Rule: v.rule, File: o.File, Line: o.Line, Column: o.Column, Text: text, Instead: c.instead, Set: c.set}
 	if n := len(v.found); n == 0 || v.found[n-1] != f { // targets can list a fleet twice
 		v.found = append(v.found, f)
 	}
+}
+
+// causeAt returns the stated cause of the event whose fault a path describes, or "".
+func (v *view) causeAt(path string) string {
+	for i := range v.Events {
+		describes := func(key string) bool { return path == eventKey(i, key) }
+		if cause := v.Events[i].Cause; cause != "" && slices.ContainsFunc([]string{"do", "for", "down", "graceful"}, describes) {
+			return cause
+		}
+	}
+	return ""
 }
 
 // origin places a finding. One about a default goes to a linked setting that its text names, because that is the line

@@ -68,6 +68,7 @@ type act struct {
 	note  string
 
 	fault     incident.FaultKind // that it stands for; ""
+	cause     string             // the key "cause"; ""
 	earliest  time.Duration      // the log shows the member healthy until then; 0
 	delay     time.Duration      // until the callback that it slows down begins
 	guessed   bool               // the log does not show how long it lasts

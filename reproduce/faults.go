@@ -6,6 +6,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
 	"simulate/sim/scenario"
@@ -22,6 +23,14 @@ var faultVerbs = map[incident.FaultKind]scenario.Verb{
 	incident.FaultPause: scenario.Pause, incident.FaultNetwork: scenario.Drop, incident.FaultSlow: scenario.Stall,
 }
 
+// causes has the value of an event's key cause for the details that no verb expresses.
+var causes = map[incident.FaultDetail]string{
+	faultdetail.OutOfMemory: answer.OutOfMemory, faultdetail.SlowShutdown: answer.SlowShutdown,
+	faultdetail.Blocked: answer.Dependency, faultdetail.ServiceError: answer.Dependency,
+	faultdetail.Unhandled: answer.ApplicationError, faultdetail.Unreadable: answer.ApplicationError,
+	faultdetail.TaskFailed: answer.ApplicationError, faultdetail.Unauthorized: answer.ApplicationError,
+}
+
 // transient reports whether a process survives a fault.
 func transient(k incident.FaultKind) bool {
 	return k == incident.FaultPause || k == incident.FaultNetwork || k == incident.FaultSlow || k == incident.FaultCoordinator
@@ -30,6 +39,9 @@ func transient(k incident.FaultKind) bool {
 // faultAct returns the event for a fault, without its times. The fault is nil if the classifier did not see it.
 func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process) act {
 	a := act{do: faultVerbs[kind], who: d.member(p), fault: kind, aims: -1, ends: -1, note: "assumed: " + kind.Title()}
+	if f != nil && slices.Contains(f.Kinds, kind) {
+		a.cause = causes[f.Detail]
+	}
 	a.undecided = f != nil && len(f.Kinds) > 1
 	if f != nil && diagnosis.Fatal(f) {
 		a.note = "from the logs: " + f.Detail.Title(kind)

@@ -68,7 +68,10 @@ func (d *draft) take(matches func(act) bool) []act {
 func (d *draft) foldSeries(matches func(act) bool, continues func(series []act, a act) bool, fold func(series []act) []act) {
 	for rest := d.take(matches); len(rest) > 0; {
 		n := 1
-		for n < len(rest) && rest[n].do == rest[0].do && slices.Equal(rest[n].keys, rest[0].keys) && continues(rest[:n], rest[n]) {
+		alike := func(a act) bool {
+			return a.do == rest[0].do && a.cause == rest[0].cause && slices.Equal(a.keys, rest[0].keys)
+		}
+		for n < len(rest) && alike(rest[n]) && continues(rest[:n], rest[n]) {
 			n++
 		}
 		series := rest[:n]

@@ -291,6 +291,9 @@ func (d *draft) writeAct(b *strings.Builder, a act) {
 	for _, p := range a.keys {
 		line("%s = %s", p.key, p.value)
 	}
+	if a.cause != "" && a.who != "" && d.final { // the table of fixes also shows those that suppose another cause
+		line("cause = %s", quoted(a.cause))
+	}
 	var guesses []string
 	// A run with assumed settings does not rule the other kinds out. A graceful stop needs no fix that could mislead.
 	open := a.undecided && d.final && a.fault != d.confirmed && a.fault != incident.FaultDeployment

@@ -3,6 +3,7 @@ package answer
 // Case is a fault with the circumstances that decide its fixes. The zero value of a field means no, or unknown.
 type Case struct {
 	Fault Fault
+	Cause string // a key of Causes, if the scenario gives one
 
 	SessionExpired   bool // the session timeout removed a member
 	PollExpired      bool // the poll or rebalance timeout removed a member
@@ -51,7 +52,9 @@ type Case struct {
 }
 
 // Fixes returns the fixes for a case, the best first. Describe drops those that the client does not allow.
-func (c Case) Fixes() []FixID {
+func (c Case) Fixes() []FixID { return c.forCause(c.faultFixes()) }
+
+func (c Case) faultFixes() []FixID {
 	var ids []FixID
 	add := func(applies bool, more ...FixID) {
 		if applies {
@@ -164,8 +167,10 @@ func (c Case) isSlowWork() bool {
 }
 
 // Candidates returns the fixes worth simulating: those of Fixes, then those that operators often try for the fault.
-func (c Case) Candidates() []FixID {
-	ids := c.Fixes()
+func (c Case) Candidates() []FixID { return c.forCause(c.faultCandidates()) }
+
+func (c Case) faultCandidates() []FixID {
+	ids := c.faultFixes()
 	if c.Refused {
 		ids = append(ids, Dynamic)
 	}

@@ -46,11 +46,12 @@ func finding(level answer.Level, title, summary string) answer.Finding {
 	return answer.Finding{Level: level, Title: title, Summary: summary}
 }
 
-// otherSettings are the fixes that change a setting which tune does not vary.
+// otherSettings are the fixes that change the application, or a setting which tune does not vary.
 var otherSettings = []answer.FixID{
 	answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff, answer.RaiseGrace, answer.Stabilize,
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
+	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.

@@ -171,7 +171,7 @@ func (x Subject) Case() answer.Case {
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
 			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
 		known := x.Provenance()
-		c.Rated, c.Guessed = known.Rated, known.Guessed
+		c.Rated, c.Guessed, c.Cause = known.Rated, known.Guessed, known.Cause
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
 		c.HoldsPlace = c.SlowDetection && f.Static && !c.SessionExpired && worst.Away() > 2*answer.DefaultSession

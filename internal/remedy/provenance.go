@@ -15,6 +15,7 @@ type Provenance struct {
 	Unnamed   bool // its member is assumed
 
 	Timeout string // the key of an assumed timeout that the fault outlasted, or ""
+	Cause   string // what the scenario says is behind the fault, or ""
 }
 
 // Provenance reads the events behind the subject's fault.
@@ -34,6 +35,9 @@ func (x Subject) Provenance() Provenance {
 		return all(func(e scenario.Event) bool { return slices.Contains(e.Assumed, key) })
 	}
 	p := Provenance{Undecided: assumes("do"), Unnamed: assumes("who")}
+	if all(func(e scenario.Event) bool { return e.Cause == events[0].Cause }) {
+		p.Cause = events[0].Cause
+	}
 	rated := all(func(e scenario.Event) bool { return e.PerDay > 0 })
 	switch x.Fault.Kind {
 	case answer.Crash:

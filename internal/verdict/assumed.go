@@ -52,6 +52,9 @@ func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
 	if known.Undecided {
 		f.Fixes = append(g.fixes(fault, answer.ConfirmFault), f.Fixes...)
 	}
+	if cause, stated := answer.Causes[known.Cause]; stated {
+		f.Cause = append(f.Cause, "According to the scenario, "+cause.Sentence+".")
+	}
 	if known.Timeout != "" {
 		f.Cause = append(f.Cause, "The scenario only assumes "+known.Timeout+", and the length of the fault may follow from it.")
 	}

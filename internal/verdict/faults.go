@@ -203,6 +203,7 @@ func (g *group) fixesFor(fault *harm.Fault) []answer.FixID {
 	x, worst := g.subject(fault), fault.Worst()
 	c, fleet := x.Case(), x.Fleet()
 	switch {
+	case c.Cause != "":
 	case fault.Kind.Planned() && c.SessionExpired && !c.GraceExpired && !c.Renamed && fleet != nil && remedy.OutlastsShutdown(x.Scenario, fleet):
 		return []answer.FixID{answer.ImmediateStop, answer.FewerRecords}
 	case fault.Kind == answer.Deployment && fault.Flaps():

@@ -106,7 +106,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		_, _, ending := phrase.StuckCause(longestWait(fault).Stuck)
 		f.Cause = append(f.Cause, ending)
 	}
-	if fault.Kind == answer.Crash { // closing the consumer would only make each exit cheaper
+	if fault.Kind == answer.Crash && g.subject(fault).Provenance().Cause == "" { // closing the consumer would only make each exit cheaper
 		others := slices.DeleteFunc(g.fixesFor(fault), func(id answer.FixID) bool { return id == answer.FindCrash })
 		f.Fixes = g.fixes(fault, slices.Insert(others, 0, answer.FindCrash)...)
 	}

@@ -28,6 +28,7 @@ func (l *loader) event(t *table) Event {
 		l.eventKey(t, &e, key)
 	}
 	e.PerDay, e.Assumed = t.perDay(), t.assumed(append(v.keys(), perDayKey, "do"))
+	e.Cause = t.cause(v)
 	l.strayKeys(t, v)
 	return e
 }
@@ -198,7 +199,7 @@ func (l *loader) strayKeys(t *table, v *verbSpec) {
 		case find(eventKeys, key) != nil:
 			l.wrongKey(t.at(key), "%s does not accept %s; valid keys: %s", v.verb, key, strings.Join(v.keys(), ", "))
 		default:
-			t.unknown(key, append(v.keys(), "at", "do", perDayKey, assumedKey))
+			t.unknown(key, slices.Concat(v.keys(), []string{"at", "do"}, annotations))
 		}
 	}
 }

@@ -138,6 +138,9 @@ func (w *writer) event(e *Event) {
 	w.pair("do", literal(string(e.Do)))
 	w.perDay(e.PerDay)
 	w.assumed(e.Assumed)
+	if e.Cause != "" {
+		w.pair(causeKey, literal(e.Cause))
+	}
 	if v := verbNamed(string(e.Do)); v != nil {
 		for _, key := range v.keys() {
 			w.eventKey(e, key)

@@ -8,10 +8,11 @@ import (
 	"time"
 )
 
-// The keys in this file describe production for tune. A run ignores them.
+// The keys in this file describe production for the advice. The simulation ignores them.
 const (
 	perDayKey    = "per-day"
 	assumedKey   = "assumed"
+	causeKey     = "cause"
 	fetchWaitKey = "fetch.max.wait.ms"
 
 	mostPerDay        = 10_000
@@ -19,7 +20,20 @@ const (
 )
 
 // annotations are the keys that every event accepts.
-var annotations = []string{perDayKey, assumedKey}
+var annotations = []string{perDayKey, assumedKey, causeKey}
+
+var causes = []string{"out-of-memory", "application-error", "dependency", "slow-shutdown"}
+
+// cause reads what is behind the fault of an event; "" if the key is not set.
+func (t *table) cause(v *verbSpec) string {
+	if _, given := t.get(causeKey); !given {
+		return ""
+	}
+	if !slices.Contains(v.keys(), "who") {
+		t.l.wrongKey(t.at(causeKey), "%s affects no consumer, so it has no %s; remove that key", v.verb, causeKey)
+	}
+	return t.word(causeKey, causes)
+}
 
 func aDailyRate() schema {
 	return schema{"type": "number", "exclusiveMinimum": 0, "maximum": mostPerDay}

@@ -224,6 +224,8 @@ var eventKeys = []key{
 	{name: "config", form: anEventConfig, means: "consumer settings of the new process"},
 	{name: perDayKey, form: aDailyRate, means: "how often one occurrence happens in production, per day; only tune uses it", absent: "tune counts the event as written once a day"},
 	{name: assumedKey, form: someTexts, means: "keys of this table whose values are guesses; tune does not rely on them", absent: "none"},
+	{name: causeKey, form: oneOfWords(causes...), means: "what is behind a consumer's fault; it changes only the advice",
+		more: "what is behind a consumer's fault: `out-of-memory`, `application-error`, `dependency` or `slow-shutdown`; it changes only the advice", absent: "unknown"},
 }
 
 var expectKeys = []key{

@@ -247,9 +247,10 @@ type Event struct {
 	// DropsRemoteAssignor is set if a return to the classic protocol also removes group.remote.assignor.
 	DropsRemoteAssignor bool
 
-	// For tune; a run ignores both.
+	// For the advice; the simulation ignores them.
 	PerDay  float64  // how often one occurrence happens in production; 0 if the file does not say
 	Assumed []string // the keys whose values are guesses
+	Cause   string   // what is behind the fault, such as "out-of-memory"; "" if the file does not say
 
 	Line int // where it stands in the file, 0 when there is none
 }

@@ -1,0 +1,40 @@
+package answer
+
+import "slices"
+
+// The values of an event's key cause.
+const (
+	OutOfMemory      = "out-of-memory"
+	ApplicationError = "application-error"
+	Dependency       = "dependency"
+	SlowShutdown     = "slow-shutdown"
+)
+
+// Cause is something behind a fault that no simulation shows. A scenario can state it.
+type Cause struct {
+	Sentence string
+	Fix      FixID
+}
+
+// Causes describes each value.
+var Causes = map[string]Cause{
+	OutOfMemory:      {"the process ran out of memory", FixMemory},
+	ApplicationError: {"the application failed with an error", FixError},
+	Dependency:       {"another service did not answer", RepairService},
+	SlowShutdown:     {"a listener outlasted the shutdown", FinishListener},
+}
+
+// supposeOtherCause are the fixes that look for the cause, or that suppose slow work or a missing close().
+var supposeOtherCause = []FixID{
+	FindCrash, StopCrashLoop, MeasureFault, CloseOnExit, StaggerRollout, RaisePoll, RaiseSession, ShortenBatches, FewerRecords, CallHeartbeat,
+}
+
+// forCause puts the fix for the stated cause first, and drops those that it makes pointless.
+func (c Case) forCause(ids []FixID) []FixID {
+	cause, stated := Causes[c.Cause]
+	if !stated {
+		return ids
+	}
+	pointless := func(id FixID) bool { return id == cause.Fix || slices.Contains(supposeOtherCause, id) }
+	return append([]FixID{cause.Fix}, slices.DeleteFunc(ids, pointless)...)
+}
