@@ -343,8 +343,7 @@ func (c *classifier) left(f *Fault, i int) {
 		if f.Successor == "" && own == nil {
 			f.Evidence += " This log does not show it returning, so it may be hung."
 		}
-	case strings.Contains(reason, "unsubscribed") && own != nil && c.logOf[f.Successor] == own && len(own.runs()) == 1 &&
-		firstClue(own.between(f.At, f.Until), ofKind(logs.CoordinatorFound)) == nil: // only a new consumer looks it up again
+	case strings.Contains(reason, "unsubscribed") && own != nil && c.logOf[f.Successor] == own && own.keptRunning(f):
 		f.Detail = DetailUnsubscribed
 		f.conclude(f.subject()+" unsubscribed and subscribed again.", FaultDeployment)
 	case strings.Contains(reason, "unsubscribed") && clientlib.Of(logs.Java, f.Client).UnsubscribesOnClose:

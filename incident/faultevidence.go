@@ -178,6 +178,7 @@ type clientLog struct {
 	of      *client
 	pauses  []clue // that the application logged
 	errors  []clue // that it logged and survived
+	listed  []timeouts
 	aligned bool
 	shifted time.Duration // by which its clock is ahead
 }
@@ -206,6 +207,7 @@ func (g *group) faults(f *Fold) []Fault {
 				return slices.DeleteFunc(slices.Clone(all), func(c clue) bool { return c.place.Log() != key.source })
 			}
 			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: own(s.pauses.list()), errors: own(s.errors.list())}
+			byKey[key].listed = slices.DeleteFunc(slices.Clone(s.listed.list()), func(t timeouts) bool { return t.log != key.source || t.group != g.name })
 			clients = append(clients, byKey[key])
 		}
 		if byKey[key].of.Library == logs.Aiokafka {
@@ -274,6 +276,7 @@ func (g *group) faults(f *Fold) []Fault {
 	for i := range all {
 		for _, l := range clients {
 			all[i].noteLimit(l)
+			all[i].noteTimeouts(l)
 		}
 		all[i].notePause(clients)
 		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {

@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
+	"simulate/sim/metrics"
 	"simulate/sim/wire"
 )
 
@@ -27,6 +28,7 @@ type fatalError struct {
 	group       string                     // of a log that names none: the only group that lost a member then
 	named       bool                       // group is that of its log, which has no member ID
 	maySurvive  bool                       // it may have been caught, or have ended only a thread
+	restarts    int                        // of a container that Kubernetes killed, at least 1; otherwise 0
 	mayBeResult bool                       // a pause or an outage can cause it, after the eviction
 }
 
@@ -47,6 +49,9 @@ func (f *Fold) noteFatalError(s *source, e *logs.Event) {
 	}
 	maySurvive := e.ClientReason == kafka.MaySurvive || e.ClientReason == kafka.EndedPolling
 	fatal := fatalError{clue: c, members: map[string][]wire.MemberID{}, maySurvive: maySurvive, group: e.Group}
+	if e.ClientReason == kafka.ContainerKilled {
+		fatal.restarts = max(1, int(e.Count))
+	}
 	for _, g := range f.order {
 		for i := 0; g.view != nil && i < len(g.view.order); i++ {
 			if own := g.view.order[i]; own.source == e.Place.Log() && own.Member != "" && fatal.concerns(own.Name) {
@@ -103,6 +108,8 @@ func (g *group) noteFatalErrors(f *Fold, all []Fault, clients []*clientLog) []Fa
 			}
 			switch {
 			case e.text == kafka.ServiceError && !g.brokered() && slices.ContainsFunc(all, cutOff):
+			case e.restarts > 0:
+				e.blameKills(all)
 			case len(e.members[g.name]) > 0:
 				all = g.blameOwnLog(f, all, &e)
 			case e.name != "":
@@ -122,6 +129,34 @@ func (g *group) noteFatalErrors(f *Fold, all []Fault, clients []*clientLog) []Fa
 		}
 	}
 	return all
+}
+
+// blameKills explains the eviction that follows an OOM kill. Kubernetes keeps only the last reason, so the evictions of the
+// member's predecessors count too, up to the container's number of restarts.
+func (e *fatalError) blameKills(all []Fault) {
+	last := e.victim(all, false, func(f *Fault) bool { return f.Symptom != SymptomLeft })
+	chain := []*Fault{last}
+	for last != nil && len(chain) < e.restarts {
+		oldest := chain[len(chain)-1]
+		i := slices.IndexFunc(all, func(f Fault) bool {
+			exited := slices.ContainsFunc(slices.Concat(f.Kinds, f.Also), func(k FaultKind) bool { return k == FaultRestart || k == FaultCrash })
+			return f.Successor == oldest.Member && f.At < oldest.At && f.evicted() && exited && !faultdetail.Fatal(uint8(f.Detail))
+		})
+		if i < 0 {
+			break
+		}
+		chain = append(chain, &all[i])
+	}
+	for n, f := range chain {
+		if !e.blame(f, "") {
+			return
+		}
+		when := "at that time"
+		if n > 0 {
+			when = "as the last of " + metrics.Plural(e.restarts, "restart")
+		}
+		f.Evidence = f.subject() + " stopped without LeaveGroup. A pod's status shows an OOM kill " + when + ". Check that it is this consumer's pod."
+	}
 }
 
 func notJava(f *Fault) bool { return f.Library != logs.Java && f.behaviour().Library != logs.Java }

@@ -57,7 +57,7 @@ func Harm(faults []Fault) float64 {
 		case SymptomPollTimeout:
 			own = f.idle(f.patience())
 		case SymptomExpired, SymptomNotRejoined, SymptomRemoved:
-			own = f.idle(kafka.DefaultSession)
+			own = f.idle(cmp.Or(f.Timeout, kafka.DefaultSession))
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
 				own = f.idle(f.patience())
 			}

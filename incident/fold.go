@@ -52,6 +52,7 @@ type source struct {
 	pauses   kept[clue]
 	errors   kept[clue] // that the application survived
 	fatal    kept[fatalError]
+	listed   kept[timeouts]
 }
 
 // shard is a partition of the offsets topic at a broker.
@@ -70,6 +71,10 @@ func NewFold(o Options) *Fold {
 // Add takes the next event, in the order of time. It keeps nothing of it but its strings and the details of members.
 func (f *Fold) Add(e *logs.Event) {
 	o := &f.options
+	if e.Kind == logs.ClientConfigured { // it still holds after Since
+		f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
+		return
+	}
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {
 		return
 	}

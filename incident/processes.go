@@ -254,3 +254,13 @@ func (f *Fault) notePause(clients []*clientLog) {
 		}
 	}
 }
+
+// keptRunning reports whether the consumer that left in a fault is the one that joined again. Only a new consumer looks its
+// coordinator up again. If the log omits those lines, the return must be too quick for a restart.
+func (l *clientLog) keptRunning(f *Fault) bool {
+	found := ofKind(logs.CoordinatorFound)
+	if firstClue(l.clues, found) == nil && elapsed(f.At, f.Until) > prompt {
+		return false
+	}
+	return len(l.runs()) == 1 && firstClue(l.between(f.At, f.Until), found) == nil
+}

@@ -364,7 +364,11 @@ func processingLongerThanSession(v *view) {
 		if !profileOf(s.plan).OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}
-		v.report(s.at(sessionTimeout), v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, v.sessionFor(s.plan, batch)),
+		fix := v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, v.sessionFor(s.plan, batch))
+		if batch >= answer.HangingPause {
+			fix = cure{instead: "shorten the batch: with a session timeout that long, each rebalance would wait for it"}
+		}
+		v.report(s.at(sessionTimeout), fix,
 			"%s. If poll() returns during a join, heartbeats resume only %s after the next poll(). By then %s (%s) has expired", lasts("processing", s.plan.Processing), in(c.HeartbeatInterval), sessionTimeout, in(c.SessionTimeout))
 	}
 }

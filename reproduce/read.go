@@ -70,7 +70,7 @@ func eventsOf(ctx context.Context, source incident.Source, group string) ([]logs
 
 // keep copies an event that a story is told from.
 func (l *Log) keep(e *logs.Event) {
-	if e.Kind == logs.FatalError || e.Kind == logs.ProcessPaused || e.Kind == logs.ApplicationError {
+	if e.Kind == logs.FatalError || e.Kind == logs.ProcessPaused || e.Kind == logs.ApplicationError || e.Kind == logs.ClientConfigured {
 		return // the analysis has it
 	}
 	if e.Kind == logs.ClientError && e.Client == "" && (e.Text == logs.ConnectFailed || e.Text == logs.BrokersDown) {

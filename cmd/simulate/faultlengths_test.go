@@ -49,3 +49,25 @@ func TestARestartLoopThatEndsWithALeaveIsNoDeployment(t *testing.T) {
 		eventAt("11m", "stop", `who = "app-2"`))
 	wantNone(t, screenOf(t, "analyze", "server.log"), "in a deployment", "All 2 members")
 }
+
+// The list in force at the fault counts, wherever in it the key stands.
+func TestListedSettingsSizeAPause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const member = "consumer-app-1-00000001-07d4-4edc-9143-1193e6c3f339"
+	save(t, "server.log", coordinatorLine(0, "Stabilized group app generation 1 (__consumer_offsets-1) with 2 members")+
+		coordinatorLine(10*time.Minute, "Member "+member+" in group app has failed, removing it from the group"))
+	list := func(after time.Duration, group string, session int) string {
+		return applicationLine(after, "INFO ConsumerConfig values: ") + "\tgroup.id = " + group + "\n" +
+			strings.Repeat("\tsasl.other = null\n", 80) + fmt.Sprintf("\tsession.timeout.ms = %d\n", session)
+	}
+	paused := javaLog(joinedAt("14:00:00", 1, 1), "14:10:03 Group coordinator b2:9092 (id: 2147483645 rack: null) is unavailable or "+
+		"invalid due to cause: session timed out without receiving a heartbeat response.", joinedAt("14:10:04", 3, 2))
+	for log, want := range map[string]string{
+		list(-time.Second, "app", 6000) + paused + list(time.Hour, "app", 90000):   "is 6s, so the pause lasted about 9s",
+		list(-time.Second, "other", 6000) + paused:                                 "With the default 45s",
+		list(-time.Second, "app", 6000) + list(-time.Second, "app", 9000) + paused: "With the default 45s",
+	} {
+		save(t, "app.log", log)
+		wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), want)
+	}
+}

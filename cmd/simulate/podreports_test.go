@@ -93,3 +93,60 @@ func TestOneBurstInAClientLogMayBeADeployment(t *testing.T) {
 		}
 	}
 }
+
+func describedPod(finished time.Duration, restarts int) string {
+	return fmt.Sprintf("Name: app-2\nContainers:\n  app:\n    Last State:     Terminated\n      Reason:       OOMKilled\n"+
+		"      Finished:     %s\n    Ready:          True\n    Restart Count:  %d\n", excerptStart.Add(finished).Format(time.RFC1123Z), restarts)
+}
+
+func TestAnOOMKillExplainsTheEvictionsOfItsRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	member := func(n int) string { return fmt.Sprintf("consumer-app-1-0000000%d-07d4-4edc-9143-1193e6c3f339", n) }
+	var log string
+	for n := range 4 {
+		at := time.Duration(n) * 3 * time.Minute
+		log += coordinatorLine(at, fmt.Sprintf("Preparing to rebalance group app in state PreparingRebalance with old generation %d "+
+			"(__consumer_offsets-1) (reason: Adding new member %s with group instance id None)", 2*n+5, member(n))) +
+			coordinatorLine(at+time.Second, fmt.Sprintf("Stabilized group app generation %d (__consumer_offsets-1) with 3 members", 2*n+6))
+		if n < 3 {
+			log += coordinatorLine(at+170*time.Second, "Member "+member(n)+" in group app has failed, removing it from the group")
+		}
+	}
+	save(t, "server.log", log)
+	const lastKill = 6*time.Minute + 125*time.Second
+	for _, c := range []struct{ status, want string }{
+		{describedPod(lastKill, 3), "lost 3 members to an error"},
+		{describedPod(lastKill, 1), "out of memory"},
+		{describedPod(lastKill-9*24*time.Hour, 3), "an OOM kill at 2026-03-01"},
+	} {
+		save(t, "pod.txt", c.status)
+		screen := screenOf(t, "analyze", "server.log", "pod.txt")
+		wantAll(t, screen, c.want)
+		if wantNone(t, screen, "gap of"); !strings.HasPrefix(c.want, "lost") {
+			wantNone(t, screen, "lost 3 members to an error")
+		}
+	}
+}
+
+func TestFatalRecordsExplainAnEviction(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const member = "app-b474c7e8-9286-4175-8abc-b06ae8abb93f"
+	save(t, "server.log", coordinatorLine(0, "Stabilized group app generation 1 (__consumer_offsets-1) with 2 members")+
+		coordinatorLine(10*time.Minute, "Member "+member+" in group app has failed, removing it from the group"))
+	record := func(after time.Duration, fields string) string {
+		return fmt.Sprintf("{\"time\":%d,\"hostname\":\"app-2\",%s}\n", excerptStart.Add(after).UnixMilli(), fields)
+	}
+	start := record(0, `"level":30,"logger":"kafkajs","groupId":"app","memberId":"`+member+`","msg":"[ConsumerGroup] Consumer has joined the group"`) +
+		record(565*time.Second, `"level":30,"msg":"processed 100 records"`)
+	const died = 570 * time.Second
+	for last, want := range map[string]string{
+		"FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory\n":  "Out of memory.",
+		record(died, `"level":60,"msg":"cannot write","err":{"message":"connection refused"}`): "Check the service",
+		record(died, `"level":"critical","event":"bad record, exiting"`):                       "bad record, exiting",
+		record(died, `"level":"fatal","msg":"stopping","error":"context canceled"`):            "Possible cause",
+		record(died, `"level":"error","msg":"bad record"`):                                     "Possible cause",
+	} {
+		save(t, "app.log", start+last)
+		wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), want)
+	}
+}

@@ -172,5 +172,9 @@ const FatalError = messages.FatalError
 // exception that ended the polling thread. It is about no group. Text is the kind of error.
 const ApplicationError = messages.ApplicationError
 
+// ClientConfigured is the list of settings that a Java consumer logs when it is created. Details has its session timeout, and
+// max.poll.interval.ms as its rebalance timeout. The session timeout is 0 under the consumer protocol.
+const ClientConfigured = messages.ClientConfigured
+
 // SlowPollHint is the ClientReason of a rejected commit whose message blames the poll loop.
 const SlowPollHint = messages.SlowPollHint

@@ -5,6 +5,7 @@ import (
 
 	"simulate/incident/logs/internal/envelope"
 	"simulate/incident/logs/internal/messages"
+	"simulate/internal/kafka"
 )
 
 // longestRestart is the longest time from a crash to the first line of the next process. Kubernetes backs off for 5 minutes.
@@ -30,7 +31,11 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	} else if e.At = before; e.ClientReason == "" { // the process has certainly ended
 		e.For = -1
 	}
-	f.complete(f.names.Text(r.Tag), e)
+	tag := f.names.Text(r.Tag)
+	if tag == "" && len(f.pods) == 1 { // the logger names the host in each record, and the runtime does not
+		tag = f.lastPod
+	}
+	f.complete(tag, e)
 	e.Client = ""
 	return true
 }
@@ -73,6 +78,8 @@ func (f *feed) callTimeout(r *envelope.Record, e *Event) bool {
 func (l *loss) mayHaveStopped(e *Event) bool {
 	after := l.at.Sub(e.At)
 	switch {
+	case e.ClientReason == kafka.ContainerKilled:
+		return !l.left && after >= 0 && after <= 2*time.Minute
 	case e.Library == Java, l.library() == Java, e.For >= longestRestart:
 		return false
 	case l.left: // a consumer closes before the runtime prints the error

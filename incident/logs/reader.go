@@ -210,7 +210,7 @@ func (r *Reader) end(s *stream, err error) {
 		s.cover(f.last())
 	}
 	s.source.Until = s.to
-	if s.from != NoTime {
+	if f, isLog := s.events.(*feed); s.from != NoTime && !(isLog && f.killed.taken) { // a pod's status covers no time
 		r.covered = append(r.covered, s)
 	}
 	s.close()
@@ -263,7 +263,7 @@ func (r *Reader) give(each func(*Event) error) error {
 		source.Duplicates++
 		return nil
 	}
-	if e.Kind == ApplicationError { // it counts as unrelated, because most such errors are
+	if e.Kind == ApplicationError || e.Kind == ClientConfigured { // they count as unrelated, because most such records are
 		return each(&e.Event)
 	}
 	source.Events++

@@ -47,8 +47,10 @@ type feed struct {
 	tag     string            // of the last one of them
 	broker  int32
 	pods    map[string]*string
+	lastPod string // the tag of the last client's record that had one
 	stamps  stampNotes
 	polling pollThreads
+	killed  lastState
 
 	exported  bool    // the lines come from an export.Sorter
 	unwrapped int64   // the number of the line that current holds
@@ -180,6 +182,7 @@ func (f *feed) unwrap() {
 		f.line, place.Line, place.Record = record.Text, record.Line, record.Number
 	}
 	f.source.noteKill(f.line, place.Line)
+	f.killed.note(f.line, place)
 	f.current.Unwrap(f.line, f.related)
 	f.current.Place = place
 }
@@ -279,7 +282,7 @@ func (f *feed) finish(r *envelope.Record, e *Event) bool {
 	f.stamps.after(r)
 	if !said {
 		f.checkEventHubs(r)
-		return f.fatal(r, e) || f.callTimeout(r, e)
+		return f.fatal(r, e) || f.callTimeout(r, e) || f.containerKill(e)
 	}
 	if fatal := e.Kind == FatalError || e.Text == ConsumerCrashed; fatal && f.cause.Line > 0 {
 		e.Place.Line, e.Place.Record = f.cause.Line, f.cause.Record
@@ -314,7 +317,7 @@ func (f *feed) complete(tag string, e *Event) {
 		e.Client = tag
 	}
 	if tag != "" && e.Library != Broker { // pods often share a client ID
-		e.Place.Pod = f.pod(tag)
+		e.Place.Pod, f.lastPod = f.pod(tag), tag
 	}
 	if e.Library == Broker && (e.Broker != f.broker || tag != f.tag) {
 		f.known(tag, e)

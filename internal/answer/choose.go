@@ -20,6 +20,7 @@ type Case struct {
 	Renamed          bool // a replacement gets another instance ID, as in a Deployment
 	RandomID         bool // so does each restarted process, because it generates the ID
 	StaysOnClose     bool // the client sends no LeaveGroup when it closes
+	Stateful         bool // its tasks restore state when they move
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
 	ShortSession     bool // the session timeout is too short to lower
@@ -115,8 +116,10 @@ func (c Case) faultFixes() []FixID {
 		add(c.Fault == ListenerError, ShortBackOff, FixListener)
 		// A timeout has to fit regular work, even if the group then waits for it.
 		raise := !c.Permanent && (c.Fault != Stall || !c.Blocking)
-		add(c.SessionExpired && raise, RaiseSession)
+		sessionFirst := c.SilentHandler || !c.PollExpired // otherwise the session expires only as a result
+		add(c.SessionExpired && raise && sessionFirst && !c.Outage, RaiseSession)
 		add(c.PollExpired && raise && !slowWork, RaisePoll)
+		add(c.SessionExpired && raise && !sessionFirst && !c.Outage, RaiseSession)
 		add(c.PollExpired && c.Permanent || c.LongPoll, LowerPoll)
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
@@ -132,8 +135,10 @@ func (c Case) faultFixes() []FixID {
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
 		add(c.Static, Dynamic)
 		leavesStale := !c.Static && c.SessionExpired
+		returns := leavesStale && c.Fault == Deployment // after a scale-down, no process takes the instance ID again
+		add(returns && c.Stateful, Static)
 		add(leavesStale && c.StaysOnClose, LeaveOnClose)
-		add(leavesStale && c.Fault == Deployment, Static) // after a scale-down, no process takes the instance ID again
+		add(returns && !c.Stateful, Static)
 		add(leavesStale && !c.StaysOnClose, LowerSession)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers, StaggerRollout)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)

@@ -181,14 +181,18 @@ func sizePause(e *finding.Explanation, f *incident.Fault) {
 	if f.Overdue == 0 || f.Kinds[0] != incident.FaultPause {
 		return
 	}
-	if f.Since != logs.NoTime && f.At.Sub(f.Since) < answer.DefaultSession {
+	pause := (cmp.Or(f.Timeout, answer.DefaultSession) + f.Overdue).Round(time.Second)
+	switch {
+	case f.Timeout > 0:
+		e.Cause += " Its session timeout is " + rounded.Duration(f.Timeout) + ", so the pause lasted about " + rounded.Duration(pause) + "."
+	case f.Since != logs.NoTime && f.At.Sub(f.Since) < answer.DefaultSession:
 		e.Cause += " The pause lasted at most " + rounded.Duration(f.At.Sub(f.Since)+f.Overdue) + "."
 		return
+	default:
+		e.Cause += " With the default 45s session timeout, the pause lasted about " + rounded.Duration(pause) + "."
 	}
-	pause := (answer.DefaultSession + f.Overdue).Round(time.Second)
-	e.Cause += " With the default 45s session timeout, the pause lasted about " + rounded.Duration(pause) + "."
 	for i := range e.Fixes {
-		if value := (2 * pause).Round(step); e.Fixes[i].ID == answer.RaiseSession && value <= 5*time.Minute {
+		if value := max((2 * pause).Round(step), answer.DefaultSession); e.Fixes[i].ID == answer.RaiseSession && value <= 5*time.Minute {
 			e.Fixes[i].Change += ", such as to " + metrics.Duration(value)
 		}
 	}

@@ -18,6 +18,9 @@ const ShutdownTimedOut = "shutdown-timed-out"
 // MaySurvive is the ClientReason of a fatal error that may have been caught, or have ended only a thread.
 const MaySurvive = "may-survive"
 
+// ContainerKilled is the ClientReason of a fatal error that Kubernetes reports, and not the process.
+const ContainerKilled = "container-killed"
+
 // EndedPolling replaces MaySurvive if the thread is known to have polled a consumer.
 const EndedPolling = "ended-polling"
 

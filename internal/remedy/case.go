@@ -165,7 +165,7 @@ func (x Subject) Case() answer.Case {
 		}
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
-			fault.Kind == answer.Pause && fault.Longest() >= answer.HangingPause
+			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
 		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
@@ -187,6 +187,7 @@ func (x Subject) Case() answer.Case {
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.RandomID, c.StaysOnClose = f.Static, f.RandomInstanceID, LeaveKey(f) != ""
+		c.Stateful = f.Plan.Config.Streams.RestoreTime > 0
 		c.Renamed = c.RandomID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol

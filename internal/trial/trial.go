@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
@@ -103,6 +104,9 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
 		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1
 		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
+			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
+				r.Notes = []string{"It saves less than a second per partition, averaged over the group."}
+			}
 			return r, nil
 		}
 	}

@@ -87,7 +87,7 @@ func (g *group) scaledToZero() *answer.Finding {
 		empty, why = textfmt.Duration(g.timeWithoutMembers()), "The consumers run as a scheduled job, and stop between its runs."
 	}
 	return &answer.Finding{
-		Title: "SCALED TO ZERO", Summary: g.name + " had no members for " + empty,
+		Title: "SCALED TO ZERO", Summary: g.name + " had no members for " + empty + " in all",
 		Brief: "scaled to zero for " + empty + ", which counts as downtime",
 		Cause: []string{why + " That time counts as downtime."},
 	}

@@ -257,8 +257,13 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	if r.Cause == trace.NotRejoinedInTime && r.Of.Kind == answer.SlowBatch && g.subject(fault).Case().TwoPolls {
 		cause = append(cause, "With auto-commit, a cooperative Java consumer rejoins only in its second poll, so two batches must fit the timeout.")
 	}
+	if r.Cause == trace.SessionExpired && r.PollLimit == 0 && r.Of.Kind == answer.SlowBatch && g.all(onClassicJava) {
+		cause = append(cause, "Its poll() had returned during a join, and Java then sends no heartbeats until the next one.")
+	}
 	return append(cause, g.failedWrites(fault))
 }
+
+func onClassicJava(f *scenario.Fleet) bool { return remedy.Profile(f).OnJava() && !f.Plan.Config.ConsumerProtocol }
 
 // expiry names the timeout that removed the member.
 func (g *group) expiry(r *harm.Removal, who string) string {

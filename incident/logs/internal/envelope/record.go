@@ -9,7 +9,7 @@ import (
 
 // Limits of what is kept of one record.
 const (
-	maxMore      = 64       // lines that follow its first one
+	maxMore      = 128      // lines that follow its first one; a Java consumer lists its settings in about 100
 	maxMoreBytes = 64 << 10 // of these
 )
 

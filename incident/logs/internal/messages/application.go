@@ -70,7 +70,7 @@ func housekeeperDelta(m *message, e *Event) bool {
 // timeoutWords are how libraries for databases and HTTP report a call that took too long. A setting such as timeout=30s is not.
 var timeoutWords = []string{
 	"timed out", "TimeoutE", "ReadTimeout", "statement timeout", "wait timeout exceeded", "deadline exceeded", "DEADLINE_EXCEEDED",
-	"ms exceeded", "ETIMEDOUT", "i/o timeout", "Timeout acquiring",
+	"ms exceeded", "ETIMEDOUT", "i/o timeout", "Timeout acquiring", "HttpClient.Timeout of",
 }
 
 // kafkaWords are in the errors of Kafka's own clients. The name of a listener's thread, which has "Kafka" too, is not.

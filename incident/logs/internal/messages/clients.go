@@ -10,7 +10,7 @@ func clientTables() [][]template {
 	return [][]template{
 		javaJoining(), javaLosing(), javaAsync(), connect(), librdkafka(), franz(), sarama(), kafkaJS(), aiokafka(),
 		kafkaPython(), rubyKafka(), kafkaGo(), brod(), frameworks(), franzLoose(), reportedErrors(), pauses(), fatalErrors(),
-		slowShutdowns(),
+		slowShutdowns(), settingLists(),
 	}
 }
 

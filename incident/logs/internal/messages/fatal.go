@@ -3,6 +3,7 @@ package messages
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"simulate/incident/logs/internal/envelope"
 	"simulate/internal/kafka"
@@ -122,6 +123,24 @@ func MayBeFatal(line, previous []byte) bool {
 	return !caught && !AnnouncesShutdown(previous)
 }
 
+// fatalRecord reads a structured record at the level with which an application logs why it exits. pino numbers that level.
+func fatalRecord(r *envelope.Record, e *Event) bool {
+	level, _ := envelope.FirstOf(r.Fields, levelFields)
+	level = strings.ToLower(level)
+	if level != "fatal" && level != "panic" && level != "60" && level != "critical" {
+		return false
+	}
+	details := slices.Clone(r.More)
+	for _, field := range r.Fields {
+		details = append(details, bytes.Split([]byte(field.Value), []byte("\n"))...)
+	}
+	e.Clear()
+	if e.Kind, e.Text = FatalError, causeIn(r.Text, details); level == "critical" { // Python's logging does not exit
+		e.ClientReason = kafka.MaySurvive
+	}
+	return e.Text != ""
+}
+
 // Fatal reads the report of a runtime that an error ended the process or a thread. It returns the number of
 // lines between the record's first one and the error's message. wasPolling reports whether a report names a thread that
 // has polled a consumer.
@@ -129,7 +148,7 @@ func Fatal(r *envelope.Record, e *Event, wasPolling func(report []byte) bool) (b
 	message, trace, kind, reason := lastWordsIn(r.Text), r.More, FatalError, ""
 	switch {
 	case message == nil:
-		return 0, false
+		return 0, fatalRecord(r, e)
 	case bytes.HasPrefix(message, []byte(rustPanic)) && bytes.HasSuffix(message, []byte(":")) && len(trace) == 0:
 		return 0, false // its message was read as an error of the Kafka client
 	case bytes.HasPrefix(message, []byte(traceback)):

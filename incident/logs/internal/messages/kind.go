@@ -106,6 +106,9 @@ const FatalError = ProcessPaused - 1
 // ApplicationError is an error that an application's process survived. It is about no group.
 const ApplicationError = FatalError - 1
 
+// ClientConfigured is the list of settings that a Java consumer logs when it is created: Group, Details.
+const ClientConfigured = ApplicationError - 1
+
 // Eager is the Text of PartitionsRevoked when a client says that it gives up all that it has before it joins, as eager
 // assignors want it.
 const Eager = "eager"
@@ -162,6 +165,7 @@ var kinds = [NumKinds]string{
 	ProcessPaused:       "process-paused",
 	FatalError:          "fatal-error",
 	ApplicationError:    "application-error",
+	ClientConfigured:    "client-configured",
 	CoordinatorFound:    "coordinator-found",
 	CoordinatorLost:     "coordinator-lost",
 	RejoinRequested:     "rejoin-requested",
