@@ -26,7 +26,13 @@ func TestTheCrashOfASpareMemberIsNotTheCostOfACrash(t *testing.T) {
 
 func TestNoSessionTimeoutIsAdvisedForAJavaBatchOfMinutes(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, twelveMinutes, "count = 3\nprocessing = \"4m\"\nconfig.max.poll.interval.ms = 900000", "")
+	saveApp(t, twelveMinutes, "count = 6", `[[fleet]]
+name = "bulk"
+group = "app"
+topics = ["t"]
+start.at = "1s"
+processing = "4m"
+config.max.poll.interval.ms = 900000`)
 	run := screenOf(t, "run", "app.toml", "--no-verify")
 	wantAll(t, run, "returned during a join")
 	wantNone(t, run+flatOutput("lint", "app.toml"), "Raise session.timeout.ms", "session.timeout.ms=")

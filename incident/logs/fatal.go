@@ -5,7 +5,6 @@ import (
 
 	"simulate/incident/logs/internal/envelope"
 	"simulate/incident/logs/internal/messages"
-	"simulate/internal/kafka"
 )
 
 // longestRestart is the longest time from a crash to the first line of the next process. Kubernetes backs off for 5 minutes.
@@ -78,7 +77,7 @@ func (f *feed) callTimeout(r *envelope.Record, e *Event) bool {
 func (l *loss) mayHaveStopped(e *Event) bool {
 	after := l.at.Sub(e.At)
 	switch {
-	case e.ClientReason == kafka.ContainerKilled:
+	case e.ClientReason == messages.ContainerKilled:
 		return !l.left && after >= 0 && after <= 2*time.Minute
 	case e.Library == Java, l.library() == Java, e.For >= longestRestart:
 		return false

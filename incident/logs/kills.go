@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"simulate/internal/kafka"
+	"simulate/incident/logs/internal/messages"
 )
 
 // kill is a report of Kubernetes or Compose that it killed a container. It names no group and often no time, so the
@@ -93,8 +93,8 @@ func (f *feed) containerKill(e *Event) bool {
 	if !k.complete {
 		return false
 	}
-	e.Clear()
-	e.Kind, e.Text, e.ClientReason, e.Place, e.Count = FatalError, kafka.OutOfMemory, kafka.ContainerKilled, k.reason, k.restarts
+	messages.OOMKill(e)
+	e.Place, e.Count = k.reason, k.restarts
 	e.At, e.Zoned = f.calendar.Zone(Instant(k.finished.UnixNano()), 0, true)
 	f.killed = lastState{taken: true}
 	f.source.Warning = strings.Replace(f.source.Warning, "an OOM kill.", "an OOM kill at "+k.finished.UTC().Format(time.DateTime)+" UTC.", 1)

@@ -20,7 +20,7 @@ type Case struct {
 	Renamed          bool // a replacement gets another instance ID, as in a Deployment
 	RandomID         bool // so does each restarted process, because it generates the ID
 	StaysOnClose     bool // the client sends no LeaveGroup when it closes
-	Stateful         bool // its tasks restore state when they move
+	Stateful         bool // restoring a task elsewhere takes longer than waiting for its restart
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
 	ShortSession     bool // the session timeout is too short to lower

@@ -187,7 +187,7 @@ func (x Subject) Case() answer.Case {
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.RandomID, c.StaysOnClose = f.Static, f.RandomInstanceID, LeaveKey(f) != ""
-		c.Stateful = f.Plan.Config.Streams.RestoreTime > 0
+		c.Stateful = f.Plan.Config.Streams.RestoreTime >= max(harm.Noticeable, worst.Away())
 		c.Renamed = c.RandomID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)
 		// More time to close gains nothing if the member keeps its place anyway.
 		keepsPlace := c.Renamed || c.Static && !f.Plan.Config.ConsumerProtocol

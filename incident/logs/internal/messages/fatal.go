@@ -123,6 +123,15 @@ func MayBeFatal(line, previous []byte) bool {
 	return !caught && !AnnouncesShutdown(previous)
 }
 
+// ContainerKilled is the ClientReason of an OOMKill.
+const ContainerKilled = kafka.ContainerKilled
+
+// OOMKill makes an event the report of Kubernetes that it killed a container for its memory.
+func OOMKill(e *Event) {
+	e.Clear()
+	e.Kind, e.Text, e.ClientReason = FatalError, kafka.OutOfMemory, ContainerKilled
+}
+
 // fatalRecord reads a structured record at the level with which an application logs why it exits. pino numbers that level.
 func fatalRecord(r *envelope.Record, e *Event) bool {
 	level, _ := envelope.FirstOf(r.Fields, levelFields)
