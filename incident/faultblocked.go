@@ -98,7 +98,7 @@ func (l *clientLog) noteSlowShutdowns(all []Fault) {
 	for i := range all {
 		f := &all[i]
 		gaveUp := firstClue(l.errors, func(c clue) bool {
-			return c.text == kafka.ShutdownTimedOut && c.at <= f.At && elapsed(c.at, f.At) <= longestUsualSession
+			return c.text == kafka.ShutdownTimedOut && c.at > l.joinOf(f) && c.at <= f.At && elapsed(c.at, f.At) <= longestUsualSession
 		})
 		exited := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
 		unexplained := f.Detail == NoDetail || f.Detail == DetailStays || f.Detail == faultdetail.Hung
@@ -122,6 +122,10 @@ func (l *clientLog) noteTimeouts(stalls []*Fault, waits map[*Fault][]clue) {
 	found, explained := map[*Fault][]clue{}, 0
 	for _, f := range stalls {
 		from, to := f.lastPoll(), l.stalledUntil(f)
+		cutOff := func(c clue) bool { return c.unreachable() || c.kind == logs.ClientError }
+		if f.Symptom != SymptomPollTimeout && slices.ContainsFunc(l.between(from, to), cutOff) { // a network fault explains both
+			continue
+		}
 		during := slices.DeleteFunc(slices.Clone(timeouts), func(c clue) bool { return c.at <= from || c.at > to })
 		explained += len(during)
 		if endedStall := len(during) == 1 && during[0].at >= to.Add(-2*prompt); endedStall || len(during) > 1 {

@@ -71,7 +71,7 @@ func NewFold(o Options) *Fold {
 // Add takes the next event, in the order of time. It keeps nothing of it but its strings and the details of members.
 func (f *Fold) Add(e *logs.Event) {
 	o := &f.options
-	if e.Kind == logs.ClientConfigured { // it still holds after Since
+	if e.Kind == logs.ClientConfigured {
 		f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
 		return
 	}

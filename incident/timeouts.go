@@ -15,10 +15,17 @@ type timeouts struct {
 	logs.MemberDetails
 }
 
-// noteTimeouts gives a fault the timeout that its consumer had listed last, unless several listeners disagree.
+// noteTimeouts gives a fault the timeout that its consumer had listed last before it joined. A list without a client ID
+// counts unless another one of that time disagrees.
 func (f *Fault) noteTimeouts(l *clientLog) {
-	earlier := slices.DeleteFunc(slices.Clone(l.listed), func(t timeouts) bool { return t.at.Add(-l.shifted) > f.At })
-	if len(earlier) == 0 || f.At == logs.NoTime || !l.shows(f) {
+	if len(l.listed) == 0 || f.At == logs.NoTime || !l.shows(f) {
+		return
+	}
+	joined := l.joinOf(f)
+	earlier := slices.DeleteFunc(slices.Clone(l.listed), func(t timeouts) bool {
+		return t.at.Add(-l.shifted) > joined || t.ClientID != "" && t.ClientID != l.of.Name
+	})
+	if len(earlier) == 0 {
 		return
 	}
 	last := earlier[len(earlier)-1]
@@ -36,4 +43,12 @@ func (f *Fault) noteTimeouts(l *clientLog) {
 	case f.Symptom == SymptomExpired:
 		f.Timeout = last.SessionTimeout
 	}
+}
+
+// joinOf returns when the log first names the member of a fault, or else the time of the fault.
+func (l *clientLog) joinOf(f *Fault) logs.Instant {
+	if first := firstClue(l.clues, func(c clue) bool { return c.member != "" && c.member == f.Member }); first != nil {
+		return min(first.at, f.At)
+	}
+	return f.At
 }

@@ -139,7 +139,9 @@ func (d *draft) planProduction() {
 	if d.profile.HandlerSilent && d.profile.Handler {
 		about += " If the handler calls heartbeat(), give the longest time between two calls."
 	}
-	if !d.worker() {
+	if d.isFullBatch(poll) {
+		d.caveats = append(d.caveats, "--longest-batch is about max.poll.records times --per-record, so it counts as a full batch.")
+	} else if !d.worker() {
 		add(about, "stall", one, batch+40*time.Second, nil, value, daily)
 	} else if d.LongestBatch != nil {
 		d.caveats = append(d.caveats, "WARNING: --longest-batch is not used, because a task's batch does not delay its worker.\n"+
@@ -156,6 +158,19 @@ func (d *draft) planProduction() {
 	verb, rollout, length := d.deployment()
 	add("A deployment.", verb, scenario.Literal(d.fleet), length+recovery, rollout, deploys)
 	d.duration = at
+}
+
+// isFullBatch reports whether the given longest batch is near the poll interval only because of its number of records. A
+// stall would not get shorter with fewer of them.
+func (d *draft) isFullBatch(poll time.Duration) bool {
+	if d.LongestBatch == nil || d.worker() || *d.LongestBatch < poll/2 {
+		return false
+	}
+	records, err := strconv.Atoi(fmt.Sprint(d.values["config.max.poll.records"].Value))
+	if err != nil {
+		records = d.profile.Config.MaxPollRecords
+	}
+	return records > 1 && (time.Duration(records)*d.PerRecord-*d.LongestBatch).Abs() <= *d.LongestBatch/5
 }
 
 // rollout returns the keys of a rollout event, and a generous estimate of its length.

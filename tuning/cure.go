@@ -9,6 +9,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/impact"
+	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/sim/scenario"
@@ -27,7 +28,7 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		}
 		switch next := s.cureCheck(ctx, c, i); {
 		case next == nil || s.objection(ctx, c, next).reason != "":
-		case s.harmful(ctx, c, next, i):
+		case s.harmful(ctx, c, next, i), s.leavesItToProbe(next, i):
 			a.PartlyCurable = s.blames(answer.Coordinator)
 			a.Costly = !a.PartlyCurable && !s.blames(answer.TopicChange) // a longer timeout only postpones that
 		default:
@@ -107,6 +108,18 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	}
 	effect := impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group()))
 	return effect == answer.Harmful || loops && effect == answer.TradeOff
+}
+
+// leavesItToProbe reports whether a session timeout only seems to cure a pause, because the liveness probe now kills the
+// pod first.
+func (s *Search) leavesItToProbe(c *candidate, i int) bool {
+	check := s.checks(c)[i]
+	f, was := remedy.Fleets(check.Fault.Scenario, s.group())[0], remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
+	session := f.Plan.Config.SessionTimeout
+	return session > was.Plan.Config.SessionTimeout && slices.ContainsFunc(check.Fault.Scenario.Events, func(e scenario.Event) bool {
+		pause := e.For.Quantile(0.5)
+		return e.Do == scenario.Pause && pause > session && liveness.InPause(f).Restarts(pause)
+	})
 }
 
 // blames reports whether a fault is the cause in the scenario's script.

@@ -393,6 +393,11 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	if err != nil || run.Outcome != runner.Finished { // the search has made this run, so it was interrupted
 		return nil
 	}
+	if remedy.CrashesOften(s.Study.Base.Scenario, s.group()) {
+		s.report.Warnings = append(s.report.Warnings, "Each process crashes several times a day. "+
+			answer.Describe(answer.ClientNamed(""), answer.FindCrash)[0].Change+".")
+		s.unblamed = true
+	}
 	cause := verdict.RootCause(&run, s.group())
 	// Whether an autoscaler settles depends on the seed.
 	followsLag := slices.ContainsFunc(remedy.Fleets(s.Study.Base.Scenario, s.group()), remedy.FollowsLag)

@@ -63,9 +63,10 @@ func TestListedSettingsSizeAPause(t *testing.T) {
 	paused := javaLog(joinedAt("14:00:00", 1, 1), "14:10:03 Group coordinator b2:9092 (id: 2147483645 rack: null) is unavailable or "+
 		"invalid due to cause: session timed out without receiving a heartbeat response.", joinedAt("14:10:04", 3, 2))
 	for log, want := range map[string]string{
-		list(-time.Second, "app", 6000) + paused + list(time.Hour, "app", 90000):   "is 6s, so the pause lasted about 9s",
-		list(-time.Second, "other", 6000) + paused:                                 "With the default 45s",
-		list(-time.Second, "app", 6000) + list(-time.Second, "app", 9000) + paused: "With the default 45s",
+		list(-time.Second, "app", 6000) + paused + list(time.Hour, "app", 90000):                                  "is 6s, so the pause lasted about 9s",
+		strings.Replace(list(-time.Second, "app", 6000), "\tgroup", "\tclient.id = monitor\n\tgroup", 1) + paused: "With the default 45s",
+		list(-time.Second, "other", 6000) + paused:                                                                "With the default 45s",
+		list(-time.Second, "app", 6000) + list(-time.Second, "app", 9000) + paused:                                "With the default 45s",
 	} {
 		save(t, "app.log", log)
 		wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), want)

@@ -67,6 +67,8 @@ func TestTimeoutsInStructuredLogsExplainAnEvictionOfKafkaJS(t *testing.T) {
 	for fields, explains := range map[string]bool{
 		`"level":"error","message":"Knex: Timeout acquiring a connection"`:                 true,
 		`"level":50,"msg":"lookup failed","err":{"message":"connect ETIMEDOUT 10.0.0.1"}`:  true,
+		`"level":"warn","message":"otel export failed: i/o timeout"`:                       false,
+		`"level":"warn","message":"retrying","retryOn":"ETIMEDOUT"`:                        false,
 		`"level":"info","message":"Knex: Timeout acquiring a connection"`:                  false,
 		`"level":"error","message":"send failed","broker":"b1:9092","error":"i/o timeout"`: false,
 	} {
@@ -118,11 +120,15 @@ func TestAnOOMKillExplainsTheEvictionsOfItsRestarts(t *testing.T) {
 		{describedPod(lastKill, 3), "lost 3 members to an error"},
 		{describedPod(lastKill, 1), "out of memory"},
 		{describedPod(lastKill-9*24*time.Hour, 3), "an OOM kill at 2026-03-01"},
+		{describedPod(lastKill+44*time.Second, 3), "an OOM kill at"}, // a second before the expiry
+		{strings.Replace(describedPod(lastKill, 3), "app-2", "grafana-0", 1), "an OOM kill at"},
+		{strings.Replace(describedPod(lastKill, 3), "Containers:", "Init Containers:", 1), "an OOM kill."},
+		{strings.Replace(describedPod(lastKill, 3), "  app:\n", "  app:\n    Restart Count: 0\n  fluent-bit:\n", 1), "an OOM kill."},
 	} {
 		save(t, "pod.txt", c.status)
 		screen := screenOf(t, "analyze", "server.log", "pod.txt")
 		wantAll(t, screen, c.want)
-		if wantNone(t, screen, "gap of"); !strings.HasPrefix(c.want, "lost") {
+		if wantNone(t, screen, "gap of", "line 1 shows"); !strings.HasPrefix(c.want, "lost") {
 			wantNone(t, screen, "lost 3 members to an error")
 		}
 	}
@@ -144,9 +150,26 @@ func TestFatalRecordsExplainAnEviction(t *testing.T) {
 		record(died, `"level":60,"msg":"cannot write","err":{"message":"connection refused"}`): "Check the service",
 		record(died, `"level":"critical","event":"bad record, exiting"`):                       "bad record, exiting",
 		record(died, `"level":"fatal","msg":"stopping","error":"context canceled"`):            "Possible cause",
+		record(died, `"level":"critical","event":"disk is 95% full"`):                          "Possible cause",
+		applicationLine(died, `INFO Received {"level":"FATAL","message":"pump 3 stopped"}`):    "Possible cause",
 		record(died, `"level":"error","msg":"bad record"`):                                     "Possible cause",
 	} {
 		save(t, "app.log", start+last)
 		wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), want)
 	}
+}
+
+func TestAConnectionErrorOfKafkaJSBelongsToItsConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	record := func(after time.Duration, fields string) string {
+		return fmt.Sprintf("{\"timestamp\":%q,\"level\":\"ERROR\",%s}\n", excerptStart.Add(after).Format(time.RFC3339), fields)
+	}
+	const member = `"logger":"kafkajs","groupId":"app","memberId":"app-b474c7e8-9286-4175-8abc-b06ae8abb93f",`
+	save(t, "app.log", record(0, member+`"message":"[ConsumerGroup] Consumer has joined the group"`)+
+		record(565*time.Second, `"logger":"kafkajs","clientId":"app","message":"[Connection] Connection error: connect ETIMEDOUT 10.0.0.3:9092"`)+
+		record(570*time.Second, `"message":"redis: connect ETIMEDOUT"`)+record(590*time.Second, `"message":"redis: connect ETIMEDOUT"`)+
+		record(600*time.Second, member+`"message":"[Runner] The coordinator is not aware of this member, re-joining the group"`))
+	screen := screenOf(t, "analyze", "app.log")
+	wantAll(t, screen, "could not connect", "network loss")
+	wantNone(t, screen, "no connection error", "Repair the service")
 }

@@ -45,3 +45,27 @@ func TestStatefulStreamsKeepsItsTasksInARestart(t *testing.T) {
 		eventAt("3m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "2m"`))
 	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b fleet.app.static=true")
 }
+
+func TestTuneAnswersMeasurementsThatNoTimeoutFixes(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "consumer.properties", "group.id=app\n")
+	tune := func(flags ...string) string {
+		return screenOf(t, append([]string{"tune", "consumer.properties", "-q", "--members", "4", "--longest-pause", "1s"}, flags...)...)
+	}
+	fullBatch := tune("--per-record", "900ms", "--longest-batch", "450s", "--rate", "2/s")
+	wantAll(t, fullBatch, "max.poll.records=")
+	wantNone(t, fullBatch, "max.poll.interval.ms=")
+	wantAll(t, tune("--crashes-per-day", "300"), "FIX THE CAUSE", "Find why the process died")
+	wantNone(t, tune("--crashes-per-day", "4"), "FIX THE CAUSE")
+}
+
+// With a longer session the probe kills the paused pod first, which only looks like one eviction less.
+func TestAProbeKillIsNoCureForAPause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 4\npod.liveness = { period = \"10s\", failures = 3 }\npod.grace = \"60s\"",
+		eventAt("1m", "pause", `who = "any(app)"`, `for = "4m"`, "per-day = 5")+
+			eventAt("7m", "restart", `who = "any(app)"`, "graceful = false", `down = "10s"`, "per-day = 1"))
+	wantNone(t, screenOf(t, "tune", "app.toml", "-q"), "session.timeout.ms=", "RECOMMENDED")
+}

@@ -78,7 +78,8 @@ func (l *loss) mayHaveStopped(e *Event) bool {
 	after := l.at.Sub(e.At)
 	switch {
 	case e.ClientReason == messages.ContainerKilled:
-		return !l.left && after >= 0 && after <= 2*time.Minute
+		const shortestSilence = 3 * time.Second // a session of 6s, with the last heartbeat 3s before the kill
+		return !l.left && after >= shortestSilence && after <= 2*time.Minute && l.mayHaveRunIn(e.Details.ClientHost)
 	case e.Library == Java, l.library() == Java, e.For >= longestRestart:
 		return false
 	case l.left: // a consumer closes before the runtime prints the error

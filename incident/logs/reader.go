@@ -210,7 +210,7 @@ func (r *Reader) end(s *stream, err error) {
 		s.cover(f.last())
 	}
 	s.source.Until = s.to
-	if f, isLog := s.events.(*feed); s.from != NoTime && !(isLog && f.killed.taken) { // a pod's status covers no time
+	if f, isLog := s.events.(*feed); s.from != NoTime && !(isLog && f.killed.section != "" && s.source.Events <= 1) { // a pod's status covers no time
 		r.covered = append(r.covered, s)
 	}
 	s.close()

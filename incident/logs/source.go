@@ -51,6 +51,7 @@ type Source struct {
 	wrapping wrapping
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 
+	killsNoted    uint8  // a bit for each entry of kills
 	firstNamed    naming // among the events that have been read
 	namedByClient bool   // one of them is a client's, and has a group
 }

@@ -130,6 +130,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if len(r.Current) > 1 {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
+		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
+			row.Title = "the listener returns in time"
+		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, o.Stalled && o.Downtime < r.Current[i].Downtime/2)
 		}

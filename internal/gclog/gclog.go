@@ -44,6 +44,7 @@ const number = `(\d{1,9}[.,]\d+)`
 
 var (
 	unifiedPause = regexp.MustCompile(`GC\(\d+\) (?:[YyO]: )?Pause .*?` + number + ` ?ms(?:\W|$)`)
+	stall        = regexp.MustCompile(`Allocation Stall \(.*\) ` + number + ` ?ms`)
 	safepoint    = regexp.MustCompile(`Safepoint \\?"\w+\\?".* Total: (\d{1,15}) ns`)
 	stopped      = regexp.MustCompile(`application threads were stopped: ` + number + ` seconds`)
 	java8Start   = regexp.MustCompile(`(?:^|[\s:])\[(?:Full ?)?GC(?: ?\(| ?\[| ?--| ?\d| pause| remark| cleanup)`)
@@ -89,6 +90,7 @@ func (s *series) flush() {
 
 type reader struct {
 	collections, safepoints series
+	stalls                  series // of ZGC, which stops each thread that allocates instead of all at once
 	period                  time.Duration
 	now                     time.Duration // the latest timestamp
 	stamped, dated          bool
@@ -118,6 +120,8 @@ func Read(source io.Reader) (Pauses, error) {
 	if c := r.collections.Pauses; p.Count == 0 || c.Count > 0 && c.Longest[0] > p.Longest[0]+backToBack {
 		p = c
 	}
+	r.stalls.flush()
+	p.Merge(r.stalls.Pauses)
 	if p.Period = r.period; p.Count == 0 {
 		return p, errors.New("the log has no pauses; run the JVM with -Xlog:gc*,safepoint, or with -XX:+PrintGCDetails in Java 8")
 	}
@@ -129,6 +133,8 @@ func (r *reader) line(line []byte) {
 	switch {
 	case has(" Pause "):
 		r.endOfPause(&r.collections, line, unifiedPause, time.Millisecond)
+	case has("Allocation Stall ("):
+		r.endOfStall(line)
 	case has("Safepoint "):
 		r.endOfPause(&r.safepoints, line, safepoint, time.Nanosecond)
 	case has("were stopped"):
@@ -159,6 +165,20 @@ func (r *reader) endOfPause(s *series, line []byte, pattern *regexp.Regexp, unit
 		r.stamp(line)
 		s.add(duration(found[1], unit), r.now, r.stamped)
 	}
+}
+
+// endOfStall counts the stalls of several threads as one pause, as long as the longest, if they overlap.
+func (r *reader) endOfStall(line []byte) {
+	found := stall.FindSubmatch(line)
+	if found == nil {
+		return
+	}
+	r.stamp(line)
+	s, length := &r.stalls, duration(found[1], time.Millisecond)
+	if overlaps := r.stamped && r.now >= s.end && r.now-length < s.end; !overlaps {
+		s.flush()
+	}
+	s.length, s.end = max(s.length, length), r.now
 }
 
 // stamp advances the period. A time that goes back belongs to another JVM or an older file.

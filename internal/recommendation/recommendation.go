@@ -116,6 +116,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	gainsLittle := a.IsMinor() && a.Daily.Chosen > a.Daily.Current*3/4
 	causeRemains := a.Cause != nil && (gainsLittle || a.Cause.Problem() == string(answer.CrashLoop))
+	causeRemains = causeRemains || a.Unblamed || a.Cause == nil && a.Costly
 	if needsOtherSetting(a) || a.ByChance || causeRemains { // the gain is measured with that fault in place
 		f = finding(answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+cmp.Or(gain(t), "a small gain"))
 	}

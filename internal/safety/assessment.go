@@ -21,7 +21,7 @@ type Assessment struct {
 
 	Cause *answer.Finding // the verdict of "run" for a script without rates; nil if no fault harms the group
 
-	Unblamed bool // a warning describes an outage or a growing lag that no fault explains
+	Unblamed bool // a warning describes frequent crashes, or an outage or a growing lag that no fault explains
 
 	Daily        *Daily
 	Ranges       []Range  // with the other chosen settings

@@ -115,8 +115,8 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
-	if hitSpare := l.Crash < time.Second && fleets[0].Count > 1 && !fleets[0].Static; hitSpare {
-		l.Crash = r.Lost(ctx, s, group)
+	if mayHitSpare := fleets[0].Count > Partitions(s, group) && !fleets[0].Static; mayHitSpare {
+		l.Crash = max(l.Crash, r.Lost(ctx, s, group))
 	}
 	if f := fleets[0]; f.Static && f.Count > 1 && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)

@@ -31,7 +31,7 @@ var knownKeys = func() map[string]knownKey {
 	keys := map[string]knownKey{}
 	for role, names := range map[role]string{
 		textRole: `message msg log @message short_message @m event.original textpayload body _raw line logmessage
-			logentry message_s log_s resultdescription renderedmessage content text event`,
+			logentry message_s log_s resultdescription renderedmessage content text`,
 		timeRole: `@timestamp timestamp tsns time ts eventtimestamp timemillis asctime datetime @t _time timegenerated
 			date t __realtime_timestamp`,
 		tagRole: `kubernetes.pod.name kubernetes.pod_name pod pod_name podname labels.pod logstreamname logstream @logstream
@@ -90,6 +90,10 @@ func (r *Record) takeFields(begin int, fields []Field, related func([]byte) bool
 			r.setText(text, fields)
 			return true
 		}
+	}
+	if text, ok := FirstOf(fields, []string{"event"}); ok && len(before) == 0 { // structlog; after a message, it is a payload
+		r.setText(text, fields)
+		return true
 	}
 	r.Text, r.behind = before, r.hasOwn
 	return false

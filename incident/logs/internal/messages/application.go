@@ -79,6 +79,9 @@ var kafkaWords = []string{
 	"KafkaError", "KafkaException", "KafkaTimeout", "KafkaProducer",
 }
 
+// telemetry matches the exporters of traces and metrics, which never block a consumer.
+var telemetry = regexp.MustCompile(`(?i)\b(otel|otlp|opentelemetry)`)
+
 // lowLevel matches the head of a record at a level below a warning.
 var lowLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO)\b|\b(level=|level":")(trace|debug|info)\b|\b(trce|dbug|debug|info): `)
 
@@ -86,23 +89,24 @@ var lowLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO)\b|\b(level=|level":")(tr
 // number of lines between the record's first one and the timeout.
 func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
 	head := r.Text[:min(len(r.Text), envelope.HeadSize)]
-	if !isWarningOrError(head) && !hasHighLevel(r.Fields) {
+	if !isWarningOrError(head) && !isHigh(levelOf(r)) {
 		return 0, false
 	}
 	lineWith := func(words []string) int {
 		has := func(line []byte) bool { return containsAny(line, words...) && !isCall(line) }
 		return slices.IndexFunc(append([][]byte{r.Text}, r.More...), has)
 	}
-	fieldWith := func(words []string) bool {
-		return slices.ContainsFunc(r.Fields, func(f envelope.Field) bool {
-			message, _, _ := strings.Cut(f.Value, "\n") // the rest of a stack trace names Kafka's listener
-			return containsAny([]byte(message), words...) || slices.Contains(words, f.Key)
-		})
+	says := func(f envelope.Field, words []string) bool {
+		message, _, _ := strings.Cut(f.Value, "\n") // the rest of a stack trace names Kafka's listener
+		return containsAny([]byte(message), words...)
 	}
-	if below = lineWith(timeoutWords); below < 0 && fieldWith(timeoutWords) {
+	timedOut := func(f envelope.Field) bool { return says(f, timeoutWords) && errorField.MatchString(f.Key) }
+	ofKafka := func(f envelope.Field) bool { return says(f, kafkaWords) || f.Key == "broker" }
+	if below = lineWith(timeoutWords); below < 0 && slices.ContainsFunc(r.Fields, timedOut) {
 		below = 0
 	}
-	if below < 0 || lineWith(kafkaWords) >= 0 || fieldWith(kafkaWords) || lowLevel.Match(head) {
+	inBackground := telemetry.Match(head)
+	if below < 0 || lineWith(kafkaWords) >= 0 || slices.ContainsFunc(r.Fields, ofKafka) || inBackground || lowLevel.Match(head) {
 		return 0, false
 	}
 	e.Clear()
@@ -110,11 +114,27 @@ func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
 	return below, true
 }
 
-// hasHighLevel reports whether a structured record is a warning or an error. pino and bunyan number their levels.
-func hasHighLevel(fields []envelope.Field) bool {
-	level, _ := envelope.FirstOf(fields, levelFields)
+// levelOf returns the level of a structured record. It is "" if the fields are only the payload of a plain line.
+func levelOf(r *envelope.Record) string {
+	level, _ := envelope.FirstOf(r.Fields, levelFields)
+	if level == "" || strings.EqualFold(level, "info") || plainLevel.Match(r.Head) {
+		return ""
+	}
+	if head := r.Text[:min(len(r.Text), envelope.HeadSize)]; r.Inner && plainLevel.Match(head) {
+		return ""
+	}
+	return level
+}
+
+var plainLevel = regexp.MustCompile(`\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR)\b`)
+
+// isHigh reports whether a level is that of a warning or an error. pino and bunyan number their levels.
+func isHigh(level string) bool {
 	return level == "40" || level == "50" || isWarningOrError([]byte(level))
 }
+
+// errorField matches the keys under which loggers put an error.
+var errorField = regexp.MustCompile(`(?i)err|exc|stack|cause|^@x$`)
 
 var levelFields = []string{"level", "log.level", "severity", "levelname", "LogLevel", "@l"}
 

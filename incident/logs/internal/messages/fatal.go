@@ -2,6 +2,7 @@ package messages
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -132,11 +133,13 @@ func OOMKill(e *Event) {
 	e.Kind, e.Text, e.ClientReason = FatalError, kafka.OutOfMemory, ContainerKilled
 }
 
+// announcesExit tells the last words of a Python application from its other critical records.
+var announcesExit = regexp.MustCompile(`(?i)unhandled|uncaught|exiting|terminat|crash|fatal`)
+
 // fatalRecord reads a structured record at the level with which an application logs why it exits. pino numbers that level.
 func fatalRecord(r *envelope.Record, e *Event) bool {
-	level, _ := envelope.FirstOf(r.Fields, levelFields)
-	level = strings.ToLower(level)
-	if level != "fatal" && level != "panic" && level != "60" && level != "critical" {
+	level := strings.ToLower(levelOf(r))
+	if level != "fatal" && level != "panic" && level != "60" && (level != "critical" || !announcesExit.Match(r.Text)) {
 		return false
 	}
 	details := slices.Clone(r.More)
@@ -144,9 +147,7 @@ func fatalRecord(r *envelope.Record, e *Event) bool {
 		details = append(details, bytes.Split([]byte(field.Value), []byte("\n"))...)
 	}
 	e.Clear()
-	if e.Kind, e.Text = FatalError, causeIn(r.Text, details); level == "critical" { // Python's logging does not exit
-		e.ClientReason = kafka.MaySurvive
-	}
+	e.Kind, e.Text, e.ClientReason = FatalError, causeIn(r.Text, details), kafka.MaySurvive // not every logger exits
 	return e.Text != ""
 }
 

@@ -21,7 +21,9 @@ func listedTimeouts(m *message, e *Event) bool {
 	}
 	millis := func(key string) time.Duration { return time.Duration(max(0, Wholly(value(key)))) * time.Millisecond }
 	e.Group = m.names.Text(value("group.id"))
-	e.Details = &MemberDetails{SessionTimeout: millis("session.timeout.ms"), RebalanceTimeout: millis("max.poll.interval.ms")}
+	e.Details = &MemberDetails{
+		ClientID: m.names.Text(value("client.id")), SessionTimeout: millis("session.timeout.ms"), RebalanceTimeout: millis("max.poll.interval.ms"),
+	}
 	if bytes.EqualFold(value("group.protocol"), []byte("consumer")) { // the broker decides, whatever the list says
 		e.Details.SessionTimeout = 0
 	}
