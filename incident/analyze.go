@@ -102,6 +102,9 @@ func (g *group) history(f *Fold) Group {
 		Stuck: c.stuck.found.list(), StuckCount: c.stuck.count,
 		Anomalies: c.watch.found.list(), AnomalyCount: c.watch.counts, Samples: g.samples.result(), Recorded: g.stored.recorded,
 	}
+	if g.sharesName() { // the jumps are between the generations of those groups
+		out.Unseen, out.UnseenCount = nil, 0
+	}
 	byReason(out.ByReason, c.byReason[:])
 	byReason(out.Evicted, g.evicted[:])
 	for _, w := range g.writers {
@@ -344,12 +347,15 @@ func (f *Fold) warnings(a *Analysis) []string {
 // maxWarnings is how many warnings are given.
 const maxWarnings = 50
 
+// sharesName reports whether the records seem to be of several groups: from two clusters, or with redacted names.
+func (g *group) sharesName() bool { return g.partitions > 0 || g.fell > 1 }
+
 func (g *group) warnings(say func(string, ...any)) {
 	if g.zombies > 0 {
 		say("%s: skipped %s from brokers that were not its coordinator at the time, or whose clocks differ", g.name, metrics.Plural(g.zombies, "record"))
 	}
-	if g.partitions > 0 || g.fell > 1 {
-		say("%s: its __consumer_offsets partition changes or its generation decreases; several groups may share this name after redaction", g.name)
+	if g.sharesName() {
+		say("%s: its __consumer_offsets partition changes or its generation decreases; several groups or clusters may share this name", g.name)
 	}
 	if g.course.rounds.count > len(g.course.rounds.items) {
 		say("%s: %d rebalances; only the last %d are listed", g.name, g.course.rounds.count, len(g.course.rounds.items))

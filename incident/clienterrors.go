@@ -239,8 +239,8 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	gap := lateRejoin
-	if isNotice(e) && !c.behaviour().OneNotice {
-		gap = longestNoticeGap
+	if isNotice(e) {
+		gap = noticeGap(c.behaviour())
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation
 	if !advanced && (at.Sub(c.askedTo) <= gap || e.Text != c.askedText) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
@@ -15,6 +16,14 @@ const longWait = 10 * time.Second
 
 // longestNoticeGap is the longest time between two notices of one rebalance, in a client that logs one for each heartbeat.
 const longestNoticeGap = time.Minute
+
+// noticeGap returns the longest time between two notices of one rebalance.
+func noticeGap(b clientlib.Behaviour) time.Duration {
+	if b.OneNotice {
+		return lateRejoin
+	}
+	return longestNoticeGap
+}
 
 const coordinatorUnavailable = "COORDINATOR_NOT_AVAILABLE"
 
@@ -235,7 +244,7 @@ func (f *Fault) lateJoin(said []clue) bool {
 	var longest time.Duration
 	var first, last, from int
 	for i, c := range notices {
-		if i > 0 && elapsed(notices[i-1].at, c.at) > longestNoticeGap {
+		if i > 0 && elapsed(notices[i-1].at, c.at) > noticeGap(f.behaviour()) {
 			from = i
 		}
 		if took := elapsed(notices[from].at, c.at); took > longest {

@@ -56,12 +56,13 @@ func (v *view) outlastsGrace() {
 		}
 		what, work := v.oneRecord(s)
 		stall, limit := v.regularStall(f), s.plan.Config.Spring.ShutdownTimeout
-		if stall > rare(work) && (limit == 0 || stall <= limit) {
+		if stall > rare(work) && (limit == 0 || stall <= limit || stall > f.Pod.Grace) {
 			what, work = "the longest batch", random.Constant(stall)
 		}
 		batch, revoke := rare(work), s.callback("on-revoke", s.plan.OnRevoke)
-		// Spring's container stops waiting by itself, so no grace period helps with a longer batch.
-		if !s.finishesBatch() || limit > 0 && batch > limit {
+		// Spring's container stops waiting by itself, so the grace period alone does not help with a longer batch.
+		givesUp := limit > 0 && batch > limit
+		if !s.finishesBatch() || givesUp && batch <= f.Pod.Grace {
 			batch = 0
 		}
 		if batch+revoke <= f.Pod.Grace {
@@ -76,7 +77,11 @@ func (v *view) outlastsGrace() {
 		}
 		// In a rollout, a pod can be told to stop while it revokes for another pod's rebalance.
 		set := "fleet." + f.Name + ".pod.grace=" + in(answer.Covering(batch+2*revoke, 0))
-		v.report(fleetKey(i, "pod.grace"), cure{"raise terminationGracePeriodSeconds, or " + s.advise(shorten), set},
+		raise := "raise terminationGracePeriodSeconds"
+		if givesUp && batch > 0 {
+			raise, set = raise+" and Spring's shutdown timeouts", ""
+		}
+		v.report(fleetKey(i, "pod.grace"), cure{raise + ", or " + s.advise(shorten), set},
 			"%s, but a pod of %s has %s to shut down. If it is killed first, it stays in the group until its session expires",
 			lasts(what, work), f.Name, in(f.Pod.Grace))
 	}

@@ -147,7 +147,11 @@ func among(groups []incident.Group) string {
 func (l *Log) usable(g *incident.Group) error {
 	name := scenario.Brief(g.Name)
 	if f := diagnosis.Blocker(g); f != nil && (!hasTimeline(g) || g.ClientView && g.UsedConsumerProtocol() || g.From == logs.NoTime) && !needsSketch(g) {
-		return fmt.Errorf("not reproduced: group %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", name, f.Summary, plain(f.Cause), f.Fixes[0].Change)
+		subject := "group " + name
+		if name == "" {
+			subject = "the group"
+		}
+		return fmt.Errorf("not reproduced: %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", subject, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
 	case g.ClientView && g.UsedConsumerProtocol() && !needsSketch(g):

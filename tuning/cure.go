@@ -114,9 +114,9 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 // pod first.
 func (s *Search) leavesItToProbe(c *candidate, i int) bool {
 	check := s.checks(c)[i]
-	f, was := remedy.Fleets(check.Fault.Scenario, s.group())[0], remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
+	f, was := remedy.Fleets(check.Scenario, s.group())[0], remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
 	session := f.Plan.Config.SessionTimeout
-	return session > was.Plan.Config.SessionTimeout && slices.ContainsFunc(check.Fault.Scenario.Events, func(e scenario.Event) bool {
+	return session > was.Plan.Config.SessionTimeout && slices.ContainsFunc(check.Scenario.Events, func(e scenario.Event) bool {
 		pause := e.For.Quantile(0.5)
 		return e.Do == scenario.Pause && pause > session && liveness.InPause(f).Restarts(pause)
 	})

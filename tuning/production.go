@@ -371,6 +371,9 @@ func (s *Search) assessProduction(ctx context.Context) {
 			}
 		}
 	}
+	leaves := slices.ContainsFunc(a.Fixes, func(f answer.Fix) bool { return f.ID == answer.LeaveOnClose })
+	plan := &remedy.Fleets(then, s.group())[0].Plan
+	a.Stateless = leaves && plan.Framework() == consumers.Streams && plan.Config.Streams.RestoreTime == 0
 	a.Guesses, a.SlowFleet = safety.Guesses(now, s.group()), remedy.OnlyOverloaded(then, s.group())
 	a.Backlogged = slices.ContainsFunc(now.Topics, func(t scenario.Topic) bool { return t.Backlog > 0 })
 	a.Relief = remedy.Relief(then, s.group())

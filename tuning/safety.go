@@ -2,6 +2,7 @@ package tuning
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/answer"
@@ -94,7 +95,10 @@ func (s *Search) lintObjects(c *candidate) bool {
 
 // findings returns what lint says about a configuration. A production search reports the cost of a crash itself.
 func (s *Search) findings(of *scenario.Scenario) []lint.Finding {
-	return slices.DeleteFunc(remedy.Lint(of), func(f lint.Finding) bool { return s.planned && f.Rule.ID == "restart-leaves-ghost" })
+	return slices.DeleteFunc(remedy.Lint(of), func(f lint.Finding) bool {
+		aboutGrace := strings.Contains(f.Instead, "terminationGracePeriodSeconds") // the runs show that only if a deployment meets the batch
+		return s.planned && f.Rule.ID == "restart-leaves-ghost" && !aboutGrace
+	})
 }
 
 // evictsMore reports whether c removes materially more healthy members than base, by the timeouts that the guard covers.

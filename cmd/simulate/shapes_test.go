@@ -69,3 +69,29 @@ func TestAProbeKillIsNoCureForAPause(t *testing.T) {
 			eventAt("7m", "restart", `who = "any(app)"`, "graceful = false", `down = "10s"`, "per-day = 1"))
 	wantNone(t, screenOf(t, "tune", "app.toml", "-q"), "session.timeout.ms=", "RECOMMENDED")
 }
+
+// These clients stall only in a handler. However few records there are, tune has to test the longest batch.
+func TestTheRateDoesNotHideTheLongestBatch(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Scale([]string{"kafkajs"}, []string{"kafkajs", "sarama"}) {
+		for _, rate := range testenv.Scale([]string{"1/h"}, []string{"1/h", "1/min", "1/s"}) {
+			saveApp(t, "duration = \"6m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \""+rate+"\" }]",
+				"count = 3\nclient = \""+client+"\"", eventAt("1m", "stall", `who = "app-2"`, `for = "100s"`, "per-day = 1"))
+			screen := screenOf(t, "tune", "app.toml", "-q")
+			wantAll(t, screen, "no more healthy evictions")
+			if wantNone(t, screen, "survived any"); rate == "1/h" {
+				wantAll(t, screenOf(t, "run", "app.toml"), "begins with its next record")
+			}
+		}
+	}
+}
+
+func TestTuneWarnsOfABatchThatOutlastsTheGracePeriod(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "spring"} {
+		saveApp(t, twelveMinutes, "count = 3\nclient = \""+client+"\"\npod.grace = \"30s\"",
+			eventAt("1m", "stall", `who = "app-2"`, `for = "2m"`, "per-day = 1"))
+		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "has 30s to shut down")
+	}
+}

@@ -52,6 +52,8 @@ type feed struct {
 	polling pollThreads
 	killed  lastState
 
+	environments map[groupSide]string // the first of each
+
 	exported  bool    // the lines come from an export.Sorter
 	unwrapped int64   // the number of the line that current holds
 	widths    []int   // of the lines of the held record
@@ -287,7 +289,8 @@ func (f *feed) finish(r *envelope.Record, e *Event) bool {
 	if fatal := e.Kind == FatalError || e.Text == ConsumerCrashed; fatal && f.cause.Line > 0 {
 		e.Place.Line, e.Place.Record = f.cause.Line, f.cause.Record
 	}
-	if e.Kind == SessionLost && before != NoTime && f.stamps.before > before {
+	// In a log of several pods, the record before can be another one's.
+	if e.Kind == SessionLost && len(f.pods) < 2 && before != NoTime && f.stamps.before > before {
 		e.Quiet = int32(min(f.stamps.before.Sub(before)/time.Millisecond, math.MaxInt32))
 	}
 	return true
@@ -304,6 +307,7 @@ func (f *feed) event(r *envelope.Record, e *Event) bool {
 		f.stamps.said(r, &s, f.source)
 	}
 	f.complete(f.names.Text(r.Tag), e)
+	f.noteEnvironment(r, e)
 	return true
 }
 

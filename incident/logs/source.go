@@ -52,6 +52,7 @@ type Source struct {
 	snapshot *stored.Snapshot // nil unless it is a cluster, a snapshot or a dump of __consumer_offsets
 
 	killsNoted    uint8  // a bit for each entry of kills
+	mixed         bool   // it has a warning about several environments
 	firstNamed    naming // among the events that have been read
 	namedByClient bool   // one of them is a client's, and has a group
 }

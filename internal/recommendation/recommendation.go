@@ -126,6 +126,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	if unknown := assumedSettings(a); unknown != "" {
 		f.Level, f.Summary = answer.Warn, f.Summary+", if "+unknown
 	}
+	if a.Stateless {
+		f.Level, f.Summary = answer.Warn, f.Summary+", if the tasks have no state; otherwise give --set restore-time"
+	}
 	if len(a.Chosen.FailsFloor) > 0 && len(a.Current.FailsFloor) > 0 {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor still fails"
 	} else if len(a.Chosen.FailsFloor) > 0 {

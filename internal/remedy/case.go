@@ -185,7 +185,7 @@ func (x Subject) Case() answer.Case {
 		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
 		c.HasMargin = answer.WithMargin(fault.Longest())+usualHeartbeat(f) < f.Plan.Config.SessionTimeout
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
-		c.LongPoll = longStall && f.Plan.Config.MaxPollInterval > fault.Longest()
+		c.LongPoll = longStall && !c.Rated && f.Plan.Config.MaxPollInterval > fault.Longest()
 		c.Static, c.RandomID, c.StaysOnClose = f.Static, f.RandomInstanceID, LeaveKey(f) != ""
 		c.Stateful = f.Plan.Config.Streams.RestoreTime >= max(harm.Noticeable, worst.Away())
 		c.Renamed = c.RandomID || f.Static && !f.SharedInstanceID && x.Scenario.IsDeployment(f)

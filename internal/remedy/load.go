@@ -58,6 +58,17 @@ func Traffic(s *scenario.Scenario, group string) (perSecond float64, skipped int
 	return perSecond, skipped
 }
 
+// StallDelay returns how long a scripted stall waits for a record, on average. It is 0 unless the client stalls only in a
+// handler, and the scenario has both a stall and a rate.
+func StallDelay(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	stalls := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall && Affects(&e, f) })
+	perSecond, _ := Traffic(s, f.Plan.Group)
+	if !stalls || !Profile(f).Handler || perSecond == 0 {
+		return 0
+	}
+	return time.Duration(min(float64(f.Count)/perSecond, 1e9) * float64(time.Second))
+}
+
 func reads(f *scenario.Fleet, topic string) bool {
 	if f.Plan.Pattern == "" {
 		return slices.Contains(f.Plan.Topics, topic)

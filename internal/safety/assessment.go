@@ -11,6 +11,7 @@ type Assessment struct {
 	Current, Chosen Limits
 	Fixes           []answer.Fix // that the chosen settings apply
 	Guesses         []Guess
+	Stateless       bool // a change that moves Streams tasks was measured without state
 	ShortRuns       int
 	SlowFleet       string       // the fleet that the load is about, if the group has a faster one
 	Relief          answer.FixID // for an overload

@@ -91,6 +91,12 @@ func probe(of *scenario.Scenario, group, name string, events ...scenario.Event) 
 		s.Events = append(s.Events, e)
 		s.Duration = max(s.Duration, e.At+*s.Jitter+e.For.A+e.Down.A+session+rejoining)
 	}
+	// A stall that waits for a record could miss the rebalance, or the whole run. Without records, it begins at once.
+	if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return remedy.StallDelay(s, &f) > time.Second/2 }) {
+		for i := range s.Topics {
+			s.Topics[i].Rate.Records = 0
+		}
+	}
 	return Fault{Name: name, Scenario: s, Group: group, From: formed}
 }
 

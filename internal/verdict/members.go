@@ -263,7 +263,9 @@ func (g *group) removal(fault *harm.Fault, r *harm.Removal) []string {
 	return append(cause, g.failedWrites(fault))
 }
 
-func onClassicJava(f *scenario.Fleet) bool { return remedy.Profile(f).OnJava() && !f.Plan.Config.ConsumerProtocol }
+func onClassicJava(f *scenario.Fleet) bool {
+	return remedy.Profile(f).OnJava() && !f.Plan.Config.ConsumerProtocol
+}
 
 // expiry names the timeout that removed the member.
 func (g *group) expiry(r *harm.Removal, who string) string {
