@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -114,7 +115,24 @@ func (f *initFlags) describe(flags *pflag.FlagSet) {
 	flags.StringVar(&f.crashes, "crashes-per-day", "", "Crash a process `N` times a day, such as 0.2")
 }
 
-var rateFlag = regexp.MustCompile(`^([1-9]\d{0,8}) ?(?:/ ?(?:(s)(?:ec|econd)?|(min)(?:ute)?|(h)(?:our)?))?$`)
+var rateFlag = regexp.MustCompile(`^(\d{1,9}(?:\.\d+)?) ?(?:/ ?(?:(s)(?:ec|econd)?|(min)(?:ute)?|(h)(?:our)?))?$`)
+
+// scenarioRate writes a rate in whole records, as a scenario takes it. It returns "" for anything else.
+func scenarioRate(flag string) string {
+	m := rateFlag.FindStringSubmatch(flag)
+	if m == nil {
+		return ""
+	}
+	n, _ := strconv.ParseFloat(m[1], 64)
+	unit := cmp.Or(m[3], m[4], "s")
+	if n != math.Round(n) && n < 1000 {
+		n, unit = n*map[string]float64{"s": 3600, "min": 60, "h": 1}[unit], "h"
+	}
+	if n < 0.5 {
+		return ""
+	}
+	return fmt.Sprintf("%.0f/%s", math.Round(n), unit)
+}
 
 // production reads the flags for load and faults, and chooses the shape.
 func (f *initFlags) production() error {
@@ -145,10 +163,10 @@ func (f *initFlags) production() error {
 	}
 	o.LongestPause, o.LongestBatch = duration("--longest-pause", f.pause), duration("--longest-batch", f.batch)
 	o.DeploysPerDay, o.CrashesPerDay = perDay("--deploys-per-day", f.deploys), perDay("--crashes-per-day", f.crashes)
-	if m := rateFlag.FindStringSubmatch(o.Rate); m != nil {
-		o.Rate = m[1] + "/" + cmp.Or(m[3], m[4], "s")
+	if rate := scenarioRate(o.Rate); rate != "" {
+		o.Rate = rate
 	} else if o.Rate != "" {
-		wrong = append(wrong, fmt.Errorf("--rate %s: expected whole records per unit of time, such as 200/s, 30/min or 5/h", scenario.Brief(o.Rate)))
+		wrong = append(wrong, fmt.Errorf("--rate %s: expected at least one record an hour, such as 200/s, 0.5/s or 30/min", scenario.Brief(o.Rate)))
 	}
 	if o.Shape == "" && (f.from != nil || f.measured.Snapshot != nil || o.Production != starter.Production{}) {
 		o.Shape = starter.ProductionShape

@@ -78,7 +78,7 @@ func TestTheRateDoesNotHideTheLongestBatch(t *testing.T) {
 			saveApp(t, "duration = \"6m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \""+rate+"\" }]",
 				"count = 3\nclient = \""+client+"\"", eventAt("1m", "stall", `who = "app-2"`, `for = "100s"`, "per-day = 1"))
 			screen := screenOf(t, "tune", "app.toml", "-q")
-			wantAll(t, screen, "no more healthy evictions")
+			wantAll(t, screen, "healthy evictions in a 1m40s batch")
 			if wantNone(t, screen, "survived any"); rate == "1/h" {
 				wantAll(t, screenOf(t, "run", "app.toml"), "begins with its next record")
 			}
@@ -93,5 +93,15 @@ func TestTuneWarnsOfABatchThatOutlastsTheGracePeriod(t *testing.T) {
 		saveApp(t, twelveMinutes, "count = 3\nclient = \""+client+"\"\npod.grace = \"30s\"",
 			eventAt("1m", "stall", `who = "app-2"`, `for = "2m"`, "per-day = 1"))
 		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "has 30s to shut down")
+	}
+}
+
+func TestRatesMayBeFractional(t *testing.T) {
+	for flag, want := range map[string]string{
+		"200": "200/s", "30 / minute": "30/min", "0.05/s": "180/h", "2.5/min": "150/h", "1234.5/s": "1235/s", "0/s": "", "0.1/h": "", "1e3": "",
+	} {
+		if got := scenarioRate(flag); got != want {
+			t.Errorf("%s: got %q, want %q", flag, got, want)
+		}
 	}
 }
