@@ -59,8 +59,8 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
 			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
 		}
-		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 && restart <= f.Plan.Config.SessionTimeout {
-			shortest = max(shortest, restart) // with a shorter one, restarts would cause rebalances
+		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 {
+			shortest = max(shortest, min(restart, f.Plan.Config.SessionTimeout)) // with a shorter one, restarts would cause rebalances
 		}
 		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}

@@ -105,3 +105,11 @@ func TestRatesMayBeFractional(t *testing.T) {
 		}
 	}
 }
+
+func TestNoShorterSessionIsSafeForASlowStaticRestart(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"8m\"\ntopic = [{ name = \"t\", partitions = 1 }]", "count = 3\nstatic = true",
+		eventAt("2m", "restart", `who = "app-3"`, `down = "55s"`))
+	wantNone(t, screenOf(t, "tune", "app.toml", "-q"), "a shorter session timeout may help", "20s to", "Outage in a crash 0s")
+}

@@ -95,6 +95,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "FIX THE CAUSE", "no timeout helps with the problem in the warning"
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
+	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
+		f.Summary = "a restart outlasts the session timeout, but a longer one gains too little"
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
@@ -175,11 +177,13 @@ func productionGain(t *tuning.Tune) string {
 	if t.Present != nil {
 		before = t.Present.HealthyEvictions.Mean
 	}
+	beyondFloor := func(fault string) bool { return !slices.Contains(a.Chosen.FailsFloor, fault) }
+	onlyFloorRemains := len(a.Cured) > 0 && a.Cured[0] != safety.WholeScenario && !slices.ContainsFunc(a.Incurable, beyondFloor)
 	if a.OnlyErrors {
 		parts = append(parts, "no more fatal errors in "+a.Cured[0])
 	} else if a.OnlyOverruns {
 		parts = append(parts, "no more loop of poll timeouts")
-	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 {
+	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 || onlyFloorRemains {
 		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
 	} else if after >= 1 && after < before/2 && slices.Contains(a.Incurable, safety.WholeScenario) {
 		parts = append(parts, fmt.Sprintf("healthy evictions fall from %.0f to %.0f", before, after))

@@ -115,8 +115,11 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
-	if mayHitSpare := fleets[0].Count > Partitions(s, group) && !fleets[0].Static; mayHitSpare {
-		l.Crash = max(l.Crash, r.Lost(ctx, s, group))
+	if owners := Partitions(s, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
+		lean := *s
+		lean.Fleets = slices.Clone(s.Fleets)
+		remedy.Fleets(&lean, group)[0].Count = owners
+		l.Crash = max(l.Crash, r.outage(ctx, standard(&lean, group, crash)))
 	}
 	if f := fleets[0]; f.Static && f.Count > 1 && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)
