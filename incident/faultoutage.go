@@ -27,8 +27,9 @@ func (f *Fault) outage(said []clue) {
 		line, text = *all, " reported that all brokers are down."
 	}
 	rejoined := said[len(said)-1].joined()
+	logsNoMore := line.library == logs.KafkaJS // it has no line for a lost coordinator, or for all brokers
 	switch {
-	case f.Kinds == nil && !rejoined && (all != nil || f.Since == logs.NoTime):
+	case f.Kinds == nil && !rejoined && (all != nil || f.Since == logs.NoTime || logsNoMore):
 		f.Symptom, f.At, f.Lines, f.Evidence = SymptomCoordinator, line.at, nil, f.subject()+text
 	case f.Kinds == nil:
 		return

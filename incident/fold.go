@@ -72,7 +72,9 @@ func NewFold(o Options) *Fold {
 func (f *Fold) Add(e *logs.Event) {
 	o := &f.options
 	if e.Kind == logs.ClientConfigured {
-		f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
+		if e.Details != nil {
+			f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
+		}
 		return
 	}
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {

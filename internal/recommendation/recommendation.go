@@ -96,7 +96,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
-		f.Summary = "a restart outlasts the session timeout, but a longer one gains too little"
+		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
