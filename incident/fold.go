@@ -71,10 +71,8 @@ func NewFold(o Options) *Fold {
 // Add takes the next event, in the order of time. It keeps nothing of it but its strings and the details of members.
 func (f *Fold) Add(e *logs.Event) {
 	o := &f.options
-	if e.Kind == logs.ClientConfigured {
-		if e.Details != nil {
-			f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
-		}
+	if e.Kind == logs.ClientConfigured && e.Details != nil {
+		f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
 		return
 	}
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {
