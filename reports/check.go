@@ -68,7 +68,7 @@ func CheckText(w io.Writer, c Checked, o CheckTextOptions) error {
 		if f := &c.Files[i]; f.Verdict == FileFailed {
 			answers[f.Name] = verdict.Of(&f.Report)
 		} else if f.Verdict == FilePassed && !o.Quiet {
-			answers[f.Name] = answer.Run{Risks: verdict.Risks(f.Report.Input)}
+			answers[f.Name] = answer.Run{Risks: append(verdict.Risks(f.Report.Input), verdict.Untested(f.Report.Input, &f.Report.Summary)...)}
 		}
 	}
 	return checkreport.CheckText(w, c, answers, o)

@@ -332,7 +332,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
-	c.Warnings = newWarnings(r.A.Input, r.B.Input)
+	c.Warnings = append(newWarnings(r.A.Input, r.B.Input), Untested(r.B.Input, &r.B.Summary)...)
 	c.RestsOn, c.Rollout = restsOn(r), difficultRollout(r.A.Input, r.B.Input)
 	row := func(name, inA, inB string) {
 		if inA != "0" || inB != "0" {

@@ -309,11 +309,7 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 		f.Summary = g.name + " rebalanced " + metrics.Times(len(g.Rebalances)) + ", with no eviction or long outage"
 	}
 	for _, fleet := range g.fleets {
-		if delay := remedy.StallDelay(g.report.Input, fleet); delay > harm.Noticeable {
-			f.Level, f.Title = answer.Warn, "Observed"
-			f.Cause = append(f.Cause, fmt.Sprintf("A stall of %s begins with its next record, and a member gets one only every %s. "+
-				"Raise the rate to test it.", fleet.Name, textfmt.Duration(delay)))
-		}
+		f.Cause = append(f.Cause, unused(g.report.Input, fleet)...)
 	}
 	for _, fault := range g.faults {
 		n, each := len(fault.Triggered), fault.Downtime/max(1, time.Duration(g.Partitions))

@@ -1,0 +1,31 @@
+package main
+
+import "testing"
+
+func TestAPassSaysWhatTheRunDidNotTest(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const loaded = "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, backlog = 1000 }]"
+	const expectation = "[[expect]]\nthat = \"healthy_evictions(app) == 0\"\n"
+	configure := eventAt("1m", "configure", `who = "app"`, "config.max.poll.interval.ms = 60000")
+	for _, c := range []struct{ head, fleet, events, note string }{
+		{twelveMinutes, "", eventAt("2m", "slow-revoke", `who = "app-2"`, `for = "7m"`), "had no effect"},
+		{twelveMinutes, "", eventAt("9m", "stall", `who = "app-2"`, `for = "7m"`), "Raise duration"},
+		{twelveMinutes, "", eventAt("11m55s", "kill", `who = "app-2"`), "Raise duration"},
+		{twelveMinutes, `per-record = "2s"`, "", "no topic has a rate"},
+		{loaded, "", "", "skips the backlog"},
+		{twelveMinutes, "", configure, "no event starts it again"},
+
+		{twelveMinutes, "", eventAt("2m", "kill", `who = "app-2"`), ""},
+		{loaded, `config.auto.offset.reset = "earliest"`, "", ""},
+		{twelveMinutes, "", configure + eventAt("2m", "restart", `who = "app-2"`, `down = "1s"`), ""},
+	} {
+		saveApp(t, c.head, "count = 3\n"+c.fleet, c.events+expectation)
+		checked := screenOf(t, "check", "app.toml")
+		if c.note == "" {
+			wantAll(t, checked, "1 expectation 1 passed")
+			continue
+		}
+		wantAll(t, checked, c.note)
+		wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.session.timeout.ms=30s"), c.note)
+	}
+}

@@ -1,0 +1,71 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+
+	"simulate/internal/harm"
+	"simulate/internal/remedy"
+	"simulate/internal/textfmt"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// Untested returns the first reasons why a run that passes may not have tested what its scenario describes. The scenario
+// may be nil.
+func Untested(s *scenario.Scenario, run *metrics.Summary) (all []string) {
+	const most = 2
+	for _, w := range run.Warnings {
+		all = append(all, "At "+at(w.At)+", "+textfmt.Clean(w.Text)+".")
+	}
+	for i := 0; s != nil && i < len(run.Groups); i++ {
+		g := &run.Groups[i]
+		if endsTooSoon(s, g) {
+			all = append(all, "The run ends during an outage of "+textfmt.Short(g.Name)+", before its timeouts can expire. Raise duration.")
+		}
+		for _, f := range remedy.Fleets(s, g.Name) {
+			all = append(all, unused(s, f)...)
+		}
+	}
+	return all[:min(most, len(all))]
+}
+
+// endsTooSoon reports whether a scripted fault stops partitions at the end of a run, and has not been followed by an eviction.
+func endsTooSoon(s *scenario.Scenario, g *metrics.Group) bool {
+	fleets := remedy.Fleets(s, g.Name)
+	if len(fleets) == 0 || len(g.Outages) == 0 || len(g.Events) == 0 || g.Members == 0 {
+		return false
+	}
+	o, plan := &g.Outages[len(g.Outages)-1], &fleets[0].Plan
+	evicted := slices.ContainsFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.At >= o.Since })
+	return o.Open && o.Since >= g.Events[0].At && !evicted && o.For() < max(plan.Config.SessionTimeout, plan.RebalanceTimeout())
+}
+
+// unused names what a scenario says about a fleet, but no run of it applies.
+func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
+	name := textfmt.Short(f.Name)
+	if f.Plan.PerRecord.Quantile(remedy.Extreme) > 0 && !s.HasRecords() {
+		all = append(all, "The per-record time of "+name+" has no effect, because no topic has a rate or a backlog.")
+	}
+	if _, skipped := remedy.Traffic(s, f.Plan.Group); skipped > 0 {
+		all = append(all, name+" skips the backlog, because auto.offset.reset is latest.")
+	}
+	if delay := remedy.StallDelay(s, f); delay > harm.Noticeable {
+		all = append(all, fmt.Sprintf("A stall of %s begins with its next record, and a member gets one only every %s. "+
+			"Raise the rate to test it.", name, textfmt.Duration(delay)))
+	}
+	for i := range s.Events {
+		e := &s.Events[i]
+		if e.Do == scenario.Configure && remedy.Affects(e, f) && !startsLater(s, e, f) {
+			all = append(all, fmt.Sprintf("Event %d configures %s for its next start, but no event starts it again.", i+1, name))
+		}
+	}
+	return all
+}
+
+func startsLater(s *scenario.Scenario, configure *scenario.Event, f *scenario.Fleet) bool {
+	starting := []scenario.Verb{scenario.Start, scenario.Scale, scenario.Restart, scenario.RollingRestart, scenario.Rollout, scenario.CrashLoop}
+	return f.Pod != nil || f.StartAt >= configure.At || slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+		return slices.Contains(starting, e.Do) && (e.At >= configure.At || e.Every != nil || e.Do == scenario.RollingRestart) && remedy.Affects(&e, f)
+	})
+}
