@@ -95,15 +95,12 @@ func (g *group) history(f *Fold) Group {
 		State: c.state, Generation: c.generation, Members: g.members, Known: len(g.live), TimeIn: c.timeIn, Longest: c.longest,
 		Spans: c.spans.list(), SpanCount: c.spans.count,
 		Count: c.count, ByReason: map[trace.Reason]int{}, Joined: c.joined, Completed: c.completed,
-		Unseen: c.gaps.list(), UnseenCount: c.unseen,
+		Unseen: slices.DeleteFunc(slices.Clone(c.gaps.list()), func(gap Gap) bool { return gap.Rebalances == 0 }), UnseenCount: c.unseen,
 		Epochs: g.epochs.kept.list(), EpochCount: g.epochs.kept.count,
 		Evictions: g.evictions.list(), Evicted: map[trace.Reason]int{}, PendingExpired: g.pending,
 		Leaves: g.departures.list(), LeaveCount: g.departures.count,
 		Stuck: c.stuck.found.list(), StuckCount: c.stuck.count,
 		Anomalies: c.watch.found.list(), AnomalyCount: c.watch.counts, Samples: g.samples.result(), Recorded: g.stored.recorded,
-	}
-	if g.sharesName() { // the jumps are between the generations of those groups
-		out.Unseen, out.UnseenCount = nil, 0
 	}
 	byReason(out.ByReason, c.byReason[:])
 	byReason(out.Evicted, g.evicted[:])
@@ -347,14 +344,11 @@ func (f *Fold) warnings(a *Analysis) []string {
 // maxWarnings is how many warnings are given.
 const maxWarnings = 50
 
-// sharesName reports whether the records seem to be of several groups: from two clusters, or with redacted names.
-func (g *group) sharesName() bool { return g.partitions > 0 || g.fell > 1 }
-
 func (g *group) warnings(say func(string, ...any)) {
 	if g.zombies > 0 {
 		say("%s: skipped %s from brokers that were not its coordinator at the time, or whose clocks differ", g.name, metrics.Plural(g.zombies, "record"))
 	}
-	if g.sharesName() {
+	if g.partitions > 0 || g.fell > 1 {
 		say("%s: its __consumer_offsets partition changes or its generation decreases; several groups or clusters may share this name", g.name)
 	}
 	if g.course.rounds.count > len(g.course.rounds.items) {

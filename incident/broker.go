@@ -145,6 +145,7 @@ func (g *group) reset(generation int32) {
 	c := &g.course
 	if generation < c.generation && !c.unsure && c.rounds.count > 0 && generation > 0 {
 		g.fell++
+		c.fell(generation)
 	}
 }
 

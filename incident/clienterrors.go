@@ -231,6 +231,21 @@ func reportedByApplication(e *logs.Event) bool {
 	return false
 }
 
+// ofRunner gives a connection error of kafkajs to the consumer with its client ID. The consumer's own lines have only a member ID.
+func (g *group) ofRunner(e *logs.Event) *logs.Event {
+	if e.Library != logs.KafkaJS || !connectionError(e) || g.view == nil {
+		return e
+	}
+	for _, c := range g.view.order {
+		if c.source == e.Place.Log() && c.Member != "" && ClientOf(c.Member) == e.Client {
+			own := *e
+			own.Client = c.Name
+			return &own
+		}
+	}
+	return e
+}
+
 // endUnloggedRebalance closes a rebalance when a client's next notice belongs to a later one. Logs filtered to warnings have
 // no line for a successful join, and would otherwise read as one stuck rebalance.
 func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
@@ -239,8 +254,8 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	gap := lateRejoin
-	if isNotice(e) {
-		gap = noticeGap(c.behaviour())
+	if isNotice(e) && !c.behaviour().OneNotice {
+		gap = longestNoticeGap
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation
 	if !advanced && (at.Sub(c.askedTo) <= gap || e.Text != c.askedText) {

@@ -118,6 +118,7 @@ func (f *Fold) client(s *source, e *logs.Event) {
 	if g == nil {
 		return
 	}
+	e = g.ofRunner(e)
 	stackTrace := e.Kind == logs.CommitRefused && e.At == logs.NoTime && s.written != logs.NoTime && g.epochs.found.Clients
 	switch {
 	case stackTrace:

@@ -35,6 +35,8 @@ type course struct {
 	blind      int // rebalances of which the end of the join phase was not logged
 	gaps       kept[Gap]
 	unseen     int
+	jumpedFrom int32        // the generation before the last gap
+	fellFrom   int32        // the same, before it last fell
 	heardAt    logs.Instant // when the sessions of all members were last started anew
 	heardAfter logs.Kind    // by what
 
@@ -181,12 +183,33 @@ func (c *course) expected() int32 {
 
 // passed counts the rebalances that nobody logged, before a record says that the group is at a generation.
 func (c *course) passed(known, said int32, at logs.Instant) {
-	if known < 0 || said <= known {
+	if known < 0 || said <= known || c.fellFrom > known+seriesStep && continuesSeries(c.fellFrom, said) {
 		return
 	}
 	n := int(said - known)
+	c.jumpedFrom = known
 	c.unseen += n
 	c.gaps.add(Gap{Since: c.last, Until: at, Rebalances: n}, c.room)
+}
+
+// Two groups can share a name, as in a log of two clusters. The records then alternate between two series of generations, and
+// the jumps between those are no rebalances.
+const seriesStep = 10
+
+// continuesSeries reports whether a generation follows one that the records had left. A group that is created again starts at 0.
+func continuesSeries(left, said int32) bool {
+	return left > 2 && said >= left-1 && said <= left+seriesStep
+}
+
+// fell takes a lower generation, and takes back the last gap if that only led away from its series.
+func (c *course) fell(to int32) {
+	if to >= c.generation-seriesStep {
+		return
+	}
+	if jump := c.gaps.last(); jump != nil && continuesSeries(c.jumpedFrom, to) {
+		c.unseen, jump.Rebalances = c.unseen-jump.Rebalances, 0
+	}
+	c.fellFrom, c.jumpedFrom = c.generation, 0
 }
 
 // knows takes the generation of a record that changes none.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"simulate/incident/logs"
-	"simulate/internal/clientlib"
 	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
@@ -16,14 +15,6 @@ const longWait = 10 * time.Second
 
 // longestNoticeGap is the longest time between two notices of one rebalance, in a client that logs one for each heartbeat.
 const longestNoticeGap = time.Minute
-
-// noticeGap returns the longest time between two notices of one rebalance.
-func noticeGap(b clientlib.Behaviour) time.Duration {
-	if b.OneNotice {
-		return lateRejoin
-	}
-	return longestNoticeGap
-}
 
 const coordinatorUnavailable = "COORDINATOR_NOT_AVAILABLE"
 
@@ -241,10 +232,14 @@ func (f *Fault) lateJoin(said []clue) bool {
 	notices := slices.DeleteFunc(slices.Clone(said), func(c clue) bool {
 		return c.kind != logs.HeartbeatRebalances || f.Until != logs.NoTime && c.at > f.Until
 	})
+	gap := longestNoticeGap
+	if hidesJoins := f.Since == logs.NoTime && f.Until == logs.NoTime; hidesJoins && f.behaviour().OneNotice {
+		gap = lateRejoin
+	}
 	var longest time.Duration
 	var first, last, from int
 	for i, c := range notices {
-		if i > 0 && elapsed(notices[i-1].at, c.at) > noticeGap(f.behaviour()) {
+		if i > 0 && elapsed(notices[i-1].at, c.at) > gap {
 			from = i
 		}
 		if took := elapsed(notices[from].at, c.at); took > longest {

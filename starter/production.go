@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
 
@@ -160,17 +161,19 @@ func (d *draft) planProduction() {
 	d.duration = at
 }
 
-// isFullBatch reports whether the given longest batch is near the poll interval only because of its number of records. A
-// stall would not get shorter with fewer of them.
+// isFullBatch reports whether the given longest batch exceeds the poll interval only because of its number of records. tune
+// tests a full batch anyway, and a stall would not get shorter with fewer records.
 func (d *draft) isFullBatch(poll time.Duration) bool {
-	if d.LongestBatch == nil || d.worker() || *d.LongestBatch < poll/2 {
+	limitsRecords := d.profile.Has("max.poll.records") && d.profile.Has("max.poll.interval.ms") && d.profile.Framework != consumers.Streams
+	if d.LongestBatch == nil || *d.LongestBatch < poll || !limitsRecords || d.worker() {
 		return false
 	}
 	records, err := strconv.Atoi(fmt.Sprint(d.values["config.max.poll.records"].Value))
 	if err != nil {
 		records = d.profile.Config.MaxPollRecords
 	}
-	return records > 1 && (time.Duration(records)*d.PerRecord-*d.LongestBatch).Abs() <= *d.LongestBatch/5
+	full := time.Duration(records) * d.PerRecord
+	return records > 1 && full >= *d.LongestBatch && full <= *d.LongestBatch*5/4
 }
 
 // rollout returns the keys of a rollout event, and a generous estimate of its length.

@@ -28,7 +28,9 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		}
 		switch next := s.cureCheck(ctx, c, i); {
 		case next == nil || s.objection(ctx, c, next).reason != "":
-		case s.harmful(ctx, c, next, i), s.leavesItToProbe(next, i):
+		case s.leavesItToProbe(next, i):
+			a.ProbeKills = true
+		case s.harmful(ctx, c, next, i):
 			a.PartlyCurable = s.blames(answer.Coordinator)
 			a.Costly = !a.PartlyCurable && !s.blames(answer.TopicChange) // a longer timeout only postpones that
 		default:

@@ -184,7 +184,9 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	for _, f := range s.findings(then) {
-		r.Warnings = append(r.Warnings, remedy.Warning(then, f))
+		if r.Warnings = append(r.Warnings, remedy.Warning(then, f)); isAboutGrace(f) {
+			r.Warnings[len(r.Warnings)-1] += " Check terminationGracePeriodSeconds, whose default is 30s."
+		}
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })

@@ -96,9 +96,13 @@ func (s *Search) lintObjects(c *candidate) bool {
 // findings returns what lint says about a configuration. A production search reports the cost of a crash itself.
 func (s *Search) findings(of *scenario.Scenario) []lint.Finding {
 	return slices.DeleteFunc(remedy.Lint(of), func(f lint.Finding) bool {
-		aboutGrace := strings.Contains(f.Instead, "terminationGracePeriodSeconds") // the runs show that only if a deployment meets the batch
-		return s.planned && f.Rule.ID == "restart-leaves-ghost" && !aboutGrace
+		return s.planned && f.Rule.ID == "restart-leaves-ghost" && !isAboutGrace(f)
 	})
+}
+
+// isAboutGrace reports whether a batch outlasts the grace period. The runs show that only if a deployment meets the batch.
+func isAboutGrace(f lint.Finding) bool {
+	return strings.Contains(f.Instead, "terminationGracePeriodSeconds")
 }
 
 // evictsMore reports whether c removes materially more healthy members than base, by the timeouts that the guard covers.

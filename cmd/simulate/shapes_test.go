@@ -56,6 +56,8 @@ func TestTuneAnswersMeasurementsThatNoTimeoutFixes(t *testing.T) {
 	fullBatch := tune("--per-record", "900ms", "--longest-batch", "450s", "--rate", "2/s")
 	wantAll(t, fullBatch, "max.poll.records=")
 	wantNone(t, fullBatch, "max.poll.interval.ms=")
+	wantAll(t, tune("--per-record", "500ms", "--longest-batch", "310s", "--rate", "2/s"), "max.poll.interval.ms=") // 500 records take less
+	wantAll(t, tune("--per-record", "500ms", "--longest-batch", "310s", "--rate", "1/s", "--client", "librdkafka"), "max.poll.interval.ms=")
 	wantAll(t, tune("--crashes-per-day", "300"), "FIX THE CAUSE", "Find why the process died")
 	wantNone(t, tune("--crashes-per-day", "4"), "FIX THE CAUSE")
 }

@@ -175,7 +175,7 @@ func (r *reader) endOfStall(line []byte) {
 	}
 	r.stamp(line)
 	s, length := &r.stalls, duration(found[1], time.Millisecond)
-	if overlaps := r.stamped && r.now >= s.end && r.now-length < s.end; !overlaps {
+	if overlaps := r.stamped && r.now > s.end-s.length && r.now-length < s.end; !overlaps {
 		s.flush()
 	}
 	s.length, s.end = max(s.length, length), r.now

@@ -30,8 +30,8 @@ var samples = []struct {
 [22.000s][info][gc] GC(9) Pause Full (G1 Compaction Pause) 250M->249M(256M) 4000.000ms`, 2, 5 * time.Second, 10 * time.Second},
 	{"ZGC's allocation stalls", `[10.000s][info][gc,phases] GC(5) Y: Pause Mark Start 0.020ms
 [40.000s][info][gc] Allocation Stall (listener-0-C-1) 24000.000ms
-[40.001s][info][gc] Allocation Stall (kafka-coordinator-heartbeat-thread | orders) 23000.000ms
-[90.000s][info][gc] Allocation Stall (main) 5.000ms`, 3, 24 * time.Second, 80 * time.Second},
+[39.999s][info][gc] Allocation Stall (kafka-coordinator-heartbeat-thread | orders) 23000.000ms
+[90.000s][info][gc] Allocation Stall (main) 5.000ms`, 3, 24 * time.Second, 80*time.Second + ms},
 	{"a restart", `[100.000s] GC(5) Pause Young 1.000ms
 [110.000s] GC(6) Pause Young 1.000ms
 [1.000s] GC(0) Pause Young 2.000ms

@@ -84,7 +84,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "FIX THE CAUSE", "no safe change of the timeouts helps enough with it"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
-		if a.Costly {
+		if a.ProbeKills {
+			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
+		} else if a.Costly {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
 		} else if a.Overridden != "" {
 			f.Summary = "the fleet's own settings do not prevent it"
@@ -118,7 +120,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	gainsLittle := a.IsMinor() && a.Daily.Chosen > a.Daily.Current*3/4
 	causeRemains := a.Cause != nil && (gainsLittle || a.Cause.Problem() == string(answer.CrashLoop))
-	causeRemains = causeRemains || a.Unblamed || a.Cause == nil && a.Costly
+	causeRemains = causeRemains || a.Unblamed || a.ProbeKills
 	if needsOtherSetting(a) || a.ByChance || causeRemains { // the gain is measured with that fault in place
 		f = finding(answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+cmp.Or(gain(t), "a small gain"))
 	}

@@ -66,14 +66,9 @@ func jsAnswer(m *message, e *Event) bool {
 // jsHeartbeat reads a failed heartbeat. A handler that calls heartbeat() itself logs no other line about it.
 func jsHeartbeat(m *message, e *Event) bool {
 	if e.Text == rebalanceInProgress || e.Text == unknownMemberID || e.Text == illegalGeneration {
-		return ofRunner(m, e) && heartbeatAnswer(m, e)
+		e.Client = "" // the runner's lines about the same consumer have no client ID
+		return heartbeatAnswer(m, e)
 	}
-	return true
-}
-
-// ofRunner drops a connection's client ID, because the runner's lines about the same consumer have none.
-func ofRunner(_ *message, e *Event) bool {
-	e.Client = ""
 	return true
 }
 

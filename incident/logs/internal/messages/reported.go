@@ -107,7 +107,7 @@ func connectionErrors() []template {
 			rdkafka(ClientError, "Connection setup timed out in state ", consumer, one)),
 		by(Sarama, says(ClientError, "has run out of available brokers", all),
 			says(ClientError, "Failed to connect to broker {any}: dial tcp", one)),
-		by(KafkaJS, js(ClientError, "Connection error: connect E", one, ofRunner)),
+		by(KafkaJS, js(ClientError, "Connection error: connect E", one)),
 		by(KafkaPython, python(ClientError, "NoBrokersAvailable", all), python(ClientError, "Connection failed: KafkaConnectionError", one)),
 		by(Aiokafka, says(ClientError, "Unable connect to node with id ", one)),
 		by(FranzGo, says(ClientError, "unable to open connection to broker", one)),
