@@ -1,6 +1,9 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestAPassSaysWhatTheRunDidNotTest(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -27,5 +30,22 @@ func TestAPassSaysWhatTheRunDidNotTest(t *testing.T) {
 		}
 		wantAll(t, checked, c.note)
 		wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.session.timeout.ms=30s"), c.note)
+	}
+}
+
+func TestAMeasuredRateDoesNotMakeAFaultWorse(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := func(keys ...string) string {
+		return eventAt("2m", "restart", append([]string{`who = "app-2"`, "graceful = false", `down = "10s"`}, keys...)...)
+	}
+	stall := func(length string) string { return eventAt("2m", "stall", `who = "app-2"`, length, "per-day = 1") }
+	for event, ordinary := range map[string]bool{
+		crash("per-day = 1", `assumed = ["per-day"]`): true, crash("per-day = 0.05"): true, stall(`for = "15s"`): true,
+		crash(): false, crash("per-day = 300"): false, stall(`for = "6m"`): false,
+	} {
+		saveApp(t, twelveMinutes, "count = 3", event)
+		if screen := screenOf(t, "run", "app.toml", "--no-verify"); strings.HasPrefix(screen, "OK") != ordinary {
+			t.Errorf("%s\n%s", event, screen)
+		}
 	}
 }

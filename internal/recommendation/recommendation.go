@@ -112,6 +112,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	if unknown != "" {
 		f.Summary += ", if " + unknown
 	}
+	if len(a.Current.FailsFloor) > 0 && f.Title == "KEEP THE CURRENT SETTINGS" {
+		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor fails"
+	}
 	return f
 }
 

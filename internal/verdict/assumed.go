@@ -6,22 +6,34 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/remedy"
 	"simulate/sim/metrics"
 )
 
 // ordinaryOutage covers a crash with the default session timeout, and the rebalance that follows.
 const ordinaryOutage = time.Minute
 
-// isGuess reports whether the scenario only assumes a fault, and the fault exposes nothing about the configuration. It
-// does that if it gets healthy members evicted, makes them fail, or is a crash that takes long to overcome.
+// isGuess reports whether the scenario only assumes a fault, and the fault exposes nothing about the configuration.
 func (g *group) isGuess(f *harm.Fault) bool {
+	return g.subject(f).Provenance().Guessed && !g.exposesSettings(f)
+}
+
+// exposesSettings reports whether a fault gets healthy members evicted, makes them fail, or is a crash that takes long to overcome.
+func (g *group) exposesSettings(f *harm.Fault) bool {
+	heldBack, _ := g.frameworkWait(f)
+	return f.Blame().HealthyEvictions+len(f.Failures) > 0 || g.subject(f).Case().SlowDetection || f.Kind == answer.Crash && heldBack != ""
+}
+
+// isDaily reports whether the scenario gives a fault a rate, so that it is part of normal operation, and the group tolerates it.
+func (g *group) isDaily(f *harm.Fault) bool {
 	x := g.subject(f)
-	if !x.Provenance().Guessed || f.Blame().HealthyEvictions+len(f.Failures) > 0 {
+	if known := x.Provenance(); !known.Rated || known.Cause != "" || g.exposesSettings(f) {
 		return false
 	}
-	heldBack, _ := g.frameworkWait(f)
-	slowRecovery := x.Case().SlowDetection || f.Kind == answer.Crash && heldBack != ""
-	return !slowRecovery
+	if f.Kind == answer.Crash {
+		return !remedy.CrashesOften(x.Scenario, g.Name)
+	}
+	return !x.Case().Blocking && len(f.Removals)+len(f.Overruns) == 0
 }
 
 // knownFirst returns the faults by harm, with the guesses last.
@@ -37,10 +49,10 @@ func (g *group) knownFirst() []*harm.Fault {
 	return append(known, guesses...)
 }
 
-// isOrdinaryGuess reports whether a fault is a guess from which the group recovers as any group would.
-func (g *group) isOrdinaryGuess(f *harm.Fault) bool {
+// isOrdinary reports whether a fault is a guess or a daily event, from which the group recovers as any group would.
+func (g *group) isOrdinary(f *harm.Fault) bool {
 	lasting := slices.ContainsFunc(f.Outages, func(o metrics.Outage) bool { return o.Open || o.For() > ordinaryOutage })
-	return !lasting && len(f.Occurrences) == 1 && g.HealthyEvictions() == 0 && g.isGuess(f)
+	return !lasting && len(f.Occurrences) == 1 && g.HealthyEvictions() == 0 && (g.isGuess(f) || g.isDaily(f))
 }
 
 // markAssumptions keeps a finding from stating as fact what the scenario only assumes.

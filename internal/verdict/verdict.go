@@ -113,7 +113,11 @@ func (g *group) answer(alerted bool) answer.Group {
 	var worst answer.Level
 	for _, fault := range g.knownFirst() {
 		f := g.harmOf(fault)
-		if f != nil && !alerted && g.isOrdinaryGuess(fault) {
+		if f != nil && !alerted && g.isOrdinary(fault) {
+			if !g.isGuess(fault) {
+				f.Cause = append(f.Cause, "The event has a daily rate, so it is part of normal operation.")
+				f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.RemoveStall })
+			}
 			f.Level, f.Title, f.Summary = answer.Good, okTitle, "no healthy consumer was evicted; "+f.Summary
 			excused = append(excused, *f)
 			continue
