@@ -207,7 +207,7 @@ func (g *group) faults(f *Fold) []Fault {
 				return slices.DeleteFunc(slices.Clone(all), func(c clue) bool { return c.place.Log() != key.source })
 			}
 			byKey[key] = &clientLog{end: s.written, of: g.view.clients[key], pauses: own(s.pauses.list()), errors: own(s.errors.list())}
-			byKey[key].listed = slices.DeleteFunc(slices.Clone(s.listed.list()), func(t timeouts) bool { return t.log != key.source || t.group != g.name })
+			byKey[key].listed = s.listedFor(key.source, g.name)
 			clients = append(clients, byKey[key])
 		}
 		if byKey[key].of.Library == logs.Aiokafka {

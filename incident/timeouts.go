@@ -15,6 +15,11 @@ type timeouts struct {
 	logs.MemberDetails
 }
 
+// listedFor returns the lists that one process's log has for a group.
+func (s *source) listedFor(log logs.Place, group string) []timeouts {
+	return slices.DeleteFunc(slices.Clone(s.listed.list()), func(t timeouts) bool { return t.log != log || t.group != group })
+}
+
 // noteTimeouts gives a fault the timeout that its consumer had listed last before it joined. A list without a client ID
 // counts unless another one of that time disagrees.
 func (f *Fault) noteTimeouts(l *clientLog) {

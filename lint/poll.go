@@ -364,7 +364,8 @@ func processingLongerThanSession(v *view) {
 		if !profileOf(s.plan).OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}
-		fix := v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval", s.to+sessionTimeout, v.sessionFor(s.plan, batch))
+		fix := v.longerSession(s.plan, "raise the session timeout above one batch plus one heartbeat interval",
+			s.to+sessionTimeout, v.sessionFor(s.plan, batch))
 		if batch >= answer.HangingPause {
 			fix = cure{instead: "shorten the batch: with a session timeout that long, each rebalance would wait for it"}
 		}

@@ -151,7 +151,8 @@ func (l *Log) usable(g *incident.Group) error {
 		if name == "" {
 			subject = "the group"
 		}
-		return fmt.Errorf("not reproduced: %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s", subject, f.Summary, plain(f.Cause), f.Fixes[0].Change)
+		return fmt.Errorf("not reproduced: %s %s; reproduce does not rebuild this fault\nCause: %s\nFix: %s",
+			subject, f.Summary, plain(f.Cause), f.Fixes[0].Change)
 	}
 	switch {
 	case g.ClientView && g.UsedConsumerProtocol() && !needsSketch(g):

@@ -114,7 +114,7 @@ func exactly(n int, what string) cobra.PositionalArgs {
 		switch {
 		case len(args) < n:
 			return wrongUse(c, "missing "+what)
-		case len(args) > n && c.Flags().Lookup("from") != nil && n == 1:
+		case len(args) > n && what == "scenario" && c.Flags().Lookup("from") != nil:
 			return wrongUse(c, fmt.Sprintf("expected one %s, not %d; give further configuration files with --from", what, len(args)))
 		case len(args) > n && n > 0:
 			return wrongUse(c, fmt.Sprintf("expected one %s, not %d", what, len(args)))

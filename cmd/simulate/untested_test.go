@@ -28,8 +28,9 @@ func TestAPassSaysWhatTheRunDidNotTest(t *testing.T) {
 			wantAll(t, checked, "1 expectation 1 passed")
 			continue
 		}
-		wantAll(t, checked, c.note)
-		wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.session.timeout.ms=30s"), c.note)
+		if wantAll(t, checked, c.note); c.head != loaded { // diff names a skipped backlog only if the runs differ in it
+			wantAll(t, flatOutput("diff", "app.toml", "--set-b", "fleet.app.config.session.timeout.ms=30s"), c.note)
+		}
 	}
 }
 

@@ -210,7 +210,9 @@ func (r *Reader) end(s *stream, err error) {
 		s.cover(f.last())
 	}
 	s.source.Until = s.to
-	if f, isLog := s.events.(*feed); s.from != NoTime && !(isLog && f.killed.section != "" && s.source.Events <= 1) { // a pod's status covers no time
+	f, isLog := s.events.(*feed)
+	describesPod := isLog && f.killed.section != "" && s.source.Events <= 1 // its dates cover no time
+	if s.from != NoTime && !describesPod {
 		r.covered = append(r.covered, s)
 	}
 	s.close()

@@ -346,7 +346,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
 			countEviction(in, f, d.lostMembers() > 0)
-			in.DefaultTimeouts = in.DefaultTimeouts || f.For+f.Timeout == 0 && (removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged)
+			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
+			in.DefaultTimeouts = in.DefaultTimeouts || needsTimeout && f.For == 0 && f.Timeout == 0
 			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0
 			in.KeptPolling = in.KeptPolling || mayHaveHung
 			inBatch := f.Kinds[0] == incident.FaultSlow && !f.Callback && f.Detail != incident.DetailWrites

@@ -332,7 +332,12 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	if settings := phrase.Settings(r.B.Changes, r.A.Changes); r.A.Name == r.B.Name && settings != nil {
 		c.Headline = "with " + textfmt.Listed(settings) + ", " + c.Headline
 	}
-	c.Warnings = append(newWarnings(r.A.Input, r.B.Input), Untested(r.B.Input, &r.B.Summary)...)
+	c.Warnings = newWarnings(r.A.Input, r.B.Input)
+	for _, note := range Untested(r.B.Input, &r.B.Summary) {
+		if !strings.HasSuffix(note, skipsBacklog) { // the figures show that if the runs differ in it
+			c.Warnings = append(c.Warnings, "B: "+note)
+		}
+	}
 	c.RestsOn, c.Rollout = restsOn(r), difficultRollout(r.A.Input, r.B.Input)
 	row := func(name, inA, inB string) {
 		if inA != "0" || inB != "0" {

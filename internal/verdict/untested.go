@@ -41,6 +41,8 @@ func endsTooSoon(s *scenario.Scenario, g *metrics.Group) bool {
 	return o.Open && o.Since >= g.Events[0].At && !evicted && o.For() < max(plan.Config.SessionTimeout, plan.RebalanceTimeout())
 }
 
+const skipsBacklog = " skips the backlog, because auto.offset.reset is latest."
+
 // unused names what a scenario says about a fleet, but no run of it applies.
 func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 	name := textfmt.Short(f.Name)
@@ -48,7 +50,7 @@ func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 		all = append(all, "The per-record time of "+name+" has no effect, because no topic has a rate or a backlog.")
 	}
 	if _, skipped := remedy.Traffic(s, f.Plan.Group); skipped > 0 {
-		all = append(all, name+" skips the backlog, because auto.offset.reset is latest.")
+		all = append(all, name+skipsBacklog)
 	}
 	if delay := remedy.StallDelay(s, f); delay > harm.Noticeable {
 		all = append(all, fmt.Sprintf("A stall of %s begins with its next record, and a member gets one only every %s. "+

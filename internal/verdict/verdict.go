@@ -111,9 +111,11 @@ func (g *group) answer(alerted bool) answer.Group {
 	}
 	var byHarm, excused []answer.Finding
 	var worst answer.Level
+	// Beside a problem, a daily fault ranks by its harm.
+	allOrdinary := !slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return !g.isOrdinary(fault) && g.harmOf(fault) != nil })
 	for _, fault := range g.knownFirst() {
 		f := g.harmOf(fault)
-		if f != nil && !alerted && g.isOrdinary(fault) {
+		if f != nil && !alerted && g.isOrdinary(fault) && (allOrdinary || g.isGuess(fault)) {
 			if !g.isGuess(fault) {
 				f.Cause = append(f.Cause, "The event has a daily rate, so it is part of normal operation.")
 				f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.RemoveStall })
