@@ -97,12 +97,15 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 func (l *clientLog) noteSlowShutdowns(all []Fault) {
 	for i := range all {
 		f := &all[i]
-		gaveUp := firstClue(l.errors, func(c clue) bool {
-			return c.text == kafka.ShutdownTimedOut && c.at > l.joinOf(f) && c.at <= f.At && elapsed(c.at, f.At) <= longestUsualSession
-		})
-		exited := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
 		unexplained := f.Detail == NoDetail || f.Detail == DetailStays || f.Detail == faultdetail.Hung
-		if gaveUp == nil || !f.evicted() || !exited || !unexplained || !l.shows(f) {
+		if !f.evicted() || !slices.ContainsFunc(f.Kinds, isExit) || !unexplained || !l.shows(f) {
+			continue
+		}
+		joined := l.joinOf(f)
+		gaveUp := firstClue(l.errors, func(c clue) bool {
+			return c.text == kafka.ShutdownTimedOut && c.at > joined && c.at <= f.At && elapsed(c.at, f.At) <= longestUsualSession
+		})
+		if gaveUp == nil {
 			continue
 		}
 		kind := FaultRestart

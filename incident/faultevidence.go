@@ -276,7 +276,7 @@ func (g *group) faults(f *Fold) []Fault {
 	for i := range all {
 		for _, l := range clients {
 			all[i].noteLimit(l)
-			all[i].noteTimeouts(l)
+			all[i].noteListed(l)
 		}
 		all[i].notePause(clients)
 		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {

@@ -139,7 +139,7 @@ func (e *fatalError) blameKills(all []Fault) {
 	for last != nil && len(chain) < e.restarts {
 		oldest := chain[len(chain)-1]
 		i := slices.IndexFunc(all, func(f Fault) bool {
-			exited := slices.ContainsFunc(slices.Concat(f.Kinds, f.Also), func(k FaultKind) bool { return k == FaultRestart || k == FaultCrash })
+			exited := slices.ContainsFunc(slices.Concat(f.Kinds, f.Also), isExit)
 			return f.Successor == oldest.Member && f.At < oldest.At && f.evicted() && exited && !faultdetail.Fatal(uint8(f.Detail))
 		})
 		if i < 0 {

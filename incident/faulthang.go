@@ -20,7 +20,7 @@ func (c *classifier) noteHangs(all []Fault) {
 	}
 	for i := range all {
 		f := &all[i]
-		mayHaveExited := slices.Contains(f.Kinds, FaultCrash) || slices.Contains(f.Kinds, FaultRestart)
+		mayHaveExited := slices.ContainsFunc(f.Kinds, isExit)
 		plain := (f.Detail == NoDetail || f.Detail == DetailStays) && !f.UsesConsumerProtocol() && !c.static(f.Member)
 		committedUntilSilent := f.Inferred && f.Symptom == SymptomExpired
 		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent {

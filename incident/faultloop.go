@@ -62,9 +62,11 @@ func isLoop(chain []*Fault) bool {
 	return len(chain) >= leastLoop && first >= 0 && slices.ContainsFunc(chain[first+1:], looksLikeRestart)
 }
 
+// isExit reports whether a process ends without LeaveGroup.
+func isExit(k FaultKind) bool { return k == FaultRestart || k == FaultCrash }
+
 func (f *Fault) mayHaveExited() bool {
-	exits := slices.Contains(f.Kinds, FaultRestart) || slices.Contains(f.Kinds, FaultCrash)
-	return exits && f.evicted() && f.Member != "" && f.Detail == NoDetail
+	return slices.ContainsFunc(f.Kinds, isExit) && f.evicted() && f.Member != "" && f.Detail == NoDetail
 }
 
 // concludeLoop gives all evictions of a loop the candidates of one that looks like a restart.

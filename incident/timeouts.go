@@ -20,9 +20,9 @@ func (s *source) listedFor(log logs.Place, group string) []timeouts {
 	return slices.DeleteFunc(slices.Clone(s.listed.list()), func(t timeouts) bool { return t.log != log || t.group != group })
 }
 
-// noteTimeouts gives a fault the timeout that its consumer had listed last before it joined. A list without a client ID
+// noteListed gives a fault the timeout that its consumer had listed last before it joined. A list without a client ID
 // counts unless another one of that time disagrees.
-func (f *Fault) noteTimeouts(l *clientLog) {
+func (f *Fault) noteListed(l *clientLog) {
 	if len(l.listed) == 0 || f.At == logs.NoTime || !l.shows(f) {
 		return
 	}

@@ -1,6 +1,8 @@
 package logs
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"simulate/incident/logs/internal/envelope"
@@ -32,7 +34,7 @@ func (f *feed) fatal(r *envelope.Record, e *Event) bool {
 	}
 	tag := f.names.Text(r.Tag)
 	if tag == "" && len(f.pods) == 1 { // the logger names the host in each record, and the runtime does not
-		tag = f.lastPod
+		tag = slices.Collect(maps.Keys(f.pods))[0]
 	}
 	f.complete(tag, e)
 	e.Client = ""

@@ -47,7 +47,6 @@ type feed struct {
 	tag     string            // of the last one of them
 	broker  int32
 	pods    map[string]*string
-	lastPod string // the tag of the last client's record that had one
 	stamps  stampNotes
 	polling pollThreads
 	killed  lastState
@@ -321,7 +320,7 @@ func (f *feed) complete(tag string, e *Event) {
 		e.Client = tag
 	}
 	if tag != "" && e.Library != Broker { // pods often share a client ID
-		e.Place.Pod, f.lastPod = f.pod(tag), tag
+		e.Place.Pod = f.pod(tag)
 	}
 	if e.Library == Broker && (e.Broker != f.broker || tag != f.tag) {
 		f.known(tag, e)

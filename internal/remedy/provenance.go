@@ -62,13 +62,17 @@ func HasRates(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
 }
 
+// IsCrash reports whether an event ends a process without closing its consumer.
+func IsCrash(e *scenario.Event) bool {
+	return e.Do == scenario.Kill || e.Do == scenario.Restart && !e.Graceful
+}
+
 // CrashesOften reports whether the rates of a scenario let each process of a group crash more than four times a day.
 func CrashesOften(s *scenario.Scenario, group string) bool {
 	const most = 4
 	for _, f := range Fleets(s, group) {
 		often := func(e scenario.Event) bool {
-			crashes := e.Do == scenario.Kill || e.Do == scenario.Restart && !e.Graceful
-			return crashes && Affects(&e, f) && e.PerDay > most*float64(f.Count) && !slices.Contains(e.Assumed, "per-day")
+			return IsCrash(&e) && Affects(&e, f) && e.PerDay > most*float64(f.Count) && !slices.Contains(e.Assumed, "per-day")
 		}
 		if slices.ContainsFunc(s.Events, often) {
 			return true

@@ -31,7 +31,7 @@ func rateGuess(e *scenario.Event) *Guess {
 	}
 	value := fmt.Sprintf("%g a day", e.PerDay)
 	switch {
-	case isCrash(e):
+	case remedy.IsCrash(e):
 		return &Guess{"the crash rate", value, "count a month's container restarts (kube_pod_container_status_restarts_total)", "--crashes-per-day"}
 	case isDeployment(e):
 		return &Guess{"the deployment rate", value, "count a month's deployments", "--deploys-per-day"}
@@ -96,7 +96,7 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 				add(&Guess{"the affected member", "any", "read the consumers' logs", "who"})
 			}
 			add(lengthGuess(&e))
-			if isCrash(&e) || isDeployment(&e) {
+			if remedy.IsCrash(&e) || isDeployment(&e) {
 				add(rateGuess(&e))
 			}
 		}

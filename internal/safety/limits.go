@@ -114,7 +114,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 		Down: random.Constant(down), Gap: gap, Batch: (fleets[0].Count + 9) / 10,
 	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
-	l.Crash = r.outage(ctx, ownOr(s, group, isCrash, crash))
+	l.Crash = r.outage(ctx, ownOr(s, group, remedy.IsCrash, crash))
 	if owners := Partitions(s, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
 		lean := *s
 		lean.Fleets = slices.Clone(s.Fleets)

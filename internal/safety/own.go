@@ -239,10 +239,6 @@ func rounded(d time.Duration) string {
 	return metrics.Brief(d.Round(time.Millisecond))
 }
 
-func isCrash(e *scenario.Event) bool {
-	return e.Do == scenario.Kill || e.Do == scenario.Restart && !e.Graceful
-}
-
 func isDeployment(e *scenario.Event) bool {
 	return e.Do == scenario.Rollout || e.Do == scenario.RollingRestart
 }
@@ -251,7 +247,7 @@ func isDeployment(e *scenario.Event) bool {
 func describe(e *scenario.Event) string {
 	length := rounded(e.For.Quantile(remedy.Usual))
 	switch {
-	case isCrash(e):
+	case remedy.IsCrash(e):
 		return "a crash"
 	case isDeployment(e):
 		return "a deployment"

@@ -102,7 +102,7 @@ func (r *Runner) NeedsOverlap(ctx context.Context, before, after *scenario.Scena
 	for i, e := range before.Events {
 		if !concerns(before, group, &e) {
 			continue
-		} else if !isDeployment(&e) && !isCrash(&e) && e.For.Quantile(0.5) == 0 || e.Plan != nil {
+		} else if !isDeployment(&e) && !remedy.IsCrash(&e) && e.For.Quantile(0.5) == 0 || e.Plan != nil {
 			return false // it may depend on an earlier event, as a start does on a stop
 		}
 		was := r.Sample(ctx, alone(before, group, e), ScreeningRuns)

@@ -111,10 +111,13 @@ func (g *group) answer(alerted bool) answer.Group {
 	}
 	var byHarm, excused []answer.Finding
 	var worst answer.Level
-	// Beside a problem, a daily fault ranks by its harm.
-	allOrdinary := !slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return !g.isOrdinary(fault) && g.harmOf(fault) != nil })
+	harms, allOrdinary := map[*harm.Fault]*answer.Finding{}, true // beside a problem, a daily fault ranks by its harm
+	for _, fault := range g.faults {
+		harms[fault] = g.harmOf(fault)
+		allOrdinary = allOrdinary && (harms[fault] == nil || g.isOrdinary(fault))
+	}
 	for _, fault := range g.knownFirst() {
-		f := g.harmOf(fault)
+		f := harms[fault]
 		if f != nil && !alerted && g.isOrdinary(fault) && (allOrdinary || g.isGuess(fault)) {
 			if !g.isGuess(fault) {
 				f.Cause = append(f.Cause, "The event has a daily rate, so it is part of normal operation.")

@@ -105,8 +105,7 @@ func CallTimeout(r *envelope.Record, e *Event) (below int, ok bool) {
 	if below = lineWith(timeoutWords); below < 0 && slices.ContainsFunc(r.Fields, timedOut) {
 		below = 0
 	}
-	inBackground := telemetry.Match(head)
-	if below < 0 || lineWith(kafkaWords) >= 0 || slices.ContainsFunc(r.Fields, ofKafka) || inBackground || lowLevel.Match(head) {
+	if below < 0 || lineWith(kafkaWords) >= 0 || slices.ContainsFunc(r.Fields, ofKafka) || telemetry.Match(head) || lowLevel.Match(head) {
 		return 0, false
 	}
 	e.Clear()
