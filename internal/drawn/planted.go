@@ -22,7 +22,7 @@ type Planted struct {
 
 // Fault is one planted cause.
 type Fault struct {
-	Name    string // a key of faultMakers or changeMakers
+	Name    string // a key of faultMakers or changeMakers, or else its event
 	Member  string // "" if it affects no single member
 	Planned bool   // a routine change, which should cost little
 

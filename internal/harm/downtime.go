@@ -9,7 +9,6 @@ import (
 	"simulate/internal/answer"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
-	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
 
@@ -32,9 +31,11 @@ func overlap(since, until, from, to clock.Time) time.Duration {
 	return max(0, min(until, to).Sub(max(since, from)))
 }
 
-func (g *group) triggerAt(t clock.Time) *Occurrence {
-	if i := sort.Search(len(g.triggers), func(i int) bool { return g.triggers[i].at > t }); i > 0 {
-		return g.triggers[i-1].of
+func (g *group) triggerAt(t clock.Time) *Occurrence { return inForce(g.triggers, t) }
+
+func inForce(list []trigger, t clock.Time) *Occurrence {
+	if i := sort.Search(len(list), func(i int) bool { return list[i].at > t }); i > 0 {
+		return list[i-1].of
 	}
 	return nil
 }
@@ -101,7 +102,7 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 		if current != nil && to.Sub(from) >= time.Second {
 			l.prolong(current, append(l.stuckOn(from), blockers...))
 		}
-		shares := l.shareOut(downtime(from, to), to.Sub(from), active, blockers, current, l.triggerAt(from), end)
+		shares := l.shareOut(downtime(from, to), from, to, active, blockers, current, end)
 		chargeRejectedJoins(shares, active, from)
 		for _, s := range shares {
 			f := l.fault(s.of)
@@ -127,10 +128,13 @@ func (l *ledger) cuts(outages []metrics.Outage, end clock.Time) []clock.Time {
 			cuts = append(cuts, s.of.rejoined)
 		}
 	}
+	for _, o := range l.unserved {
+		cuts = append(cuts, min(o.Until, end))
+	}
 	for _, w := range l.waits {
 		cuts = append(cuts, w.Since, w.Until)
 	}
-	for _, t := range l.triggers {
+	for _, t := range slices.Concat(l.triggers, l.deserted) {
 		cuts = append(cuts, t.at)
 	}
 	for i := range l.summary.Rebalances {
@@ -198,27 +202,58 @@ func (l *ledger) prolong(r *metrics.Rebalance, blockers []*Occurrence) {
 	}
 }
 
-// shareOut gives a period's downtime to the owners of the partitions, then to the blockers, then to the trigger.
+// claim is a number of partitions that an occurrence left idle in a Stable group: new ones that no member has discovered, or
+// tasks that a framework holds back. A later trigger does not answer for them.
+type claim struct {
+	of         *Occurrence
+	partitions float64
+}
+
+// shareOut divides a period's downtime as the package comment describes.
 func (l *ledger) shareOut(
-	rest, length time.Duration, active []*span, blockers []*Occurrence, r *metrics.Rebalance, trigger *Occurrence, end clock.Time,
+	rest time.Duration, from, to clock.Time, active []*span, blockers []*Occurrence, r *metrics.Rebalance, end clock.Time,
 ) (shares []share) {
-	give := func(o *Occurrence, most time.Duration) {
-		if d := min(rest, most); d > 0 {
+	length, state := to.Sub(from), l.stateAt(from)
+	give := func(o *Occurrence, most time.Duration) (partitions float64) {
+		d := min(rest, most)
+		if d > 0 {
 			shares, rest = append(shares, share{o.root(), d}), rest-d
 		}
+		return float64(d) / float64(length)
 	}
 	for _, s := range active {
 		give(s.of, time.Duration(s.partitions)*length)
 	}
+	if lastExit := inForce(l.deserted, from); lastExit != nil {
+		give(lastExit, rest)
+	}
 	for i, o := range blockers {
 		give(o, rest/time.Duration(len(blockers)-i))
+	}
+	l.idle = slices.DeleteFunc(l.idle, func(c claim) bool { return c.partitions < 0.5 || state == wire.Empty })
+	if canAssign := blockers == nil && state != wire.Dead; canAssign {
+		for i, c := range l.idle {
+			l.idle[i].partitions = give(c.of, time.Duration(c.partitions*float64(length)))
+		}
 	}
 	if l.blips != nil && r == nil {
 		const variation = 1.5 // short pauses are not followed one by one, so a period gets up to this times the mean
 		give(l.blips, time.Duration(variation*float64(l.blipTime)*float64(length)/float64(end.SinceStart())))
 	}
-	give(cmp.Or(trigger, l.unknown), rest)
+	trigger := cmp.Or(l.triggerAt(from), l.unknown)
+	settled := state == wire.Stable && (length >= time.Second || trigger.Kind == answer.TopicChange)
+	if partitions := give(trigger, rest); settled {
+		l.idle = append(l.idle, claim{trigger, partitions})
+	}
 	return shares
+}
+
+func (l *ledger) stateAt(t clock.Time) wire.GroupState {
+	all := l.summary.Transitions
+	if i := sort.Search(len(all), func(i int) bool { return all[i].At > t }); i > 0 {
+		return all[i-1].To
+	}
+	return wire.NoGroup
 }
 
 // chargeOutage lists an outage with every fault that caused at least a third of it.
@@ -232,49 +267,4 @@ func (l *ledger) chargeOutage(o metrics.Outage, shares []share) {
 			f.Outages = append(f.Outages, o)
 		}
 	}
-}
-
-// routineCost is the most downtime per partition that one deployment normally costs.
-const routineCost = 30 * time.Second
-
-// isRoutine reports whether a fault is planned and costs what such changes normally do.
-func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
-	costly := func(o metrics.Outage) bool {
-		stopsGroup, stopsPartition := o.Downtime >= time.Duration(g.Partitions)*Noticeable, o.Downtime > time.Duration(o.Partitions)*s.StuckAfter
-		return stopsGroup || stopsPartition || o.Open && o.For() >= Noticeable
-	}
-	frequent := slices.ContainsFunc(g.Anomalies, CountsRebalances) && len(f.Triggered) > startLeaveReturn
-	deployments := 0
-	for _, e := range g.Events {
-		if verb := scenario.Verb(e.Verb); verb == scenario.Rollout || verb == scenario.RollingRestart {
-			deployments++
-		}
-	}
-	budget := time.Duration(g.Partitions*max(1, deployments)) * routineCost
-	switch {
-	case !f.Kind.Planned(), len(f.Removals)+len(f.Waits)+len(f.Failures)+len(f.Errors) > 0:
-		return false
-	case slices.ContainsFunc(f.Outages, costly), f.Downtime > budget, frequent && f.Flaps():
-		return false
-	case f.Kind == answer.Startup:
-		return !frequent || s.Broker.InitialRebalanceDelay > 0 || g.Consumer != nil
-	case f.Kind == answer.Scaling:
-		return !frequent || f.Worst().By == "" || turns(f) < 2
-	}
-	return true
-}
-
-// InOrder returns a copy of the occurrences in order of time.
-func (f *Fault) InOrder() []*Occurrence {
-	return slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
-}
-
-// turns counts how often scaling changed its direction. One scale-out and one scale-in are what an autoscaler is for.
-func turns(f *Fault) int {
-	return len(slices.CompactFunc(f.InOrder(), func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
-}
-
-// CountsRebalances reports whether an anomaly is about the number of rebalances.
-func CountsRebalances(a metrics.Anomaly) bool {
-	return a.Kind == metrics.Frequent || a.Kind == metrics.Storm || a.Kind == metrics.GenerationLoop
 }

@@ -43,6 +43,8 @@ type moment struct {
 type group struct {
 	spans      []*span
 	triggers   []trigger
+	deserted   []trigger // the exit of the last process, and a nil occurrence for the next start
+	running    map[*process]bool
 	rebalances []*Occurrence // the trigger of each
 	removals   map[moment]*Occurrence
 	errors     map[moment]*Occurrence
@@ -81,7 +83,7 @@ func (f *Fold) group(name string) *group {
 		f.groups[name] = &group{
 			removals: map[moment]*Occurrence{}, errors: map[moment]*Occurrence{}, initial: map[string]bool{},
 			slowSync: map[string]*Occurrence{}, stranded: map[wire.MemberID]bool{}, killed: map[wire.MemberID]bool{},
-			startup: &Occurrence{Kind: answer.Startup},
+			startup: &Occurrence{Kind: answer.Startup}, running: map[*process]bool{},
 		}
 	}
 	return f.groups[name]
@@ -130,6 +132,13 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	if !counts || e.Passes() || verb == scenario.FreezeInAssign && !e.Freezes() {
 		return
 	}
+	var scripted scenario.Event
+	if e.Cause > 0 {
+		scripted = f.scenario.Events[e.Cause-1]
+	}
+	if isSlight(&scripted) {
+		return
+	}
 	o := &Occurrence{Kind: kind, At: e.At, Until: e.Until, Verb: e.Text, By: e.Operation}
 	restarts := verb == scenario.Restart || verb == scenario.RollingRestart
 	switch {
@@ -137,15 +146,14 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		if o.Kind = answer.LivenessProbe; p != nil {
 			o.Detail = p.behindProbe(e.At).Name()
 		}
-	case restarts && e.Cause > 0 && !f.scenario.Events[e.Cause-1].Graceful:
+	case restarts && e.Cause > 0 && !scripted.Graceful:
 		o.Kind = answer.Crash
-	case verb == scenario.Drop && e.Cause > 0:
-		drop := &f.scenario.Events[e.Cause-1]
-		o.OneBroker = (drop.Broker != 0 || drop.CoordinatorOf != "") && f.scenario.Brokers > 1
+	case verb == scenario.Drop:
+		o.OneBroker = (scripted.Broker != 0 || scripted.CoordinatorOf != "") && f.scenario.Brokers > 1
 	case kind == answer.OffsetsWrites && e.Cause > 0:
-		o.Rejects = verb == scenario.FailAppend || f.scenario.Events[e.Cause-1].Append.Quantile(0.5) >= f.scenario.Broker.CommitTimeout
-	case kind == answer.SlowAssignor && e.Cause > 0 && f.scenario.Events[e.Cause-1].For.IsConstant():
-		o.scripted = f.scenario.Events[e.Cause-1].For.Quantile(0.5)
+		o.Rejects = verb == scenario.FailAppend || scripted.Append.Quantile(0.5) >= f.scenario.Broker.CommitTimeout
+	case kind == answer.SlowAssignor && e.Cause > 0 && scripted.For.IsConstant():
+		o.scripted = scripted.For.Quantile(0.5)
 	case e.Until == clock.Never && (kind == answer.ForcedRebalance || kind == answer.UnusedID):
 		o.Until = e.At
 	}
@@ -162,7 +170,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	case verb == scenario.SlowAssign || verb == scenario.HoldLeaderSync:
 		g.slowSync[e.Who] = o
 	case e.Group == "":
-		f.clusterFault(o)
+		f.clusterFault(o, scripted.Topic)
 	case p != nil && verb != scenario.Scale:
 		o.Who = e.Who
 		p.suffers(o)
@@ -176,12 +184,15 @@ func (f *Fold) faultBegan(e *trace.Event) {
 const gracePeriod = "grace period"
 
 // clusterFault notes a fault of a broker or a topic. New partitions and failing writes cause downtime at once.
-func (f *Fold) clusterFault(o *Occurrence) {
+func (f *Fold) clusterFault(o *Occurrence, topic string) {
 	f.cluster = append(f.cluster, o)
 	if o.Kind == answer.Coordinator {
 		return
 	}
-	for _, g := range f.groups { // in any order: each group gets its own copy
+	for name, g := range f.groups { // in any order: each group gets its own copy
+		if topic != "" && !MayRead(f.scenario, name, topic) {
+			continue
+		}
 		own := new(*o)
 		g.shared = append(g.shared, own)
 		g.trigger(o.At, own)

@@ -1,8 +1,9 @@
 // Package harm attributes a run's downtime, evictions and rebalances to the faults in its trace.
 //
 // An unconsumed partition is charged to the fault of the member that owns it. Any other is charged to the members that
-// block the current rebalance, and otherwise to whatever triggered the last one. An eviction is charged to what kept
-// the member from responding. Faults are ranked by that harm, and by the time in which their members work in vain.
+// block the current rebalance, then to the fault that left it idle while the group was Stable, and otherwise to the latest
+// trigger. While no process runs, it is charged to the last exit. An eviction is charged to what kept the member from
+// responding. Faults are ranked by that harm, and by the time in which their members work in vain.
 package harm
 
 import (
@@ -170,7 +171,8 @@ type ledger struct {
 	faults  []*Fault
 	listed  map[*Occurrence]bool
 	unknown *Occurrence
-	waits   []Wait // of all faults
+	waits   []Wait  // of all faults
+	idle    []claim // at the time that chargeDowntime has reached
 }
 
 func newLedger(summary *metrics.Group, g *group) *ledger {

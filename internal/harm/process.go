@@ -84,6 +84,9 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 func (f *Fold) started(e *trace.Event, p *process) {
 	g, fleet := p.group, p.fleet()
 	g.initial[fleet] = g.initial[fleet] || g.formed == 0
+	if g.running[p] = true; len(g.running) == 1 {
+		g.deserted = append(g.deserted, trigger{at: e.At})
+	}
 	event := f.events[e.Cause]
 	reusesName := p.exit != nil && event != nil && event.Verb == string(scenario.Rollout) && p.exit.At < event.At
 	switch {
@@ -159,6 +162,9 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	}
 	p.members, p.held = nil, 0
 	p.group.trigger(e.At, exit)
+	if delete(p.group.running, p); len(p.group.running) == 0 {
+		p.group.deserted = append(p.group.deserted, trigger{e.At, p.exit})
+	}
 }
 
 // keptFromLeaving returns the fault because of which a planned shutdown left a stale member behind, or nil.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/sim/consumers"
+	"simulate/internal/harm"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
@@ -44,7 +44,7 @@ func Traffic(s *scenario.Scenario, group string) (perSecond float64, skipped int
 	fleets := Fleets(s, group)
 	isNew := s.OffsetsLog == "" && !slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Do == scenario.Commit })
 	for _, t := range s.Topics {
-		i := slices.IndexFunc(fleets, func(f *scenario.Fleet) bool { return reads(f, t.Name) })
+		i := slices.IndexFunc(fleets, func(f *scenario.Fleet) bool { return harm.Subscribes(f.Plan.Topics, f.Plan.Pattern, t.Name) })
 		if i < 0 {
 			continue
 		}
@@ -67,14 +67,6 @@ func StallDelay(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 		return 0
 	}
 	return time.Duration(min(float64(f.Count)/perSecond, 1e9) * float64(time.Second))
-}
-
-func reads(f *scenario.Fleet, topic string) bool {
-	if f.Plan.Pattern == "" {
-		return slices.Contains(f.Plan.Topics, topic)
-	}
-	pattern, err := consumers.CompilePattern(f.Plan.Pattern)
-	return err == nil && pattern.MatchString(topic)
 }
 
 // Relief returns the fix for a group that cannot keep up.
@@ -102,7 +94,8 @@ func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 
 	// More partitions add no capacity while each consumer has some already. sarama consumes them in parallel.
 	allBusy := f.Plan.Client != "sarama" && !slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool { return t.Partitions < consumers })
 	reconfigures := func(e scenario.Event) bool {
-		return e.Topic != "" && (e.Do != scenario.Partitions || !allBusy) || e.Plan != nil || e.Do == scenario.Subscribe
+		ownTopic := e.Topic != "" && harm.MayRead(s, f.Plan.Group, e.Topic)
+		return ownTopic && (e.Do != scenario.Partitions || !allBusy) || e.Plan != nil || e.Do == scenario.Subscribe
 	}
 	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
 		return 0

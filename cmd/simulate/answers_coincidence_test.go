@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"path/filepath"
+	"testing"
+
+	"simulate/internal/drawn"
+	"simulate/internal/testenv"
+)
+
+// blamed returns the fault that run names first and the downtime that it charges to it, with the figures of the run.
+func (c *answerCase) blamed(faults ...drawn.Fault) (kind string, downtime float64, g *runGroup) {
+	var r runAnswer
+	save(c.t, c.file, c.TextWith(faults...))
+	c.decode(c.must("run", c.file, "--no-verify", "--format", "json"), &r)
+	if f := r.Findings[0]; f.Fault != nil && f.Level != "good" {
+		kind, downtime = f.Fault.Kind, f.Fault.Downtime
+	}
+	return kind, downtime, &r.Groups[0]
+}
+
+// blamedCoincidences checks that a minor event which leaves the harm as it is takes neither the headline nor half the downtime
+// from a fault. It returns the breaches, and how many of the seeds had such an event.
+func blamedCoincidences(t *testing.T, from, count uint64) (breaches []string, checked int) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "orders.toml")
+	for seed := from; seed < from+count; seed++ {
+		planted, coincidence := drawn.PlantBeside(seed)
+		c := &answerCase{Planted: planted, t: t, seed: seed, file: file}
+		cause, charged, alone := c.blamed(c.Faults[0])
+		alarm, _, _ := c.blamed(coincidence)
+		named, left, both := c.blamed(c.Faults[0], coincidence)
+		sameHarm := math.Abs(both.Downtime-alone.Downtime) <= alone.Downtime/4 && both.Healthy == alone.Healthy &&
+			both.removals() == alone.removals() && len(both.Failures) == len(alone.Failures)
+		if cause == "" || alarm != "" || !sameHarm {
+			continue
+		}
+		if checked++; named != cause || charged > partitionMinute && left < charged/2 {
+			breaches = append(breaches, fmt.Sprintf("seed %d (%s; beside it %s): %s with %.1f partition-minutes becomes %s with %.1f",
+				seed, c.describe(), coincidence.Name, cause, charged/partitionMinute, named, left/partitionMinute))
+			if *answersDir != "" {
+				save(t, filepath.Join(*answersDir, fmt.Sprintf("beside-%d.toml", seed)), c.TextWith(c.Faults[0], coincidence))
+			}
+		}
+	}
+	return breaches, checked
+}
+
+// TestAnswerCheckCoincidences is part of "make answer-check".
+func TestAnswerCheckCoincidences(t *testing.T) {
+	if *answersCount <= 0 {
+		t.Skip("run make answer-check")
+	}
+	breaches, checked := blamedCoincidences(t, *answersFrom, uint64(*answersCount))
+	for _, b := range breaches {
+		fmt.Println(b)
+	}
+	fmt.Printf("%d of %d harmless events take the blame for a fault\n", len(breaches), checked)
+	if float64(len(breaches)) > (1-answerFloor)*float64(checked) {
+		t.Errorf("fewer than %.0f%% leave it with the fault", 100*answerFloor)
+	}
+}
+
+func TestAHarmlessEventIsNotTheCause(t *testing.T) {
+	// These have a topic that the group does not read, slight latency, a group without processes, undiscovered partitions, and
+	// the tasks of a lost Connect worker.
+	for _, seed := range []uint64{11, 1141, 1833, 3784, 136, 17, 117, 163, 97, 870} {
+		if breaches, checked := blamedCoincidences(t, seed, 1); breaches != nil || checked != 1 {
+			t.Errorf("seed %d: %d checked, with the breaches %q", seed, checked, breaches)
+		}
+	}
+	if breaches, _ := blamedCoincidences(t, 1, testenv.Scale[uint64](10, 100)); breaches != nil {
+		t.Errorf("got %q", breaches)
+	}
+}
+
+func TestFailedWritesAreTheCauseOnlyWhileConsumersRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	events := eventAt("1m", "stop", `who = "app"`) + writesTimeOut(400)
+	saveApp(t, twelveMinutes, "count = 3", events)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "shut down (stop at 1m00s)")
+	saveApp(t, twelveMinutes, "count = 3", events+eventAt("130s", "start", `who = "app"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Cause Writes to __consumer_offsets were slow")
+}

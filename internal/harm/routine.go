@@ -1,0 +1,56 @@
+package harm
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/sim/metrics"
+	"simulate/sim/scenario"
+)
+
+// routineCost is the most downtime per partition that one deployment normally costs.
+const routineCost = 30 * time.Second
+
+// isRoutine reports whether a fault is planned and costs what such changes normally do.
+func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
+	costly := func(o metrics.Outage) bool {
+		stopsGroup, stopsPartition := o.Downtime >= time.Duration(g.Partitions)*Noticeable, o.Downtime > time.Duration(o.Partitions)*s.StuckAfter
+		return stopsGroup || stopsPartition || o.Open && o.For() >= Noticeable
+	}
+	frequent := slices.ContainsFunc(g.Anomalies, CountsRebalances) && len(f.Triggered) > startLeaveReturn
+	deployments := 0
+	for _, e := range g.Events {
+		if verb := scenario.Verb(e.Verb); verb == scenario.Rollout || verb == scenario.RollingRestart {
+			deployments++
+		}
+	}
+	budget := time.Duration(g.Partitions*max(1, deployments)) * routineCost
+	switch {
+	case !f.Kind.Planned(), len(f.Removals)+len(f.Waits)+len(f.Failures)+len(f.Errors) > 0:
+		return false
+	case slices.ContainsFunc(f.Outages, costly), f.Downtime > budget, frequent && f.Flaps():
+		return false
+	case f.Kind == answer.Startup:
+		return !frequent || s.Broker.InitialRebalanceDelay > 0 || g.Consumer != nil
+	case f.Kind == answer.Scaling:
+		return !frequent || f.Worst().By == "" || turns(f) < 2
+	}
+	return true
+}
+
+// InOrder returns a copy of the occurrences in order of time.
+func (f *Fault) InOrder() []*Occurrence {
+	return slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
+}
+
+// turns counts how often scaling changed its direction. One scale-out and one scale-in are what an autoscaler is for.
+func turns(f *Fault) int {
+	return len(slices.CompactFunc(f.InOrder(), func(a, b *Occurrence) bool { return a.Returned == b.Returned })) - 1
+}
+
+// CountsRebalances reports whether an anomaly is about the number of rebalances.
+func CountsRebalances(a metrics.Anomaly) bool {
+	return a.Kind == metrics.Frequent || a.Kind == metrics.Storm || a.Kind == metrics.GenerationLoop
+}
