@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
@@ -389,6 +390,11 @@ func (k *consumerClassifier) rebalanceTimeout(f *Fault, i int) {
 		f.Evidence += " The new owners waited " + roughly(took) + "."
 	}
 	if f.stuckCommit(said) || firstClue(said, clue.pollTimeout) != nil {
+		return
+	}
+	if !f.Callback && k.retriedJoins(i) >= 2 {
+		f.Detail = DetailWrites
+		f.Evidence += " Meanwhile a member repeated its join every 5s, as it does while writes time out." + faultdetail.RuleOutCommits
 		return
 	}
 	if e := &k.changes[i]; elapsed(k.changes[0].at, f.At) > e.took && e.took > 0 && f.Library <= logs.Java && !f.Callback &&

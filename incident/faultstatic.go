@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"simulate/incident/logs"
-	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
@@ -193,36 +192,6 @@ func noteReplacedBefore(all []Fault) {
 		case f.Symptom != SymptomExpired, f.Successor != "", slices.Contains(f.Kinds, FaultSlow):
 		case before && elapsed(at, f.At) < 2*kafka.DefaultPollInterval:
 			f.Also = append(f.Also, FaultSlow)
-		}
-	}
-}
-
-// noteJoinRetries points to slow writes if a static member keeps getting a new member ID at the pace of the brokers'
-// offsets.commit.timeout.ms. The coordinator has to store that ID, and the consumer joins again when the write times out.
-func noteJoinRetries(all []Fault) {
-	const writeTimeout, backOff = 5 * time.Second, time.Second
-	series := map[string][]*Fault{}
-	for i := range all {
-		f := &all[i]
-		if f.Symptom != SymptomReplaced || len(f.Kinds) < 2 {
-			continue
-		}
-		if earlier := series[f.Client]; len(earlier) > 0 {
-			if gap := elapsed(earlier[len(earlier)-1].At, f.At); gap < writeTimeout || gap > writeTimeout+backOff {
-				series[f.Client] = nil
-			}
-		}
-		series[f.Client] = append(series[f.Client], f)
-		retries := series[f.Client]
-		if len(retries) <= leastLoop {
-			continue
-		}
-		for _, retry := range retries[len(retries)-leastLoop-1:] { // the earlier ones are marked already
-			if retry.Detail == NoDetail {
-				retry.Detail = DetailWrites
-				retry.Evidence = retry.subject() + " rejoined every 5s, as it does while writes to __consumer_offsets time out." +
-					faultdetail.RuleOutCommits
-			}
 		}
 	}
 }

@@ -185,8 +185,10 @@ func (s subject) qualify(fix *Fix, current, fixed Outcome, forWorstOfSeveral boo
 	undoesGuess := id == answer.LowerSession && s.draft.fleets[0].duration(sessionTimeout) > answer.DefaultSession
 	// Without records, the downtime is all that a run shows of the group's progress.
 	muchMore := adds && 4*fixed.Downtime > 5*current.Downtime && s.draft.choices.batch == 0
+	// A group in a loop has little downtime, and smaller batches add no wait of their own.
+	endsLoop := id == answer.FewerRecords && current.Stalled && !fixed.Stalled
 	switch {
-	case fixed.Effect != Helps:
+	case fixed.Effect != Helps, endsLoop:
 	case fix.Guess != "" && (adds || undoesGuess), muchMore:
 		return TradeOff
 	case id == answer.Cooperative && s.draft.hidesLongBatches():

@@ -104,8 +104,10 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 		if (silenced || unlikely) && !slices.Contains(f.Kinds, extra) {
 			// For such a library a slow handler has the effect of a pause, so that candidate needs no run of its own.
 			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k incident.FaultKind) bool { return k == incident.FaultPause })
-			if f.Also = nil; len(others) < len(f.Kinds) {
-				f.Also = []incident.FaultKind{incident.FaultPause}
+			// A library adds a candidate. Only --assume rules the less likely ones out.
+			f.Also = slices.DeleteFunc(slices.Clone(f.Also), func(k incident.FaultKind) bool { return k == extra || o.Assume != "" })
+			if len(others) < len(f.Kinds) {
+				f.Also = union(f.Also, incident.FaultPause)
 			}
 			f.Kinds = append([]incident.FaultKind{extra}, others...)
 		}

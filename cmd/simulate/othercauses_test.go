@@ -73,3 +73,18 @@ func TestTuneDoesNotMeetTheFloorAtTheCostOfTheScriptedFailover(t *testing.T) {
 	wantAll(t, screen, "prevents some of them, but adds downtime")
 	wantNone(t, screen, "sessionTimeout:")
 }
+
+func TestNamingALibraryKeepsTheScaleDownAsACandidate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("aiokafka", 5, "0s", true), eventAt("2m", "scale", `who = "app"`, "to = 4"))
+	wantAll(t, flatOutput("reproduce", "server.log", "--client", "aiokafka", "-o", "incident.toml"), "scale-down")
+}
+
+func TestRestartsAtOneTimeShareACause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const shared = "check what they share"
+	saveLog(t, twelveMinutes, "count = 4", eventAt("5m", "restart", `who = "app"`, "graceful = false", `down = "15s"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), shared)
+	saveLog(t, twelveMinutes, "count = 4", eventAt("5m", "restart", `who = "app-1"`, "graceful = false", `down = "15s"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), shared)
+}

@@ -160,6 +160,7 @@ func (g *Group) Culprit(reconfigured bool) *Finding {
 // Option is how a simulated option relates to the verdict.
 type Option struct {
 	OtherFault bool // it does not act on the verdict's fault
+	HiddenHarm bool // it is harmful although its figures are no worse, so the report has to say why
 	Tempting   bool // it leaves much less downtime than the advice, so the report has to name it, or say why it is not advised
 }
 
@@ -181,6 +182,7 @@ type Incident struct {
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Candidates []Candidate
 	Rows       []TestedFix
+	Current    TestedFix // the row without a fix
 
 	BesideCause bool // no run tests Repair, so the tested fixes are for a lesser fault
 	Stateless   bool // the runs assume that Streams has no state to restore

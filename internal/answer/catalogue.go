@@ -39,9 +39,11 @@ var (
 	LowerHeartbeat   = define("lower-heartbeat", "Lower $heartbeat so that members learn of a rebalance sooner", "")
 	MoreHeartbeats   = define("more-heartbeats", "Lower $heartbeat to a third of $session or less", "")
 	LowerRequest     = define("lower-request", "Lower $request to replace a dead connection sooner", "")
-	FewerRecords     = define("fewer-records", "Lower $records", "")
-	Cooperative      = define("cooperative", "$cooperative, so that the other members keep consuming", "The switch takes $switch")
-	Static           = define("static-membership", "Set a stable, unique $instance to avoid rebalances on restart",
+	RaiseRetries     = define("raise-retries", "Raise retry.retries: kafkajs ran out of retries, and restarted without its member ID",
+		"An error that persists is reported later")
+	FewerRecords = define("fewer-records", "Lower $records", "")
+	Cooperative  = define("cooperative", "$cooperative, so that the other members keep consuming", "The switch takes $switch")
+	Static       = define("static-membership", "Set a stable, unique $instance to avoid rebalances on restart",
 		"A member's partitions wait until it returns")
 	Dynamic = define("dynamic-membership", "Remove $instance, so that a consumer frees its partitions when it closes",
 		"Each restart then causes rebalances")
@@ -74,6 +76,7 @@ var (
 	LeaveOnClose   = define("leave-on-close", "This client does not leave the group when it closes. Make it leave", "")
 	RestartSooner  = define("restart-sooner", "Restart static members well within $session", "")
 	SecondConsumer = define("second-consumer", "Run a second consumer, so that one can take over", "")
+	KeepRunning    = define("keep-running", "Unless that stop was intended, keep one consumer running, or start them again sooner", "")
 	RemoveMember   = define("remove-member",
 		"Remove a member that will not return with the admin API (removeMembersFromConsumerGroup)", "")
 	StaggerRollout = define("stagger-rollout",

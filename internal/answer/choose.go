@@ -30,6 +30,7 @@ type Case struct {
 	SilentHandler    bool // the client sends no heartbeats during its handler, unless the handler asks for them
 	FixedBatches     bool // a batch takes the same time whatever its records
 	Alone            bool // the group has one process, and it was away for longer than its session
+	FullStop         bool // events stopped all consumers, and most of the downtime passed before one started again
 	NoSuccessor      bool // no broker had taken over from the coordinator by the end
 	NoInitialDelay   bool
 	TwoPolls         bool  // a member rejoins only in its second poll
@@ -42,6 +43,7 @@ type Case struct {
 	LongPoll         bool  // the poll interval tolerates a stall that the default would end
 	BriefMove        bool  // the next coordinator took over at once
 	Restored         bool  // it loaded a member that had just left
+	OutOfRetries     bool  // kafkajs gave up its membership before a new coordinator took over
 	InRollout        bool  // the coordinator moved during a deployment
 	ProbedInBatch    bool  // a liveness probe failed during an ordinary batch
 	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
@@ -91,6 +93,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		heartbeatsSuffice := c.FewHeartbeats && c.HasMargin
+		add(c.SessionExpired && c.OutOfRetries, RaiseRetries)
 		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
 		add(c.Graceful && c.BriefMove && c.Restored || c.InRollout, RestartApart)
 		add(c.Graceful && !c.BriefMove && c.SlowLoad, CompactOffsets)
@@ -124,6 +127,10 @@ func (c Case) faultFixes() []FixID {
 		add(c.Fault == SlowBatch && c.TwoPolls, ManualCommit)
 		add(c.Blocking, Cooperative)
 	case Deployment, Scaling:
+		if c.FullStop {
+			add(true, KeepRunning)
+			break
+		}
 		onlyStaleMembers := c.Static && c.SessionExpired && !c.Reverses
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)

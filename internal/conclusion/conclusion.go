@@ -18,6 +18,11 @@ import (
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
 	a.Rows = rows(r, &a)
+	for i, now := range r.Current {
+		a.Current.NoProgress = append(a.Current.NoProgress, slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
+			return f.Effect == reproduce.Helps && understates(now, f.Outcomes[i])
+		}))
+	}
 	return a
 }
 
@@ -71,6 +76,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	case firstDetail(r) == faultdetail.Blocked:
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
+		return a
+	case firstDetail(r) == incident.DetailWrites && len(r.Causes[0].Faults) == 0:
+		a.Repair = answer.Clause(clientOf(r), answer.RepairOffsets)
+		a.Withheld = "The table holds only if those writes were fast."
 		return a
 	case firstDetail(r) == faultdetail.SlowShutdown:
 		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
@@ -134,12 +143,15 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 			row.Title = "the listener returns in time"
 		}
 		for i, o := range f.Outcomes {
-			row.NoProgress = append(row.NoProgress, o.Stalled && o.Downtime < r.Current[i].Downtime/2)
+			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]))
 		}
 		all = append(all, row)
 	}
 	return all
 }
+
+// understates reports whether an outcome has much less downtime than another only because the group makes no progress.
+func understates(o, other reproduce.Outcome) bool { return o.Stalled && o.Downtime < other.Downtime/2 }
 
 func effect(f *reproduce.Fix) string {
 	switch {
@@ -187,6 +199,10 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
 			repair(r, incident.FaultCoordinator)+".")
+	}
+	guessesRestore := func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "assumed" }
+	if !r.Routine && slices.ContainsFunc(r.Settings, guessesRestore) {
+		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
 }
@@ -280,6 +296,10 @@ func untested(r *reproduce.Reproduction) string {
 	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
 	const hidesRevocations = "This log cannot show a slow revocation: check the group's lag. Otherwise, "
 	const giveSettings = "Give your client and timeouts with --from, --client or --set."
+	noSetting := "No consumer setting helps. Instead, "
+	if r.Verdict != reproduce.Reproduced {
+		noSetting = "No setting was tested, because the run differs from the log. First "
+	}
 	only := func(k incident.FaultKind) bool {
 		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
 	}
@@ -319,7 +339,7 @@ func untested(r *reproduce.Reproduction) string {
 	case only(incident.FaultDeployment):
 		return "A planned restart" + ifUnplanned
 	case only(incident.FaultCoordinator), firstCauseDecided(r) && headlineFault(r) == incident.FaultCoordinator:
-		return "No consumer setting helps. Instead, " + repair(r, incident.FaultCoordinator) + "."
+		return noSetting + repair(r, incident.FaultCoordinator) + "."
 	}
 	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
 		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
@@ -328,7 +348,7 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting was tested, because the run differs from the log. " + giveSettings
 	}
 	if len(r.Hypotheses) == 1 && repair(r, headlineFault(r)) != "" {
-		return "No consumer setting helps. Instead, " + repair(r, headlineFault(r)) + "."
+		return noSetting + repair(r, headlineFault(r)) + "."
 	}
 	return "No consumer setting applies to this incident and client."
 }

@@ -24,6 +24,9 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	if f.Detail == incident.NoDetail && d.failedToLeave(f) {
 		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
 	}
+	if f.Detail == incident.NoDetail && slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && d.expiredWithOthers(f) {
+		return "Others expired with it. Outside a deployment, check what they share: a process, a node or a probed dependency."
+	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {
 		return staticExpiry
 	}

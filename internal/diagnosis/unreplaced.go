@@ -109,14 +109,29 @@ func (d *diagnoser) drained() findings {
 
 const noMembers = "no members"
 
+// emptySpans returns the times without members. A coordinator move splits a span, but leaves its generation as it is.
+func (d *diagnoser) emptySpans() (all []incident.Span) {
+	continues := false
+	for _, s := range d.Spans {
+		switch last := len(all) - 1; {
+		case s.State != incident.Empty:
+			continues = continues && s.State == incident.Elsewhere
+		case continues && s.Generation == all[last].Generation:
+			s.Since, s.Cut = all[last].Since, all[last].Cut
+			all[last] = s
+		default:
+			all, continues = append(all, s), true
+		}
+	}
+	return all
+}
+
 // emptyGap returns the first long time without members after a shutdown, or nil.
 func (d *diagnoser) emptyGap() *incident.Span {
 	if len(d.leaves) == 0 || d.ClientView || endsEmpty(d.Group) {
 		return nil
 	}
-	return first(d.Spans, func(s *incident.Span) bool {
-		return s.State == incident.Empty && s.Since >= d.leaves[0].At && !s.Open && s.For() > d.stuckAfter
-	})
+	return first(d.emptySpans(), func(s *incident.Span) bool { return s.Since >= d.leaves[0].At && !s.Open && s.For() > d.stuckAfter })
 }
 
 // keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
@@ -172,8 +187,8 @@ func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
 	if d.Consumer && !d.knowsAllMembers() {
 		return nil
 	}
-	for _, s := range d.Spans {
-		if s.State != incident.Empty || s.Open || s.Lost || d.ClientView {
+	for _, s := range d.emptySpans() {
+		if s.Open || s.Lost || d.ClientView {
 			continue
 		}
 		gap := emptying{Span: s}
@@ -201,13 +216,15 @@ func (d *diagnoser) timeEmptiedBy(faults []incident.Fault) (total time.Duration)
 	return total
 }
 
-// noteEmptied adds to a finding about removed members for how long that left the group without any.
+// noteEmptied adds to the headline for how long the group had no members. A full screen has no room for a second finding.
 func (d *diagnoser) noteEmptied(f *finding.Finding) {
-	if !f.CountsLost || f.Rank == 0 {
+	if f.Rank == 0 || !f.Verdict.Problem() || d.aboutFatal(f) {
 		return
 	}
-	if total := d.timeEmptiedBy(d.Faults); total > 0 {
+	if total := d.timeEmptiedBy(d.Faults); total > 0 && f.CountsLost {
 		f.Summary += ", and was empty for " + rounded.Duration(total)
+	} else if gap := d.emptyGap(); gap != nil {
+		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}
 }
 

@@ -81,7 +81,7 @@ func (p *page) fixTable() {
 		}
 		t.Rows = append(t.Rows, append(row, judged.Effect))
 	}
-	add("current", r.Current, answer.TestedFix{})
+	add("current", r.Current, p.a.Current)
 	for _, i := range p.shown() {
 		add(p.letter(i)+") "+cmp.Or(p.a.Rows[i].Title, title(&r.Fixes[i])), r.Fixes[i].Outcomes, p.a.Rows[i])
 	}
