@@ -179,7 +179,7 @@ fleet = [{ name = "orders", topics = ["orders"], count = 3, per-record = "800ms"
 		`event = [{ at = "2m", every = "1m", until = "35m", do = "pause", who = "orders", for = "30s" }]`)
 	for want, args := range map[string][]string{
 		"DIFFERENT: B does not recover by the end, so its downtime understates the harm One": {pauses, loops},
-		"more downtime than A, but A does not recover by the end One":                        {loops, pauses},
+		"B recovers and A does not, so A's lower downtime understates the harm One":          {loops, pauses},
 		"same downtime as A, but does not recover by the end either One":                     {loops, "--set-b", "fleet.orders.config.max.poll.interval.ms=301s"},
 		"less downtime than A One": {loops, "--set-b", fewerRecords},
 	} {

@@ -21,8 +21,8 @@ func (c *answerCase) blamed(faults ...drawn.Fault) (kind string, downtime float6
 	return kind, downtime, &r.Groups[0]
 }
 
-// blamedCoincidences checks that a minor event which leaves the harm as it is takes neither the headline nor half the downtime
-// from a fault. It returns the breaches, and how many of the seeds had such an event.
+// blamedCoincidences checks that a minor event which leaves the harm as it is raises no alarm, and takes neither the headline
+// nor half the downtime from a fault. It returns the breaches, and how many of the seeds had such an event.
 func blamedCoincidences(t *testing.T, from, count uint64) (breaches []string, checked int) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "orders.toml")
@@ -34,7 +34,7 @@ func blamedCoincidences(t *testing.T, from, count uint64) (breaches []string, ch
 		named, left, both := c.blamed(c.Faults[0], coincidence)
 		sameHarm := math.Abs(both.Downtime-alone.Downtime) <= alone.Downtime/4 && both.Healthy == alone.Healthy &&
 			both.removals() == alone.removals() && len(both.Failures) == len(alone.Failures)
-		if cause == "" || alarm != "" || !sameHarm {
+		if alarm != "" && alarm != cause || !sameHarm {
 			continue
 		}
 		if checked++; named != cause || charged > partitionMinute && left < charged/2 {
@@ -66,13 +66,46 @@ func TestAnswerCheckCoincidences(t *testing.T) {
 func TestAHarmlessEventIsNotTheCause(t *testing.T) {
 	// These have a topic that the group does not read, slight latency, a group without processes, undiscovered partitions, and
 	// the tasks of a lost Connect worker.
-	for _, seed := range []uint64{11, 1141, 1833, 3784, 136, 17, 117, 163, 97, 870} {
+	for _, seed := range []uint64{11, 1141, 1833, 3784, 136, 17, 117, 1698, 97, 870} {
 		if breaches, checked := blamedCoincidences(t, seed, 1); breaches != nil || checked != 1 {
 			t.Errorf("seed %d: %d checked, with the breaches %q", seed, checked, breaches)
 		}
 	}
 	if breaches, _ := blamedCoincidences(t, 1, testenv.Scale[uint64](10, 100)); breaches != nil {
 		t.Errorf("got %q", breaches)
+	}
+}
+
+func TestAnotherGroupsEventsDoNotHideAnOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const other = "[[fleet]]\nname = \"audit\"\ntopics = [\"t\"]\ncount = 1\n"
+	for _, event := range []string{
+		eventAt("2m", "restart", `who = "audit"`, `down = "1s"`, "config.session.timeout.ms = 20000"),
+		eventAt("2m", "subscribe", `who = "audit"`, `topics = ["t"]`),
+	} {
+		saveApp(t, loadedCluster("30/s"), "count = 2\nper-record = \"100ms\"", other+event)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "The load is 150% of their capacity")
+	}
+}
+
+func TestAShortPauseDoesNotExplainLeaderChurn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("100/s"), fleetOf("franz-go", 4, "0s", false),
+		eventAt("5m", "rolling-restart", `who = "app"`, `down = "3s"`, `gap = "15s"`)+eventAt("310s", "pause", `who = "app-4"`, `for = "2s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--verbose"), "OK: app rebalanced", "leader")
+}
+
+func TestAFullStopShowsBesideOtherEvents(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stop := eventAt("5m", "scale", `who = "app"`, "to = 0") + eventAt("9m", "scale", `who = "app"`, "to = 4")
+	for other, headline := range map[string]string{
+		eventAt("6m", "move-coordinator", `group = "app"`):                             "app had no members for 4m",
+		eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "30s"`): "app had no members for 4m",
+		eventAt("3m", "restart", `who = "app-1"`, "graceful = false", `down = "2s"`):   "app was empty for 4m",
+	} {
+		saveLog(t, twelveMinutes, "count = 4", other+stop)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "No consumer of the group ran for 4m00s", "keep one consumer running")
+		wantAll(t, screenOf(t, "analyze", "server.log"), headline)
 	}
 }
 

@@ -290,3 +290,44 @@ func TestInitialDelayCannotCoverALongStart(t *testing.T) {
 		}
 	}
 }
+
+func TestKafkajsNeedsRetriesThatOutlastAFailover(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fix = "Raise retry.retries"
+	crash := eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "60s"`, "graceful = false")
+	saveApp(t, loadedCluster("60/s"), fleetOf("kafkajs", 4, "0s", false), crash)
+	wantAll(t, screenOf(t, "run", "app.toml"), fix, "--set-b fleet.app.config.retries=10")
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "fleet.app.config.retries=10"), fix)
+}
+
+func TestStandbysAreNotJudgedOnAGuessedRestoreTime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const standbys = "num.standby.replicas=1"
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12 }]",
+		"client = \"streams\"\ncount = 3\nconfig = { num.stream.threads = 2, restore-time = \"3m\" }", eventAt("8m", "kill", `who = "app-2"`))
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "persistent volume") // the instance never returns
+	page := flatOutput("reproduce", "server.log", "--assume", "crash", "-o", "guessed.toml")
+	wantAll(t, page, "give --set restore-time")
+	wantNone(t, page, standbys)
+	wantAll(t, flatOutput("reproduce", "server.log", "--assume", "crash", "-o", "given.toml", "--set", "restore-time=3m"), standbys)
+}
+
+// A group that commits nothing has almost no downtime, so the fix has more.
+func TestEndingAPollLoopHelpsInEveryCommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fewer = "fleet.app.config.max.poll.records=20"
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"2/s\", backlog = 6000 }]", `count = 4
+per-record = "800ms"
+config = { group.protocol = "consumer", auto.offset.reset = "earliest", enable.auto.commit = false }`, "")
+	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b "+fewer)
+	wantAll(t, flatOutput("diff", "app.toml", "--set-b", fewer), "B recovers and A does not", "Lag at the end")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "current no progress", "Try A Fewer records")
+	wantNone(t, flatOutput("diff", "incident.toml", "--set-b", fewer), "Lag at the end")
+}
+
+func TestAHarmfulOptionWithEqualFiguresSaysWhy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "client = \"franz-go\"\ncount = 6\npod = {}\nconfig.group.protocol = \"consumer\"",
+		eventAt("2m", "crash-loop", `who = "app-2"`, `up = "70s"`, `until = "9m"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "HARMFUL", "refuses requests for their group.instance.id")
+}

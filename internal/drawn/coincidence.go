@@ -28,7 +28,7 @@ var outages = []string{
 }
 
 // PlantBeside returns the scenario of a seed, and a minor event at about the time of its first fault. A lasting outage takes
-// the place of a routine change.
+// the place of most routine changes.
 func PlantBeside(seed uint64) (p *Planted, coincidence Fault) {
 	p = Plant(seed)
 	r := rand.New(rand.NewPCG(seed, 0))
@@ -38,7 +38,7 @@ func PlantBeside(seed uint64) (p *Planted, coincidence Fault) {
 		event = fmt.Sprintf(`at = "%v", %s`, p.Calm+time.Duration(delay)*time.Second, event)
 		return Fault{Name: event, events: []string{event}}
 	}
-	if p.Faults = p.Faults[:1]; p.Faults[0].Planned {
+	if p.Faults = p.Faults[:1]; p.Faults[0].Planned && seed%4 < 3 {
 		p.Faults[0] = draw(outages, 1)
 	}
 	return p, draw(coincidences, r.IntN(90)-20)

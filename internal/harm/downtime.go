@@ -226,6 +226,7 @@ func (l *ledger) shareOut(
 	}
 	if lastExit := inForce(l.deserted, from); lastExit != nil {
 		give(lastExit, rest)
+		lastExit.Deserted += length
 	}
 	for i, o := range blockers {
 		give(o, rest/time.Duration(len(blockers)-i))

@@ -26,18 +26,19 @@ const Noticeable = 10 * time.Second
 // Occurrence is one fault at one time.
 type Occurrence struct {
 	Kind      answer.Fault
-	Who       string       // the process; "" for a fault of the group or the cluster
-	At, Until clock.Time   // Until is clock.Never if the fault has no end
-	Verb      string       // of the scenario's event, if one did it
-	By        string       // a probe, an autoscaler or another source of events
-	Detail    string       // the text of the trace event: a callback's name, a reason to sleep, an error
-	Returned  bool         // the process exited and started again
-	Rejects   bool         // of slow or failed writes: no offset commit succeeds
-	OneBroker bool         // of a network drop: the process could still reach the other brokers
-	Restored  bool         // a new coordinator loaded the member although it had left
-	Busy      answer.Fault // the work that kept the process from closing within its grace period
-	CutShort  clock.Time   // when the process exited, if that ended a stall or a pause early; otherwise 0
-	Probed    bool         // a liveness probe caused that exit
+	Who       string        // the process; "" for a fault of the group or the cluster
+	At, Until clock.Time    // Until is clock.Never if the fault has no end
+	Verb      string        // of the scenario's event, if one did it
+	By        string        // a probe, an autoscaler or another source of events
+	Detail    string        // the text of the trace event: a callback's name, a reason to sleep, an error
+	Returned  bool          // the process exited and started again
+	Rejects   bool          // of slow or failed writes: no offset commit succeeds
+	OneBroker bool          // of a network drop: the process could still reach the other brokers
+	Restored  bool          // a new coordinator loaded the member although it had left
+	Busy      answer.Fault  // the work that kept the process from closing within its grace period
+	CutShort  clock.Time    // when the process exited, if that ended a stall or a pause early; otherwise 0
+	Probed    bool          // a liveness probe caused that exit
+	Deserted  time.Duration // for how long no process of the group ran after this exit
 	Downtime  time.Duration
 
 	backlogOf *Occurrence // of a long batch: the fault that let its records pile up

@@ -183,7 +183,7 @@ var (
 	// Background is the part of downtime that no change can affect.
 	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}
 
-	fenced      = count("fenced", func(i Impact) int { return min(1, i.fenced) })
+	Fenced      = count("fenced", func(i Impact) int { return min(1, i.fenced) })
 	crashes     = count("crashes", func(i Impact) int { return min(1, i.exited) })
 	longestWait = Measure{func(i Impact) float64 { return i.LongestWait.Seconds() }, 10, "longest_wait"}
 	stopped     = Measure{func(i Impact) float64 { return i.Stopped.Seconds() }, 3, "stopped"}
@@ -195,7 +195,7 @@ var (
 // Secondary lists what the judge weighs besides downtime, healthy evictions and rebalances. Sweeps store the values in this
 // order, so add new measures at the end.
 var Secondary = []Measure{
-	Failures, Stuck, Stalls, fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
+	Failures, Stuck, Stalls, Fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
 	Lost,
 }
 
@@ -305,8 +305,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	downtime, evictions, wait := down.Trend, trend(HealthyEvictions), trend(longestWait)
 	failures, stuck, progress := trend(Failures), trend(Stuck), -stalls.Trend
 	// An evicted static member's late requests are fenced too. If no consumer fails, that does not outweigh a large gain.
-	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(fenced) < 0 || !halvesDowntime) {
-		failures = trend(fenced)
+	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(Fenced) < 0 || !halvesDowntime) {
+		failures = trend(Fenced)
 	}
 	if lag > 0 && downtime == 0 {
 		downtime = +1

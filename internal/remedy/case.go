@@ -133,6 +133,8 @@ func (x Subject) Case() answer.Case {
 	}
 	c.LowLagThreshold, c.Reverses = c.Autoscaled && x.LagThreshold() > 0, c.Autoscaled && x.longestDip() > 0
 	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)
+	scriptedStop := worst.By == "" && (worst.Verb == string(scenario.Stop) || worst.Verb == string(scenario.Scale))
+	c.FullStop = scriptedStop && worst.Deserted >= time.Minute && 2*worst.Deserted*time.Duration(x.Group.Partitions) > fault.Downtime
 	c.Skips = x.SkipsNewRecords()
 	onlyDelays := fault.Kind == answer.SlowBatch && !c.SessionExpired && !c.PollExpired
 	c.ScalesBelowLoad = (c.Autoscaled || onlyDelays) && x.SteadyReplicas() > 0
@@ -178,6 +180,8 @@ func (x Subject) Case() answer.Case {
 		onlyProcess := len(x.Group.Joins) <= f.Plan.Consumers()
 		c.Alone = fault.Kind == answer.Crash && onlyProcess && c.SessionExpired && x.Group.TimeIn[wire.Empty] >= harm.Noticeable
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
+		gaveUp := slices.ContainsFunc(fault.Errors, func(e metrics.Failure) bool { return e.Exception == "KafkaJSNumberOfRetriesExceeded" })
+		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)

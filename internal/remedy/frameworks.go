@@ -83,11 +83,11 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.ImmediateStop:
 		return when(OutlastsShutdown(z.Subject.Scenario, z.fleet), setting("immediate-stop", "true"))
 	case answer.Standbys:
-		return when(c.Streams.RestoreTime > 0 && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
+		return when(c.Streams.RestoreTime >= quick && c.Streams.StandbyReplicas == 0, setting("num.standby.replicas", "1"))
 	case answer.PersistState:
 		restarts := z.Returned || z.Fault == answer.Deployment
 		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
-		return when(c.Streams.RestoreTime > 0 && restarts, p)
+		return when(c.Streams.RestoreTime >= quick && restarts, p)
 	case answer.LowerTasksDelay:
 		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
 		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))

@@ -95,7 +95,8 @@ func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 
 	allBusy := f.Plan.Client != "sarama" && !slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool { return t.Partitions < consumers })
 	reconfigures := func(e scenario.Event) bool {
 		ownTopic := e.Topic != "" && harm.MayRead(s, f.Plan.Group, e.Topic)
-		return ownTopic && (e.Do != scenario.Partitions || !allBusy) || e.Plan != nil || e.Do == scenario.Subscribe
+		return ownTopic && (e.Do != scenario.Partitions || !allBusy) || e.Plan != nil && e.Plan.Group == f.Plan.Group ||
+			(e.Plan != nil || e.Do == scenario.Subscribe) && Affects(&e, f)
 	}
 	if len(Fleets(s, f.Plan.Group)) != 1 || consumers == 0 || slices.ContainsFunc(s.Events, reconfigures) {
 		return 0

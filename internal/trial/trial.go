@@ -302,6 +302,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return append(notes, "Fewer rebalances, but partitions wait longer for their member.")
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Stalls) > 0:
 		return []string{"The group does not recover by the end of the run."}
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Fenced) > 0:
+		return []string{"The coordinator then refuses requests for their group.instance.id."}
 	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime < before[0].Downtime && r.HealthyEvictions > before[0].HealthyEvictions:
 		return []string{"Less downtime, but it evicts more healthy consumers."}
 	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime <= before[0].Downtime && r.HealthyEvictions <= before[0].HealthyEvictions:

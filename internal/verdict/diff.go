@@ -258,6 +258,8 @@ func diffHeadline(a, b *totals) string {
 	switch harms := b.worseThanDowntime(a); {
 	case overall == "less" && a.Failures == b.Failures && b.some(impact.Stalled) && !a.some(impact.Stalled):
 		return "B does not recover by the end, so its downtime understates the harm"
+	case worse && drawback == "" && a.Failures == b.Failures && a.some(impact.Stalled):
+		return "B recovers and A does not, so A's lower downtime understates the harm"
 	case strings.HasPrefix(drawback, tooSlow) && a.Failures == b.Failures:
 		return "B " + drawback
 	case worse && harms != "":
@@ -367,7 +369,9 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	row("Skipped records", textfmt.Count(a.Skipped), textfmt.Count(b.Skipped))
 	row("Records in unread partitions", textfmt.Count(a.Unread), textfmt.Count(b.Unread))
 	row("Redelivered records", textfmt.Count(a.Redelivered), textfmt.Count(b.Redelivered))
-	row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
+	if !isPlaceholder(max(a.lag, b.lag)) {
+		row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
+	}
 	return c
 }
 

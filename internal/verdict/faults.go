@@ -73,6 +73,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if len(fault.Waits) == 0 {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
+	if c, away := g.subject(fault).Case(), fault.Worst().Deserted; c.FullStop || c.Alone && away >= harm.Noticeable {
+		f.Cause = append(f.Cause, "No consumer of the group ran for "+textfmt.Duration(away)+".")
+	}
 	wait, own := g.frameworkWait(fault)
 	if g.willSkip(fault) {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."

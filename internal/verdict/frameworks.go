@@ -54,8 +54,11 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 				[]answer.FixID{answer.LowerTasksDelay}
 		case c.Streams.RestoreTime > 0 && g.Members > 0 && g.Unassigned > o.Downtime/2 && o.Until.Sub(settled) >= c.Streams.RestoreTime &&
 			(settled > o.Since || !c.Streams.PersistentState):
-			return "Tasks had to restore their state before they could run.",
-				[]answer.FixID{answer.PersistState, answer.Standbys}
+			fixes = []answer.FixID{answer.PersistState, answer.Standbys}
+			if lostForGood := fault.Kind == answer.Crash && !fault.Worst().Returned; lostForGood {
+				fixes = fixes[1:]
+			}
+			return "Tasks had to restore their state before they could run.", fixes
 		}
 	}
 	return "", nil

@@ -296,7 +296,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		longest := slices.MaxFunc(fault.Triggered, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
 		f.Cause = append(f.Cause, fmt.Sprintf("The deployment caused %s of up to %s, in which the running consumers gave up their partitions.",
 			metrics.Plural(len(fault.Triggered), "rebalance"), textfmt.Duration(longest.For())))
-	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && o.Partitions == g.Partitions {
+	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && o.Partitions == g.Partitions && !c.FullStop {
 		f.Cause = append(f.Cause, "For a time, no consumer had partitions.")
 	}
 	if o.Downtime < fault.Downtime/3 && !o.Open { // one outage would understate the harm
@@ -382,7 +382,8 @@ func (g *group) anomaly() *answer.Finding {
 			unplanned := !fault.Routine && fault.Worst().Verb+fault.Worst().Who != "" && actedDuring(fault, a)
 			// The first join and a planned restart count as flapping too, so one more join proves nothing.
 			addsOneJoin := a.Kind == metrics.FlappingMember && len(fault.Occurrences)+len(fault.Removals) < 2 && len(fault.Triggered) < a.Count
-			addsNoJoin := a.Kind == metrics.FlappingMember && fault.Kind == answer.Pause && len(fault.Removals)+len(fault.Triggered) == 0
+			ofMembership := a.Kind == metrics.FlappingMember || a.Kind == metrics.LeaderChurn
+			addsNoJoin := ofMembership && !fault.Kind.Exits() && len(fault.Removals)+len(fault.Triggered)+len(fault.Overruns) == 0
 			if unplanned && !addsOneJoin && !addsNoJoin || fault.Kind == answer.Unknown {
 				f := g.anomalyFinding(a)
 				f.Cause, f.Blame = nonEmpty(happened(fault.Worst()), f.Cause[0]), fault.Blame()

@@ -251,7 +251,8 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 	for _, o := range advice.Options {
 		other := len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
 		competes := try >= 0 || other && o.Effect == answer.Helps
-		all = append(all, answer.Option{OtherFault: other, Tempting: competes && 2*o.Downtime < advised})
+		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
+		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
 	}
 	return all
 }

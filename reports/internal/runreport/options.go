@@ -55,7 +55,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		default:
 			room--
 			leads := g.Next < 0 && len(o.Table.Rows) == 0 // the first row has to say why it is not advised
-			o.add(a, g, i, d.notes || option.Effect.Gains() && (leads || g.Options[i].Tempting))
+			o.add(a, g, i, d.notes || g.Options[i].HiddenHarm || option.Effect.Gains() && (leads || g.Options[i].Tempting))
 		}
 	}
 	if len(useless) > 0 && (d.notes || len(o.Table.Rows) == 0) {
