@@ -88,6 +88,37 @@ func TestAnotherGroupsEventsDoNotHideAnOverload(t *testing.T) {
 	}
 }
 
+// Alone, the new tasks cost 6 partition-minutes and the restart 15.
+func TestOverlappingOutagesKeepTheirOwnDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("connect", 4, "0s", false),
+		eventAt("2m", "partitions", `topic = "t"`, "count = 14")+eventAt("150s", "restart", `who = "app-2"`, `down = "20s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Cause app-2 shut down", "of downtime (15.")
+}
+
+// A closing member gives up its partitions while the group is still Stable.
+func TestASlowShutdownIsNotChargedToTheStartup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const cooperative = "on-revoke = \"2s\"\nprocessing = \"8s\"\nconfig.partition.assignment.strategy = \"cooperative-sticky\""
+	for head, fleet := range map[string]string{twelveMinutes: `client = "connect"`, loadedCluster("60/s"): cooperative} {
+		saveApp(t, head, "count = 4\n"+fleet, eventAt("2m", "stop", `who = "app-2"`))
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Cause app-2 shut down")
+	}
+}
+
+func TestLatencyUnderASecondCanBeTheCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writes := eventAt("1m", "slow-append", `append = "900ms"`, `for = "25m"`)
+	for _, c := range []struct{ broker, fleet, event, want string }{
+		{"", "client = \"spring\"\nconfig.ack-mode = \"record\"", writes, "Fix the brokers"},
+		{"\nbroker.offsets.commit.timeout.ms = 500", "", writes, "Fix the brokers"},
+		{"", "config.request.timeout.ms = 800", eventAt("1m", "delay", `who = "app"`, `add = "450ms"`, `for = "5m"`), "added latency"},
+	} {
+		saveApp(t, loadedCluster("60/s")+c.broker, "count = 4\n"+c.fleet, c.event)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "duration=30m"), c.want)
+	}
+}
+
 func TestAShortPauseDoesNotExplainLeaderChurn(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, loadedCluster("100/s"), fleetOf("franz-go", 4, "0s", false),

@@ -89,8 +89,8 @@ func TestRetriedJoinsPointToSlowWrites(t *testing.T) {
 	const head = "seed = 57000216\nduration = \"6m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 10 }]"
 	join := eventAt("124s", "scale", `who = "app"`, "to = 6")
 	saveLog(t, head, fleet, eventAt("2m", "slow-append", `append = "7s"`, `for = "63s"`)+join)
-	wantAll(t, screenOf(t, "analyze", "server.log"), retried, "failed offset commits commit-latency-max")
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Fix the brokers", "only if those writes were fast")
+	wantAll(t, screenOf(t, "analyze", "server.log"), retried, "slow offset commits commit-latency-max", "slow revoke callback")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "rule out slow offset commits", "commits were fast")
 
 	saveLog(t, head, fleet, eventAt("2m", "slow-revoke", `who = "app"`, `for = "90s"`)+join)
 	wantNone(t, screenOf(t, "analyze", "server.log"), retried)

@@ -40,7 +40,7 @@ var (
 	MoreHeartbeats   = define("more-heartbeats", "Lower $heartbeat to a third of $session or less", "")
 	LowerRequest     = define("lower-request", "Lower $request to replace a dead connection sooner", "")
 	RaiseRetries     = define("raise-retries", "Raise retry.retries: kafkajs ran out of retries, and restarted without its member ID",
-		"An error that persists is reported later")
+		"A lasting error then takes longer to crash the consumer")
 	FewerRecords = define("fewer-records", "Lower $records", "")
 	Cooperative  = define("cooperative", "$cooperative, so that the other members keep consuming", "The switch takes $switch")
 	Static       = define("static-membership", "Set a stable, unique $instance to avoid rebalances on restart",

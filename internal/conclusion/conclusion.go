@@ -77,10 +77,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
 		return a
-	case firstDetail(r) == incident.DetailWrites && len(r.Causes[0].Faults) == 0:
-		a.Repair = answer.Clause(clientOf(r), answer.RepairOffsets)
-		a.Withheld = "The table holds only if those writes were fast."
-		return a
+	case firstDetail(r) == faultdetail.RetriedJoins:
+		a.Withheld = "The table holds only if the member's commits were fast, so check that first."
 	case firstDetail(r) == faultdetail.SlowShutdown:
 		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
 		a.Withheld = "Spring closes the consumer already, but only after the listener returns."

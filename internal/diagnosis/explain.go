@@ -92,8 +92,6 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow && d.mayHaveHung(f):
 			work = SlowWork[faultdetail.Hung]
 			title, check, fixes = hungTitle, work.Check, d.client.fixes(work.Fix)
-		case kind == incident.FaultSlow && detail == incident.DetailWrites:
-			check = commitLatency
 		case kind == incident.FaultSlow && isWork:
 			check, fixes = work.Check, d.client.fixes(work.Fix)
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
@@ -122,8 +120,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
 	late := (d.lateJoinInBrokerLog(f) || MissedTogether(d.Group, f)) && (detail == incident.NoDetail || detail == faultdetail.Filtered)
-	unlistedWrites := detail == incident.DetailWrites && !slices.Contains(f.Kinds, incident.FaultSlow)
-	if late || unlistedWrites && d.cause(incident.StoreErrors) == nil {
+	if late || detail == faultdetail.RetriedJoins || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		d.offerSlowCommits(&e)
 	}
 	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {

@@ -223,7 +223,7 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	}
 	if total := d.timeEmptiedBy(d.Faults); total > 0 && f.CountsLost {
 		f.Summary += ", and was empty for " + rounded.Duration(total)
-	} else if gap := d.emptyGap(); gap != nil {
+	} else if gap := d.emptyGap(); gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}
 }

@@ -47,6 +47,9 @@ const Blocked = Unfinished - 1
 // SlowShutdown marks the eviction of a member whose process exited while a listener was still running.
 const SlowShutdown = Blocked - 1
 
+// RetriedJoins marks a slow revocation during which writes to __consumer_offsets seem to have timed out, for some of the time.
+const RetriedJoins = SlowShutdown - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

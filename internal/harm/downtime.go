@@ -2,11 +2,13 @@ package harm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"sort"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/stable"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/wire"
@@ -209,11 +211,23 @@ type claim struct {
 	partitions float64
 }
 
+// endedLast orders claims for a period with a number of idle partitions. Downtime does not say which ones have found a consumer,
+// so they come off the claim of the nearest size.
+func endedLast(claims []claim, idle float64) {
+	recovered := -idle
+	for _, c := range claims {
+		recovered += c.partitions
+	}
+	distance := func(c claim) float64 { return math.Round(math.Abs(c.partitions - recovered)) }
+	stable.Sort(claims, func(a, b claim) int { return cmp.Compare(distance(b), distance(a)) })
+}
+
 // shareOut divides a period's downtime as the package comment describes.
 func (l *ledger) shareOut(
 	rest time.Duration, from, to clock.Time, active []*span, blockers []*Occurrence, r *metrics.Rebalance, end clock.Time,
 ) (shares []share) {
-	length, state := to.Sub(from), l.stateAt(from)
+	length := to.Sub(from)
+	state, since := l.stateAt(from)
 	give := func(o *Occurrence, most time.Duration) (partitions float64) {
 		d := min(rest, most)
 		if d > 0 {
@@ -233,6 +247,7 @@ func (l *ledger) shareOut(
 	}
 	l.idle = slices.DeleteFunc(l.idle, func(c claim) bool { return c.partitions < 0.5 || state == wire.Empty })
 	if canAssign := blockers == nil && state != wire.Dead; canAssign {
+		endedLast(l.idle, float64(rest)/float64(length))
 		for i, c := range l.idle {
 			l.idle[i].partitions = give(c.of, time.Duration(c.partitions*float64(length)))
 		}
@@ -242,19 +257,21 @@ func (l *ledger) shareOut(
 		give(l.blips, time.Duration(variation*float64(l.blipTime)*float64(length)/float64(end.SinceStart())))
 	}
 	trigger := cmp.Or(l.triggerAt(from), l.unknown)
-	settled := state == wire.Stable && (length >= time.Second || trigger.Kind == answer.TopicChange)
-	if partitions := give(trigger, rest); settled {
+	// Partitions that fall idle later, as those of a closing member do, are not the trigger's work.
+	leftByRebalance := from.Sub(since) < time.Second && length >= time.Second
+	added := trigger.Kind == answer.TopicChange && trigger.At == from
+	if partitions := give(trigger, rest); state == wire.Stable && (leftByRebalance || added) {
 		l.idle = append(l.idle, claim{trigger, partitions})
 	}
 	return shares
 }
 
-func (l *ledger) stateAt(t clock.Time) wire.GroupState {
+func (l *ledger) stateAt(t clock.Time) (state wire.GroupState, since clock.Time) {
 	all := l.summary.Transitions
 	if i := sort.Search(len(all), func(i int) bool { return all[i].At > t }); i > 0 {
-		return all[i-1].To
+		return all[i-1].To, all[i-1].At
 	}
-	return wire.NoGroup
+	return wire.NoGroup, 0
 }
 
 // chargeOutage lists an outage with every fault that caused at least a third of it.

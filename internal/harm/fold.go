@@ -136,7 +136,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	if e.Cause > 0 {
 		scripted = f.scenario.Events[e.Cause-1]
 	}
-	if isSlight(&scripted) {
+	if isSlight(f.scenario, &scripted) {
 		return
 	}
 	o := &Occurrence{Kind: kind, At: e.At, Until: e.Until, Verb: e.Text, By: e.Operation}

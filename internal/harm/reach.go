@@ -9,20 +9,32 @@ import (
 )
 
 // isSlight reports whether an event only adds too little latency to silence a member or to block a rebalance.
-func isSlight(e *scenario.Event) bool {
+func isSlight(s *scenario.Scenario, e *scenario.Event) bool {
+	if e.Do != scenario.Delay && e.Do != scenario.SlowAppend {
+		return false
+	}
 	const slowest = 0.9999
-	return e.Do == scenario.Delay && 2*e.Add.Quantile(slowest) < time.Second ||
-		e.Do == scenario.SlowAppend && e.Append.Quantile(slowest) < time.Second
+	roundTrip := max(2*e.Add.Quantile(slowest), e.Append.Quantile(slowest))
+	sensitive := func(p *consumers.Plan) bool {
+		c := &p.Config
+		// Such a listener waits for many commits between two polls.
+		commitsInBatch := slices.Contains([]string{"record", "manual_immediate"}, c.Spring.AckMode)
+		return commitsInBatch && roundTrip*time.Duration(c.MaxPollRecords) >= Noticeable || c.RequestTimeout > 0 && 2*roundTrip >= c.RequestTimeout
+	}
+	return roundTrip < min(time.Second, s.Broker.CommitTimeout/2) && !hasPlan(s, sensitive)
+}
+
+// hasPlan reports whether a condition holds for a configuration of any fleet, at the start or after an event.
+func hasPlan(s *scenario.Scenario, holds func(*consumers.Plan) bool) bool {
+	return slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return holds(&f.Plan) }) ||
+		slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil && holds(e.Plan) })
 }
 
 // MayRead reports whether a group can be subscribed to a topic at some time of a run.
 func MayRead(s *scenario.Scenario, group, topic string) bool {
-	reads := func(p *consumers.Plan) bool {
-		return p != nil && p.Group == group && Subscribes(p.Topics, p.Pattern, topic)
-	}
-	return slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return reads(&f.Plan) }) ||
+	return hasPlan(s, func(p *consumers.Plan) bool { return p.Group == group && Subscribes(p.Topics, p.Pattern, topic) }) ||
 		slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-			return reads(e.Plan) || e.Do == scenario.Subscribe && Subscribes(e.Topics, e.Pattern, topic)
+			return e.Do == scenario.Subscribe && Subscribes(e.Topics, e.Pattern, topic)
 		})
 }
 
