@@ -125,10 +125,16 @@ func suspectSlow(all []Fault) {
 			timeouts[all[i].Client]++
 		}
 	}
+	// Members that expire at one moment share a cause, so the history of one of them says nothing about it.
+	sharesCause := func(f *Fault) bool {
+		return f.Kinds[0] == FaultNetwork && slices.ContainsFunc(all, func(o Fault) bool {
+			return o.Symptom == SymptomExpired && elapsed(o.At, f.At).Abs() < LateJoin && timeouts[o.Client] == 0
+		})
+	}
 	for i := range all {
 		switch f := &all[i]; {
 		case len(f.Kinds) < 2:
-		case timeouts[f.Client] > 0 && f.Symptom == SymptomExpired && !slices.Contains(f.Kinds, FaultSlow):
+		case timeouts[f.Client] > 0 && f.Symptom == SymptomExpired && !slices.Contains(f.Kinds, FaultSlow) && !sharesCause(f):
 			f.conclude("The same client ID also had a poll timeout.", FaultSlow, f.Kinds[0], f.Kinds[1])
 			f.Handler = false
 		case timeouts[f.Client] >= leastLoop && f.Symptom == SymptomNotRejoined && f.Kinds[0] == FaultSlow:

@@ -114,7 +114,13 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	}
 	candidates := slices.Concat([]time.Duration{10 * time.Second, 30 * time.Second}, usualSessions)
 	stable.Sort(candidates, func(x, y time.Duration) int { return fitting(silences, y, heartbeat) - fitting(silences, x, heartbeat) })
-	return b.setting(sessionTimeout, within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...), usual)
+	value := within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...)
+	// A probe may have killed a busy member that still sent heartbeats, so a long wait does not prove a long session.
+	inLoop := func(l *life) bool { return l.fault != nil && l.fault.Detail == faultdetail.Loop }
+	if value > 2*usual && slices.ContainsFunc(lives, inLoop) {
+		b.least = min(b.least, usual)
+	}
+	return b.setting(sessionTimeout, value, usual)
 }
 
 // boundSession narrows the session timeout by one eviction, and returns the time since the member was last heard.

@@ -88,12 +88,20 @@ func TestAnotherGroupsEventsDoNotHideAnOverload(t *testing.T) {
 	}
 }
 
-// Alone, the new tasks cost 6 partition-minutes and the restart 15.
 func TestOverlappingOutagesKeepTheirOwnDowntime(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, twelveMinutes, fleetOf("connect", 4, "0s", false),
-		eventAt("2m", "partitions", `topic = "t"`, "count = 14")+eventAt("150s", "restart", `who = "app-2"`, `down = "20s"`))
-	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Cause app-2 shut down", "of downtime (15.")
+	c := &answerCase{t: t}
+	run := func(events string) (r runAnswer) {
+		saveApp(t, twelveMinutes, fleetOf("connect", 4, "0s", false), events)
+		c.decode(c.must("run", "app.toml", "--no-verify", "--format", "json"), &r)
+		return r
+	}
+	restart := eventAt("150s", "restart", `who = "app-2"`, `down = "20s"`)
+	alone := run(restart).Groups[0].Downtime
+	got := run(eventAt("2m", "partitions", `topic = "t"`, "count = 14") + restart).Findings[0].Fault
+	if got.Kind != "deployment" || math.Abs(got.Downtime-alone) > alone/10 {
+		t.Errorf("the restart alone costs %.0f, but beside new tasks the cause is %+v", alone, got)
+	}
 }
 
 // A closing member gives up its partitions while the group is still Stable.

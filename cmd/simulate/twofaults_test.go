@@ -54,3 +54,22 @@ func TestLintWeighsOneFaultAgainstAnother(t *testing.T) {
 		eventAt("1m", "crash-loop", `who = "app-1"`, `up = "20s"`, `down = "10s"`, `until = "5m"`)+eventAt("9m", "pause", `who = "app-2"`, `for = "50s"`))
 	wantAll(t, flatOutput("lint", "app.toml"), "Fix: stop the crash loop first")
 }
+
+func TestALaterPollTimeoutDoesNotSplitASharedOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 60000",
+		eventAt("2m", "drop", `who = "app"`, `for = "75s"`)+eventAt("8m", "stall", `who = "app-2"`, `for = "3m"`))
+	a := answerTo(t, "server.log")
+	if a.incidents != 2 {
+		t.Errorf("want the outage and the poll timeout, got %s", a.screen)
+	}
+	wantNone(t, a.screen, "stopped polling, and was empty")
+}
+
+func TestKillsInLongBatchesDoNotProveALongSession(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"14/s\" }]",
+		"count = 4\nper-record = \"200ms\"\nboot = \"10s\"\npod.liveness.poll-within = \"30s\"", eventAt("5m", "stall", `who = "app"`, `for = "3m"`))
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Inferred: client=java. ", "shorter session timeout")
+}

@@ -221,8 +221,8 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	if f.Rank == 0 || !f.Verdict.Problem() || d.aboutFatal(f) {
 		return
 	}
-	if total := d.timeEmptiedBy(d.Faults); total > 0 && f.CountsLost {
-		f.Summary += ", and was empty for " + rounded.Duration(total)
+	if f.CountsLost && d.emptiedBy(d.faults[f.Rank-1]) != nil {
+		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
 	} else if gap := d.emptyGap(); gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}
