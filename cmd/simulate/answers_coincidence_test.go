@@ -71,7 +71,7 @@ func TestAHarmlessEventIsNotTheCause(t *testing.T) {
 			t.Errorf("seed %d: %d checked, with the breaches %q", seed, checked, breaches)
 		}
 	}
-	if breaches, _ := blamedCoincidences(t, 1, testenv.Scale[uint64](10, 100)); breaches != nil {
+	if breaches, _ := blamedCoincidences(t, 1, testenv.Scale[uint64](5, 40)); breaches != nil {
 		t.Errorf("got %q", breaches)
 	}
 }

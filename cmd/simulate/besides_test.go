@@ -99,7 +99,9 @@ func TestNoLongerSessionIsPromisedForACoordinatorCrash(t *testing.T) {
 	t.Chdir(t.TempDir())
 	crash := eventAt("10m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, "graceful = false")
 	saveLog(t, halfHour+threeBrokers, fleetOf("kafkajs", 6, "0s", false)+"\nconfig.session.timeout.ms = 10000", crash)
-	wantNone(t, screenOf(t, "run", "app.toml"), "Try A")
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "A) retries=10", "No gain: session.timeout.ms=45s")
+	wantNone(t, screen, "config.session.timeout.ms", "Raise sessionTimeout")
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Try A")
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "fewer healthy evictions only in")
 }
