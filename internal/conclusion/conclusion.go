@@ -17,12 +17,7 @@ import (
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
-	a.Rows = rows(r, &a)
-	for i, now := range r.Current {
-		a.Current.NoProgress = append(a.Current.NoProgress, slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
-			return f.Effect == reproduce.Helps && understates(now, f.Outcomes[i])
-		}))
-	}
+	a.Current, a.Rows = currentRow(r), rows(r, &a)
 	return a
 }
 
@@ -119,48 +114,6 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
-}
-
-// conditionalTitles name the fixes for a restart whose process may have been killed.
-var conditionalTitles = map[answer.FixID]string{
-	answer.CloseOnExit: "close on exit, unless killed", answer.LeaveOnClose: "leave on close, unless killed",
-}
-
-func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix) {
-	for n, f := range r.Fixes {
-		row := answer.TestedFix{Effect: effect(&f)}
-		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
-		advised := n == a.Try || slices.ContainsFunc(a.Candidates, func(c answer.Candidate) bool { return c.Best == n })
-		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && !advised {
-			row.Effect = answer.Undecided.Label()
-		}
-		if len(r.Current) > 1 {
-			row.Title = conditionalTitles[answer.FixID(f.ID)]
-		}
-		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
-			row.Title = "the listener returns in time"
-		}
-		for i, o := range f.Outcomes {
-			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]))
-		}
-		all = append(all, row)
-	}
-	return all
-}
-
-// understates reports whether an outcome has much less downtime than another only because the group makes no progress.
-func understates(o, other reproduce.Outcome) bool { return o.Stalled && o.Downtime < other.Downtime/2 }
-
-func effect(f *reproduce.Fix) string {
-	switch {
-	case f.Effect == reproduce.Harmful:
-		return answer.Harmful.Label()
-	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
-		return "CAN HARM"
-	case f.Effect == reproduce.NoEffect:
-		return answer.NoGain.Label()
-	}
-	return string(f.Effect)
 }
 
 // outdone reports whether the first fix leaves most of the downtime under the likeliest fault, and another removes it.

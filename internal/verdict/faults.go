@@ -73,7 +73,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if len(fault.Waits) == 0 {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
-	if c, away := g.subject(fault).Case(), fault.Worst().Deserted; c.FullStop || c.Alone && away >= harm.Noticeable {
+	c := g.subject(fault).Case()
+	if away := fault.Worst().Deserted; c.FullStop || c.Alone && away >= harm.Noticeable {
 		f.Cause = append(f.Cause, "No consumer of the group ran for "+textfmt.Duration(away)+".")
 	}
 	wait, own := g.frameworkWait(fault)
@@ -88,7 +89,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if f.Fixes == nil {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
-	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && g.subject(fault).Case().Renamed
+	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && c.Renamed
 	if slices.Contains(own, answer.PersistState) && removable {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
@@ -102,7 +103,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		// Only the shared group makes such regular work a fault.
 		if regular := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange; regular {
 			place = 0
-		} else if g.subject(fault).Case().Blocking {
+		} else if c.Blocking {
 			place = min(1, place)
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
