@@ -31,7 +31,7 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		case s.leavesItToProbe(next, i):
 			a.ProbeKills = true
 		case s.harmful(ctx, c, next, i):
-			a.PartlyCurable = s.blames(answer.Coordinator)
+			a.PartlyCurable = s.blames(answer.Coordinator) || s.checks(next)[i].Floor && s.fails(ctx, next, i)
 			a.Costly = !a.PartlyCurable && !s.blames(answer.TopicChange) // a longer timeout only postpones that
 		default:
 			c = next
@@ -91,8 +91,8 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	loops := s.cause != nil && (s.cause.Blame.Fault == answer.CrashLoop || s.cause.Problem() == string(answer.CrashLoop))
 	curesScript := i >= 0 && s.checks(from)[i].Name == safety.WholeScenario
 	curesFailover := i >= 0 && safety.OfBrokers([]string{s.checks(from)[i].Name})
-	// The group would pay for the cure in every crash, in every rebalance, or in its own failovers.
-	if loops || s.causeHoldsRebalance(now) || curesFailover && s.blames(answer.Coordinator) {
+	// The group would pay for the cure in every crash, in every rebalance or in its own failovers, or for only part of a cure.
+	if loops || s.causeHoldsRebalance(now) || curesFailover && (s.blames(answer.Coordinator) || s.fails(ctx, to, i)) {
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now) {
@@ -102,12 +102,7 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 		s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
 		return true
 	}
-	runs := func(check safety.Check) (all []impact.Impact) {
-		for _, r := range s.faults.Sample(ctx, check.Fault, check.Runs) {
-			all = append(all, r.Impact)
-		}
-		return all
-	}
+	runs := func(c safety.Check) []impact.Impact { return safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs)) }
 	effect := impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group()))
 	return effect == answer.Harmful || loops && effect == answer.TradeOff
 }

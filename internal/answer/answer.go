@@ -121,6 +121,7 @@ type Blame struct {
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	HealthyEvictions int
 	Blocking         bool // a rebalance was stuck on it
+	Stale            bool // a member stayed in the group after its process had exited
 	Guessed          bool // the scenario only assumes the fault
 }
 

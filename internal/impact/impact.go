@@ -9,6 +9,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/remedy"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -32,7 +33,8 @@ type Impact struct {
 	stalled bool
 	behind  bool // its consumers are too slow
 
-	partitions int
+	partitions  int
+	rebalancing time.Duration
 
 	background time.Duration // the downtime, if the change in question cannot affect the group
 }
@@ -61,6 +63,12 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 			i.allowed += cmp.Or(e.PollLimit, e.At.Sub(e.Heard))
 		}
 	}
+	callbacks := callbackTime(s, group)
+	for j := range g.Rebalances {
+		if r := &g.Rebalances[j]; j > 0 || startup || r.From == wire.Stable {
+			i.rebalancing += r.For() + callbacks
+		}
+	}
 	if startup || !g.Assigned {
 		i.Downtime += g.StartupDowntime
 	}
@@ -69,6 +77,17 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 		i.peakLag, i.lastLag = r.MaxLag+i.Skipped+i.Unread, r.Lag // skipping records is no way to lower the lag
 	}
 	return i
+}
+
+// callbackTime returns for how long the slowest fleet's callbacks stop its partitions in a rebalance.
+func callbackTime(s *scenario.Scenario, group string) (longest time.Duration) {
+	if s == nil {
+		return 0
+	}
+	for _, f := range remedy.Fleets(s, group) {
+		longest = max(longest, f.Plan.OnRevoke.Quantile(remedy.Usual)+f.Plan.OnAssign.Quantile(remedy.Usual))
+	}
+	return longest
 }
 
 // WithBacklog counts a backlog that a new group skips as lost records, and as lag.
@@ -180,6 +199,9 @@ var (
 	Partitions   = count("partitions", func(i Impact) int { return i.partitions })
 	PerPartition = Measure{func(i Impact) float64 { return (i.Downtime - i.background).Seconds() / float64(max(1, i.partitions)) }, 1, "per_partition"}
 
+	// Rebalancing is the most downtime per partition that rebalances can have caused.
+	Rebalancing = Measure{func(i Impact) float64 { return i.rebalancing.Seconds() }, 1, "rebalancing"}
+
 	// Background is the part of downtime that no change can affect.
 	Background = Measure{func(i Impact) float64 { return i.background.Seconds() }, 0, "background"}
 
@@ -209,6 +231,11 @@ func (m Measure) sample(runs []Impact) []float64 {
 
 // Mean returns the mean of a measure over runs.
 func (m Measure) Mean(runs []Impact) float64 { return mean(m.sample(runs)) }
+
+// MeanPerPartition returns the mean downtime in seconds per partition. A window of a run does not count the partitions itself.
+func MeanPerPartition(runs []Impact, partitions int) float64 {
+	return Downtime(0).Mean(runs) / float64(max(1, partitions))
+}
 
 func mean(values []float64) (sum float64) {
 	for _, v := range values {

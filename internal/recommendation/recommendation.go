@@ -99,7 +99,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
 		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
-	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Fault.Exits() && a.UndecidedSession != "":
+	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
 			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
@@ -175,46 +175,52 @@ func gain(t *tuning.Tune) string {
 	return strings.Join(parts, "; ")
 }
 
+// cure says which evictions or errors a recommendation prevents, and in which fault. It returns "" if it prevents none.
+func cure(t *tuning.Tune) string {
+	a, before, after := t.Production, cmp.Or(t.Present, t.Best).HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean
+	beyondFloor := func(fault string) bool { return !slices.Contains(a.Chosen.FailsFloor, fault) }
+	switch scriptEvicts := slices.Contains(a.Incurable, safety.WholeScenario); {
+	case a.OnlyErrors:
+		return "no more fatal errors in " + a.Cured[0]
+	case a.OnlyOverruns:
+		return "no more loop of poll timeouts"
+	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
+		return "no more healthy evictions in " + a.Cured[0]
+	case scriptEvicts && after >= 1 && after < before/2:
+		return fmt.Sprintf("healthy evictions fall from %.0f to %.0f", before, after)
+	case len(a.Cured) > 0 && scriptEvicts && after >= before/2:
+		return "fewer healthy evictions only in " + a.Cured[0]
+	case len(a.Cured) > 0:
+		return "fewer healthy evictions in " + a.Cured[0]
+	case len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current:
+		if scriptEvicts && after >= before {
+			return "fewer healthy evictions, but not in " + safety.WholeScenario
+		}
+		return "fewer healthy evictions"
+	case a.Relaxed:
+		return "fewer restarts by the liveness probe"
+	}
+	return ""
+}
+
 // productionGain says what a recommendation cures and saves.
 func productionGain(t *tuning.Tune) string {
-	var parts []string
-	a, before, after := t.Production, 0.0, t.Best.HealthyEvictions.Mean
-	if t.Present != nil {
-		before = t.Present.HealthyEvictions.Mean
-	}
-	beyondFloor := func(fault string) bool { return !slices.Contains(a.Chosen.FailsFloor, fault) }
-	onlyFloorRemains := len(a.Cured) > 0 && a.Cured[0] != safety.WholeScenario && !slices.ContainsFunc(a.Incurable, beyondFloor)
-	if a.OnlyErrors {
-		parts = append(parts, "no more fatal errors in "+a.Cured[0])
-	} else if a.OnlyOverruns {
-		parts = append(parts, "no more loop of poll timeouts")
-	} else if len(a.Cured) > 0 && len(a.Incurable) == 0 || onlyFloorRemains {
-		parts = append(parts, "no more healthy evictions in "+a.Cured[0])
-	} else if after >= 1 && after < before/2 && slices.Contains(a.Incurable, safety.WholeScenario) {
-		parts = append(parts, fmt.Sprintf("healthy evictions fall from %.0f to %.0f", before, after))
-	} else if len(a.Cured) > 0 && slices.Contains(a.Incurable, safety.WholeScenario) && a.Daily.Chosen > a.Daily.Current {
-		parts = append(parts, "fewer healthy evictions only in "+a.Cured[0])
-	} else if len(a.Cured) > 0 && a.Cured[0] != safety.WholeScenario && !slices.Contains(a.Incurable, safety.WholeScenario) {
-		parts = append(parts, "fewer healthy evictions in "+a.Cured[0])
-	} else if len(a.Cured) > 0 || len(a.Incurable) > 0 && a.Daily.Chosen >= a.Daily.Current {
-		parts = append(parts, "fewer healthy evictions")
-	} else if a.Relaxed {
-		parts = append(parts, "fewer restarts by the liveness probe")
-	}
+	a, cured := t.Production, cure(t)
 	// The search varies the timing, so it can find evictions that the report of run does not have.
 	onlyWithJitter := len(a.Cured) > 0 && a.Cured[0] == safety.WholeScenario && a.Cause != nil && a.Cause.Blame.HealthyEvictions == 0
-	switch saved := a.Daily.Current - a.Daily.Chosen; {
-	case saved >= time.Second/2 && onlyWithJitter && !a.OnlyErrors && !a.OnlyOverruns:
-		return rounded.Tenths(saved) + " less downtime " + a.Daily.Unit()
-	case saved >= time.Second/2:
-		parts = append(parts, rounded.Tenths(saved)+" less downtime "+a.Daily.Unit())
-	case saved < 0 && -saved < a.Daily.Current/10 && parts != nil: // ten runs do not measure so small a difference
-	case saved <= -time.Second/2 && parts != nil:
-		return parts[0] + ", at a cost of " + rounded.Tenths(-saved) + " more downtime " + a.Daily.Unit()
-	case saved <= -time.Second/2:
-		parts = append(parts, rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit())
+	saved := a.Daily.Current - a.Daily.Chosen
+	less, more := rounded.Tenths(saved)+" less downtime "+a.Daily.Unit(), rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit()
+	switch {
+	case saved.Abs() < time.Second/2, saved < 0 && -saved < a.Daily.Current/10 && cured != "": // too small for ten runs to measure
+		return cured
+	case saved > 0 && (cured == "" || onlyWithJitter && !a.OnlyErrors && !a.OnlyOverruns):
+		return less
+	case saved > 0:
+		return cured + "; " + less
+	case cured == "":
+		return more
 	}
-	return strings.Join(parts, "; ")
+	return cured + ", at a cost of " + more
 }
 
 // assumedSettings lists the timeouts whose real values are unknown, such as "session.timeout.ms is 45s".

@@ -32,6 +32,14 @@ type Result struct {
 // Harm counts the healthy evictions, overruns and fatal errors.
 func (x Result) Harm() int { return x.HealthyEvictions + x.Overruns + x.Failures }
 
+// Impacts returns the impact of each run.
+func Impacts(runs []Result) (all []impact.Impact) {
+	for _, x := range runs {
+		all = append(all, x.Impact)
+	}
+	return all
+}
+
 // Runner runs faults and remembers their results. After an error it runs nothing more, and its results mean nothing.
 type Runner struct {
 	Parallel int // runs at once; 0 means 1

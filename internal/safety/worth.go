@@ -144,6 +144,9 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 			a, b = a.Fresh(), b.Fresh()
 		}
 		was, will := r.Sample(ctx, a, n), r.Sample(ctx, b, n)
+		if GainsByPlacement(a.Scenario, b.Scenario, Impacts(was), Impacts(will), int(partitions)) {
+			will = was
+		}
 		saved := func(run int) float64 {
 			return cost.PerDay * (was[run].Downtime - will[run].Downtime).Seconds() / partitions
 		}

@@ -242,7 +242,7 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Loss}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
-		if hidesLoop := r.ID == answer.Static && slices.Contains(r.Faults, answer.CrashLoop); !hidesLoop {
+		if r.ID != answer.Static { // it replaces rebalances with waits, so it has to save downtime
 			harms = append(harms, impact.Rebalances)
 		}
 	}
@@ -252,8 +252,11 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 		}
 	}
 	if !rated {
-		saved := (impact.Downtime(0).Mean(baseline) - impact.Downtime(0).Mean(r.Jittered)) / float64(max(1, b.Group.Partitions))
-		if needs > safety.ForRestart && saved < needs.Seconds() { // the judge already asks for a second per partition
+		if safety.GainsByPlacement(b.Scenario, r.Scenario, baseline, r.Jittered, b.Group.Partitions) {
+			return answer.Unreliable, "The gain is chance: the affected member happens to get fewer partitions."
+		}
+		was, will := impact.MeanPerPartition(baseline, b.Group.Partitions), impact.MeanPerPartition(r.Jittered, b.Group.Partitions)
+		if needs > safety.ForRestart && impact.Material(was, will, needs.Seconds()) >= 0 { // the judge already asks for a second per partition
 			return answer.NoGain, "The gain is too small for the rollout that it needs."
 		}
 		return answer.Helps, ""

@@ -63,11 +63,12 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	return lead
 }
 
-// Unblamed describes an outage or a growing lag that no fault explains, with its first fix. It returns "" if there is none.
+// Unblamed describes a serious verdict that has no root cause, with its first fix. It returns "" if there is none, and for a
+// load that exceeds even the group's full capacity, which tune reports itself.
 func Unblamed(r *runner.Report, name string) string {
 	g := newGroup(r, r.Summary.Group(name))
-	f := cmp.Or(g.neverFormed(), g.ignoredTopics(), g.lagging())
-	if f == nil || f.Level != answer.Bad || len(f.Fixes) == 0 {
+	f := g.answer(false).Findings[0]
+	if f.Level != answer.Bad || len(f.Fixes) == 0 || g.overloaded() != nil && remedy.Load(r.Input, g.fleets[0]) >= 1 {
 		return ""
 	}
 	return "With the current settings, " + f.Summary + ". " + phrase.FixWords(f.Fixes[0])

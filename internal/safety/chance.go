@@ -1,0 +1,27 @@
+package safety
+
+import (
+	"slices"
+
+	"simulate/internal/impact"
+	"simulate/sim/scenario"
+)
+
+// GainsByPlacement reports whether another assignor or protocol saves far more downtime than rebalances cost without it. A
+// faulty member then only happens to get fewer partitions.
+func GainsByPlacement(before, after *scenario.Scenario, was, will []impact.Impact, partitions int) bool {
+	// The protocols also differ in how soon they notice new partitions or a new coordinator.
+	changesCluster := slices.ContainsFunc(before.Events, func(e scenario.Event) bool { return len(e.Who) == 0 })
+	reassigns := false
+	for i := range min(len(before.Fleets), len(after.Fleets)) {
+		from, to := &before.Fleets[i], &after.Fleets[i]
+		a, b := &from.Plan.Config, &to.Plan.Config
+		migrates := a.ConsumerProtocol != b.ConsumerProtocol
+		if from.Static != to.Static || migrates && changesCluster {
+			return false
+		}
+		reassigns = reassigns || migrates || !slices.Equal(a.Assignors, b.Assignors)
+	}
+	saved := impact.MeanPerPartition(was, partitions) - impact.MeanPerPartition(will, partitions)
+	return reassigns && !Shortens(before, after) && saved > 2*impact.Rebalancing.Mean(was)
+}
