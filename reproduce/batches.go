@@ -81,7 +81,7 @@ func (d *draft) hidesLongBatches() bool {
 			slow[a.who] = true
 		}
 	}
-	return d.choices.batch == 0 && len(slow) > 1
+	return d.choices.batch == 0 && (len(slow) > 1 || slow[d.anyMember()])
 }
 
 // tryBatches prefers ordinary batches to stalls if they fit the log as well.

@@ -203,7 +203,7 @@ func (d *draft) foldRecurring(verb scenario.Verb) {
 			return series
 		}
 		if len(members(series)) > 1 {
-			a.who = "any(" + d.group() + ")"
+			a.who = d.anyMember()
 		}
 		if a.lasts = slices.Max(all); a.lasts-slices.Min(all) > a.lasts/10 {
 			a.lengths = all
@@ -232,3 +232,6 @@ func (d *draft) foldStarts(f *fleet) {
 	}
 	d.acts = append(series, d.acts...)
 }
+
+// anyMember selects a random member for each occurrence of an event.
+func (d *draft) anyMember() string { return "any(" + d.group() + ")" }

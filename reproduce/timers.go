@@ -102,6 +102,9 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 			needed = max(needed, since(late.At, late.Until)+heartbeat)
 		}
 	}
+	if b.most < usualSessions[0]-onGrid && b.least > b.most+onGrid { // the evidence conflicts, and brokers refuse so short a session
+		b.most = 0
+	}
 	within := b
 	for _, l := range lives {
 		if overlap := d.overlap(l); overlap > usualSessions[0]-Within {

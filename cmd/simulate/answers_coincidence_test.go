@@ -137,14 +137,14 @@ func TestAShortPauseDoesNotExplainLeaderChurn(t *testing.T) {
 func TestAFullStopShowsBesideOtherEvents(t *testing.T) {
 	t.Chdir(t.TempDir())
 	stop := eventAt("5m", "scale", `who = "app"`, "to = 0") + eventAt("9m", "scale", `who = "app"`, "to = 4")
-	for other, headline := range map[string]string{
-		eventAt("6m", "move-coordinator", `group = "app"`):                             "app had no members for 4m",
-		eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "30s"`): "app had no members for 4m",
-		eventAt("3m", "restart", `who = "app-1"`, "graceful = false", `down = "2s"`):   "app was empty for 4m",
+	for _, other := range []string{
+		eventAt("6m", "move-coordinator", `group = "app"`),
+		eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "30s"`),
+		eventAt("3m", "restart", `who = "app-1"`, "graceful = false", `down = "2s"`),
 	} {
 		saveLog(t, twelveMinutes, "count = 4", other+stop)
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "No consumer of the group ran for 4m00s", "keep one consumer running")
-		wantAll(t, screenOf(t, "analyze", "server.log"), headline)
+		wantAll(t, screenOf(t, "analyze", "server.log"), "app had no members for 4m")
 	}
 }
 

@@ -62,6 +62,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.
 	inventsProcess := decided && r.Assumed == "" && r.Current[0].Fault == incident.FaultDuplicate &&
 		len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, incident.FaultDuplicate) > 0
+	savesLittle := r.Fixes[0].Outcomes[0].Downtime > r.Current[0].Downtime*9/10
 	switch helps := best == reproduce.Helps; {
 	case inventsProcess:
 		likeliest := r.Causes[0].Faults[0]
@@ -82,6 +83,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
 		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."
 		return a
+	case (helps || fairTrade) && a.BesideCause && savesLittle:
+		a.Withheld = "The table is for a lesser fault."
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
 	case helps && refusedInLoop && r.Fixes[0].ID == string(answer.Dynamic):

@@ -158,10 +158,11 @@ func BeyondDeployment(in *finding.Incident) (text string, restarts bool) {
 	if stuck := StillStuck(in.Group, lead); stuck != "" {
 		return stuck, false
 	}
-	switch client := newDiagnoser(in.Group, incident.Options{}).onlyLeaver(); {
+	d := newDiagnoser(in.Group, incident.Options{})
+	switch client := d.onlyLeaver(); {
 	case lead.Verdict == finding.Frequent && client != "":
 		return noDeployment(client), true
-	case lead.Title == repeatedRestart:
+	case lead.Title == repeatedRestart, lead.Verdict == finding.Frequent && d.restartLoop:
 		return lead.Cause, true
 	}
 	return "", false

@@ -166,6 +166,14 @@ func (d *diagnoser) duplicateInstance() findings {
 	return found(finding.Fenced, summary, e)
 }
 
+// precedesSelfFencing reports whether a finding is about the eviction of a member that its own late request then fenced.
+func (d *diagnoser) precedesSelfFencing(f *finding.Finding) bool {
+	return f.Rank > 0 && d.findings[0].Verdict == finding.Fenced && slices.ContainsFunc(d.Faults, func(o incident.Fault) bool {
+		evicted := &d.faults[f.Rank-1][0]
+		return o.Symptom == incident.SymptomFenced && o.Kinds[0] == incident.FaultNetwork && o.Member == evicted.Successor
+	})
+}
+
 // idleConsumer finds eager consumers that joined and were never given a partition.
 func (d *diagnoser) idleConsumer() findings {
 	var lines []logs.Place

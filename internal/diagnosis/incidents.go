@@ -179,7 +179,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.restartLoop && !isFrequent(first.Findings[0]) {
+	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.restartLoop && !isFrequent(first.Findings[0]) && first.Title != noMembers {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
@@ -188,9 +188,6 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all, faults = append(all, in), append(faults, stops)
 	}
 	d.measure(all, faults)
-	if gap := d.emptyGap(); gap != nil && first.Title == noMembers && verdict == finding.Inconclusive {
-		all[0].Harm += gap.For() // so that the longest one is shown
-	}
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)
 		in.Routine, in.Findings = true, foundAt(in.Starts[0], finding.NoProblem, "got a new coordinator", *d.moved)
@@ -231,6 +228,10 @@ func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident 
 // ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
 func (d *diagnoser) ownCause(f *finding.Finding) bool {
 	if f.Rank > 0 && d.faults[f.Rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError {
+		return false
+	}
+	leftForGap := d.findings[0].Title == noMembers && f.Rank > 0 && mayBeGraceful(&d.faults[f.Rank-1][0])
+	if leftForGap || d.precedesSelfFencing(f) {
 		return false
 	}
 	return f.Root || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
@@ -315,11 +316,15 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
 		in.Harm = stopped[i]
-		if seconds := incident.Harm(faults[i]); !math.IsInf(seconds, 1) {
+		seconds := incident.Harm(faults[i])
+		if !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
 		}
 		for _, gap := range d.emptiedBy(faults[i]) {
-			in.Harm += gap.For() * time.Duration(gap.members)
+			in.Harm += gap.harm()
+		}
+		if in.Title == noMembers && d.emptyGap() != nil {
+			in.Harm += d.emptyGap().harm()
 		}
 		if in.Title == unassignedTasks {
 			in.Harm = max(in.Harm, tasksDelay) // of one member: logs do not show how many tasks it ran
@@ -331,7 +336,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
-		failed := verdict == finding.ClientError && len(faults[i]) == 0 // the consumer may be down still
+		failed := verdict == finding.ClientError && len(faults[i]) == 0 || math.IsInf(seconds, 1) // the consumer may be down still
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])

@@ -123,7 +123,9 @@ func (d *diagnoser) apply() findings {
 		return list
 	}
 	for _, f := range d.longEmpty() { // that outage has no fault, so no other finding shows it
-		f.Verdict = finding.Anomaly
+		if f.Verdict = finding.Anomaly; d.gapOutweighs(&kept[0]) {
+			return append(findings{f}, list...)
+		}
 		list = append(list, f)
 	}
 	return list

@@ -109,6 +109,9 @@ func (d *diagnoser) drained() findings {
 
 const noMembers = "no members"
 
+// manyStops is how often a group has to stop for that to be its habit, as under an autoscaler that scales to zero.
+const manyStops = 3
+
 // emptySpans returns the times without members. A coordinator move splits a span, but leaves its generation as it is.
 func (d *diagnoser) emptySpans() (all []incident.Span) {
 	continues := false
@@ -126,12 +129,38 @@ func (d *diagnoser) emptySpans() (all []incident.Span) {
 	return all
 }
 
-// emptyGap returns the first long time without members after a shutdown, or nil.
-func (d *diagnoser) emptyGap() *incident.Span {
-	if len(d.leaves) == 0 || d.ClientView || endsEmpty(d.Group) {
+// emptyGap returns the longest of the long times without members that began with a shutdown, or nil.
+func (d *diagnoser) emptyGap() (longest *emptying) {
+	if d.ClientView || endsEmpty(d.Group) {
 		return nil
 	}
-	return first(d.emptySpans(), func(s *incident.Span) bool { return s.Since >= d.leaves[0].At && !s.Open && s.For() > d.stuckAfter })
+	for _, s := range d.emptySpans() {
+		if s.Open || s.For() <= d.stuckAfter || longest != nil && s.For() <= longest.For() {
+			continue
+		}
+		if left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return !precedes(&f, s) }); len(left) > 0 {
+			longest = &emptying{s, len(left), left[0].Lines}
+		}
+	}
+	return longest
+}
+
+// precedes reports whether a fault came just before a span.
+func precedes(f *incident.Fault, s incident.Span) bool {
+	return f.At <= s.Since && s.Since.Sub(f.At) < time.Minute
+}
+
+// gapOutweighs reports whether a stop of the whole group cost more than the fault of a finding, and does not follow from it.
+func (d *diagnoser) gapOutweighs(lead *result) bool {
+	if lead.Rank == 0 || lead.class == root || d.stillStuck() || len(d.timesWithoutMembers()) >= manyStops {
+		return false
+	}
+	gap, faults := d.emptyGap(), d.faults[lead.Rank-1]
+	mayCause := func(f incident.Fault) bool {
+		return Fatal(&f) || f.At < gap.Until && gap.Since.Sub(max(f.At, f.Until)) < time.Minute
+	}
+	costly := gap.For() > cheapChange && gap.harm().Seconds() > 2*incident.Harm(faults)
+	return costly && !slices.ContainsFunc(faults, mayCause) && d.emptiedBy(faults) == nil
 }
 
 // keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
@@ -153,7 +182,7 @@ func (d *diagnoser) longEmpty() findings {
 	}
 	length := rounded.Duration(gap.For())
 	e := finding.Explanation{
-		Name: incident.Restarts.String(), Title: noMembers, Lines: d.leaves[0].Lines,
+		Name: incident.Restarts.String(), Title: noMembers, Lines: gap.lines,
 		Cause: "All members left, and nothing was consumed for " + length + ".",
 		Candidates: []finding.Candidate{
 			{Cause: "planned stop", Check: "rollout history; the autoscaler's events"},
@@ -166,11 +195,15 @@ func (d *diagnoser) longEmpty() findings {
 	return foundAt(gap.Since, finding.Inconclusive, "had no members for "+length, e)
 }
 
-// emptying is a time without members, and how many members timeouts had removed just before it.
+// emptying is a time without members, and how many members the group had lost just before it.
 type emptying struct {
 	incident.Span
 	members int
+	lines   []logs.Place
 }
+
+// harm returns the consumer-time that the group lost.
+func (e *emptying) harm() time.Duration { return e.For() * time.Duration(e.members) }
 
 // knowsAllMembers reports whether the log of a consumer group names every member. No line gives the size of such a group, so
 // it must begin with the first epoch, have an epoch without subscriptions, or show that a member had joined before it was lost.
@@ -193,9 +226,8 @@ func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
 		}
 		gap := emptying{Span: s}
 		for i := range faults {
-			f := &faults[i]
-			switch before := s.Since.Sub(f.At); {
-			case before < 0 || before >= time.Minute:
+			switch f := &faults[i]; {
+			case !precedes(f, s):
 			case Fatal(f): // each member that fails hands its partitions to the next
 				gap.members = max(gap.members, 1)
 			case (removal(f) || f.Symptom == incident.SymptomPollTimeout) && s.For() > d.stuckAfter:
@@ -246,10 +278,9 @@ func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
 
 // longestOfManyStops returns the longest time without members, if the whole group keeps stopping for a while. Otherwise it is 0.
 func (d *diagnoser) longestOfManyStops() time.Duration {
-	const leastStops = 3
 	all := d.timesWithoutMembers()
 	long := slices.DeleteFunc(slices.Clone(all), func(gap time.Duration) bool { return gap < time.Minute })
-	if len(long) < leastStops || 2*len(long) < len(all) || d.ClientView || d.lostMembers() > 0 {
+	if len(long) < manyStops || 2*len(long) < len(all) || d.ClientView || d.lostMembers() > 0 {
 		return 0
 	}
 	return slices.Max(long)
