@@ -1,0 +1,116 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// An assignor cannot shorten a stall outside a rebalance, however it divides the partitions.
+func TestFewerPartitionsForTheFaultyMemberAreNoGain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for n := range testenv.Scale(1, 6) {
+		head := fmt.Sprintf("duration = \"12m\"\ntopic = [{ name = \"t\", partitions = %d }]", 7+3*n)
+		who := fmt.Sprintf("who = \"app-%d\"", 1+n%2)
+		events := eventAt("1m", "restart", who, `down = "5s"`) + eventAt("3m", "stall", who, `for = "400s"`)
+		saveLog(t, head, fmt.Sprintf("count = %d", 5+n), events)
+		for _, args := range [][]string{
+			{"run", "app.toml"}, {"tune", "app.toml"}, {"reproduce", "server.log", "-o", fmt.Sprintf("%d.toml", n)},
+		} {
+			wantNone(t, screenOf(t, args...), "CooperativeStickyAssignor", "KIP-848 Yes")
+		}
+		saveApp(t, head, "count = 5", events+eventAt("200s", "scale", `who = "app"`, "to = 6"))
+		wantAll(t, screenOf(t, "run", "app.toml"), "CooperativeStickyAssignor")
+	}
+}
+
+func TestTuneSeesTheLagThatLostConsumersCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, loss := range testenv.Sample([]string{
+		eventAt("2m", "kill", `who = "app-4"`), eventAt("2m", "stop", `who = "app-1"`), eventAt("2m", "scale", `who = "app"`, "to = 2"),
+	}) {
+		saveApp(t, loadedCluster("20/s"), "client = \"librdkafka\"\ncount = 4\nper-record = \"180ms\"", loss)
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "LAG GROWING")
+		wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "not catching up")
+	}
+}
+
+func TestNoSettingShortensARestartOfAllConsumers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("franz-go", 4, "8s", false), eventAt("3m", "restart", `who = "app"`, `down = "3m"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "replace fewer at once", "Too little gain for its rollout: static membership")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "no safe change helps enough with this cause")
+}
+
+func TestTuneSaysWhichEvictionsItPrevents(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("sarama", 4, "0s", false), eventAt("3m", "drop", `who = "app"`, `for = "5m"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "fewer healthy evictions only in a 10s network drop")
+}
+
+// Part of a cure for a broker's crash does not pay for a longer wait in the scenario's own incident.
+func TestAPartialCureMustNotHarmTheScenario(t *testing.T) {
+	testenv.Long(t)
+	seedsKeepTheLaws(t, 59000336)
+}
+
+func TestAWriteThatTimesOutAfterAnExpiryIsABrokerError(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, loadedCluster("200/s"), fleetOf("java", 5, "10s", false),
+		writesTimeOut(240)+eventAt("3m", "rolling-restart", `who = "app"`, `gap = "20s"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "BROKER ERROR", "Fix the brokers")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Fix the brokers")
+}
+
+func TestTheLongestStopRanksByItsHarm(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fleet = "count = 6\nconfig.max.poll.interval.ms = 60000"
+	stop := func(at, down string) string {
+		return eventAt(at, "restart", `who = "app"`, fmt.Sprintf("down = %q", down))
+	}
+	stall := eventAt("1m", "stall", `who = "app-1"`, `for = "80s"`)
+
+	saveLog(t, twelveMinutes, fleet, stop("1m", "50s")+stop("4m", "5m"))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "app had no members for 5m")
+	saveLog(t, twelveMinutes, fleet, stall+stop("4m", "50s"))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT")
+	saveLog(t, twelveMinutes, fleet, stall+stop("4m", "5m"))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "ANOMALY: app had no members for 5m", "2 slow processing")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "All members left", "The table is for a lesser fault")
+}
+
+func TestAnEvictionAndTheSelfFencingAfterItAreOneIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("librdkafka", 3, "0s", true)+"\nconfig.partition.assignment.strategy = \"cooperative-sticky\"",
+		eventAt("130s", "drop", `who = "app-2"`, `for = "61s"`))
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "FENCED", "Downtime unknown; 0-1 healthy evictions")
+	wantNone(t, screen, "no rebalance logged")
+}
+
+func TestReproduceKeepsToWhatALongLogSupports(t *testing.T) {
+	testenv.Long(t)
+	for name, c := range map[string]struct{ rate, fleet, events, want, wrong string }{
+		"restarts": {
+			"1/s", "count = 4", eventAt("3m", "restart", `who = "any(app)"`, `down = "40s"`, `every = "5m"`),
+			"repeated restarts", "needs no fix",
+		},
+		"long batches": {
+			"90/s", "count = 2\nper-record = \"50ms\"\nboot = \"20s\"\npod.kind = \"deployment\"",
+			`autoscaler = { min = 2, max = 12, lag = 500, stabilization = "30s" }`, "autoscaler", "CooperativeStickyAssignor",
+		},
+		"session": {
+			"10/s", "count = 4\nprocessing = \"50s\"\nboot = \"10s\"\npod.grace = \"10s\"",
+			eventAt("10m", "rollout", `who = "app"`, `kind = "deployment"`), "slow processing", "session.timeout.ms=1s",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveLog(t, fmt.Sprintf("duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 12, rate = %q }]", c.rate), c.fleet, c.events)
+			screen := flatOutput("reproduce", "server.log", "-o", "r.toml")
+			wantAll(t, screen, c.want)
+			wantNone(t, screen, c.wrong)
+		})
+	}
+}
