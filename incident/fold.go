@@ -240,13 +240,7 @@ func (f *Fold) broker(s *source, e *logs.Event) {
 	case logs.BrokerStarting, logs.BrokerStopping, logs.BrokerStopped:
 		f.ended(f.writers.list[w].groups, w, e)
 	case logs.AppendFailed:
-		if len(f.refused) < mostShards {
-			f.refused[shard{w, e.Partition}] = logs.Event{At: e.At, Place: e.Place, Text: e.Text}
-		}
-		for _, g := range f.shards[shard{w, e.Partition}] {
-			f.note(g, w, e)
-			g.appendFailed(e)
-		}
+		f.appendFailed(w, *e)
 	}
 }
 

@@ -9,6 +9,23 @@ import (
 	"simulate/sim/metrics"
 )
 
+// appendFailed passes a failed write on to the groups of its partition. The write after a session expiry concerns only the
+// group that its timer names.
+func (f *Fold) appendFailed(w int32, e logs.Event) {
+	groupAndMember, afterExpiry := strings.CutPrefix(e.Text, "heartbeat-")
+	if afterExpiry {
+		e.Text = ""
+	} else if len(f.refused) < mostShards {
+		f.refused[shard{w, e.Partition}] = logs.Event{At: e.At, Place: e.Place, Text: e.Text}
+	}
+	for _, g := range f.shards[shard{w, e.Partition}] {
+		if !afterExpiry || strings.HasPrefix(groupAndMember, g.name+"-") {
+			f.note(g, w, &e)
+			g.appendFailed(&e)
+		}
+	}
+}
+
 // appendFailed takes an append to the group's partition that failed. What comes right behind the leader's assignment is of
 // that: the group does not become Stable, and soon begins the next rebalance.
 func (g *group) appendFailed(e *logs.Event) {

@@ -25,6 +25,15 @@ func TestFewerPartitionsForTheFaultyMemberAreNoGain(t *testing.T) {
 	}
 }
 
+func TestEndingTheSkewOfRangeIsAGain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "10m"
+topic = [{ name = "a", partitions = 1 }, { name = "b", partitions = 1 }, { name = "c", partitions = 1 }]
+fleet = [{ name = "app", topics = ["a", "b", "c"], count = 3 }]
+event = [{ at = "3m", do = "stall", who = "app-1", for = "4m" }]`)
+	wantAll(t, screenOf(t, "run", "app.toml"), "CooperativeStickyAssignor")
+}
+
 func TestTuneSeesTheLagThatLostConsumersCause(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, loss := range testenv.Sample([]string{
@@ -57,9 +66,11 @@ func TestAPartialCureMustNotHarmTheScenario(t *testing.T) {
 
 func TestAWriteThatTimesOutAfterAnExpiryIsABrokerError(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLog(t, loadedCluster("200/s"), fleetOf("java", 5, "10s", false),
+	const samePartition = "\n[[fleet]]\nname = \"other\"\ngroup = \"aqQ\"\ntopics = [\"t\"]\ncount = 2"
+	saveLog(t, loadedCluster("200/s"), fleetOf("java", 5, "10s", false)+samePartition,
 		writesTimeOut(240)+eventAt("3m", "rolling-restart", `who = "app"`, `gap = "20s"`))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "BROKER ERROR", "Fix the brokers")
+	wantAll(t, screenOf(t, "analyze", "server.log", "--group", "aqQ"), "NO PROBLEM FOUND")
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "Fix the brokers")
 }
 
@@ -75,6 +86,11 @@ func TestTheLongestStopRanksByItsHarm(t *testing.T) {
 	wantAll(t, screenOf(t, "analyze", "server.log"), "app had no members for 5m")
 	saveLog(t, twelveMinutes, fleet, stall+stop("4m", "50s"))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "POLL TIMEOUT")
+	saveLog(t, twelveMinutes, fleet, stop("1m", "5m")+eventAt("8m", "kill", `who = "app-1"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "EVICTION", "no members for 5m")
+	hang := eventAt("50s", "stall", `who = "app-1"`, `for = "9m"`)
+	saveLog(t, twelveMinutes, "count = 2", hang+eventAt("1m", "restart", `who = "app-2"`, `down = "9m"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "was empty for 4m")
 	saveLog(t, twelveMinutes, fleet, stall+stop("4m", "5m"))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "ANOMALY: app had no members for 5m", "2 slow processing")
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "All members left", "The table is for a lesser fault")

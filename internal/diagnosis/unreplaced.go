@@ -19,6 +19,17 @@ func (d *diagnoser) joinedAfter(t logs.Instant) bool {
 	return slices.ContainsFunc(d.Fleet, func(m incident.Member) bool { return m.Joined > t })
 }
 
+// lastJoinBefore returns when a member last joined before a time, or logs.NoTime.
+func (d *diagnoser) lastJoinBefore(t logs.Instant) logs.Instant {
+	last := logs.NoTime
+	for i := range d.Fleet {
+		if at := d.Fleet[i].Joined; at < t {
+			last = max(last, at)
+		}
+	}
+	return last
+}
+
 // notReplaced finds a deployment that stopped every member, after which at most half as many are left. A broker logs
 // nothing about a consumer that fails before it joins.
 func (d *diagnoser) notReplaced() findings {
@@ -83,11 +94,9 @@ func (d *diagnoser) drained() findings {
 	if emptied == nil || d.ClientView {
 		return nil
 	}
-	lastJoin, joined := logs.NoTime, 0
+	lastJoin, joined := d.lastJoinBefore(emptied.Until), 0
 	for i := range d.Fleet {
-		if at := d.Fleet[i].Joined; at < emptied.Until {
-			lastJoin = max(lastJoin, at)
-		} else if at.Sub(emptied.Until) < atOnce {
+		if at := d.Fleet[i].Joined; at >= emptied.Until && at.Sub(emptied.Until) < atOnce {
 			joined++
 		}
 	}
@@ -129,7 +138,7 @@ func (d *diagnoser) emptySpans() (all []incident.Span) {
 	return all
 }
 
-// emptyGap returns the longest of the long times without members that began with a shutdown, or nil.
+// emptyGap returns the longest of the long times without members that shutdowns led to, or nil.
 func (d *diagnoser) emptyGap() (longest *emptying) {
 	if d.ClientView || endsEmpty(d.Group) {
 		return nil
@@ -138,7 +147,9 @@ func (d *diagnoser) emptyGap() (longest *emptying) {
 		if s.Open || s.For() <= d.stuckAfter || longest != nil && s.For() <= longest.For() {
 			continue
 		}
-		if left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return !precedes(&f, s) }); len(left) > 0 {
+		lastJoin := d.lastJoinBefore(s.Since)
+		unrelated := func(f incident.Fault) bool { return f.At > s.Since || f.At < lastJoin && !precedes(&f, s) }
+		if left := slices.DeleteFunc(slices.Clone(d.leaves), unrelated); len(left) > 0 {
 			longest = &emptying{s, len(left), left[0].Lines}
 		}
 	}
@@ -150,17 +161,17 @@ func precedes(f *incident.Fault, s incident.Span) bool {
 	return f.At <= s.Since && s.Since.Sub(f.At) < time.Minute
 }
 
-// gapOutweighs reports whether a stop of the whole group cost more than the fault of a finding, and does not follow from it.
+// gapOutweighs reports whether a stop of the whole group cost more than the fault of a finding that was over by then.
 func (d *diagnoser) gapOutweighs(lead *result) bool {
 	if lead.Rank == 0 || lead.class == root || d.stillStuck() || len(d.timesWithoutMembers()) >= manyStops {
 		return false
 	}
 	gap, faults := d.emptyGap(), d.faults[lead.Rank-1]
-	mayCause := func(f incident.Fault) bool {
-		return Fatal(&f) || f.At < gap.Until && gap.Since.Sub(max(f.At, f.Until)) < time.Minute
+	goesOn := func(f incident.Fault) bool {
+		return Fatal(&f) || f.Symptom <= incident.SymptomLateJoin && !ordinaryWait(&f) && gap.Since.Sub(max(f.At, f.Until)) < time.Minute
 	}
 	costly := gap.For() > cheapChange && gap.harm().Seconds() > 2*incident.Harm(faults)
-	return costly && !slices.ContainsFunc(faults, mayCause) && d.emptiedBy(faults) == nil
+	return costly && !slices.ContainsFunc(d.Faults, goesOn) && d.emptiedBy(faults) == nil
 }
 
 // keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.

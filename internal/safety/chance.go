@@ -17,7 +17,9 @@ func GainsByPlacement(before, after *scenario.Scenario, was, will []impact.Impac
 		from, to := &before.Fleets[i], &after.Fleets[i]
 		a, b := &from.Plan.Config, &to.Plan.Config
 		migrates := a.ConsumerProtocol != b.ConsumerProtocol
-		if from.Static != to.Static || migrates && changesCluster {
+		// With several topics, range always gives the spare partitions to the same members.
+		skewed := len(from.Plan.Topics) != 1 && slices.Index(a.Assignors, "range") == 0
+		if skewed || from.Static != to.Static || migrates && changesCluster {
 			return false
 		}
 		reassigns = reassigns || migrates || !slices.Equal(a.Assignors, b.Assignors)

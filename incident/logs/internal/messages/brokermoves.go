@@ -37,7 +37,9 @@ func brokerMoves() []template {
 		says(StoreFailed, "The write event {any} for the timer join-{group} failed due to {text}. Ignoring it"),
 		says(StoreFailed, "The write event {any} for the timer sync-{group} failed due to {text}. Ignoring it"),
 		// The name of any other timer does not show where its group ID ends. The write failed for its whole partition.
-		says(AppendFailed, "The write event {any} for the timer {any} failed due to {any} timed out after "),
+		says(AppendFailed, "The write event {any} for the timer {any} failed due to {any} timed out after {any}. Rescheduling it"),
+		// The text of this event is the timer's name, so that it can be matched with the known groups.
+		says(AppendFailed, "The write event Timeout(key=heartbeat-{any} for the timer {text} failed due to {any} timed out after "),
 
 		says(BrokerStarting, "Starting up.", ofCoordinator),
 		says(BrokerStarted, "Startup complete.", ofCoordinator),
