@@ -1,0 +1,209 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/rounded"
+	"simulate/sim/metrics"
+)
+
+const noMembers = "no members"
+
+// manyStops is how often a group has to stop for that to be its habit, as under an autoscaler that scales to zero.
+const manyStops = 3
+
+// emptySpans returns the times without members. A coordinator move splits a span, but leaves its generation as it is.
+func (d *diagnoser) emptySpans() (all []incident.Span) {
+	continues := false
+	for _, s := range d.Spans {
+		switch last := len(all) - 1; {
+		case s.State != incident.Empty:
+			continues = continues && s.State == incident.Elsewhere
+		case continues && s.Generation == all[last].Generation:
+			s.Since, s.Cut = all[last].Since, all[last].Cut
+			all[last] = s
+		default:
+			all, continues = append(all, s), true
+		}
+	}
+	return all
+}
+
+// emptyGap returns the longest of the long times without members that shutdowns led to, or nil.
+func (d *diagnoser) emptyGap() (longest *emptying) {
+	if d.ClientView || endsEmpty(d.Group) {
+		return nil
+	}
+	for _, s := range d.emptySpans() {
+		if s.Open || s.For() <= d.stuckAfter || longest != nil && s.For() <= longest.For() {
+			continue
+		}
+		lastJoin := d.lastJoinBefore(s.Since)
+		unrelated := func(f incident.Fault) bool { return f.At > s.Since || f.At < lastJoin && !precedes(&f, s) }
+		if left := slices.DeleteFunc(slices.Clone(d.leaves), unrelated); len(left) > 0 {
+			longest = &emptying{s, len(left), left[0].Lines}
+		}
+	}
+	return longest
+}
+
+// precedes reports whether a fault came just before a span.
+func precedes(f *incident.Fault, s incident.Span) bool {
+	return f.At <= s.Since && s.Since.Sub(f.At) < time.Minute
+}
+
+// gapOutweighs reports whether a stop of the whole group cost more than the fault of a finding that was over by then.
+func (d *diagnoser) gapOutweighs(lead *result) bool {
+	if lead.Rank == 0 || lead.class == root || d.stillStuck() || len(d.timesWithoutMembers()) >= manyStops {
+		return false
+	}
+	gap, faults := d.emptyGap(), d.faults[lead.Rank-1]
+	goesOn := func(f incident.Fault) bool {
+		return Fatal(&f) || f.Symptom <= incident.SymptomLateJoin && !ordinaryWait(&f) && gap.Since.Sub(max(f.At, f.Until)) < time.Minute
+	}
+	costly := gap.For() > cheapChange && gap.harm().Seconds() > 2*incident.Harm(faults)
+	return costly && !slices.ContainsFunc(d.Faults, goesOn) && d.emptiedBy(faults) == nil
+}
+
+// keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
+func (d *diagnoser) keepsRebalancingAfterGap() bool {
+	gap, later := d.emptyGap(), 0
+	for i := range d.Rebalances {
+		if gap != nil && d.Rebalances[i].At > gap.Until.Add(betweenChanges) {
+			later++
+		}
+	}
+	return later >= d.thresholds.FrequentCount
+}
+
+// longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
+func (d *diagnoser) longEmpty() findings {
+	gap := d.emptyGap()
+	if gap == nil {
+		return nil
+	}
+	length := rounded.Duration(gap.For())
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: noMembers, Lines: gap.lines,
+		Cause: "All members left, and nothing was consumed for " + length + ".",
+		Candidates: []finding.Candidate{
+			{Cause: "planned stop", Check: "rollout history; the autoscaler's events"},
+			{Cause: "new consumers start late", Check: "pending pods; startup errors in their logs"},
+		},
+	}
+	if len(d.stops) < len(d.leaves) {
+		e.Candidates = append(e.Candidates, finding.Candidate{Cause: incident.FaultSlow.Title(), Check: incident.FaultSlow.Check()})
+	}
+	return foundAt(gap.Since, finding.Inconclusive, "had no members for "+length, e)
+}
+
+// emptying is a time without members, and how many members the group had lost just before it.
+type emptying struct {
+	incident.Span
+	members int
+	lines   []logs.Place
+}
+
+// harm returns the consumer-time that the group lost.
+func (e *emptying) harm() time.Duration { return e.For() * time.Duration(e.members) }
+
+// knowsAllMembers reports whether the log of a consumer group names every member. No line gives the size of such a group, so
+// it must begin with the first epoch, have an epoch without subscriptions, or show that a member had joined before it was lost.
+func (d *diagnoser) knowsAllMembers() bool {
+	joinedInLog := func(m incident.Member) bool {
+		return m.Joined != logs.NoTime && m.Left != logs.NoTime && m.Joined < m.Left
+	}
+	return hasFirstEpoch(d.Group) || d.Isolated || slices.ContainsFunc(d.Fleet, joinedInLog) ||
+		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return e.NoTopics })
+}
+
+// emptiedBy returns the long times for which some faults left the group without members.
+func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
+	if d.Consumer && !d.knowsAllMembers() {
+		return nil
+	}
+	for _, s := range d.emptySpans() {
+		if s.Open || s.Lost || d.ClientView {
+			continue
+		}
+		gap := emptying{Span: s}
+		for i := range faults {
+			switch f := &faults[i]; {
+			case !precedes(f, s):
+			case Fatal(f): // each member that fails hands its partitions to the next
+				gap.members = max(gap.members, 1)
+			case (removal(f) || f.Symptom == incident.SymptomPollTimeout) && s.For() > d.stuckAfter:
+				gap.members++
+			}
+		}
+		if gap.members > 0 {
+			all = append(all, gap)
+		}
+	}
+	return all
+}
+
+func (d *diagnoser) timeEmptiedBy(faults []incident.Fault) (total time.Duration) {
+	for _, gap := range d.emptiedBy(faults) {
+		total += gap.For()
+	}
+	return total
+}
+
+// noteEmptied adds to the headline for how long the group had no members. A full screen has no room for a second finding.
+func (d *diagnoser) noteEmptied(f *finding.Finding) {
+	if f.Rank == 0 || !f.Verdict.Problem() || d.aboutFatal(f) {
+		return
+	}
+	if f.CountsLost && d.emptiedBy(d.faults[f.Rank-1]) != nil {
+		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
+	} else if gap := d.emptyGap(); gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
+		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
+	}
+}
+
+// timesWithoutMembers returns how long the group had no member, each time that one joined it again.
+func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
+	until := logs.NoTime // when the last of the earlier members left
+	byJoin := func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }
+	for i, m := range slices.SortedStableFunc(slices.Values(d.Fleet), byJoin) {
+		if i > 0 && m.Joined > until {
+			gaps = append(gaps, m.Joined.Sub(until))
+		}
+		if m.Left == logs.NoTime {
+			break
+		}
+		until = max(until, m.Left)
+	}
+	return gaps
+}
+
+// longestOfManyStops returns the longest time without members, if the whole group keeps stopping for a while. Otherwise it is 0.
+func (d *diagnoser) longestOfManyStops() time.Duration {
+	all := d.timesWithoutMembers()
+	long := slices.DeleteFunc(slices.Clone(all), func(gap time.Duration) bool { return gap < time.Minute })
+	if len(long) < manyStops || 2*len(long) < len(all) || d.ClientView || d.lostMembers() > 0 {
+		return 0
+	}
+	return slices.Max(long)
+}
+
+// emptiesRepeatedly lists the candidates for a group that stops and starts as a whole.
+func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
+		"All members left %s, and the group then had none for up to %s.",
+		metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))}
+	e.Candidates = []finding.Candidate{{Cause: "scale to zero, or a job", Check: "the autoscaler's events; it needs no fix"}}
+	offer(&e, "repeated restarts", "the pods' restart count", d.client.fixes(answer.FindRestarts))
+	if len(d.stops) < len(d.leaves) {
+		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(&d.leaves[0], incident.FaultSlow, false))
+	}
+	return e
+}
