@@ -130,3 +130,35 @@ func TestReproduceKeepsToWhatALongLogSupports(t *testing.T) {
 		})
 	}
 }
+
+func TestAStandstillIncludesTheShortRebalancesAfterAStuckOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("100/s"), fleetOf("sarama", 4, "0s", false),
+		writesTimeOut(240)+eventAt("150s", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "20s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "app consumed nothing for 2m")
+}
+
+// With most other timings, this rollout costs over twice as much.
+func TestALuckyRunDoesNotRuleOutALongerGracePeriod(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "20m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "100/s" }]
+fleet = [{ name = "app", topics = ["t"], count = 4, start.every = "200ms", on-revoke = "40s", boot = "10s", pod.grace = "30s" }]
+event = [{ at = "10m", do = "rollout", who = "app", kind = "deployment" }]`)
+	screen := screenOf(t, "run", "app.toml", "--verbose")
+	wantAll(t, screen, "It saves downtime on average")
+	wantNone(t, screen, "No gain: grace period")
+	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "Raise terminationGracePeriodSeconds")
+}
+
+func TestMembersThatDieTogetherNeedTheirCauseFirst(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, "count = 4", eventAt("3m", "restart", `who = "app"`, "graceful = false", `down = "30s"`))
+	wantAll(t, screenOf(t, "analyze", "server.log"), "Fix 1 Find why the process died")
+}

@@ -47,10 +47,12 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	switch kind {
 	case incident.FaultCrash, incident.FaultRestart:
 		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, expired || !c.static
-		if d.replacementEvicted(f) { // a deployment without close() evicts each consumer only once
+		// A deployment without close() evicts each consumer only once, and one after another.
+		if d.replacementEvicted(f) || f.Detail == incident.NoDetail && len(f.Kinds) == 1 && d.expiredWithOthers(f) {
 			first = append(first, answer.FindCrash)
 		}
-		if x.Killed = d.leavesNear(f) > 0; x.Returned && d.leavesNear(f) > 1 { // in a rollout, only some members closed in time
+		inRollout := d.leavesNear(f) > 1 || f.Detail == incident.DetailStays
+		if x.Killed = d.leavesNear(f) > 0; x.Returned && x.Killed && inRollout { // only some members closed in time
 			if f.Detail != incident.DetailStays && first == nil {
 				first = append(first, answer.FindCrash)
 			}

@@ -64,6 +64,10 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		l.chargeDowntime(s.To, func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) })
 		for _, fault := range l.faults {
 			fault.Routine = isRoutine(fault, g, f.scenario)
+			for _, o := range fault.Outages {
+				stopped, _ := f.metrics.Unheld(g.Name, o.Since, o.Until)
+				fault.Standstill = max(fault.Standstill, stopped)
+			}
 		}
 		all[g.Name] = l.ranked()
 	}

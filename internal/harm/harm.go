@@ -87,6 +87,7 @@ type Fault struct {
 	Kind        answer.Fault
 	Occurrences []*Occurrence // the most harmful first
 	Downtime    time.Duration // partition-time
+	Standstill  time.Duration // the most time in one of its outages in which no consumer had a partition
 	Removals    []Removal
 	Overruns    []Overrun
 	Bystanders  int // healthy new members whose join timed out behind it; unlike Removals, they do not decide its fixes

@@ -92,6 +92,10 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	if r, err = b.load(p, changes); err != nil {
 		return r, err
 	}
+	baseline, err := b.Baseline(ctx)
+	if err != nil {
+		return r, err
+	}
 	var before, after []impact.Impact
 	if b.Shown != nil {
 		run, _, err := runner.Summarize(ctx, runner.Loaded{Scenario: r.Scenario}, 0)
@@ -102,17 +106,13 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Shown, r.Impact = &run, impact.Of(r.Scenario, &run, b.Group.Name, b.Startup)
 		before, after = []impact.Impact{impact.Of(b.Scenario, b.Shown, b.Group.Name, b.Startup)}, []impact.Impact{r.Impact}
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
-		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1
+		mayBeChance := p.ID == answer.Cooperative && len(b.Scenario.Events) > 1 || b.isLucky(before, baseline)
 		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
 				r.Notes = []string{"It saves less than a second per partition, averaged over the group."}
 			}
 			return r, nil
 		}
-	}
-	baseline, err := b.Baseline(ctx)
-	if err != nil {
-		return r, err
 	}
 	var fatal string
 	if r.Jittered, fatal, err = b.jitteredRuns(ctx, r.Scenario, b.Jittered); err != nil {
@@ -139,6 +139,12 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)
 	}
 	return r, err
+}
+
+// isLucky reports whether the shown run has under half the usual downtime, so that it cannot rule out a gain.
+func (b *Bench) isLucky(shown, usual []impact.Impact) bool {
+	downtime := impact.Downtime(b.Group.Partitions)
+	return downtime.Mean(usual) > 2*downtime.Mean(shown)+downtime.Noise
 }
 
 // skippedEvent returns a warning that only the changed run has, such as a scripted fault that found nothing to act on.
@@ -291,6 +297,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return append(notes, reason)
 	case r.Fatal != "" && r.Effect == answer.Harmful:
 		return []string{"Consumers fail with " + r.Fatal + "."}
+	case r.Effect == answer.Unreliable && impact.Trend(before, after, impact.Downtime(0)) < 0:
+		return []string{"It saves downtime on average, but not with every seed and timing."}
 	case r.Effect == answer.Unreliable:
 		return []string{"The effect does not repeat with other seeds and timing."}
 	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):

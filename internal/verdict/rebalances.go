@@ -46,33 +46,6 @@ func (g *group) longStandstill(fault *harm.Fault) time.Duration {
 	return 0
 }
 
-// stoppedAround returns the time without consumption in a wait, and in the waits that adjoin it with less than a second between.
-func stoppedAround(fault *harm.Fault, around harm.Wait) (total time.Duration) {
-	for i, w := range fault.Waits {
-		if continues := i > 0 && w.Since.Sub(fault.Waits[i-1].Until) < time.Second; !continues {
-			if w.Since > around.Since {
-				break
-			}
-			total = 0
-		}
-		total += w.Stopped
-	}
-	return total
-}
-
-// stoppedThrough returns how long all the consumers that a superseded rebalance stopped were without partitions together. Their
-// pause goes on through the rebalances that follow.
-func stoppedThrough(r *metrics.Rebalance) time.Duration {
-	if r == nil || r.Ended != metrics.Superseded || len(r.Stopped) == 0 {
-		return 0
-	}
-	from, to := r.Stopped[0].At, r.Stopped[0].At.Add(r.Stopped[0].For)
-	for _, s := range r.Stopped {
-		from, to = max(from, s.At), min(to, s.At.Add(s.For))
-	}
-	return to.Sub(from)
-}
-
 // isBacklog reports whether a rebalance waited for a batch that another fault made long.
 func isBacklog(w harm.Wait) bool {
 	return harm.Blocker(w.Stuck).Because == trace.CauseProcessing && w.Of.Kind != answer.SlowBatch && w.Of.Kind != answer.ListenerError
@@ -98,7 +71,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
 	case w.Stopped > w.For()/2:
-		stopped, o := max(stoppedAround(fault, w), stoppedThrough(during)), g.worstOutage(fault)
+		stopped, o := max(w.Stopped, fault.Standstill), g.worstOutage(fault)
 		if g.stopsGroup(o) && o.For() > 2*stopped {
 			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
 		}
