@@ -162,3 +162,33 @@ func TestMembersThatDieTogetherNeedTheirCauseFirst(t *testing.T) {
 	saveLog(t, twelveMinutes, "count = 4", eventAt("3m", "restart", `who = "app"`, "graceful = false", `down = "30s"`))
 	wantAll(t, screenOf(t, "analyze", "server.log"), "Fix 1 Find why the process died")
 }
+
+func TestNoSessionTimeoutWaitsForACrashLoopBackOff(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, minutes := range testenv.Sample([]int{30, 20, 25, 60}) {
+		saveApp(t, fmt.Sprintf("duration = \"%dm\"\ntopic = [{ name = \"t\", partitions = 24 }]", minutes),
+			fleetOf("kafka-python", 6, "5s", false)+"\npod = {}", eventAt("5m", "kill", `who = "app-3"`, `every = "4m"`))
+		screen := screenOf(t, "run", "app.toml", "--verbose")
+		wantAll(t, screen, "CRASH LOOP", "static membership")
+		wantNone(t, screen, "static membership, ")
+	}
+}
+
+func TestASlowCallbackUnderAFlappingAutoscalerHasBothFixes(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "g.toml", `duration = "30m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 24, rate = "45/s" }]
+[[fleet]]
+name = "g"
+topics = ["t"]
+count = 3
+start.every = "300ms"
+per-record = "100ms"
+on-assign = "15s"
+boot = "20s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 12, lag = 100, stabilization = "30s" }`)
+	wantAll(t, screenOf(t, "run", "g.toml"), "Move slow work out of the rebalance callbacks", "Raise the autoscaler's minimum")
+}

@@ -352,6 +352,9 @@ func startsAgain(s *scenario.Scenario, fleets []*scenario.Fleet, ended *scenario
 // static proposes static membership, with a session timeout that outlasts a restart.
 func (z *sizer) static() Proposal {
 	needed := answer.Covering(max(z.Subject.Fault.Longest(), z.Restart, coldStart), z.fleet.Plan.Config.HeartbeatInterval)
+	if z.fleet.Pod != nil && z.Subject.Fault.IsCrashLoop() { // CrashLoopBackOff keeps growing, and the partitions would wait for it
+		needed = min(needed, max(z.Session.Value, answer.DefaultSession))
+	}
 	p := Proposal{Title: "static membership", size: needed}
 	if needed > z.Session.Value && !z.fleet.Plan.Config.ConsumerProtocol {
 		p.Title += ", " + Span(needed) + " session"

@@ -217,7 +217,11 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	for i := range a.Findings {
 		f := &a.Findings[i]
 		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool {
-			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool { return o.ID == fix.ID && !o.Removal && !o.Effect.Gains() })
+			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool {
+				// A change to the application removes the fault itself, even if its gain varies with the timing.
+				removesFault := o.Removal || !o.Setting && o.Effect == answer.Unreliable && 2*o.Downtime < advice.Current.Downtime
+				return o.ID == fix.ID && !removesFault && !o.Effect.Gains()
+			})
 		})
 	}
 	lead := &a.Findings[0]
@@ -231,6 +235,13 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
 			return o.Effect == answer.TradeOff && spares && !prolongsHang
 		})
+		// Without the scaling that triggers the rebalances, a fault that prolongs them does little harm.
+		endsTrigger := func(o runner.Option) bool {
+			return o.Effect == answer.Helps && (o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize) && 2*o.Downtime < lead.Blame.Downtime
+		}
+		if i := slices.IndexFunc(advice.Options, endsTrigger); i >= 0 {
+			lead.Fixes = append(lead.Fixes, g.fixes(nil, advice.Options[i].ID)...)
+		}
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
 		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
