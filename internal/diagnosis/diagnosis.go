@@ -33,6 +33,7 @@ type diagnoser struct {
 	moved                   *finding.Explanation // set if the coordinator moved, each time briefly and without harm
 	swings                  string               // set if the group keeps growing and shrinking
 	restartLoop             bool                 // see keepsRestarting
+	gap                     *emptying            // see emptyGap
 	shrunk                  findings             // set if members that stopped were not replaced, or only late
 }
 
@@ -201,7 +202,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.stops = loggedShutdowns(g)
 		d.leaves = d.stops
 	}
-	d.restartLoop, d.swings = d.keepsRestarting(), swings(g)
+	d.restartLoop, d.swings, d.gap = d.keepsRestarting(), swings(g), d.emptyGap()
 	if d.shrunk = d.notReplaced(); !d.restartLoop {
 		if d.shrunk = slices.Concat(d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
 			d.shrunk = append(d.shrunk, d.longEmpty()...)

@@ -64,7 +64,7 @@ func (d *diagnoser) gapOutweighs(lead *result) bool {
 	if lead.Rank == 0 || lead.class == root || d.stillStuck() || len(d.timesWithoutMembers()) >= manyStops {
 		return false
 	}
-	gap, faults := d.emptyGap(), d.faults[lead.Rank-1]
+	gap, faults := d.gap, d.faults[lead.Rank-1]
 	goesOn := func(f incident.Fault) bool {
 		return Fatal(&f) || f.Symptom <= incident.SymptomLateJoin && !ordinaryWait(&f) && gap.Since.Sub(max(f.At, f.Until)) < time.Minute
 	}
@@ -74,7 +74,7 @@ func (d *diagnoser) gapOutweighs(lead *result) bool {
 
 // keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
 func (d *diagnoser) keepsRebalancingAfterGap() bool {
-	gap, later := d.emptyGap(), 0
+	gap, later := d.gap, 0
 	for i := range d.Rebalances {
 		if gap != nil && d.Rebalances[i].At > gap.Until.Add(betweenChanges) {
 			later++
@@ -85,7 +85,7 @@ func (d *diagnoser) keepsRebalancingAfterGap() bool {
 
 // longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
 func (d *diagnoser) longEmpty() findings {
-	gap := d.emptyGap()
+	gap := d.gap
 	if gap == nil {
 		return nil
 	}
@@ -164,7 +164,7 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	}
 	if f.CountsLost && d.emptiedBy(d.faults[f.Rank-1]) != nil {
 		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
-	} else if gap := d.emptyGap(); gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
+	} else if gap := d.gap; gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}
 }

@@ -51,8 +51,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		if d.replacementEvicted(f) || f.Detail == incident.NoDetail && len(f.Kinds) == 1 && d.expiredWithOthers(f) {
 			first = append(first, answer.FindCrash)
 		}
-		inRollout := d.leavesNear(f) > 1 || f.Detail == incident.DetailStays
-		if x.Killed = d.leavesNear(f) > 0; x.Returned && x.Killed && inRollout { // only some members closed in time
+		leaves := d.leavesNear(f)
+		inRollout := leaves > 1 || f.Detail == incident.DetailStays
+		if x.Killed = leaves > 0; x.Returned && x.Killed && inRollout { // only some members closed in time
 			if f.Detail != incident.DetailStays && first == nil {
 				first = append(first, answer.FindCrash)
 			}

@@ -323,8 +323,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		for _, gap := range d.emptiedBy(faults[i]) {
 			in.Harm += gap.harm()
 		}
-		if in.Title == noMembers && d.emptyGap() != nil {
-			in.Harm += d.emptyGap().harm()
+		if in.Title == noMembers && d.gap != nil {
+			in.Harm += d.gap.harm()
 		}
 		if in.Title == unassignedTasks {
 			in.Harm = max(in.Harm, tasksDelay) // of one member: logs do not show how many tasks it ran

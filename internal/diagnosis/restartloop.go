@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -80,10 +81,7 @@ func joinTime(j incident.ClientJoin) logs.Instant { return max(j.Sent, j.Answere
 
 // repeatsByMember follows member IDs. It leaves out a scale-down at the end, and evictions, which have their own cause.
 func (d *diagnoser) repeatsByMember() repeats {
-	lastJoin := logs.NoTime
-	for i := range d.Fleet {
-		lastJoin = max(lastJoin, d.Fleet[i].Joined)
-	}
+	lastJoin := d.lastJoinBefore(math.MaxInt64)
 	brief := slices.DeleteFunc(d.briefReplacements(), func(m incident.Member) bool {
 		evicted := slices.ContainsFunc(d.Evictions, func(e incident.Eviction) bool { return e.Member == m.ID })
 		return m.Left > lastJoin || evicted
