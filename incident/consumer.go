@@ -124,7 +124,9 @@ func (g *group) bumped(e *logs.Event, at logs.Instant) {
 		g.quiet()
 		k.now = &Epoch{Epoch: e.Generation, At: at, Until: at, Computed: logs.NoTime, Lines: []logs.Place{e.Place}}
 		k.now.NoTopics = e.Kind == logs.EpochBumped && e.Text == "0"
-		if g.course.state == Empty && len(g.live) == 0 { // nobody has to reach it
+		// A hash of subscribed topics shows members that joined before the log began.
+		subscribed := e.Kind == logs.EpochBumped && e.Text != "" && !k.now.NoTopics
+		if g.course.state == Empty && len(g.live) == 0 && !subscribed { // nobody has to reach it
 			k.kept.add(*k.now, g.room)
 			k.now = nil
 		} else {

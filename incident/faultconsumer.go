@@ -337,6 +337,11 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 		f.conclude("Its log ends before that, and a new process joined.", FaultRestart, FaultCrash)
 	case logEnds:
 		k.logEnded(f)
+	case k.loadedJustBefore(f) && (!replaced || elapsed(f.At, f.Until) > restartWithin):
+		f.conclude("A broker had just loaded the group, and the member may never have reached it.", FaultCrash, FaultNetwork)
+		if replaced {
+			f.Kinds = append(f.Kinds, FaultRestart)
+		}
 	case replaced && f.Library == logs.FranzGo && f.Until >= f.At:
 		f.conclude("A new member joined later. franz-go also takes a new member ID if the process survives.", FaultPause, FaultNetwork, FaultRestart)
 	case replaced:
@@ -356,6 +361,15 @@ func (k *consumerClassifier) vanished(f *Fault, i int, logEnds bool) {
 	if (f.Library == logs.NoLibrary || f.Library == logs.Librdkafka) && f.Protocol == wire.ConsumerProtocol && !slices.Contains(f.Kinds, FaultSlow) {
 		f.Also = append(f.Also, FaultSlow)
 	}
+}
+
+// loadedJustBefore reports whether the session that expired can be the one that a new coordinator started.
+func (k *consumerClassifier) loadedJustBefore(f *Fault) bool {
+	return slices.ContainsFunc(k.clues, func(c clue) bool {
+		session := elapsed(c.at, f.At)
+		usual := session > 0 && session <= soonAfterLoad && (session-session.Round(5*time.Second)).Abs() < time.Second/2
+		return c.kind == logs.GroupLoaded && usual
+	})
 }
 
 // evictsSuccessors reports whether the rebalance timeout keeps evicting members that joined after an earlier such eviction.

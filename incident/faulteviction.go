@@ -26,6 +26,8 @@ func (c *classifier) evicted(f *Fault, i int) {
 	started := slices.IndexFunc(said, ofKind(logs.ClientStarted))
 	alive := slices.IndexFunc(said, func(e clue) bool { return e.rejected() || e.unreachable() || e.pollTimeout() })
 	next := c.logOf[f.Successor]
+	// The move does not explain a member that had been replaced before it.
+	afterLoad := c.justLoaded(f) && (f.Successor == "" || f.Until >= c.clues[c.loaded].at)
 	switch {
 	case timeout != nil && elapsed(f.At, timeout.at) < prompt:
 		f.Lines, f.Decisive = append(f.Lines, timeout.place), timeout.place
@@ -44,17 +46,17 @@ func (c *classifier) evicted(f *Fault, i int) {
 		if c.static(f.Member) && (own == nil || firstClue(own.between(logs.NoTime, f.At), clue.joined) == nil) {
 			f.conclude("As a static member, it may also have shut down gracefully.", FaultRestart, FaultDeployment)
 		}
-	case c.justLoaded(f) && f.Successor != "" && f.Until > f.At && own == nil && !c.together(i):
+	case afterLoad && f.Successor != "" && f.Until > f.At && own == nil && !c.together(i):
 		f.Also = []FaultKind{FaultRestart}
 		f.conclude("A broker had just loaded the group, and only this member did not reach it in time. It returned later.",
 			FaultPause, FaultNetwork, FaultCoordinator)
-	case c.justLoaded(f) && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
+	case afterLoad && f.Successor != "" && elapsed(f.At, f.Until) <= restartWithin:
 		f.conclude("It had lost its member ID while the coordinator was unavailable.", FaultCoordinator)
-	case c.justLoaded(f) && c.leftBeforeLoad():
+	case afterLoad && c.leftBeforeLoad():
 		f.Also = []FaultKind{FaultDeployment}
 		f.conclude("Other members left just before the coordinator moved, so it may have shut down when no broker could take its "+
 			"LeaveGroup.", FaultCrash, FaultNetwork)
-	case c.justLoaded(f):
+	case afterLoad:
 		f.conclude("It never reached the broker that had just loaded the group.", FaultCrash, FaultNetwork)
 	case f.Symptom == SymptomNotRejoined && (f.heartbeating(said) || f.stillRevoking(said)):
 	case alive >= 0 && (f.Successor != "" || own.end >= f.At):

@@ -240,6 +240,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteOverruns(all)
 	c.noteLateExpiries(all)
 	c.noteHangs(all)
+	c.noteTurnovers(all, g.clues.changes.list(), g.members)
 	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)
 	c.noteRebalanceWork(all, g.course.rounds.list(), g.course.assignments == assignmentsLogged)

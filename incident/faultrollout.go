@@ -8,6 +8,9 @@ import (
 	"simulate/incident/logs"
 )
 
+// A restart that outlasts the session looks like a pause, but pauses seldom take this many members in turn at a steady pace.
+const fewestInTurn = 4
+
 // inSeries returns the faults that match, split wherever more than a step of a deployment passes between two.
 func inSeries(all []Fault, matches func(*Fault) bool) (list [][]*Fault) {
 	last := logs.NoTime
@@ -69,9 +72,7 @@ func (c *classifier) noteRollouts(members int) {
 			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
 		}
 	}
-	// A restart that outlasts the session looks like a pause, but pauses seldom take the members in turn at a steady pace.
-	const fewestInTurn = 4
-	// If it takes about as long as the session, some replacements join before the eviction, and others after it.
+	// If a restart takes about as long as the session, some replacements join before the eviction, and others after it.
 	returned := func(f *Fault) bool {
 		return c.mayHaveRestartedSlowly(f) || c.mayHaveStoppedSilently(f) && f.Successor != "" && len(f.Kinds) > 1
 	}

@@ -19,11 +19,22 @@ func (f *Fold) appendFailed(w int32, e logs.Event) {
 		f.refused[shard{w, e.Partition}] = logs.Event{At: e.At, Place: e.Place, Text: e.Text}
 	}
 	for _, g := range f.shards[shard{w, e.Partition}] {
-		if !afterExpiry || strings.HasPrefix(groupAndMember, g.name+"-") {
+		if !afterExpiry || g.evictedBy(groupAndMember) {
 			f.note(g, w, &e)
 			g.appendFailed(&e)
 		}
 	}
+}
+
+// evictedBy reports whether a heartbeat timer is that of an evicted member. The group's name alone can begin another's.
+func (g *group) evictedBy(timer string) (found bool) {
+	if member, named := strings.CutPrefix(timer, g.name+"-"); named {
+		g.evictions.backwards(func(e *Eviction) bool {
+			found = string(e.Member) == member
+			return !found
+		})
+	}
+	return found
 }
 
 // appendFailed takes an append to the group's partition that failed. What comes right behind the leader's assignment is of

@@ -1,0 +1,101 @@
+package incident
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/sim/wire"
+)
+
+// noteTurnovers explains the expiries during which the whole group was replaced. It needs no client IDs, so it also works for
+// the consumer protocol. Some of the members may have left in time.
+func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
+	joined := map[wire.MemberID]logs.Instant{}
+	for member, i := range c.added {
+		joined[member] = c.clues[i].at
+	}
+	static := false
+	for _, e := range changes {
+		if static = static || e.name != ""; e.kind == logs.ConsumerJoined {
+			joined[e.member] = e.at
+		}
+	}
+	if static {
+		return
+	}
+	if members < 0 { // the log does not show the size, and a few crashes in a large group are no deployment
+		members = fewestInTurn
+	}
+	departed := func(f *Fault) bool { return f.evicted() || f.Symptom == SymptomLeft }
+	for _, steps := range inSeries(all, departed) {
+		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) })
+		if len(expiries) >= 2 && len(steps) >= members && inTurn(steps, replacements(steps, joined)) {
+			concludeTurnover(expiries, len(steps))
+		}
+	}
+}
+
+func concludeTurnover(expiries []*Fault, replaced int) {
+	explained := !slices.ContainsFunc(expiries, func(f *Fault) bool { return f.Detail == NoDetail })
+	for _, f := range expiries {
+		if f.Detail == faultdetail.Hung {
+			f.Evidence += " All members were replaced, so a deployment may have killed it after its grace period."
+		} else if !explained {
+			if f.UsesConsumerProtocol() { // its successor was a guess, and a new pod can start before the old one stops
+				f.Successor, f.Until = "", logs.NoTime
+			}
+			f.Evidence = fmt.Sprintf("%d members were replaced in turn, and %d expired without LeaveGroup.", replaced, len(expiries))
+			f.conclude("Probably a deployment ended them before they closed. OOM kills and failed liveness probes look alike.", FaultRestart)
+			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
+		}
+	}
+}
+
+func (c *classifier) mayHaveBeenKilled(f *Fault) bool {
+	plain := f.Detail == NoDetail || f.Detail == DetailStays
+	return f.Detail == faultdetail.Hung || plain && (c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
+}
+
+// replacements returns when new members joined around some departures, in order. It returns nil if a new member departed too.
+func replacements(steps []*Fault, joined map[wire.MemberID]logs.Instant) (joins []logs.Instant) {
+	// A new pod can join when the old one gets SIGTERM, which is a grace period and a session before the expiry.
+	const lead = 2 * usualGroupSession
+	from, to := steps[0].At.Add(-lead), steps[len(steps)-1].At.Add(restartWithin)
+	for _, f := range steps {
+		if at, logged := joined[f.Member]; logged && at > from {
+			return nil
+		}
+	}
+	for _, at := range joined {
+		if at > from && at < to {
+			joins = append(joins, at)
+		}
+	}
+	slices.Sort(joins)
+	return joins
+}
+
+// inTurn reports whether each departure has a replacement, with the timing of a deployment.
+func inTurn(steps []*Fault, joins []logs.Instant) bool {
+	if len(joins) != len(steps) {
+		return false
+	}
+	evictions := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !f.evicted() })
+	for i, f := range evictions {
+		if joins[i] >= f.At { // that may be the same process, after a pause
+			return false
+		}
+	}
+	// A shared fault takes its members within one period of a liveness probe and one heartbeat interval.
+	const together = 15 * time.Second
+	last := len(steps) - 1
+	spread := elapsed(steps[0].At, steps[last].At) > together
+	if steps[0].UsesConsumerProtocol() {
+		startedAhead := elapsed(joins[0], steps[0].At) > usualGroupSession
+		return spread || startedAhead
+	}
+	return spread && elapsed(joins[0], joins[last]) > together // the end of a join phase renews sessions, which spreads expiries
+}
