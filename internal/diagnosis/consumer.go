@@ -144,6 +144,7 @@ func (d *diagnoser) returned() findings {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(f, incident.FaultSlow, false))
 		offer(&e, incident.DetailUnsubscribed.Title(incident.FaultDeployment), "no poll timeout in the client log", d.client.fixes(answer.SubscribeOnce))
 	}
+	d.noteSharedStall(&e, f)
 	summary := "lost a member that stopped polling or unsubscribed"
 	if n := len(d.faults[e.Rank-1]); n > 1 {
 		summary += ", " + metrics.Times(n)

@@ -373,8 +373,10 @@ func (d *diagnoser) outlastedRemovals(s *incident.Stuck) bool {
 // blocker returns the fault that a rebalance waited for: that of its last missing member, or else the most serious one meanwhile.
 func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 	var found *incident.Fault
-	endedByRejoin := !d.ClientView && slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
-		return f.Symptom == incident.SymptomLateJoin && f.At == s.Since
+	endedByRunning := !d.ClientView && slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
+		left := f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomPollTimeout
+		leftLast := left && !s.Open && s.State == incident.PreparingRebalance && f.At.Sub(s.Until).Abs() < incident.BrokerLag
+		return leftLast || f.Symptom == incident.SymptomLateJoin && f.At == s.Since
 	})
 	for i := range d.Faults {
 		f := &d.Faults[i]
@@ -382,11 +384,12 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		// A client that was removed during the wait may notice only afterwards, and a static member outlasts the wait.
 		showsLater := d.ClientView || f.Detail == incident.DetailRenamed
 		noticedLater := showsLater && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
+		goneEarly := (removal(f) || f.Symptom == incident.SymptomUnusedID) && s.Until.Sub(f.At) > min(s.For()/2, d.stuckAfter)
 		switch {
 		case AbsentAt(f, s.Since):
 			return f
 		case f.Symptom >= incident.SymptomLeft && f.Kinds[0] != incident.FaultSlow:
-		case endedByRejoin && removal(f) && s.Until.Sub(f.At) > s.For()/2: // most of the wait was for another member
+		case endedByRunning && goneEarly: // the wait went on for another member
 		case len(s.Missing) > 0 && f.Member == s.Missing[len(s.Missing)-1] && f.At >= s.Since && f.Symptom < incident.SymptomLateJoin:
 			return f
 		case !during || f.At > s.Until.Add(time.Second) && !noticedLater:

@@ -155,8 +155,8 @@ func (d *diagnoser) unexplainedLeave() findings {
 	if f == nil {
 		return nil
 	}
-	if left := d.cause(incident.Departures, incident.Restarts); d.Consumer && d.swings != "" && left != nil {
-		return found(finding.Inconclusive, "keeps changing its size, and the log does not show what that costs", d.autoscaling(left, f))
+	if scaled := d.keepsResizing(f); scaled != nil {
+		return scaled
 	}
 	summary := "has a member that left, and the log does not say why"
 	switch n, static := len(d.faults[d.rank(f)-1]), f.Symptom == incident.SymptomReplaced; {
@@ -168,8 +168,14 @@ func (d *diagnoser) unexplainedLeave() findings {
 		summary = "had " + metrics.Plural(n, "leave") + ", and the log does not say why"
 	}
 	e := d.fromFault(f, false)
+	deserted := f.Symptom == incident.SymptomLeft && d.desertedBy(d.faults[e.Rank-1])
+	if deserted {
+		e.Cause += " The group then had no members."
+	}
 	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) {
-		e.Cause += " No member joined afterwards, as in a scale-down."
+		if !deserted {
+			e.Cause += " No member joined afterwards, as in a scale-down."
+		}
 		d.offerFailingConsumers(&e)
 	} else if f.Symptom == incident.SymptomLeft && d.severalStayedAway(f) { // as in a failed rollout and its rollback
 		d.offerFailingConsumers(&e)

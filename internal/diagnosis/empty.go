@@ -14,7 +14,7 @@ import (
 	"simulate/sim/metrics"
 )
 
-const noMembers = "no members"
+const noMembers, thenHadNone = "no members", ", and then had none"
 
 // manyStops is how often a group has to stop for that to be its habit, as under an autoscaler that scales to zero.
 const manyStops = 3
@@ -115,18 +115,15 @@ type emptying struct {
 func (e *emptying) harm() time.Duration { return e.For() * time.Duration(e.members) }
 
 // knowsAllMembers reports whether the log of a consumer group names every member. No line gives the size of such a group, so
-// it must begin with the first epoch, have an epoch without subscriptions, or show that a member had joined before it was lost.
+// the log must begin with the first epoch, or have an epoch without subscriptions.
 func (d *diagnoser) knowsAllMembers() bool {
-	joinedInLog := func(m incident.Member) bool {
-		return m.Joined != logs.NoTime && m.Left != logs.NoTime && m.Joined < m.Left
-	}
-	return hasFirstEpoch(d.Group) || d.Isolated || slices.ContainsFunc(d.Fleet, joinedInLog) ||
+	return !d.Consumer || hasFirstEpoch(d.Group) ||
 		slices.ContainsFunc(d.Epochs, func(e incident.Epoch) bool { return e.NoTopics })
 }
 
 // emptiedBy returns the long times for which some faults left the group without members.
 func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
-	if d.Consumer && !d.knowsAllMembers() {
+	if !d.knowsAllMembers() {
 		return nil
 	}
 	for _, s := range d.emptySpans() {
@@ -157,6 +154,13 @@ func (d *diagnoser) timeEmptiedBy(faults []incident.Fault) (total time.Duration)
 	return total
 }
 
+// desertedBy reports whether one of some faults took the group's last member, and the log shows no later one.
+func (d *diagnoser) desertedBy(faults []incident.Fault) bool {
+	spans := d.emptySpans()
+	return d.knowsAllMembers() && !d.ClientView && endsEmpty(d.Group) && len(spans) > 0 &&
+		slices.ContainsFunc(faults, func(f incident.Fault) bool { return precedes(&f, spans[len(spans)-1]) })
+}
+
 // noteEmptied adds to the headline for how long the group had no members. A full screen has no room for a second finding.
 func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	if f.Rank == 0 || !f.Verdict.Problem() || d.aboutFatal(f) {
@@ -164,6 +168,8 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	}
 	if f.CountsLost && d.emptiedBy(d.faults[f.Rank-1]) != nil {
 		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
+	} else if f.CountsLost && d.desertedBy(d.faults[f.Rank-1]) {
+		f.Summary += thenHadNone
 	} else if gap := d.gap; gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}

@@ -25,8 +25,12 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		return d.fromCause(c, blocking)
 	}
 	e := d.fromFault(f, blocking || f.Symptom == incident.SymptomNotRejoined)
+	if f.Symptom == incident.SymptomExpired && slowRemoval(f) && f.Detail == incident.NoDetail {
+		d.noteSharedStall(&e, f)
+	}
 	hint := d.hint(f)
-	if first, rest, ok := strings.Cut(e.Cause, ". "); ok && hint == expiredTogether { // a full screen omits the last sentences
+	urgent := hint == expiredTogether || hint == restartedTogether && e.Candidates != nil
+	if first, rest, ok := strings.Cut(e.Cause, ". "); ok && urgent { // a full screen omits the last sentences
 		e.Cause = first + ". " + hint + " " + rest
 	} else if hint != "" {
 		e.Cause += " " + hint

@@ -16,6 +16,8 @@ import (
 const (
 	staticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
 	expiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
+
+	restartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node or a probed dependency."
 )
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
@@ -24,8 +26,10 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	if f.Detail == incident.NoDetail && d.failedToLeave(f) {
 		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
 	}
-	if f.Detail == incident.NoDetail && slices.Equal(f.Kinds, kinds{incident.FaultRestart}) && d.expiredWithOthers(f) {
-		return "Others expired with it. Outside a deployment, check what they share: a process, a node or a probed dependency."
+	replacedAhead := f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultRestart && f.Successor != "" && f.Until < f.At
+	restarted := slices.Equal(f.Kinds, kinds{incident.FaultRestart}) || replacedAhead
+	if f.Detail == incident.NoDetail && restarted && d.expiredWithOthers(f) {
+		return restartedTogether
 	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {
 		return staticExpiry
@@ -45,7 +49,8 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return ""
 	}
 	switch returned := d.returnedUnevicted(f); {
-	case f.UsesConsumerProtocol() && d.expiredWithOthers(f): // under the classic protocol, the fault's evidence says so
+	// Under the classic protocol, the fault's evidence says so.
+	case f.UsesConsumerProtocol() && f.Detail != incident.DetailStays && d.expiredWithOthers(f):
 		return expiredTogether
 	case returned > 0:
 		return capitalized(metrics.Plural(returned, "other client")) + " took a new member ID soon afterwards, so the log " +
@@ -59,8 +64,20 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		return staticExpiry
 	case m.Instance != "":
 		return "A static member also expires if it stops polling."
+	case f.Handler && f.Successor == "" && d.expiredWithOthers(f) && f.Detail == incident.NoDetail:
+		return expiredTogether
 	case f.Handler:
 		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
+	}
+	return ""
+}
+
+// RestartedTogether returns what to check if most members expired and restarted together with that of a fault, or "".
+func RestartedTogether(g *incident.Group, f *incident.Fault) string {
+	d := newDiagnoser(g, incident.Options{})
+	near := d.faultsThat(func(o *incident.Fault) bool { return removal(o) && o.At.Sub(f.At).Abs() < aftermath })
+	if most := len(near) > 2 && 2*len(near) > g.Members; most && d.hint(f) == restartedTogether {
+		return restartedTogether
 	}
 	return ""
 }

@@ -166,6 +166,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
 	}
+	d.addLikeRemovals(faults)
 	first, stops := &all[0], d.stops
 	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
@@ -194,6 +195,19 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		all = append(all, in)
 	}
 	return all
+}
+
+// addLikeRemovals gives each incident the removals that have no finding because they have the same candidates as its own.
+func (d *diagnoser) addLikeRemovals(faults [][]incident.Fault) {
+	for n, same := range d.faults {
+		if !removal(&same[0]) || slices.ContainsFunc(d.findings, func(f finding.Finding) bool { return f.Rank == n+1 }) {
+			continue
+		}
+		alike := func(f incident.Fault) bool { return removal(&f) && slices.Equal(f.Kinds, same[0].Kinds) }
+		if i := slices.IndexFunc(faults, func(own []incident.Fault) bool { return slices.ContainsFunc(own, alike) }); i >= 0 {
+			faults[i] = append(faults[i], same...)
+		}
+	}
 }
 
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
@@ -340,7 +354,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
-		if d.From != logs.NoTime && !unmeasured {
+		outageGoesOn := !in.Routine && len(faults[i]) > 1 && d.desertedBy(faults[i]) // a single member may be a job that ended
+		if d.From != logs.NoTime && !unmeasured && !outageGoesOn {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
 		in.AllStopped = in.Harm == stopped[i] && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)
@@ -366,7 +381,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
 	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
-		if isFrequent(headline) { // each leave without a reason may be a poll timeout
+		if isFrequent(headline) || first.Title == noMembers { // each leave without a reason may be a poll timeout
 			first.MaybeHealthy += len(d.leaves) - len(d.stops)
 		}
 	} else if isFrequent(headline) && len(all) == 1 && first.MaybeHealthy > 0 { // the first leaves of a loop are a fault of their own

@@ -110,23 +110,48 @@ func (d *diagnoser) pollTimeout() findings {
 		who, _, _ := strings.Cut(strings.TrimSuffix(e.Cause, "."), ". ")
 		e.Cause = who + ". Its log has timeouts of other calls in that time, so it probably waited for a database or a service."
 		e.Lines, e.Fixes = slices.Insert(slices.Clone(e.Lines), 0, blocked.Decisive), d.fixesFor(blocked, incident.FaultSlow, false)
-	} else if d.timedOutTogether() && !TimesOutAfterAssignment(d.Group) {
-		e.Cause += " Most members timed out at the same time, so check what they share, such as a database or a burst of records."
-		if e.Candidates == nil && (f == nil || !f.Callback) {
-			others := slices.DeleteFunc(e.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.RemoveStall })
-			e.Fixes = append(d.client.fixes(answer.RemoveStall), others...)
-		}
+	} else {
+		d.noteSharedStall(&e, f)
 	}
 	e.Rank = d.rank(f)
 	return d.pollTimeouts.finding(finding.PollTimeout, e)
 }
 
-// timedOutTogether reports whether most members of the group had their first poll timeout within a few seconds.
-func (d *diagnoser) timedOutTogether() bool {
+// SharedStall describes a group in which most members had their first poll timeout within a few seconds. It returns "" for
+// any other group.
+func SharedStall(g *incident.Group) string {
 	const least, within = 3, 10 * time.Second
-	all := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomPollTimeout && f.At != logs.NoTime })
+	d := diagnoser{Group: g}
+	all := d.faultsThat(func(f *incident.Fault) bool {
+		// A static member expires instead of leaving.
+		return (f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomExpired && slowRemoval(f)) && f.At != logs.NoTime
+	})
 	together := slices.DeleteFunc(slices.Clone(all), func(f incident.Fault) bool { return f.At.Sub(all[0].At) > within })
-	return len(together) >= least && 2*len(together) > max(d.Members, d.sizeBefore(all[0].At))
+	most := len(together) >= least && 2*len(together) > max(d.Members, d.sizeBefore(all[0].At))
+	// The log of a consumer group does not show whether recurring timeouts follow the assignments.
+	if !most || TimesOutAfterAssignment(g) || g.Consumer && len(together) < len(all) || all[0].Detail == faultdetail.Handler {
+		return ""
+	}
+	return fmt.Sprintf("%d members timed out at the same time, so check what they share, such as a database or a burst of records.",
+		len(together))
+}
+
+// noteSharedStall puts the search for a blocked call first if the members stopped polling together. f may be nil.
+func (d *diagnoser) noteSharedStall(e *finding.Explanation, f *incident.Fault) {
+	shared := SharedStall(d.Group)
+	if shared == "" {
+		return
+	}
+	e.Cause += " " + shared
+	find := d.client.fixes(answer.RemoveStall)[0]
+	switch {
+	case f != nil && f.Callback:
+	case e.Candidates == nil:
+		e.Fixes = slices.Insert(slices.DeleteFunc(e.Fixes, func(fix answer.Fix) bool { return fix.ID == find.ID }), 0, find)
+	case e.Fixes[0].If == incident.FaultSlow.Title(): // the table has one fix for each candidate
+		find.If = e.Fixes[0].If
+		e.Fixes[0] = find
+	}
 }
 
 func (d *diagnoser) eviction() findings {
@@ -224,12 +249,14 @@ func limitHeadline(all []finding.Incident) {
 		return !in.Routine && len(in.Members)+in.HealthyEvictions+in.MaybeHealthy > 0
 	}
 	for i := range all[0].Findings {
-		switch f := &all[0].Findings[i]; {
+		f := &all[0].Findings[i]
+		lost := strings.TrimSuffix(f.Summary, thenHadNone)
+		switch emptied := f.Summary[len(lost):]; {
 		case !f.CountsLost:
 		case all[0].Count > 1:
-			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst", all[0].Count, f.Summary)
+			f.Summary = fmt.Sprintf("had %d such incidents, and %s in the worst%s", all[0].Count, lost, emptied)
 		case i == 0 && slices.ContainsFunc(all[1:], lostMembers):
-			f.Summary += " in one incident"
+			f.Summary = lost + " in one incident" + emptied
 		}
 	}
 }

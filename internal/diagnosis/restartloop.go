@@ -144,6 +144,10 @@ func (d *diagnoser) restartedAgain() findings {
 		return nil
 	}
 	first, last := d.leaves[0], d.leaves[len(d.leaves)-1]
+	if scaled := d.keepsResizing(&last); scaled != nil && d.joinedAfterStartup(&first) {
+		d.client.offerProbes(&scaled[0].Explanation)
+		return scaled
+	}
 	n, within := len(d.leaves), rounded.Duration(last.At.Sub(first.At))
 	if client == "" {
 		cause := fmt.Sprintf("%d members left within %s. Some had only just replaced another.", n, within)
@@ -159,10 +163,20 @@ func (d *diagnoser) restartedAgain() findings {
 	})
 }
 
+// joinedAfterStartup reports whether the member of a fault was added to a running group, as an autoscaler's members are.
+func (d *diagnoser) joinedAfterStartup(f *incident.Fault) bool {
+	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
+	return m != nil && m.Joined >= d.From && (!hasFirstEpoch(d.Group) || m.Joined.Sub(d.From) > held)
+}
+
+func (c client) offerProbes(e *finding.Explanation) {
+	offer(e, "failed liveness probes", "the pods' restart counts and events", c.fixes(answer.FindRestarts))
+}
+
 // keepRestarting returns the finding for graceful restarts of several members that no single deployment explains.
 func (c client) keepRestarting(at logs.Instant, lines []logs.Place, cause string) findings {
 	e := finding.Explanation{Name: incident.Restarts.String(), Title: repeatedRestart, Lines: lines, Cause: cause}
-	offer(&e, "failed liveness probes", "the pods' restart counts and events", c.fixes(answer.FindRestarts))
+	c.offerProbes(&e)
 	planned := finding.Candidate{Cause: "planned changes", Check: "node drains; rollout history; autoscaler events"}
 	e.Candidates = append(e.Candidates, planned)
 	return foundAt(at, finding.Inconclusive, "has members that keep restarting, and the log does not say why", e)

@@ -26,6 +26,14 @@ func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding
 	return e
 }
 
+// keepsResizing finds a consumer group whose size swings. stop is one of its leaves.
+func (d *diagnoser) keepsResizing(stop *incident.Fault) findings {
+	if left := d.cause(incident.Departures, incident.Restarts); d.Consumer && d.swings != "" && left != nil {
+		return found(finding.Inconclusive, "keeps changing its size, and the log does not show what that costs", d.autoscaling(left, stop))
+	}
+	return nil
+}
+
 // A swing changes the size by leastStep members, and the new size is held for some time.
 const held, leastStep, leastCycles = time.Minute, 2, 2
 
