@@ -138,14 +138,14 @@ func (s *Search) causeHoldsRebalance(of *scenario.Scenario) bool {
 	return s.cause != nil && (s.cause.Blame.Fault == answer.SlowAssignor || s.cause.Blame.Fault == answer.SlowCallback && scripted)
 }
 
-// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, or a network
-// fault so long that its partitions should fail over.
+// causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a service that
+// is down, or a network fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	if fault == answer.OffsetsWrites {
+	if fault == answer.OffsetsWrites || len(s.cause.Fixes) > 0 && s.cause.Fixes[0].ID == answer.RepairService {
 		return true
 	}
 	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {

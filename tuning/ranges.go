@@ -40,7 +40,8 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		s.report.Warnings = append(s.report.Warnings, "This is the longest session timeout that the brokers allow, and it has no margin. "+
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	}
-	if silence := x.Pause + f.Plan.Config.HeartbeatInterval; silence > longest && silence < answer.LongestForPauses {
+	silence := x.Pause + f.Plan.Config.HeartbeatInterval
+	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(best.cell.Loaded.Scenario) {
 		needed := min(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval), answer.LongestForPauses)
 		s.report.Production.AboveLimit = needed
 		if !atLimit {
@@ -82,8 +83,12 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 	}
 	longest := "the longest batch (" + remedy.Span(batch.Round(time.Second)) + ")"
 	if batch > kafka.NewMemberTimeout && !f.Plan.Config.ConsumerProtocol {
+		shorten := "Shorten the batch"
+		if client := remedy.Profile(f); s.blames(answer.SlowBatch) && client.Has(remedy.RecordsKey) {
+			shorten += " with a lower " + client.OwnName(remedy.RecordsKey)
+		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
-			"after 5m of that. It then joins again. Shorten the batch if you can.")
+			"after 5m of that. It then joins again. "+shorten+" if you can.")
 	} else if 6*batch > 5*survived {
 		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
 			"Shorten it, or allow for "+remedy.Span(answer.RoundUp(answer.WithMargin(batch)))+".")

@@ -153,7 +153,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = slices.Insert(r.Warnings, 0, "A cooperative member runs its revoke callback only if it gives up a partition. "+
 			"The gain may not hold for another member with that callback.")
 	}
-	stalls := s.blames(answer.Stall) // only a production search has a cause
+	stalls := s.blames(answer.Stall) && !s.causeIsOutage(now) // only a production search has a cause
 	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}

@@ -23,6 +23,7 @@ type Proposal struct {
 	Title     string
 	Cost      string // of the change, as far as no simulation shows it
 	Undecided string // why the scenario cannot decide the value; "" if it can
+	WaitsOut  bool   // its timeout outlasts a fault so long that the partitions should fail over
 	Removal   bool   // it takes the fault away, to show what that would give
 
 	size    time.Duration // of two proposals with one ID, the larger one covers both
@@ -67,7 +68,8 @@ func Propose(subjects ...Subject) []Proposal {
 			if p.Faults = all[i].Faults; !slices.Contains(p.Faults, x.Fault.Kind) {
 				p.Faults = append(p.Faults, x.Fault.Kind)
 			}
-			if all[i].Faults = p.Faults; p.size > all[i].size {
+			p.WaitsOut = p.WaitsOut || all[i].WaitsOut
+			if all[i].Faults, all[i].WaitsOut = p.Faults, p.WaitsOut; p.size > all[i].size {
 				all[i] = p
 			}
 		}

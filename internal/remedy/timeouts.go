@@ -39,6 +39,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if z.Subject.Client().Probed {
 			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
 		}
+		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
 		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
 	case answer.LowerSession:
 		floor := max(shortestSession, 3*heartbeat)

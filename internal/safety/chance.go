@@ -4,17 +4,19 @@ import (
 	"slices"
 
 	"simulate/internal/impact"
+	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
 
 // GainsByPlacement reports whether another assignor or protocol saves far more downtime than rebalances cost without it. A
 // faulty member then only happens to get fewer partitions.
-func GainsByPlacement(before, after *scenario.Scenario, was, will []impact.Impact, partitions int) bool {
+func GainsByPlacement(before, after *scenario.Scenario, group string, was, will []impact.Impact, partitions int) bool {
 	// The protocols also differ in how soon they notice new partitions or a new coordinator.
 	changesCluster := slices.ContainsFunc(before.Events, func(e scenario.Event) bool { return len(e.Who) == 0 })
 	reassigns := false
-	for i := range min(len(before.Fleets), len(after.Fleets)) {
-		from, to := &before.Fleets[i], &after.Fleets[i]
+	current, changed := remedy.Fleets(before, group), remedy.Fleets(after, group)
+	for i := range min(len(current), len(changed)) {
+		from, to := current[i], changed[i]
 		a, b := &from.Plan.Config, &to.Plan.Config
 		migrates := a.ConsumerProtocol != b.ConsumerProtocol
 		// With several topics, range always gives the spare partitions to the same members.

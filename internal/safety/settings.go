@@ -38,7 +38,7 @@ func Objection(before, after *scenario.Scenario) string {
 		case eventHubs && will.HeartbeatInterval != was.HeartbeatInterval && will.HeartbeatInterval != eventHubsHeartbeat:
 			return "Event Hubs advises a heartbeat interval of " + metrics.Brief(eventHubsHeartbeat)
 		case shorter && remedy.CanExpireInBatch(after, f) && moreExposed:
-			return "a full batch would outlast the session timeout, and a Java consumer sends no heartbeats in a batch that begins during a join"
+			return "the time between polls would outlast the session timeout, and a Java consumer sends no heartbeats in a batch that begins during a join"
 		case shorter && !fits, will.RequestTimeout < min(was.RequestTimeout, least):
 			return fmt.Sprintf("%s has to stay at %s or more, and fit into the session timeout", remedy.RequestKey, metrics.Brief(least))
 		}

@@ -216,6 +216,9 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case b.evictsSooner(p.ID) && impact.HealthyEvictions.Mean(after) > 0:
 		r.Effect = answer.TradeOff
 		return "It evicts a healthy consumer sooner.", nil
+	case p.WaitsOut:
+		r.Effect = answer.TradeOff
+		return "It avoids the evictions, but not the outage, and it delays every failover.", nil
 	case b.leavesSlowRevocation(r.Scenario):
 		r.Effect = answer.Undecided
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
@@ -258,7 +261,7 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 		}
 	}
 	if !rated {
-		if safety.GainsByPlacement(b.Scenario, r.Scenario, baseline, r.Jittered, b.Group.Partitions) {
+		if safety.GainsByPlacement(b.Scenario, r.Scenario, b.Group.Name, baseline, r.Jittered, b.Group.Partitions) {
 			return answer.Unreliable, "The gain is chance: the affected member happens to get fewer partitions."
 		}
 		was, will := impact.MeanPerPartition(baseline, b.Group.Partitions), impact.MeanPerPartition(r.Jittered, b.Group.Partitions)

@@ -51,6 +51,14 @@ func isBacklog(w harm.Wait) bool {
 	return harm.Blocker(w.Stuck).Because == trace.CauseProcessing && w.Of.Kind != answer.SlowBatch && w.Of.Kind != answer.ListenerError
 }
 
+// mostlyEvicts reports whether a fault evicts healthy members again and again, and only a few of those rebalances get stuck.
+func (g *group) mostlyEvicts(fault *harm.Fault) bool {
+	w := longestWait(fault)
+	mostWaited := w.For() * time.Duration(len(fault.Waits)*g.Partitions)
+	b := fault.Blame()
+	return !w.Open && b.HealthyEvictions >= 10*len(fault.Waits) && b.Downtime > 2*mostWaited
+}
+
 func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if len(fault.Waits) == 0 {
 		return nil

@@ -46,6 +46,10 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
 	a := g.answer(false)
 	lead := &a.Findings[0]
+	overloadLeads := lead.Blame != nil && lead.Blame.Fault == answer.Overload && g.exceedsCapacity()
+	if i := slices.IndexFunc(a.Findings, independentOfLoad); overloadLeads && i > 0 {
+		lead, a.Others = &a.Findings[i], ""
+	}
 	if lead.Title == skippedTitle && lead.Blame == nil && len(g.faults) > 0 { // the offsets were lost during a fault
 		lead.Blame, a.Others = g.faults[0].Blame(), ""
 	}
@@ -60,15 +64,30 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 		shown = 2
 	}
 	lead.Fixes = lead.Fixes[:min(shown, len(lead.Fixes))]
+	// An autoscaler whose minimum cannot carry the load keeps triggering the rebalances that a callback prolongs.
+	needsMinimum := func(f answer.Finding) bool { return len(f.Fixes) > 0 && f.Fixes[0].ID == answer.RaiseMinimum }
+	if lead.Blame.Fault == answer.SlowCallback && slices.ContainsFunc(a.Findings, needsMinimum) {
+		lead.Fixes = append(lead.Fixes, g.fixes(nil, answer.RaiseMinimum)...)
+	}
 	return lead
 }
 
-// Unblamed describes a serious verdict that has no root cause, with its first fix. It returns "" if there is none, and for a
-// load that exceeds even the group's full capacity, which tune reports itself.
+// independentOfLoad reports whether a finding blames a fault that enough capacity would not remove.
+func independentOfLoad(f answer.Finding) bool {
+	ofLoad := []answer.Fault{answer.SlowBatch, answer.Scaling, answer.Overload}
+	return f.Blame != nil && f.Level != answer.Good && !slices.Contains(ofLoad, f.Blame.Fault)
+}
+
+// exceedsCapacity reports whether even the complete group cannot keep up. Tune reports that itself.
+func (g *group) exceedsCapacity() bool {
+	return g.overloaded() != nil && remedy.Load(g.report.Input, g.fleets[0]) >= 1
+}
+
+// Unblamed describes a serious verdict that has no root cause, with its first fix. It returns "" if there is none.
 func Unblamed(r *runner.Report, name string) string {
 	g := newGroup(r, r.Summary.Group(name))
 	f := g.answer(false).Findings[0]
-	if f.Level != answer.Bad || len(f.Fixes) == 0 || g.overloaded() != nil && remedy.Load(r.Input, g.fleets[0]) >= 1 {
+	if f.Level != answer.Bad || len(f.Fixes) == 0 || g.exceedsCapacity() {
 		return ""
 	}
 	return "With the current settings, " + f.Summary + ". " + phrase.FixWords(f.Fixes[0])
