@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/internal/diagnosis"
@@ -70,14 +71,22 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			continue
 		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
+		sharedKill := diagnosis.RestartedTogether(g, &same[0])
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
+		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
+			worst.Detail = faultdetail.ClosedLate
 		case worst.Detail != incident.NoDetail:
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
+		case len(all) == 0 && sharedKill != "":
+			first, _, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
+			worst.Detail, worst.Evidence = faultdetail.SharedKill, first+". "+sharedKill
 		case onlySlow && t.longBackOff():
 			worst.Detail = faultdetail.BackOff
 		case onlySlow && diagnosis.TimesOutAfterAssignment(g):
 			worst.Detail = faultdetail.FirstPoll
+		case onlySlow && !worst.Callback && t.draft.choices.batch == 0 && atOneTime(same) && diagnosis.SharedStall(g) != "":
+			worst.Detail, worst.Evidence = faultdetail.SharedStall, worst.Evidence+" "+diagnosis.SharedStall(g)
 		}
 		all = append(all, Cause{
 			Faults: worst.Kinds, Count: len(same), Evidence: worst.Evidence, Handler: worst.Handler, Detail: worst.Detail, Untested: worst.Also,
@@ -85,6 +94,10 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		})
 	}
 	return all
+}
+
+func atOneTime(same []incident.Fault) bool {
+	return len(same) > 1 && since(same[0].At, same[len(same)-1].At) < time.Minute
 }
 
 // causeWithoutFault returns what analyze says about a log in which no member has a fault, or nil.

@@ -76,6 +76,7 @@ func (n *noteList) add(applies bool, text string) {
 func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 	// The report then leaves out the cost that quotes a value.
 	notes.add(r.ID == answer.LowerSession && f.Guess != "", "Measure your longest pause first: a shorter timeout can evict healthy consumers.")
+	notes.add(r.ID == answer.RaiseSession && f.Guess != "" && r.Effect == answer.Helps, "A crash then takes that long to detect.")
 	if r.Effect == answer.NoMargin {
 		notes = append(notes, r.Notes...)
 	}

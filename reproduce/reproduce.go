@@ -143,6 +143,10 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		if r.Current, r.Fixes, err = tryFixes(ctx, drafts, r.Routine); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
+		// An autoscaler implies a load, which these runs lack. With long batches, cooperative rebalancing can do harm.
+		if sizeChange.Detail == incident.DetailAutoscaled && r.Batch == 0 && slices.ContainsFunc(drafts, (*draft).assumesSlow) {
+			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.Cooperative) })
+		}
 		if diagnosis.ClosesConsumers(g) { // the process hung or was killed, so the fixes for a routine restart miss the cause
 			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.CloseOnExit) || f.ID == string(answer.Static) })
 		}

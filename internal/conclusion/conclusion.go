@@ -17,6 +17,13 @@ import (
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
+	if ofLesserFault := a.BesideCause || firstCauseDecided(r); ofLesserFault && a.Withheld != "" {
+		for i := range a.Candidates {
+			if c := &a.Candidates[i]; c.Best == 0 { // a lesser fault does not justify the fix that is withheld
+				c.Best, c.Repair = -1, repair(r, r.Hypotheses[i].Fault)
+			}
+		}
+	}
 	a.Current, a.Rows = currentRow(r), rows(r, &a)
 	return a
 }
@@ -73,12 +80,20 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
 		return a
+	case firstDetail(r) == faultdetail.SharedStall && r.Assumed == "":
+		a.Repair = answer.Clause(clientOf(r), answer.RemoveStall)
+		a.Withheld = "Take a thread dump: the table holds only if the consumers were busy with long batches, not blocked."
+		return a
 	case firstDetail(r) == faultdetail.RetriedJoins:
 		a.Withheld = "The table holds only if the member's commits were fast, so check that first."
 	case firstDetail(r) == faultdetail.SlowShutdown:
 		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
 		a.Withheld = "Spring closes the consumer already, but only after the listener returns."
 		return a
+	case firstDetail(r) == faultdetail.ClosedLate:
+		a.Withheld = "Other members did leave, so the application closes its consumers. The settings above only shorten the wait."
+	case firstDetail(r) == faultdetail.SharedKill && r.Fixes[0].ID == string(answer.Static):
+		a.Withheld = "Static membership does not prevent the restarts."
 	case firstDetail(r) == faultdetail.BackOff:
 		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
 		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."
@@ -239,10 +254,14 @@ func onlySizeChanged(r *reproduce.Reproduction) bool {
 	return sizeRepair(r) != "" && (len(r.Fixes) == 0 || !slices.ContainsFunc(r.Causes, otherFault))
 }
 
-// missesLikeliest reports whether the only fixes are for another candidate than the first, in a run that does not match.
+// missesLikeliest reports whether the only fixes are for another candidate than the first, and its run is no evidence.
 func missesLikeliest(r *reproduce.Reproduction) bool {
 	undecided := len(r.Hypotheses) > 1 && len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1
-	return undecided && len(r.Current) == 1 && r.Verdict != reproduce.Reproduced && r.Current[0].Fault != r.Causes[0].Faults[0]
+	if !undecided || len(r.Current) != 1 || r.Current[0].Fault == r.Causes[0].Faults[0] {
+		return false
+	}
+	// Restarts can imitate any series of evictions. The run of a slow handler fits only with the right library.
+	return r.Verdict != reproduce.Reproduced || r.Current[0].Fault == incident.FaultRestart && mayBeHandler(r)
 }
 
 // untested says why there is no table of fixes, or returns "".
@@ -285,7 +304,7 @@ func untested(r *reproduce.Reproduction) string {
 	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
 		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
 	case missesLikeliest(r):
-		return "The runs differ from the log, and test only a less likely cause. " + giveSettings
+		return "The runs test only a less likely cause, because those of the others differ from the log. " + giveSettings
 	case len(r.Fixes) > 0:
 		return ""
 	case only(incident.FaultDeployment) && hasDetail(r, faultdetail.Loop):
@@ -411,6 +430,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	}
 	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault) {
 		id = answer.CloseOnExit
+	}
+	if fault == incident.FaultRestart && firstDetail(r) == faultdetail.ClosedLate {
+		id = answer.RaiseGrace
 	}
 	text := answer.Clause(clientOf(r), id)
 	if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {

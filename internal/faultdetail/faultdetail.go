@@ -50,6 +50,15 @@ const SlowShutdown = Blocked - 1
 // RetriedJoins marks a slow revocation during which writes to __consumer_offsets seem to have timed out, for some of the time.
 const RetriedJoins = SlowShutdown - 1
 
+// SharedStall marks poll timeouts of most members at one time. Only the causes of a reproduction have it.
+const SharedStall = RetriedJoins - 1
+
+// ClosedLate marks the expiries in a deployment whose other members left in time. Only the causes of a reproduction have it.
+const ClosedLate = SharedStall - 1
+
+// SharedKill marks restarts of most members at one time. Only the causes of a reproduction have it.
+const SharedKill = ClosedLate - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
