@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -191,4 +192,81 @@ boot = "20s"
 pod.kind = "deployment"
 autoscaler = { min = 2, max = 12, lag = 100, stabilization = "30s" }`)
 	wantAll(t, screenOf(t, "run", "g.toml"), "Move slow work out of the rebalance callbacks", "Raise the autoscaler's minimum")
+}
+
+func TestTuneNamesAFaultBesideAnOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("100/s"), "count = 3\nper-record = \"40ms\"", eventAt("4m", "drop", `who = "app-2"`, `for = "70s"`))
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "OVERLOADED", "Fix the network fault")
+	wantNone(t, screen, "session.timeout.ms=90000")
+}
+
+func TestAnAutoscalerBehindASlowCallbackIsNamed(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"30m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 24, rate = \"45/s\" }]",
+		fleetOf("java", 3, "20s", false), `per-record = "100ms"
+on-assign = "15s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 12, lag = 100, stabilization = "30s" }`)
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Raise the autoscaler's minimum")
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "cooperative-sticky")
+}
+
+func TestATimedOutWriteBelongsToOneGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const other = "\ngroup = \"a-b\"\n[[fleet]]\nname = \"a\"\ntopics = [\"t\"]\ncount = 2"
+	saveLog(t, loadedCluster("200/s")+"\nbroker.offsets.topic.num.partitions = 1", fleetOf("java", 5, "10s", false)+other,
+		writesTimeOut(240)+eventAt("3m", "rolling-restart", `who = "app"`, `gap = "20s"`))
+	wantAll(t, screenOf(t, "analyze", "server.log", "--group", "a-b"), "BROKER ERROR")
+	wantAll(t, screenOf(t, "analyze", "server.log", "--group", "a"), "NO PROBLEM FOUND")
+}
+
+func TestAnotherGroupDoesNotMakeChanceAGain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 7 }, { name = \"u\", partitions = 2 }]",
+		"count = 5\n[[fleet]]\nname = \"other\"\ntopics = [\"t\", \"u\"]\ncount = 2",
+		eventAt("1m", "restart", `who = "app-1"`, `down = "5s"`)+eventAt("3m", "stall", `who = "app-1"`, `for = "400s"`))
+	wantNone(t, screenOf(t, "run", "app.toml"), "CooperativeStickyAssignor")
+}
+
+func TestTheMemberWhoseLeaveEndsAWaitBlockedIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Scale([]string{"librdkafka"}, []string{"librdkafka", "kafka-python", "java-2.0", "java"}) {
+		for _, other := range []string{
+			eventAt("8m30s", "restart", `who = "app-3"`, "graceful = false", `down = "20s"`),
+			eventAt("8m53s", "drop", `who = "app-3"`, `for = "70s"`),
+		} {
+			saveLog(t, halfAnHour, fleetOf(client, 3, "0s", false), eventAt("8m", "stall", `who = "app-2"`, `for = "9m"`)+other)
+			cause, _, _ := strings.Cut(screenOf(t, "analyze", "server.log"), "Evidence")
+			wantAll(t, cause, "app-2")
+			wantNone(t, cause, "app-3")
+		}
+	}
+}
+
+func TestEveryEvictionOfASlowHandlerCounts(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "40m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 24, rate = "2/s" }]
+[[fleet]]
+name = "g"
+client = "kafkajs"
+topics = ["t"]
+count = 6
+start.every = "200ms"
+per-record = { p50 = "300ms", p99 = "25s", cap = "70s" }`)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "HEALTHY CONSUMER EVICTED: g had 38 evictions")
+	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "0-36 healthy evictions", " 0-2 ") // two expired together
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "The logs cannot decide")
+	wantNone(t, screen, "session.timeout.ms=20s")
 }

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+const halfAnHour = "duration = \"30m\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 12 }]"
+
+// underBothProtocols runs a test with Java fleets of several sizes. One fault must get the same answer under each protocol.
+func underBothProtocols(t *testing.T, test func(t *testing.T, fleet string, count int)) {
+	t.Helper()
+	for _, protocol := range []string{"classic", "consumer"} {
+		for _, count := range testenv.Scale([]int{4}, []int{4, 6, 9}) {
+			t.Run(fmt.Sprint(protocol, count), func(t *testing.T) {
+				t.Chdir(t.TempDir())
+				test(t, fmt.Sprintf("%s\nconfig.group.protocol = %q\n", fleetOf("java", count, "5s", false), protocol), count)
+			})
+		}
+	}
+}
+
+func TestPodsKilledInADeploymentAreThatDeployment(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		for i, slow := range []string{"on-revoke = \"40s\"\npod = {}", "on-revoke = \"2s\"\npod.grace = \"1s\""} {
+			saveLog(t, halfAnHour, fleet+slow, eventAt("8m", "rollout", `who = "app"`, `kind = "deployment"`))
+			screen := screenOf(t, "analyze", "server.log")
+			wantAll(t, screen, "a deployment")
+			wantNone(t, screen, "a zone")
+			wantNone(t, screenOf(t, "reproduce", "server.log", "-o", fmt.Sprint(i, ".toml")), "longer session", "Try A session.timeout.ms")
+		}
+	})
+}
+
+func TestMembersKilledTogetherAreNoDeployment(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		for _, who := range []string{`who = "app"`, `who = ["app-1", "app-2"]`} {
+			saveLog(t, halfAnHour, fleet+"pod = {}", eventAt("8m", "kill", who))
+			wantNone(t, screenOf(t, "analyze", "server.log"), "replaced in turn")
+		}
+		saveLog(t, halfAnHour, fleet+`pod.liveness.poll-within = "30s"`, eventAt("8m", "stall", `who = "app"`, `for = "3m"`))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "a probed dependency")
+		screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+		wantAll(t, screen, "a probed dependency")
+		wantNone(t, screen, "group.instance.id=")
+	})
+}
+
+// Without its startup, a log does not show the members that stayed.
+func TestAFewCrashesInAnExcerptAreNotTheWholeGroup(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		for _, crashes := range []string{
+			eventAt("8m", "kill", `who = "app-1"`) + eventAt("8m20s", "kill", `who = "app-2"`),
+			eventAt("8m", "kill", `who = "app-1"`, `every = "3m"`, "times = 6"),
+		} {
+			saveApp(t, halfAnHour, fleet+"pod = {}", crashes)
+			log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+			start := strings.Index(log, "[2026-01-01 00:08")
+			if err != nil || start < 0 {
+				t.Fatal(err, log)
+			}
+			save(t, "cut.log", log[start:])
+			wantNone(t, screenOf(t, "analyze", "cut.log"), "replaced in turn", "was empty", "then had none")
+		}
+	})
+}
+
+func TestAMemberReplacedBeforeAFailoverIsNoVictimOfIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 4", eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`)+
+		eventAt("10m20s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "5m"`))
+	screen := screenOf(t, "analyze", "server.log", "--verbose")
+	wantAll(t, screen, "It sent no LeaveGroup")
+	wantNone(t, screen, "It had lost its member ID")
+}
+
+func TestADeploymentInWhichSomeMembersLeaveNeedsMoreGrace(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events strings.Builder
+	for i := range 6 {
+		who, graceful := fmt.Sprintf(`who = "app-%d"`, i+1), fmt.Sprint("graceful = ", i%3 == 1)
+		events.WriteString(eventAt(fmt.Sprint(480+70*i, "s"), "restart", who, graceful, `down = "5s"`))
+	}
+	saveLog(t, halfAnHour, fleetOf("java", 6, "10s", false), events.String())
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "Raise terminationGracePeriodSeconds")
+	wantNone(t, screen, "Try A", "consumer.close()")
+}
+
+func TestMembersThatStopPollingTogetherShareACause(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		for i, fleet := range []string{fleet, strings.Replace(fleet, "static = false", "static = true", 1)} {
+			saveLog(t, halfAnHour, fleet, eventAt("8m", "stall", `who = "app"`, `for = "7m"`, `cause = "dependency"`))
+			wantAll(t, screenOf(t, "analyze", "server.log"), "such as a database", "Find what blocks")
+			wantAll(t, screenOf(t, "reproduce", "server.log", "-o", fmt.Sprint(i, ".toml")), "such as a database", "Find what blocks")
+		}
+		wantNone(t, screenOf(t, "tune", "app.toml"), "Recommended")
+	})
+}
+
+func TestAnalyzeSaysThatNoMemberIsLeft(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		for _, who := range []string{"app", "app-1"} {
+			target := fmt.Sprintf("who = %q", who)
+			for _, fault := range []string{eventAt("8m", "kill", target), eventAt("8m", "stall", target, `for = "2h"`)} {
+				saveLog(t, halfAnHour, fleet, fault)
+				screen, deserted := screenOf(t, "analyze", "server.log"), who == "app"
+				if strings.Contains(screen, "then had no") != deserted || deserted && strings.Contains(screen, "partition-minutes") {
+					t.Errorf("%s\n%s", fault, screen)
+				}
+			}
+		}
+	})
+}
+
+func TestAFlappingGroupHasNoRestartLoop(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, count int) {
+		var events strings.Builder
+		for i := range 8 {
+			events.WriteString(eventAt(fmt.Sprint(8+2*i, "m"), "scale", `who = "app"`, fmt.Sprint("to = ", count*(2-i%2))))
+		}
+		saveLog(t, halfAnHour, fleet, events.String())
+		wantAll(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
+	})
+}
+
+func TestRestartsOfTheFirstMembersAreNoAutoscaler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var events strings.Builder
+	for i := range 5 {
+		events.WriteString(eventAt(fmt.Sprint(8+4*i, "m"), "restart", `who = ["app-1", "app-2", "app-3"]`, `down = "100s"`))
+	}
+	saveLog(t, halfAnHour, "count = 6\nconfig.group.protocol = \"consumer\"", events.String())
+	wantAll(t, screenOf(t, "analyze", "server.log"), "keep restarting")
+}
+
+func TestExpiriesAfterAFailoverNameIt(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		saveLog(t, halfAnHour, fleet, eventAt("10m", "kill", `who = ["app-1", "app-2"]`)+
+			eventAt("10m20s", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "5m"`))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "had just loaded the group")
+	})
+}
+
+func TestNoCommandWaitsOutANetworkOutage(t *testing.T) {
+	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
+		saveLog(t, twelveMinutes, fleet, eventAt("5m", "drop", `who = "app"`, `for = "70s"`))
+		wantAll(t, flatOutput("lint", "app.toml"), "would delay every failover")
+		for _, args := range [][]string{{"run", "app.toml"}, {"tune", "app.toml"}, {"reproduce", "server.log", "-o", "r.toml"}} {
+			wantNone(t, screenOf(t, args...), "Try A", "Recommended", "let the brokers allow")
+		}
+	})
+}
