@@ -139,14 +139,19 @@ func (s *Search) causeHoldsRebalance(of *scenario.Scenario) bool {
 }
 
 // causeIsOutage reports whether the script's cause is nothing to wait out: writes that the brokers fail, a service that
-// is down, or a network fault so long that its partitions should fail over.
+// stays down, or a network fault so long that its partitions should fail over.
 func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
 	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
-	if fault == answer.OffsetsWrites || len(s.cause.Fixes) > 0 && s.cause.Fixes[0].ID == answer.RepairService {
+	if fault == answer.OffsetsWrites {
 		return true
+	}
+	if fault == answer.Stall {
+		return slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
+			return e.Cause == answer.Dependency && remedy.Affects(&e, f) && e.For.Quantile(0.5) >= answer.HangingPause
+		})
 	}
 	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
 		return e.Do == scenario.Drop && remedy.Affects(&e, f) && answer.IsOutage(e.For.Quantile(0.5), f.Plan.Config.HeartbeatInterval)

@@ -63,7 +63,7 @@ func TestAFewCrashesInAnExcerptAreNotTheWholeGroup(t *testing.T) {
 				t.Fatal(err, log)
 			}
 			save(t, "cut.log", log[start:])
-			wantNone(t, screenOf(t, "analyze", "cut.log"), "replaced in turn", "was empty", "then had none")
+			wantNone(t, screenOf(t, "analyze", "cut.log"), "replaced in turn", "was empty", "then had no members")
 		}
 	})
 }
@@ -153,4 +153,30 @@ func TestNoCommandWaitsOutANetworkOutage(t *testing.T) {
 			wantNone(t, screenOf(t, args...), "Try A", "Recommended", "let the brokers allow")
 		}
 	})
+}
+
+func TestATimeoutMayOutlastABriefDependencyFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 30000",
+		eventAt("5m", "stall", `who = "app"`, `for = "40s"`, `cause = "dependency"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "max.poll.interval.ms=90000")
+}
+
+// Kafka 4.0 logs no metadata hash, so a late log does not show whether other members took over.
+func TestAnOutageOfAllKnownMembersHasAnUnknownDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var log strings.Builder
+	for _, step := range [][2]string{
+		{"10:00", "fenced from the group because the member session expired"},
+		{"10:04", "joins the consumer group using the consumer protocol"},
+	} {
+		for _, member := range []string{"aT2K7aQNcAbuS-ZsURPAFA", "dN0StJ6psqeLWTMxIroaVw"} {
+			fmt.Fprintf(&log, "[2026-01-01 %s:00,000] INFO [GroupCoordinator id=1] [GroupId app] Member %s %s.\n", step[0], member, step[1])
+		}
+	}
+	log.WriteString("[2026-01-01 10:04:00,001] INFO [GroupCoordinator id=1] [GroupId app] Bumped group epoch to 40.\n")
+	save(t, "server.log", log.String())
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "Downtime unknown")
+	wantNone(t, screen, "was empty")
 }

@@ -374,8 +374,7 @@ func (d *diagnoser) outlastedRemovals(s *incident.Stuck) bool {
 func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 	var found *incident.Fault
 	endedByRunning := !d.ClientView && slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
-		left := f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomPollTimeout
-		leftLast := left && !s.Open && s.State == incident.PreparingRebalance && f.At.Sub(s.Until).Abs() < incident.BrokerLag
+		leftLast := timedOut(&f) && !s.Open && s.State == incident.PreparingRebalance && f.At.Sub(s.Until).Abs() < incident.BrokerLag
 		return leftLast || f.Symptom == incident.SymptomLateJoin && f.At == s.Since
 	})
 	for i := range d.Faults {
@@ -384,7 +383,7 @@ func (d *diagnoser) blocker(s *incident.Stuck) *incident.Fault {
 		// A client that was removed during the wait may notice only afterwards, and a static member outlasts the wait.
 		showsLater := d.ClientView || f.Detail == incident.DetailRenamed
 		noticedLater := showsLater && f.Symptom <= incident.SymptomRemoved && f.Since != logs.NoTime && f.Since <= s.Since
-		goneEarly := (removal(f) || f.Symptom == incident.SymptomUnusedID) && s.Until.Sub(f.At) > min(s.For()/2, d.stuckAfter)
+		goneEarly := removal(f) && s.Until.Sub(f.At) > s.For()/2 || f.Symptom == incident.SymptomUnusedID && s.Until.Sub(f.At) > d.stuckAfter
 		switch {
 		case AbsentAt(f, s.Since):
 			return f

@@ -14,7 +14,7 @@ import (
 	"simulate/sim/metrics"
 )
 
-const noMembers, thenHadNone = "no members", ", and then had none"
+const noMembers, thenHadNone = "no members", ", and then had no members"
 
 // manyStops is how often a group has to stop for that to be its habit, as under an autoscaler that scales to zero.
 const manyStops = 3
@@ -122,10 +122,15 @@ func (d *diagnoser) knowsAllMembers() bool {
 }
 
 // emptiedBy returns the long times for which some faults left the group without members.
-func (d *diagnoser) emptiedBy(faults []incident.Fault) (all []emptying) {
+func (d *diagnoser) emptiedBy(faults []incident.Fault) []emptying {
 	if !d.knowsAllMembers() {
 		return nil
 	}
+	return d.withoutKnownMembers(faults)
+}
+
+// withoutKnownMembers is emptiedBy for the members that the log names.
+func (d *diagnoser) withoutKnownMembers(faults []incident.Fault) (all []emptying) {
 	for _, s := range d.emptySpans() {
 		if s.Open || s.Lost || d.ClientView {
 			continue
@@ -158,7 +163,17 @@ func (d *diagnoser) timeEmptiedBy(faults []incident.Fault) (total time.Duration)
 func (d *diagnoser) desertedBy(faults []incident.Fault) bool {
 	spans := d.emptySpans()
 	return d.knowsAllMembers() && !d.ClientView && endsEmpty(d.Group) && len(spans) > 0 &&
-		slices.ContainsFunc(faults, func(f incident.Fault) bool { return precedes(&f, spans[len(spans)-1]) })
+		slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.At.Sub(spans[len(spans)-1].Since).Abs() < time.Second })
+}
+
+// hidesOutage reports whether some faults may have stopped the whole group for a time that the log does not give. A single
+// member may be a job that ended.
+func (d *diagnoser) hidesOutage(faults []incident.Fault) bool {
+	if !d.knowsAllMembers() {
+		return slices.ContainsFunc(d.withoutKnownMembers(faults), func(gap emptying) bool { return gap.members > 1 })
+	}
+	returned := func(f incident.Fault) bool { return f.Successor != "" }
+	return len(faults) > 1 && d.desertedBy(faults) && !slices.ContainsFunc(faults, returned)
 }
 
 // noteEmptied adds to the headline for how long the group had no members. A full screen has no room for a second finding.

@@ -354,8 +354,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
-		outageGoesOn := !in.Routine && len(faults[i]) > 1 && d.desertedBy(faults[i]) // a single member may be a job that ended
-		if d.From != logs.NoTime && !unmeasured && !outageGoesOn {
+		if d.From != logs.NoTime && !unmeasured && (in.Routine || !d.hidesOutage(faults[i])) {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
 		in.AllStopped = in.Harm == stopped[i] && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)

@@ -127,9 +127,12 @@ func SharedStall(g *incident.Group) string {
 		return (f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomExpired && slowRemoval(f)) && f.At != logs.NoTime
 	})
 	together := slices.DeleteFunc(slices.Clone(all), func(f incident.Fault) bool { return f.At.Sub(all[0].At) > within })
-	most := len(together) >= least && 2*len(together) > max(d.Members, d.sizeBefore(all[0].At))
-	// The log of a consumer group does not show whether recurring timeouts follow the assignments.
-	if !most || TimesOutAfterAssignment(g) || g.Consumer && len(together) < len(all) || all[0].Detail == faultdetail.Handler {
+	if len(together) < least || 2*len(together) <= max(d.Members, d.sizeBefore(all[0].At)) {
+		return ""
+	}
+	// Only a leave from a classic group shows whether recurring timeouts follow the assignments.
+	mayFollowAssignments := len(together) < len(all) && (g.Consumer || all[0].Symptom == incident.SymptomExpired)
+	if mayFollowAssignments || TimesOutAfterAssignment(g) || all[0].Detail == faultdetail.Handler {
 		return ""
 	}
 	return fmt.Sprintf("%d members timed out at the same time, so check what they share, such as a database or a burst of records.",
