@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io"
 	"slices"
+
+	"simulate/internal/stable"
 )
 
 // Quote reads lines again, as far as their sources can be: files as they are, and of standard input what was kept of its
@@ -14,7 +16,7 @@ import (
 // after Each. Only the message of a record is returned, never its other fields.
 func (r *Reader) Quote(places []Place, stdin io.Reader) map[Place]string {
 	wanted := slices.Clone(places)
-	slices.SortFunc(wanted, func(a, b Place) int { return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Line, b.Line)) })
+	stable.Sort(wanted, func(a, b Place) int { return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Line, b.Line)) })
 	wanted = slices.Compact(wanted)
 	quotes := map[Place]string{}
 	for len(wanted) > 0 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/stable"
 	"simulate/sim/wire"
 )
 
@@ -172,7 +173,7 @@ func (p *sampler) attribute() (unclear int) {
 		state  wire.GroupState
 	}
 	name := p.onlyGroup()
-	slices.SortStableFunc(p.counts, func(a, b stateCount) int { return cmp.Compare(a.at, b.at) })
+	stable.Sort(p.counts, func(a, b stateCount) int { return cmp.Compare(a.at, b.at) })
 	now := map[series]int{}
 	for i, c := range p.counts {
 		now[series{c.broker, c.state}] = c.n

@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	"simulate/incident/logs/internal/messages"
 	"simulate/incident/logs/internal/timestamp"
+	"simulate/internal/stable"
 	"simulate/sim/wire"
 )
 
@@ -92,7 +92,7 @@ func (r *Reader) samplesOf(s *stream, source io.Reader) (*samples, error) {
 	if p.dropped > 0 {
 		s.source.addWarning(fmt.Sprintf("read the first %d samples and skipped %d; split the file", maxSamples, p.dropped))
 	}
-	slices.SortStableFunc(p.list, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	stable.Sort(p.list, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	s.source.Records = int64(len(p.list))
 	return &samples{list: p.list, left: len(p.list)}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
+	"simulate/internal/stable"
 	"simulate/sim/metrics"
 )
 
@@ -194,7 +195,7 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
 	until := logs.NoTime // when the last of the earlier members left
 	byJoin := func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }
-	for i, m := range slices.SortedStableFunc(slices.Values(d.Fleet), byJoin) {
+	for i, m := range stable.Sorted(d.Fleet, byJoin) {
 		if i > 0 && m.Joined > until {
 			gaps = append(gaps, m.Joined.Sub(until))
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"simulate/internal/stable"
 )
 
 // In seconds.
@@ -86,7 +88,7 @@ func (p *Picture) troubles() []trouble {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b trouble) int { return cmp.Compare(a.Since, b.Since) })
+	stable.Sort(all, func(a, b trouble) int { return cmp.Compare(a.Since, b.Since) })
 	return all
 }
 
@@ -126,7 +128,7 @@ func (p *Picture) Troubled(window Span, most int) (shown []*Lane, omitted int) {
 			shown = append(shown, lane)
 		}
 	}
-	ranked := slices.SortedStableFunc(slices.Values(shown), func(a, b *Lane) int { return cmp.Compare(weight[b], weight[a]) })
+	ranked := stable.Sorted(shown, func(a, b *Lane) int { return cmp.Compare(weight[b], weight[a]) })
 	kept := ranked[:min(most, len(ranked))]
 	return slices.DeleteFunc(shown, func(lane *Lane) bool { return !slices.Contains(kept, lane) }), len(ranked) - len(kept)
 }

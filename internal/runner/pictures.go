@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"simulate/internal/picture"
+	"simulate/internal/stable"
 )
 
 // Pictures returns the picture of each group that has something to draw, with the most downtime first. Those of a report
@@ -15,6 +16,6 @@ func Pictures(r *Report) []picture.Picture {
 		all = picture.NewFold(nil, nil).Pictures(r.Timeline, r.Summary, r.Curves, r.Faults)
 	}
 	all = slices.DeleteFunc(all, func(p picture.Picture) bool { return len(p.State.Segments) == 0 })
-	slices.SortStableFunc(all, func(a, b picture.Picture) int { return cmp.Compare(b.Downtime, a.Downtime) })
+	stable.Sort(all, func(a, b picture.Picture) int { return cmp.Compare(b.Downtime, a.Downtime) })
 	return all
 }

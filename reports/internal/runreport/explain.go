@@ -14,6 +14,7 @@ import (
 	"simulate/internal/harm"
 	"simulate/internal/phrase"
 	"simulate/internal/runner"
+	"simulate/internal/stable"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/htmlfmt"
 	"simulate/sim/clock"
@@ -202,7 +203,7 @@ func chainSteps(c *explain.Chain) []htmlfmt.ChainLine {
 	}
 	steps := c.Since()
 	byTime := func(a, b *explain.Step) int { return cmp.Compare(a.At, b.At) }
-	for _, s := range slices.SortedStableFunc(slices.Values(steps[:len(steps)-1]), byTime) {
+	for _, s := range stable.Sorted(steps[:len(steps)-1], byTime) {
 		if words := StepWords(s); words != "" {
 			lines = append(lines, htmlfmt.ChainLine{When: phrase.Instant(s.At), What: words})
 		}
@@ -339,7 +340,7 @@ func priceWords(c *explain.Chain) string {
 
 // stopsWords says who stopped for how long, the longest first.
 func stopsWords(stops []metrics.Stop) string {
-	longest := slices.SortedStableFunc(slices.Values(stops), func(a, b metrics.Stop) int { return cmp.Compare(b.For, a.For) })
+	longest := stable.Sorted(stops, func(a, b metrics.Stop) int { return cmp.Compare(b.For, a.For) })
 	var names []string
 	for _, s := range longest {
 		open := ""

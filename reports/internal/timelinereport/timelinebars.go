@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/picture"
+	"simulate/internal/stable"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/timeline"
@@ -110,7 +111,7 @@ func (b *bars) writeNotes(lane *picture.Lane) {
 		notes = append(notes, picture.Mark{At: t.Until - 0.001, Label: t.Label}) // before the eviction that it causes
 	}
 	notes = slices.DeleteFunc(notes, func(m picture.Mark) bool { return m.At < b.window.Since || m.At > b.window.Until })
-	slices.SortStableFunc(notes, func(x, y picture.Mark) int { return cmp.Compare(x.At, y.At) })
+	stable.Sort(notes, func(x, y picture.Mark) int { return cmp.Compare(x.At, y.At) })
 	indent := textfmt.Indent(nameColumns)
 	for _, note := range notes[:min(maxNotes, len(notes))] {
 		b.Para(indent, indent+"  ", rounded(note.At)+": "+note.Label)
