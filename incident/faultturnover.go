@@ -10,6 +10,9 @@ import (
 	"simulate/sim/wire"
 )
 
+// graceAndSession is the longest usual time from SIGTERM to the expiry of a member that does not leave.
+const graceAndSession = 2 * usualGroupSession
+
 // noteTurnovers explains the expiries during which the whole group was replaced. It needs no client IDs, so it also works for
 // the consumer protocol. Some of the members may have left in time.
 func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
@@ -34,6 +37,7 @@ func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) })
 		if len(expiries) >= 2 && len(steps) >= members && inTurn(steps, replacements(steps, joined)) {
 			concludeTurnover(expiries, len(steps))
+			concludeShutdowns(steps, expiries[len(expiries)-1].At)
 		}
 	}
 }
@@ -54,6 +58,18 @@ func concludeTurnover(expiries []*Fault, replaced int) {
 	}
 }
 
+// concludeShutdowns decides the leaves without a reason before the last expiry. The stale members explain why a rebalance was
+// waiting then, unless it had waited for longer than a grace period and a session.
+func concludeShutdowns(steps []*Fault, lastExpiry logs.Instant) {
+	for _, f := range steps {
+		undecided := f.Symptom == SymptomLeft && f.Detail == NoDetail && slices.Contains(f.Kinds, FaultSlow)
+		if undecided && elapsed(lastExpiry, f.At) < prompt && f.blocked < graceAndSession {
+			f.Evidence, f.Also = f.subject()+" left the group.", []FaultKind{FaultSlow}
+			f.conclude("The other members were replaced too.", FaultDeployment)
+		}
+	}
+}
+
 func (c *classifier) mayHaveBeenKilled(f *Fault) bool {
 	plain := f.Detail == NoDetail || f.Detail == DetailStays
 	return f.Detail == faultdetail.Hung || plain && (c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
@@ -61,9 +77,8 @@ func (c *classifier) mayHaveBeenKilled(f *Fault) bool {
 
 // replacements returns when new members joined around some departures, in order. It returns nil if a new member departed too.
 func replacements(steps []*Fault, joined map[wire.MemberID]logs.Instant) (joins []logs.Instant) {
-	// A new pod can join when the old one gets SIGTERM, which is a grace period and a session before the expiry.
-	const lead = 2 * usualGroupSession
-	from, to := steps[0].At.Add(-lead), steps[len(steps)-1].At.Add(restartWithin)
+	// A new pod can join when the old one gets SIGTERM.
+	from, to := steps[0].At.Add(-graceAndSession), steps[len(steps)-1].At.Add(restartWithin)
 	for _, f := range steps {
 		if at, logged := joined[f.Member]; logged && at > from {
 			return nil

@@ -37,6 +37,9 @@ func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
 	if slices.Contains(f.Kinds, h.kind) {
 		return h.kind
 	}
+	if f.Kinds[0] == incident.FaultCrash && h.kind == incident.FaultRestart { // a pause would make a longer session seem to help
+		return incident.FaultCrash
+	}
 	return f.Kinds[max(0, slices.IndexFunc(f.Kinds, func(k incident.FaultKind) bool {
 		needsLibrdkafka := k == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol()
 		return !slices.Contains(h.rivals, k) && !needsLibrdkafka

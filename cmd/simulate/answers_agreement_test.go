@@ -249,24 +249,21 @@ func TestTheMemberWhoseLeaveEndsAWaitBlockedIt(t *testing.T) {
 func TestEveryEvictionOfASlowHandlerCounts(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	save(t, "app.toml", `duration = "40m"
-brokers.count = 3
-topic = [{ name = "t", partitions = 24, rate = "2/s" }]
-[[fleet]]
-name = "g"
-client = "kafkajs"
-topics = ["t"]
-count = 6
-start.every = "200ms"
-per-record = { p50 = "300ms", p99 = "25s", cap = "70s" }`)
+	const handler = `per-record = { p50 = "300ms", p99 = "25s", cap = "70s" }`
+	saveLoaded(t, "40m", "2/s", fleetOf("kafkajs", 6, "0s", false)+"\n"+handler)
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "HEALTHY CONSUMER EVICTED: g had 38 evictions")
-	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
-	if err != nil {
-		t.Fatal(err)
-	}
-	save(t, "server.log", log)
 	wantAll(t, screenOf(t, "analyze", "server.log"), "0-36 healthy evictions", " 0-2 ") // two expired together
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
 	wantAll(t, screen, "The logs cannot decide")
 	wantNone(t, screen, "session.timeout.ms=20s")
+}
+
+func TestRunPutsAFlappingAutoscalerBeforeItsBatches(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLoaded(t, "30m", "200/s", fleetOf("kafka-python", 4, "20s", false)+`
+per-record = "25ms"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 12, lag = 500, stabilization = "30s" }`)
+	wantAll(t, screenOf(t, "run", "app.toml"), "Fix Raise the autoscaler's minimum", "--set-b fleet.g.autoscaler.min=")
 }

@@ -180,3 +180,38 @@ func TestAnOutageOfAllKnownMembersHasAnUnknownDowntime(t *testing.T) {
 	wantAll(t, screen, "Downtime unknown")
 	wantNone(t, screen, "was empty")
 }
+
+// saveLoaded saves app.toml and server.log for a fleet g on 24 partitions.
+func saveLoaded(t *testing.T, duration, rate, fleet string) {
+	t.Helper()
+	save(t, "app.toml", fmt.Sprintf(`duration = %q
+brokers.count = 3
+topic = [{ name = "t", partitions = 24, rate = %q }]
+[[fleet]]
+name = "g"
+topics = ["t"]
+start.every = "200ms"
+%s`, duration, rate, fleet))
+	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+}
+
+func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, "30m", "200/s", fleetOf("librdkafka", 6, "5s", false)+"\non-revoke = \"20s\"\npod.grace = \"10s\"\n"+
+		eventAt("10m", "rollout", `who = "g"`, `kind = "deployment"`))
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "Raise terminationGracePeriodSeconds")
+	wantNone(t, screen, "slow processing")
+}
+
+func TestAMemberThatNeverReturnsIsNoPauseBesideARestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLoaded(t, "30m", "200/s", fleetOf("franz-go", 6, "0s", false)+withKIP848+"\n"+
+		eventAt("10m", "drop", `who = "g-1"`, `for = "70s"`)+eventAt("18m", "kill", `who = "g-4"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "(assumes restart)", "close on exit")
+	wantNone(t, screenOf(t, "explain", "r.toml"), "paused")
+}

@@ -254,13 +254,6 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
 			return o.Effect == answer.TradeOff && spares && !prolongsHang
 		})
-		// Without the scaling that triggers the rebalances, a fault that prolongs them does little harm.
-		endsTrigger := func(o runner.Option) bool {
-			return o.Effect == answer.Helps && (o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize) && 2*o.Downtime < lead.Blame.Downtime
-		}
-		if i := slices.IndexFunc(advice.Options, endsTrigger); i >= 0 {
-			lead.Fixes = append(lead.Fixes, g.fixes(nil, advice.Options[i].ID)...)
-		}
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
 		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
@@ -270,6 +263,31 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		if !slices.ContainsFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id }) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
 		}
+	}
+	g.noteTrigger(a, advice)
+}
+
+// noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own. Without the scaling that triggers
+// the rebalances, a fault that prolongs them does little harm.
+func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
+	lead := &a.Findings[0]
+	left, evictions := lead.Blame.Downtime, advice.Current.HealthyEvictions
+	if a.Try >= 0 {
+		left, evictions = min(left, advice.Options[a.Try].Downtime), advice.Options[a.Try].HealthyEvictions
+	}
+	i := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
+		endsScaling := o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize
+		return endsScaling && o.Effect == answer.Helps && 2*o.Downtime < left && o.HealthyEvictions <= evictions
+	})
+	// A batch that evicts its member does so after any backlog, so its own fix stays first.
+	if i < 0 || lead.Blame.Fault == answer.Scaling || a.Try >= 0 && lead.Blame.HealthyEvictions > 0 {
+		return
+	}
+	id := advice.Options[i].ID
+	lead.Cause = slices.Insert(lead.Cause, 0, "The autoscaler triggers rebalances, and another fault prolongs them.")
+	lead.Fixes = append(g.fixes(nil, id), slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id })...)
+	if slices.Contains(advice.Options[i].Faults, lead.Blame.Fault) {
+		a.Try, a.Next = i, i
 	}
 }
 
