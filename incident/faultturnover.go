@@ -26,7 +26,8 @@ func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 			joined[e.member] = e.at
 		}
 	}
-	if static {
+	// Records do not tell a leave from an eviction.
+	if inferred := slices.ContainsFunc(all, func(f Fault) bool { return f.Inferred }); static || inferred {
 		return
 	}
 	if members < 0 { // the log does not show the size, and a few crashes in a large group are no deployment

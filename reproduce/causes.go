@@ -71,14 +71,17 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			continue
 		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
-		sharedKill := diagnosis.RestartedTogether(g, &same[0])
+		var sharedKill string
+		if len(all) == 0 {
+			sharedKill = diagnosis.RestartedTogether(g, &same[0])
+		}
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
 		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
 			worst.Detail = faultdetail.ClosedLate
 		case worst.Detail != incident.NoDetail:
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
-		case len(all) == 0 && sharedKill != "":
+		case sharedKill != "":
 			first, _, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
 			worst.Detail, worst.Evidence = faultdetail.SharedKill, first+". "+sharedKill
 		case onlySlow && t.longBackOff():

@@ -250,7 +250,7 @@ func TestEveryEvictionOfASlowHandlerCounts(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const handler = `per-record = { p50 = "300ms", p99 = "25s", cap = "70s" }`
-	saveLoaded(t, "40m", "2/s", fleetOf("kafkajs", 6, "0s", false)+"\n"+handler)
+	saveWideLog(t, "40m", "2/s", fleetOf("kafkajs", 6, "0s", false)+"\n"+handler)
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "HEALTHY CONSUMER EVICTED: g had 38 evictions")
 	wantAll(t, screenOf(t, "analyze", "server.log"), "0-36 healthy evictions", " 0-2 ") // two expired together
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
@@ -261,7 +261,7 @@ func TestEveryEvictionOfASlowHandlerCounts(t *testing.T) {
 func TestRunPutsAFlappingAutoscalerBeforeItsBatches(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveLoaded(t, "30m", "200/s", fleetOf("kafka-python", 4, "20s", false)+`
+	saveWideLog(t, "30m", "200/s", fleetOf("kafka-python", 4, "20s", false)+`
 per-record = "25ms"
 pod.kind = "deployment"
 autoscaler = { min = 2, max = 12, lag = 500, stabilization = "30s" }`)

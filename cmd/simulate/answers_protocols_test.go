@@ -181,8 +181,8 @@ func TestAnOutageOfAllKnownMembersHasAnUnknownDowntime(t *testing.T) {
 	wantNone(t, screen, "was empty")
 }
 
-// saveLoaded saves app.toml and server.log for a fleet g on 24 partitions.
-func saveLoaded(t *testing.T, duration, rate, fleet string) {
+// saveWideLog saves app.toml and server.log for a fleet g on 24 partitions.
+func saveWideLog(t *testing.T, duration, rate, fleet string) {
 	t.Helper()
 	save(t, "app.toml", fmt.Sprintf(`duration = %q
 brokers.count = 3
@@ -201,7 +201,7 @@ start.every = "200ms"
 
 func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLoaded(t, "30m", "200/s", fleetOf("librdkafka", 6, "5s", false)+"\non-revoke = \"20s\"\npod.grace = \"10s\"\n"+
+	saveWideLog(t, "30m", "200/s", fleetOf("librdkafka", 6, "5s", false)+"\non-revoke = \"20s\"\npod.grace = \"10s\"\n"+
 		eventAt("10m", "rollout", `who = "g"`, `kind = "deployment"`))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
 	wantAll(t, screen, "Raise terminationGracePeriodSeconds")
@@ -210,7 +210,7 @@ func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {
 
 func TestAMemberThatNeverReturnsIsNoPauseBesideARestart(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveLoaded(t, "30m", "200/s", fleetOf("franz-go", 6, "0s", false)+withKIP848+"\n"+
+	saveWideLog(t, "30m", "200/s", fleetOf("franz-go", 6, "0s", false)+withKIP848+"\n"+
 		eventAt("10m", "drop", `who = "g-1"`, `for = "70s"`)+eventAt("18m", "kill", `who = "g-4"`))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "(assumes restart)", "close on exit")
 	wantNone(t, screenOf(t, "explain", "r.toml"), "paused")
