@@ -47,7 +47,7 @@ func concludeTurnover(expiries []*Fault, replaced int) {
 	explained := !slices.ContainsFunc(expiries, func(f *Fault) bool { return f.Detail == NoDetail })
 	for _, f := range expiries {
 		if f.Detail == faultdetail.Hung {
-			f.Evidence += " All members were replaced, so a deployment may have killed it after its grace period."
+			f.Evidence += " Perhaps a deployment killed it."
 		} else if !explained {
 			if f.UsesConsumerProtocol() { // its successor was a guess, and a new pod can start before the old one stops
 				f.Successor, f.Until = "", logs.NoTime
