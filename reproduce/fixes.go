@@ -291,9 +291,6 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	}
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		if prolongsWorst := f.minor && 2*f.Outcomes[0].Downtime > 3*r.Current[hypothesis].Downtime; prolongsWorst {
-			continue
-		}
 		// A fix that leaves every eviction only softens the incident.
 		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= evictions
 		if (f.Effect == Helps || f.Effect == TradeOff) && !f.misplaced(f.Outcomes[0]) && (found < 0 || byBenefit(f, best) < 0) {
