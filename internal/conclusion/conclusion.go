@@ -19,7 +19,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
 	if ofLesserFault := a.BesideCause || firstCauseDecided(r); ofLesserFault && a.Withheld != "" {
 		for i := range a.Candidates {
-			if c := &a.Candidates[i]; c.Best == 0 { // a lesser fault does not justify the fix that is withheld
+			if c := &a.Candidates[i]; c.Best == 0 && c.Caveat == "" { // a withheld fix must not return as plain advice
 				c.Best, c.Repair = -1, repair(r, r.Hypotheses[i].Fault)
 			}
 		}
