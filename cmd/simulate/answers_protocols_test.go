@@ -29,7 +29,7 @@ func TestPodsKilledInADeploymentAreThatDeployment(t *testing.T) {
 			saveLog(t, halfAnHour, fleet+slow, eventAt("8m", "rollout", `who = "app"`, `kind = "deployment"`))
 			screen := screenOf(t, "analyze", "server.log")
 			wantAll(t, screen, "a deployment")
-			wantNone(t, screen, "a zone")
+			wantNone(t, screen, "a zone", "check what they share")
 			wantNone(t, screenOf(t, "reproduce", "server.log", "-o", fmt.Sprint(i, ".toml")), "longer session", "Try A session.timeout.ms")
 		}
 	})
@@ -192,11 +192,7 @@ name = "g"
 topics = ["t"]
 start.every = "200ms"
 %s`, duration, rate, fleet))
-	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
-	if err != nil {
-		t.Fatal(err)
-	}
-	save(t, "server.log", log)
+	saveLogOfApp(t)
 }
 
 func TestLeavesAmongKilledPodsAreShutdowns(t *testing.T) {

@@ -31,6 +31,12 @@ start.every = "300ms"
 func saveLog(t *testing.T, head, fleet, events string) {
 	t.Helper()
 	saveApp(t, head, fleet, events)
+	saveLogOfApp(t)
+}
+
+// saveLogOfApp saves the broker log of app.toml as server.log.
+func saveLogOfApp(t *testing.T) {
+	t.Helper()
 	log, err := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
 	if err != nil {
 		t.Fatal(err)
