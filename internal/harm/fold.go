@@ -255,7 +255,8 @@ func (f *Fold) coordinator(e *trace.Event, g *group) {
 		g.removed = f.removed(e, g, cmp.Or(m, &member{}))
 		g.removals[moment{string(e.Member), e.At}] = g.removed
 		// Its partitions move because of that fault, even if something else began the rebalance.
-		timedOut := e.Reason == trace.SessionExpired || e.Reason == trace.NotRejoinedInTime
+		timedOut := e.Reason == trace.SessionExpired || e.Reason == trace.NotRejoinedInTime ||
+			e.Reason == trace.Left && m != nil && m.of != nil && m.of.timedOut
 		if timedOut && e.Kind == trace.MemberRemoved && g.removed != nil {
 			g.trigger(e.At, g.removed)
 		}
