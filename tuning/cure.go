@@ -23,7 +23,11 @@ const longestForBatch = 5 * time.Minute
 func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 	c := s.withTolerantProbe()
 	for i := range s.checks(c) {
-		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil || !s.fails(ctx, c, i) {
+		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil {
+			continue
+		}
+		if !s.fails(ctx, c, i) {
+			c = s.withMargin(ctx, c, i)
 			continue
 		}
 		switch next := s.cureCheck(ctx, c, i); {
@@ -38,6 +42,19 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		}
 	}
 	return c
+}
+
+// withMargin lengthens the timeouts if the cure for another check passes this one only barely.
+func (s *Search) withMargin(ctx context.Context, c *candidate, i int) *candidate {
+	check := s.checks(c)[i]
+	if check.Floor || check.Guess != nil || !s.faults.NeedsCure(ctx, check.Longer, check.Runs) {
+		return c
+	}
+	next := s.cureCheck(ctx, c, i)
+	if next == nil || s.objection(ctx, c, next).reason != "" || s.leavesItToProbe(next, i) || s.harmful(ctx, s.present, next, i) {
+		return c
+	}
+	return next
 }
 
 // fails reports whether a check does harm to a candidate that needs a cure.
@@ -174,12 +191,15 @@ func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candida
 	if !withMargin && 2*s.faults.Harm(ctx, check.Fault, check.Runs) > s.faults.Harm(ctx, before.Fault, check.Runs) {
 		return nil
 	}
+	cures := withMargin || check.Name == safety.WholeScenario && !s.faults.Harms(ctx, check.Fault, check.Runs)
 	passes := func(c *candidate) bool {
 		then := s.checks(c)[i]
 		if withMargin {
 			return !s.faults.Harms(ctx, then.Longer, then.Runs) && !s.faults.Harms(ctx, then.Fault, then.Runs)
 		}
-		return !s.faults.Worse(ctx, check.Fault, then.Fault, then.Runs)
+		// If one fault of a script can have no margin, the timeouts for the others still need theirs.
+		losesMargin := cures && s.faults.Worse(ctx, check.Longer, then.Longer, then.Runs)
+		return !losesMargin && !s.faults.Worse(ctx, check.Fault, then.Fault, then.Runs)
 	}
 	var best *candidate
 	climb := func(l ladder) *candidate {

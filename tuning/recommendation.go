@@ -77,7 +77,8 @@ func (s *Search) describeAdvice(best *candidate) {
 			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
 				"If you have none, use simulate sweep --param group.remote.assignor=range,uniform")
 		}
-		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic && !s.searches(key) {
+		losesState := s.cause != nil && len(s.cause.Fixes) > 0 && s.cause.Fixes[0].ID == answer.PersistState // that of standbys too
+		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic && !s.searches(key) && !losesState {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
 		}
 	}
@@ -155,6 +156,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	stalls := s.blames(answer.Stall) && !s.causeIsOutage(now) // only a production search has a cause
 	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
+		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
 	scriptsStall := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })

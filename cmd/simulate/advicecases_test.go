@@ -144,7 +144,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"run", `Fix Find what blocks.*only if the stall is slow work`,
 		},
 		{"evicting a hung consumer is a trade-off", statefulSet, hangInRollout, "run", `max.poll.interval.ms=1m [\d. ]+trade-off`},
-		{"a gain that needs two events to overlap", statefulSet, hangInRollout, "tune", `^KEEP THE CURRENT SETTINGS`},
+		{"a gain that needs two events to overlap", statefulSet, hangInRollout, "tune", `^FIX THE CAUSE.* Current Safe range `},
 		{
 			"tune does not recommend the switch that fails", oneAssignor + "\npod = {}\nboot = \"20s\"",
 			`{ at = "2m", do = "rollout", who = "app", kind = "deployment", config.partition.assignment.strategy = "cooperative-sticky" }`,
@@ -164,7 +164,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"static membership has to pay for deployments", "boot = \"20s\"\nclient = \"aiokafka\"\nconfig.session.timeout.ms = 45000",
 			`{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
-			"tune", `^KEEP THE CURRENT SETTINGS.*static membership would save .* pays off only from 35s`,
+			"tune", `^FIX THE CAUSE.*static membership would save .* pays off only from 35s.* Current Safe range `,
 		},
 		{
 			"static membership that works stays", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",
@@ -465,7 +465,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 			`{ at = "110s", do = "stall", who = "app-2", for = "4m" }, ` + rollout, "analyze", `hung or busy before it stopped`,
 		},
 		{"no full stop for a crash loop", crashingPods, oneKeepsDying, "run", `cooperative-sticky[ \d.]+undecided`},
-		{"no full stop for a crash loop, in tune", crashingPods, oneKeepsDying, "tune", `^KEEP THE CURRENT SETTINGS`},
+		{"no full stop for a crash loop, in tune", crashingPods, oneKeepsDying, "tune", `^FIX THE CAUSE.* Current Safe range `},
 		{
 			"no longer session for a static KIP-848 restart", kip848 + "static = true", `{ at = "2m", do = "restart", who = "app-2", down = "50s" }`,
 			"lint", `Fix: restart sooner, or remove group.instance.id 0 errors`,

@@ -42,7 +42,7 @@ func TestTuneCountsTheEvictionsThatItEnds(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLoaded(t, `duration = "20m"`, 12, "count = 4\nper-record = \"200ms\"\nconfig.max.poll.interval.ms = 60000",
 		eventAt("3m", "drop", `who = "app"`, `for = "4m"`))
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "healthy evictions fall from")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "fewer healthy evictions (4 instead of 26)")
 }
 
 func TestLintWeighsOneFaultAgainstAnother(t *testing.T) {

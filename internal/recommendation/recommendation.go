@@ -18,6 +18,8 @@ import (
 	"simulate/tuning"
 )
 
+const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
+
 // Of returns the headline of a search.
 func Of(t *tuning.Tune) answer.Finding {
 	var f answer.Finding
@@ -69,19 +71,39 @@ func leavesStaleMembers(cause *answer.Finding) bool {
 	return len(cause.Blame.Members) > 1 && len(cause.Fixes) > 0 && slices.Contains(forStale, cause.Fixes[0].ID)
 }
 
+// hasSeriousCause reports whether run raises an alarm about the scenario, and names a fix that tune cannot make.
+func hasSeriousCause(a *safety.Assessment) bool {
+	return a.Cause != nil && a.Cause.Level == answer.Bad && len(a.Cause.Fixes) > 0
+}
+
+// leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.
+func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
+	if a.Cause == nil || a.Daily == nil {
+		return false
+	}
+	keepsDowntime := a.Daily.Chosen > a.Daily.Current*3/4
+	keepsEvictions := t.Best.HealthyEvictions.Mean >= float64(a.Cause.Blame.HealthyEvictions)*3/4
+	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || a.Cause.Problem() == string(answer.CrashLoop)
+}
+
+func applies(a *safety.Assessment, id answer.FixID) bool {
+	return slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == id })
+}
+
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
-	f, unknown := finding(answer.Warn, "KEEP THE CURRENT SETTINGS", "no safe change is worth making"), assumedSettings(a)
+	f, unknown := finding(answer.Warn, keepSettings, "no safe change is worth making"), assumedSettings(a)
 	switch {
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
 	case a.Current.Unformed:
-		return finding(answer.Warn, "FIX THE CAUSE", "the group never forms, and no timeout changes that")
+		return finding(answer.Warn, fixCause, "the group never forms, and no timeout changes that")
 	case a.Doubt != nil && len(a.Incurable) == 0:
 		guess := a.Doubt.Guess
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
 	case needsOtherSetting(a):
-		f.Title, f.Summary = "FIX THE CAUSE", "no safe change of the timeouts helps enough with it"
+		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
@@ -94,7 +116,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Summary = "shorten the fault, or let the brokers allow a session timeout of " + textfmt.Duration(a.AboveLimit)
 		}
 	case a.Unblamed:
-		f.Title, f.Summary = "FIX THE CAUSE", "no timeout helps with the problem in the warning"
+		f.Title, f.Summary = fixCause, "no timeout helps with the problem in the warning"
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
@@ -102,17 +124,20 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
-			f.Title, f.Summary = "FIX THE CAUSE", "a shorter session timeout may help too, but measure your pauses first"
+			f.Title, f.Summary = fixCause, "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case len(a.Incurable) == 0 && a.Undecided == nil:
 		f.Level = answer.Good
 	}
+	if f.Title == keepSettings && hasSeriousCause(a) {
+		f.Title = fixCause
+	}
 	if unknown != "" {
 		f.Summary += ", if " + unknown
 	}
-	if len(a.Current.FailsFloor) > 0 && f.Title == "KEEP THE CURRENT SETTINGS" {
+	if len(a.Current.FailsFloor) > 0 && f.Title == keepSettings {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor fails"
 	}
 	return f
@@ -121,13 +146,10 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
-	gainsLittle := a.IsMinor() && a.Daily.Chosen > a.Daily.Current*3/4
-	causeRemains := a.Cause != nil && (gainsLittle || a.Cause.Problem() == string(answer.CrashLoop))
-	causeRemains = causeRemains || a.Unblamed || a.ProbeKills
-	if needsOtherSetting(a) || a.ByChance || causeRemains { // the gain is measured with that fault in place
-		f = finding(answer.Warn, "FIX THE CAUSE", "then tune again. Until then, the change below gives "+cmp.Or(gain(t), "a small gain"))
+	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills {
+		f = finding(answer.Warn, fixCause, "until you do, the change below gives "+cmp.Or(gain(t), "a small gain"))
 	}
-	if slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.Dynamic }) { // the snippet has only a comment
+	if applies(a, answer.Dynamic) { // the snippet has only a comment
 		f.Summary += ", without static membership"
 	}
 	if unknown := assumedSettings(a); unknown != "" {
@@ -186,8 +208,8 @@ func cure(t *tuning.Tune) string {
 		return "no more loop of poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
 		return "no more healthy evictions in " + a.Cured[0]
-	case scriptEvicts && after >= 1 && after < before/2:
-		return fmt.Sprintf("healthy evictions fall from %.0f to %.0f", before, after)
+	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
+		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)
 	case len(a.Cured) > 0 && scriptEvicts && after >= before/2:
 		return "fewer healthy evictions only in " + a.Cured[0]
 	case len(a.Cured) > 0:

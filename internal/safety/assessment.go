@@ -42,6 +42,7 @@ type Assessment struct {
 	AboveLimit time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
 
 	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
+	Hangs            bool   // a consumer of the script never polls again, and no shorter poll interval was tested
 	ByChance         bool   // the change may only let a scripted fault miss its member
 	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
