@@ -46,6 +46,7 @@ type Case struct {
 	OutOfRetries     bool  // kafkajs gave up its membership before a new coordinator took over
 	InRollout        bool  // the coordinator moved during a deployment
 	ProbedInBatch    bool  // a liveness probe failed during an ordinary batch
+	ProbedInBoot     bool  // it failed before the process had booted
 	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
 	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool
@@ -88,7 +89,8 @@ func (c Case) faultFixes() []FixID {
 	case LivenessProbe:
 		add(c.Hung, RemoveStall)
 		add(c.ProbedInBatch && !c.FixedBatches, FewerRecords) // such a batch also delays rebalances and shutdowns
-		add(true, TolerantProbe)
+		add(c.ProbedInBoot, DelayProbe)
+		add(!c.ProbedInBoot, TolerantProbe)
 		add(c.Frozen, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
@@ -203,7 +205,7 @@ func (c Case) faultCandidates() []FixID {
 		if c.isSlowWork() {
 			return append(ids, RaiseSession, Cooperative)
 		}
-		return append(ids, RaiseSession, RaisePoll, LowerPoll, Cooperative)
+		return append(ids, RaiseSession, RaisePoll, LowerPoll, LowerTasksDelay, Cooperative)
 	case SlowAssignor:
 		return append(ids, RaiseSession, LowerSession, Cooperative)
 	case UnusedID:

@@ -182,6 +182,7 @@ func (x Subject) Case() answer.Case {
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		gaveUp := slices.ContainsFunc(fault.Errors, func(e metrics.Failure) bool { return e.Exception == "KafkaJSNumberOfRetriesExceeded" })
 		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
+		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.Detail == "" && probedInBoot(f)
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)

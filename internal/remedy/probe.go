@@ -65,6 +65,18 @@ func (z *sizer) tolerantProbe() Proposal {
 	return p
 }
 
+// probedInBoot reports whether a fleet's liveness probe can restart a pod that is still booting.
+func probedInBoot(f *scenario.Fleet) bool {
+	return f.Pod != nil && f.Pod.Startup == nil && liveness.InBoot(f.Pod.Liveness).Restarts(f.Plan.Boot.Quantile(Usual))
+}
+
+func (z *sizer) delayProbe() Proposal {
+	delay := func(f *scenario.Fleet) string { return Span(answer.Covering(f.Plan.Boot.Quantile(Usual), 0)) }
+	return Proposal{Title: "liveness initial delay of " + delay(z.fleet), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+		return changeIf(probedInBoot(f), "fleet."+f.Name+".pod.liveness.initial-delay", delay(f))
+	})}
+}
+
 // probeCheck returns the way in which a kind of fault fails a fleet's liveness probe.
 func probeCheck(f *scenario.Fleet, kind answer.Fault) liveness.Check {
 	switch kind {

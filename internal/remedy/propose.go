@@ -166,6 +166,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		})}
 	case answer.TolerantProbe:
 		return z.tolerantProbe()
+	case answer.DelayProbe:
+		return z.delayProbe()
 	case answer.Stabilize:
 		return z.stabilize()
 	case answer.RaiseLagThreshold:

@@ -68,7 +68,8 @@ func (g *group) recordsHarm() (first, last string) {
 		return "", ""
 	}
 	var uncommitted, again, lag string
-	if !isPlaceholder(r.MaxLag) {
+	noOffsets := r.MaxLag == 0 && g.Downtime > 0 // lag counts only from the first position in a partition
+	if !isPlaceholder(r.MaxLag) && !noOffsets {
 		lag, uncommitted = "peak lag "+textfmt.Count(r.MaxLag), " and "+textfmt.Count(r.Lag)+" still uncommitted"
 	}
 	// A consumer that processes batches and commits none counts as consuming.
