@@ -310,6 +310,9 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
+		if e.Do == scenario.Rollout && f.Count > 1 { // one pod joins just as the next one stops
+			wait = min(c.SessionTimeout, v.rebalanceTimeout(f.Plan.Group))
+		}
 		instead := "leave the group on shutdown"
 		if e.Do == scenario.CrashLoop {
 			instead = answer.Clause(answer.Client{}, answer.StopCrashLoop)
