@@ -246,8 +246,13 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			}
 			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
-			if during := f.At > o.from && elapsed(o.to, f.At) < slowJoin; inferredRollout && during && elapsed(o.from, o.to) > slowJoin {
+			// These libraries give no reason when they leave, and also leave when they restart after an error.
+			mayHaveGivenUp := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && f.Successor != "" && f.behaviour().NoPollTimeout
+			switch during := f.At > o.from && elapsed(o.to, f.At) < slowJoin && elapsed(o.from, o.to) > slowJoin; {
+			case during && inferredRollout:
 				f.Evidence, f.Kinds, f.Also = f.subject()+" left the group.", []FaultKind{f.Kinds[0], FaultSlow}, nil
+			case during && mayHaveGivenUp && f.Detail == NoDetail:
+				f.Kinds = []FaultKind{f.Kinds[0], FaultCoordinator}
 			}
 			switch {
 			case waited && mostly && slices.Contains(f.Kinds, FaultSlow):

@@ -73,7 +73,10 @@ func concludeShutdowns(steps []*Fault, lastExpiry logs.Instant) {
 
 func (c *classifier) mayHaveBeenKilled(f *Fault) bool {
 	plain := f.Detail == NoDetail || f.Detail == DetailStays
-	return f.Detail == faultdetail.Hung || plain && (c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
+	// The threads of one process expire together, which otherwise points to the network.
+	together := f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultNetwork, FaultPause, FaultRestart}) &&
+		c.logOf[f.Member] == nil && !c.static(f.Member)
+	return f.Detail == faultdetail.Hung || plain && (together || c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
 }
 
 // replacements returns when new members joined around some departures, in order. It returns nil if a new member departed too.

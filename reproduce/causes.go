@@ -75,6 +75,7 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		if len(all) == 0 {
 			sharedKill = diagnosis.RestartedTogether(g, &same[0])
 		}
+		first, rest, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
 		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
 			worst.Detail = faultdetail.ClosedLate
@@ -82,8 +83,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
 		case sharedKill != "":
-			first, _, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
 			worst.Detail, worst.Evidence = faultdetail.SharedKill, first+". "+sharedKill
+		case len(all) == 0 && g.Consumer && rest != "" && diagnosis.ExpiredTogether(g, &worst):
+			worst.Evidence = first + ". Others expired with it, so check for a shared node or network. " + rest
 		case onlySlow && t.longBackOff():
 			worst.Detail = faultdetail.BackOff
 		case onlySlow && diagnosis.TimesOutAfterAssignment(g):

@@ -21,13 +21,14 @@ type hypothesis struct {
 
 	minorLeaves bool // leaves keep their likeliest cause
 	worseFault  bool // the logs show more than leaves
+	oneHang     bool // see hasOneHang
 	clientGiven bool // so the hypothesis cannot assume another library
 }
 
 // pick returns the kind of a fault. If the hypothesis's own kind is no candidate, it takes one that no rival covers.
 func (h hypothesis) pick(f *incident.Fault) incident.FaultKind {
-	scaleDown := h.worseFault && f.Successor == "" && f.Kinds[0] == incident.FaultDeployment
-	if (h.minorLeaves || scaleDown) && f.Symptom == incident.SymptomLeft {
+	shutdown := (h.oneHang || h.worseFault && f.Successor == "") && f.Kinds[0] == incident.FaultDeployment
+	if (h.minorLeaves || shutdown) && f.Symptom == incident.SymptomLeft {
 		return f.Kinds[0]
 	}
 	// The doubt about members that returned says nothing about one that did not.
@@ -126,6 +127,18 @@ func preferShutdowns(faults []incident.Fault) {
 			f.Kinds = union([]incident.FaultKind{incident.FaultDeployment}, f.Kinds...)
 		}
 	}
+}
+
+// hasOneHang reports whether a single member blocked a rebalance for long and then left without a reason. Its stall began well
+// apart from the leave that started the rebalance, so a restart explains that leave better than a second stall.
+func hasOneHang(g *incident.Group, faults []incident.Fault) bool {
+	slow := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool { return f.Kinds[0] != incident.FaultSlow })
+	if len(slow) != 1 || slow[0].Symptom != incident.SymptomLeft {
+		return false
+	}
+	return slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool {
+		return since(r.At, slow[0].At) > time.Minute && r.Prepared >= slow[0].At
+	})
 }
 
 // hypotheses returns one hypothesis for each candidate of the most serious undecided fault. With plainLeaves, the

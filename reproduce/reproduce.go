@@ -106,9 +106,11 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	var searches []*search
 	budget := cmp.Or(o.Budget, DefaultBudget)
 	meter.From(ctx).BeginAtMost("reproducing", budget)
-	for i, h := range all {
+	oneHang := hasOneHang(g, faults)
+	for i := range all {
 		left := len(all) - i
-		c.hypothesis = h
+		all[i].oneHang = oneHang
+		c.hypothesis = all[i]
 		c.clientGiven = c.client != "" || c.configured.key != ""
 		s := &search{ctx: ctx, story: x.story(faults, &c), budget: (budget + left - 1) / left, tried: map[string]bool{}}
 		if err := c.checkProtocol(s.story); err != nil {

@@ -63,7 +63,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) &&
-		(firstDetail(r) == faultdetail.Loop || len(r.Hypotheses) > 1 && !firstCauseDecided(r))
+		(firstDetail(r) == faultdetail.Loop || firstDetail(r) == faultdetail.SharedKill || len(r.Hypotheses) > 1 && !firstCauseDecided(r))
 	refusedInLoop := firstDetail(r) == faultdetail.Loop && headlineFault(r) == incident.FaultRestart && r.Protocol == reproduce.Consumer
 	fairTrade := decided && best == reproduce.TradeOff && !onlyRestarts(r.Current[0])
 	// A second process with the instance ID fits any fencing, so that run is no evidence against the likelier cause.
@@ -361,7 +361,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {
-				c.Premise = premise(r, r.Fixes[c.Best], h.Fault)
+				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), h.Fault == incident.FaultCrash
 			}
 		}
 		all = append(all, c)

@@ -217,13 +217,33 @@ func (d *diagnoser) longestOfManyStops() time.Duration {
 	return slices.Max(long)
 }
 
+// mostLeftAtOnce reports whether most members that left did so by the end of a join phase that had started an empty group.
+func (d *diagnoser) mostLeftAtOnce() bool {
+	const noFetch = 100 * time.Millisecond // even a short job stays longer
+	atOnce := 0
+	for _, f := range d.leaves {
+		if slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool {
+			return r.IsStartup() && r.Prepared != logs.NoTime && r.At <= f.At && f.At <= r.Prepared.Add(noFetch)
+		}) {
+			atOnce++
+		}
+	}
+	return 2*atOnce > len(d.leaves)
+}
+
 // emptiesRepeatedly lists the candidates for a group that stops and starts as a whole.
 func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
 		"All members left %s, and the group then had none for up to %s.",
 		metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))}
-	e.Candidates = []finding.Candidate{{Cause: "scale to zero, or a job", Check: "the autoscaler's events; it needs no fix"}}
-	offer(&e, "repeated restarts", "the pods' restart count", d.client.fixes(answer.FindRestarts))
+	if d.mostLeftAtOnce() {
+		e.Cause += " Most left as soon as they had joined, so they consumed next to nothing."
+		offer(&e, "probe fails during boot", "the pods' events", d.client.fixes(answer.DelayProbe))
+		offer(&e, "error at startup", "the consumers' logs", d.client.fixes(answer.FixError))
+	} else {
+		e.Candidates = []finding.Candidate{{Cause: "scale to zero, or a job", Check: "the autoscaler's events; it needs no fix"}}
+		offer(&e, "repeated restarts", "the pods' restart count", d.client.fixes(answer.FindRestarts))
+	}
 	if len(d.stops) < len(d.leaves) {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(&d.leaves[0], incident.FaultSlow, false))
 	}

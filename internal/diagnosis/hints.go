@@ -82,6 +82,11 @@ func RestartedTogether(g *incident.Group, f *incident.Fault) string {
 	return ""
 }
 
+// ExpiredTogether reports whether analyze points to what the member of an undecided fault shares with others.
+func ExpiredTogether(g *incident.Group, f *incident.Fault) bool {
+	return newDiagnoser(g, incident.Options{}).hint(f) == expiredTogether
+}
+
 // offerMove adds a coordinator move to the candidates of a late rejoin that follows a load.
 func (d *diagnoser) offerMove(e *finding.Explanation, late *incident.Fault) {
 	load := first(d.Faults, func(f *incident.Fault) bool {

@@ -27,11 +27,12 @@ type detail struct{ fixes, incidents, groups, remarks, cause int }
 const unlimited = 1 << 20
 
 var (
-	everything = detail{unlimited, unlimited, unlimited, unlimited, unlimited}
+	everything  = detail{unlimited, unlimited, unlimited, unlimited, unlimited}
+	lastWithFix = detail{1, 2, 2, 0, 280}
 	// screenDetails are tried in order until the report fits.
 	screenDetails = []detail{
 		{5, 5, 8, 2, 600}, {3, 3, 5, 1, 400}, {2, 3, 4, 0, 400}, {1, 3, 3, 0, 400},
-		{1, 2, 2, 0, 280}, {0, 2, 2, 0, 280}, {0, 1, 0, 0, 200}, {0, 0, 0, 0, 130},
+		lastWithFix, {0, 2, 2, 0, 280}, {0, 1, 0, 0, 200}, {0, 0, 0, 0, 130},
 	}
 )
 
@@ -42,6 +43,12 @@ func (t *analysisText) screen(groups []*incident.Group) {
 		t.answer(groups, 0, d)
 		t.otherGroups(groups[1:], d.groups)
 		if bytes.Count(t.Bytes(), []byte("\n")) <= screenLines {
+			return
+		}
+		dense := bytes.ReplaceAll(t.Bytes(), []byte("\n\n"), []byte("\n"))
+		if d == lastWithFix && bytes.Count(dense, []byte("\n")) <= screenLines { // a fix is worth more than the blank lines
+			t.Reset()
+			t.Write(dense)
 			return
 		}
 	}

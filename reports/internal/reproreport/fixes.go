@@ -60,7 +60,9 @@ func (p *page) fixTable() {
 		t.Head[1] = "Down or busy\npartition-min"
 	}
 	if several {
-		t.Head = []string{"Fix"}
+		if t.Head = []string{"Fix"}; p.a.Repair != "" && p.a.Try >= 0 {
+			t.Head[0] = "Fix, by lesser fault"
+		}
 		for _, o := range r.Current {
 			name, _, _ := strings.Cut(string(o.Fault), "-")
 			t.Head = append(t.Head, "If "+name)
@@ -188,7 +190,7 @@ var elaboration = regexp.MustCompile(`(:|,| \().*`)
 // under words what to do about one candidate, or returns "".
 func (p *page) under(c answer.Candidate) string {
 	switch helps := c.Best >= 0 && c.Caveat == ""; {
-	case p.terse() && helps && c.Premise == "":
+	case p.terse() && helps && c.Premise == "" && !c.Softens:
 		c.Repair = ""
 	case p.terse():
 		c.Repair = elaboration.ReplaceAllString(c.Repair, "")
