@@ -190,10 +190,36 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		if c.preparing > c.completed && !heardOfIt {
 			from = c.completed
 		}
+		if join := c.restartedInJoinPhase(&f); join >= 0 {
+			from = join - 1
+		}
 		c.succeed(&f, from)
 		c.evicted(&f, i)
 	}
 	c.faults = append(c.faults, f)
+}
+
+// restartedInJoinPhase returns the clue with which an expired member's replacement joined in the last join phase, or -1.
+// A process that stops while its JoinGroup waits is still part of the next generation, and expires a session later.
+func (c *classifier) restartedInJoinPhase(f *Fault) int {
+	const fewestIDs = 3 // with fewer, several processes probably share one
+	if f.Symptom != SymptomExpired || c.completed < 0 || len(c.clients) > 0 || len(c.newcomers) < fewestIDs {
+		return -1
+	}
+	joins := c.newcomers[f.Client]
+	if len(joins) > 0 && c.clues[joins[0]].member == f.Member {
+		joins = joins[1:]
+	}
+	if len(joins) != 1 || joins[0] > c.completed || elapsed(f.Since, f.At) > soonAfterLoad {
+		return -1
+	}
+	completes := func(from, to int) bool { return from < to && slices.ContainsFunc(c.clues[from:to], ofKind(logs.Completing)) }
+	own, logged := c.added[f.Member]
+	startsPhase := c.clues[joins[0]+1].kind == logs.Preparing
+	if startsPhase || completes(joins[0], c.completed) || logged && !completes(own, joins[0]) {
+		return -1
+	}
+	return joins[0]
 }
 
 // endsJoinPhase reports whether the join phase ends right after a static member's first join in it.
