@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/rounded"
@@ -184,7 +185,7 @@ func (s *Search) bestUnderConsumer(ctx context.Context, of *scenario.Scenario) (
 }
 
 // answerMigration holds a migration to the rules of any other change.
-func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario) (migrate bool, answer string) {
+func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario) (migrate bool, why string) {
 	before := safety.Checks(classic, s.group())
 	for i, check := range safety.Checks(consumer, s.group()) {
 		if s.faults.Worse(ctx, before[i].Fault, check.Fault, check.Runs) {
@@ -200,6 +201,8 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.cause.Blame.Fault):
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
+	case worth && s.blames(answer.OffsetsWrites) && s.cause.Besides == "":
+		return false, "Not for this cause: it saves " + amount + unit + ", but only while the brokers' writes are slow or fail."
 	case worth:
 		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:

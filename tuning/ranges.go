@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/kafka"
+	"simulate/internal/liveness"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/sim/scenario"
@@ -63,12 +64,21 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 {
 			shortest = max(shortest, min(restart, f.Plan.Config.SessionTimeout)) // with a shorter one, restarts would cause rebalances
 		}
-		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
+		add(s.knobs.session, true, max(shortest, behindProbe(liveness.InPause(f), x.Pause)), f.Plan.Config.SessionTimeout, longest)
 	}
-	add(s.knobs.poll, x.Poll.Transient, max(time.Minute, f.Plan.Config.SessionTimeout), f.Plan.RebalanceTimeout(), 0)
+	leastPoll := max(time.Minute, f.Plan.Config.SessionTimeout, behindProbe(liveness.InBatch(f), x.Batch))
+	add(s.knobs.poll, x.Poll.Transient, leastPoll, f.Plan.RebalanceTimeout(), 0)
 	s.fitUnscripted(&ranges[len(ranges)-1], f, x.Batch)
 	s.warnOfBatch(best, x.Batch)
 	return ranges
+}
+
+// behindProbe returns the timeout that a fault needs once the liveness probe no longer cuts it short, or 0 if it does not.
+func behindProbe(probe liveness.Check, fault time.Duration) time.Duration {
+	if !probe.Restarts(fault) {
+		return 0
+	}
+	return answer.WithMargin(fault)
 }
 
 // warnOfBatch names the risks of a measured batch that the chosen settings survive.

@@ -77,7 +77,8 @@ func (s *Search) describeAdvice(best *candidate) {
 			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
 				"If you have none, use simulate sweep --param group.remote.assignor=range,uniform")
 		}
-		losesState := s.cause != nil && len(s.cause.Fixes) > 0 && s.cause.Fixes[0].ID == answer.PersistState // that of standbys too
+		losesState := s.blames(answer.Deployment) && then.IsDeployment(f) && safety.HasDeployment(then, s.group()) &&
+			f.Plan.Config.Streams.RestoreTime > 0 // a rollout discards that of the standbys too
 		if key, values := remedy.FrameworkParam(f); key != "" && s.automatic && !s.searches(key) && !losesState {
 			r.Warnings = appendNew(r.Warnings, fmt.Sprintf("%s was not searched and can matter more. Compare it with simulate sweep --param %[1]s=%s.", key, values))
 		}
