@@ -35,8 +35,9 @@ func (c *classifier) noteTurnovers(all []Fault, changes []change, members int) {
 	}
 	departed := func(f *Fault) bool { return f.evicted() || f.Symptom == SymptomLeft }
 	for _, steps := range inSeries(all, departed) {
-		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) })
-		if len(expiries) >= 2 && len(steps) >= members && inTurn(steps, replacements(steps, joined)) {
+		expiries := slices.DeleteFunc(slices.Clone(steps), func(f *Fault) bool { return !c.mayHaveBeenKilled(f) && !c.mayBeThread(f) })
+		someKilled := len(expiries) >= 2 && slices.ContainsFunc(expiries, c.mayHaveBeenKilled)
+		if someKilled && len(steps) >= members && inTurn(steps, replacements(steps, joined)) {
 			concludeTurnover(expiries, len(steps))
 			concludeShutdowns(steps, expiries[len(expiries)-1].At)
 		}
@@ -73,10 +74,13 @@ func concludeShutdowns(steps []*Fault, lastExpiry logs.Instant) {
 
 func (c *classifier) mayHaveBeenKilled(f *Fault) bool {
 	plain := f.Detail == NoDetail || f.Detail == DetailStays
-	// The threads of one process expire together, which otherwise points to the network.
-	together := f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultNetwork, FaultPause, FaultRestart}) &&
-		c.logOf[f.Member] == nil && !c.static(f.Member)
-	return f.Detail == faultdetail.Hung || plain && (together || c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
+	return f.Detail == faultdetail.Hung || plain && (c.mayHaveStoppedSilently(f) || c.mayHaveRestartedSlowly(f))
+}
+
+// mayBeThread reports whether only a simultaneous expiry points to the network. The threads of one process expire together too.
+func (c *classifier) mayBeThread(f *Fault) bool {
+	together := f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultNetwork, FaultPause, FaultRestart})
+	return together && f.Detail == NoDetail && c.logOf[f.Member] == nil && !c.static(f.Member)
 }
 
 // replacements returns when new members joined around some departures, in order. It returns nil if a new member departed too.

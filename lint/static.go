@@ -84,14 +84,18 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	if away+c.HeartbeatInterval < c.SessionTimeout {
 		return
 	}
-	instead := "restart sooner, or remove group.instance.id"
+	dynamic := "remove group.instance.id"
+	if !leavesOnClose(f.Fleet) {
+		dynamic += " and leave the group on shutdown"
+	}
+	instead := "restart sooner, or " + dynamic
 	switch {
 	case kills(end):
 		instead = "find why the process dies, and restart it sooner; the expiry frees its partitions, so a longer session timeout " +
 			"would prolong the outage"
 	case !c.ConsumerProtocol: // there, the rebalances that a longer session avoids do not stop the other members
 		need := v.sessionFor(&f.Plan, away)
-		instead = v.longerSession(&f.Plan, "restart sooner, remove group.instance.id, or raise the session timeout to "+in(need)+
+		instead = v.longerSession(&f.Plan, "restart sooner, "+dynamic+", or raise the session timeout to "+in(need)+
 			", which leaves the member's partitions unconsumed for the whole restart", f.sessionKey, need).instead
 	}
 	v.report(path, cure{instead: instead}, // a --set would add downtime
@@ -310,7 +314,8 @@ func restartLeavesGhost(v *view) {
 		if wait <= c.HeartbeatInterval {
 			return
 		}
-		if e.Do == scenario.Rollout && f.Count > 1 { // one pod joins just as the next one stops
+		inSteps := e.Do == scenario.Rollout && f.Count > max(1, e.MaxUnavailable.Of(f.Count, false))
+		if inSteps && e.MinReady < wait { // one pod joins just as the next one stops
 			wait = min(c.SessionTimeout, v.rebalanceTimeout(f.Plan.Group))
 		}
 		instead := "leave the group on shutdown"

@@ -82,9 +82,11 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case worst.Detail != incident.NoDetail:
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
+		case t.draft.choices.oneHang && worst.Symptom == incident.SymptomLeft && slices.Index(worst.Kinds, incident.FaultSlow) == 0:
+			worst.Detail = faultdetail.AfterRestart
 		case sharedKill != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedKill, first+". "+sharedKill
-		case len(all) == 0 && g.Consumer && rest != "" && diagnosis.ExpiredTogether(g, &worst):
+		case len(all) == 0 && g.Consumer && worst.Successor != worst.Member && rest != "" && diagnosis.ExpiredTogether(g, &worst):
 			worst.Evidence = first + ". Others expired with it, so check for a shared node or network. " + rest
 		case onlySlow && t.longBackOff():
 			worst.Detail = faultdetail.BackOff

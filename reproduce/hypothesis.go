@@ -129,15 +129,17 @@ func preferShutdowns(faults []incident.Fault) {
 	}
 }
 
-// hasOneHang reports whether a single member blocked a rebalance for long and then left without a reason. Its stall began well
-// apart from the leave that started the rebalance, so a restart explains that leave better than a second stall.
+// hasOneHang reports whether the only two leaves without a reason began and ended one long join phase. The second member had
+// stopped polling. For the first, a restart is likelier than a stall at another time.
 func hasOneHang(g *incident.Group, faults []incident.Fault) bool {
-	slow := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool { return f.Kinds[0] != incident.FaultSlow })
-	if len(slow) != 1 || slow[0].Symptom != incident.SymptomLeft {
+	leaves := slices.DeleteFunc(slices.Clone(faults), func(f incident.Fault) bool {
+		return f.Symptom != incident.SymptomLeft || !slices.Contains(f.Kinds, incident.FaultSlow)
+	})
+	if len(leaves) != 2 || leaves[0].Kinds[0] != incident.FaultDeployment || leaves[1].Kinds[0] != incident.FaultSlow {
 		return false
 	}
-	return slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool {
-		return since(r.At, slow[0].At) > time.Minute && r.Prepared >= slow[0].At
+	return since(leaves[0].At, leaves[1].At) > time.Minute && slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool {
+		return since(r.At, leaves[0].At).Abs() < incident.BrokerLag && r.Prepared >= leaves[1].At
 	})
 }
 

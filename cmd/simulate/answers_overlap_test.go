@@ -34,7 +34,7 @@ func TestARestartDuringAHangIsNoSecondStall(t *testing.T) {
 				t.Chdir(t.TempDir())
 				saveLog(t, halfAnHour, fleetOf(client, 6, "0s", false), sevenMinuteHang+eventAt(at, "restart", `who = "app-4"`, `down = "10s"`))
 				screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml", "--verbose")
-				if wantAll(t, screen, "longer poll interval"); longerHelps.MatchString(screen) {
+				if wantAll(t, screen, "longer poll interval", "takes the first leave for a restart"); longerHelps.MatchString(screen) {
 					t.Error(screen)
 				}
 			})
@@ -86,6 +86,10 @@ func TestAProbeThatKillsDuringBootNeedsADelay(t *testing.T) {
 	screen := screenOf(t, "run", "app.toml")
 	wantAll(t, screen, "pod.liveness.initial-delay=45s")
 	wantNone(t, screen, "peak lag 0", "tolerate the longest batch")
+
+	slowBatches := "\npod.liveness.poll-within = \"10s\"\nprocessing = { p50 = \"5s\", p99 = \"70s\" }"
+	saveApp(t, halfAnHour, fleetOf("java", 6, "28s", false)+slowBatches, "")
+	wantAll(t, screenOf(t, "run", "app.toml"), "initialDelaySeconds", "pod.liveness.failures=")
 }
 
 func TestMembersThatLeaveAsTheyJoinAreNoJob(t *testing.T) {
@@ -121,10 +125,47 @@ func TestReproduceAsksWhyANodeWasLost(t *testing.T) {
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "a shared node", "OOMKilled. If so, find why the process died")
 }
 
-func TestConnectsDelayOutlastsTheRestartAfterACrash(t *testing.T) {
-	t.Chdir(t.TempDir())
-	saveApp(t, halfAnHour, fleetOf("connect", 4, "0s", false), eventAt("7m", "restart", `who = "app-3"`, "graceful = false", `down = "100s"`))
-	wantAll(t, screenOf(t, "run", "app.toml"), "rebalance delay of 2m")
+func TestALeaveDuringFailedWritesNeedNotBeADeployment(t *testing.T) {
+	const seed = 66000416
+	if c := checkAnswers(t, seed, asInProduction(seed, "kafkajs")); c.breaches != nil {
+		t.Error(c.breaches)
+	}
 }
 
-func TestALeaveDuringFailedWritesNeedNotBeADeployment(t *testing.T) { seedsKeepTheLaws(t, 66000416) }
+func TestADropAfterGracefulRestartsIsNoDeployment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 6",
+		eventAt("8m", "rolling-restart", `who = ["app-3", "app-4", "app-5", "app-6"]`, `down = "5s"`, `gap = "20s"`)+
+			eventAt("570s", "drop", `who = ["app-1", "app-2"]`, `for = "60s"`))
+	wantNone(t, screenOf(t, "analyze", "server.log"), "replaced in turn")
+}
+
+// Every second consumer is killed while its JoinGroup waits for the one before.
+func TestAMemberKilledInAJoinPhaseKeepsItsProcess(t *testing.T) {
+	for _, client := range testenv.Sample([]string{"java", "kafka-python"}) {
+		for _, count := range []int{4, 6} {
+			t.Chdir(t.TempDir())
+			saveLog(t, halfAnHour, fleetOf(client, count, "2s", false),
+				eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`))
+			wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml", "--verbose"), fmt.Sprint(" of ", count, " consumers"), "a deployment")
+		}
+	}
+}
+
+func TestTuneLooksPastAFaultThatHidesAnother(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, fleetOf("spring", 4, "15s", false)+"\npod.liveness.poll-within = \"30s\"",
+		eventAt("5m", "stall", `who = "app"`, `for = "2m"`, `cause = "dependency"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "3m or more")
+
+	saveApp(t, "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"10/s\" }]", fleetOf("java", 4, "jvm", false),
+		rolloutOf("deployment")+eventAt("4m", "slow-append", `append = "7s"`, `for = "4m"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "KIP-848 Not for this cause")
+}
+
+func TestLintTellsDynamicStreamsMembersToLeave(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, fleetOf("streams", 3, "60s", true), rolloutOf("statefulset"))
+	wantAll(t, screenOf(t, "lint", "app.toml"), "remove group.instance.id and leave the group on shutdown")
+}

@@ -46,7 +46,7 @@ type Case struct {
 	OutOfRetries     bool  // kafkajs gave up its membership before a new coordinator took over
 	InRollout        bool  // the coordinator moved during a deployment
 	ProbedInBatch    bool  // a liveness probe failed during an ordinary batch
-	ProbedInBoot     bool  // it failed before the process had booted
+	ProbedInBoot     bool  // it failed before the process had booted, and ordinary batches pass it
 	HoldsPlace       bool  // a crashed static member kept its partitions for longer than the default session timeout
 	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool

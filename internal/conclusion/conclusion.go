@@ -151,6 +151,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if hasDetail(r, incident.DetailTopicChange) {
 		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
 			"processing. Instead, "+answer.Clause(clientOf(r), answer.ForDeletedTopic(r.Protocol != reproduce.Classic))+".")
+	} else if hasDetail(r, faultdetail.AfterRestart) {
+		all = append(all, "Take a thread dump: shorter batches do not help a blocked consumer. "+
+			"The table takes the first leave for a restart, not a poll timeout.")
 	} else if firstDetail(r) == faultdetail.FirstPoll {
 		all = append(all, "The timeouts follow the assignments, so a slow rebalance callback fits too: take a thread dump. "+
 			"If it shows one, "+answer.Clause(clientOf(r), answer.ShortenCallback)+" instead.")

@@ -8,6 +8,9 @@ import (
 	"simulate/reproduce"
 )
 
+// canHarm is the effect of a fix that is harmful under one of the faults that the logs allow.
+const canHarm = "CAN HARM"
+
 // currentRow returns the row without a fix.
 func currentRow(r *reproduce.Reproduction) (row answer.TestedFix) {
 	for i, now := range r.Current {
@@ -31,6 +34,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && !advised {
 			row.Effect = answer.Undecided.Label()
 		}
+		if f.ID == string(answer.RaisePoll) && f.Effect == reproduce.Harmful && hasDetail(r, faultdetail.AfterRestart) {
+			row.Effect = canHarm
+		}
 		if len(r.Current) > 1 {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
@@ -53,7 +59,7 @@ func effect(f *reproduce.Fix) string {
 	case f.Effect == reproduce.Harmful:
 		return answer.Harmful.Label()
 	case slices.ContainsFunc(f.Outcomes, func(o reproduce.Outcome) bool { return o.Effect == reproduce.Harmful }):
-		return "CAN HARM"
+		return canHarm
 	case f.Effect == reproduce.NoEffect:
 		return answer.NoGain.Label()
 	}

@@ -59,6 +59,9 @@ const ClosedLate = SharedStall - 1
 // SharedKill marks restarts of most members at one time. Only the causes of a reproduction have it.
 const SharedKill = ClosedLate - 1
 
+// AfterRestart marks a hang in a rebalance that an assumed restart began. Only the causes of a reproduction have it.
+const AfterRestart = SharedKill - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -168,7 +168,8 @@ func (x Subject) Case() answer.Case {
 		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
 			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
-		forPauses := answer.WithMargin(Expose(x.Scenario, f, Usual).Pause) + f.Plan.Config.HeartbeatInterval
+		exposure := Expose(x.Scenario, f, Usual)
+		forPauses := answer.WithMargin(exposure.Pause) + f.Plan.Config.HeartbeatInterval
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
 		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
 			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
@@ -182,7 +183,8 @@ func (x Subject) Case() answer.Case {
 		c.FixedBatches = f.Plan.PerRecord.Quantile(Extreme) == 0
 		gaveUp := slices.ContainsFunc(fault.Errors, func(e metrics.Failure) bool { return e.Exception == "KafkaJSNumberOfRetriesExceeded" })
 		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
-		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.Detail == "" && probedInBoot(f)
+		failsLater := c.ProbedInBatch || probeCheck(f, answer.SlowBatch).Restarts(exposure.Repeated)
+		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.Detail == "" && probedInBoot(f) && !failsLater
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)

@@ -90,9 +90,6 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 		return when(c.Streams.RestoreTime >= quick && restarts, p)
 	case answer.LowerTasksDelay:
 		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
-		if covering := answer.RoundUp(z.Subject.Fault.Worst().Away()); covering < c.ScheduledRebalanceDelay {
-			delay = max(delay, covering) // a crashed worker then gets its own tasks back
-		}
 		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))
 		p.Title = "rebalance delay of " + metrics.Duration(delay)
 		return when(delay < c.ScheduledRebalanceDelay, p)
