@@ -213,7 +213,9 @@ func (c *classifier) restartedInJoinPhase(f *Fault) int {
 	if len(joins) != 1 || joins[0] > c.completed || elapsed(f.Since, f.At) > soonAfterLoad {
 		return -1
 	}
-	completes := func(from, to int) bool { return from < to && slices.ContainsFunc(c.clues[from:to], ofKind(logs.Completing)) }
+	completes := func(from, to int) bool {
+		return from < to && slices.ContainsFunc(c.clues[from:to], ofKind(logs.Completing))
+	}
 	own, logged := c.added[f.Member]
 	startsPhase := c.clues[joins[0]+1].kind == logs.Preparing
 	if startsPhase || completes(joins[0], c.completed) || logged && !completes(own, joins[0]) {

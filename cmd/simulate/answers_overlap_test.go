@@ -53,6 +53,9 @@ func TestTuneLeadsWithACauseThatRemains(t *testing.T) {
 	saveApp(t, halfAnHour, fleetOf("librdkafka", 6, "0s", false), eventAt("8m", "stall", `who = "app-2"`, `for = "1h"`)+restart)
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "A shorter poll interval")
 
+	saveApp(t, halfAnHour, "count = 4", sevenMinuteHang)
+	wantAll(t, screenOf(t, "tune", "app.toml"), ", if the stall is slow work Cause")
+
 	saveApp(t, halfAnHour, fleetOf("streams-3.9", 4, "20s", false)+"\nconfig.restore-time = \"40s\"", rolloutOf("deployment"))
 	screen := screenOf(t, "tune", "app.toml")
 	wantAll(t, screen, "FIX THE CAUSE", "persistent volume")

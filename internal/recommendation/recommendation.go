@@ -147,7 +147,10 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills {
-		f = finding(answer.Warn, fixCause, "until you do, the change below gives "+cmp.Or(gain(t), "a small gain"))
+		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
+	}
+	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && applies(a, answer.RaisePoll) {
+		f.Summary += ", if the stall is slow work"
 	}
 	if applies(a, answer.Dynamic) { // the snippet has only a comment
 		f.Summary += ", without static membership"
