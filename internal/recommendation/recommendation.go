@@ -131,14 +131,14 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case len(a.Incurable) == 0 && a.Undecided == nil:
 		f.Level = answer.Good
 	}
-	if f.Title == keepSettings && hasSeriousCause(a) {
-		f.Title = fixCause
-	}
 	if unknown != "" {
 		f.Summary += ", if " + unknown
 	}
 	if len(a.Current.FailsFloor) > 0 && f.Title == keepSettings {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor fails"
+	}
+	if f.Title == keepSettings && hasSeriousCause(a) {
+		f.Title = fixCause
 	}
 	return f
 }
