@@ -29,10 +29,12 @@ func modelVersion(cells []*Cell) (version int) {
 			return f.Plan.Client == "librdkafka" && (len(f.Pauses) > 0 || slices.ContainsFunc(s.Events, pauses))
 		})
 		switch {
+		case correctedInModel5(s):
+			return 5
 		case correctedInModel4(s):
-			return 4
+			version = 4
 		case s.SkipsQuiet() || s.UsesConsumerProtocol() || pausesLibrdkafka:
-			version = 3
+			version = max(version, 3)
 		case s.HasRecords() && slices.ContainsFunc(s.Events, disconnects):
 			version = max(version, 2)
 		case slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.Pod != nil || f.Plan.Framework() != "" }):
@@ -40,6 +42,15 @@ func modelVersion(cells []*Cell) (version int) {
 		}
 	}
 	return version
+}
+
+// correctedInModel5 reports whether librdkafka consumers process records in varying times.
+func correctedInModel5(s *scenario.Scenario) bool {
+	samples := func(p *consumers.Plan) bool {
+		return p != nil && p.Client == "librdkafka" && s.HasRecords() && (!p.PerRecord.IsConstant() || !p.Processing.IsConstant())
+	}
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return samples(e.Plan) }) ||
+		slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return samples(&f.Plan) })
 }
 
 // correctedInModel4 reports whether a scenario may use something that model 4 simulates differently.

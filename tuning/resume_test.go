@@ -6,7 +6,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
@@ -148,4 +150,15 @@ func TestStateIsLocked(t *testing.T) {
 		t.Fatal(err)
 	}
 	finish(t, releasedSweep(t, Options{}), path, 1)
+}
+
+func TestStoredRunsOfSampledLibrdkafkaRecordsAreOutdated(t *testing.T) {
+	cells := releasedSweep(t, Options{}).cells[:1]
+	s := cells[0].Loaded.Scenario
+	s.Topics[0].Backlog, s.Fleets[0].Plan.Client, s.Fleets[0].Plan.Processing = 100, "librdkafka", random.Constant(0)
+	before := modelVersion(cells)
+	s.Fleets[0].Plan.PerRecord = random.Uniform(time.Millisecond, time.Second)
+	if after := modelVersion(cells); before > 4 || after <= 4 {
+		t.Errorf("model %d with a distribution, and %d without", after, before)
+	}
 }

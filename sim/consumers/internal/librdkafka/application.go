@@ -20,6 +20,8 @@ type rdAppThread struct {
 	work      rdWork
 	fetchedAt clock.Time // when it got records last
 
+	slowRecord time.Duration // the time that was already drawn for the next record, or 0
+
 	fatal  wire.Err // what the consumer cannot go on after
 	failed bool     // the application ends because of an error
 }

@@ -15,7 +15,7 @@ func (p *librdkafka) Cadence() (core.Cadence, bool) {
 	beat := &c.Timers[core.HeartbeatTimer]
 	beat.Creep = rdPollCheckInterval - beat.Interval%rdPollCheckInterval
 	c.Late, c.Fetch, c.Batch, c.Sleep = rdMainSleep, rdFetchPace, 1, 0
-	return c, ok && !p.main.pollExceeded && p.app.fatal == wire.None
+	return c, ok && !p.main.pollExceeded && p.app.fatal == wire.None && p.app.slowRecord == 0
 }
 
 // Hasten implements core.Skipper.

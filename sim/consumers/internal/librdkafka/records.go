@@ -21,6 +21,9 @@ func (p *librdkafka) nextFetch() clock.Time {
 	if !p.fetches() {
 		return clock.Never
 	}
+	if p.app.slowRecord > 0 { // it was fetched with the records before it
+		return max(p.NextRecord(), p.Now)
+	}
 	return max(p.NextRecord(), p.app.fetchedAt.Add(rdFetchPace))
 }
 
@@ -38,11 +41,33 @@ func (p *librdkafka) nextWork() rdWork {
 	if n == 0 {
 		return rdWork{}
 	}
+	if !p.Plan.PerRecord.IsConstant() || !p.Plan.Processing.IsConstant() {
+		return p.sampledWork(n)
+	}
 	each := p.Takes(1)
 	if each > 0 {
 		n = min(n, max(1, int(rdWorkSlice/each)))
 	}
 	return rdWork{n, each}
+}
+
+// sampledWork draws a time for each record. With one sample per slice, short samples would stand for more records than long
+// ones. A slow record gets a step of its own, because it can exceed the poll interval.
+func (p *librdkafka) sampledWork(available int) rdWork {
+	if slow := p.app.slowRecord; slow > 0 {
+		p.app.slowRecord = 0
+		return rdWork{1, slow}
+	}
+	n, total := 1, p.Takes(1)
+	for ; n < available && total <= rdWorkSlice/2; n++ {
+		next := p.Takes(1)
+		if next > rdWorkSlice/2 {
+			p.app.slowRecord = next
+			break
+		}
+		total += next
+	}
+	return rdWork{n, total / time.Duration(n)}
 }
 
 // worksOff lets the application handle records. It reports whether that takes time in which a callback has to wait; what is
