@@ -13,6 +13,7 @@ import (
 	"simulate/internal/drawn"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
+	"simulate/sim/random"
 	"simulate/sim/records"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -60,6 +61,9 @@ func TestQuiet(t *testing.T) {
 		for i := range s.Fleets {
 			s.Fleets[i].Pauses, s.Fleets[i].Pod, s.Fleets[i].Autoscaler = nil, nil, nil // which never rest
 			s.Fleets[i].Plan.Processing.Cap = s.Fleets[i].Plan.Config.SessionTimeout / 2
+			if p := &s.Fleets[i].Plan; p.Client == "kafka-python" { // it repeats each join that ends between two polls
+				p.Processing = random.Constant(0)
+			}
 		}
 		var all everything
 		if _, err := Run(context.Background(), s, &all); err != nil {

@@ -36,6 +36,7 @@ const (
 	ClientError     Fault = "client-error"
 	ShortTimeout    Fault = "short-timeout" // a timeout expires in normal operation
 	Overload        Fault = "overload"
+	DiscardedJoin   Fault = "discarded-join" // kafka-python joins again if a join ends between two polls
 )
 
 // Name returns the fault in words.

@@ -71,6 +71,7 @@ var (
 var (
 	ShortenBatches  = define("shorten-batches", "$shorten", "")
 	ShortenCallback = define("shorten-callback", "Move slow work out of the rebalance callbacks", "")
+	AwaitJoin       = define("await-join", "Give poll() a timeout_ms that outlasts a rebalance, and do no work after an empty poll", "")
 	CloseOnExit     = define("close-on-exit", "$close on SIGTERM, within the grace period",
 		"This cannot help after an OOM kill")
 	LeaveOnClose   = define("leave-on-close", "This client does not leave the group when it closes. Make it leave", "")

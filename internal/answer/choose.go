@@ -52,6 +52,7 @@ type Case struct {
 	Autoscaled       bool
 	Reverses         bool // the autoscaler added consumers soon after it had removed some
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
+	InCallbacks      bool // most of its downtime passed in callbacks, of which none is long enough to be a fault
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
 }
 
@@ -137,6 +138,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)
 		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
+		add(c.InCallbacks, ShortenCallback)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Renamed && c.RandomID, NamedInstance)
 		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
@@ -149,7 +151,7 @@ func (c Case) faultFixes() []FixID {
 		add(leavesStale && c.StaysOnClose, LeaveOnClose)
 		add(returns && !c.Stateful, Static)
 		add(leavesStale && !c.StaysOnClose, LowerSession)
-		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers, StaggerRollout)
+		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers && !c.InCallbacks, StaggerRollout)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)
 		add(!c.SessionExpired && !c.Static && c.Fault == Scaling, Cooperative)
@@ -168,7 +170,7 @@ func (c Case) faultFixes() []FixID {
 	default:
 		id, known := map[Fault]FixID{
 			SlowAssignor: FastAssignor, OffsetsWrites: RepairOffsets, DuplicateID: UniqueInstance, UnusedID: UseMemberID,
-			ForcedRebalance: StopForcing, ClientError: FixError, Overload: AddConsumers,
+			ForcedRebalance: StopForcing, ClientError: FixError, Overload: AddConsumers, DiscardedJoin: AwaitJoin,
 		}[c.Fault]
 		add(known, id)
 	}

@@ -240,7 +240,11 @@ func triggerRepair(r *reproduce.Reproduction) string {
 	case faultdetail.Requested:
 		return answer.Clause(clientOf(r), answer.StopForcing)
 	case faultdetail.Metadata:
-		return "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
+		text := "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
+		if r.Protocol == reproduce.Classic && (library(r) == "" || library(r) == "kafka-python") {
+			text += ". With kafka-python 3, " + answer.Clause(clientOf(r), answer.AwaitJoin)
+		}
+		return text
 	case faultdetail.Recreated:
 		return answer.Clause(clientOf(r), answer.PauseInsteadOfStop)
 	case faultdetail.Joins:

@@ -126,11 +126,16 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 		}
 	case c.Kind == incident.NeverSynced:
 		e = d.missingSync()
-	case c.Kind == incident.LeaderLoop && d.mayRejoinAfterErrors():
+	case c.Kind == incident.LeaderLoop && d.mayRejoinAfterErrors(), d.mayDiscardJoins(c):
 		e.Title = knownCauses[c.Kind].title
 		d.offerChangingTopics(&e)
 		d.offerChangingSubscription(&e)
-		offer(&e, "lost connections", "kafka-go, Sarama: EOF or resets in the client log", d.client.fixes(answer.RepairNetwork))
+		if d.mayRejoinAfterErrors() {
+			offer(&e, "lost connections", "kafka-go, Sarama: EOF or resets in the client log", d.client.fixes(answer.RepairNetwork))
+		}
+		if d.mayDiscardJoins(c) {
+			offer(&e, "discarded joins", "kafka-python 3: short polls with work between them", d.client.fixes(answer.AwaitJoin))
+		}
 	default:
 		e.Title, e.Fixes = knownCauses[c.Kind].title, d.client.fixes(fixes...)
 	}
@@ -164,9 +169,25 @@ func (d *diagnoser) resubscriptions(c *incident.Cause) (n int) {
 // mayRejoinAfterErrors reports whether only a broker's log is there, and the library may be one that rejoins whenever its
 // connection to the coordinator fails.
 func (d *diagnoser) mayRejoinAfterErrors() bool {
-	library := d.client.library
+	return len(d.Clients) == 0 && (d.mayUse(logs.KafkaGo) || d.mayUse(logs.Sarama))
+}
+
+// mayDiscardJoins reports whether the leader rejoined several times in a row, as kafka-python does if it polls briefly.
+func (d *diagnoser) mayDiscardJoins(c *incident.Cause) bool {
+	const fewest, within = 3, 30 * time.Second
+	repeats := 0
+	for i := 1; i < len(d.Rebalances); i++ {
+		if r, last := &d.Rebalances[i], &d.Rebalances[i-1]; r.Reason == trace.LeaderRejoined && r.At.Sub(last.At) < within {
+			repeats++
+		}
+	}
+	return (c.Kind == incident.LeaderLoop || c.Kind == incident.MetadataChanges) && repeats >= fewest && d.mayUse(logs.KafkaPython)
+}
+
+// mayUse reports whether the members can use a library that gives no reasons for its joins.
+func (d *diagnoser) mayUse(library logs.Library) bool {
 	givesReasons := slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.ClientReason != "" })
-	return len(d.Clients) == 0 && !givesReasons && (library == logs.NoLibrary || library == logs.KafkaGo || library == logs.Sarama)
+	return !givesReasons && (d.client.library == logs.NoLibrary || d.client.library == library)
 }
 
 // mayOmitAssignments reports whether a broker's log neither has an assignment nor proves that one was missing.

@@ -63,7 +63,7 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		l.chargeFutileWork(s.To)
 		l.chargeDowntime(s.To, func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) })
 		for _, fault := range l.faults {
-			fault.Routine = isRoutine(fault, g, f.scenario)
+			fault.Routine, fault.InCallbacks = isRoutine(fault, g, f.scenario), l.callbacks[fault.Kind]
 			for _, o := range fault.Outages {
 				stopped, _ := f.metrics.Unheld(g.Name, o.Since, o.Until)
 				fault.Standstill = max(fault.Standstill, stopped)
@@ -249,7 +249,9 @@ func (l *ledger) shareOut(
 	for i, o := range blockers {
 		give(o, rest/time.Duration(len(blockers)-i))
 	}
-	l.idle = slices.DeleteFunc(l.idle, func(c claim) bool { return c.partitions < 0.5 || state == wire.Empty })
+	trigger := cmp.Or(l.triggerAt(from), l.unknown)
+	claimsEnd := state == wire.Empty || trigger.Kind == answer.DiscardedJoin
+	l.idle = slices.DeleteFunc(l.idle, func(c claim) bool { return c.partitions < 0.5 || claimsEnd })
 	if canAssign := blockers == nil && state != wire.Dead; canAssign {
 		endedLast(l.idle, float64(rest)/float64(length))
 		for i, c := range l.idle {
@@ -260,7 +262,6 @@ func (l *ledger) shareOut(
 		const variation = 1.5 // short pauses are not followed one by one, so a period gets up to this times the mean
 		give(l.blips, time.Duration(variation*float64(l.blipTime)*float64(length)/float64(end.SinceStart())))
 	}
-	trigger := cmp.Or(l.triggerAt(from), l.unknown)
 	// Partitions that fall idle later, as those of a closing member do, are not the trigger's work.
 	leftByRebalance := from.Sub(since) < time.Second && length >= time.Second
 	added := trigger.Kind == answer.TopicChange && trigger.At == from

@@ -52,6 +52,8 @@ type group struct {
 	killed     map[wire.MemberID]bool // see Removal
 	slowSync   map[string]*Occurrence // faults that wait for a process's next assignment; "" stands for any leader
 
+	callbacks map[answer.Fault]time.Duration // see Fault.InCallbacks
+
 	startup   *Occurrence
 	formed    clock.Time      // when a member first got partitions; 0 until then
 	initial   map[string]bool // the fleets that had started by then
@@ -83,7 +85,7 @@ func (f *Fold) group(name string) *group {
 		f.groups[name] = &group{
 			removals: map[moment]*Occurrence{}, errors: map[moment]*Occurrence{}, initial: map[string]bool{},
 			slowSync: map[string]*Occurrence{}, stranded: map[wire.MemberID]bool{}, killed: map[wire.MemberID]bool{},
-			startup: &Occurrence{Kind: answer.Startup}, running: map[*process]bool{},
+			startup: &Occurrence{Kind: answer.Startup}, running: map[*process]bool{}, callbacks: map[answer.Fault]time.Duration{},
 		}
 	}
 	return f.groups[name]
@@ -370,6 +372,10 @@ func (f *Fold) triggerOf(e *trace.Event, g *group) *Occurrence {
 	}
 	if p == nil {
 		return cmp.Or(latest(g.shared, g.began), g.lastTrigger())
+	}
+	rejoined := e.Reason == trace.LeaderRejoined || e.Reason == trace.MemberRejoined
+	if rejoined && p.repeats && cmp.Or(latest(p.faults, g.began), latest(g.shared, g.began)) == nil {
+		return &Occurrence{Kind: answer.DiscardedJoin, Who: p.name, At: e.At, Until: e.At}
 	}
 	return p.reason(e.At)
 }

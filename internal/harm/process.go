@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/kafka"
 	"simulate/sim/clock"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
@@ -33,6 +34,7 @@ type process struct {
 	joining  bool          // it has sent a JoinGroup since then
 	leaving  bool          // it has sent a LeaveGroup
 	timedOut bool          // its poll timeout has expired since its last JoinGroup
+	repeats  bool          // that JoinGroup follows a join which it discarded
 }
 
 func (f *Fold) process(e *trace.Event) *process {
@@ -55,7 +57,7 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 	case trace.PartitionsRevoked, trace.PartitionsLost:
 		p.held = max(0, p.held-len(e.Partitions))
 	case trace.JoinSent:
-		p.joining, p.timedOut, p.exit = true, false, nil
+		p.joining, p.timedOut, p.exit, p.repeats = true, false, nil, e.Text == kafka.JoinDiscarded
 		if p.why != nil && p.why.Returned {
 			p.why.rejoined = cmp.Or(p.why.rejoined, e.At)
 		}
@@ -287,6 +289,9 @@ func (p *process) works(e *trace.Event) {
 		p.work.Kind = answer.ListenerError
 	}
 	if e.For < Noticeable {
+		if partitions > 0 {
+			g.callbacks[cmp.Or(p.exit, p.stop, g.lastTrigger()).Kind] += time.Duration(partitions) * e.For
+		}
 		return
 	}
 	p.longWork = new(p.work)

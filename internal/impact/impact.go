@@ -85,7 +85,7 @@ func callbackTime(s *scenario.Scenario, group string) (longest time.Duration) {
 		return 0
 	}
 	for _, f := range remedy.Fleets(s, group) {
-		longest = max(longest, f.Plan.OnRevoke.Quantile(remedy.Usual)+f.Plan.OnAssign.Quantile(remedy.Usual))
+		longest = max(longest, remedy.CallbackTime(f))
 	}
 	return longest
 }

@@ -26,3 +26,6 @@ const (
 	UpgradeTooLarge       = "upgrade-refused-for-size"
 	UpgradeUnreadable     = "upgrade-refused-for-metadata"
 )
+
+// JoinDiscarded is the reason in a trace for which kafka-python repeats a join that had already ended.
+const JoinDiscarded = "its last join ended while the application was not inside poll()"

@@ -185,6 +185,8 @@ func (x Subject) Case() answer.Case {
 		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
 		failsLater := c.ProbedInBatch || probeCheck(f, answer.SlowBatch).Restarts(exposure.Repeated)
 		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.Detail == "" && probedInBoot(f) && !failsLater
+		costlyChange := fault.Kind.Planned() && fault.Kind != answer.Startup && !fault.Routine
+		c.InCallbacks = costlyChange && CallbackTime(f) > 2*quick && 2*fault.InCallbacks > fault.Downtime
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
@@ -202,6 +204,11 @@ func (x Subject) Case() answer.Case {
 		c.Renamed = c.Renamed && fault.Kind != answer.Scaling // no pod replaces one that is scaled away
 	}
 	return c
+}
+
+// CallbackTime returns how long a member's callbacks take in one rebalance.
+func CallbackTime(f *scenario.Fleet) time.Duration {
+	return f.Plan.OnRevoke.Quantile(Usual) + f.Plan.OnAssign.Quantile(Usual)
 }
 
 // usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.

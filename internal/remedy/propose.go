@@ -148,6 +148,14 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 				key := "fleet." + f.Name
 				return append(limit(key+".on-revoke", f.Plan.OnRevoke, quick), limit(key+".on-assign", f.Plan.OnAssign, quick)...)
 			}))}
+	case answer.AwaitJoin:
+		wait := answer.Covering(z.fleet.Plan.Processing.Quantile(Usual)+CallbackTime(z.fleet), c.HeartbeatInterval)
+		return Proposal{
+			Title: "poll() timeout of " + Span(wait), Cost: "An idle consumer then reacts to a rebalance or to SIGTERM up to that much later.",
+			changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+				return changeIf(f.Plan.Client == z.fleet.Plan.Client && f.Plan.PollTimeout < wait, "fleet."+f.Name+".poll-timeout", Span(wait))
+			}),
+		}
 	case answer.RaiseGrace:
 		grace := answer.Covering(z.Repeated, 0)
 		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {

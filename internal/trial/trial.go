@@ -125,7 +125,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		}
 	}
 	r.Effect = combined(r.Effect, b.judge(p, before, after))
-	if r.Effect == answer.Harmful && b.endsHang(p, before, after) {
+	if r.Effect == answer.Harmful && b.evictsByDesign(p, before, after) {
 		r.Effect = answer.TradeOff
 	}
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
@@ -168,12 +168,13 @@ func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.
 	return impact.Judge(before, after, b.Group.Partitions)
 }
 
-// endsHang reports whether a shorter poll interval saves downtime by evicting a stalled member, and does no other harm.
-// That eviction counts as a healthy one, but it is what the interval is for.
-func (b *Bench) endsHang(p *remedy.Proposal, before, after []impact.Impact) bool {
+// evictsByDesign reports whether a change saves downtime, and its only harm is an eviction that merely counts as a healthy
+// one: a shorter poll interval removes a stalled member, or a pod that was killed before is now removed while it closes.
+func (b *Bench) evictsByDesign(p *remedy.Proposal, before, after []impact.Impact) bool {
 	trend := func(m impact.Measure) int { return impact.Trend(before, after, m) }
-	return p.ID == answer.LowerPoll && slices.Equal(p.Faults, []answer.Fault{answer.Stall}) &&
-		trend(impact.Downtime(b.Group.Partitions)) < 0 && max(trend(impact.Failures), trend(impact.Stalls)) <= 0
+	endsHang := p.ID == answer.LowerPoll && slices.Equal(p.Faults, []answer.Fault{answer.Stall})
+	wasKilled := p.ID == answer.RaiseGrace && impact.Judge(impact.KilledAsHealthy(before), impact.KilledAsHealthy(after), b.Group.Partitions).Gains()
+	return (endsHang || wasKilled) && trend(impact.Downtime(b.Group.Partitions)) < 0 && max(trend(impact.Failures), trend(impact.Stalls)) <= 0
 }
 
 // combined returns the effect over all runs, unless that would contradict the run that the report shows.
@@ -306,6 +307,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return []string{"The effect does not repeat with other seeds and timing."}
 	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
 		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
+	case r.Effect == answer.TradeOff && r.ID == answer.RaiseGrace && !fewer(impact.HealthyEvictions):
+		return append(notes, "A pod that closes slowly can still be evicted before it leaves.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && onlyOtherSeeds:
 		return append(notes, "With other seeds and timing it avoids evictions, but partitions wait longer for their member.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && r.Shown != nil && r.Downtime <= before[0].Downtime:

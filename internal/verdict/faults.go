@@ -77,6 +77,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if away := fault.Worst().Deserted; c.FullStop || c.Alone && away >= harm.Noticeable {
 		f.Cause = append(f.Cause, "No consumer of the group ran for "+textfmt.Duration(away)+".")
 	}
+	if c.InCallbacks {
+		f.Cause = append(f.Cause, "Most of the downtime passed in rebalance callbacks.")
+	}
 	wait, own := g.frameworkWait(fault)
 	if g.willSkip(fault) {
 		wait = "With auto.offset.reset=latest, the records that reached the new partitions meanwhile are never consumed."
@@ -136,6 +139,8 @@ func (g *group) reconfigured(fault *harm.Fault) string {
 func (g *group) misleadingFigure(fault *harm.Fault) string {
 	x := g.subject(fault)
 	switch f := x.Fleet(); {
+	case f != nil && fault.Kind == answer.DiscardedJoin && f.Plan.Processing.Quantile(remedy.Usual) > 0:
+		return "The scenario's processing time also follows empty polls. If yours does not, use per-record."
 	case f == nil || g.worstOutage(fault).Partitions == 0:
 	case fault.Kind == answer.TopicChange && x.Case().Unwatched && g.Records != nil:
 		return "The lag omits partitions that were never read."
@@ -312,6 +317,8 @@ func happened(o *harm.Occurrence) string {
 		return who + " failed its liveness probe during a " + o.Detail + " and was restarted at " + at(o.At) + "."
 	case o.Kind == answer.LivenessProbe:
 		return who + " failed its liveness probe and was restarted at " + at(o.At) + "."
+	case o.Kind == answer.DiscardedJoin:
+		return "A join of " + who + " ended between two polls, so kafka-python discarded it and joined again" + when + "."
 	case o.OneBroker:
 		return who + " could not reach one broker" + span + ". The downtime is an upper bound: it includes the partitions on other brokers."
 	case o.Kind == answer.Scaling && o.By != "":

@@ -1,6 +1,7 @@
 package kafkapython
 
 import (
+	"simulate/internal/kafka"
 	"simulate/sim/assignors"
 	"simulate/sim/clock"
 	"simulate/sim/consumers/internal/core"
@@ -54,7 +55,7 @@ func (p *kafkaPython) joins() bool {
 // buildJoin begins the join task. The first JoinGroup of a process waits for what a cold start does first.
 func (p *kafkaPython) buildJoin() {
 	if p.join.Stage == core.JoinSucceeded || p.join.Stage == core.JoinFailed {
-		p.requestRejoin("its last join ended while the application was not inside poll()")
+		p.requestRejoin(kafka.JoinDiscarded)
 	}
 	if p.Subscription.Pattern != nil {
 		p.RefreshNow()
