@@ -54,3 +54,17 @@ func TestEachRecordCanExceedThePollInterval(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIdleTopicAddsNoCapacity(t *testing.T) {
+	for _, p := range consumers.Profiles() {
+		for _, skip := range []bool{false, true} {
+			s := loadText(t, fmt.Sprintf(`duration = "30m"
+topic = [{ name = "t", partitions = 1, rate = "11/s" }, { name = "retry", partitions = 5 }]
+fleet = [{ name = "w", topics = ["t", "retry"], count = 1, client = %q, per-record = "100ms" }]`, p.Name))
+			summary := runSkipping(t, *s, skip, false).Summary(clock.At(s.Duration))
+			if lag := summary.Group("w").Records.Lag; lag < 1700 {
+				t.Errorf("%s, skip %t: lag %d, although one record a second is left over", p.Name, skip, lag)
+			}
+		}
+	}
+}

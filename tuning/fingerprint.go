@@ -44,13 +44,17 @@ func modelVersion(cells []*Cell) (version int) {
 	return version
 }
 
-// correctedInModel5 reports whether librdkafka consumers process records in varying times.
+// correctedInModel5 reports whether records take varying times in librdkafka, or any time in sarama.
 func correctedInModel5(s *scenario.Scenario) bool {
-	samples := func(p *consumers.Plan) bool {
-		return p != nil && p.Client == "librdkafka" && s.HasRecords() && (!p.PerRecord.IsConstant() || !p.Processing.IsConstant())
+	corrected := func(p *consumers.Plan) bool {
+		if p == nil || !s.HasRecords() {
+			return false
+		}
+		varies := !p.PerRecord.IsConstant() || !p.Processing.IsConstant()
+		return p.Client == "librdkafka" && varies || p.Client == "sarama" && (varies || p.PerRecord.A > 0)
 	}
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return samples(e.Plan) }) ||
-		slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return samples(&f.Plan) })
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return corrected(e.Plan) }) ||
+		slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return corrected(&f.Plan) })
 }
 
 // correctedInModel4 reports whether a scenario may use something that model 4 simulates differently.

@@ -160,11 +160,14 @@ func (p *Client) redelivers() bool {
 }
 
 // Take hands n records to the application, which are no more than fetchable says.
-func (p *Client) Take(n int) {
+func (p *Client) Take(n int) { p.TakeSpread(n, n) }
+
+// TakeSpread is Take with a limit on the records of one partition.
+func (p *Client) TakeSpread(n, perPartition int) {
 	l, again := &p.Positions.Load, int64(0)
 	l.Turn = p.inTurn(l.Turn, n, func(i int, n int64) int64 {
 		at := &l.At[i]
-		n = min(n, p.Left(i))
+		n = min(n, p.Left(i), int64(perPartition))
 		again += l.Logs[i].Hand(at.Taken, at.Taken+n)
 		at.Taken += n
 		return n

@@ -76,7 +76,7 @@ func (p *sarama) handlersWake() bool {
 
 // takeBatch lets the handlers work on what has been fetched. Each claim has a handler of its own.
 func (p *sarama) takeBatch() {
-	n := 0
+	n, busiest := 0, 0
 	if p.Loaded() {
 		if late := p.Now.Sub(p.fetch.batch) > 0; late { // the process was frozen, or cut off, and has to ask again
 			p.fetch.at = p.Now
@@ -84,11 +84,9 @@ func (p *sarama) takeBatch() {
 			return
 		}
 		p.fetch.at, p.fetch.got = p.Now, p.Now
-		n = p.Fetchable(p.chunk() * len(p.Assigned))
-		p.Take(n)
+		n, busiest = p.takeChunks()
 	}
-	claims := max(1, len(p.Assigned))
-	d := p.Takes((n + claims - 1) / claims)
+	d := p.Takes(busiest)
 	if d == 0 {
 		p.handled(n)
 		return
@@ -96,6 +94,23 @@ func (p *sarama) takeBatch() {
 	p.fetch.took = n
 	p.handlers = core.Wait{Kind: core.WaitProcessing, Since: p.Now, Until: p.Now.Add(d)}
 	p.RecordProcessing(n, d)
+}
+
+// takeChunks hands the handlers their next records. It returns the total, and the most that one handler got. A handler
+// cannot help with another partition, unless records take no time.
+func (p *sarama) takeChunks() (total, busiest int) {
+	if each := p.Plan.PerRecord; each.IsConstant() && each.A == 0 {
+		total = p.Fetchable(p.chunk() * len(p.Assigned))
+		p.Take(total)
+		return total, 0
+	}
+	chunk := int64(p.chunk())
+	for i := range p.Positions.Load.At {
+		n := int(min(p.Left(i), chunk))
+		total, busiest = total+n, max(busiest, n)
+	}
+	p.TakeSpread(total, busiest)
+	return total, busiest
 }
 
 // handled marks n records, and lets the handlers wait for more.
