@@ -72,6 +72,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
 	for _, f := range remedy.Fleets(then, s.group()) {
 		r.Load = max(r.Load, remedy.Load(then, f))
+		if doubt := remedy.HiddenOverload(then, f); doubt != "" {
+			r.Warnings = appendNew(r.Warnings, doubt)
+		}
 		if c := &f.Plan.Config; s.automatic && c.ConsumerProtocol && strings.Contains(then.Broker.Consumer.Assignors, "uniform") &&
 			strings.HasPrefix(cmp.Or(c.RemoteAssignor, then.Broker.Consumer.Assignors), "range") {
 			r.Untested = appendNew(r.Untested, "the range assignor was kept, because co-partitioned topics need it. "+
@@ -121,14 +124,11 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
 	}
-	applies := func(id answer.FixID) bool {
-		return slices.ContainsFunc(r.Production.Fixes, func(f answer.Fix) bool { return f.ID == id })
-	}
-	if s.planned && applies(answer.LowerSession) && s.exposure(now).Pause == 0 {
+	if s.planned && r.Production.Applies(answer.LowerSession) && s.exposure(now).Pause == 0 {
 		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
-	if s.planned && applies(answer.FewerRecords) {
+	if s.planned && r.Production.Applies(answer.FewerRecords) {
 		if batch := remedy.FullBatch(then, remedy.Fleets(then, s.group())[0]); batch > then.StuckAfter {
 			r.Warnings = append(r.Warnings, "A rebalance still waits for each full batch, which takes "+
 				metrics.Brief(batch.Round(time.Second))+". Fewer records shorten that wait.")
@@ -156,12 +156,12 @@ func (s *Search) describeAdvice(best *candidate) {
 			"The gain may not hold for another member with that callback.")
 	}
 	stalls := s.blames(answer.Stall) && !s.causeIsOutage(now) // only a production search has a cause
-	if stalls && s.exposure(now).Poll.Failure && !applies(answer.RaisePoll) {
+	if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
 	scriptsStall := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })
-	if s.cause != nil && scriptsStall && applies(answer.RaisePoll) {
+	if s.cause != nil && scriptsStall && r.Production.Applies(answer.RaisePoll) {
 		r.Warnings = slices.Insert(r.Warnings, 0, remedy.HangWarning) // it decides whether to apply the result
 	}
 	if objection := safety.Objection(now, then); objection != "" {

@@ -29,7 +29,7 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune,
 		return nextLines("run", textfmt.ShellWord(name))
 	case f.out != "":
 		return nextLines("run", textfmt.ShellWord(f.out))
-	case r.Command != nil:
+	case r.Command != nil && !r.Production.WorsensCause():
 		return again("--apply")
 	case r.Protocols != nil && r.Protocols.Migrate, f.report != "":
 		return again("--verbose")

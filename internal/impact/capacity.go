@@ -27,7 +27,7 @@ func isBehind(s *scenario.Scenario, g *metrics.Group, end clock.Time) bool {
 	// Fully busy consumers never work off the lag of a rebalance, and a slight overload can hide between two commits.
 	const full = 1 - 1e-6
 	exceedsCapacity := func(f *scenario.Fleet) bool {
-		return f.Autoscaler == nil && g.Members == f.Count*f.Plan.Consumers() && remedy.LoadWithBatches(s, f, g.Members) > full
+		return f.Autoscaler == nil && g.Members == f.Count*f.Plan.Consumers() && remedy.SteadyLoad(s, f, g.Members) > full
 	}
 	return hasFleet(s, g, exceedsCapacity) || fallsBehind(g, end) && !AwaitsCommit(s, g)
 }

@@ -88,10 +88,6 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	return keepsDowntime && (a.IsMinor() || forOtherFault) || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
-func applies(a *safety.Assessment, id answer.FixID) bool {
-	return slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == id })
-}
-
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, keepSettings, "no safe change is worth making"), assumedSettings(a)
@@ -150,10 +146,13 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
 	}
-	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && applies(a, answer.RaisePoll) {
+	if a.WorsensCause() {
+		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))
+	}
+	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) {
 		f.Summary += ", if the stall is slow work"
 	}
-	if applies(a, answer.Dynamic) { // the snippet has only a comment
+	if a.Applies(answer.Dynamic) { // the snippet has only a comment
 		f.Summary += ", without static membership"
 	}
 	if unknown := assumedSettings(a); unknown != "" {

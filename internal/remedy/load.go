@@ -1,18 +1,57 @@
 package remedy
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
-	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
 
 // Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
-func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
+func Load(s *scenario.Scenario, f *scenario.Fleet) float64 { return loadAt(s, f, RecordCost(s, f)) }
+
+// RecordCost returns the mean time per record of a busy consumer, with its share of the fixed costs of a full batch.
+func RecordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	p, profile := &f.Plan, Profile(f)
+	cost, spring := Mean(p.PerRecord), &p.Config.Spring
+	if !p.Config.AutoCommit && (spring.AckMode == "record" || spring.AckMode == "manual_immediate") {
+		cost += commitTime(s)
+	}
+	switch {
+	case p.Client == "librdkafka", p.Client == "kafka-go", p.Client == "kafkajs" && !p.Config.EachBatch:
+		return cost + Mean(p.Processing)
+	case p.Config.MaxPollRecords > 0 && profile.Has(RecordsKey):
+		return cost + (Mean(p.Processing)+min(spring.IdleBetweenPolls, p.Config.MaxPollInterval))/time.Duration(p.Config.MaxPollRecords)
+	}
+	return cost
+}
+
+func commitTime(s *scenario.Scenario) time.Duration { return 2*Mean(s.Latency) + Mean(s.Append) }
+
+// HiddenOverload names a cost that runs mostly leave out, if a fleet keeps up only without it. It returns "" otherwise.
+func HiddenOverload(s *scenario.Scenario, f *scenario.Fleet) string {
+	load, paused := Load(s, f), 0.0
+	for _, p := range f.Pauses {
+		paused += float64(Mean(p.For)) / float64(max(1, Mean(p.Every)))
+	}
+	withCommits := loadAt(s, f, RecordCost(s, f)+commitTime(s))
+	switch {
+	case load >= 1 || paused >= 1:
+	case f.Plan.Client == "kafka-go" && f.Plan.Config.CommitInterval == 0 && withCommits > 1:
+		return fmt.Sprintf("Runs combine kafka-go's commits. If each message waits %v for its own, the load is %.0f%% of capacity. "+
+			"Set CommitInterval.", commitTime(s).Round(100*time.Microsecond), 100*withCommits)
+	case load+paused > 1:
+		return fmt.Sprintf("Runs let a batch go on during a pause. Unless per-record includes the pauses, the load is %.0f%% of capacity.",
+			100*load/(1-paused))
+	}
+	return ""
+}
+
+func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) float64 {
 	members, partitions, busy := 0, 0, 0.0
 	for _, peer := range Fleets(s, f.Plan.Group) {
 		n := peer.Count
@@ -29,7 +68,7 @@ func Load(s *scenario.Scenario, f *scenario.Fleet) float64 {
 	for _, t := range s.Topics {
 		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
 			partitions += t.Partitions
-			busy += float64(t.Rate.Records) * float64(Mean(f.Plan.PerRecord)) / float64(t.Rate.Per)
+			busy += float64(t.Rate.Records) * float64(perRecord) / float64(t.Rate.Per)
 		}
 	}
 	if f.Plan.Client == "sarama" { // one goroutine per partition
@@ -103,16 +142,7 @@ func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 
 	}
 	fixed := *f
 	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
-	return Load(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed)
-}
-
-// LoadWithBatches is SteadyLoad with the fixed cost of a batch, spread over the most records that one can have.
-func LoadWithBatches(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 {
-	costed := *f
-	if records := f.Plan.Config.MaxPollRecords; records > 0 && Profile(f).Has(RecordsKey) {
-		costed.Plan.PerRecord = random.Constant(Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)/time.Duration(records))
-	}
-	return SteadyLoad(s, &costed, consumers)
+	return loadAt(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed, RecordCost(s, f))
 }
 
 // ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions
@@ -128,6 +158,7 @@ func ConsumersNeeded(load float64, partitions int) int {
 // HasHotPartition reports whether a single partition of some topic is too much for a consumer.
 func HasHotPartition(s *scenario.Scenario, f *scenario.Fleet) bool {
 	return slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
-		return SteadyLoad(&scenario.Scenario{Topics: []scenario.Topic{t}, Fleets: []scenario.Fleet{*f}}, f, t.Partitions) >= 1
+		reads := slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0
+		return reads && float64(t.Rate.Records)*float64(RecordCost(s, f)) >= float64(t.Rate.Per)*float64(t.Partitions)
 	})
 }

@@ -306,6 +306,9 @@ func (z *sizer) dynamic() Proposal {
 		}
 		return append(changeIf(true, "fleet."+f.Name+".static", "false"), leaveOnClose(f)...)
 	})}
+	if z.Fault == answer.Deployment && z.Returned && !z.Renamed {
+		p.Cost = "Each restart then moves partitions, which is costly with local state."
+	}
 	if LeaveKey(z.fleet) != "" {
 		p.Title = "dynamic, leave on close"
 	}

@@ -1,6 +1,7 @@
 package safety
 
 import (
+	"slices"
 	"time"
 
 	"simulate/internal/answer"
@@ -50,6 +51,21 @@ type Assessment struct {
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.
 func (a *Assessment) IsDaily() bool { return a != nil && a.Daily != nil }
+
+// Applies reports whether the chosen settings include a fix.
+func (a *Assessment) Applies(id answer.FixID) bool {
+	return slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == id })
+}
+
+// WorsensCause reports whether members keep exiting without LeaveGroup, and the chosen session timeout makes that much more
+// expensive. a may be nil.
+func (a *Assessment) WorsensCause() bool {
+	if !a.IsDaily() || a.Cause == nil {
+		return false
+	}
+	recurs := a.Cause.Blame.Stale && len(a.Cause.Blame.Members) > 1
+	return recurs && a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
+}
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
 func (a *Assessment) IsMinor() bool {

@@ -25,7 +25,7 @@ const (
 // consumers counts those of a group's only fleet at the end, including any that a fault keeps out of the group.
 func (g *group) consumers() int {
 	removes := func(f *harm.Fault) bool {
-		interrupts := f.Kind == answer.Pause || f.Kind == answer.Network || f.Kind == answer.Stall || f.Kind == answer.CrashLoop
+		interrupts := !f.Kind.Exits() || f.Kind == answer.CrashLoop
 		return interrupts && len(f.Removals) > 0 || f.Kind == answer.LivenessProbe
 	}
 	shrinks := func(f *harm.Fault) bool {
@@ -64,8 +64,10 @@ func (g *group) overloaded() *answer.Finding {
 	// Commits come in steps of whole batches, so their rate over part of a run says little.
 	f.Cause = []string{fmt.Sprintf("Records arrive at %s, but the consumers can process only %s. The load is %.0f%% of their capacity. "+
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
-	f.Fixes = g.fixes(nil, remedy.Relief(g.report.Input, g.Name))
 	plan := &g.fleets[0].Plan
+	if fixed := 1 - float64(remedy.Mean(plan.PerRecord))/float64(remedy.RecordCost(g.report.Input, g.fleets[0])); fixed > 0.25 {
+		f.Cause = append(f.Cause, fmt.Sprintf("The fixed time of each poll or commit is %.0f%% of the work.", 100*fixed))
+	}
 	if a := g.fleets[0].Autoscaler; a != nil && !remedy.FollowsLag(g.fleets[0]) && a.Max*plan.Consumers() > g.consumers() {
 		f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler allows %d pods, but in this scenario the load does not make it add any.", a.Max))
 	}
@@ -92,10 +94,13 @@ func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
 }
 
 func (g *group) growing() *answer.Finding {
-	t, lag := &g.Records.Trend, textfmt.Count(g.Records.Lag)
+	t, lag, relief := &g.Records.Trend, textfmt.Count(g.Records.Lag), answer.AddConsumers
+	if g.report.Input != nil {
+		relief = remedy.Relief(g.report.Input, g.Name)
+	}
 	return &answer.Finding{
 		Level: answer.Bad, Title: "LAG GROWING", Summary: g.name + " is " + lag + " records behind and not catching up",
-		Brief: "lag growing", Fixes: g.fixes(nil, answer.AddConsumers),
+		Brief: "lag growing", Fixes: g.fixes(nil, relief),
 		Cause: []string{fmt.Sprintf("Since %s, records arrived at %s and were committed at %s.", at(t.Since), rate(t.Arrival), rate(max(0, t.Arrival-t.Growth)))},
 	}
 }
@@ -116,11 +121,12 @@ func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
 // isPlaceholder reports whether a lag comes from the endless backlog that reproduce writes.
 func isPlaceholder(lag int64) bool { return lag >= answer.EndlessBacklog/2 }
 
-// lagging reports any other growing lag, and a large backlog at the end.
+// lagging reports any other growing lag, a large backlog at the end, or an overload that the run hides.
 func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
-	case r == nil || g.overloaded() != nil || impact.AwaitsCommit(g.report.Input, g.Group):
+	case r == nil || g.overloaded() != nil:
 		return nil
+	case impact.AwaitsCommit(g.report.Input, g.Group):
 	case r.Trend.Growth > 0:
 		return g.withAutoscaler(g.withImbalance(g.growing()))
 	case isPlaceholder(r.Lag):
@@ -130,6 +136,14 @@ func (g *group) lagging() *answer.Finding {
 			Level: answer.Warn, Title: "BACKLOG", Summary: g.name + " is " + brief, Brief: brief, Fixes: g.fixes(nil, answer.AddConsumers),
 			Cause: []string{fmt.Sprintf("Lag peaked at %s records at %s. Records arrive at %s.", textfmt.Count(r.MaxLag), at(r.MaxAt), rate(r.Trend.Arrival))},
 		})
+	}
+	for _, f := range g.fleets {
+		if doubt := remedy.HiddenOverload(g.report.Input, f); doubt != "" {
+			return &answer.Finding{
+				Level: answer.Warn, Title: "POSSIBLE OVERLOAD", Summary: g.name + " keeps up in this run, but may not in production",
+				Brief: "possible overload that the run does not show", Cause: []string{doubt},
+			}
+		}
 	}
 	return nil
 }

@@ -251,8 +251,9 @@ func (g *group) worstOutage(fault *harm.Fault) (o metrics.Outage) {
 // outage reports the worst period in which partitions were not consumed.
 func (g *group) outage(fault *harm.Fault) *answer.Finding {
 	o := g.worstOutage(fault)
-	if o.Partitions == 0 {
-		return g.shortOutages(fault)
+	// The last of many short outages can happen to be open at the end.
+	if many := g.shortOutages(fault); o.Partitions == 0 || many != nil && o.For() < harm.Noticeable {
+		return many
 	}
 	partitions := metrics.Plural(o.Partitions, "partition")
 	mean := int((o.Downtime + o.For()/2) / o.For())
