@@ -89,7 +89,7 @@ var arrows = map[string][]string{
 	"internal/stable":            {},
 
 	"internal/answer":   {"internal/kafka"},
-	"internal/harm":     {"internal/answer", "sim/..."},
+	"internal/harm":     {"internal/answer", "internal/kafka", "sim/..."},
 	"internal/impact":   {"internal/answer", "internal/harm", "internal/remedy", "sim/..."},
 	"internal/liveness": {"internal/answer", "sim/scenario"},
 	"internal/remedy":   {"internal/kafka", "internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
@@ -150,7 +150,7 @@ func renderer(results ...string) []string {
 	return append(results, "internal/answer", "internal/picture", "internal/phrase", "internal/textfmt", "sim/...")
 }
 
-var belowClients = []string{"sim/assignors", "sim/clock", "sim/internal/partitions", "sim/random", "sim/records", "sim/trace", "sim/wire"}
+var belowClients = []string{"internal/kafka", "sim/assignors", "sim/clock", "sim/internal/partitions", "sim/random", "sim/records", "sim/trace", "sim/wire"}
 
 // A client library may import the shared packages, but no other library. A new one needs no row above.
 func init() {

@@ -63,12 +63,7 @@ func mean(d random.Distribution) time.Duration {
 	if d.IsConstant() {
 		return rare(d)
 	}
-	const steps = 1000
-	var sum time.Duration
-	for i := range steps {
-		sum += d.Quantile((float64(i)+0.5)/steps) / steps
-	}
-	return sum
+	return answer.Mean(d.Quantile)
 }
 
 // ignoresNewPartitions reports whether a client finds new partitions only in a rebalance that has another cause.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
 
@@ -9,8 +10,16 @@ import (
 
 const busyTopic = "duration = \"5m\"\nnetwork.latency = \"5ms\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"360/s\" }]"
 
+func advisedCount(t *testing.T, screen string) string {
+	t.Helper()
+	count := regexp.MustCompile(`need at least (\d+) consumers to catch up, not 3\.`).FindStringSubmatch(screen)
+	if count == nil {
+		t.Fatal(screen)
+	}
+	return count[1]
+}
+
 func TestTheAdvisedConsumersKeepUp(t *testing.T) {
-	advised := regexp.MustCompile(`need at least (\d+) consumers to catch up, not 3\.`)
 	for _, c := range testenv.Sample([]struct{ client, cost string }{
 		{"java", "processing = \"100ms\"\nconfig.max.poll.records = 10"},
 		{"librdkafka", `processing = "10ms"`},
@@ -22,14 +31,45 @@ func TestTheAdvisedConsumersKeepUp(t *testing.T) {
 		t.Run(c.client+c.cost, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			saveApp(t, busyTopic, fleetOf(c.client, 3, "0s", false)+"\nper-record = \"10ms\"\n"+c.cost, "")
-			screen := screenOf(t, "run", "app.toml", "--no-verify")
-			count := advised.FindStringSubmatch(screen)
-			if count == nil {
-				t.Fatal(screen)
-			}
-			wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "fleet.app.count="+count[1]), "OK: ")
+			count := advisedCount(t, screenOf(t, "run", "app.toml", "--no-verify"))
+			wantAll(t, screenOf(t, "run", "app.toml", "--no-verify", "--set", "fleet.app.count="+count), "OK: ")
 		})
 	}
+}
+
+// The verdict follows the busiest consumer, however the fleet subscribes, and the advised count keeps up.
+func TestOverloadFollowsTheBusiestConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, subscription := range []string{`topics = ["t"]`, `pattern = "t.*"`} {
+		for _, partitions := range testenv.Scale([]int{7}, []int{4, 5, 6, 7, 10, 11}) {
+			run := func(count string, percent int) string {
+				owned := (partitions + 2) / 3
+				save(t, "app.toml", fmt.Sprintf(`duration = "10m"
+topic = [{ name = "t", partitions = %d, rate = "%d/s" }]
+fleet = [{ name = "app", %s, count = %s, per-record = "10ms" }]`, partitions, percent*partitions/owned, subscription, count))
+				return screenOf(t, "run", "app.toml", "--no-verify")
+			}
+			wantAll(t, run("3", 95), "OK: ")
+			wantAll(t, run(advisedCount(t, run("3", 104)), 104), "OK: ")
+		}
+	}
+}
+
+// The mean of this log-normal distribution is 30.1ms.
+func TestTheLoadIncludesRareSlowRecords(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, busyTopic, "count = 6\nper-record = { p50 = \"2ms\", p99 = \"450ms\" }", "")
+	if screen := screenOf(t, "run", "app.toml", "--no-verify"); !regexp.MustCompile(`load is (17[89]|18[012])%`).MatchString(screen) {
+		t.Error(screen)
+	}
+}
+
+func TestCheckNamesAnIgnoredEnforcement(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("librdkafka", 3, "0s", false), eventAt("1m", "enforce-rebalance", `who = "app-1"`))
+	wantAll(t, screenOf(t, "check", "app.toml"), "may ignore that event")
+	saveApp(t, twelveMinutes, fleetOf("java", 3, "0s", false), eventAt("1m", "enforce-rebalance", `who = "app-1"`))
+	wantNone(t, screenOf(t, "check", "app.toml"), "may ignore that event")
 }
 
 func TestACostThatRunsOmitIsStated(t *testing.T) {

@@ -31,7 +31,7 @@ func TestShortCallbacksCanBeWhatADeploymentCosts(t *testing.T) {
 				t.Chdir(t.TempDir())
 				saveApp(t, halfAnHour, fleetOf(client, 6, "0s", false)+"\n"+callback+` = "6s"`, restarts)
 				screen := screenOf(t, "run", "app.toml")
-				wantAll(t, screen, "passed in rebalance callbacks", ": limit callbacks to 1s.")
+				wantAll(t, screen, "passed in rebalance callbacks", ") limit callbacks to 1s")
 				wantNone(t, screen, "readiness")
 			})
 		}

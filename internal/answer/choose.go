@@ -138,13 +138,12 @@ func (c Case) faultFixes() []FixID {
 		add(c.ScalesBelowLoad, RaiseMinimum)
 		add(c.LowLagThreshold, RaiseLagThreshold)
 		add(c.Autoscaled && !onlyStaleMembers, Stabilize)
-		add(c.InCallbacks, ShortenCallback)
 		add(c.SlowHeartbeat && !c.SessionExpired, LowerHeartbeat)
 		add(c.Renamed && c.RandomID, NamedInstance)
 		add(c.Static && c.Renamed && !c.RandomID, StableInstance)
 		add(c.Static && c.SessionExpired && c.Returned && !c.Renamed, RestartSooner, RaiseSession)
 		add(c.Static && c.SessionExpired && !c.Returned && !c.Renamed && !c.Autoscaled, RemoveMember)
-		add(c.Static, Dynamic)
+		add(c.Static && !c.InCallbacks, Dynamic)
 		leavesStale := !c.Static && c.SessionExpired
 		returns := leavesStale && c.Fault == Deployment // after a scale-down, no process takes the instance ID again
 		add(returns && c.Stateful, Static)
@@ -153,6 +152,7 @@ func (c Case) faultFixes() []FixID {
 		add(leavesStale && !c.StaysOnClose, LowerSession)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && !c.StopsOthers && !c.InCallbacks, StaggerRollout)
 		add(!c.Static && !c.SessionExpired && c.Fault == Deployment && c.StopsOthers, Cooperative)
+		add(c.InCallbacks, ShortenCallback)
 		add(!c.SessionExpired && c.Fault == Scaling && !c.Autoscaled, ScaleInSteps)
 		add(!c.SessionExpired && !c.Static && c.Fault == Scaling, Cooperative)
 	case Startup:

@@ -66,7 +66,7 @@ func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) fl
 		members += n * peer.Plan.Consumers()
 	}
 	for _, t := range s.Topics {
-		if slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0 {
+		if loads(&t, f) {
 			partitions += t.Partitions
 			busy += float64(t.Rate.Records) * float64(perRecord) / float64(t.Rate.Per)
 		}
@@ -157,8 +157,25 @@ func ConsumersNeeded(load float64, partitions int) int {
 
 // HasHotPartition reports whether a single partition of some topic is too much for a consumer.
 func HasHotPartition(s *scenario.Scenario, f *scenario.Fleet) bool {
-	return slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
-		reads := slices.Contains(f.Plan.Topics, t.Name) && t.Rate.Records > 0
-		return reads && float64(t.Rate.Records)*float64(RecordCost(s, f)) >= float64(t.Rate.Per)*float64(t.Partitions)
-	})
+	return BusiestLoad(s, f, math.MaxInt) >= 1
+}
+
+// BusiestLoad returns the least load that the busiest of some consumers has, because a partition cannot be shared.
+func BusiestLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) (load float64) {
+	cost := float64(RecordCost(s, f))
+	for i := range s.Topics {
+		if t := &s.Topics[i]; loads(t, f) {
+			owned := math.Ceil(float64(t.Partitions) / float64(consumers))
+			if f.Plan.Client == "sarama" {
+				owned = 1
+			}
+			load = max(load, owned*cost*float64(t.Rate.Records)/float64(t.Rate.Per)/float64(t.Partitions))
+		}
+	}
+	return load
+}
+
+// loads reports whether records arrive in a topic that a fleet reads.
+func loads(t *scenario.Topic, f *scenario.Fleet) bool {
+	return t.Rate.Records > 0 && harm.Subscribes(f.Plan.Topics, f.Plan.Pattern, t.Name)
 }

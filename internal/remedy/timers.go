@@ -272,14 +272,12 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	return max(batch, p.OnRevoke.Quantile(Usual), p.OnAssign.Quantile(Usual))
 }
 
-// Mean integrates the quantile function, which also covers caps.
+// Mean returns the mean of a distribution.
 func Mean(d random.Distribution) time.Duration {
-	const steps = 200
-	var sum time.Duration
-	for i := range steps {
-		sum += d.Quantile((float64(i)+0.5)/steps) / steps
+	if d.IsConstant() {
+		return d.Quantile(0.5)
 	}
-	return sum
+	return answer.Mean(d.Quantile)
 }
 
 // Profile returns the client library of a fleet.

@@ -220,7 +220,7 @@ func (h *History) Into(s *Snapshot) {
 		}
 	}
 	if fromFile {
-		s.Topics = slices.SortedFunc(maps.Values(topics), func(a, b Topic) int { return cmp.Compare(a.Name, b.Name) })
+		s.Topics = stable.Sorted(slices.Collect(maps.Values(topics)), func(a, b Topic) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	if h.unusable > 0 {
 		s.Note(fmt.Sprintf("records of __consumer_offsets that could not be decoded: %d", h.unusable))

@@ -14,6 +14,7 @@ import (
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 // In seconds' worth of records: the lag that the commit interval alone explains, and the lag that counts as a backlog.
@@ -71,17 +72,42 @@ func (g *group) overloaded() *answer.Finding {
 	if a := g.fleets[0].Autoscaler; a != nil && !remedy.FollowsLag(g.fleets[0]) && a.Max*plan.Consumers() > g.consumers() {
 		f.Cause = append(f.Cause, fmt.Sprintf("The autoscaler allows %d pods, but in this scenario the load does not make it add any.", a.Max))
 	}
-	switch needed := remedy.ConsumersNeeded(load*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
-	case plan.Client == "sarama":
+	return g.withAutoscaler(g.withCapacity(f))
+}
+
+// withCapacity adds to a finding about overload how many consumers would keep up, or why more would not.
+func (g *group) withCapacity(f *answer.Finding) *answer.Finding {
+	if busiest := g.busiestLoad(); busiest > g.load()+0.005 {
+		f.Cause = append(f.Cause, fmt.Sprintf("The busiest consumer has at least %.0f%%.", 100*busiest))
+	}
+	fleet := g.fleets[0]
+	topics := slices.DeleteFunc(slices.Clone(g.report.Input.Topics), func(t scenario.Topic) bool {
+		return !harm.Subscribes(fleet.Plan.Topics, fleet.Plan.Pattern, t.Name)
+	})
+	hasSpare := func(t scenario.Topic) bool { return t.Partitions > g.consumers() }
+	usesRange := !fleet.Plan.Config.ConsumerProtocol && slices.Index(fleet.Plan.Config.Assignors, "range") == 0
+	switch needed := remedy.ConsumersNeeded(g.load()*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
+	case fleet.Plan.Client == "sarama":
 		f.Cause = append(f.Cause, "sarama already consumes all partitions in parallel.")
-	case len(plan.Topics) > 1:
-	case needed == 0:
+	case remedy.HasHotPartition(g.report.Input, fleet):
 		f.Cause = append(f.Cause, "One consumer cannot keep up with even one partition.")
-	default:
+	case len(topics) == 1 && needed > 0:
 		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %d consumers to catch up, not %d.",
 			g.Partitions, needed, g.consumers()))
+	case len(topics) > 1 && usesRange && remedy.CanChooseAssignor(fleet) && !slices.ContainsFunc(topics, hasSpare):
+		f.Cause = append(f.Cause, "The range assignor would leave more consumers idle.")
+		f.Fixes = append(f.Fixes, g.fixes(nil, answer.BalancedAssignor)...)
 	}
-	return g.withAutoscaler(f)
+	return f
+}
+
+// busiestLoad returns the load of the busiest final consumer. It is 0 if unknown, or if an autoscaler can change it.
+func (g *group) busiestLoad() float64 {
+	addsPartitions := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool { return e.Verb == string(scenario.Partitions) })
+	if g.load() == 0 || addsPartitions || g.fleets[0].Autoscaler != nil || len(g.FatalErrors()) > 0 || g.State != wire.Stable {
+		return 0
+	}
+	return remedy.BusiestLoad(g.report.Input, g.fleets[0], g.consumers())
 }
 
 // withAutoscaler adds to a finding about lag that an autoscaler has yet to add the missing consumers.
@@ -126,6 +152,10 @@ func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
 	case r == nil || g.overloaded() != nil:
 		return nil
+	case g.busiestLoad() > 1:
+		f := g.growing()
+		f.Cause = []string{fmt.Sprintf("The mean load is %.0f%% of capacity.", 100*g.load())}
+		return g.withImbalance(g.withCapacity(f))
 	case impact.AwaitsCommit(g.report.Input, g.Group):
 	case r.Trend.Growth > 0:
 		return g.withAutoscaler(g.withImbalance(g.growing()))

@@ -23,6 +23,9 @@ func Untested(s *scenario.Scenario, run *metrics.Summary) (all []string) {
 		if endsTooSoon(s, g) {
 			all = append(all, "The run ends during an outage of "+textfmt.Short(g.Name)+", before its timeouts can expire. Raise duration.")
 		}
+		if ignoresEnforcement(g) {
+			all = append(all, "No rebalance of "+textfmt.Short(g.Name)+" follows enforce-rebalance. Its client or protocol may ignore that event.")
+		}
 		for _, f := range remedy.Fleets(s, g.Name) {
 			all = append(all, unused(s, f)...)
 		}
@@ -39,6 +42,12 @@ func endsTooSoon(s *scenario.Scenario, g *metrics.Group) bool {
 	o, plan := &g.Outages[len(g.Outages)-1], &fleets[0].Plan
 	evicted := slices.ContainsFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.At >= o.Since })
 	return o.Open && o.Since >= g.Events[0].At && !evicted && o.For() < max(plan.Config.SessionTimeout, plan.RebalanceTimeout())
+}
+
+func ignoresEnforcement(g *metrics.Group) bool {
+	return len(g.Rebalances) > 0 && slices.ContainsFunc(g.Events, func(e metrics.Happening) bool {
+		return e.Verb == string(scenario.EnforceRebalance) && e.At > g.Rebalances[len(g.Rebalances)-1].Until
+	})
 }
 
 const skipsBacklog = " skips the backlog, because auto.offset.reset is latest."
