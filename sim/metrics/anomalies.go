@@ -1,9 +1,9 @@
 package metrics
 
 import (
-	"cmp"
 	"maps"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -225,6 +225,6 @@ func (h *history) loops(p period, n int, rest time.Duration) []Anomaly {
 
 // byTime sorts anomalies by their begin and leaves those that begin together as they are.
 func byTime(list []Anomaly) []Anomaly {
-	slices.SortStableFunc(list, func(a, b Anomaly) int { return cmp.Compare(a.Since, b.Since) })
+	sort.SliceStable(list, func(i, j int) bool { return list[i].Since < list[j].Since })
 	return list
 }

@@ -3,6 +3,7 @@ package metrics
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -276,7 +277,7 @@ func (h *history) momentsOfGenerations(q asked) []Moment {
 	all := h.entered(p, func(s *stay) bool { return s.state == wire.CompletingRebalance })
 	q.period = p
 	all = append(all, h.momentsOfEpochBumps(q)...)
-	slices.SortStableFunc(all, func(a, b Moment) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(all, func(i, j int) bool { return all[i].At < all[j].At })
 	for i := range all {
 		all[i].Nth = int(all[i].Generation)
 	}
@@ -360,7 +361,7 @@ func (h *history) momentsOfMembers(q asked) []Moment {
 			all = append(all, m)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Moment) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(all, func(i, j int) bool { return all[i].At < all[j].At })
 	all = uncounted(within(all, p, func(m Moment) clock.Time { return m.At }))
 	if missing := h.notBack(all, p); q.Low && len(missing) > 0 {
 		return missing
@@ -419,7 +420,7 @@ func (h *history) momentsOfDeaths(q asked) []Moment {
 			})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Moment) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(all, func(i, j int) bool { return all[i].At < all[j].At })
 	return all
 }
 

@@ -1,8 +1,8 @@
 package metrics
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -81,7 +81,7 @@ func (h *history) stuck(p period, after time.Duration) []Stuck {
 		list = append(list, h.stuckStay(i, p))
 	}
 	list = append(list, h.stuckBlocks(p, after)...)
-	slices.SortStableFunc(list, func(a, b Stuck) int { return cmp.Compare(a.Since, b.Since) })
+	sort.SliceStable(list, func(i, j int) bool { return list[i].Since < list[j].Since })
 	return list
 }
 

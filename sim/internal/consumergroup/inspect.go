@@ -1,8 +1,8 @@
 package consumergroup
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -96,7 +96,7 @@ func (x *Machine) Blockers(g *Group, cutoff clock.Time) (blockers []Blocker, nex
 			}
 		}
 	}
-	slices.SortStableFunc(blockers, func(a, b Blocker) int { return cmp.Compare(a.Since, b.Since) })
+	sort.SliceStable(blockers, func(i, j int) bool { return blockers[i].Since < blockers[j].Since })
 	return blockers, next
 }
 
