@@ -55,6 +55,18 @@ fleet = [{ name = "app", %s, count = %s, per-record = "10ms" }]`, partitions, pe
 	}
 }
 
+func TestAGroupThatKeepsUpIsNotOverloaded(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, busyTopic, "count = 24\nper-record = \"40ms\"", eventAt("4m50s", "restart", `who = "app-1"`, `down = "20s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "OK: ")
+
+	// Spring cuts the idle time to 25s, so each consumer can take 20 records a second, and gets 15.
+	saveApp(t, busyTopic, fleetOf("spring", 24, "0s", false)+`
+per-record = "20ms"
+config = { idle-between-polls = "60s", max.poll.interval.ms = 30000 }`, "")
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "capacity")
+}
+
 // The mean of this log-normal distribution is 30.1ms.
 func TestTheLoadIncludesRareSlowRecords(t *testing.T) {
 	t.Chdir(t.TempDir())

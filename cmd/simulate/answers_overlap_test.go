@@ -172,3 +172,12 @@ func TestLintTellsDynamicStreamsMembersToLeave(t *testing.T) {
 	saveApp(t, halfAnHour, fleetOf("streams", 3, "60s", true), rolloutOf("statefulset"))
 	wantAll(t, screenOf(t, "lint", "app.toml"), "remove group.instance.id and leave the group on shutdown")
 }
+
+func TestMembersThatExpireTogetherNeedNoShutdownHook(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, fleetOf("franz-go", 6, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("10m", "drop", `who = "app"`, `for = "70s"`))
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "check what they share", "network loss")
+	wantNone(t, screen, "SIGTERM")
+}

@@ -96,6 +96,7 @@ var (
 	StartTogether     = define("start-together", "Start the consumers together", "")
 	AddConsumers      = define("add-consumers", "Process records faster, or add consumers (up to one per partition)", "")
 	AddPartitions     = define("add-partitions", "Process records faster, or add both partitions and consumers", "")
+	CutOverhead       = define("cut-overhead", "Cut the fixed time of each poll or commit, or spread it over more records", "")
 	UseMemberID       = define("use-member-id",
 		"Find out why the client abandons its JoinGroup, and make it wait for its JoinGroup response", "")
 	StableTopics    = define("stable-topics", "Create topics and partitions in advance, and narrow subscription patterns", "")

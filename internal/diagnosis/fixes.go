@@ -48,7 +48,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	case incident.FaultCrash, incident.FaultRestart:
 		x.Fault, x.Returned, x.SessionExpired = answer.Crash, kind == incident.FaultRestart, expired || !c.static
 		// A deployment without close() evicts each consumer only once, and one after another.
-		if d.replacementEvicted(f) || f.Detail == incident.NoDetail && len(f.Kinds) == 1 && d.expiredWithOthers(f) {
+		if d.replacementEvicted(f) || f.Detail == incident.NoDetail && (len(f.Kinds) == 1 || f.UsesConsumerProtocol()) && d.expiredWithOthers(f) {
 			first = append(first, answer.FindCrash)
 		}
 		leaves := d.leavesNear(f)

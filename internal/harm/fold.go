@@ -374,7 +374,8 @@ func (f *Fold) triggerOf(e *trace.Event, g *group) *Occurrence {
 		return cmp.Or(latest(g.shared, g.began), g.lastTrigger())
 	}
 	rejoined := e.Reason == trace.LeaderRejoined || e.Reason == trace.MemberRejoined
-	if rejoined && p.repeats && cmp.Or(latest(p.faults, g.began), latest(g.shared, g.began)) == nil {
+	loops := p.discards > 1 // one repeated join is part of what the trigger costs
+	if rejoined && loops && cmp.Or(latest(p.faults, g.began), latest(g.shared, g.began)) == nil {
 		return &Occurrence{Kind: answer.DiscardedJoin, Who: p.name, At: e.At, Until: e.At}
 	}
 	return p.reason(e.At)

@@ -34,7 +34,7 @@ type process struct {
 	joining  bool          // it has sent a JoinGroup since then
 	leaving  bool          // it has sent a LeaveGroup
 	timedOut bool          // its poll timeout has expired since its last JoinGroup
-	repeats  bool          // that JoinGroup follows a join which it discarded
+	discards int           // the joins that it has discarded since its last assignment
 }
 
 func (f *Fold) process(e *trace.Event) *process {
@@ -52,12 +52,15 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 		f.exited(e, p)
 	case trace.PartitionsAssigned:
 		p.held += len(e.Partitions)
-		p.owned, p.assigned, p.joining, p.why = p.held, e.At, false, nil
+		p.owned, p.assigned, p.joining, p.why, p.discards = p.held, e.At, false, nil, 0
 		p.group.formed = cmp.Or(p.group.formed, e.At)
 	case trace.PartitionsRevoked, trace.PartitionsLost:
 		p.held = max(0, p.held-len(e.Partitions))
 	case trace.JoinSent:
-		p.joining, p.timedOut, p.exit, p.repeats = true, false, nil, e.Text == kafka.JoinDiscarded
+		p.joining, p.timedOut, p.exit = true, false, nil
+		if e.Text == kafka.JoinDiscarded {
+			p.discards++
+		}
 		if p.why != nil && p.why.Returned {
 			p.why.rejoined = cmp.Or(p.why.rejoined, e.At)
 		}

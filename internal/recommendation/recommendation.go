@@ -66,12 +66,6 @@ func needsOtherSetting(a *safety.Assessment) bool {
 	return slices.ContainsFunc(a.Cause.Fixes, other) || a.Cause.Blame.Fault == answer.LivenessProbe && !a.Relaxed
 }
 
-// leavesStaleMembers reports whether several members stay behind when their process ends, and the first fix prevents that.
-func leavesStaleMembers(cause *answer.Finding) bool {
-	forStale := []answer.FixID{answer.CloseOnExit, answer.StableInstance, answer.NamedInstance}
-	return len(cause.Blame.Members) > 1 && len(cause.Fixes) > 0 && slices.Contains(forStale, cause.Fixes[0].ID)
-}
-
 // hasSeriousCause reports whether run raises an alarm about the scenario, and names a fix that tune cannot make.
 func hasSeriousCause(a *safety.Assessment) bool {
 	return a.Cause != nil && a.Cause.Level == answer.Bad && len(a.Cause.Fixes) > 0
@@ -120,7 +114,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "":
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
-		if a.HasUntestedLongSession() || leavesStaleMembers(a.Cause) {
+		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
 			f.Title, f.Summary = fixCause, "a shorter session timeout may help too, but measure your pauses first"
 		}
 	case a.Cause != nil:

@@ -12,22 +12,40 @@ import (
 )
 
 // Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
-func Load(s *scenario.Scenario, f *scenario.Fleet) float64 { return loadAt(s, f, RecordCost(s, f)) }
+func Load(s *scenario.Scenario, f *scenario.Fleet) float64 { return loadAt(s, f, recordCost(s, f)) }
 
-// RecordCost returns the mean time per record of a busy consumer, with its share of the fixed costs of a full batch.
-func RecordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
-	p, profile := &f.Plan, Profile(f)
-	cost, spring := Mean(p.PerRecord), &p.Config.Spring
-	if !p.Config.AutoCommit && (spring.AckMode == "record" || spring.AckMode == "manual_immediate") {
+// recordCost returns the mean time per record of a busy consumer, with its share of the fixed costs of a full batch.
+func recordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	const idleMargin = 5 * time.Second // Spring stops idling this long before the poll timeout
+	c, cost := &f.Plan.Config, ownCost(f)
+	if !c.AutoCommit && (c.Spring.AckMode == "record" || c.Spring.AckMode == "manual_immediate") {
 		cost += commitTime(s)
 	}
-	switch {
-	case p.Client == "librdkafka", p.Client == "kafka-go", p.Client == "kafkajs" && !p.Config.EachBatch:
-		return cost + Mean(p.Processing)
-	case p.Config.MaxPollRecords > 0 && profile.Has(RecordsKey):
-		return cost + (Mean(p.Processing)+min(spring.IdleBetweenPolls, p.Config.MaxPollInterval))/time.Duration(p.Config.MaxPollRecords)
+	if records := time.Duration(c.MaxPollRecords); records > 0 && Profile(f).Has(RecordsKey) && !takesSingly(f) {
+		cost += Mean(f.Plan.Processing) / records
+		cost += max(0, min(c.Spring.IdleBetweenPolls/records, (c.MaxPollInterval-idleMargin)/records-cost))
 	}
 	return cost
+}
+
+// ownCost returns the part of recordCost that larger batches do not reduce.
+func ownCost(f *scenario.Fleet) time.Duration {
+	if takesSingly(f) {
+		return Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)
+	}
+	return Mean(f.Plan.PerRecord)
+}
+
+// takesSingly reports whether the application gets one record at a time.
+func takesSingly(f *scenario.Fleet) bool {
+	p := &f.Plan
+	return p.Client == "librdkafka" || p.Client == "kafka-go" || p.Client == "kafkajs" && !p.Config.EachBatch
+}
+
+// FixedShare returns the share of a busy consumer's time that goes to the fixed costs of polls and commits.
+func FixedShare(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	all := recordCost(s, f)
+	return float64(all-ownCost(f)) / float64(max(1, all))
 }
 
 func commitTime(s *scenario.Scenario) time.Duration { return 2*Mean(s.Latency) + Mean(s.Append) }
@@ -38,13 +56,13 @@ func HiddenOverload(s *scenario.Scenario, f *scenario.Fleet) string {
 	for _, p := range f.Pauses {
 		paused += float64(Mean(p.For)) / float64(max(1, Mean(p.Every)))
 	}
-	withCommits := loadAt(s, f, RecordCost(s, f)+commitTime(s))
+	withCommits := loadAt(s, f, recordCost(s, f)+commitTime(s))
 	switch {
-	case load >= 1 || paused >= 1:
+	case load >= 1 || paused >= 1 || slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }):
 	case f.Plan.Client == "kafka-go" && f.Plan.Config.CommitInterval == 0 && withCommits > 1:
 		return fmt.Sprintf("Runs combine kafka-go's commits. If each message waits %v for its own, the load is %.0f%% of capacity. "+
 			"Set CommitInterval.", commitTime(s).Round(100*time.Microsecond), 100*withCommits)
-	case load+paused > 1:
+	case load+paused > 1 && f.Plan.Client != "spring":
 		return fmt.Sprintf("Runs let a batch go on during a pause. Unless per-record includes the pauses, the load is %.0f%% of capacity.",
 			100*load/(1-paused))
 	}
@@ -110,6 +128,9 @@ func StallDelay(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 
 // Relief returns the fix for a group that cannot keep up.
 func Relief(s *scenario.Scenario, group string) answer.FixID {
+	if slices.ContainsFunc(Fleets(s, group), func(f *scenario.Fleet) bool { return HasHotPartition(s, f) && FixedShare(s, f) > 0.5 }) {
+		return answer.CutOverhead
+	}
 	limitedByPartitions := func(f *scenario.Fleet) bool { return f.Plan.Client == "sarama" || HasHotPartition(s, f) }
 	if slices.ContainsFunc(Fleets(s, group), limitedByPartitions) {
 		return answer.AddPartitions
@@ -142,7 +163,7 @@ func SteadyLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) float64 
 	}
 	fixed := *f
 	fixed.Count, fixed.Autoscaler, fixed.Plan.Config.Concurrency = consumers, nil, 1
-	return loadAt(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed, RecordCost(s, f))
+	return loadAt(&scenario.Scenario{Topics: s.Topics, Fleets: []scenario.Fleet{fixed}}, &fixed, recordCost(s, f))
 }
 
 // ConsumersNeeded returns how many consumers keep up with a load, given as a multiple of one consumer's capacity. Partitions
@@ -162,7 +183,7 @@ func HasHotPartition(s *scenario.Scenario, f *scenario.Fleet) bool {
 
 // BusiestLoad returns the least load that the busiest of some consumers has, because a partition cannot be shared.
 func BusiestLoad(s *scenario.Scenario, f *scenario.Fleet, consumers int) (load float64) {
-	cost := float64(RecordCost(s, f))
+	cost := float64(recordCost(s, f))
 	for i := range s.Topics {
 		if t := &s.Topics[i]; loads(t, f) {
 			owned := math.Ceil(float64(t.Partitions) / float64(consumers))

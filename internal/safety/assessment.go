@@ -57,14 +57,15 @@ func (a *Assessment) Applies(id answer.FixID) bool {
 	return slices.ContainsFunc(a.Fixes, func(fix answer.Fix) bool { return fix.ID == id })
 }
 
-// WorsensCause reports whether members keep exiting without LeaveGroup, and the chosen session timeout makes that much more
-// expensive. a may be nil.
+// LeavesStaleMembers reports whether several members stay behind when their process ends, and the first fix prevents that.
+func (a *Assessment) LeavesStaleMembers() bool {
+	forStale := []answer.FixID{answer.CloseOnExit, answer.StableInstance, answer.NamedInstance}
+	return a.Cause != nil && len(a.Cause.Blame.Members) > 1 && len(a.Cause.Fixes) > 0 && slices.Contains(forStale, a.Cause.Fixes[0].ID)
+}
+
+// WorsensCause reports whether the chosen session timeout makes those stale members much more expensive. a may be nil.
 func (a *Assessment) WorsensCause() bool {
-	if !a.IsDaily() || a.Cause == nil {
-		return false
-	}
-	recurs := a.Cause.Blame.Stale && len(a.Cause.Blame.Members) > 1
-	return recurs && a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
+	return a.IsDaily() && a.LeavesStaleMembers() && a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

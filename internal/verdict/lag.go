@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
@@ -66,7 +67,7 @@ func (g *group) overloaded() *answer.Finding {
 	f.Cause = []string{fmt.Sprintf("Records arrive at %s, but the consumers can process only %s. The load is %.0f%% of their capacity. "+
 		"No timeout can fix that.", rate(r.Trend.Arrival), rate(r.Trend.Arrival/load), 100*load)}
 	plan := &g.fleets[0].Plan
-	if fixed := 1 - float64(remedy.Mean(plan.PerRecord))/float64(remedy.RecordCost(g.report.Input, g.fleets[0])); fixed > 0.25 {
+	if fixed := remedy.FixedShare(g.report.Input, g.fleets[0]); fixed > 0.25 {
 		f.Cause = append(f.Cause, fmt.Sprintf("The fixed time of each poll or commit is %.0f%% of the work.", 100*fixed))
 	}
 	if a := g.fleets[0].Autoscaler; a != nil && !remedy.FollowsLag(g.fleets[0]) && a.Max*plan.Consumers() > g.consumers() {
@@ -104,7 +105,9 @@ func (g *group) withCapacity(f *answer.Finding) *answer.Finding {
 // busiestLoad returns the load of the busiest final consumer. It is 0 if unknown, or if an autoscaler can change it.
 func (g *group) busiestLoad() float64 {
 	addsPartitions := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool { return e.Verb == string(scenario.Partitions) })
-	if g.load() == 0 || addsPartitions || g.fleets[0].Autoscaler != nil || len(g.FatalErrors()) > 0 || g.State != wire.Stable {
+	// After a recent rebalance, a missing member may only be restarting.
+	settled := g.State == wire.Stable && len(g.Rebalances) > 0 && g.report.At.Sub(g.Rebalances[len(g.Rebalances)-1].Until) > 2*time.Minute
+	if g.load() == 0 || addsPartitions || g.fleets[0].Autoscaler != nil || len(g.FatalErrors()) > 0 || !settled {
 		return 0
 	}
 	return remedy.BusiestLoad(g.report.Input, g.fleets[0], g.consumers())

@@ -51,21 +51,22 @@ func (p *librdkafka) nextWork() rdWork {
 	return rdWork{n, each}
 }
 
-// sampledWork draws a time for each record. With one sample per slice, short samples would stand for more records than long
-// ones. A slow record gets a step of its own, because it can exceed the poll interval.
+// sampledWork draws the times of the next records. How many records a sample stands for must not depend on its value, or
+// short ones would count more often. A slow record gets a step of its own, because it can exceed the poll interval.
 func (p *librdkafka) sampledWork(available int) rdWork {
-	if slow := p.app.slowRecord; slow > 0 {
-		p.app.slowRecord = 0
-		return rdWork{1, slow}
-	}
-	n, total := 1, p.Takes(1)
-	for ; n < available && total <= rdWorkSlice/2; n++ {
-		next := p.Takes(1)
-		if next > rdWorkSlice/2 {
-			p.app.slowRecord = next
-			break
+	const slow, practicallyAll = rdWorkSlice / 2, 1 - 1e-9
+	longest := p.Plan.PerRecord.Quantile(practicallyAll) + p.Plan.Processing.Quantile(practicallyAll)
+	perSample := int(max(1, slow/max(longest, time.Microsecond))) // one, unless no record is ever slow
+	n, total := 0, time.Duration(0)
+	for p.app.slowRecord == 0 && n < available && total <= slow {
+		if each, records := p.Takes(1), min(perSample, available-n); each > slow {
+			p.app.slowRecord = each
+		} else {
+			n, total = n+records, total+time.Duration(records)*each
 		}
-		total += next
+	}
+	if n == 0 {
+		n, total, p.app.slowRecord = 1, p.app.slowRecord, 0
 	}
 	return rdWork{n, total / time.Duration(n)}
 }
