@@ -291,8 +291,8 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	}
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
-		// A fix that leaves every eviction only softens the incident.
-		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= evictions
+		// A fix that leaves nearly every eviction only softens the incident.
+		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
 		if (f.Effect == Helps || f.Effect == TradeOff) && !f.misplaced(f.Outcomes[0]) && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}

@@ -48,3 +48,23 @@ func TestALongerGracePeriodIsNotHarmfulToAPodThatWasKilled(t *testing.T) {
 		t.Error(screen)
 	}
 }
+
+func TestRareSlowRecordsNeedATimeoutAndNoConsumers(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "30m"
+brokers.count = 3
+topic = [{ name = "t", partitions = 12, rate = "1/s" }]
+[[fleet]]
+name = "app"
+topics = ["t"]
+start.every = "200ms"
+count = 6
+client = "kafkajs"
+per-record = { p50 = "1s", p99 = "35s", cap = "60s" }`)
+	saveLogOfApp(t)
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "evictions remain")
+	for minutes := 25; minutes <= 40; minutes++ {
+		wantAll(t, screenOf(t, "run", "app.toml", "--set", "handlerHeartbeat=3s", "--set", fmt.Sprintf("duration=%dm", minutes)), "OK: ")
+	}
+}

@@ -303,7 +303,7 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Routine && r.EpochsOnly:
 		return hidesRevocations + "a planned change" + ifUnplanned
 	case r.Routine:
-		return "A planned change" + ifUnplanned
+		return "A planned change" + ifUnplanned + " A slow assign callback shows only in the lag."
 	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:
 		return "No timeout shortens that wait. Check the leader's log and network. If it is busy, " + repair(r, incident.FaultSlow) + "."
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:

@@ -146,6 +146,9 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 		}
 		batch := remedy.FullBatch(s, f)
 		name := "a full batch (" + rounded(batch) + ")"
+		if batch == max(f.Plan.OnRevoke.Quantile(remedy.Usual), f.Plan.OnAssign.Quantile(remedy.Usual)) {
+			name = "a stall as long as a callback (" + rounded(batch) + ")"
+		}
 		if revocation, _ := remedy.SlowRevocation(s, f); remedy.RevokesInThreePolls(f) {
 			name, batch = "a revocation during full batches", max(batch, revocation.Takes)
 		}

@@ -150,6 +150,12 @@ func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
 // isPlaceholder reports whether a lag comes from the endless backlog that reproduce writes.
 func isPlaceholder(lag int64) bool { return lag >= answer.EndlessBacklog/2 }
 
+// awaitsSlowRecords reports whether the consumers have spare capacity, and one slow record each explains the final lag.
+func (g *group) awaitsSlowRecords() bool {
+	load, r := g.load(), g.Records
+	return load > 0 && load < 1 && float64(r.Lag) <= r.Trend.Arrival*g.fleets[0].Plan.PerRecord.Quantile(remedy.Usual).Seconds()
+}
+
 // lagging reports any other growing lag, a large backlog at the end, or an overload that the run hides.
 func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
@@ -159,7 +165,7 @@ func (g *group) lagging() *answer.Finding {
 		f := g.growing()
 		f.Cause = []string{fmt.Sprintf("The mean load is %.0f%% of capacity.", 100*g.load())}
 		return g.withImbalance(g.withCapacity(f))
-	case impact.AwaitsCommit(g.report.Input, g.Group):
+	case impact.AwaitsCommit(g.report.Input, g.Group), g.awaitsSlowRecords():
 	case r.Trend.Growth > 0:
 		return g.withAutoscaler(g.withImbalance(g.growing()))
 	case isPlaceholder(r.Lag):
