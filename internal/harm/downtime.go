@@ -250,7 +250,7 @@ func (l *ledger) shareOut(
 		give(o, rest/time.Duration(len(blockers)-i))
 	}
 	trigger := cmp.Or(l.triggerAt(from), l.unknown)
-	claimsEnd := state == wire.Empty || trigger.Kind == answer.DiscardedJoin
+	claimsEnd := state == wire.Empty || trigger.Kind == answer.DiscardedJoin // that loop now keeps the partitions idle
 	l.idle = slices.DeleteFunc(l.idle, func(c claim) bool { return c.partitions < 0.5 || claimsEnd })
 	if canAssign := blockers == nil && state != wire.Dead; canAssign {
 		endedLast(l.idle, float64(rest)/float64(length))

@@ -90,11 +90,11 @@ func (g *group) withCapacity(f *answer.Finding) *answer.Finding {
 	switch needed := remedy.ConsumersNeeded(g.load()*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
 	case fleet.Plan.Client == "sarama":
 		f.Cause = append(f.Cause, "sarama already consumes all partitions in parallel.")
-	case remedy.HasHotPartition(g.report.Input, fleet):
-		f.Cause = append(f.Cause, "One consumer cannot keep up with even one partition.")
 	case len(topics) == 1 && needed > 0:
 		f.Cause = append(f.Cause, fmt.Sprintf("The %d partitions need at least %d consumers to catch up, not %d.",
 			g.Partitions, needed, g.consumers()))
+	case remedy.HasHotPartition(g.report.Input, fleet):
+		f.Cause = append(f.Cause, "One consumer cannot keep up with even one partition.")
 	case len(topics) > 1 && usesRange && remedy.CanChooseAssignor(fleet) && !slices.ContainsFunc(topics, hasSpare):
 		f.Cause = append(f.Cause, "The range assignor would leave more consumers idle.")
 		f.Fixes = append(f.Fixes, g.fixes(nil, answer.BalancedAssignor)...)

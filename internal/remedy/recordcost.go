@@ -1,0 +1,64 @@
+package remedy
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/sim/scenario"
+)
+
+// recordCost returns the mean time per record of a busy consumer, with its share of the fixed costs of a full batch.
+func recordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	const idleMargin = 5 * time.Second // Spring stops idling this long before the poll timeout
+	c, cost := &f.Plan.Config, ownCost(f)
+	if !c.AutoCommit && (c.Spring.AckMode == "record" || c.Spring.AckMode == "manual_immediate") {
+		cost += commitTime(s)
+	}
+	if records := time.Duration(c.MaxPollRecords); records > 0 && Profile(f).Has(RecordsKey) && !takesSingly(f) {
+		cost += Mean(f.Plan.Processing) / records
+		cost += max(0, min(c.Spring.IdleBetweenPolls/records, (c.MaxPollInterval-idleMargin)/records-cost))
+	}
+	return cost
+}
+
+// ownCost returns the part of recordCost that larger batches do not reduce.
+func ownCost(f *scenario.Fleet) time.Duration {
+	if takesSingly(f) {
+		return Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)
+	}
+	return Mean(f.Plan.PerRecord)
+}
+
+// takesSingly reports whether the application gets one record at a time.
+func takesSingly(f *scenario.Fleet) bool {
+	p := &f.Plan
+	return p.Client == "librdkafka" || p.Client == "kafka-go" || p.Client == "kafkajs" && !p.Config.EachBatch
+}
+
+// FixedShare returns the share of a busy consumer's time that goes to the fixed costs of polls and commits.
+func FixedShare(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	all := recordCost(s, f)
+	return float64(all-ownCost(f)) / float64(max(1, all))
+}
+
+func commitTime(s *scenario.Scenario) time.Duration { return 2*Mean(s.Latency) + Mean(s.Append) }
+
+// HiddenOverload names a cost that runs mostly leave out, if a fleet keeps up only without it. It returns "" otherwise.
+func HiddenOverload(s *scenario.Scenario, f *scenario.Fleet) string {
+	load, paused := Load(s, f), 0.0
+	for _, p := range f.Pauses {
+		paused += float64(Mean(p.For)) / float64(max(1, Mean(p.Every)))
+	}
+	withCommits := loadAt(s, f, recordCost(s, f)+commitTime(s))
+	switch {
+	case load >= 1 || paused >= 1 || slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }):
+	case f.Plan.Client == "kafka-go" && f.Plan.Config.CommitInterval == 0 && withCommits > 1:
+		return fmt.Sprintf("Runs combine kafka-go's commits. If each message waits %v for its own, the load is %.0f%% of capacity. "+
+			"Set CommitInterval.", commitTime(s).Round(100*time.Microsecond), 100*withCommits)
+	case load+paused > 1 && f.Plan.Client != "spring":
+		return fmt.Sprintf("Runs let a batch go on during a pause. Unless per-record includes the pauses, the load is %.0f%% of capacity.",
+			100*load/(1-paused))
+	}
+	return ""
+}
