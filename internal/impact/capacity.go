@@ -39,12 +39,15 @@ func MayScaleUp(s *scenario.Scenario, g *metrics.Group) bool {
 	})
 }
 
-// AwaitsCommit reports whether the records of one commit interval explain a group's final lag.
+// AwaitsCommit reports whether the records of one commit interval explain a group's final lag. With spare capacity, so do
+// those that arrive during one slow record.
 func AwaitsCommit(s *scenario.Scenario, g *metrics.Group) bool {
 	const slack = 1.1
 	return g.Records != nil && hasFleet(s, g, func(f *scenario.Fleet) bool {
-		c := &f.Plan.Config
-		return c.AutoCommit && float64(g.Records.Lag) <= slack*g.Records.Trend.Arrival*c.AutoCommitInterval.Seconds()
+		c, load := &f.Plan.Config, remedy.SteadyLoad(s, f, g.Members)
+		explains := func(seconds float64) bool { return float64(g.Records.Lag) <= g.Records.Trend.Arrival*seconds }
+		return c.AutoCommit && explains(slack*c.AutoCommitInterval.Seconds()) ||
+			load > 0 && load < 1 && explains(f.Plan.PerRecord.Quantile(remedy.Usual).Seconds())
 	})
 }
 

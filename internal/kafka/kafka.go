@@ -29,3 +29,11 @@ const (
 
 // JoinDiscarded is the reason in a trace for which kafka-python repeats a join that had already ended.
 const JoinDiscarded = "its last join ended while the application was not inside poll()"
+
+// SpringIdleMargin is how long before max.poll.interval.ms an idle listener container polls again.
+const SpringIdleMargin = 5 * time.Second
+
+// CommitsEachRecord reports whether a Spring listener container commits after every record.
+func CommitsEachRecord(ackMode string, autoCommit bool) bool {
+	return !autoCommit && (ackMode == "record" || ackMode == "manual_immediate")
+}

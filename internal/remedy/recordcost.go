@@ -5,35 +5,35 @@ import (
 	"slices"
 	"time"
 
+	"simulate/internal/kafka"
 	"simulate/sim/scenario"
 )
 
 // recordCost returns the mean time per record of a busy consumer, with its share of the fixed costs of a full batch.
 func recordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
-	const idleMargin = 5 * time.Second // Spring stops idling this long before the poll timeout
 	c, cost := &f.Plan.Config, ownCost(f)
-	if !c.AutoCommit && (c.Spring.AckMode == "record" || c.Spring.AckMode == "manual_immediate") {
+	if kafka.CommitsEachRecord(c.Spring.AckMode, c.AutoCommit) {
 		cost += commitTime(s)
 	}
-	if records := time.Duration(c.MaxPollRecords); records > 0 && Profile(f).Has(RecordsKey) && !takesSingly(f) {
+	if records := time.Duration(c.MaxPollRecords); records > 0 && takesBatches(f) {
 		cost += Mean(f.Plan.Processing) / records
-		cost += max(0, min(c.Spring.IdleBetweenPolls/records, (c.MaxPollInterval-idleMargin)/records-cost))
+		cost += max(0, min(c.Spring.IdleBetweenPolls/records, (c.MaxPollInterval-kafka.SpringIdleMargin)/records-cost))
 	}
 	return cost
 }
 
 // ownCost returns the part of recordCost that larger batches do not reduce.
 func ownCost(f *scenario.Fleet) time.Duration {
-	if takesSingly(f) {
+	if !takesBatches(f) && f.Plan.Client != "sarama" { // the sarama model charges processing per chunk
 		return Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)
 	}
 	return Mean(f.Plan.PerRecord)
 }
 
-// takesSingly reports whether the application gets one record at a time.
-func takesSingly(f *scenario.Fleet) bool {
-	p := &f.Plan
-	return p.Client == "librdkafka" || p.Client == "kafka-go" || p.Client == "kafkajs" && !p.Config.EachBatch
+// takesBatches reports whether the application gets up to max.poll.records at a time.
+func takesBatches(f *scenario.Fleet) bool {
+	p := Profile(f)
+	return p.Has(RecordsKey) && (!p.Handler || f.Plan.Config.EachBatch)
 }
 
 // FixedShare returns the share of a busy consumer's time that goes to the fixed costs of polls and commits.

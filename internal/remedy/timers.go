@@ -261,7 +261,7 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	batch := p.Processing.Quantile(rare)
 	if s.HasRecords() {
 		batch += p.PerRecord.Quantile(rare)
-		if profile.Has(RecordsKey) && (!profile.Handler || p.Config.EachBatch) {
+		if takesBatches(f) {
 			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(Mean(p.PerRecord))
 			if profile.Framework == consumers.Streams { // a stream thread polls in the middle of a longer batch
 				others = min(others, float64(p.Config.MaxPollInterval/2))
@@ -269,7 +269,12 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 			batch += time.Duration(min(others, float64(24*time.Hour)))
 		}
 	}
-	return max(batch, p.OnRevoke.Quantile(Usual), p.OnAssign.Quantile(Usual))
+	return max(batch, LongestCallback(f))
+}
+
+// LongestCallback returns the usual length of a fleet's slower rebalance callback.
+func LongestCallback(f *scenario.Fleet) time.Duration {
+	return max(f.Plan.OnRevoke.Quantile(Usual), f.Plan.OnAssign.Quantile(Usual))
 }
 
 // Mean returns the mean of a distribution.

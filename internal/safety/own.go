@@ -146,7 +146,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 		}
 		batch := remedy.FullBatch(s, f)
 		name := "a full batch (" + rounded(batch) + ")"
-		if batch == max(f.Plan.OnRevoke.Quantile(remedy.Usual), f.Plan.OnAssign.Quantile(remedy.Usual)) {
+		if batch == remedy.LongestCallback(f) {
 			name = "a stall as long as a callback (" + rounded(batch) + ")"
 		}
 		if revocation, _ := remedy.SlowRevocation(s, f); remedy.RevokesInThreePolls(f) {

@@ -43,14 +43,6 @@ func (g *group) consumers() int {
 	return g.Members
 }
 
-// load returns the arrival rate as a share of the capacity of the group's final consumers. It is 0 if unknown.
-func (g *group) load() float64 {
-	if len(g.fleets) == 0 {
-		return 0
-	}
-	return remedy.SteadyLoad(g.report.Input, g.fleets[0], g.consumers())
-}
-
 // scalesUpAgain reports whether the run ends in the low phase of an autoscaler that follows the lag and can carry the load.
 func (g *group) scalesUpAgain() bool {
 	scaled := slices.ContainsFunc(g.faults, func(fault *harm.Fault) bool { return fault.Kind == answer.Scaling })
@@ -59,8 +51,7 @@ func (g *group) scalesUpAgain() bool {
 
 // overloaded reports lag that grows because the consumers are too slow, whatever else happens to them.
 func (g *group) overloaded() *answer.Finding {
-	load := g.load()
-	r := g.Records
+	load, r := g.load, g.Records
 	if r == nil || load <= 1 || len(g.FatalErrors()) > 0 || float64(r.Lag) <= commitSeconds*r.Trend.Arrival || g.scalesUpAgain() {
 		return nil
 	}
@@ -81,7 +72,7 @@ func (g *group) overloaded() *answer.Finding {
 
 // withCapacity adds to a finding about overload how many consumers would keep up, or why more would not.
 func (g *group) withCapacity(f *answer.Finding) *answer.Finding {
-	if busiest := g.busiestLoad(); busiest > g.load()+0.005 {
+	if busiest := g.busiestLoad(); busiest > g.load+0.005 {
 		f.Cause = append(f.Cause, fmt.Sprintf("The busiest consumer has at least %.0f%%.", 100*busiest))
 	}
 	fleet := g.fleets[0]
@@ -90,7 +81,7 @@ func (g *group) withCapacity(f *answer.Finding) *answer.Finding {
 	})
 	hasSpare := func(t scenario.Topic) bool { return t.Partitions > g.consumers() }
 	usesRange := !fleet.Plan.Config.ConsumerProtocol && slices.Index(fleet.Plan.Config.Assignors, "range") == 0
-	switch needed := remedy.ConsumersNeeded(g.load()*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
+	switch needed := remedy.ConsumersNeeded(g.load*float64(min(g.consumers(), g.Partitions)), g.Partitions); {
 	case fleet.Plan.Client == "sarama":
 		f.Cause = append(f.Cause, "sarama already consumes all partitions in parallel.")
 	case len(topics) == 1 && needed > 0:
@@ -110,7 +101,7 @@ func (g *group) busiestLoad() float64 {
 	addsPartitions := slices.ContainsFunc(g.Events, func(e metrics.Happening) bool { return e.Verb == string(scenario.Partitions) })
 	// After a recent rebalance, a missing member may only be restarting.
 	settled := g.State == wire.Stable && len(g.Rebalances) > 0 && g.report.At.Sub(g.Rebalances[len(g.Rebalances)-1].Until) > 2*time.Minute
-	if g.load() == 0 || addsPartitions || g.fleets[0].Autoscaler != nil || len(g.FatalErrors()) > 0 || !settled {
+	if g.load == 0 || addsPartitions || g.fleets[0].Autoscaler != nil || len(g.FatalErrors()) > 0 || !settled {
 		return 0
 	}
 	return remedy.BusiestLoad(g.report.Input, g.fleets[0], g.consumers())
@@ -118,7 +109,7 @@ func (g *group) busiestLoad() float64 {
 
 // withAutoscaler adds to a finding about lag that an autoscaler has yet to add the missing consumers.
 func (g *group) withAutoscaler(f *answer.Finding) *answer.Finding {
-	if g.load() > 1 && impact.MayScaleUp(g.report.Input, g.Group) {
+	if g.load > 1 && impact.MayScaleUp(g.report.Input, g.Group) {
 		f.Cause = append(f.Cause, "The autoscaler is below its maximum and may still add pods. Run longer to see where the lag settles.")
 		f.Fixes = g.fixes(nil, answer.RaiseMinimum)
 	}
@@ -153,12 +144,6 @@ func (g *group) withImbalance(f *answer.Finding) *answer.Finding {
 // isPlaceholder reports whether a lag comes from the endless backlog that reproduce writes.
 func isPlaceholder(lag int64) bool { return lag >= answer.EndlessBacklog/2 }
 
-// awaitsSlowRecords reports whether the consumers have spare capacity, and one slow record each explains the final lag.
-func (g *group) awaitsSlowRecords() bool {
-	load, r := g.load(), g.Records
-	return load > 0 && load < 1 && float64(r.Lag) <= r.Trend.Arrival*g.fleets[0].Plan.PerRecord.Quantile(remedy.Usual).Seconds()
-}
-
 // lagging reports any other growing lag, a large backlog at the end, or an overload that the run hides.
 func (g *group) lagging() *answer.Finding {
 	switch r := g.Records; {
@@ -166,9 +151,9 @@ func (g *group) lagging() *answer.Finding {
 		return nil
 	case g.busiestLoad() > 1:
 		f := g.growing()
-		f.Cause = []string{fmt.Sprintf("The mean load is %.0f%% of capacity.", 100*g.load())}
+		f.Cause = []string{fmt.Sprintf("The mean load is %.0f%% of capacity.", 100*g.load)}
 		return g.withImbalance(g.withCapacity(f))
-	case impact.AwaitsCommit(g.report.Input, g.Group), g.awaitsSlowRecords():
+	case impact.AwaitsCommit(g.report.Input, g.Group):
 	case r.Trend.Growth > 0:
 		return g.withAutoscaler(g.withImbalance(g.growing()))
 	case isPlaceholder(r.Lag):

@@ -100,12 +100,16 @@ type group struct {
 	report *runner.Report
 	faults []*harm.Fault
 	fleets []*scenario.Fleet // empty if the report has no scenario
+	load   float64           // the arrival rate as a share of the capacity of the final consumers; 0 if unknown
 }
 
 func newGroup(r *runner.Report, of *metrics.Group) *group {
 	g := &group{Group: of, name: textfmt.Short(of.Name), report: r, faults: r.Faults.Of(of)}
 	if r.Input != nil {
 		g.fleets = remedy.Fleets(r.Input, of.Name)
+	}
+	if len(g.fleets) > 0 {
+		g.load = remedy.SteadyLoad(r.Input, g.fleets[0], g.consumers())
 	}
 	return g
 }

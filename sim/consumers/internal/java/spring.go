@@ -3,6 +3,7 @@ package java
 import (
 	"time"
 
+	"simulate/internal/kafka"
 	"simulate/sim/clock"
 	"simulate/sim/consumers/internal/core"
 	"simulate/sim/trace"
@@ -128,7 +129,7 @@ func (s *spring) invokeListener() bool {
 }
 
 func (s *spring) acksEachRecord() bool {
-	return !s.Plan.Config.AutoCommit && (s.config.AckMode == "record" || s.config.AckMode == "manual_immediate")
+	return kafka.CommitsEachRecord(s.config.AckMode, s.Plan.Config.AutoCommit)
 }
 
 func (s *spring) countsAcks() bool {
@@ -190,12 +191,9 @@ func (s *spring) fail() {
 	s.sleep(max(d, core.FetchCycle), trace.ErrorBackOff) // after a seek, the fetch in flight has to return first
 }
 
-// idleMargin is how long before max.poll.interval.ms an idle container polls again.
-const idleMargin = 5 * time.Second
-
 // idle sleeps for idle-between-polls. Spring: idleBetweenPollIfNecessary.
 func (s *spring) idle() bool {
-	d := min(s.config.IdleBetweenPolls, s.Plan.Config.MaxPollInterval-s.Now.Sub(s.batch.polledAt)-idleMargin)
+	d := min(s.config.IdleBetweenPolls, s.Plan.Config.MaxPollInterval-s.Now.Sub(s.batch.polledAt)-kafka.SpringIdleMargin)
 	if d <= 0 || s.idled || s.Asked.Stop || len(s.Assigned) == 0 {
 		return false
 	}

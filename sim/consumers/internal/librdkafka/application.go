@@ -21,6 +21,7 @@ type rdAppThread struct {
 	fetchedAt clock.Time // when it got records last
 
 	slowRecord time.Duration // the time that was already drawn for the next record, or 0
+	perSample  int           // how many records one drawn time stands for; 0 before the first draw
 
 	fatal  wire.Err // what the consumer cannot go on after
 	failed bool     // the application ends because of an error

@@ -55,11 +55,13 @@ func (p *librdkafka) nextWork() rdWork {
 // short ones would count more often. A slow record gets a step of its own, because it can exceed the poll interval.
 func (p *librdkafka) sampledWork(available int) rdWork {
 	const slow, practicallyAll = rdWorkSlice / 2, 1 - 1e-9
-	longest := p.Plan.PerRecord.Quantile(practicallyAll) + p.Plan.Processing.Quantile(practicallyAll)
-	perSample := int(max(1, slow/max(longest, time.Microsecond))) // one, unless no record is ever slow
+	if p.app.perSample == 0 {
+		longest := p.Plan.PerRecord.Quantile(practicallyAll) + p.Plan.Processing.Quantile(practicallyAll)
+		p.app.perSample = int(max(1, slow/max(longest, time.Microsecond))) // one, unless no record is ever slow
+	}
 	n, total := 0, time.Duration(0)
 	for p.app.slowRecord == 0 && n < available && total <= slow {
-		if each, records := p.Takes(1), min(perSample, available-n); each > slow {
+		if each, records := p.Takes(1), min(p.app.perSample, available-n); each > slow {
 			p.app.slowRecord = each
 		} else {
 			n, total = n+records, total+time.Duration(records)*each
