@@ -65,7 +65,7 @@ func (s *Search) withCompanions(at Point) Point {
 		d, _ := scenario.ParseDuration(p[param])
 		return cmp.Or(d, current)
 	}
-	for _, current := range remedy.Fleets(base, s.group()) {
+	for _, current := range s.fleets(base) {
 		f := *current
 		f.Plan.Config.HeartbeatInterval = valueOf(k.heartbeat, f.Plan.Config.HeartbeatInterval)
 		for _, c := range remedy.Companions(&f, valueOf(k.session, f.Plan.Config.SessionTimeout)) {
@@ -77,7 +77,8 @@ func (s *Search) withCompanions(at Point) Point {
 	}
 	if k.interval >= 0 && k.interval != k.poll { // a longer rebalance timeout alone does not keep a slow member
 		p[k.interval] = ""
-		if d := valueOf(k.poll, 0); p[k.poll] != s.present.settings[k.poll] && d > remedy.Fleets(base, s.group())[0].Plan.Config.MaxPollInterval {
+		tooShort := func(f *scenario.Fleet) bool { return valueOf(k.poll, 0) > f.Plan.Config.MaxPollInterval }
+		if p[k.poll] != s.present.settings[k.poll] && slices.ContainsFunc(s.fleets(base), tooShort) {
 			p[k.interval] = p[k.poll]
 		}
 	}
@@ -103,7 +104,7 @@ func (s *Search) probeThreshold(limits func(*remedy.Exposure) (session, poll tim
 		return 0
 	}
 	base := s.Study.Base.Scenario
-	for _, f := range remedy.Fleets(base, s.group()) {
+	for _, f := range s.fleets(base) {
 		x := remedy.Expose(base, f, remedy.Usual)
 		session, poll := limits(&x)
 		threshold = max(threshold, x.ProbeThreshold(f, session, poll))

@@ -128,7 +128,7 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 // pod first.
 func (s *Search) leavesItToProbe(c *candidate, i int) bool {
 	check := s.checks(c)[i]
-	f, was := remedy.Fleets(check.Scenario, s.group())[0], remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
+	f, was := s.blamedFleet(check.Scenario), s.blamedFleet(s.present.cell.Loaded.Scenario)
 	session := f.Plan.Config.SessionTimeout
 	return session > was.Plan.Config.SessionTimeout && slices.ContainsFunc(check.Scenario.Events, func(e scenario.Event) bool {
 		pause := e.For.Quantile(0.5)
@@ -143,7 +143,7 @@ func (s *Search) blames(fault answer.Fault) bool {
 
 // toleratesLongerStall reports whether a change raises a timeout that removes a stalled member.
 func (s *Search) toleratesLongerStall(before, after *scenario.Scenario) bool {
-	was, will := remedy.Fleets(before, s.group())[0], remedy.Fleets(after, s.group())[0]
+	was, will := s.blamedFleet(before), s.blamedFleet(after)
 	endsBySession := was.Static || remedy.Profile(was).HandlerSilent
 	return will.Plan.RebalanceTimeout() > was.Plan.RebalanceTimeout() ||
 		endsBySession && will.Plan.Config.SessionTimeout > was.Plan.Config.SessionTimeout
@@ -161,7 +161,7 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	if s.cause == nil {
 		return false
 	}
-	f, fault := remedy.Fleets(of, s.group())[0], s.cause.Blame.Fault
+	f, fault := s.blamedFleet(of), s.cause.Blame.Fault
 	if fault == answer.OffsetsWrites {
 		return true
 	}
@@ -232,27 +232,30 @@ type ladder struct {
 // cureLadders lists each setting from its value in c to the most lenient one. The first ladder is the last resort: a
 // shorter batch is a better cure than a longer timeout.
 func (s *Search) cureLadders(c *candidate) (all []ladder) {
-	of, fleets := c.cell.Loaded.Scenario, remedy.Fleets(c.cell.Loaded.Scenario, s.group())
+	of, fleets := c.cell.Loaded.Scenario, s.fleets(c.cell.Loaded.Scenario)
 	add := func(param int, values []string) {
 		if param >= 0 {
 			all = append(all, ladder{param, append([]string{c.cell.Point[param]}, values...)})
 		}
 	}
 	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), answer.LongestForPauses
+	records := 0
 	for _, f := range fleets {
+		records = max(records, f.Plan.Config.MaxPollRecords)
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {
 			longest = max(longest, min(answer.RoundUp(2*s.exposure(of).Batch), longestForBatch))
 		}
 	}
 	_, allowed := s.sessionBounds()
-	if fleets[0].Static && remedy.RefusedAfterCrash(fleets[0]) { // no timeout prevents that error
+	refused := func(f *scenario.Fleet) bool { return f.Static && remedy.RefusedAfterCrash(f) }
+	if slices.ContainsFunc(fleets, refused) { // no timeout prevents that error
 		add(s.knobs.static, []string{"false"})
 	}
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
 	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(answer.DefaultSession, allowed)), min(longest, allowed))))
-	add(s.knobs.records, fewerRecords(fleets[0].Plan.Config.MaxPollRecords))
+	add(s.knobs.records, fewerRecords(records))
 	return all
 }
 

@@ -191,7 +191,10 @@ func (s *Search) settings(c *candidate) Settings {
 			continue
 		}
 		for _, path := range p.Paths {
-			all = append(all, scenario.Change{Key: path, Value: c.cell.Point[i]})
+			one := []string{path}
+			if !s.automatic || !slices.Equal(c.cell.Loaded.Scenario.Settings(one), s.Study.Base.Scenario.Settings(one)) {
+				all = append(all, scenario.Change{Key: path, Value: c.cell.Point[i]})
+			}
 		}
 	}
 	return all

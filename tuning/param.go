@@ -19,7 +19,8 @@ type Param struct {
 	Values []string // a list's, or the steps of a range; none for a range that does not say how many
 	Range  *Range   // nil for a list
 
-	place string // how messages about it begin
+	place string                        // how messages about it begin
+	skips func(path, value string) bool // if set, the paths that a value leaves alone
 }
 
 // mostValues bounds the values of one parameter.
@@ -138,6 +139,9 @@ func (p *Param) set(value string) ([]scenario.Override, error) {
 	}
 	var all []scenario.Override
 	for _, path := range p.Paths {
+		if p.skips != nil && p.skips(path, value) {
+			continue
+		}
 		o, err := scenario.ParseOverrideOf(flag, path+"="+value)
 		if err != nil {
 			return nil, err

@@ -233,14 +233,24 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 
 // ladders lists the changes that could save downtime.
 func (s *Search) ladders(from *candidate) (all []ladder) {
+	of := from.cell.Loaded.Scenario
+	for _, f := range s.fleets(of) {
+		for _, l := range s.laddersOf(of, f) {
+			if !slices.ContainsFunc(all, func(o ladder) bool { return o.param == l.param && slices.Equal(o.values, l.values) }) {
+				all = append(all, l)
+			}
+		}
+	}
+	return all
+}
+
+func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladder) {
 	add := func(param int, values ...string) {
 		if param >= 0 {
 			all = append(all, ladder{param, values})
 		}
 	}
-	of, k := from.cell.Loaded.Scenario, &s.knobs
-	f := remedy.Fleets(of, s.group())[0]
-	c, x := &f.Plan.Config, s.exposure(of)
+	k, c, x := &s.knobs, &f.Plan.Config, s.exposure(of)
 	shortest, _ := s.sessionBounds()
 	if !x.Session.Transient && x.Session.OutlastsJoinPhase {
 		shortest = max(shortest, answer.HangingPause)
@@ -248,7 +258,7 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	if x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase) { // without a pause, a short timeout would show no cost
 		add(k.session, durations(roundBetween(max(shortest, x.Pause+time.Second, of.SafetyFloor().Drop+time.Second), c.SessionTimeout-1))...)
 	}
-	if covering := s.sessionForRestarts(of); f.Static && covering > c.SessionTimeout {
+	if covering := s.sessionForRestarts(of, f); f.Static && covering > c.SessionTimeout {
 		add(k.session, remedy.Span(covering))
 	}
 	if x.Poll.Transient && safety.HasMeasuredHang(of, s.group()) {
@@ -259,8 +269,8 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}
 	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
-	const longBatch = 10 * time.Second // a rebalance waits for it
-	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, x.Repeated.Seconds())); n < c.MaxPollRecords/2 {
+	batch := s.expose(of, f, remedy.Usual).Repeated
+	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, batch.Seconds())); n < c.MaxPollRecords/2 {
 		add(k.records, fewerRecords(max(n, 1) + 1)[0])
 	}
 	// If the script switches the assignor itself, starting with the new one would only hide the cost of that switch.
@@ -276,24 +286,10 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	return all
 }
 
-// exposure merges the faults of the group's fleets.
-func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
-	for _, f := range remedy.Fleets(of, s.group()) {
-		x := s.expose(of, f, remedy.Usual)
-		all.Session.Transient, all.Session.Failure = all.Session.Transient || x.Session.Transient, all.Session.Failure || x.Session.Failure
-		all.Poll.Transient, all.Poll.Failure = all.Poll.Transient || x.Poll.Transient, all.Poll.Failure || x.Poll.Failure
-		all.Session.OutlastsJoinPhase = all.Session.OutlastsJoinPhase || x.Session.OutlastsJoinPhase
-		all.Pause, all.Batch = max(all.Pause, x.Pause), max(all.Batch, x.Batch)
-		all.Restart, all.Repeated = max(all.Restart, x.Restart), max(all.Repeated, x.Repeated)
-	}
-	return all
-}
-
 // sessionForRestarts returns the session timeout that a static member needs to outlast the scenario's restarts.
-func (s *Search) sessionForRestarts(of *scenario.Scenario) time.Duration {
+func (s *Search) sessionForRestarts(of *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	_, longest := s.sessionBounds()
-	heartbeat := remedy.Fleets(of, s.group())[0].Plan.Config.HeartbeatInterval
-	return min(answer.Covering(s.exposure(of).Restart, heartbeat), longest)
+	return min(answer.Covering(s.exposure(of).Restart, f.Plan.Config.HeartbeatInterval), longest)
 }
 
 // withRestartCovered raises the session timeout of a group that has just become static, if its restarts need that.
@@ -302,8 +298,10 @@ func (s *Search) withRestartCovered(c *candidate, changed int) *candidate {
 		return c
 	}
 	of := c.cell.Loaded.Scenario
-	if f, covering := remedy.Fleets(of, s.group())[0], s.sessionForRestarts(of); f.Static && covering > f.Plan.Config.SessionTimeout {
-		return s.step(c, s.knobs.session, remedy.Span(covering)).to
+	for _, f := range s.fleets(of) {
+		if covering := s.sessionForRestarts(of, f); f.Static && covering > f.Plan.Config.SessionTimeout {
+			return s.step(c, s.knobs.session, remedy.Span(covering)).to
+		}
 	}
 	return c
 }
@@ -311,8 +309,11 @@ func (s *Search) withRestartCovered(c *candidate, changed int) *candidate {
 // withoutRestartCover lowers the session timeout of a group that has become dynamic, as far as is safe. The long timeout
 // let its static members restart; now it would only prolong each crash.
 func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
-	was := remedy.Fleets(s.present.cell.Loaded.Scenario, s.group())[0]
-	if f := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0]; was.Static && !f.Static {
+	was := s.fleets(s.present.cell.Loaded.Scenario)
+	for i, f := range s.fleets(c.cell.Loaded.Scenario) {
+		if !was[i].Static || f.Static {
+			continue
+		}
 		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
 			return s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
 		}
@@ -372,7 +373,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		}
 	}
 	leaves := slices.ContainsFunc(a.Fixes, func(f answer.Fix) bool { return f.ID == answer.LeaveOnClose })
-	plan := &remedy.Fleets(then, s.group())[0].Plan
+	plan := &s.fleets(then)[0].Plan
 	a.Stateless = leaves && plan.Framework() == consumers.Streams && plan.Config.Streams.RestoreTime == 0
 	a.Guesses, a.SlowFleet = safety.Guesses(now, s.group()), remedy.OnlyOverloaded(then, s.group())
 	a.Backlogged = slices.ContainsFunc(now.Topics, func(t scenario.Topic) bool { return t.Backlog > 0 })
@@ -403,7 +404,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	}
 	cause := verdict.RootCause(&run, s.group())
 	// Whether an autoscaler settles depends on the seed.
-	followsLag := slices.ContainsFunc(remedy.Fleets(s.Study.Base.Scenario, s.group()), remedy.FollowsLag)
+	followsLag := slices.ContainsFunc(s.fleets(s.Study.Base.Scenario), remedy.FollowsLag)
 	for r := 1; cause == nil && followsLag && r < fewestCompared; r++ {
 		if other, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(r)); err == nil && other.Outcome == runner.Finished {
 			cause = verdict.RootCause(&other, s.group())

@@ -13,7 +13,7 @@ import (
 
 // profiles varies the session timeout and the poll or rebalance timeout around the result, one at a time.
 func (s *Search) profiles(ctx context.Context) []safety.Profile {
-	now, then := remedy.Fleets(s.present.cell.Loaded.Scenario, s.group()), remedy.Fleets(s.best.cell.Loaded.Scenario, s.group())
+	now, then := s.fleets(s.present.cell.Loaded.Scenario), s.fleets(s.best.cell.Loaded.Scenario)
 	if len(now) == 0 || len(then) == 0 {
 		return nil
 	}
@@ -31,7 +31,7 @@ func (s *Search) profiles(ctx context.Context) []safety.Profile {
 // search forbid lowering the timeout to it.
 func (s *Search) profile(ctx context.Context, key string, current, chosen time.Duration, inSeconds ...time.Duration) safety.Profile {
 	const runs = 6
-	p := safety.Profile{Key: remedy.Profile(remedy.Fleets(s.best.cell.Loaded.Scenario, s.group())[0]).OwnName(key), Current: current, Chosen: chosen}
+	p := safety.Profile{Key: remedy.Profile(s.fleets(s.best.cell.Loaded.Scenario)[0]).OwnName(key), Current: current, Chosen: chosen}
 	p.Period = safety.Period(remedy.HasRates(s.best.cell.Loaded.Scenario))
 	values, lowest := []time.Duration{current, chosen}, time.Duration(0)
 	for _, n := range inSeconds {
@@ -68,7 +68,7 @@ func (s *Search) profile(ctx context.Context, key string, current, chosen time.D
 // if the client or the broker refuses them.
 func (s *Search) withTimeout(key string, d time.Duration) *candidate {
 	changes := s.settings(s.best)
-	for _, f := range remedy.Fleets(s.best.cell.Loaded.Scenario, s.group()) {
+	for _, f := range s.fleets(s.best.cell.Loaded.Scenario) {
 		changes = append(changes, scenario.Change{Key: remedy.Path(f, key), Value: remedy.Span(d)})
 		if key == remedy.SessionKey {
 			changes = append(changes, remedy.Companions(f, d)...)

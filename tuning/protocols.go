@@ -194,7 +194,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
 	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic))
-	if remedy.Fleets(classic, s.group())[0].Static && !remedy.Fleets(consumer, s.group())[0].Static {
+	if s.fleets(classic)[0].Static && !s.fleets(consumer)[0].Static {
 		unit += ", with dynamic members in place of static ones"
 	}
 	unit += shorterSession(classic, consumer, s.group())
@@ -278,7 +278,7 @@ func incomparable(s *scenario.Scenario, group string) string {
 
 // withBrokerLimits adds the scenario's group.consumer.* settings, which are not loaded while all its fleets are classic.
 func (s *Search) withBrokerLimits(base *scenario.Scenario) *scenario.Scenario {
-	f := remedy.Fleets(base, s.group())[0]
+	f := s.fleets(base)[0]
 	changes := []scenario.Override{scenario.OverrideText("tune", remedy.Path(f, "group.protocol"), wire.ConsumerProtocol)}
 	for _, key := range []string{remedy.SessionKey, remedy.HeartbeatKey, remedy.AssignorKey} {
 		changes = append(changes, scenario.OverrideDefault(remedy.Path(f, key)))
@@ -431,7 +431,7 @@ func (s *Search) measureProtocol(ctx context.Context, row *ProtocolResult, of *s
 	}
 	mean := func(kind metrics.Type, x []float64) MeanEstimate { return estimateAs(kind, scenario.Aggregation{}, x) }
 	row.Session, row.Downtime, row.Detection = longestSession(of, s.group()), mean(metrics.PartitionSeconds, row.downtime), mean(metrics.DurationType, detection)
-	row.Heartbeat = remedy.Fleets(of, s.group())[0].Plan.Config.HeartbeatInterval
+	row.Heartbeat = s.fleets(of)[0].Plan.Config.HeartbeatInterval
 	row.HealthyEvictions, row.Failures = mean(metrics.CountType, evictions), mean(metrics.CountType, failures)
 	return runs, nil
 }

@@ -16,20 +16,23 @@ import (
 // safeRanges finds the shortest round value of each timeout that is as safe as the chosen one.
 func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safety.Range) {
 	of := best.cell.Loaded.Scenario
-	f, x := remedy.Fleets(of, s.group())[0], s.exposure(of)
+	f, x := s.blamedFleet(of), s.exposure(of)
 	add := func(param int, bounded bool, least, current, most time.Duration) {
 		r := safety.Range{Key: remedy.Profile(f).OwnName(s.Study.Params[param].Key), Highest: most}
 		r.Assumed = slices.ContainsFunc(s.checks(best), func(c safety.Check) bool {
 			// A pause delays both heartbeats and polls. A batch delays heartbeats only in some clients.
 			return c.Guess != nil && (param == s.knobs.poll || !c.Guess.IsBatch() || remedy.Profile(f).HandlerSilent)
 		})
-		if bounded {
+		if own := of.Settings(s.Study.Params[param].Paths); len(slices.Compact(own)) > 1 {
+			r.Highest = 0 // no one range holds for fleets with different values
+		} else if bounded {
 			r.Lowest = current
 			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {
 				r.Lowest, _ = scenario.ParseDuration(c.cell.Point[param])
-				request := remedy.Fleets(c.cell.Loaded.Scenario, s.group())[0].Plan.Config.RequestTimeout
-				if request < f.Plan.Config.RequestTimeout {
-					r.Request = request
+				for i, shorter := range s.fleets(c.cell.Loaded.Scenario) {
+					if request := shorter.Plan.Config.RequestTimeout; request < s.fleets(of)[i].Plan.Config.RequestTimeout {
+						r.Request = request
+					}
 				}
 			}
 		}
@@ -51,26 +54,39 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		}
 	}
 	if !atLimit || x.Pause <= survived { // otherwise no allowed value is safe
-		if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
-			longest = min(longest, f.Plan.Config.MaxPollInterval)
+		for _, each := range s.fleets(of) {
+			shortest, longest = s.narrowSession(each, &x, shortest, longest)
 		}
-		if !f.Plan.Config.ConsumerProtocol { // a new member that waits longer for a crashed one is removed
-			longest = min(longest, max(kafka.NewMemberTimeout, f.Plan.Config.SessionTimeout))
-		}
-		blocked := s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase
-		if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
-			longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
-		}
-		if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 {
-			shortest = max(shortest, min(restart, f.Plan.Config.SessionTimeout)) // with a shorter one, restarts would cause rebalances
-		}
-		add(s.knobs.session, true, max(shortest, behindProbe(liveness.InPause(f), x.Pause)), f.Plan.Config.SessionTimeout, longest)
+		add(s.knobs.session, true, shortest, f.Plan.Config.SessionTimeout, longest)
 	}
-	leastPoll := max(time.Minute, f.Plan.Config.SessionTimeout, behindProbe(liveness.InBatch(f), x.Batch))
+	leastPoll := time.Minute
+	for _, each := range s.fleets(of) {
+		leastPoll = max(leastPoll, each.Plan.Config.SessionTimeout, behindProbe(liveness.InBatch(each), x.Batch))
+	}
 	add(s.knobs.poll, x.Poll.Transient, leastPoll, f.Plan.RebalanceTimeout(), 0)
-	s.fitUnscripted(&ranges[len(ranges)-1], f, x.Batch)
+	for _, each := range s.fleets(of) {
+		s.fitUnscripted(&ranges[len(ranges)-1], each, s.expose(of, each, remedy.Usual).Batch)
+	}
 	s.warnOfBatch(best, x.Batch)
 	return ranges
+}
+
+// narrowSession narrows the range of the session timeout by what one fleet needs, beyond what the runs show.
+func (s *Search) narrowSession(f *scenario.Fleet, x *remedy.Exposure, shortest, longest time.Duration) (least, most time.Duration) {
+	if remedy.Profile(f).PollCoversSession && !f.Plan.Config.ConsumerProtocol { // the client would not start
+		longest = min(longest, f.Plan.Config.MaxPollInterval)
+	}
+	if !f.Plan.Config.ConsumerProtocol { // a new member that waits longer for a crashed one is removed
+		longest = min(longest, max(kafka.NewMemberTimeout, f.Plan.Config.SessionTimeout))
+	}
+	blocked := s.exposure(s.present.cell.Loaded.Scenario).Session.OutlastsJoinPhase
+	if blocked && f.Static && !x.Session.OutlastsJoinPhase { // with a longer one, a dead member would block rebalances again
+		longest = max(f.Plan.Config.SessionTimeout, min(longest, remedy.LongestJoinPhase(f)))
+	}
+	if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 {
+		shortest = max(shortest, min(restart, f.Plan.Config.SessionTimeout)) // with a shorter one, restarts would cause rebalances
+	}
+	return max(shortest, behindProbe(liveness.InPause(f), x.Pause)), longest
 }
 
 // behindProbe returns the timeout that a fault needs once the liveness probe no longer cuts it short, or 0 if it does not.
@@ -83,7 +99,7 @@ func behindProbe(probe liveness.Check, fault time.Duration) time.Duration {
 
 // warnOfBatch names the risks of a measured batch that the chosen settings survive.
 func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
-	f, survived := remedy.Fleets(best.cell.Loaded.Scenario, s.group())[0], s.report.Production.Chosen.Batch
+	f, survived := s.slowestFleet(best.cell.Loaded.Scenario), s.report.Production.Chosen.Batch
 	ofStall := batch > remedy.FullBatch(best.cell.Loaded.Scenario, f) // so the time per record does not decide it
 	guessed := slices.ContainsFunc(s.report.Production.Guesses, func(g safety.Guess) bool {
 		return g.IsBatch() && (!ofStall || g.Set == "--longest-batch")
@@ -125,7 +141,7 @@ func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Du
 		if s.report.Production.Costly {
 			fix = "Shorten the batch."
 		}
-		s.report.Warnings = append(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(batch.Round(time.Second))+
+		s.report.Warnings = appendNew(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(batch.Round(time.Second))+
 			") evicts its member. "+fix)
 	}
 	r.Lowest = max(r.Lowest, fits)

@@ -70,7 +70,7 @@ func (s *Search) describeScope() {
 // describeAdvice adds what an operator needs to apply the result, and every reason to doubt it.
 func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
-	for _, f := range remedy.Fleets(then, s.group()) {
+	for _, f := range s.fleets(then) {
 		r.Load = max(r.Load, remedy.Load(then, f))
 		if doubt := remedy.HiddenOverload(then, f); doubt != "" {
 			r.Warnings = appendNew(r.Warnings, doubt)
@@ -129,7 +129,7 @@ func (s *Search) describeAdvice(best *candidate) {
 			metrics.Brief(r.Production.Chosen.Pause)+".")
 	}
 	if s.planned && r.Production.Applies(answer.FewerRecords) {
-		if batch := remedy.FullBatch(then, remedy.Fleets(then, s.group())[0]); batch > then.StuckAfter {
+		if batch := remedy.FullBatch(then, s.slowestFleet(then)); batch > then.StuckAfter {
 			r.Warnings = append(r.Warnings, "A rebalance still waits for each full batch, which takes "+
 				metrics.Brief(batch.Round(time.Second))+". Fewer records shorten that wait.")
 		}
@@ -139,15 +139,10 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = slices.Insert(r.Warnings, 0, "A shorter session timeout would shorten each crash, and may gain more. "+
 			"Measure your longest pause, add it to the scenario, and tune again.")
 	}
-	if changed := remedy.Reconfigurations(now, remedy.Fleets(now, s.group())[0]); s.planned && changed != nil {
-		c := changed[0]
-		r.Production.Ranges, r.Production.Overridden = nil, c.Key
-		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
-			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
-	} else if event := remedy.Migration(now, remedy.Fleets(now, s.group())[0]); s.planned && event >= 0 {
-		r.Production.Ranges, r.Production.Overridden = nil, remedy.SessionKey
-		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d moves the group to the consumer protocol, where the brokers set "+
-			"the session timeout. To tune that state, set group.protocol in the fleet and remove the event.", event+1))
+	for _, f := range s.fleets(now) {
+		if s.planned && r.Production.Overridden == "" {
+			s.warnOfOverride(now, f)
+		}
 	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
 	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {
@@ -172,11 +167,11 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	longestBatch := s.exposure(then).Batch
-	for _, f := range remedy.Fleets(then, s.group()) {
+	for i, f := range s.fleets(then) {
 		if warning := remedy.JoinWarning(f, longestBatch); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
-		if s.outlastsSilentStall(now, f) {
+		if s.outlastsSilentStall(now, s.fleets(now)[i], f) {
 			r.Warnings = appendNew(r.Warnings, "A stall counts as time without heartbeat(). If the handler awaits it after each "+
 				"message, only the longest message counts, and the session timeout may need no change.")
 		}
@@ -193,14 +188,29 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })
-	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(remedy.Fleets(then, s.group())) == 1 {
+	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(s.fleets(then)) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
 }
 
+// warnOfOverride withdraws the safe ranges if an event replaces the settings of a fleet.
+func (s *Search) warnOfOverride(now *scenario.Scenario, f *scenario.Fleet) {
+	r := &s.report
+	if changed := remedy.Reconfigurations(now, f); changed != nil {
+		c := changed[0]
+		r.Production.Ranges, r.Production.Overridden = nil, c.Key
+		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d changes %s from %s to %s, but tune varies and measures only the "+
+			"fleet's own values. Undo that change, or move it to the fleet and tune again.", c.Event+1, c.Key, c.From, c.To))
+	} else if event := remedy.Migration(now, f); event >= 0 {
+		r.Production.Ranges, r.Production.Overridden = nil, remedy.SessionKey
+		r.Warnings = slices.Insert(r.Warnings, 0, fmt.Sprintf("Event %d moves the group to the consumer protocol, where the brokers set "+
+			"the session timeout. To tune that state, set group.protocol in the fleet and remove the event.", event+1))
+	}
+}
+
 // outlastsSilentStall reports whether a fleet's new session timeout is longer because its stalls send no heartbeats.
-func (s *Search) outlastsSilentStall(now *scenario.Scenario, f *scenario.Fleet) bool {
-	was := remedy.Fleets(now, s.group())[0].Plan.Config
+func (s *Search) outlastsSilentStall(now *scenario.Scenario, current, f *scenario.Fleet) bool {
+	was := &current.Plan.Config
 	expires := func(e scenario.Event) bool {
 		return e.Do == scenario.Stall && remedy.Affects(&e, f) && e.For.Quantile(remedy.Usual)+was.HeartbeatInterval >= was.SessionTimeout
 	}
@@ -216,7 +226,7 @@ func (s *Search) describeUndecided(best *candidate) {
 	r, now := &s.report, s.Study.Base.Scenario
 	for i, p := range s.Study.Params {
 		var all remedy.Timer
-		for _, f := range remedy.Fleets(now, s.group()) {
+		for _, f := range s.fleets(now) {
 			x := s.expose(now, f, remedy.Usual)
 			for _, t := range []remedy.Timer{x.Session, x.Poll} {
 				if slices.Contains(p.Paths, remedy.Path(f, t.Key)) {
@@ -241,30 +251,27 @@ const heartbeatLoad = "the broker load of more frequent heartbeats is not simula
 
 func (s *Search) describeConfig(now, then *scenario.Scenario) {
 	r := &s.report
-	rest, difficult := []scenario.Change(r.Changes), false
+	rest, rollout := []scenario.Change(r.Changes), remedy.Rollout{}
+	var firsts []int // the index of each fleet's first snippet
 	for i := range then.Fleets {
 		f := &then.Fleets[i]
 		var found []Snippet
 		if found, rest = snippets(now, f, rest); len(found) == 0 {
 			continue
 		}
-		if _, oneRestart := remedy.Restarts(&now.Fleets[i], f); !oneRestart {
-			difficult = true
-			found[0].Where += ", but not in one rolling restart (see Rollout)"
-		}
-		r.Config = append(r.Config, found...)
+		r.Config, firsts = append(r.Config, found...), append(firsts, len(r.Config))
 		if remedy.IsConnector(now, &now.Fleets[i]) {
 			r.Rollout = appendNew(r.Rollout, "If the worker's connector.client.config.override.policy is not All, set consumer.* there instead.")
 		}
-		for _, step := range remedy.Rollout(&now.Fleets[i], f) {
-			r.Rollout = appendNew(r.Rollout, step)
-		}
+		rollout.Add(&now.Fleets[i], f)
 		if f.Plan.Config.HeartbeatInterval < now.Fleets[i].Plan.Config.HeartbeatInterval {
 			r.Untested = appendNew(r.Untested, heartbeatLoad)
 		}
 	}
-	if difficult { // the easy step of another fleet would contradict it
-		r.Rollout = slices.DeleteFunc(r.Rollout, func(step string) bool { return step == remedy.OneRestart+"." })
+	if r.Rollout = append(r.Rollout, rollout.Steps...); rollout.Effort > remedy.Rolling {
+		for _, i := range firsts {
+			r.Config[i].Where += ", but not in one rolling restart (see Rollout)"
+		}
 	}
 	for _, group := range then.Groups() {
 		var lines []string
@@ -296,7 +303,7 @@ func (s *Search) margin(best *candidate) *Margin {
 		}
 		m.Batch = Tolerance{limits.Batches, x.Repeated}
 	}
-	m.GracefulOnly = slices.ContainsFunc(remedy.Fleets(then, s.group()), func(f *scenario.Fleet) bool { return f.Static && f.Plan.Config.ConsumerProtocol })
+	m.GracefulOnly = slices.ContainsFunc(s.fleets(then), func(f *scenario.Fleet) bool { return f.Static && f.Plan.Config.ConsumerProtocol })
 	for i, p := range s.Study.Params {
 		value := best.cell.Point[i]
 		if _, ordered := magnitude(value); !ordered || best.settings[i] == s.present.settings[i] || s.planned || len(p.Values) == 1 {

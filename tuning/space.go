@@ -62,7 +62,7 @@ func (s *Search) applyDefaults(ctx context.Context) (events int64, err error) {
 		if len(s.Study.Params) == 0 {
 			return 0, fmt.Errorf("%s: group %s has no fleet to tune; name a fleet's group in --minimise", s.Study.Base.Name, s.group())
 		}
-		s.knobs = knobsOf(s.Study.Params, remedy.Profile(remedy.Fleets(base, s.group())[0]).RebalanceTimeoutKey())
+		s.knobs = knobsOf(s.Study.Params, remedy.Profile(s.fleets(base)[0]).RebalanceTimeoutKey())
 		if !s.planned {
 			s.Points, err = Grid(s.Study.Params)
 		}
@@ -109,7 +109,7 @@ func worstFirst(ctx context.Context, l runner.Loaded) []string {
 // defaultParams lists round values of the settings that the group's clients and deployment allow.
 func (s *Search) defaultParams() []Param {
 	base := s.Study.Base.Scenario
-	fleets := remedy.Fleets(base, s.group())
+	fleets := s.fleets(base)
 	if len(fleets) == 0 {
 		return nil
 	}
@@ -198,6 +198,11 @@ func (s *Search) defaultParams() []Param {
 	if probe.Paths != nil { // withCompanions and withTolerantProbe set it
 		probe.Key = probe.Paths[0]
 		params = append(params, withCurrent(base, probe))
+	}
+	for i := range params {
+		if len(s.Goal.SubjectTo) == 0 { // a constraint can force any value
+			params[i].skips = s.keepsOwnValue
+		}
 	}
 	return params
 }

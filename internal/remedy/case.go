@@ -56,11 +56,16 @@ func (x Subject) Client() answer.Client {
 	if f.TasksOf != "" { // the worker owns the consumers of its tasks
 		c.Close = answer.ClientNamed("connect").Close
 	}
-	if len(cooperate(x.Scenario, Fleets(x.Scenario, x.Group.Name))) == 0 {
+	fleets := Fleets(x.Scenario, x.Group.Name)
+	if len(cooperate(x.Scenario, fleets)) == 0 {
 		c.Cooperative = ""
 	}
-	if slices.Contains(f.Plan.Config.Assignors, Cooperative) {
+	// The fleets of a group have to switch together.
+	eager := slices.DeleteFunc(fleets, func(f *scenario.Fleet) bool { return slices.Contains(f.Plan.Config.Assignors, Cooperative) })
+	if len(eager) == 0 {
 		c.Switch = "one rolling restart"
+	} else if slices.ContainsFunc(eager, func(f *scenario.Fleet) bool { return Profile(f).OneProtocol }) {
+		c.Switch = answer.ClientNamed("librdkafka").Switch
 	}
 	if !f.Static && StaticObstacle(x.Scenario, f) != "" {
 		c.Instance = ""

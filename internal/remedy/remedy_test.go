@@ -108,7 +108,7 @@ func TestSnippetAndRollout(t *testing.T) {
 		if _, lines, rest := Snippet(after, changes); strings.Join(lines, "\n") != c.want || len(rest) > 0 {
 			t.Errorf("%s: got %q and %v, want %q", c.client, lines, rest, c.want)
 		}
-		if got := Rollout(before, after)[0]; !strings.Contains(got, c.rollout) {
+		if got, _ := Restarts(before, after); !strings.Contains(got, c.rollout) {
 			t.Errorf("%s: rollout is %q, want %q", c.client, got, c.rollout)
 		}
 	}

@@ -120,12 +120,15 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 func (z *sizer) session(d time.Duration) Proposal {
 	if z.Session.Key != GroupSessionKey {
 		p := Proposal{Title: SessionKey + "=" + Span(d), size: d}
-		if outgrowsRebalance(z.fleet, d) {
-			p.Title = "session, rebalance timeout " + Span(d)
-		} else if outgrowsPoll(z.fleet, d) {
-			p.Title = "session, poll timeout " + Span(d)
+		moves := func(f *scenario.Fleet) bool { return z.follows(f, f.Plan.Config.SessionTimeout, z.Session.Value, d) }
+		for _, f := range Fleets(z.Subject.Scenario, z.Subject.Group.Name) {
+			if outgrowsRebalance(f, d) {
+				p.Title = "session, rebalance timeout " + Span(d)
+			} else if outgrowsPoll(f, d) && !f.Plan.Config.ConsumerProtocol {
+				p.Title = "session, poll timeout " + Span(d)
+			}
 		}
-		p.changes = eachFleet(func(f *scenario.Fleet) []scenario.Change { return setSession(f, d) })
+		p.changes = only(moves, eachFleet(func(f *scenario.Fleet) []scenario.Change { return setSession(f, d) }))
 		return p
 	}
 	group := eachFleet(func(f *scenario.Fleet) []scenario.Change { return changeIf(true, Path(f, GroupSessionKey), Span(d)) })
@@ -135,6 +138,17 @@ func (z *sizer) session(d time.Duration) Proposal {
 			changeIf(d > s.ConsumerBounds.MaxSessionTimeout, "broker.group.consumer.max."+SessionKey, ms)...)
 	}
 	return Proposal{Title: "group session timeout " + Span(d), size: d, changes: both(group, bounds)}
+}
+
+// follows reports whether a fleet's own timeout changes when that of the subject's fleet goes from one value to another.
+// A fleet with a longer one probably has a reason, so it is never shortened for the subject's sake.
+func (z *sizer) follows(f *scenario.Fleet, own, from, to time.Duration) bool {
+	isSubject := f.Name == z.fleet.Name
+	suffers := slices.ContainsFunc(z.Subject.Fault.Occurrences, func(o *harm.Occurrence) bool { return Runs(f, o.Who) })
+	if to > from {
+		return isSubject || own < to
+	}
+	return isSubject || own > to && (own <= from || suffers)
 }
 
 // setSession changes a classic fleet's session timeout, and the settings that its client checks against it. The request
@@ -233,11 +247,18 @@ func (z *sizer) poll(d time.Duration) Proposal {
 		return all
 	}
 	title := z.Poll.Key + "=" + Span(d)
-	if needsBothKeys(z.fleet) {
+	// Without a poll interval, a member is removed by the longest rebalance timeout of the whole group.
+	moves := func(f *scenario.Fleet) bool {
+		return raises || z.Poll.Key != PollKey || z.follows(f, f.Plan.RebalanceTimeout(), z.Poll.Value, d)
+	}
+	otherKey := func(f *scenario.Fleet) bool {
+		return needsBothKeys(f) || moves(f) && d > f.Plan.RebalanceTimeout() == raises && Profile(f).RebalanceTimeoutKey() != z.Poll.Key
+	}
+	if slices.ContainsFunc(Fleets(z.Subject.Scenario, z.Subject.Group.Name), otherKey) {
 		title = "poll, rebalance timeout " + Span(d)
 	}
 	return Proposal{
 		Title: title, Cost: "A hung consumer can then block a rebalance for " + Span(d) + ".", size: d,
-		changes: both(fleets, rollouts),
+		changes: both(only(moves, fleets), rollouts),
 	}
 }

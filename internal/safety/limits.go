@@ -74,7 +74,8 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 		return f
 	}
 	events := []scenario.Event{lasting(scenario.Stall, one, length)}
-	if f := remedy.Fleets(s, group)[0]; f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" {
+	unwatched := func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" }
+	if slices.ContainsFunc(remedy.Fleets(s, group), unwatched) {
 		// Such a client has only a rebalance timeout, which needs a rebalance to expire.
 		// A cooperative member is evicted only if another one gives up a partition too, and starts the second round.
 		events = append(events, moreMembers(s, group, 2))
@@ -121,7 +122,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 		remedy.Fleets(&lean, group)[0].Count = owners
 		l.Crash = max(l.Crash, r.outage(ctx, standard(&lean, group, crash)))
 	}
-	if f := fleets[0]; f.Static && f.Count > 1 && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
+	if f := longestSession(fleets); f.Static && hasPeers(fleets) && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)
 	}
 	l.Deployment, l.OwnDeployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment)), HasDeployment(s, group)
@@ -129,9 +130,17 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	return l
 }
 
+func hasPeers(fleets []*scenario.Fleet) bool { return len(fleets) > 1 || fleets[0].Count > 1 }
+
+func longestSession(fleets []*scenario.Fleet) *scenario.Fleet {
+	return slices.MaxFunc(fleets, func(a, b *scenario.Fleet) int {
+		return cmp.Compare(a.Plan.Config.SessionTimeout, b.Plan.Config.SessionTimeout)
+	})
+}
+
 // Lost returns the outage of a crash without a restart.
 func (r *Runner) Lost(ctx context.Context, s *scenario.Scenario, group string) time.Duration {
-	f := remedy.Fleets(s, group)[0]
+	f := longestSession(remedy.Fleets(s, group))
 	if session := f.Plan.Config.SessionTimeout; session > kafka.NewMemberTimeout {
 		return session // no other member takes over within the run
 	}
@@ -153,7 +162,7 @@ func probeLimit(fleets []*scenario.Fleet, in func(*scenario.Fleet) liveness.Chec
 // ownOr returns the scenario's first event of a kind, alone, or else a standard one.
 func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, other scenario.Event) Fault {
 	for _, e := range s.Events {
-		recovers := e.Do != scenario.Kill || remedy.Fleets(s, group)[0].Count > 1
+		recovers := e.Do != scenario.Kill || hasPeers(remedy.Fleets(s, group))
 		if is(&e) && recovers && concerns(s, group, &e) && e.Plan == nil {
 			roomy := *s
 			roomy.Duration = max(s.Duration, e.At+10*time.Minute)

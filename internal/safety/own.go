@@ -173,12 +173,12 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 
 // checksOf turns a transient fault with a rate into checks. In some clients, a batch does harm only during a rebalance.
 func checksOf(s *scenario.Scenario, group string, e scenario.Event) []Check {
-	f := remedy.Fleets(s, group)[0]
-	if e.Do != scenario.Stall || !remedy.HoldsRebalance(f) {
+	fleets := slices.DeleteFunc(remedy.Fleets(s, group), func(f *scenario.Fleet) bool { return !remedy.Affects(&e, f) })
+	if e.Do != scenario.Stall || !slices.ContainsFunc(fleets, remedy.HoldsRebalance) {
 		return []Check{checkOf(s, group, e, "")}
 	}
 	during := checkOf(s, group, e, " during a rebalance", moreMembers(s, group, 1))
-	if remedy.SilentInStall(f) {
+	if slices.ContainsFunc(fleets, remedy.SilentInStall) {
 		return []Check{checkOf(s, group, e, ""), during}
 	}
 	return []Check{during}

@@ -366,12 +366,14 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 	}
 	client := remedy.IsClientPath(key)
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")
+	var rollout remedy.Rollout
 	for i := range b.Scenario.Fleets {
-		if f := &b.Scenario.Fleets[i]; client && strings.HasPrefix(key, "fleet."+f.Name+".") {
-			r.Rollout = remedy.Rollout(f, &r.Scenario.Fleets[i])
+		f := &b.Scenario.Fleets[i]
+		if client && slices.ContainsFunc(r.Changes, func(c string) bool { return strings.HasPrefix(c, "fleet."+f.Name+".") }) {
+			rollout.Add(f, &r.Scenario.Fleets[i])
 		}
 	}
-	if remedy.IsGroupPath(key) {
+	if r.Rollout = rollout.Steps; remedy.IsGroupPath(key) {
 		r.Rollout = []string{remedy.GroupRollout}
 	}
 	return r, nil

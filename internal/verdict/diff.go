@@ -75,7 +75,7 @@ func sum(run *metrics.Summary, input, rival *scenario.Scenario, startup bool) *t
 		}
 		t.errors += len(g.Survived())
 		t.members += g.Members
-		t.stale += len(slices.DeleteFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.Alive }))
+		t.stale += len(slices.DeleteFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.Alive || e.Healthy }))
 		t.partitions += g.Partitions
 		t.unformed = t.unformed || !g.Assigned
 		for n := range g.Rebalances {
@@ -226,8 +226,12 @@ func diffHeadline(a, b *totals) string {
 	switch {
 	case a.run.To != b.run.To:
 		return "the runs differ in length, so their totals are not comparable"
-	case a.unformed || b.unformed:
-		return "a group never formed, so downtime is not comparable"
+	case a.unformed && b.unformed:
+		return "a group never formed in either run, so downtime is not comparable"
+	case a.unformed:
+		return "B forms a group that never formed in A, so downtime is not comparable"
+	case b.unformed:
+		return "a group never formed in B, so downtime is not comparable"
 	}
 	text := "B has about the same downtime as A"
 	overall, later := trend(a.Downtime, b.Downtime, 0), trend(a.Downtime-a.initial, b.Downtime-b.initial, 0)
@@ -310,7 +314,8 @@ func shortensStall(a, b *scenario.Scenario) bool {
 }
 
 // difficultRollout gives the steps for a change of assignor that one rolling restart cannot make. Neither run shows them.
-func difficultRollout(a, b *scenario.Scenario) string {
+func difficultRollout(a, b *scenario.Scenario) (text string) {
+	hardest := remedy.Rolling
 	if a == nil || b == nil {
 		return ""
 	}
@@ -320,11 +325,11 @@ func difficultRollout(a, b *scenario.Scenario) string {
 		if j < 0 {
 			continue
 		}
-		if step, one := remedy.Restarts(&a.Fleets[j], to); !one {
-			return "One rolling restart cannot take " + textfmt.Short(to.Name) + " from A to B. " + step
+		if step, effort := remedy.Restarts(&a.Fleets[j], to); effort > hardest {
+			hardest, text = effort, "One rolling restart cannot take "+textfmt.Short(to.Name)+" from A to B. "+step
 		}
 	}
-	return ""
+	return text
 }
 
 // Diff compares two runs.

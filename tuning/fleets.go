@@ -1,0 +1,81 @@
+package tuning
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"simulate/internal/remedy"
+	"simulate/sim/scenario"
+)
+
+// longBatch is the length from which it matters that a rebalance waits for a batch.
+const longBatch = 10 * time.Second
+
+// fleets returns the fleets of the tuned group in one of the search's scenarios.
+func (s *Search) fleets(of *scenario.Scenario) []*scenario.Fleet { return remedy.Fleets(of, s.group()) }
+
+// blamedFleet returns the fleet of the member behind the script's cause, or else the group's first.
+func (s *Search) blamedFleet(of *scenario.Scenario) *scenario.Fleet {
+	fleets := s.fleets(of)
+	return fleets[max(0, slices.IndexFunc(fleets, func(f *scenario.Fleet) bool {
+		return s.cause != nil && len(s.cause.Blame.Members) > 0 && remedy.Runs(f, s.cause.Blame.Members[0])
+	}))]
+}
+
+// slowestFleet returns the fleet with the longest batch or stall.
+func (s *Search) slowestFleet(of *scenario.Scenario) *scenario.Fleet {
+	return slices.MaxFunc(s.fleets(of), func(a, b *scenario.Fleet) int {
+		return cmp.Compare(s.expose(of, a, remedy.Usual).Batch, s.expose(of, b, remedy.Usual).Batch)
+	})
+}
+
+// exposure merges the faults of the group's fleets.
+func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
+	for _, f := range s.fleets(of) {
+		x := s.expose(of, f, remedy.Usual)
+		all.Session.Transient, all.Session.Failure = all.Session.Transient || x.Session.Transient, all.Session.Failure || x.Session.Failure
+		all.Poll.Transient, all.Poll.Failure = all.Poll.Transient || x.Poll.Transient, all.Poll.Failure || x.Poll.Failure
+		all.Session.OutlastsJoinPhase = all.Session.OutlastsJoinPhase || x.Session.OutlastsJoinPhase
+		all.Pause, all.Batch = max(all.Pause, x.Pause), max(all.Batch, x.Batch)
+		all.Restart, all.Repeated = max(all.Restart, x.Restart), max(all.Repeated, x.Repeated)
+	}
+	return all
+}
+
+// keepsOwnValue reports whether a fleet's setting stays as it is when the search gives the group a value. A fleet that
+// is more tolerant than its peers probably has a reason, so only its own faults can justify a stricter value.
+func (s *Search) keepsOwnValue(path, value string) bool {
+	base := s.Study.Base.Scenario
+	fleets := s.fleets(base)
+	if len(fleets) == 1 {
+		return false
+	}
+	d, _ := scenario.ParseDuration(value)
+	somePeer := func(is func(*scenario.Fleet) bool) bool { return slices.ContainsFunc(fleets, is) }
+	for _, f := range fleets {
+		c, x := &f.Plan.Config, s.expose(base, f, remedy.Usual)
+		switch path {
+		case remedy.Path(f, remedy.SessionKey):
+			decided := x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase)
+			return d < c.SessionTimeout && !decided &&
+				somePeer(func(p *scenario.Fleet) bool { return p.Plan.Config.SessionTimeout < c.SessionTimeout })
+		case remedy.Path(f, x.Poll.Key):
+			return d < x.Poll.Value && x.Poll.Undecided() != "" &&
+				somePeer(func(p *scenario.Fleet) bool { return p.Plan.RebalanceTimeout() < f.Plan.RebalanceTimeout() })
+		case remedy.Path(f, remedy.PollKey): // of a client that also has a rebalance timeout
+			return d < c.MaxPollInterval
+		case remedy.Path(f, remedy.HeartbeatKey):
+			return d > c.HeartbeatInterval
+		case remedy.Path(f, remedy.RequestKey):
+			return d > c.RequestTimeout
+		case remedy.Path(f, remedy.RecordsKey):
+			n, _ := strconv.Atoi(value)
+			return n > cmp.Or(c.MaxPollRecords, math.MaxInt) ||
+				x.Repeated < longBatch && somePeer(func(p *scenario.Fleet) bool { return remedy.FullBatch(base, p) >= longBatch })
+		}
+	}
+	return false
+}
