@@ -179,6 +179,7 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 // not replaced may have been silent in the log for hours.
 func showsStop(f *incident.Fault, static bool) bool {
 	untraced := f.Detail == incident.DetailRetired && len(f.Kinds) > 1 || since(f.Since, f.At) > longestSession
+	untraced = untraced || slices.Contains(f.Kinds, incident.FaultRestart) // only the log of its shutdown would have ruled that out
 	return f.Since != logs.NoTime && (len(f.Kinds) == 1 || static && !untraced)
 }
 

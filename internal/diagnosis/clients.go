@@ -70,9 +70,6 @@ func clientOf(g *incident.Group) client {
 	c := client{Client: answer.ClientNamed(b.Name), library: b.Library, slowSign: b.SlowSign, rejoin: b.Rejoin}
 	for i := range g.Clients {
 		c.static = c.static || g.Clients[i].Instance != ""
-		if strings.Contains(g.Clients[i].Assignor, "cooperative") {
-			c.Cooperative = ""
-		}
 	}
 	c.static = c.static || slices.ContainsFunc(g.Fleet, func(m incident.Member) bool { return m.Instance != "" })
 	c.static = c.static || slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
@@ -83,10 +80,16 @@ func clientOf(g *incident.Group) client {
 		}
 	}
 	c.ConsumerProtocol = g.Consumer || g.ClientView && g.Reconciliation.Clients
-	if c.ConsumerProtocol || slices.ContainsFunc(g.Rebalances, secondRound) {
+	if c.ConsumerProtocol || isCooperative(g) {
 		c.Cooperative = ""
 	}
 	return c
+}
+
+// isCooperative reports whether the logs show that a classic group rebalances cooperatively.
+func isCooperative(g *incident.Group) bool {
+	named := slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return strings.Contains(c.Assignor, "cooperative") })
+	return named || slices.ContainsFunc(g.Rebalances, secondRound)
 }
 
 // listsCooperative reports whether the logs show members' assignors, and cooperative-sticky is in every list.

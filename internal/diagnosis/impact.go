@@ -1,0 +1,190 @@
+package diagnosis
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
+)
+
+// measure estimates the impact of an episode's incidents. A rebalance counts for the incident with the nearest fault.
+func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
+	stopped, headline := make([]time.Duration, len(all)), all[0].Findings[0]
+	waits := make([]time.Duration, len(all)) // as stopped, but of one member
+	countsAll := isFrequent(headline) && headline.Rank == 0
+	for i := range d.Rebalances {
+		r := &d.Rebalances[i]
+		nearest, gap := nearestFault(faults, r.At)
+		if waited := headline.Verdict == finding.Stuck || headline.Verdict == finding.Slow; countsAll || waited && headline.At == r.At {
+			nearest, gap = 0, 0 // the headline is about this rebalance
+		}
+		if gap > r.For()+aftermath && !slices.ContainsFunc(all[nearest].Findings, isFrequent) {
+			continue
+		}
+		all[nearest].Rebalances++
+		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
+			stopped[nearest] += r.For() * time.Duration(max(1, r.Members))
+			waits[nearest] += r.For()
+		}
+	}
+	for i := range d.Epochs {
+		if nearest, gap := nearestFault(faults, d.Epochs[i].At); gap <= aftermath {
+			all[nearest].Rebalances++
+		}
+	}
+	all[0].Rebalances += max(0, d.Count-len(d.Rebalances)) + d.EpochCount - len(d.Epochs)
+	if countsAll {
+		all[0].Rebalances += d.UnseenCount
+	}
+	partitions := cmp.Or(d.PartitionsPerMember, d.partitionsPerMember())
+	pollIntervalLogged := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollInterval != "" })
+	for i := len(all) - 1; i >= 0; i-- {
+		in := &all[i]
+		in.Harm = stopped[i]
+		seconds := incident.Harm(faults[i])
+		if !math.IsInf(seconds, 1) {
+			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
+		}
+		for _, gap := range d.emptiedBy(faults[i]) {
+			in.Harm += gap.harm()
+		}
+		if in.Title == noMembers && d.gap != nil {
+			in.Harm += d.gap.harm()
+		}
+		if in.Title == unassignedTasks {
+			in.Harm = max(in.Harm, tasksDelay) // of one member: logs do not show how many tasks it ran
+		}
+		handover := in.Findings[0].Name == lateHandover // a broker does not log how many partitions moved
+		if handover {
+			_, wait := d.lateSecondRound()
+			in.Harm = max(in.Harm, wait)
+		}
+		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
+		verdict := in.Findings[0].Verdict
+		failed := verdict == finding.ClientError && len(faults[i]) == 0 || math.IsInf(seconds, 1) // the consumer may be down still
+		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
+			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
+			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
+		if d.From != logs.NoTime && !unmeasured && (in.Routine || !d.hidesOutage(faults[i])) {
+			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
+		}
+		in.AllStopped = in.Harm == stopped[i] && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)
+		if verdict == finding.Stuck && in.Downtime > 0 && len(faults[i]) > 0 && isCooperative(d.Group) {
+			in.AllStopped = pollIntervalLogged // ownHarm knows only the default
+			if own := max(waits[i].Seconds(), ownHarm(faults[i])); !in.AllStopped {
+				in.Downtime = time.Duration(min(own, in.Harm.Seconds()) * cmp.Or(partitions, 1) * float64(time.Second))
+			}
+		}
+		for j := range faults[i] {
+			f := &faults[i][j]
+			if f.Symptom <= incident.SymptomRemoved && f.Client != "" &&
+				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
+				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
+			}
+			countEviction(in, f, d.lostMembers() > 0)
+			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
+			in.DefaultTimeouts = in.DefaultTimeouts || needsTimeout && f.For == 0 && f.Timeout == 0
+			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0
+			in.KeptPolling = in.KeptPolling || mayHaveHung
+			inBatch := f.Kinds[0] == incident.FaultSlow && !f.Callback && f.Detail != incident.DetailWrites
+			in.MaybeBusy = in.MaybeBusy || in.Harm > stopped[i] && inBatch
+		}
+		if i+1 < len(all) && !all[i+1].Routine {
+			in.Harm = max(in.Harm, all[i+1].Harm) // the episode's own order stays
+		}
+	}
+	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
+		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
+	} else if len(faults[0]) == 0 && len(all) == 1 {
+		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
+		if isFrequent(headline) || first.Title == noMembers { // each leave without a reason may be a poll timeout
+			first.MaybeHealthy += len(d.leaves) - len(d.stops)
+		}
+	} else if isFrequent(headline) && len(all) == 1 && first.MaybeHealthy > 0 { // the first leaves of a loop are a fault of their own
+		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
+	} else if headline.Verdict == finding.Stuck {
+		first.HealthyEvictions += d.joinTimeouts()
+	}
+}
+
+// ownHarm is incident.Harm without the members that only waited. In a cooperative group, they keep consuming.
+func ownHarm(faults []incident.Fault) float64 {
+	alone := make([]incident.Fault, len(faults))
+	for i := range faults {
+		f, own := &faults[i], &alone[i]
+		own.Symptom, own.Kinds, own.Peer = f.Symptom, f.Kinds, f.Peer
+		own.Since, own.At, own.Until, own.For, own.Timeout = f.Since, f.At, f.Until, f.For, f.Timeout
+	}
+	return incident.Harm(alone)
+}
+
+// longestHarm keeps sums of absurd timestamps from overflowing.
+const longestHarm = 30 * 24 * time.Hour
+
+// aftermath is how long after a fault, or the member's return, a rebalance still counts as its result.
+const aftermath = 30 * time.Second
+
+func isFrequent(f finding.Finding) bool { return f.Verdict == finding.Frequent }
+
+// nearestFault returns the incident with the fault nearest to a time, and the distance. A first incident without a
+// fault takes all that is near no other.
+func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duration) {
+	nearest, least := 0, time.Duration(math.MaxInt64)
+	for i := range faults {
+		for j := range faults[i] {
+			f := &faults[i][j]
+			gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs())
+			if AbsentAt(f, at) {
+				gap = 0
+			}
+			if gap < least {
+				nearest, least = i, gap
+			}
+		}
+	}
+	if len(faults[0]) == 0 && least > aftermath {
+		return 0, 0
+	}
+	return nearest, least
+}
+
+// countEviction counts a fault that removed a member. A client whose own timer fires may not have been removed, so logged
+// says whether the logs show any removal.
+func countEviction(in *finding.Incident, f *incident.Fault, logged bool) {
+	stopped := func(k incident.FaultKind) bool { return exited(k) || k == incident.FaultDeployment }
+	switch {
+	case mayBePollTimeout(f), f.Detail == faultdetail.Filtered:
+		in.MaybeHealthy++
+	case f.Symptom < incident.SymptomPollTimeout || f.Symptom > incident.SymptomRemoved:
+	case !slices.ContainsFunc(f.Kinds, stopped) && !slices.Contains(f.Also, incident.FaultRestart) && logged:
+		in.HealthyEvictions++
+	case slices.ContainsFunc(f.Kinds, func(k incident.FaultKind) bool { return !stopped(k) }):
+		in.MaybeHealthy++
+	}
+}
+
+// mayBePollTimeout reports whether a member left without a reason, so that it may have been stalled for minutes before.
+func mayBePollTimeout(f *incident.Fault) bool {
+	slow := f.Kinds[0] == incident.FaultSlow || slices.Contains(f.Kinds, incident.FaultSlow) && f.Successor != ""
+	return f.Symptom == incident.SymptomLeft && slow && f.Detail == incident.NoDetail
+}
+
+// partitionsPerMember returns the mean size of the clients' largest assignments, or 0 if the logs show none.
+func (d *diagnoser) partitionsPerMember() float64 {
+	sum, clients := 0, 0
+	for i := range d.Clients {
+		most := 0
+		for _, m := range d.Clients[i].Moves {
+			most = max(most, m.Count)
+		}
+		if most > 0 {
+			sum, clients = sum+most, clients+1
+		}
+	}
+	return float64(sum) / float64(max(1, clients))
+}
