@@ -268,6 +268,12 @@ func (r *rule) apply(e *entry, name string) bool {
 	return true
 }
 
+// commitHints describe unmodelled keys that decide how often offsets are committed, and so the lag and the redeliveries.
+var commitHints = map[string]string{
+	"processing.guarantee":     "transactions are not modelled; with exactly-once, set commit.interval.ms, whose default is then 100",
+	"offset.flush.interval.ms": "to model its lag and redeliveries, use a fleet with tasks-of, and set its auto.commit.interval.ms",
+}
+
 // explain refines the reason why a key is not taken.
 func explain(key string, left Left) *Left {
 	setting, _, _ := settingNamed(key)
@@ -277,6 +283,8 @@ func explain(key string, left Left) *Left {
 		left = Left{Reason: OfBroker}
 	case slices.Contains(producerKeys, key), strings.Contains(key, "producer."):
 		left = *ofProducer
+	case commitHints[key] != "":
+		left = Left{Reason: NotModelled, Why: commitHints[key]}
 	case setting != "" && setting != topicsKey:
 		left = Left{Reason: Unknown, Setting: setting, Why: cmp.Or(left.Why, "with this spelling or in this place it does not set "+setting)}
 	case groupLike.MatchString(squash(key)):

@@ -30,7 +30,7 @@ var frameworkSettings = []setting[consumers.Config]{
 	{key: "commit.interval.ms", means: "time between the commits of a stream thread", most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.Streams.CommitInterval }},
 	{key: "num.standby.replicas", means: "copies of each task's state on other instances", most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.Streams.StandbyReplicas }},
 	{key: "max.warmup.replicas", means: "how many tasks can warm up on their new instance at once", least: 1, most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.Streams.WarmupReplicas }},
-	{key: "acceptable.recovery.lag", means: "records that a closed store may miss and still count as caught up", most: math.MaxInt32, number: func(c *consumers.Config) *int { return &c.Streams.AcceptableLag }},
+	{key: "acceptable.recovery.lag", means: "records that a closed store may miss and still count as caught up", most: math.MaxInt, number: func(c *consumers.Config) *int { return &c.Streams.AcceptableLag }},
 	{key: "probing.rebalance.interval.ms", means: "time between the rebalances that check on warm-up replicas", least: 60_000, most: maxLong, millis: func(c *consumers.Config) *time.Duration { return &c.Streams.ProbingInterval }},
 	{key: "restore-time", means: "time to restore one task from its changelog; 0: the application is stateless", most: 86_400_000, millis: func(c *consumers.Config) *time.Duration { return &c.Streams.RestoreTime }},
 	{key: "persistent-state", means: "whether the state directory survives a restart; a new pod of a Deployment always starts empty", truth: func(c *consumers.Config) *bool { return &c.Streams.PersistentState }},
