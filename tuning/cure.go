@@ -239,15 +239,15 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 		}
 	}
 	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), answer.LongestForPauses
+	_, allowed := s.sessionBounds()
 	records := 0
 	for _, f := range fleets {
-		records = max(records, f.Plan.Config.MaxPollRecords)
+		records, allowed = max(records, f.Plan.Config.MaxPollRecords), remedy.AcceptedSession(f, allowed)
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {
 			longest = max(longest, min(answer.RoundUp(2*s.exposure(of).Batch), longestForBatch))
 		}
 	}
-	_, allowed := s.sessionBounds()
 	refused := func(f *scenario.Fleet) bool { return f.Static && remedy.RefusedAfterCrash(f) }
 	if slices.ContainsFunc(fleets, refused) { // no timeout prevents that error
 		add(s.knobs.static, []string{"false"})

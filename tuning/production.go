@@ -377,7 +377,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 	a.Stateless = leaves && plan.Framework() == consumers.Streams && plan.Config.Streams.RestoreTime == 0
 	a.Guesses, a.SlowFleet = safety.Guesses(now, s.group()), remedy.OnlyOverloaded(then, s.group())
 	a.Backlogged = slices.ContainsFunc(now.Topics, func(t scenario.Topic) bool { return t.Backlog > 0 })
-	a.Relief = remedy.Relief(then, s.group())
+	a.Relief, a.Needed = remedy.Relief(then, s.group()), remedy.ConsumersFor(then, s.slowestFleet(then))
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)

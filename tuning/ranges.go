@@ -53,6 +53,11 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 				". To outlast the pause, raise "+s.sessionLimitKey()+" on them, and use "+remedy.Span(needed)+".")
 		}
 	}
+	if needed := answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval); remedy.AcceptedSession(f, needed) < needed &&
+		needed <= answer.LongestForPauses {
+		s.report.Warnings = append(s.report.Warnings, "The client refuses a session timeout of "+remedy.Span(needed)+
+			". Raise "+remedy.Profile(f).OwnName(remedy.RequestKey)+" above that, and tune again.")
+	}
 	if !atLimit || x.Pause <= survived { // otherwise no allowed value is safe
 		for _, each := range s.fleets(of) {
 			shortest, longest = s.narrowSession(each, &x, shortest, longest)
@@ -86,7 +91,7 @@ func (s *Search) narrowSession(f *scenario.Fleet, x *remedy.Exposure, shortest, 
 	if restart := x.Restart + f.Plan.Config.HeartbeatInterval; f.Static && x.Restart > 0 {
 		shortest = max(shortest, min(restart, f.Plan.Config.SessionTimeout)) // with a shorter one, restarts would cause rebalances
 	}
-	return max(shortest, behindProbe(liveness.InPause(f), x.Pause)), longest
+	return max(shortest, behindProbe(liveness.InPause(f), x.Pause)), remedy.AcceptedSession(f, longest)
 }
 
 // behindProbe returns the timeout that a fault needs once the liveness probe no longer cuts it short, or 0 if it does not.

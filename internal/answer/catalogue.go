@@ -91,6 +91,8 @@ var (
 		"Raise failureThreshold (pod.startup.failures) until the probe allows for the slowest boot", "")
 	Stabilize         = define("stabilize-autoscaler", "Scale less often, with a longer stabilization window", "Spare pods run for longer")
 	RaiseMinimum      = define("raise-min-replicas", "Raise the autoscaler's minimum, so that it carries the steady load", "")
+	RaiseMaximum      = define("raise-max-replicas", "Process records faster, or raise the autoscaler's maximum", "")
+	KeepOnePod        = define("keep-one-pod", "Keep one pod running, or make the autoscaler's cooldown outlast the gaps between records", "")
 	RaiseLagThreshold = define("raise-lag-threshold", "Raise the autoscaler's lag threshold above the records that arrive between two commits", "")
 	ScaleInSteps      = define("scale-in-steps", "Scale in fewer, larger steps", "")
 	StartTogether     = define("start-together", "Start the consumers together", "")

@@ -51,6 +51,7 @@ type Case struct {
 	LowLagThreshold  bool  // the records between two commits alone make the autoscaler add consumers
 	Autoscaled       bool
 	Reverses         bool // the autoscaler added consumers soon after it had removed some
+	OnlyWakes        bool // it added a consumer only to a group that it had scaled to zero
 	ScalesBelowLoad  bool // the autoscaler's minimum cannot carry the steady load
 	InCallbacks      bool // most of its downtime passed in callbacks, of which none is long enough to be a fault
 	StopsOthers      bool // it was costly because its rebalances took the partitions of running members away
@@ -132,6 +133,10 @@ func (c Case) faultFixes() []FixID {
 	case Deployment, Scaling:
 		if c.FullStop {
 			add(true, KeepRunning)
+			break
+		}
+		if c.OnlyWakes {
+			add(true, KeepOnePod)
 			break
 		}
 		onlyStaleMembers := c.Static && c.SessionExpired && !c.Reverses

@@ -20,8 +20,29 @@ import (
 
 const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
 
-// Of returns the headline of a search.
+// Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
 func Of(t *tuning.Tune) answer.Finding {
+	f := headline(t)
+	if t.Load >= 1 {
+		f.Besides = overload(t.Load, cmp.Or(t.Production, &safety.Assessment{}))
+	}
+	return f
+}
+
+func overload(load float64, a *safety.Assessment) string {
+	if a.SlowFleet != "" {
+		return fmt.Sprintf("Each consumer of %s needs %.0f%% of its processing capacity, so its lag grows without bound. "+
+			"No timeout fixes that. Speed that fleet up, or remove it.", textfmt.Short(a.SlowFleet), 100*load)
+	}
+	text := fmt.Sprintf("The group needs %.0f%% of its processing capacity, so lag grows without bound. No timeout fixes that. %s.",
+		100*load, textfmt.Capital(answer.Clause(answer.Client{}, cmp.Or(a.Relief, answer.AddConsumers))))
+	if a.Needed > 0 {
+		text += fmt.Sprintf(" It takes %d consumers to catch up.", a.Needed)
+	}
+	return text
+}
+
+func headline(t *tuning.Tune) answer.Finding {
 	var f answer.Finding
 	switch a := cmp.Or(t.Production, &safety.Assessment{}); {
 	case t.Cut || t.Best == nil:
@@ -54,7 +75,7 @@ var otherSettings = []answer.FixID{
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
 	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
-	answer.AwaitJoin,
+	answer.AwaitJoin, answer.KeepOnePod,
 }
 
 // needsOtherSetting reports whether the cause has such a fix, or is a liveness probe that the search has left alone.
@@ -79,7 +100,8 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	keepsDowntime := a.Daily.Chosen > a.Daily.Current*3/4
 	keepsEvictions := t.Best.HealthyEvictions.Mean >= float64(a.Cause.Blame.HealthyEvictions)*3/4
 	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || a.Cause.Problem() == string(answer.CrashLoop)
+	slowCallback := hasSeriousCause(a) && a.Cause.Blame.Fault == answer.SlowCallback // it stops partitions under any settings
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.

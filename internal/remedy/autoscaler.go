@@ -2,10 +2,12 @@ package remedy
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/sim/scenario"
 )
 
@@ -62,6 +64,18 @@ func (x Subject) LagThreshold() int {
 	}
 	digit := math.Pow(10, math.Floor(math.Log10(headroom*needed)))
 	return int(digit * math.Ceil(headroom*needed/digit))
+}
+
+// onlyWakes reports whether an autoscaler restarted an empty group, and the lag never called for more than its minimum.
+func (x Subject) onlyWakes() bool {
+	f, r := x.Fleet(), x.Group.Records
+	restarted := slices.ContainsFunc(x.Fault.Occurrences, func(o *harm.Occurrence) bool { return o.Returned })
+	return restarted && f != nil && r != nil && FollowsLag(f) && f.Autoscaler.ScalesToZero() && r.MaxLag <= int64(f.Autoscaler.Lag)
+}
+
+func keepOnePod(f *scenario.Fleet) []scenario.Change {
+	a, key := f.Autoscaler, "fleet."+f.Name+".autoscaler."
+	return append(changeIf(a != nil && a.Min == 0, key+"min", "1"), changeIf(a != nil && a.IdleAtZero, key+"scale-to-zero", "false")...)
 }
 
 func (z *sizer) raiseLagThreshold() Proposal {

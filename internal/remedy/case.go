@@ -137,6 +137,7 @@ func (x Subject) Case() answer.Case {
 		c.GraceExpired = slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Killed })
 	}
 	c.LowLagThreshold, c.Reverses = c.Autoscaled && x.LagThreshold() > 0, c.Autoscaled && x.longestDip() > 0
+	c.OnlyWakes = c.Autoscaled && x.onlyWakes()
 	c.ProbedInBatch = slices.ContainsFunc(fault.Occurrences, (*harm.Occurrence).ProbedInBatch)
 	scriptedStop := worst.By == "" && (worst.Verb == string(scenario.Stop) || worst.Verb == string(scenario.Scale))
 	c.FullStop = scriptedStop && worst.Deserted >= time.Minute && 2*worst.Deserted*time.Duration(x.Group.Partitions) > fault.Downtime

@@ -79,6 +79,9 @@ func Relief(s *scenario.Scenario, group string) answer.FixID {
 	if slices.ContainsFunc(Fleets(s, group), limitedByPartitions) {
 		return answer.AddPartitions
 	}
+	if slices.ContainsFunc(Fleets(s, group), func(f *scenario.Fleet) bool { return FollowsLag(f) && Load(s, f) >= 1 }) {
+		return answer.RaiseMaximum
+	}
 	return answer.AddConsumers
 }
 
@@ -118,6 +121,15 @@ func ConsumersNeeded(load float64, partitions int) int {
 		return 0
 	}
 	return int(math.Ceil(float64(partitions) / each))
+}
+
+// ConsumersFor returns ConsumersNeeded for a group of one fleet and one topic. It returns 0 for other groups.
+func ConsumersFor(s *scenario.Scenario, f *scenario.Fleet) int {
+	topics := slices.DeleteFunc(slices.Clone(s.Topics), func(t scenario.Topic) bool { return !loads(&t, f) })
+	if load := SteadyLoad(s, f, 1); len(topics) == 1 && load > 0 && !HasHotPartition(s, f) {
+		return ConsumersNeeded(load, topics[0].Partitions)
+	}
+	return 0
 }
 
 // HasHotPartition reports whether a single partition of some topic is too much for a consumer.

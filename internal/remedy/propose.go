@@ -177,6 +177,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return z.stabilize()
 	case answer.RaiseLagThreshold:
 		return z.raiseLagThreshold()
+	case answer.KeepOnePod:
+		return Proposal{Title: "no scaling to zero", Cost: "Idle pods cost resources.", changes: eachFleet(keepOnePod)}
 	case answer.RaiseMinimum:
 		return z.raiseMinimum()
 	case answer.StartTogether:

@@ -105,7 +105,7 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	heartbeat := z.fleet.Plan.Config.HeartbeatInterval
 	d := answer.Covering(max(silence, z.Session.Value), heartbeat)
 	if !z.Fault.Planned() {
-		d = max(d, answer.DefaultSession)
+		d = max(d, AcceptedSession(z.fleet, answer.DefaultSession))
 	}
 	most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
 	if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
@@ -114,6 +114,18 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p := z.session(d)
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect."
 	return p
+}
+
+// AcceptedSession lowers a session timeout to a round value with which the fleet's client starts, or to its current one.
+func AcceptedSession(f *scenario.Fleet, d time.Duration) time.Duration {
+	c := &f.Plan.Config
+	for _, limit := range Profile(f).Limits {
+		if limit.Key == SessionKey && limit.Below == RequestKey && d >= c.RequestTimeout {
+			above, _ := slices.BinarySearch(answer.RoundTimeouts, c.RequestTimeout)
+			return max(c.SessionTimeout, answer.RoundTimeouts[max(0, above-1)])
+		}
+	}
+	return d
 }
 
 // session proposes a session timeout for the members that use the protocol of the subject's fleet.

@@ -16,6 +16,7 @@ type Assessment struct {
 	ShortRuns       int
 	SlowFleet       string       // the fleet that the load is about, if the group has a faster one
 	Relief          answer.FixID // for an overload
+	Needed          int          // consumers that would carry the load; 0 if unknown
 	Backlogged      bool         // the scenario starts with a backlog, which the faults of Limits do not have
 	Profiles        []Profile    // on request
 

@@ -78,15 +78,19 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 	if slices.ContainsFunc(remedy.Fleets(s, group), unwatched) {
 		// Such a client has only a rebalance timeout, which needs a rebalance to expire.
 		// A cooperative member is evicted only if another one gives up a partition too, and starts the second round.
-		events = append(events, moreMembers(s, group, 2))
+		events = append(events, moreMembers(s, group, 2)...)
 	}
 	return probe(s, group, "a batch", events...)
 }
 
 // moreMembers starts a rebalance just after the other fault of a probe.
-func moreMembers(s *scenario.Scenario, group string, added int) scenario.Event {
-	to := min(remedy.Fleets(s, group)[0].Count, mostProbed) + added
-	return scenario.Event{At: time.Second, Do: scenario.Scale, Who: members(s, group, scenario.ByFleet)[:1], To: to}
+func moreMembers(s *scenario.Scenario, group string, added int) (events []scenario.Event) {
+	for _, f := range remedy.Fleets(s, group) {
+		if who := []scenario.Selector{{Kind: scenario.ByFleet, Name: f.Name}}; f.TasksOf == "" {
+			events = append(events, scenario.Event{At: time.Second, Do: scenario.Scale, Who: who, To: min(f.Count, mostProbed) + added})
+		}
+	}
+	return events
 }
 
 // Limits finds the limits of a group by search.

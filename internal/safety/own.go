@@ -177,7 +177,7 @@ func checksOf(s *scenario.Scenario, group string, e scenario.Event) []Check {
 	if e.Do != scenario.Stall || !slices.ContainsFunc(fleets, remedy.HoldsRebalance) {
 		return []Check{checkOf(s, group, e, "")}
 	}
-	during := checkOf(s, group, e, " during a rebalance", moreMembers(s, group, 1))
+	during := checkOf(s, group, e, " during a rebalance", moreMembers(s, group, 1)...)
 	if slices.ContainsFunc(fleets, remedy.SilentInStall) {
 		return []Check{checkOf(s, group, e, ""), during}
 	}

@@ -21,7 +21,7 @@ func (g *group) probing() *answer.Finding {
 		return nil
 	}
 	brief := metrics.Plural(len(list), "probing rebalance")
-	return &answer.Finding{
+	f := &answer.Finding{
 		Level: answer.Warn, Title: "PROBING REBALANCES", Summary: g.name + " had " + brief + ", the last at " + at(list[len(list)-1].At), Brief: brief,
 		Cause: []string{
 			"Streams moves a stateful task only after a warm-up replica has restored its state.",
@@ -29,6 +29,12 @@ func (g *group) probing() *answer.Finding {
 		},
 		Fixes: g.fixes(nil, answer.FinishWarmUp),
 	}
+	if g.all(func(f *scenario.Fleet) bool {
+		return f.Plan.Config.Streams.AcceptableLag > remedy.Profile(f).Config.Streams.AcceptableLag
+	}) {
+		f.Cause = append(f.Cause, "The run assumes changelogs longer than acceptable.recovery.lag. With shorter ones, tasks move at once.")
+	}
+	return f
 }
 
 // frameworkWait explains an outage that lasted long after its rebalances because the framework held tasks back.

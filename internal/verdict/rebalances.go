@@ -91,7 +91,11 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if n := len(g.Stuck); n > 1 {
 		f.Summary += fmt.Sprintf(" (stuck %d times)", n)
 	}
-	blocker, activity, ending := phrase.StuckCause(w.Stuck)
+	stuck := *w.Stuck
+	if g.all(func(f *scenario.Fleet) bool { return f.Plan.Framework() == consumers.KafkaConnect }) {
+		stuck.Clients = []string{g.fleets[0].Plan.Client} // a trace does not tell workers from consumers
+	}
+	blocker, activity, ending := phrase.StuckCause(&stuck)
 	switch {
 	case w.Of.Restored, w.Of.Kind == answer.LivenessProbe:
 		activity = happened(w.Of)
@@ -218,6 +222,8 @@ func (g *group) frequent(fault *harm.Fault) *answer.Finding {
 	switch s := g.report.Input; {
 	case fault.Kind == answer.Startup && s != nil && s.Broker.InitialRebalanceDelay == 0:
 		f.Cause = append(f.Cause, "group.initial.rebalance.delay.ms is 0, so the coordinator did not wait for the others.")
+	case g.subject(fault).Case().OnlyWakes:
+		f.Cause = append(f.Cause, "It scales to zero whenever its cooldown passes without a record.")
 	case g.subject(fault).Case().LowLagThreshold:
 		f.Cause = append(f.Cause, "It follows the lag, and the records that arrive between two commits exceed its threshold.")
 	case fault.Kind == answer.Scaling && slices.ContainsFunc(g.fleets, remedy.FollowsLag):

@@ -58,6 +58,9 @@ func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 	if f.Plan.PerRecord.Quantile(remedy.Extreme) > 0 && !s.HasRecords() {
 		all = append(all, "The per-record time of "+name+" has no effect, because no topic has a rate or a backlog.")
 	}
+	if remedy.SilentInStall(f) && f.Plan.Processing.Quantile(remedy.Extreme) > 0 && !s.HasRecords() {
+		all = append(all, "The processing time of "+name+" has no effect, because its handler runs only for records. Give a topic a rate.")
+	}
 	all = append(all, nonEmpty(remedy.HiddenOverload(s, f))...)
 	if _, skipped := remedy.Traffic(s, f.Plan.Group); skipped > 0 {
 		all = append(all, name+skipsBacklog)

@@ -242,7 +242,8 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool {
 			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool {
 				// A change to the application removes the fault itself, even if its gain varies with the timing.
-				removesFault := o.Removal || !o.Setting && o.Effect == answer.Unreliable && 2*o.Downtime < advice.Current.Downtime
+				actsOnFault := !o.Setting || o.ID == answer.LowerTasksDelay // that delay is the outage
+				removesFault := o.Removal || actsOnFault && o.Effect == answer.Unreliable && 2*o.Downtime < advice.Current.Downtime
 				return o.ID == fix.ID && !removesFault && !o.Effect.Gains()
 			})
 		})
@@ -290,9 +291,7 @@ func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 	id := advice.Options[i].ID
 	lead.Cause = slices.Insert(lead.Cause, 0, "The autoscaler triggers rebalances, and another fault prolongs them.")
 	lead.Fixes = append(g.fixes(nil, id), slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id })...)
-	if slices.Contains(advice.Options[i].Faults, lead.Blame.Fault) {
-		a.Try, a.Next = i, i
-	}
+	a.Try, a.Next = i, i
 }
 
 // relate compares each option with the verdict's fault, which may be nil, and with the option to try.
@@ -301,8 +300,8 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 	if try >= 0 {
 		advised = advice.Options[try].Downtime
 	}
-	for _, o := range advice.Options {
-		other := len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
+	for i, o := range advice.Options {
+		other := i != try && len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
 		competes := try >= 0 || other && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})

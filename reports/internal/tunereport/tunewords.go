@@ -11,7 +11,6 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/phrase"
-	"simulate/internal/safety"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/tuning"
@@ -60,14 +59,7 @@ func newTuneView(t *tuning.Tune, headline answer.Finding) *tuneView {
 		}
 		v.Command = append(v.Command, word)
 	}
-	if t.Load >= 1 && t.Production != nil && t.Production.SlowFleet != "" {
-		v.Overload = fmt.Sprintf("Each consumer of %s needs %.0f%% of its processing capacity, so its lag grows without bound. "+
-			"No timeout fixes that. Speed that fleet up, or remove it.", textfmt.Short(t.Production.SlowFleet), 100*t.Load)
-	} else if t.Load >= 1 {
-		relief := cmp.Or(cmp.Or(t.Production, &safety.Assessment{}).Relief, answer.AddConsumers)
-		v.Overload = fmt.Sprintf("The group needs %.0f%% of its processing capacity, so lag grows without bound. "+
-			"No timeout fixes that. %s.", 100*t.Load, textfmt.Capital(answer.Clause(answer.Client{}, relief)))
-	}
+	v.Overload = headline.Besides
 	for _, s := range t.Config {
 		v.Config = append(v.Config, tuning.Snippet{Where: textfmt.Clean(s.Where), Lines: cleaned(s.Lines)})
 	}
