@@ -194,7 +194,11 @@ func unequalSessions(v *view) {
 		if s.fleet == other.fleet {
 			text = fmt.Sprintf("some members of %s have %s %s, others %s", s.fleet.Name, sessionTimeout, in(mine), in(theirs))
 		}
-		v.report(s.at(sessionTimeout), cure{"use the same session timeout for the whole group", s.set(sessionTimeout, theirs)},
+		fix := cure{"use the same session timeout for the whole group", s.set(sessionTimeout, theirs)}
+		if theirs < mine { // a shorter one could evict healthy members
+			fix = cure{instead: fix.instead + ", unless pauses or restarts need the longer one"}
+		}
+		v.report(s.at(sessionTimeout), fix,
 			"%s. Failure detection time depends on which member fails", text)
 	}
 }

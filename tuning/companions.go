@@ -66,6 +66,9 @@ func (s *Search) withCompanions(at Point) Point {
 		return cmp.Or(d, current)
 	}
 	for _, current := range s.fleets(base) {
+		if s.keepsOwnSession(p, current) {
+			continue
+		}
 		f := *current
 		f.Plan.Config.HeartbeatInterval = valueOf(k.heartbeat, f.Plan.Config.HeartbeatInterval)
 		for _, c := range remedy.Companions(&f, valueOf(k.session, f.Plan.Config.SessionTimeout)) {

@@ -112,7 +112,7 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if loops || s.causeHoldsRebalance(now) || curesFailover && (s.blames(answer.Coordinator) || s.fails(ctx, to, i)) {
 		i = slices.IndexFunc(s.checks(from), func(c safety.Check) bool { return c.Name == safety.WholeScenario })
 	}
-	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now) {
+	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now, s.group()) {
 		return false
 	}
 	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) ||
@@ -151,7 +151,7 @@ func (s *Search) toleratesLongerStall(before, after *scenario.Scenario) bool {
 
 // causeHoldsRebalance reports whether the script's cause is a scripted delay within a rebalance. The whole group waits for it.
 func (s *Search) causeHoldsRebalance(of *scenario.Scenario) bool {
-	scripted := slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
+	scripted := slices.ContainsFunc(remedy.Events(of, s.group()), func(e scenario.Event) bool { return e.Do == scenario.SlowRevoke })
 	return s.cause != nil && (s.cause.Blame.Fault == answer.SlowAssignor || s.cause.Blame.Fault == answer.SlowCallback && scripted)
 }
 
@@ -255,7 +255,9 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
 	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(answer.DefaultSession, allowed)), min(longest, allowed))))
-	add(s.knobs.records, fewerRecords(records))
+	add(s.knobs.records, slices.DeleteFunc(fewerRecords(records), func(value string) bool {
+		return s.knobs.records < 0 || s.step(c, s.knobs.records, value).to == nil
+	}))
 	return all
 }
 

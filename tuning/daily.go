@@ -5,6 +5,8 @@ import (
 	"context"
 	"time"
 
+	"simulate/internal/answer"
+	"simulate/internal/remedy"
 	"simulate/internal/safety"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -28,6 +30,16 @@ func (s *Search) confirmedGain(ctx context.Context, before, after *scenario.Scen
 	return g, g.Least >= g.Needs && cautious(g).Low > 0 && !g.Harms
 }
 
+// gainsByTiming reports whether a change gains only at the exact length of a scripted network fault. Other heartbeats shift
+// the client's reconnects, which can as well turn out worse.
+func (s *Search) gainsByTiming(ctx context.Context, before, after *scenario.Scenario) bool {
+	if !s.blames(answer.Network) {
+		return false
+	}
+	g := s.screenedGain(ctx, remedy.Stretch(before), remedy.Stretch(after))
+	return g.Expected < g.Needs/2
+}
+
 // cautious returns the 95% confidence interval of the least gain.
 func cautious(g safety.Gain) *Interval {
 	return cmp.Or(meanInterval(metrics.NumberType, g.Cautious), &Interval{g.Least, g.Least})
@@ -38,7 +50,7 @@ func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safet
 	d := &safety.Daily{}
 	d.Current, _ = s.perDay(ctx, now, dailyRuns)
 	d.Chosen, _ = s.perDay(ctx, then, dailyRuns)
-	for _, e := range now.Events {
+	for _, e := range remedy.Events(now, s.group()) {
 		if e.PerDay > 0 {
 			d.Rated++
 		} else {

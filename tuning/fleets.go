@@ -2,17 +2,14 @@ package tuning
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
-	"time"
 
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
 )
-
-// longBatch is the length from which it matters that a rebalance waits for a batch.
-const longBatch = 10 * time.Second
 
 // fleets returns the fleets of the tuned group in one of the search's scenarios.
 func (s *Search) fleets(of *scenario.Scenario) []*scenario.Fleet { return remedy.Fleets(of, s.group()) }
@@ -47,7 +44,7 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 
 // keepsOwnValue reports whether a fleet's setting stays as it is when the search gives the group a value. A fleet that
 // is more tolerant than its peers probably has a reason, so only its own faults can justify a stricter value.
-func (s *Search) keepsOwnValue(path, value string) bool {
+func (s *Search) keepsOwnValue(at Point, path, value string) bool {
 	base := s.Study.Base.Scenario
 	fleets := s.fleets(base)
 	if len(fleets) == 1 {
@@ -60,7 +57,8 @@ func (s *Search) keepsOwnValue(path, value string) bool {
 		switch path {
 		case remedy.Path(f, remedy.SessionKey):
 			decided := x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase)
-			return d < c.SessionTimeout && !decided &&
+			turnsDynamic := f.Static && at != nil && at[s.knobs.static] == "false" // its restarts no longer need the time
+			return d < c.SessionTimeout && !decided && !turnsDynamic &&
 				somePeer(func(p *scenario.Fleet) bool { return p.Plan.Config.SessionTimeout < c.SessionTimeout })
 		case remedy.Path(f, x.Poll.Key):
 			return d < x.Poll.Value && x.Poll.Undecided() != "" &&
@@ -70,12 +68,34 @@ func (s *Search) keepsOwnValue(path, value string) bool {
 		case remedy.Path(f, remedy.HeartbeatKey):
 			return d > c.HeartbeatInterval
 		case remedy.Path(f, remedy.RequestKey):
-			return d > c.RequestTimeout
+			session, _ := scenario.ParseDuration(at[s.knobs.session])
+			needed, _ := remedy.RequestTimeout(f, cmp.Or(session, c.SessionTimeout), c.HeartbeatInterval)
+			return d > c.RequestTimeout || needed == c.RequestTimeout || s.keepsOwnSession(at, f)
 		case remedy.Path(f, remedy.RecordsKey):
 			n, _ := strconv.Atoi(value)
 			return n > cmp.Or(c.MaxPollRecords, math.MaxInt) ||
-				x.Repeated < longBatch && somePeer(func(p *scenario.Fleet) bool { return remedy.FullBatch(base, p) >= longBatch })
+				somePeer(func(p *scenario.Fleet) bool { return !remedy.NeedsFewerRecords(base, f, p) })
 		}
 	}
 	return false
+}
+
+// keepsOwnSession reports whether a point has a session timeout, but not for this fleet.
+func (s *Search) keepsOwnSession(at Point, f *scenario.Fleet) bool {
+	p, value, path := &s.Study.Params[s.knobs.session], at[s.knobs.session], remedy.Path(f, remedy.SessionKey)
+	return value != "" && (!slices.Contains(p.Paths, path) || p.skips != nil && p.skips(at, path, value))
+}
+
+// warnOfKeptValues names the timeouts that delay the detection of a failure, and that the search could not shorten.
+func (s *Search) warnOfKeptValues(best *candidate) {
+	base := s.Study.Base.Scenario
+	for _, f := range s.fleets(base) {
+		x := s.expose(base, f, remedy.Usual)
+		for i, t := range []remedy.Timer{x.Session, x.Poll} {
+			if t.Failure && s.keepsOwnValue(best.cell.Point, remedy.Path(f, t.Key), "0s") {
+				s.report.Warnings = append(s.report.Warnings, fmt.Sprintf("A shorter %s for %s may gain more. Add that fleet's longest %s, "+
+					"and tune again.", remedy.Profile(f).OwnName(t.Key), f.Name, []string{"pause", "batch"}[i]))
+			}
+		}
+	}
 }

@@ -61,7 +61,7 @@ func FuzzParam(f *testing.F) {
 			t.Fatalf("%q has no value", text)
 		}
 		for i, v := range p.Values {
-			if _, err := p.set(v); err != nil || i > 0 && v == p.Values[i-1] {
+			if _, err := p.set(nil, v); err != nil || i > 0 && v == p.Values[i-1] {
 				t.Errorf("%q: value %q: %v", text, v, err)
 			}
 		}

@@ -19,8 +19,8 @@ type Param struct {
 	Values []string // a list's, or the steps of a range; none for a range that does not say how many
 	Range  *Range   // nil for a list
 
-	place string                        // how messages about it begin
-	skips func(path, value string) bool // if set, the paths that a value leaves alone
+	place string                                  // how messages about it begin
+	skips func(at Point, path, value string) bool // if set, the paths that a value leaves alone
 }
 
 // mostValues bounds the values of one parameter.
@@ -132,14 +132,14 @@ func split(text string) []string {
 }
 
 // set returns the overrides that give the parameter a value.
-func (p *Param) set(value string) ([]scenario.Override, error) {
+func (p *Param) set(at Point, value string) ([]scenario.Override, error) {
 	flag := p.place
 	if name, _, isFlag := strings.Cut(p.place, " "); isFlag && strings.HasPrefix(name, "--") {
 		flag = name
 	}
 	var all []scenario.Override
 	for _, path := range p.Paths {
-		if p.skips != nil && p.skips(path, value) {
+		if p.skips != nil && p.skips(at, path, value) {
 			continue
 		}
 		o, err := scenario.ParseOverrideOf(flag, path+"="+value)

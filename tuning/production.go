@@ -34,6 +34,9 @@ const (
 func (s *Search) plan(ctx context.Context) error {
 	s.expect(ctx, runsPerSetting*len(s.Study.Params), s.protocolRuns())
 	s.cause = s.diagnose(ctx)
+	if s.cause != nil && s.blamedFleet(s.Study.Base.Scenario).Plan.Config.ConsumerProtocol { // the group may have classic members too
+		s.knobs.session = slices.IndexFunc(s.Study.Params, func(p Param) bool { return p.Key == remedy.GroupSessionKey })
+	}
 	cured, best := s.improved(ctx, s.report.Production)
 	if err := s.faultError(); err != nil {
 		return err
@@ -172,7 +175,7 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 			continue
 		}
 		was, will := from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario
-		if s.cause != nil && safety.StopsForCrashes(was, will, s.cause.Blame.Fault) {
+		if s.cause != nil && safety.StopsForCrashes(was, will, s.group(), s.cause.Blame.Fault) {
 			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
 				" needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)")
 			continue
@@ -184,7 +187,8 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 		}
 		if o.guess == nil && robust {
 			var worth bool
-			if m.gain, worth = s.confirmedGain(ctx, was, will); worth {
+			m.gain, worth = s.confirmedGain(ctx, was, will)
+			if worth && (m.param != s.knobs.heartbeat || !s.gainsByTiming(ctx, was, will)) {
 				return m.to
 			}
 		}
@@ -269,6 +273,7 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladd
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}
 	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
+	const longBatch = 10 * time.Second // a rebalance waits for it
 	batch := s.expose(of, f, remedy.Usual).Repeated
 	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, batch.Seconds())); n < c.MaxPollRecords/2 {
 		add(k.records, fewerRecords(max(n, 1) + 1)[0])
@@ -280,7 +285,7 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladd
 	}
 	add(k.leave, "true")
 	// A script without a harmful fault lacks the crashes in which static membership pays off.
-	if harmless := !remedy.HasRates(of) && s.cause == nil; !f.Static || !harmless {
+	if harmless := !remedy.HasRates(of, s.group()) && s.cause == nil; !f.Static || !harmless {
 		add(k.static, strconv.FormatBool(!f.Static))
 	}
 	return all
@@ -418,7 +423,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
-	if remedy.HasRates(s.Study.Base.Scenario) && !avoidable && !s.unformed {
+	if remedy.HasRates(s.Study.Base.Scenario, s.group()) && !avoidable && !s.unformed {
 		return nil
 	}
 	return cause

@@ -32,7 +32,7 @@ func (s *Search) profiles(ctx context.Context) []safety.Profile {
 func (s *Search) profile(ctx context.Context, key string, current, chosen time.Duration, inSeconds ...time.Duration) safety.Profile {
 	const runs = 6
 	p := safety.Profile{Key: remedy.Profile(s.fleets(s.best.cell.Loaded.Scenario)[0]).OwnName(key), Current: current, Chosen: chosen}
-	p.Period = safety.Period(remedy.HasRates(s.best.cell.Loaded.Scenario))
+	p.Period = safety.Period(remedy.HasRates(s.best.cell.Loaded.Scenario, s.group()))
 	values, lowest := []time.Duration{current, chosen}, time.Duration(0)
 	for _, n := range inSeconds {
 		values = append(values, n*time.Second)

@@ -193,14 +193,17 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 	}
 	g, worth := s.confirmedGain(ctx, classic, consumer)
-	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic))
-	if s.fleets(classic)[0].Static && !s.fleets(consumer)[0].Static {
+	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic, s.group()))
+	isStatic := func(f *scenario.Fleet) bool { return f.Static }
+	if slices.ContainsFunc(s.fleets(classic), isStatic) && !slices.ContainsFunc(s.fleets(consumer), isStatic) {
 		unit += ", with dynamic members in place of static ones"
 	}
 	unit += shorterSession(classic, consumer, s.group())
 	switch {
-	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.cause.Blame.Fault):
+	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
+	case worth && s.gainsByTiming(ctx, classic, consumer):
+		return false, "Not for this cause: it saves " + amount + unit + ", but not with a longer network fault."
 	case worth && s.blames(answer.OffsetsWrites) && s.cause.Besides == "":
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the brokers' writes are slow or fail."
 	case worth:

@@ -24,7 +24,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			return c.Guess != nil && (param == s.knobs.poll || !c.Guess.IsBatch() || remedy.Profile(f).HandlerSilent)
 		})
 		if own := of.Settings(s.Study.Params[param].Paths); len(slices.Compact(own)) > 1 {
-			r.Highest = 0 // no one range holds for fleets with different values
+			r.Highest, r.Mixed = 0, true
 		} else if bounded {
 			r.Lowest = current
 			if c := s.shortestSafe(ctx, best, param, least, current); c != nil {

@@ -96,6 +96,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	r.Changes, r.Margin = s.settings(best), s.margin(best)
 	s.describeConfig(now, then)
+	if s.planned {
+		s.warnOfKeptValues(best)
+	}
 	if len(r.Rollout) > 0 && r.Production.IsMinor() {
 		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")
 	}
@@ -155,7 +158,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
-	scriptsStall := slices.ContainsFunc(now.Events, func(e scenario.Event) bool { return e.Do == scenario.Stall })
+	scriptsStall := slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Stall })
 	if s.cause != nil && scriptsStall && r.Production.Applies(answer.RaisePoll) {
 		r.Warnings = slices.Insert(r.Warnings, 0, remedy.HangWarning) // it decides whether to apply the result
 	}

@@ -87,7 +87,7 @@ func (s *Search) assess(c *candidate) {
 // lintObjects reports whether a candidate adds a lint error. In a search over default parameters, new warnings also rule
 // it out.
 func (s *Search) lintObjects(c *candidate) bool {
-	added := remedy.Introduced(remedy.Lint(s.Study.Base.Scenario), s.findings(c.cell.Loaded.Scenario))
+	added := remedy.Introduced(s.lint(s.Study.Base.Scenario), s.findings(c.cell.Loaded.Scenario))
 	return slices.ContainsFunc(added, func(f lint.Finding) bool {
 		return f.Rule.Severity == lint.Error || s.automatic && len(s.race.limits) == 0
 	})
@@ -95,9 +95,17 @@ func (s *Search) lintObjects(c *candidate) bool {
 
 // findings returns what lint says about a configuration. A production search reports the cost of a crash itself.
 func (s *Search) findings(of *scenario.Scenario) []lint.Finding {
-	return slices.DeleteFunc(remedy.Lint(of), func(f lint.Finding) bool {
+	return slices.DeleteFunc(s.lint(of), func(f lint.Finding) bool {
 		return s.planned && f.Rule.ID == "restart-leaves-ghost" && !isAboutGrace(f)
 	})
+}
+
+// lint checks the tuned group. Parameters of the user's own can change any group.
+func (s *Search) lint(of *scenario.Scenario) []lint.Finding {
+	if s.automatic {
+		return remedy.LintGroup(of, s.group())
+	}
+	return remedy.Lint(of)
 }
 
 // isAboutGrace reports whether a batch outlasts the grace period. The runs show that only if a deployment meets the batch.

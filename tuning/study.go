@@ -58,7 +58,7 @@ func (s *Study) Cell(at Point) (*Cell, error) {
 		if at[i] == "" { // it stays as it is
 			continue
 		}
-		more, err := s.Params[i].set(at[i])
+		more, err := s.Params[i].set(at, at[i])
 		if err != nil {
 			return nil, err
 		}

@@ -30,9 +30,9 @@ func Of(t *tuning.Tune) answer.Finding {
 }
 
 func overload(load float64, a *safety.Assessment) string {
-	if a.SlowFleet != "" {
+	if a.SlowFleet != "" && a.Relief != answer.RaiseMaximum {
 		return fmt.Sprintf("Each consumer of %s needs %.0f%% of its processing capacity, so its lag grows without bound. "+
-			"No timeout fixes that. Speed that fleet up, or remove it.", textfmt.Short(a.SlowFleet), 100*load)
+			"No timeout fixes that. Speed that fleet up, or remove it if another reads its topics.", textfmt.Short(a.SlowFleet), 100*load)
 	}
 	text := fmt.Sprintf("The group needs %.0f%% of its processing capacity, so lag grows without bound. No timeout fixes that. %s.",
 		100*load, textfmt.Capital(answer.Clause(answer.Client{}, cmp.Or(a.Relief, answer.AddConsumers))))
@@ -89,7 +89,7 @@ func needsOtherSetting(a *safety.Assessment) bool {
 
 // hasSeriousCause reports whether run raises an alarm about the scenario, and names a fix that tune cannot make.
 func hasSeriousCause(a *safety.Assessment) bool {
-	return a.Cause != nil && a.Cause.Level == answer.Bad && len(a.Cause.Fixes) > 0
+	return a.Cause != nil && (a.Cause.Level == answer.Bad || a.Cause.Problem() == string(answer.CrashLoop)) && len(a.Cause.Fixes) > 0
 }
 
 // leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.

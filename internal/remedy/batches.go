@@ -50,8 +50,7 @@ func (z *sizer) fewerRecords() Proposal {
 	n := fitting(most)
 	p := setting(RecordsKey, strconv.Itoa(n))
 	p.changes = only(func(f *scenario.Fleet) bool {
-		s := z.Subject.Scenario
-		return f.Name == z.fleet.Name || mostRecords(s, f) > n && (f.Plan.Config.MaxPollRecords == 0 || answer.WithMargin(FullBatch(s, f)) > most)
+		return f.Name == z.fleet.Name || mostRecords(z.Subject.Scenario, f) > n && NeedsFewerRecords(z.Subject.Scenario, f, z.fleet)
 	}, p.changes)
 	if enough := fitting(z.longestBatch()); n < enough && enough < now && z.PollExpired { // lint and tune advise that value
 		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
@@ -60,6 +59,14 @@ func (z *sizer) fewerRecords() Proposal {
 		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}
 	return when(batch(n) < batch(now) && batch(now) > most, p)
+}
+
+// NeedsFewerRecords reports whether a fleet should get the smaller batches of a slow peer. They cost throughput, so its own
+// batches have to be nearly as long, or come close to its timeout.
+func NeedsFewerRecords(s *scenario.Scenario, f, slow *scenario.Fleet) bool {
+	x := Expose(s, f, Usual)
+	_, tolerated, _ := x.Tolerated(f)
+	return answer.WithMargin(FullBatch(s, f)) >= min(tolerated, FullBatch(s, slow))
 }
 
 // LimitsBytes reports whether a fleet's library has no limit on the records of a batch. Scenarios give it one all the same.

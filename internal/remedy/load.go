@@ -13,30 +13,41 @@ import (
 // Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
 func Load(s *scenario.Scenario, f *scenario.Fleet) float64 { return loadAt(s, f, recordCost(s, f)) }
 
-func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) float64 {
-	members, partitions, busy := 0, 0, 0.0
-	for _, peer := range Fleets(s, f.Plan.Group) {
-		n := peer.Count
-		if peer.Autoscaler != nil {
-			n = max(n, peer.Autoscaler.Max)
-		}
-		for i := range s.Events {
-			if e := &s.Events[i]; e.Do == scenario.Scale && Affects(e, peer) {
-				n = max(n, e.To)
+func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) (load float64) {
+	topics, partitions := loadedTopics(s, f), 0
+	for _, t := range topics {
+		partitions += t.Partitions
+	}
+	for _, t := range topics {
+		members := 0
+		for _, peer := range Fleets(s, f.Plan.Group) {
+			if loads(&t, peer) {
+				members += mostConsumers(s, peer)
 			}
 		}
-		members += n * peer.Plan.Consumers()
+		if f.Plan.Client == "sarama" { // one goroutine per partition
+			members = partitions
+		}
+		load += float64(t.Rate.Records) * float64(perRecord) / float64(t.Rate.Per) / float64(max(1, min(members, partitions)))
 	}
-	for _, t := range s.Topics {
-		if loads(&t, f) {
-			partitions += t.Partitions
-			busy += float64(t.Rate.Records) * float64(perRecord) / float64(t.Rate.Per)
+	return load
+}
+
+func mostConsumers(s *scenario.Scenario, f *scenario.Fleet) int {
+	n := f.Count
+	if f.Autoscaler != nil {
+		n = max(n, f.Autoscaler.Max)
+	}
+	for i := range s.Events {
+		if e := &s.Events[i]; e.Do == scenario.Scale && Affects(e, f) {
+			n = max(n, e.To)
 		}
 	}
-	if f.Plan.Client == "sarama" { // one goroutine per partition
-		members = partitions
-	}
-	return busy / float64(max(1, min(members, partitions)))
+	return n * f.Plan.Consumers()
+}
+
+func loadedTopics(s *scenario.Scenario, f *scenario.Fleet) []scenario.Topic {
+	return slices.DeleteFunc(slices.Clone(s.Topics), func(t scenario.Topic) bool { return !loads(&t, f) })
 }
 
 // Traffic returns the records per second of a group's topics, and the backlog that it skips. A group that may have
@@ -125,7 +136,7 @@ func ConsumersNeeded(load float64, partitions int) int {
 
 // ConsumersFor returns ConsumersNeeded for a group of one fleet and one topic. It returns 0 for other groups.
 func ConsumersFor(s *scenario.Scenario, f *scenario.Fleet) int {
-	topics := slices.DeleteFunc(slices.Clone(s.Topics), func(t scenario.Topic) bool { return !loads(&t, f) })
+	topics := loadedTopics(s, f)
 	if load := SteadyLoad(s, f, 1); len(topics) == 1 && load > 0 && !HasHotPartition(s, f) {
 		return ConsumersNeeded(load, topics[0].Partitions)
 	}

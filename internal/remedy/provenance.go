@@ -57,11 +57,6 @@ func (x Subject) Provenance() Provenance {
 	return p
 }
 
-// HasRates reports whether some event says how often it happens.
-func HasRates(s *scenario.Scenario) bool {
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 })
-}
-
 // IsCrash reports whether an event ends a process without closing its consumer.
 func IsCrash(e *scenario.Event) bool {
 	return e.Do == scenario.Kill || e.Do == scenario.Restart && !e.Graceful

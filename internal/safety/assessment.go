@@ -102,6 +102,7 @@ type Range struct {
 	Key             string
 	Lowest, Highest time.Duration // Lowest is 0 if the scenario has no fault that bounds it; Highest is 0 without a limit
 	Request         time.Duration // the request.timeout.ms that Lowest needs; 0 if the chosen one will do
+	Mixed           bool          // the fleets have different values, so no one range holds
 	Assumed         bool          // Lowest rests on an assumed pause or batch
 }
 

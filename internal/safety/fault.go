@@ -38,7 +38,7 @@ func steady(of *scenario.Scenario, group string) (s *scenario.Scenario, formed t
 	}
 	const joining, polls = 25 * time.Second, 6
 	for _, f := range of.Fleets {
-		if f.Plan.Group != group && !slices.Contains(processes(of, group), f.Name) {
+		if f.Plan.Group != group && !slices.Contains(remedy.Processes(of, group), f.Name) {
 			continue
 		}
 		f.StartAt, f.StartEvery, f.Pauses, f.Autoscaler = 0, 0, nil, nil
@@ -51,20 +51,9 @@ func steady(of *scenario.Scenario, group string) (s *scenario.Scenario, formed t
 	return s, formed
 }
 
-// processes names the fleets whose processes run the group's consumers. Sink tasks run in Connect workers.
-func processes(s *scenario.Scenario, group string) (names []string) {
-	for _, f := range s.Fleets {
-		hosts := func(tasks *scenario.Fleet) bool { return remedy.Hosts(&f, tasks) }
-		if f.Plan.Group == group && f.TasksOf == "" || slices.ContainsFunc(remedy.Fleets(s, group), hosts) {
-			names = append(names, f.Name)
-		}
-	}
-	return names
-}
-
 // members selects the group's processes: all of them (ByFleet), or one of each fleet (ByAny).
 func members(s *scenario.Scenario, group string, kind scenario.SelectorKind) (who []scenario.Selector) {
-	for _, name := range processes(s, group) {
+	for _, name := range remedy.Processes(s, group) {
 		who = append(who, scenario.Selector{Kind: kind, Name: name})
 	}
 	return who

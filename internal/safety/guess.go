@@ -88,7 +88,7 @@ func Guesses(s *scenario.Scenario, group string) (all []Guess) {
 		add(batchGuess(f))
 	}
 	for _, e := range s.Events {
-		if concerns(s, group, &e) {
+		if remedy.Concerns(s, group, &e) {
 			if slices.Contains(e.Assumed, "do") {
 				add(&Guess{"the kind of fault", string(e.Do), "read the consumer's log", "--assume"})
 			}
@@ -111,7 +111,7 @@ func Milder(of *scenario.Scenario, group string) (_ *scenario.Scenario, first *G
 	s.Events, s.Fleets = slices.Clone(of.Events), slices.Clone(of.Fleets)
 	shorten := func(d *random.Distribution) { *d = random.Constant(d.Quantile(remedy.Usual) / LengthFactor) }
 	for i := range s.Events {
-		if e := &s.Events[i]; lengthGuess(e) != nil && !outlastsRun(of, e) && concerns(of, group, e) {
+		if e := &s.Events[i]; lengthGuess(e) != nil && !outlastsRun(of, e) && remedy.Concerns(of, group, e) {
 			first = cmp.Or(first, lengthGuess(e))
 			shorten(&e.For)
 		}

@@ -75,7 +75,10 @@ func Probe(s *scenario.Scenario, group string, kind Kind, length time.Duration) 
 	}
 	events := []scenario.Event{lasting(scenario.Stall, one, length)}
 	unwatched := func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval == 0 && f.TasksOf == "" }
-	if slices.ContainsFunc(remedy.Fleets(s, group), unwatched) {
+	fleets := remedy.Fleets(s, group)
+	// Beside a poll interval, a longer wait would only measure when the coordinator drops the added members.
+	watched := slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !unwatched(f) })
+	if slices.ContainsFunc(fleets, unwatched) && (!watched || length < kafka.NewMemberTimeout) {
 		// Such a client has only a rebalance timeout, which needs a rebalance to expire.
 		// A cooperative member is evicted only if another one gives up a partition too, and starts the second round.
 		events = append(events, moreMembers(s, group, 2)...)
@@ -167,7 +170,7 @@ func probeLimit(fleets []*scenario.Fleet, in func(*scenario.Fleet) liveness.Chec
 func ownOr(s *scenario.Scenario, group string, is func(*scenario.Event) bool, other scenario.Event) Fault {
 	for _, e := range s.Events {
 		recovers := e.Do != scenario.Kill || hasPeers(remedy.Fleets(s, group))
-		if is(&e) && recovers && concerns(s, group, &e) && e.Plan == nil {
+		if is(&e) && recovers && remedy.Concerns(s, group, &e) && e.Plan == nil {
 			roomy := *s
 			roomy.Duration = max(s.Duration, e.At+10*time.Minute)
 			return alone(&roomy, group, e)

@@ -32,7 +32,7 @@ type Cost struct {
 // Costs divides the scenario into faults with a daily rate. An event with a rate runs alone. The events without one run
 // together as written, and count once a day. Changing the group's settings does not change the list.
 func Costs(s *scenario.Scenario, group string) (costs []Cost) {
-	if !remedy.HasRates(s) {
+	if !remedy.HasRates(s, group) {
 		return []Cost{{Fault: asWritten(s, group), PerDay: 1}}
 	}
 	rest := *s
@@ -41,7 +41,7 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 		switch {
 		case e.PerDay == 0:
 			rest.Events = append(rest.Events, e)
-		case concerns(s, group, &e):
+		case remedy.Concerns(s, group, &e):
 			costs = append(costs, Cost{alone(s, group, e), e.PerDay, rateGuess(&e)})
 		}
 	}
@@ -62,7 +62,7 @@ func Costs(s *scenario.Scenario, group string) (costs []Cost) {
 // ImpliedRate returns the --set that rates the group's first event that repeats without end and has no rate, or "".
 func ImpliedRate(s *scenario.Scenario, group string) string {
 	for i, e := range s.Events {
-		if endless := e.Every != nil && e.Times == 0 && e.Until == 0; endless && e.PerDay == 0 && concerns(s, group, &e) {
+		if endless := e.Every != nil && e.Times == 0 && e.Until == 0; endless && e.PerDay == 0 && remedy.Concerns(s, group, &e) {
 			perDay := 24 / max(time.Second, remedy.Mean(*e.Every)).Hours()
 			return fmt.Sprintf("event.%d.per-day=%s", i+1, strconv.FormatFloat(max(0.1, math.Round(perDay*10)/10), 'f', -1, 64))
 		}
@@ -72,13 +72,13 @@ func ImpliedRate(s *scenario.Scenario, group string) string {
 
 // HasDeployment reports whether the scenario restarts the group's members one after another.
 func HasDeployment(s *scenario.Scenario, group string) bool {
-	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return isDeployment(&e) && concerns(s, group, &e) })
+	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return isDeployment(&e) && remedy.Concerns(s, group, &e) })
 }
 
 // HasMeasuredHang reports whether the scenario says how often a consumer hangs for good, and does not guess it.
 func HasMeasuredHang(s *scenario.Scenario, group string) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return e.Do == scenario.Stall && outlastsRun(s, &e) && e.PerDay > 0 && rateGuess(&e) == nil && concerns(s, group, &e)
+		return e.Do == scenario.Stall && outlastsRun(s, &e) && e.PerDay > 0 && rateGuess(&e) == nil && remedy.Concerns(s, group, &e)
 	})
 }
 
@@ -87,16 +87,6 @@ const WholeScenario = "the scenario"
 
 func asWritten(s *scenario.Scenario, group string) Fault {
 	return Fault{Name: WholeScenario, Scenario: s, Group: group}
-}
-
-// concerns reports whether an event can act on the group.
-func concerns(s *scenario.Scenario, group string, e *scenario.Event) bool {
-	if len(e.Who) == 0 {
-		return (e.Group == "" || e.Group == group) && (e.CoordinatorOf == "" || e.CoordinatorOf == group)
-	}
-	return slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool {
-		return remedy.Affects(e, &f) && (f.Plan.Group == group || slices.Contains(processes(s, group), f.Name))
-	})
 }
 
 // Check is a fault that should evict no healthy member.
@@ -155,7 +145,7 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 		add(name, scenario.Stall, batch, batchGuess(f))
 	}
 	for _, e := range s.Events {
-		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && concerns(s, group, &e) {
+		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && remedy.Concerns(s, group, &e) {
 			checks = append(checks, checksOf(s, group, e)...)
 		}
 	}

@@ -39,6 +39,8 @@ func Objection(before, after *scenario.Scenario) string {
 			return "Event Hubs advises a heartbeat interval of " + metrics.Brief(eventHubsHeartbeat)
 		case shorter && remedy.CanExpireInBatch(after, f) && moreExposed:
 			return "the time between polls would outlast the session timeout, and a Java consumer sends no heartbeats in a batch that begins during a join"
+		case will.MaxPollRecords != was.MaxPollRecords && remedy.Load(after, f) >= 1 && remedy.Load(before, &before.Fleets[i]) < 1:
+			return "with batches that small, the fixed time of each poll would overload the consumers"
 		case shorter && !fits, will.RequestTimeout < min(was.RequestTimeout, least):
 			return fmt.Sprintf("%s has to stay at %s or more, and fit into the session timeout", remedy.RequestKey, metrics.Brief(least))
 		}

@@ -53,20 +53,20 @@ func LeastGain(before, after *scenario.Scenario) time.Duration {
 }
 
 // StopsForCrashes reports whether a change needs a full stop only to soften crashes.
-func StopsForCrashes(before, after *scenario.Scenario, faults ...answer.Fault) bool {
-	return ForRollout(before, after) == ForFullStop && OnlyCrashes(before, faults...)
+func StopsForCrashes(before, after *scenario.Scenario, group string, faults ...answer.Fault) bool {
+	return ForRollout(before, after) == ForFullStop && OnlyCrashes(before, group, faults...)
 }
 
 // OnlyCrashes reports whether all faults are crashes without a rate. They are an incident that ends when the process is mended.
-func OnlyCrashes(s *scenario.Scenario, faults ...answer.Fault) bool {
+func OnlyCrashes(s *scenario.Scenario, group string, faults ...answer.Fault) bool {
 	crashes := []answer.Fault{answer.Crash, answer.CrashLoop, answer.LivenessProbe}
 	other := func(f answer.Fault) bool { return !slices.Contains(crashes, f) }
-	return !remedy.HasRates(s) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
+	return !remedy.HasRates(s, group) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
 }
 
 func restartsGracefully(s *scenario.Scenario, group string) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
-		return (isDeployment(&e) || e.Do == scenario.Restart && e.Graceful || e.Do == scenario.Stop) && concerns(s, group, &e)
+		return (isDeployment(&e) || e.Do == scenario.Restart && e.Graceful || e.Do == scenario.Stop) && remedy.Concerns(s, group, &e)
 	})
 }
 
@@ -95,12 +95,12 @@ func Shortens(before, after *scenario.Scenario) bool {
 // NeedsOverlap reports whether a change adds much downtime once a script's events happen one at a time. Its gain then
 // rests on a coincidence in that script.
 func (r *Runner) NeedsOverlap(ctx context.Context, before, after *scenario.Scenario, group string) bool {
-	if remedy.HasRates(before) || len(before.Events) < 2 {
+	if remedy.HasRates(before, group) || len(remedy.Events(before, group)) < 2 {
 		return false
 	}
 	var added time.Duration
 	for i, e := range before.Events {
-		if !concerns(before, group, &e) {
+		if !remedy.Concerns(before, group, &e) {
 			continue
 		} else if !isDeployment(&e) && !remedy.IsCrash(&e) && e.For.Quantile(0.5) == 0 || e.Plan != nil {
 			return false // it may depend on an earlier event, as a start does on a stop
@@ -169,7 +169,7 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 			g.Cautious[run] += worst * saved(run)
 		}
 	}
-	if least := math.Round(impact.LeastShare * current); !remedy.HasRates(before) && g.Expected < least { // run would see no gain
+	if least := math.Round(impact.LeastShare * current); !remedy.HasRates(before, group) && g.Expected < least { // run would see no gain
 		g.Needs = max(g.Needs, least)
 	}
 	return g

@@ -224,7 +224,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case b.leavesSlowRevocation(r.Scenario):
 		r.Effect = answer.Undecided
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
-	case safety.StopsForCrashes(b.Scenario, r.Scenario, p.Faults...):
+	case safety.StopsForCrashes(b.Scenario, r.Scenario, b.Group.Name, p.Faults...):
 		r.Effect = answer.Undecided
 		return "It needs a full stop, which pays off only if the crashes go on.", nil
 	case p.Undecided != "":
@@ -249,7 +249,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
-	rated, needs := remedy.HasRates(b.Scenario), safety.LeastGain(b.Scenario, r.Scenario)
+	rated, needs := remedy.HasRates(b.Scenario, b.Group.Name), safety.LeastGain(b.Scenario, r.Scenario)
 	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Loss}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
@@ -358,7 +358,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 	if p.Cost != "" {
 		r.Costs = append(r.Costs, p.Cost)
 	}
-	for _, f := range remedy.Introduced(remedy.Lint(b.Scenario), remedy.Lint(r.Scenario)) {
+	for _, f := range remedy.Introduced(remedy.LintGroup(b.Scenario, b.Group.Name), remedy.LintGroup(r.Scenario, b.Group.Name)) {
 		if f.Rule.Severity == lint.Error {
 			return r, ErrUnusable
 		}

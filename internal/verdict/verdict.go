@@ -23,7 +23,7 @@ import (
 
 // Of returns the answer for a run.
 func Of(r *runner.Report) answer.Run {
-	a := answer.Run{Alerts: alerts(r), Rated: r.Input != nil && remedy.HasRates(r.Input)}
+	a := answer.Run{Alerts: alerts(r)}
 	alerted := slices.ContainsFunc(a.Alerts, func(f answer.Finding) bool { return f.Level != answer.Good })
 	downtime := map[string]int64{}
 	for i := range r.Summary.Groups {
@@ -34,6 +34,7 @@ func Of(r *runner.Report) answer.Run {
 	stable.Sort(a.Groups, func(x, y answer.Group) int {
 		return cmp.Or(cmp.Compare(y.Findings[0].Level, x.Findings[0].Level), fatal(y)-fatal(x), cmp.Compare(downtime[y.Name], downtime[x.Name]))
 	})
+	a.Rated = r.Input != nil && len(a.Groups) > 0 && remedy.HasRates(r.Input, a.Groups[0].Name)
 	if !alerted && len(a.Groups) == 1 && a.Groups[0].Findings[0].Level == answer.Good && r.Input != nil {
 		a.Risks = untestedRisk(r.Input)
 	}

@@ -233,7 +233,13 @@ func safeRanges(t *tuning.Tune) (texts []string) {
 		return nil
 	}
 	for _, r := range t.Production.Ranges {
-		texts = append(texts, r.Key+": "+rangeText(r)+map[bool]string{true: ", because the scenario has no batches"}[r.Lowest == 0]+".")
+		var why string
+		if r.Mixed {
+			why = ", because the fleets have different values"
+		} else if r.Lowest == 0 {
+			why = ", because the scenario has no batches"
+		}
+		texts = append(texts, r.Key+": "+rangeText(r)+why+".")
 		if r.Request > 0 {
 			texts[len(texts)-1] += " At " + metrics.Brief(r.Lowest) + ", request.timeout.ms has to be " + metrics.Brief(r.Request) + "."
 		}
