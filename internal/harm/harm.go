@@ -261,9 +261,9 @@ func (o *Occurrence) root() *Occurrence { return cmp.Or(o.backlogOf, o) }
 
 func (l *ledger) ranked() []*Fault {
 	for _, f := range l.faults {
-		slices.SortStableFunc(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(b.score, a.score) })
+		stable.Sort(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(b.score, a.score) })
 	}
-	slices.SortStableFunc(l.faults, func(a, b *Fault) int { return cmp.Compare(b.score, a.score) })
+	stable.Sort(l.faults, func(a, b *Fault) int { return cmp.Compare(b.score, a.score) })
 	return l.faults
 }
 

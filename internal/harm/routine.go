@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/stable"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -42,7 +43,7 @@ func isRoutine(f *Fault, g *metrics.Group, s *scenario.Scenario) bool {
 
 // InOrder returns a copy of the occurrences in order of time.
 func (f *Fault) InOrder() []*Occurrence {
-	return slices.SortedStableFunc(slices.Values(f.Occurrences), func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
+	return stable.Sorted(f.Occurrences, func(a, b *Occurrence) int { return cmp.Compare(a.At, b.At) })
 }
 
 // turns counts how often scaling changed its direction. One scale-out and one scale-in are what an autoscaler is for.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"simulate/internal/harm"
+	"simulate/internal/stable"
 	"simulate/internal/textfmt"
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
@@ -104,7 +105,7 @@ func simplified(lane []timeline.Segment) (segments []timeline.Segment) {
 
 // addStaleLanes adds as many lanes as a process had stale members at once.
 func (d *drawing) addStaleLanes(name string, members []*member) {
-	slices.SortStableFunc(members, func(a, b *member) int { return cmp.Compare(a.stale, b.stale) })
+	stable.Sort(members, func(a, b *member) int { return cmp.Compare(a.stale, b.stale) })
 	first := len(d.Lanes)
 	for _, m := range members {
 		i := first

@@ -3,7 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"slices"
+	"sort"
 	"strings"
 )
 
@@ -59,13 +59,14 @@ func (m Mistake) place(name string) string {
 }
 
 func sortMistakes(all []Mistake) {
-	slices.SortStableFunc(all, func(a, b Mistake) int {
+	sort.SliceStable(all, func(i, j int) bool {
+		a, b := &all[i], &all[j]
 		return cmp.Or(
 			cmp.Compare(a.Flag, b.Flag),
 			cmp.Compare(a.File, b.File),
 			cmp.Compare(a.Line, b.Line),
 			cmp.Compare(a.Column, b.Column),
-		)
+		) < 0
 	})
 }
 

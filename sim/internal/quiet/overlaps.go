@@ -1,8 +1,8 @@
 package quiet
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -68,6 +68,6 @@ func appendBacklogs(list []backlog, scouts []Scout, limit clock.Time) []backlog 
 			list = append(list, backlog{s, s.began, from, until, s.recovered, behind})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b backlog) int { return cmp.Compare(a.from, b.from) })
+	sort.SliceStable(list, func(i, j int) bool { return list[i].from < list[j].from })
 	return list
 }

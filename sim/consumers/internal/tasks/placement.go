@@ -2,7 +2,7 @@ package tasks
 
 import (
 	"cmp"
-	"slices"
+	"sort"
 	"time"
 )
 
@@ -135,7 +135,9 @@ func (p *placement) movements(of func(*instance) set) []movement {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b movement) int { return cmp.Or(a.caughtUp-b.caughtUp, Compare(a.task, b.task)) })
+	sort.SliceStable(all, func(i, j int) bool {
+		return cmp.Or(all[i].caughtUp-all[j].caughtUp, Compare(all[i].task, all[j].task)) < 0
+	})
 	return all
 }
 

@@ -3,6 +3,7 @@ package tasks
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/assignors"
@@ -109,7 +110,7 @@ func instancesOf(members []assignors.Member) []*instance {
 		for _, l := range info.Lags {
 			in.lags[l.Task] = l.Restore
 		}
-		slices.SortStableFunc(info.Lags, func(a, b Lag) int { return cmp.Compare(a.Restore, b.Restore) })
+		sort.SliceStable(info.Lags, func(i, j int) bool { return info.Lags[i].Restore < info.Lags[j].Restore })
 		in.threads = append(in.threads, &thread{index: i, id: m.ID, previous: info.Lags})
 	}
 	for _, in := range all {
