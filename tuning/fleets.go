@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
@@ -53,6 +54,9 @@ func (s *Search) keepsOwnValue(at Point, path, value string) bool {
 	d, _ := scenario.ParseDuration(value)
 	somePeer := func(is func(*scenario.Fleet) bool) bool { return slices.ContainsFunc(fleets, is) }
 	for _, f := range fleets {
+		if !strings.HasPrefix(path, "fleet."+f.Name+".") {
+			continue
+		}
 		c, x := &f.Plan.Config, s.expose(base, f, remedy.Usual)
 		switch path {
 		case remedy.Path(f, remedy.SessionKey):

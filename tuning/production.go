@@ -387,7 +387,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
 		a.Separable = s.separable(ctx, a.Daily.Current)
 		a.Current.Unformed, a.Chosen.Unformed = s.unformed, s.unformed && s.best == s.present
-		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed {
+		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed || a.Chosen.Partial {
 			a.Ranges = nil // no value is safe then
 		}
 		a.Cause, a.Unblamed = s.cause, s.unblamed

@@ -73,8 +73,15 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 		s.fitUnscripted(&ranges[len(ranges)-1], each, s.expose(of, each, remedy.Usual).Batch)
 	}
 	s.warnOfBatch(best, x.Batch)
+	if a := s.report.Production; a.Applies(answer.Static) && a.Chosen.Restart > 0 && hasLittleToSpare(x.Restart, a.Chosen.Restart) {
+		s.report.Warnings = append(s.report.Warnings, "A restart of over "+remedy.Span(a.Chosen.Restart)+" evicts its static member. "+
+			"The longest in the scenario takes "+remedy.Span(x.Restart.Round(time.Second))+".")
+	}
 	return ranges
 }
+
+// hasLittleToSpare reports whether a fault would exceed its limit if it lasted 20% longer.
+func hasLittleToSpare(fault, limit time.Duration) bool { return fault+fault/5 > limit }
 
 // narrowSession narrows the range of the session timeout by what one fleet needs, beyond what the runs show.
 func (s *Search) narrowSession(f *scenario.Fleet, x *remedy.Exposure, shortest, longest time.Duration) (least, most time.Duration) {
@@ -120,7 +127,7 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
 			"after 5m of that. It then joins again. "+shorten+" if you can.")
-	} else if 6*batch > 5*survived {
+	} else if hasLittleToSpare(batch, survived) {
 		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
 			"Shorten it, or allow for "+remedy.Span(answer.RoundUp(answer.WithMargin(batch)))+".")
 	}

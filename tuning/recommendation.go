@@ -170,11 +170,11 @@ func (s *Search) describeAdvice(best *candidate) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
 	longestBatch := s.exposure(then).Batch
-	for i, f := range s.fleets(then) {
+	for _, f := range s.fleets(then) {
 		if warning := remedy.JoinWarning(f, longestBatch); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
-		if s.outlastsSilentStall(now, s.fleets(now)[i], f) {
+		if s.outlastsSilentStall(now, f) {
 			r.Warnings = appendNew(r.Warnings, "A stall counts as time without heartbeat(). If the handler awaits it after each "+
 				"message, only the longest message counts, and the session timeout may need no change.")
 		}
@@ -212,8 +212,9 @@ func (s *Search) warnOfOverride(now *scenario.Scenario, f *scenario.Fleet) {
 }
 
 // outlastsSilentStall reports whether a fleet's new session timeout is longer because its stalls send no heartbeats.
-func (s *Search) outlastsSilentStall(now *scenario.Scenario, current, f *scenario.Fleet) bool {
-	was := &current.Plan.Config
+func (s *Search) outlastsSilentStall(now *scenario.Scenario, f *scenario.Fleet) bool {
+	same := slices.IndexFunc(now.Fleets, func(o scenario.Fleet) bool { return o.Name == f.Name })
+	was := &now.Fleets[max(0, same)].Plan.Config
 	expires := func(e scenario.Event) bool {
 		return e.Do == scenario.Stall && remedy.Affects(&e, f) && e.For.Quantile(remedy.Usual)+was.HeartbeatInterval >= was.SessionTimeout
 	}

@@ -141,7 +141,7 @@ func (s *Search) defaultParams() []Param {
 		}
 		sessions = append(sessions, s.timeouts(x.Session, beat, 0)...)
 		polls = append(polls, s.timeouts(x.Poll, beat, time.Minute)...)
-		if profile := remedy.Profile(f); profile.Has(remedy.RecordsKey) && base.HasRecords() && (!profile.Handler || f.Plan.Config.EachBatch) {
+		if remedy.TakesBatches(f) && base.HasRecords() {
 			records.Paths = append(records.Paths, remedy.Path(f, records.Key))
 			if fit := float64(x.Poll.Tolerates) / float64(answer.WithMargin(x.Repeated)+1); fit < 1 {
 				batchSizes = append(batchSizes, fewerRecords(max(2, int(fit*float64(f.Plan.Config.MaxPollRecords))))[0])

@@ -117,3 +117,24 @@ func TestAnotherGroupDoesNotChangeTheAnswer(t *testing.T) {
 		wantNone(t, screen, "(10s)")
 	}
 }
+
+func TestTwoApplicationsInAGroupAreSeparatedFirst(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	head := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12 }, { name = \"u\", partitions = 3 }]"
+	saveApp(t, head, "count = 4\non-assign = \"8s\"", "[[fleet]]\nname = \"job\"\ngroup = \"app\"\ntopics = [\"u\"]\nclient = \"kafka-python\"\n"+
+		eventAt("3m", "restart", `who = "job-1"`, `down = "40s"`, `every = "2m"`, "times = 7"))
+	wantNone(t, screenOf(t, "run", "app.toml"), "Try ")
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE", "Use a separate group", "evicts its static member")
+	wantNone(t, screen, "no restart")
+}
+
+func TestFleetsThatCannotJoinHaveNoLimits(t *testing.T) {
+	testenv.Long(t)
+	inBothOrders(t, twelveMinutes, "client = \"franz-go\"\nstart.at = \"5m\"", `client = "sarama"`, "", func() {
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "INCONSISTENT_GROUP_PROTOCOL")
+		wantNone(t, screen, "survived 4", "floor passes")
+	})
+}

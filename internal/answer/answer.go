@@ -111,6 +111,11 @@ type Finding struct {
 	Fixes   []Fix  // the best first
 }
 
+// Advises reports whether a fix is among those of the finding.
+func (f *Finding) Advises(id FixID) bool {
+	return slices.ContainsFunc(f.Fixes, func(fix Fix) bool { return fix.ID == id })
+}
+
 // Problem returns the identifier of the finding's kind, such as "stuck-rebalance".
 func (f *Finding) Problem() string { return strings.ReplaceAll(strings.ToLower(f.Title), " ", "-") }
 

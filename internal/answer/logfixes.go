@@ -13,7 +13,7 @@ var (
 	CheckBrokers    = define("check-brokers", "Check for stopped or restarting brokers and offline __consumer_offsets partitions", "")
 	LargerRecords   = define("raise-max-message-bytes", "Raise max.message.bytes of __consumer_offsets to fit the group's assignment", "")
 	SubscribeOnce   = define("subscribe-once", "Subscribe once, to the same existing topics in every consumer", "")
-	SeparateGroups  = define("separate-groups", "Use a separate group for each application and set of topics", "")
+	SeparateGroups  = define("separate-groups", "Use a separate group for each application and set of topics", "Copy the offsets to it first")
 	SeparateConnect = define("separate-connect",
 		"Give each Connect cluster its own group.id and a single-partition config.storage.topic", "")
 	AwaitWarmUp         = define("await-warm-up", "Wait for the warm-up replicas, or raise max.warmup.replicas to finish sooner", "")

@@ -101,7 +101,8 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	keepsEvictions := t.Best.HealthyEvictions.Mean >= float64(a.Cause.Blame.HealthyEvictions)*3/4
 	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns
 	slowCallback := hasSeriousCause(a) && a.Cause.Blame.Fault == answer.SlowCallback // it stops partitions under any settings
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || a.Cause.Problem() == string(answer.CrashLoop)
+	sharesGroup := a.Cause.Advises(answer.SeparateGroups) && (a.Applies(answer.Static) || a.Applies(answer.Cooperative))
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.

@@ -15,7 +15,7 @@ func recordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	if kafka.CommitsEachRecord(c.Spring.AckMode, c.AutoCommit) {
 		cost += commitTime(s)
 	}
-	if records := time.Duration(c.MaxPollRecords); records > 0 && takesBatches(f) {
+	if records := time.Duration(c.MaxPollRecords); records > 0 && TakesBatches(f) {
 		cost += Mean(f.Plan.Processing) / records
 		cost += max(0, min(c.Spring.IdleBetweenPolls/records, (c.MaxPollInterval-kafka.SpringIdleMargin)/records-cost))
 	}
@@ -24,14 +24,14 @@ func recordCost(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 
 // ownCost returns the part of recordCost that larger batches do not reduce.
 func ownCost(f *scenario.Fleet) time.Duration {
-	if !takesBatches(f) && f.Plan.Client != "sarama" { // the sarama model charges processing per chunk
+	if !TakesBatches(f) && f.Plan.Client != "sarama" { // the sarama model charges processing per chunk
 		return Mean(f.Plan.PerRecord) + Mean(f.Plan.Processing)
 	}
 	return Mean(f.Plan.PerRecord)
 }
 
-// takesBatches reports whether the application gets up to max.poll.records at a time.
-func takesBatches(f *scenario.Fleet) bool {
+// TakesBatches reports whether the application gets up to max.poll.records at a time.
+func TakesBatches(f *scenario.Fleet) bool {
 	p := Profile(f)
 	return p.Has(RecordsKey) && (!p.Handler || f.Plan.Config.EachBatch)
 }

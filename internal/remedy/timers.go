@@ -261,7 +261,7 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	batch := p.Processing.Quantile(rare)
 	if s.HasRecords() {
 		batch += p.PerRecord.Quantile(rare)
-		if takesBatches(f) {
+		if TakesBatches(f) {
 			others := float64(max(0, p.Config.MaxPollRecords-1)) * float64(Mean(p.PerRecord))
 			if profile.Framework == consumers.Streams { // a stream thread polls in the middle of a longer batch
 				others = min(others, float64(p.Config.MaxPollInterval/2))

@@ -28,6 +28,7 @@ type Limits struct {
 	Pause, Drop, Batch, Restart time.Duration
 
 	Unformed bool // the group never gets an assignment, so the other fields say nothing
+	Partial  bool // the fleets have no common assignor, so the other fields describe only whichever joined first
 	Awaited  bool // Batch holds only for a handler that yields to the event loop; one that blocks it is a pause
 
 	Batches time.Duration // the longest of several batches in a row, if that is shorter than Batch; otherwise 0
@@ -106,6 +107,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if slices.ContainsFunc(fleets, remedy.RevokesInThreePolls) && l.Batch != Unlimited {
 		l.Batches = (l.Batch / 3).Truncate(time.Second)
 	}
+	l.Partial = !shareAssignor(fleets)
 	l.Awaited = slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool {
 		return remedy.Profile(f).HandlerSilent && !remedy.Profile(f).Handler
 	})
@@ -137,7 +139,20 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	return l
 }
 
-func hasPeers(fleets []*scenario.Fleet) bool { return len(fleets) > 1 || fleets[0].Count > 1 }
+// hasPeers reports whether every topic still has a consumer when each fleet loses a process.
+func hasPeers(fleets []*scenario.Fleet) bool {
+	return !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool {
+		return !slices.ContainsFunc(fleets, func(p *scenario.Fleet) bool { return p.Count > 1 && slices.Equal(p.Plan.Topics, f.Plan.Topics) })
+	})
+}
+
+// shareAssignor reports whether the classic members of some fleets can be in one group at the same time.
+func shareAssignor(fleets []*scenario.Fleet) bool {
+	classic := slices.DeleteFunc(slices.Clone(fleets), func(f *scenario.Fleet) bool { return f.Plan.Config.ConsumerProtocol })
+	return len(classic) < 2 || slices.ContainsFunc(classic[0].Plan.Config.Assignors, func(name string) bool {
+		return !slices.ContainsFunc(classic, func(f *scenario.Fleet) bool { return !slices.Contains(f.Plan.Config.Assignors, name) })
+	})
+}
 
 func longestSession(fleets []*scenario.Fleet) *scenario.Fleet {
 	return slices.MaxFunc(fleets, func(a, b *scenario.Fleet) int {

@@ -102,12 +102,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool { return fix.ID == answer.StaggerRollout })
 	}
 	if other := g.otherApplication(fault); other != "" {
-		place := len(f.Fixes)
+		place := min(1, len(f.Fixes))
 		// Only the shared group makes such regular work a fault.
 		if regular := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange; regular {
 			place = 0
-		} else if c.Blocking {
-			place = min(1, place)
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
 	}

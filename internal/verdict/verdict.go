@@ -60,8 +60,9 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
-	// Tune does not vary the grace period, and a confirmation is no fix yet.
-	if len(lead.Fixes) > 1 && (lead.Fixes[1].ID == answer.RaiseGrace || lead.Fixes[0].ID == answer.ConfirmFault) {
+	// Tune does not vary the grace period or the group, and a confirmation is no fix yet.
+	untuned := []answer.FixID{answer.RaiseGrace, answer.SeparateGroups}
+	if len(lead.Fixes) > 1 && (slices.Contains(untuned, lead.Fixes[1].ID) || lead.Fixes[0].ID == answer.ConfirmFault) {
 		shown = 2
 	}
 	lead.Fixes = lead.Fixes[:min(shown, len(lead.Fixes))]
@@ -253,7 +254,11 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	if lead.Blame == nil {
 		return
 	}
-	a.Try = best(advice, lead, func(o runner.Option) bool { return o.Effect == answer.Helps })
+	a.Try = best(advice, lead, func(o runner.Option) bool {
+		// Separate groups spare the other application without changing it.
+		needless := lead.Advises(answer.SeparateGroups) && (o.ID == answer.Cooperative || o.ID == answer.Static)
+		return o.Effect == answer.Helps && !needless
+	})
 	if a.Next = a.Try; a.Try < 0 {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
 			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
@@ -266,7 +271,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool { return o.ID == fix.ID && o.Effect == answer.TradeOff })
 		})
 		id := advice.Options[a.Try].ID
-		if !slices.ContainsFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id }) {
+		if !lead.Advises(id) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
 		}
 	}

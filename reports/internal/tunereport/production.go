@@ -150,6 +150,8 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		cell := func(l *safety.Limits) string {
 			if l.Unformed {
 				return "no group"
+			} else if l.Partial {
+				return "unknown"
 			}
 			return text(l)
 		}
