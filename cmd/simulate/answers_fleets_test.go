@@ -138,3 +138,14 @@ func TestFleetsThatCannotJoinHaveNoLimits(t *testing.T) {
 		wantNone(t, screen, "survived 4", "floor passes")
 	})
 }
+
+func TestAPeersLimitIsNotThatOfTheRefusedClient(t *testing.T) {
+	for _, client := range []string{"franz-go", "java"} {
+		late := fmt.Sprintf("client = %q\nstart.at = \"5m\"\nconfig.partition.assignment.strategy = \"cooperative-sticky\"", client)
+		inBothOrders(t, twelveMinutes, `client = "librdkafka"`, late, "", func() {
+			screen := screenOf(t, "run", "app.toml")
+			wantAll(t, screen, "Keep one assignor")
+			wantNone(t, screen, "full stop")
+		})
+	}
+}

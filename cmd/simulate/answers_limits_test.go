@@ -102,3 +102,13 @@ func TestNoAdviceRestsOnTheExactLengthOfADrop(t *testing.T) {
 		wantNone(t, screenOf(t, "tune", "app.toml"), "heartbeat.interval.ms=1000", "KIP-848 Yes")
 	}
 }
+
+func TestOneMemberThatComesAndGoesMayBeAutoscaled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	head := "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\" }]"
+	saveLog(t, head, fleetOf("kafka-go", 4, "10s", false),
+		eventAt("1m", "scale", `who = "app"`, "to = 5", `every = "3m"`)+eventAt("90s", "scale", `who = "app"`, "to = 4", `every = "3m"`))
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "this is no deployment", "the autoscaler's events")
+	wantNone(t, screen, "rollout history")
+}

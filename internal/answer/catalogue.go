@@ -202,7 +202,7 @@ func Describe(c Client, ids ...FixID) []Fix {
 			f.Change += ". " + c.Close + " too"
 		case c.StaysOnClose && id == CloseOnExit:
 			f.Cost = NeedsVolume
-		case c.Switch == fullStop && id == CommonAssignor:
+		case c.oneKind && c.Switch == fullStop && id == CommonAssignor:
 			f.Cost = "A change to or from cooperative-sticky takes " + fullStop + ": this client cannot list both kinds"
 		case c.ConsumerProtocol && id == RaiseSession:
 			f.Cost += ". Beyond 60s, first raise the brokers' group.consumer.max.session.timeout.ms"

@@ -21,6 +21,7 @@ type Client struct {
 	Switch      string // how to roll that out
 	pauses      string // what can stop its heartbeats, if that is more than a pause of the process
 
+	oneKind          bool // it cannot list eager and cooperative assignors together
 	StaysOnClose     bool // it sends no LeaveGroup when it closes, unless it is told to
 	Probed           bool // a liveness probe restarts it during the fault, whatever its timeouts
 	ConsumerProtocol bool // KIP-848: the group owns the session timeout and the heartbeat interval
@@ -45,7 +46,7 @@ var clients = map[string]Client{
 		Session: "session.timeout.ms", Heartbeat: "heartbeat.interval.ms", Poll: "max.poll.interval.ms",
 		Instance: "group.instance.id", Assignors: "partition.assignment.strategy", Close: "Close the consumer",
 		Shorten:     "Process fewer messages per poll, or pause() and keep polling",
-		Cooperative: "Set partition.assignment.strategy to cooperative-sticky", Switch: fullStop,
+		Cooperative: "Set partition.assignment.strategy to cooperative-sticky", Switch: fullStop, oneKind: true,
 	},
 	"franz-go": {
 		Session: "kgo.SessionTimeout", Heartbeat: "kgo.HeartbeatInterval", Poll: "kgo.RebalanceTimeout",

@@ -81,6 +81,11 @@ func (d *diagnoser) frequent() findings {
 	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
+		for i := range e.Candidates {
+			if c := &e.Candidates[i]; c.Cause == incident.FaultDeployment.Title() {
+				c.Check = "its restart count; the autoscaler's events"
+			}
+		}
 		if len(e.Candidates) == 0 {
 			e.Fixes = d.client.fixes(answer.FindRestarts)
 		}
