@@ -12,7 +12,7 @@ test:
 
 # Adds the long replays and searches, and the tests in a browser, whose driver is slow to compile.
 test-all:
-	SIMULATE_TEST_ALL=1 go test -timeout 60m ./...
+	SIMULATE_TEST_ALL=1 go test -timeout 90m ./...
 	SIMULATE_TEST_ALL=1 go test -timeout 60m -tags browser ./internal/browser
 
 # The race detector makes a simulation about ten times slower, so it gets the tests that start goroutines in different
