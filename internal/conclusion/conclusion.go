@@ -134,14 +134,14 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	return a
 }
 
-// outdone reports whether the first fix leaves most of the downtime under the likeliest fault, and another removes it.
+// outdone reports whether the first fix leaves a third of the downtime under the likeliest fault, and another removes it.
 func outdone(r *reproduce.Reproduction) bool {
 	best := r.BestFix(0)
 	if best <= 0 {
 		return false
 	}
 	left := r.Fixes[0].Outcomes[0].Downtime
-	return 2*left > r.Current[0].Downtime && 4*r.Fixes[best].Outcomes[0].Downtime < left
+	return 3*left > r.Current[0].Downtime && 4*r.Fixes[best].Outcomes[0].Downtime < left
 }
 
 // reservations names the causes for which the tested fixes do not apply, or returns "". try is the advised fix, or -1.

@@ -295,6 +295,9 @@ func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 		return
 	}
 	id := advice.Options[i].ID
+	if lead.Title == downtimeTitle { // the fixes for both faults need the room of the details
+		lead.Cause = lead.Cause[:min(1, len(lead.Cause))]
+	}
 	lead.Cause = slices.Insert(lead.Cause, 0, "The autoscaler triggers rebalances, and another fault prolongs them.")
 	lead.Fixes = append(g.fixes(nil, id), slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id })...)
 	a.Try, a.Next = i, i
