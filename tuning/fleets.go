@@ -43,6 +43,11 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 	return all
 }
 
+// mayShortenSession reports whether some faults can justify a shorter session timeout. Without a pause, it would show no cost.
+func mayShortenSession(x *remedy.Exposure) bool {
+	return x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase)
+}
+
 // keepsOwnValue reports whether a fleet's setting stays as it is when the search gives the group a value. A fleet that
 // is more tolerant than its peers probably has a reason, so only its own faults can justify a stricter value.
 func (s *Search) keepsOwnValue(at Point, path, value string) bool {
@@ -60,9 +65,8 @@ func (s *Search) keepsOwnValue(at Point, path, value string) bool {
 		c, x := &f.Plan.Config, s.expose(base, f, remedy.Usual)
 		switch path {
 		case remedy.Path(f, remedy.SessionKey):
-			decided := x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase)
 			turnsDynamic := f.Static && at != nil && at[s.knobs.static] == "false" // its restarts no longer need the time
-			return d < c.SessionTimeout && !decided && !turnsDynamic &&
+			return d < c.SessionTimeout && !mayShortenSession(&x) && !turnsDynamic &&
 				somePeer(func(p *scenario.Fleet) bool { return p.Plan.Config.SessionTimeout < c.SessionTimeout })
 		case remedy.Path(f, x.Poll.Key):
 			return d < x.Poll.Value && x.Poll.Undecided() != "" &&

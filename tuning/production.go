@@ -259,7 +259,7 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladd
 	if !x.Session.Transient && x.Session.OutlastsJoinPhase {
 		shortest = max(shortest, answer.HangingPause)
 	}
-	if x.Session.Failure && (x.Session.Transient || x.Session.OutlastsJoinPhase) { // without a pause, a short timeout would show no cost
+	if mayShortenSession(&x) {
 		add(k.session, durations(roundBetween(max(shortest, x.Pause+time.Second, of.SafetyFloor().Drop+time.Second), c.SessionTimeout-1))...)
 	}
 	if covering := s.sessionForRestarts(of, f); f.Static && covering > c.SessionTimeout {
@@ -377,7 +377,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 			}
 		}
 	}
-	leaves := slices.ContainsFunc(a.Fixes, func(f answer.Fix) bool { return f.ID == answer.LeaveOnClose })
+	leaves := a.Applies(answer.LeaveOnClose)
 	plan := &s.fleets(then)[0].Plan
 	a.Stateless = leaves && plan.Framework() == consumers.Streams && plan.Config.Streams.RestoreTime == 0
 	a.Guesses, a.SlowFleet = safety.Guesses(now, s.group()), remedy.OnlyOverloaded(then, s.group())
