@@ -117,9 +117,12 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		best = next
 	}
 	if best != cured {
-		best = s.tried(s.withoutRestartCover(ctx, s.simplified(ctx, best, noParam)))
+		best = s.simplified(ctx, best, noParam)
+		if shorter := s.withoutRestartCover(ctx, best); shorter != nil {
+			best = s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
+		}
 	}
-	return cured, best
+	return cured, s.tried(best)
 }
 
 // waitsForMetadata reports whether the script's downtime is mostly a wait for a metadata refresh. Any change that moves
@@ -213,8 +216,14 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 	var hopeless []int
 	for _, l := range s.ladders(from) {
 		for i, value := range l.values {
-			to := s.withRestartCovered(s.step(from, l.param, value).to, l.param)
-			if exhausted[l.param] || to == nil || to == from || s.lintObjects(to) {
+			if exhausted[l.param] {
+				break
+			}
+			to := s.step(from, l.param, value).to
+			if to != nil && l.param == s.knobs.static {
+				to = s.withSessionForMembership(ctx, from, to)
+			}
+			if to == nil || to == from || s.lintObjects(to) {
 				continue
 			}
 			after := s.tried(to).cell.Loaded.Scenario
@@ -238,8 +247,9 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 // ladders lists the changes that could save downtime.
 func (s *Search) ladders(from *candidate) (all []ladder) {
 	of := from.cell.Loaded.Scenario
+	x := s.exposure(of)
 	for _, f := range s.fleets(of) {
-		for _, l := range s.laddersOf(of, f) {
+		for _, l := range s.laddersOf(of, f, &x) {
 			if !slices.ContainsFunc(all, func(o ladder) bool { return o.param == l.param && slices.Equal(o.values, l.values) }) {
 				all = append(all, l)
 			}
@@ -248,18 +258,18 @@ func (s *Search) ladders(from *candidate) (all []ladder) {
 	return all
 }
 
-func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladder) {
+func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure) (all []ladder) {
 	add := func(param int, values ...string) {
 		if param >= 0 {
 			all = append(all, ladder{param, values})
 		}
 	}
-	k, c, x := &s.knobs, &f.Plan.Config, s.exposure(of)
+	k, c := &s.knobs, &f.Plan.Config
 	shortest, _ := s.sessionBounds()
 	if !x.Session.Transient && x.Session.OutlastsJoinPhase {
 		shortest = max(shortest, answer.HangingPause)
 	}
-	if mayShortenSession(&x) {
+	if mayShortenSession(x) {
 		add(k.session, durations(roundBetween(max(shortest, x.Pause+time.Second, of.SafetyFloor().Drop+time.Second), c.SessionTimeout-1))...)
 	}
 	if covering := s.sessionForRestarts(of, f); f.Static && covering > c.SessionTimeout {
@@ -289,41 +299,6 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet) (all []ladd
 		add(k.static, strconv.FormatBool(!f.Static))
 	}
 	return all
-}
-
-// sessionForRestarts returns the session timeout that a static member needs to outlast the scenario's restarts.
-func (s *Search) sessionForRestarts(of *scenario.Scenario, f *scenario.Fleet) time.Duration {
-	_, longest := s.sessionBounds()
-	return min(answer.Covering(s.exposure(of).Restart, f.Plan.Config.HeartbeatInterval), longest)
-}
-
-// withRestartCovered raises the session timeout of a group that has just become static, if its restarts need that.
-func (s *Search) withRestartCovered(c *candidate, changed int) *candidate {
-	if c == nil || changed != s.knobs.static {
-		return c
-	}
-	of := c.cell.Loaded.Scenario
-	for _, f := range s.fleets(of) {
-		if covering := s.sessionForRestarts(of, f); f.Static && covering > f.Plan.Config.SessionTimeout {
-			return s.step(c, s.knobs.session, remedy.Span(covering)).to
-		}
-	}
-	return c
-}
-
-// withoutRestartCover lowers the session timeout of a group that has become dynamic, as far as is safe. The long timeout
-// let its static members restart; now it would only prolong each crash.
-func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
-	was := s.fleets(s.present.cell.Loaded.Scenario)
-	for i, f := range s.fleets(c.cell.Loaded.Scenario) {
-		if !was[i].Static || f.Static {
-			continue
-		}
-		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
-			return s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
-		}
-	}
-	return c
 }
 
 // shortestSafe returns a candidate with the shortest round value of a timeout that is as safe as its own, or nil.

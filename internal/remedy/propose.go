@@ -319,7 +319,11 @@ func (z *sizer) dynamic() Proposal {
 		if !f.Static {
 			return nil
 		}
-		return append(changeIf(true, "fleet."+f.Name+".static", "false"), leaveOnClose(f)...)
+		changes := append(changeIf(true, "fleet."+f.Name+".static", "false"), leaveOnClose(f)...)
+		if d := z.dynamicSession(f); d < f.Plan.Config.SessionTimeout {
+			changes = append(changes, setSession(f, d)...)
+		}
+		return changes
 	})}
 	if z.Fault == answer.Deployment && z.Returned && !z.Renamed {
 		p.Cost = "Each restart then moves partitions, which is costly with local state."
@@ -327,7 +331,24 @@ func (z *sizer) dynamic() Proposal {
 	if LeaveKey(z.fleet) != "" {
 		p.Title = "dynamic, leave on close"
 	}
+	if d := z.dynamicSession(z.fleet); d < z.Session.Value {
+		p.Title = strings.TrimSuffix(p.Title, " membership") + ", " + Span(d) + " session"
+		p.Cost = strings.TrimSpace(p.Cost + " " + shorterSessionCost(z.fleet, d))
+	}
 	return p
+}
+
+// dynamicSession returns the session timeout for a static fleet that becomes dynamic. If it still covered a restart, the
+// scenario's crashes would stop the whole group for that long.
+func (z *sizer) dynamicSession(f *scenario.Fleet) time.Duration {
+	s, c := z.Subject.Scenario, &f.Plan.Config
+	crashes := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return IsCrash(&e) && Affects(&e, f) })
+	if !crashes || c.ConsumerProtocol {
+		return c.SessionTimeout
+	}
+	dynamic := *f
+	dynamic.Static = false
+	return answer.RoundUp(max(answer.DefaultSession, Expose(s, &dynamic, Usual).Session.Required(answer.Margin)+c.HeartbeatInterval))
 }
 
 func (z *sizer) closeOnExit() Proposal {

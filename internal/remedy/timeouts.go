@@ -53,7 +53,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		}
 		d := answer.RoundUp(max(floor, z.Session.Required(answer.Margin)+heartbeat))
 		p := z.session(d)
-		p.Cost = "A pause over " + Span(d-heartbeat) + " can then evict a healthy consumer."
+		p.Cost = shorterSessionCost(z.fleet, d)
 		if !hasMeasuredPause(z.Subject.Scenario) {
 			p.Cost += " Measure your pauses first."
 		}
@@ -83,6 +83,10 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
 	}
 	return when(d < z.Poll.Value, p)
+}
+
+func shorterSessionCost(f *scenario.Fleet, d time.Duration) string {
+	return "A pause over " + Span(d-f.Plan.Config.HeartbeatInterval) + " can then evict a healthy consumer."
 }
 
 // longestSilence returns how long the fault kept a member from being heard. Added latency does that for a round trip,

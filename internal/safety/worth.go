@@ -27,14 +27,12 @@ func ForRollout(before, after *scenario.Scenario) time.Duration {
 	for i := range min(len(before.Fleets), len(after.Fleets)) {
 		from, to := &before.Fleets[i], &after.Fleets[i]
 		was, will := &from.Plan.Config, &to.Plan.Config
-		if was.ConsumerProtocol != will.ConsumerProtocol || from.Static != to.Static {
-			least = max(least, ForNewCode)
-		}
-		if !was.ConsumerProtocol && !will.ConsumerProtocol && assignors.Cooperative(was.Assignors) != assignors.Cooperative(will.Assignors) {
-			least = max(least, ForNewCode)
-			if assignors.Cooperative(was.Assignors) || remedy.Profile(to).OneProtocol {
-				least = ForFullStop
-			}
+		staysClassic := !was.ConsumerProtocol && !will.ConsumerProtocol
+		newAssignor := staysClassic && assignors.Cooperative(was.Assignors) != assignors.Cooperative(will.Assignors)
+		if _, effort := remedy.Restarts(from, to); effort == remedy.FullStop {
+			return ForFullStop
+		} else if newAssignor || was.ConsumerProtocol != will.ConsumerProtocol || from.Static != to.Static {
+			least = ForNewCode
 		}
 	}
 	return least

@@ -1,0 +1,53 @@
+package tuning
+
+import (
+	"context"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/remedy"
+	"simulate/sim/scenario"
+)
+
+// withSessionForMembership gives a group whose membership has just changed the session timeout that suits it. Static members
+// need one that outlasts a restart. With such a timeout, a dynamic member that crashes stops its whole group.
+func (s *Search) withSessionForMembership(ctx context.Context, from, to *candidate) *candidate {
+	of := to.cell.Loaded.Scenario
+	for _, f := range s.fleets(of) {
+		if covering := s.sessionForRestarts(of, f); f.Static && covering > f.Plan.Config.SessionTimeout {
+			return s.step(to, s.knobs.session, remedy.Span(covering)).to
+		}
+	}
+	both := s.withoutRestartCover(ctx, to)
+	if both == nil {
+		return to
+	}
+	// The membership must not take the credit for what the shorter timeout saves alone.
+	if timeoutAlone := s.step(from, s.knobs.session, both.cell.Point[s.knobs.session]).to; timeoutAlone != nil {
+		if g := s.screenedGain(ctx, timeoutAlone.cell.Loaded.Scenario, both.cell.Loaded.Scenario); g.Expected < g.Needs {
+			return to
+		}
+	}
+	return both
+}
+
+// sessionForRestarts returns the session timeout that a static member needs to outlast the scenario's restarts.
+func (s *Search) sessionForRestarts(of *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	_, longest := s.sessionBounds()
+	return min(answer.Covering(s.exposure(of).Restart, f.Plan.Config.HeartbeatInterval), longest)
+}
+
+// withoutRestartCover lowers the session timeout of a group that has become dynamic, as far as is safe. It returns nil if
+// there is nothing to lower.
+func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
+	was := s.fleets(s.present.cell.Loaded.Scenario)
+	for i, f := range s.fleets(c.cell.Loaded.Scenario) {
+		if !was[i].Static || f.Static {
+			continue
+		}
+		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
+			return shorter
+		}
+	}
+	return nil
+}
