@@ -61,8 +61,13 @@ func (g *Group) Behind(m *metrics.Moment) Cause {
 // is in or ends, or the one that takes most of what lasts; else the last one before.
 func (g *Group) chainAt(m *metrics.Moment) int {
 	at := m.At
-	if m.Kind == metrics.AnomalyFound { // what made it one comes at its end
+	switch m.Kind {
+	case metrics.AnomalyFound: // what made it one comes at its end
 		at = m.Until
+	case metrics.DeathUnnoticed: // a static member that returns in time causes no rebalance
+		return g.lastWithin(m.Until, 0)
+	case metrics.RequestFenced, metrics.PollFailed, metrics.Redelivered, metrics.MemberLeft:
+		return g.lastWithin(at, lagAftermath)
 	}
 	if m.Kind != metrics.Stay && m.Kind != metrics.NobodyHeld && m.Kind != metrics.NobodyRan && m.Kind != metrics.LagGrew {
 		return g.lastBy(at)
@@ -89,6 +94,14 @@ func (g *Group) lastBy(at clock.Time) int {
 		}
 	}
 	return last
+}
+
+// lastWithin is lastBy, but returns -1 if that rebalance ended too long before to be related.
+func (g *Group) lastWithin(at clock.Time, aftermath time.Duration) int {
+	if i := g.lastBy(at); i >= 0 && at.Sub(g.Chains[i].Rebalance.Until) <= aftermath {
+		return i
+	}
+	return -1
 }
 
 // toMember returns what happened to a member in a moment: its removal or its failure; of what lasts, the removal that
