@@ -288,10 +288,9 @@ type objection struct {
 	guess  *safety.Guess // set if it would be safe with the values as assumed
 }
 
-// objection compares a change with the settings before it. A shorter timeout has to pass every check with its margin,
+// objection compares a change with the settings before it. A shorter timeout has to pass its checks with their margin,
 // unless the check fails already. Other changes only must not make a check worse.
 func (s *Search) objection(ctx context.Context, from, to *candidate) (o objection) {
-	shortens := safety.Shortens(from.cell.Loaded.Scenario, to.cell.Loaded.Scenario)
 	for i, after := range s.checks(to) {
 		before, n := s.checks(from)[i], after.Runs
 		if !s.faults.Harms(ctx, after.Longer, n) {
@@ -302,7 +301,7 @@ func (s *Search) objection(ctx context.Context, from, to *candidate) (o objectio
 			return objection{reason: failsFloor}
 		case worse:
 			return objection{reason: moreEvictions}
-		case shortens && !s.faults.Harms(ctx, before.Fault, n), s.faults.Worse(ctx, before.Longer, after.Longer, n):
+		case after.HasLessTimeThan(&before, s.silent != nil) && !s.faults.Harms(ctx, before.Fault, n), s.faults.Worse(ctx, before.Longer, after.Longer, n):
 			if after.Guess == nil {
 				return objection{reason: noMargin}
 			}

@@ -31,6 +31,24 @@ func (s *Search) withSessionForMembership(ctx context.Context, from, to *candida
 	return both
 }
 
+// withAssignorForMembership adds cooperative rebalancing if dynamic members pay off only with it. Static members hardly
+// rebalance, so that change gains nothing alone either.
+func (s *Search) withAssignorForMembership(ctx context.Context, from, to *candidate) *candidate {
+	before := from.cell.Loaded.Scenario
+	turnsDynamic := to != nil && to.settings[s.knobs.static] == "false"
+	if !turnsDynamic || s.knobs.assignor == noParam || !remedy.HasRates(before, s.group()) {
+		return to
+	}
+	paysOff := func(c *candidate) bool {
+		g := s.screenedGain(ctx, before, c.cell.Loaded.Scenario)
+		return g.Least >= 2*g.Needs // for two changes
+	}
+	if both := s.step(to, s.knobs.assignor, remedy.Cooperative).to; both != nil && !paysOff(to) && paysOff(both) {
+		return both
+	}
+	return to
+}
+
 // sessionForRestarts returns the session timeout that a static member needs to outlast the scenario's restarts.
 func (s *Search) sessionForRestarts(of *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	_, longest := s.sessionBounds()

@@ -6,17 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
-	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
-	"simulate/internal/rounded"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
 	"simulate/sim/assignors"
@@ -147,6 +144,9 @@ func (s *Search) compareConsumer(ctx context.Context, c *ProtocolComparison, row
 	}
 	if migrated {
 		c.Answer = "The group already uses the consumer protocol."
+		if !s.fleets(s.Study.Base.Scenario)[0].Plan.Config.ConsumerProtocol {
+			c.Migrate, c.Answer = true, "Yes: it is part of the recommendation."
+		}
 		return nil
 	}
 	c.Notes, c.Command = migrationNotes(classic, consumer, group)
@@ -182,52 +182,6 @@ func (s *Search) bestUnderConsumer(ctx context.Context, of *scenario.Scenario) (
 	migrated.faults, migrated.cause = s.faults, s.cause
 	_, best := migrated.improved(ctx, &safety.Assessment{})
 	return best.cell.Loaded.Scenario, migrated.settings(best), s.faultError()
-}
-
-// answerMigration holds a migration to the rules of any other change.
-func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario) (migrate bool, why string) {
-	before := safety.Checks(classic, s.group())
-	for i, check := range safety.Checks(consumer, s.group()) {
-		if s.faults.Worse(ctx, before[i].Fault, check.Fault, check.Runs) {
-			return false, "No: it evicts more healthy members, or has more fatal errors, in " + check.Name + "."
-		}
-	}
-	g, worth := s.confirmedGain(ctx, classic, consumer)
-	amount, unit := rounded.Tenths(seconds(math.Abs(g.Expected))), " per partition "+safety.Period(remedy.HasRates(classic, s.group()))
-	isStatic := func(f *scenario.Fleet) bool { return f.Static }
-	if slices.ContainsFunc(s.fleets(classic), isStatic) && !slices.ContainsFunc(s.fleets(consumer), isStatic) {
-		unit += ", with dynamic members in place of static ones"
-	}
-	unit += shorterSession(classic, consumer, s.group())
-	switch {
-	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
-		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
-	case worth && s.gainsByTiming(ctx, classic, consumer):
-		return false, "Not for this cause: it saves " + amount + unit + ", but not with a longer network fault."
-	case worth && s.blames(answer.OffsetsWrites) && s.cause.Besides == "":
-		return false, "Not for this cause: it saves " + amount + unit + ", but only while the brokers' writes are slow or fail."
-	case worth:
-		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
-	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
-		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
-	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
-		return false, "No: it makes no clear difference to the downtime."
-	case g.Expected > 0:
-		return false, "No: it saves " + amount + unit + ", and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."
-	}
-	if s.report.Outcome == Recommended { // it may still be better than the current settings
-		return false, "No: it adds " + amount + unit + " to the recommendation."
-	}
-	return false, "No: it has " + amount + " more downtime" + unit + "."
-}
-
-// shorterSession returns a clause if a part of the consumer protocol's effect comes from a shorter session timeout, or "".
-func shorterSession(classic, consumer *scenario.Scenario, group string) string {
-	was, will := longestSession(classic, group), longestSession(consumer, group)
-	if will >= was {
-		return ""
-	}
-	return " (with a session timeout of " + metrics.Duration(will) + " instead of " + metrics.Duration(was) + ")"
 }
 
 // baseline chooses between the eager and the cooperative row. The group's own protocol gives way only to one that has less

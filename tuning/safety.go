@@ -87,10 +87,23 @@ func (s *Search) assess(c *candidate) {
 // lintObjects reports whether a candidate adds a lint error. In a search over default parameters, new warnings also rule
 // it out.
 func (s *Search) lintObjects(c *candidate) bool {
-	added := remedy.Introduced(s.lint(s.Study.Base.Scenario), s.findings(c.cell.Loaded.Scenario))
-	return slices.ContainsFunc(added, func(f lint.Finding) bool {
+	now, then := s.Study.Base.Scenario, c.cell.Loaded.Scenario
+	if s.planned {
+		now, then = withoutCrashRestarts(now), withoutCrashRestarts(then)
+	}
+	return slices.ContainsFunc(remedy.Introduced(s.lint(now), s.findings(then)), func(f lint.Finding) bool {
 		return f.Rule.Severity == lint.Error || s.automatic && len(s.race.limits) == 0
 	})
+}
+
+// withoutCrashRestarts leaves out the restarts after a crash that have a rate. The runs measure their cost, and a static
+// member's session need not outlast them.
+func withoutCrashRestarts(of *scenario.Scenario) *scenario.Scenario {
+	rest := *of
+	rest.Events = slices.DeleteFunc(slices.Clone(of.Events), func(e scenario.Event) bool {
+		return e.Do == scenario.Restart && !e.Graceful && e.PerDay > 0 && e.Plan == nil
+	})
+	return &rest
 }
 
 // findings returns what lint says about a configuration. A production search reports the cost of a crash itself.

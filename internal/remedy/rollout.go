@@ -80,6 +80,9 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 	if (will || to.Plan.Config.ConsumerProtocol) && !was && !from.Plan.Config.ConsumerProtocol && profile.Name == "librdkafka" {
 		steps = append(steps, "Rebalance callbacks must use incremental_assign and incremental_unassign.")
 	}
+	if usedRange := slices.Index(from.Plan.Config.Assignors, "range") == 0; will && usedRange && len(to.Plan.Topics) > 1 {
+		steps = append(steps, "Keep range if the application joins co-partitioned topics.")
+	}
 	if will && !was && profile.Name == "sarama" {
 		steps = append(steps, "It needs sarama v1.60.1 or later.")
 	}

@@ -98,6 +98,22 @@ type Check struct {
 	Floor  bool   // it is part of the safety floor
 }
 
+// HasLessTimeThan reports whether a change shortens a timeout that the fault can exceed. A batch does not count against the
+// session timeout, unless it stops heartbeats: always in some clients, and in others if a run has shown it (silent).
+func (c *Check) HasLessTimeThan(before *Check, silent bool) bool {
+	isBatch := c.From > 0 && c.Scenario.Events[0].Do == scenario.Stall
+	if !isBatch || silent {
+		return Shortens(before.Scenario, c.Scenario)
+	}
+	for i := range c.Scenario.Fleets {
+		was, will := &before.Scenario.Fleets[i], &c.Scenario.Fleets[i]
+		if will.Plan.RebalanceTimeout() < was.Plan.RebalanceTimeout() || remedy.Profile(will).HandlerSilent {
+			return Shortens(before.Scenario, c.Scenario)
+		}
+	}
+	return false
+}
+
 // scriptRuns is how many runs of a whole script have to pass. Each holds several faults.
 const scriptRuns = 8
 
@@ -107,7 +123,8 @@ func (r *Runner) RestsOn(ctx context.Context, before, after *scenario.Scenario, 
 	current := Checks(before, group)
 	for i, check := range Checks(after, group) {
 		runs := min(check.Runs, ProbeRuns)
-		if check.Guess != nil && r.Harms(ctx, check.Longer, runs) && !r.Harms(ctx, current[i].Fault, runs) {
+		narrowsGuess := check.Guess != nil && check.HasLessTimeThan(&current[i], false)
+		if narrowsGuess && r.Harms(ctx, check.Longer, runs) && !r.Harms(ctx, current[i].Fault, runs) {
 			return check.Guess
 		}
 	}
