@@ -88,9 +88,10 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 	if !leavesOnClose(f.Fleet) {
 		dynamic += " and leave the group on shutdown"
 	}
-	instead := "restart sooner, or " + dynamic
+	instead, when := "restart sooner, or "+dynamic, ""
 	switch {
 	case kills(end):
+		when = "after a crash, "
 		instead = "find why the process dies, and restart it sooner; the expiry frees its partitions, so a longer session timeout " +
 			"would prolong the outage"
 	case !c.ConsumerProtocol: // there, the rebalances that a longer session avoids do not stop the other members
@@ -99,9 +100,9 @@ func (v *view) awayTooLong(path string, end *scenario.Event, f running, away tim
 			", which leaves the member's partitions unconsumed for the whole restart", f.sessionKey, need).instead
 	}
 	v.report(path, cure{instead: instead}, // a --set would add downtime
-		"a static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
+		"%sa static member of %s is down for %s (including boot, p99.9), and its last heartbeat can be %s older. Its "+
 			"session expires after %s, so the restart causes two rebalances",
-		f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
+		when, f.Name, in(away), in(c.HeartbeatInterval), in(c.SessionTimeout))
 }
 
 func staticMemberLeaves(v *view) {

@@ -100,6 +100,17 @@ func (s *Search) withCompanions(at Point) Point {
 	return p
 }
 
+// withUsualHeartbeat returns a classic group's settings with Kafka's default heartbeat interval, or nil if theirs is no longer.
+func (s *Search) withUsualHeartbeat(c *candidate) *candidate {
+	const usual = 3 * time.Second
+	if !slices.ContainsFunc(s.fleets(c.cell.Loaded.Scenario), func(f *scenario.Fleet) bool {
+		return !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > usual
+	}) {
+		return nil
+	}
+	return s.step(c, s.knobs.heartbeat, remedy.Span(usual)).to
+}
+
 // probeThreshold returns the failureThreshold that outlasts each fleet's faults below two limits, or 0 if the current
 // one does.
 func (s *Search) probeThreshold(limits func(*remedy.Exposure) (session, poll time.Duration)) (threshold int) {

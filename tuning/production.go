@@ -174,6 +174,12 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 			continue
 		}
 		o := s.objection(ctx, from, m.to)
+		if o.reason != "" { // a long heartbeat interval uses up much of a session
+			if quicker := s.withUsualHeartbeat(m.to); quicker != nil {
+				m.to.rejected = o.reason
+				m.to, o = s.tried(quicker), s.objection(ctx, from, quicker)
+			}
+		}
 		if m.to.rejected = o.reason; o.reason != "" && o.guess == nil {
 			continue
 		}
@@ -365,7 +371,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed || a.Chosen.Partial {
 			a.Ranges = nil // no value is safe then
 		}
-		a.Cause, a.Unblamed = s.cause, s.unblamed
+		a.Cause, a.Unblamed = s.remainingCause(a), s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
 }

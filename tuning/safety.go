@@ -84,6 +84,8 @@ func (s *Search) assess(c *candidate) {
 	}
 }
 
+const ghostRule = "restart-leaves-ghost"
+
 // lintObjects reports whether a candidate adds a lint error. In a search over default parameters, new warnings also rule
 // it out.
 func (s *Search) lintObjects(c *candidate) bool {
@@ -91,7 +93,14 @@ func (s *Search) lintObjects(c *candidate) bool {
 	if s.planned {
 		now, then = withoutCrashRestarts(now), withoutCrashRestarts(then)
 	}
-	return slices.ContainsFunc(remedy.Introduced(s.lint(now), s.findings(then)), func(f lint.Finding) bool {
+	current := s.lint(now)
+	// A batch with a rate seldom meets a deployment. With changing instance IDs, every restart leaves a stale member already.
+	graceOnlyWarns := s.planned && (remedy.HasRates(now, s.group()) ||
+		slices.ContainsFunc(current, func(f lint.Finding) bool { return f.Rule.ID == "static-id-changes" }))
+	return slices.ContainsFunc(remedy.Introduced(current, s.findings(then)), func(f lint.Finding) bool {
+		if graceOnlyWarns && f.Rule.ID == ghostRule {
+			return false
+		}
 		return f.Rule.Severity == lint.Error || s.automatic && len(s.race.limits) == 0
 	})
 }
@@ -109,7 +118,7 @@ func withoutCrashRestarts(of *scenario.Scenario) *scenario.Scenario {
 // findings returns what lint says about a configuration. A production search reports the cost of a crash itself.
 func (s *Search) findings(of *scenario.Scenario) []lint.Finding {
 	return slices.DeleteFunc(s.lint(of), func(f lint.Finding) bool {
-		return s.planned && f.Rule.ID == "restart-leaves-ghost" && !isAboutGrace(f)
+		return s.planned && f.Rule.ID == ghostRule && !isAboutGrace(f)
 	})
 }
 

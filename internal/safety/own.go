@@ -98,17 +98,20 @@ type Check struct {
 	Floor  bool   // it is part of the safety floor
 }
 
-// HasLessTimeThan reports whether a change shortens a timeout that the fault can exceed. A batch does not count against the
-// session timeout, unless it stops heartbeats: always in some clients, and in others if a run has shown it (silent).
+// HasLessTimeThan reports whether a change shortens the timeout that the fault exceeds first. For a batch that is the poll
+// interval, unless it stops heartbeats: always in some clients, and in others if a run has shown it (silent).
 func (c *Check) HasLessTimeThan(before *Check, silent bool) bool {
-	isBatch := c.From > 0 && c.Scenario.Events[0].Do == scenario.Stall
-	if !isBatch || silent {
+	if c.Name == WholeScenario {
 		return Shortens(before.Scenario, c.Scenario)
 	}
+	do := c.Scenario.Events[0].Do
+	delaysOnlyPolls, stopsHeartbeats := do == scenario.Stall && !silent, c.Floor || do == scenario.Pause || do == scenario.Drop
 	for i := range c.Scenario.Fleets {
-		was, will := &before.Scenario.Fleets[i], &c.Scenario.Fleets[i]
-		if will.Plan.RebalanceTimeout() < was.Plan.RebalanceTimeout() || remedy.Profile(will).HandlerSilent {
-			return Shortens(before.Scenario, c.Scenario)
+		f := &c.Scenario.Fleets[i]
+		was, will := &before.Scenario.Fleets[i].Plan, &f.Plan
+		if will.Config.SessionTimeout < was.Config.SessionTimeout && (!delaysOnlyPolls || remedy.Profile(f).HandlerSilent) ||
+			will.RebalanceTimeout() < was.RebalanceTimeout() && !stopsHeartbeats {
+			return true
 		}
 	}
 	return false

@@ -161,7 +161,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		const timers = 2 // a third timeout only follows the second
 		shown := safety.IsTimeout(p.Key) && len(table.Rows) < timers || !brief && (strings.HasSuffix(p.Key, "interval.ms") || p.Present != t.Best.Values[i])
 		if t.Production.IsDaily() && shown {
-			add(settingName(p.Key), cmp.Or(settingValue(p.Present), "not set"), cmp.Or(settingValue(t.Best.Values[i]), "not set"))
+			add(settingName(p.Key), settingValue(p.Present), settingValue(t.Best.Values[i]))
 		}
 	}
 	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0

@@ -164,7 +164,7 @@ func settingValue(value string) string {
 	if strings.HasPrefix(value, `["`) {
 		return strings.NewReplacer(`["`, "", `", "`, ",", `"]`, "").Replace(value)
 	}
-	return value
+	return cmp.Or(value, "not set")
 }
 
 func withUnit(name string, kind metrics.Type) string {
