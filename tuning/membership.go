@@ -83,3 +83,16 @@ func (s *Search) remainingCause(a *safety.Assessment) *answer.Finding {
 	cause.Fixes = slices.DeleteFunc(slices.Clone(cause.Fixes), func(fix answer.Fix) bool { return fix.ID == answer.RestartSooner })
 	return &cause
 }
+
+// warnOfLocalState names the usual reason for static members, if the recommendation drops them and the scenario lacks it.
+func (s *Search) warnOfLocalState() {
+	a, base := s.report.Production, s.Study.Base.Scenario
+	movesForFree := func(f *scenario.Fleet) bool {
+		keepsID := f.Static && !f.RandomInstanceID && !f.SharedInstanceID && !base.IsDeployment(f)
+		return keepsID && remedy.CallbackTime(f) == 0 && remedy.CanChooseAssignor(f) // Streams has restore-time
+	}
+	if a.Applies(answer.Dynamic) && !a.OnlyErrors && slices.ContainsFunc(s.fleets(base), movesForFree) {
+		s.report.Warnings = append(s.report.Warnings, "Each restart then moves partitions. If consumers load state for them, "+
+			"give that time as on-assign and tune again.")
+	}
+}

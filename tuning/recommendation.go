@@ -98,6 +98,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	s.describeConfig(now, then)
 	if s.planned {
 		s.warnOfKeptValues(best)
+		s.warnOfLocalState()
 	}
 	if len(r.Rollout) > 0 && r.Production.IsMinor() {
 		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")

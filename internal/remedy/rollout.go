@@ -99,6 +99,9 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 		if session := to.Plan.Config.SessionTimeout; session > answer.DefaultSession && session == from.Plan.Config.SessionTimeout {
 			then += " Lower the session timeout to " + Span(answer.DefaultSession) +
 				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."
+		} else if from.Plan.Config.SessionTimeout > answer.DefaultSession && !from.Plan.Config.ConsumerProtocol {
+			then = "Each stopped static member blocks rebalances for up to " + Span(from.Plan.Config.SessionTimeout) +
+				", unless you remove it with Admin.removeMembersFromConsumerGroup."
 		}
 		steps = append(steps, "Remove group.instance.id. "+then)
 	}
