@@ -428,8 +428,11 @@ func (g *group) leave(id wire.MemberID, e *logs.Event, at logs.Instant) {
 		if at.Sub(l.At) > time.Second {
 			return false
 		}
-		if known = l.Member == id; known {
-			l.ClientReason = cmp.Or(l.ClientReason, e.ClientReason)
+		// A client logs its poll timeout just before the broker does, and may not have logged its member ID yet.
+		sameTimeout := l.Member == "" && l.PollTimeout && PolledLate(e.ClientReason)
+		if known = l.Member == id || sameTimeout; known {
+			l.Member, l.ClientReason = id, cmp.Or(l.ClientReason, e.ClientReason)
+			l.PollTimeout = l.PollTimeout || PolledLate(e.ClientReason)
 		}
 		return !known
 	})
