@@ -334,6 +334,10 @@ func (c *classifier) replaced(f *Fault) {
 		sameInstance := own == nil && string(l.of.Instance) == f.Client && l != c.logOf[f.Successor]
 		return (l == own || sameInstance) && firstClue(l.between(f.At, f.At.Add(time.Minute)), ofKind(logs.ClientFenced)) != nil
 	}
+	// Without the next process's log, the previous one's may have been collected too early.
+	succeeds := func(l *clientLog) bool {
+		return l.end >= f.At && (string(l.of.Instance) == f.Client || ClientOf(l.of.Member) == f.Client)
+	}
 	switch {
 	case c.fenced[f.Member] || own != nil && fencedThen(own) || f.At != logs.NoTime && slices.ContainsFunc(c.clients, fencedThen):
 		f.Symptom = SymptomFenced
@@ -346,7 +350,7 @@ func (c *classifier) replaced(f *Fault) {
 		f.conclude("Its log shows a graceful shutdown.", FaultDeployment)
 	case c.anotherReplacedWithin(f, rolloutStep):
 		f.conclude("Other instances did the same within minutes.", FaultDeployment, FaultRestart)
-	case own != nil && own.end < f.At:
+	case own != nil && own.end < f.At && slices.ContainsFunc(c.clients, succeeds):
 		f.conclude("The log of the previous process ends before that.", FaultRestart, FaultDeployment)
 	default:
 		f.conclude("Static members send no LeaveGroup, so the broker does not log why.", FaultRestart, FaultSlow, FaultDuplicate)
