@@ -3,6 +3,7 @@ package logs
 import (
 	"slices"
 	"sort"
+	"time"
 	"unsafe"
 )
 
@@ -33,7 +34,7 @@ type window struct {
 	out    Instant  // the key that was given out last
 	recent []*entry // given out at that key
 	free   []*entry
-	mixed  bool // something is out of order, so that what is of the same millisecond may be so, too
+	mixed  bool // something is out of order
 }
 
 func newWindow() *window { return &window{out: NoTime} }
@@ -85,7 +86,9 @@ func (w *window) pop() *entry {
 			w.release(e)
 		}
 		w.recent = w.recent[:0]
-		if w.mixed {
+		// Within a whole second, the order of an ascending file is more reliable than an inferred one.
+		precise := e.At != NoTime && e.Precision > 0 && e.Precision <= time.Millisecond
+		if w.mixed || precise {
 			w.untie()
 			e = w.events[0]
 		}

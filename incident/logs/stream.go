@@ -19,6 +19,7 @@ type stream struct {
 	pod        *string // of its last event
 	source     *Source
 	index      int32
+	log        int32 // see firstOfLog
 	path       string
 	system     fileSystem
 	stdin      io.Reader // nil when it is a file
@@ -208,7 +209,7 @@ func (s *stream) open(ctx context.Context, r *Reader) error {
 		s.events = r.feedOf(s, plain)
 		return nil
 	}
-	s.source.Reversed = true
+	s.source.Reversed, r.window.mixed = true, true
 	file, ok := regular, !s.compressed && regular != nil
 	if !ok {
 		if file, err = s.spool(plain); err != nil {
