@@ -26,6 +26,10 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		syntax.Plan.Client = "librdkafka" // which uses Kafka's names without Java's classes
 	}
 	_, f.Config, _ = remedy.Snippet(&syntax, changes)
+	mixed := slices.ContainsFunc(s.draft.fleets, func(o *fleet) bool { return o.profile().OnJava() != first.profile().OnJava() })
+	if mixed {
+		f.Config = configByLibrary(r.Scenario, changes)
+	}
 	command, _ := remedy.GroupCommand(r.Scenario, s.Group.Name, changes)
 	for _, line := range command { // the report indents them, and a wrapped line would break the command
 		line = strings.Replace(line, " --entity-type", " \\\n  --entity-type", 1)
@@ -34,7 +38,7 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 	}
 	if first.client.origin == assumed && r.ID == answer.Cooperative {
 		r.Rollout = []string{"The rollout depends on the client: two rolling restarts in Java, a full stop in librdkafka."}
-	} else if r.ID == answer.Cooperative && first.profile().OnJava() && first.assignorUnknown() {
+	} else if r.ID == answer.Cooperative && first.profile().OnJava() && first.assignorUnknown() && !mixed {
 		r.Rollout = []string{"One rolling restart if the consumers list cooperative-sticky, as by default since 3.0; otherwise two."}
 	}
 	f.ID, f.Guess = string(r.ID), first.guessFor(r.ID)
@@ -46,6 +50,17 @@ func (f *Fix) describe(s subject, r *fixtrial.Result, changes []scenario.Change)
 		f.Notes, r.Rollout = r.Rollout[:1], r.Rollout[1:]
 	}
 	f.Notes = slices.Concat(f.Notes, f.premises(s, r), measuredNotes(r), r.Rollout, s.advice(r))
+}
+
+// configByLibrary returns the changes in the syntax of each library that they affect.
+func configByLibrary(s *scenario.Scenario, changes []scenario.Change) (config []string) {
+	for i := range s.Fleets {
+		heading := "# " + remedy.Profile(&s.Fleets[i]).Name
+		if _, lines, _ := remedy.Snippet(&s.Fleets[i], changes); len(lines) > 0 && !slices.Contains(config, heading) {
+			config = append(append(config, heading), lines...)
+		}
+	}
+	return config
 }
 
 // provesLongSession reports whether a silent static member would have had to outlast a long join phase. One that returned

@@ -17,7 +17,8 @@ type client struct {
 	library  logs.Library
 	slowSign string
 	rejoin   time.Duration
-	static   bool // the group already uses static membership
+	mixed    map[string]clientlib.Behaviour // see mixedLibraries
+	static   bool                           // the group already uses static membership
 }
 
 // libraryOf returns the library of the client with the most serious fault, or else of any client.
@@ -79,11 +80,56 @@ func clientOf(g *incident.Group) client {
 			c.Switch = "one rolling restart if all members list it already, as the logged ones do"
 		}
 	}
+	c.mixed = mixedLibraries(g)
+	for _, other := range c.mixed { // all members must share an assignor
+		if c.Cooperative == "" || answer.ClientNamed(other.Name).Cooperative == "" {
+			c.Cooperative = ""
+			break
+		}
+		c.Cooperative = "Set partition.assignment.strategy to CooperativeStickyAssignor in Java and cooperative-sticky in librdkafka"
+		c.Switch = answer.ClientNamed("librdkafka").Switch
+	}
 	c.ConsumerProtocol = g.Consumer || g.ClientView && g.Reconciliation.Clients
 	if c.ConsumerProtocol || isCooperative(g) {
 		c.Cooperative = ""
 	}
 	return c
+}
+
+// mixedLibraries returns the library of each member for which the logs show one. It returns nil unless they differ.
+func mixedLibraries(g *incident.Group) map[string]clientlib.Behaviour {
+	all := map[string]clientlib.Behaviour{}
+	logged := map[string]logs.Library{} // by client ID
+	for i := range g.Leaves {
+		if l := &g.Leaves[i]; strings.HasPrefix(l.ClientReason, "consumer poll timeout has expired") {
+			logged[incident.ClientOf(l.Member)] = logs.Java
+		}
+	}
+	for i := range g.Clients {
+		logged[incident.ClientOf(g.Clients[i].Member)] = g.Clients[i].Library
+	}
+	last, differ := logs.NoLibrary, false
+	for i := range g.Fleet {
+		id := incident.ClientOf(g.Fleet[i].ID)
+		if b := clientlib.Of(logged[id], id); b.Name != "" {
+			differ = differ || last != logs.NoLibrary && last != b.Library
+			all[string(g.Fleet[i].ID)], last = b, b.Library
+		}
+	}
+	if !differ {
+		return nil
+	}
+	return all
+}
+
+// of returns a copy with the names for the member of a fault. The assignor remains a choice of the whole group.
+func (c client) of(f *incident.Fault) *client {
+	if b, ok := c.mixed[string(f.Member)]; ok {
+		own := answer.ClientNamed(b.Name)
+		own.Cooperative, own.Switch, own.ConsumerProtocol = c.Cooperative, c.Switch, c.ConsumerProtocol
+		c.Client, c.library, c.slowSign = own, b.Library, b.SlowSign
+	}
+	return &c
 }
 
 // isCooperative reports whether the logs show that a classic group rebalances cooperatively.

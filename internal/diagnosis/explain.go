@@ -95,9 +95,9 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 			check = incident.FaultDeployment.Check()
 		case kind == incident.FaultSlow && d.mayHaveHung(f):
 			work = SlowWork[faultdetail.Hung]
-			title, check, fixes = hungTitle, work.Check, d.client.fixes(work.Fix)
+			title, check, fixes = hungTitle, work.Check, d.client.of(f).fixes(work.Fix)
 		case kind == incident.FaultSlow && isWork:
-			check, fixes = work.Check, d.client.fixes(work.Fix)
+			check, fixes = work.Check, d.client.of(f).fixes(work.Fix)
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
 			check = "only with a session timeout above " + rounded.Duration(f.Until.Sub(f.At))
 		case kind == incident.FaultPause && f.Handler:
@@ -108,7 +108,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case kind == incident.FaultSlow && d.lateJoinInBrokerLog(f) && detail == incident.NoDetail: // no timeout has expired
 			check = SlowWork[faultdetail.LateRejoin].Check
 		case kind == incident.FaultSlow:
-			check = cmp.Or(d.client.slowSign, check)
+			check = cmp.Or(d.client.of(f).slowSign, check)
 		}
 		offer(&e, title, check, fixes)
 		if kind == incident.FaultSlow {

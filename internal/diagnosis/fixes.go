@@ -38,7 +38,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	if f.Detail == faultdetail.SlowShutdown {
 		return d.client.fixes(answer.FinishListener)
 	}
-	c, expired := d.client, d.fault(incident.SymptomExpired) != nil
+	c, expired := d.client.of(f), d.fault(incident.SymptomExpired) != nil
 	if f.Protocol != "" {
 		c.ConsumerProtocol = f.UsesConsumerProtocol()
 	}
