@@ -118,6 +118,9 @@ func causeWithoutFault(g *incident.Group) []Cause {
 	} else if f.Name == incident.NeverSynced.String() && f.Verdict.Problem() && diagnosis.LeaderSurvived(g) {
 		c.Faults, c.Detail = []incident.FaultKind{incident.FaultSlow, incident.FaultNetwork}, faultdetail.Assigning
 	}
+	if c.Detail == incident.NoDetail && diagnosis.LacksLines(g) {
+		c.Detail = faultdetail.Filtered
+	}
 	if c.Evidence == "" {
 		return nil
 	}

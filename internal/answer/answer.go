@@ -194,6 +194,8 @@ type Incident struct {
 	BesideCause bool // no run tests Repair, so the tested fixes are for a lesser fault
 	Stateless   bool // the runs assume that Streams has no state to restore
 	MaybeBusy   bool // the downtime includes gaps between polls, which may be long batches
+
+	LacksLines bool // the log is filtered or cut, so a run that matches it proves little
 }
 
 // TestedFix is the verdict on one fix over all hypotheses.

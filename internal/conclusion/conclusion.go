@@ -25,6 +25,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		}
 	}
 	a.Current, a.Rows = currentRow(r), rows(r, &a)
+	a.LacksLines = hasDetail(r, faultdetail.Filtered)
 	return a
 }
 
@@ -290,7 +291,7 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
 	case firstDetail(r) == faultdetail.Unfinished:
 		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
-	case len(r.Current) == 0 && hasDetail(r, faultdetail.Filtered):
+	case (len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):
 		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."

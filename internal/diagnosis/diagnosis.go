@@ -78,6 +78,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "The other brokers' logs, to see whether one of them took the group over."
 	case f.Verdict == finding.Inconclusive && !g.ClientView && g.State == incident.Elsewhere:
 		return "The new coordinator's log. \"kafka-consumer-groups.sh --describe --state\" names that broker."
+	case brokerLogMisses(worst.Group) != "":
+		return "The coordinator's log for the whole time of the client logs. Until then, analyze the client logs alone too."
 	case BeginsInJoinPhase(g) && worst.From == g.From && f.Verdict.Problem():
 		return "Earlier lines: the log begins during a rebalance, so it may lack the start of the incident and most of its downtime."
 	case omitsEnds(g):

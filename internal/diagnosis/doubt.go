@@ -21,7 +21,8 @@ import (
 func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
 		d.tasksOfStoppedWorker, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
-		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState, d.unexplainedRebalances,
+		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState,
+		d.uncovered, d.unexplainedRebalances,
 	} {
 		if f := find(); f != nil {
 			return f

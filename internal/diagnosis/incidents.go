@@ -251,7 +251,7 @@ func (d *diagnoser) ownCause(f *finding.Finding) bool {
 
 // eventful reports whether an episode shows more than a start, a stop or the loading of an idle group.
 func (d *diagnoser) eventful() bool {
-	return d.Count+d.UnseenCount+d.EpochCount+len(d.Errors) > 0 || d.Samples != nil ||
+	return d.Count+d.UnseenCount+d.EpochCount+len(d.Errors) > 0 || d.Samples != nil || brokerLogMisses(d.Group) != "" ||
 		slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
 			return f.Symptom < incident.SymptomCoordinator || f.Symptom == incident.SymptomReplaced && !graceful(&f)
 		})

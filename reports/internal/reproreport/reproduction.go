@@ -330,6 +330,8 @@ func (p *page) match() {
 		text = "The same symptom, in an assumed group. Add the coordinator's whole log."
 	case r.ClientView:
 		text += " Client logs do not show reasons."
+	case verdict(r) == reproduce.Reproduced && p.a.LacksLines:
+		text += " The log is incomplete and may lack evictions."
 	case verdict(r) == reproduce.Reproduced:
 		text += " Reasons and evictions match."
 	case len(r.Fixes) > 0:

@@ -1,0 +1,67 @@
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"simulate/incident"
+	"simulate/incident/logs"
+	"simulate/internal/diagnosis/finding"
+)
+
+// brokerLogMisses returns "ends before" or "begins after" if clients logged a rebalance outside the broker's log, or else "".
+// A group's history is then the broker's, so it lacks that rebalance.
+func brokerLogMisses(g *incident.Group) string {
+	if g.ClientView || g.Recorded || len(g.Spans) == 0 || g.From == logs.NoTime {
+		return ""
+	}
+	from, to, keptAll := g.Spans[0].Since, g.Spans[len(g.Spans)-1].Until, g.SpanCount == len(g.Spans)
+	for i := range g.Clients {
+		for _, j := range g.Clients[i].Joins {
+			at, skew := max(j.Sent, j.Answered, j.Synced), time.Duration(0)
+			if j.Generation < 0 { // only the time places this join, and clocks differ
+				skew = 5 * time.Second
+			}
+			switch {
+			case at == logs.NoTime, j.Failed != "":
+			case at > to.Add(skew) && !showsGeneration(g, j.Generation) && (j.Generation < 0 || j.Generation != g.Generation):
+				return "ends before"
+			case at < from.Add(-skew) && keptAll && j.Generation != 1 && !showsGeneration(g, j.Generation): // 1 is the startup
+				return "begins after"
+			}
+		}
+	}
+	return ""
+}
+
+func showsGeneration(g *incident.Group, n int32) bool {
+	return n >= 0 && (slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool { return r.Generation == n }) ||
+		len(g.Epochs) > 0 && g.Epochs[0].Epoch <= n && n <= g.Epochs[len(g.Epochs)-1].Epoch)
+}
+
+// missingStart returns a rebalance of which a broker's log has only the end, or nil.
+func missingStart(g *incident.Group) *incident.Rebalance {
+	if g.ClientView || g.Recorded {
+		return nil
+	}
+	return first(g.Rebalances, func(r *incident.Rebalance) bool { return r.Headless && !r.IsStartup() })
+}
+
+// LacksLines reports whether a broker's log is known to be filtered or cut, so that it may lack evictions.
+func LacksLines(g *incident.Group) bool {
+	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != ""
+}
+
+// uncovered finds a rebalance that the broker's log cannot clear.
+func (d *diagnoser) uncovered() findings {
+	e := finding.Explanation{Title: "incomplete broker log"}
+	if misses := brokerLogMisses(d.Group); misses != "" {
+		e.Cause = "The broker's log " + misses + " a rebalance in the client logs."
+		return found(finding.Inconclusive, "had rebalances that only its clients logged", e)
+	}
+	if r := missingStart(d.Group); r != nil {
+		e.Cause, e.Lines = "The log shows neither why a rebalance began nor how long it took.", r.Lines
+		return found(finding.Inconclusive, "had a rebalance whose start is missing from the log", e)
+	}
+	return nil
+}
