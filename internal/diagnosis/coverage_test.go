@@ -124,12 +124,14 @@ func TestMissingMiddleFileClearsNoGroup(t *testing.T) {
 }
 
 func TestShortBrokerLogClearsNoGroup(t *testing.T) {
-	for _, name := range []string{"alerts", "billing", "ledger", "stock"} {
+	for _, name := range []string{"billing", "clicks", "ledger", "mailer", "orders"} {
 		files := labLogs(t, name)
+		lines := files["server.log"]
 		if !files.verdict(t).Problem() {
 			continue
 		}
-		lines := files["server.log"]
+		// One consumer's log is enough, even if it only waited for another.
+		maps.DeleteFunc(files, func(file string, _ []string) bool { return !strings.HasPrefix(file, name+"-1_") })
 		for at, line := range lines {
 			if !strings.Contains(line, "Assignment received") {
 				continue
