@@ -14,3 +14,7 @@ func (File) isDirectory() bool { return false }
 func readDirectory([]File, Options) (*Config, error) { return nil, ErrNoConsumer }
 
 func yieldDirectory([]File, Options, func(*Config, error) bool) {}
+
+func markShared([]entry)                   {}
+func (*merger) placeEdit(*entry, *Setting) {}
+func (*Config) placePeers([]File, Options) {}

@@ -15,7 +15,11 @@
 //	c, err := clientconfig.Read("consumer.properties", text, clientconfig.Detect("consumer.properties", text), "")
 package clientconfig
 
-import "time"
+import (
+	"time"
+
+	"simulate/sim/scenario"
+)
 
 // Format is how a client is configured.
 type Format string
@@ -74,6 +78,8 @@ type Config struct {
 
 	selector string // the name of the consumer among those of the files
 	declared bool   // by a framework or by code, not only by the application's own keys
+
+	extra []scenario.LinkedValue // what a linker gives besides Values
 }
 
 // Setting is a value and where it came from.

@@ -54,8 +54,11 @@ func readDirectory(files []File, o Options) (*Config, error) {
 			}
 		}
 	}
-	if chosen.err != nil || len(given) == 0 {
-		return chosen.config, chosen.err
+	if chosen.err != nil {
+		return nil, chosen.err
+	} else if len(given) == 0 {
+		chosen.config.placePeers(chosen.files, chosen.options(o))
+		return chosen.config, nil
 	}
 	a := *chosen.application
 	if len(workloadsOf(given)) > 0 { // rendered manifests replace the templates

@@ -162,7 +162,7 @@ func NewLinker(read scenario.Files) scenario.Linker {
 		for _, w := range configs[id].Warnings() {
 			warnings = append(warnings, scenario.Warning(w))
 		}
-		return configs[id].Values(), warnings, nil
+		return append(configs[id].Values(), configs[id].extra...), warnings, nil
 	}
 }
 
@@ -191,5 +191,7 @@ func readLink(link scenario.Link, open scenario.Files) (*Config, error) {
 
 // Linker returns a linker that gives this configuration for any link.
 func (c *Config) Linker() scenario.Linker {
-	return func(scenario.Link) ([]scenario.LinkedValue, []scenario.Warning, error) { return c.Values(), nil, nil }
+	return func(scenario.Link) ([]scenario.LinkedValue, []scenario.Warning, error) {
+		return append(c.Values(), c.extra...), nil, nil
+	}
 }

@@ -94,6 +94,7 @@ func (p *placeholders) resolve(e *entry) {
 		e.note = "the default in the code"
 	}
 	if from != nil { // the line to edit
+		e.unresolved = new(*e)
 		if e.supplier, e.keyFile = new(*cmp.Or(from.supplier, from)), e.file.name; e.inCode() {
 			e.keyFile = from.file.name
 		}

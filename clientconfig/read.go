@@ -80,7 +80,11 @@ func ReadFiles(files []File, o Options) (*Config, error) {
 	if entries, err = m.deploy(entries); err != nil {
 		return nil, err
 	}
-	return m.consumer(entries, m.candidates(entries))
+	c, err := m.consumer(entries, m.candidates(entries))
+	if err == nil {
+		c.placePeers(files, o)
+	}
+	return c, err
 }
 
 // parseFiles reads the files and their workloads, and returns the application's entries.
@@ -261,6 +265,9 @@ func (m *merger) resolve(entries []entry) []entry {
 		case e.optional():
 			e.left = &Left{Reason: Placeholder, Why: "it applies only if its variable is set"}
 		}
+	}
+	if m.Linked {
+		markShared(entries)
 	}
 	return slices.DeleteFunc(entries, func(e entry) bool {
 		return e.rule == nil || e.referenced && (e.rule == &ownRule || e.left != nil)

@@ -20,6 +20,8 @@ type reader struct {
 	lines    *scenario.Lines
 	marks    marks
 	mistakes []scenario.Mistake
+
+	severalDocuments bool
 }
 
 // entry is one key of a file with its value.
@@ -48,8 +50,10 @@ type entry struct {
 	note  string
 	left  *Left
 
-	supplier *entry // gives the value through a placeholder
-	keyFile  string // where the key stands, if the entry has moved to its supplier
+	supplier   *entry // gives the value through a placeholder
+	keyFile    string // where the key stands, if the entry has moved to its supplier
+	unresolved *entry // the entry before that move
+	sharedWith *entry // see markShared
 
 	code    *codeConsumer // set for a setting in source code
 	written string        // the text that the code reads, if its value has another unit
@@ -151,6 +155,7 @@ func (r *reader) documents(name string) (all [][]entry) {
 			all, from = append(all, r.properties(from, at[0])), at[1]
 		}
 	}
+	r.severalDocuments = len(all) > 1
 	keys := 0
 	for _, document := range all {
 		if keys += len(document); keys > maxKeys {

@@ -279,6 +279,7 @@ func (m *merger) one(e *entry) *Left {
 			s.Text = cmp.Or(e.written, e.value)
 		}
 	}
+	m.placeEdit(e, s)
 	switch {
 	case e.key == groupKey:
 		c.Group = s

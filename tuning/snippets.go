@@ -31,6 +31,11 @@ func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Chan
 			}
 		} else if origin, linked := now.LinkedAt(c.Key); linked {
 			where, lines = inLinkedFile(now, f, c, origin, Snippet{where, lines})
+			places := linkedPlaces(now, f)
+			if at, several := places["document."+where]; several {
+				where += fmt.Sprintf(" (the document with line %d)", at.Line)
+			}
+			lines = append(lines, peerWarnings(places, f, c, origin, lines[0])...)
 		}
 		if len(now.Fleets) > 1 {
 			where += " of " + f.Name
@@ -42,6 +47,41 @@ func snippets(now *scenario.Scenario, f *scenario.Fleet, changes []scenario.Chan
 		}
 	}
 	return all, rest
+}
+
+// linkedPlaces returns a fleet's origins below "place.", by the rest of their path.
+func linkedPlaces(now *scenario.Scenario, f *scenario.Fleet) map[string]scenario.Origin {
+	i := slices.IndexFunc(now.Fleets, func(other scenario.Fleet) bool { return other.Name == f.Name })
+	places := map[string]scenario.Origin{}
+	for path, o := range now.Origins {
+		if rest, ok := strings.CutPrefix(path, fmt.Sprintf("fleet[%d].place.", i)); ok {
+			places[rest] = o
+		}
+	}
+	return places
+}
+
+// peerWarnings returns comments that name the application's other groups that an edit reaches.
+func peerWarnings(places map[string]scenario.Origin, f *scenario.Fleet, c scenario.Change, origin scenario.Origin,
+	edit string) (lines []string) {
+	name := strings.TrimPrefix(c.Key, remedy.Path(f, ""))
+	for _, path := range slices.Sorted(maps.Keys(places)) {
+		peer, isPeer := strings.CutSuffix(path, ".client")
+		own, isSet := places[peer+".config."+name]
+		sameLine := isSet && own.String() == origin.String()
+		sameKey := isSet && own.Key == origin.Key && own.KeyFile == origin.File && separatorOf(origin.File) != ""
+		usesDefault := places[path].Text == "spring" && (!isSet || strings.HasPrefix(own.Key, "spring.kafka.properties"))
+		inherits := usesDefault && (strings.HasPrefix(edit, "spring.kafka.consumer.") || strings.Contains(edit, ".kafka.binder."))
+		if !isPeer || !sameLine && !sameKey && !inherits {
+			continue
+		}
+		lines = append(lines, "# That can also affect group "+scenario.Brief(strings.TrimPrefix(peer, "peer."))+".")
+		heartbeat, _ := strconv.ParseInt(places[peer+".config."+remedy.HeartbeatKey].Text, 10, 64)
+		if session, _ := scenario.ParseDuration(c.Value); name == remedy.SessionKey && heartbeat >= session.Milliseconds() {
+			lines = append(lines, fmt.Sprintf("# It then fails unless you lower its %s (%d).", remedy.HeartbeatKey, heartbeat))
+		}
+	}
+	return lines
 }
 
 // passThrough matches the prefixes under which an application hands any key to the consumer.

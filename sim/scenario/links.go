@@ -50,6 +50,7 @@ type LinkedValue struct {
 	// "broker.", "brokers.", "rollout." for the fleet's rollout events, and "partitions." before a topic name.
 	// "assumed-client", before "client", says that the client is a guess. The value of "assumed" is another key that
 	// is a guess, such as "config.session.timeout.ms"; it comes before that key's own value.
+	// A key that starts with "place." has only an origin; see Scenario.Origins.
 	Key    string
 	Value  any // as decoded from TOML
 	Origin Origin
@@ -142,6 +143,10 @@ func (l *loader) linkValue(fleet *table, v LinkedValue) {
 	case assumedKey:
 		key, _ := v.Value.(string)
 		l.linkAssumed(fleet, key)
+	case "place":
+		if at := fleet.at(v.Key); v.Origin.Line >= l.origins[at].Line { // later documents override earlier ones
+			l.origins[at] = v.Origin
+		}
 	case "brokers":
 		if brokers, _ := l.tree[first].(map[string]any); brokers[rest] == nil {
 			l.fill("", l.tree, v.Key, v)
@@ -235,7 +240,7 @@ func (l *loader) originOf(path string) (Origin, bool) {
 }
 
 // LinkedAt returns where to change a KEY of --set that is under the control of a link. The line is 0 for a consumer
-// setting that the linked files leave at its default.
+// setting that the linked files leave at its default, or that needs a new key.
 func (s *Scenario) LinkedAt(key string) (Origin, bool) {
 	if s.Origins == nil {
 		return Origin{}, false
@@ -243,7 +248,7 @@ func (s *Scenario) LinkedAt(key string) (Origin, bool) {
 	file, _ := decode([]byte(s.TOML()))
 	path, _, rest, _ := (&loader{raw: file}).target(key)
 	if o, ok := s.Origins[join(path, rest)]; ok {
-		return o, true
+		return cmp.Or(s.Origins[join(path, "place.edit."+rest)], o), true
 	}
 	first, linked := s.Origins[join(path, "config-from")]
 	ofGroup := hasSetting(groupSettings, strings.TrimPrefix(rest, "config.")) // not set in the client

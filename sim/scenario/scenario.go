@@ -67,7 +67,11 @@ type Scenario struct {
 
 	Caveats []Caveat // of the text that it was loaded from
 
-	// Both are keyed by the paths of Places, and nil unless a fleet has config-from.
+	// Both are keyed by the paths of Places, and nil unless a fleet has config-from. Below "fleet[N].place.",
+	// Origins also has:
+	//   - "edit.KEY": where to change a value, if not at its origin
+	//   - "document.FILE": a line of the last document that configures the fleet, if the file has several
+	//   - "peer.GROUP.KEY": the client and the settings of another group in the same files
 	Origins   map[string]Origin // of linked values; "fleet[N].config-from" has the fleet's first file
 	Overrides map[string]string // the scenario line or flag of each consumer setting that has one
 
