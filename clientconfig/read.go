@@ -285,6 +285,7 @@ func (m *merger) finish(entries []entry) (*Config, error) {
 	if c.Group == nil && len(c.ScenarioSettings()) == 0 && !c.CodeRead {
 		m.note(nil, "%s: no group settings are used, so the client's defaults apply", scenario.Brief(c.Name))
 	}
+	m.checkStartup(entries)
 	m.mistakes = append(m.mistakes, scenario.CheckLinked(c.Client, append(c.Values(), m.invalid...))...)
 	if err := m.err(); err != nil {
 		return nil, err

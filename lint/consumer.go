@@ -60,6 +60,15 @@ var consumerRules = []Rule{
 		check:   caveats,
 	},
 	{
+		ID: "consumer-cannot-start", Severity: Error,
+		Summary: "the client or Spring refuses a setting at startup",
+		Why: "Java needs full class names for assignors. Spring refuses auto-commit with a manual ack-mode. The consumer " +
+			"protocol refuses a client's session timeout, heartbeat interval and assignors. A run does not show this.",
+		Instead: "Correct or remove the setting.",
+		Sources: []string{consumerKey + "partition.assignment.strategy", "Spring: KafkaMessageListenerContainer.determineAutoCommit"},
+		check:   caveats,
+	},
+	{
 		ID: scenario.RuleBalancerStaysClassic, Severity: Warning,
 		Summary: "franz-go's first balancer keeps it on the classic protocol",
 		Why:     "franz-go uses the consumer protocol only if its first balancer is sticky, cooperative-sticky or range.",

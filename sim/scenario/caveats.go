@@ -27,6 +27,7 @@ const (
 	RuleConsumerTimersInvalid       = "consumer-timers-invalid"
 	RuleConsumerProtocolDisabled    = "consumer-protocol-disabled"
 	RuleBrokerBlocksMigration       = "broker-blocks-migration"
+	ruleCannotStart                 = "consumer-cannot-start"
 )
 
 // Warning returns the caveat as Load words it, or "" if it does not bear on this scenario's consumers.

@@ -50,7 +50,8 @@ type LinkedValue struct {
 	// "broker.", "brokers.", "rollout." for the fleet's rollout events, and "partitions." before a topic name.
 	// "assumed-client", before "client", says that the client is a guess. The value of "assumed" is another key that
 	// is a guess, such as "config.session.timeout.ms"; it comes before that key's own value.
-	// A key that starts with "place." has only an origin; see Scenario.Origins.
+	// A key that starts with "place." has only an origin; see Scenario.Origins. The value of "refused." and a
+	// setting is two strings: why the client does not start with it, and the fix.
 	Key    string
 	Value  any // as decoded from TOML
 	Origin Origin
@@ -146,6 +147,11 @@ func (l *loader) linkValue(fleet *table, v LinkedValue) {
 	case "place":
 		if at := fleet.at(v.Key); v.Origin.Line >= l.origins[at].Line { // later documents override earlier ones
 			l.origins[at] = v.Origin
+		}
+	case "refused":
+		if why, _ := v.Value.([]string); len(why) == 2 {
+			l.origins[fleet.at(v.Key)] = v.Origin
+			l.caveat(Caveat{Rule: ruleCannotStart, Path: fleet.at(v.Key), Text: "%s", Instead: why[1]}, why[0])
 		}
 	case "brokers":
 		if brokers, _ := l.tree[first].(map[string]any); brokers[rest] == nil {
