@@ -33,20 +33,24 @@ func (s *Search) withSessionForMembership(ctx context.Context, from, to *candida
 	return both
 }
 
-// withAssignorForMembership adds cooperative rebalancing if dynamic members pay off only with it. Static members hardly
-// rebalance, so that change gains nothing alone either.
-func (s *Search) withAssignorForMembership(ctx context.Context, from, to *candidate) *candidate {
-	before := from.cell.Loaded.Scenario
-	turnsDynamic := to != nil && to.settings[s.knobs.static] == "false"
-	if !turnsDynamic || s.knobs.assignor == noParam || !remedy.HasRates(before, s.group()) {
-		return to
-	}
+// withCheaperRebalances adds cooperative rebalancing or more heartbeats, if dynamic members pay off only with that. Static
+// members hardly rebalance, so such a change gains nothing alone either.
+func (s *Search) withCheaperRebalances(ctx context.Context, from, to *candidate) *candidate {
+	before, k := from.cell.Loaded.Scenario, &s.knobs
 	paysOff := func(c *candidate) bool {
 		g := s.screenedGain(ctx, before, c.cell.Loaded.Scenario)
 		return g.Least >= 2*g.Needs // for two changes
 	}
-	if both := s.step(to, s.knobs.assignor, remedy.Cooperative).to; both != nil && !paysOff(to) && paysOff(both) {
-		return both
+	turnsDynamic := to != nil && to.settings[k.static] == "false"
+	if !turnsDynamic || !remedy.HasRates(before, s.group()) || paysOff(to) {
+		return to
+	}
+	for _, l := range s.ladders(to) {
+		if (l.param == k.heartbeat || l.param == k.assignor) && len(l.values) > 0 {
+			if both := s.step(to, l.param, l.values[0]).to; both != nil && paysOff(both) {
+				return both
+			}
+		}
 	}
 	return to
 }

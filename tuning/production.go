@@ -227,7 +227,7 @@ func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]
 			}
 			to := s.step(from, l.param, value).to
 			if to != nil && l.param == s.knobs.static {
-				to = s.withAssignorForMembership(ctx, from, s.withSessionForMembership(ctx, from, to))
+				to = s.withCheaperRebalances(ctx, from, s.withSessionForMembership(ctx, from, to))
 			}
 			if to == nil || to == from || s.lintObjects(to) {
 				continue

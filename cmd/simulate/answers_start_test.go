@@ -95,7 +95,7 @@ func TestTheMigrationAnswerFollowsTheUsersQuestion(t *testing.T) {
 	fewest := []string{"tune", "app.toml", "--minimise", "rebalances(app)"}
 	wantAll(t, screenOf(t, fewest...), "KIP-848 Not for your goal", "it raises rebalances(app)")
 	wantAll(t, screenOf(t, append(fewest, "--subject-to", "max(rebalances(app)) <= 2")...), "it fails a constraint")
-	wantAll(t, screenOf(t, "tune", "app.toml", "--param", "group.protocol=classic,consumer"),
+	wantAll(t, screenOf(t, "tune", "app.toml", "--param", "group.protocol=classic,consumer", "--set", "fleet.app.on-assign=8s"),
 		"group.protocol not set consumer", "KIP-848 Yes: it is part of the recommendation")
 }
 
