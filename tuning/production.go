@@ -114,6 +114,7 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		if i := s.knobs.static; i >= 0 && next.settings[i] != best.settings[i] {
 			clear(exhausted)
 		}
+		delete(exhausted, s.knobs.static) // its gain depends on every other setting
 		best = next
 	}
 	if best != cured {
