@@ -31,7 +31,7 @@ func playground(r release, dir string) (files, error) {
 	const engine, reportFiles = "./cmd/playground", "reports/internal/htmlfmt/html/"
 	wasm := platform{"js", "wasm"}
 	module := filepath.Join(dir, "simulate.wasm")
-	if err := wasm.build(r, engine, module, inliningFlags()...); err != nil {
+	if err := wasm.build(r, engine, module, append(inliningFlags(), "-tags=playground")...); err != nil {
 		return nil, err
 	}
 	root, err := wasm.goTool("env", "GOROOT")

@@ -1,10 +1,8 @@
 package htmlfmt
 
 import (
-	"bytes"
 	"cmp"
 	"embed"
-	"html/template"
 	"io"
 	"slices"
 	"strings"
@@ -33,22 +31,6 @@ const MostChains = 1000
 
 // WritePage writes a whole page or nothing.
 func WritePage(w io.Writer, file string, page any) error { return WriteTemplate(w, file, file, page) }
-
-// WriteTemplate is WritePage for a template that a file defines. It parses the file on each call, because a package variable
-// would link the parser into the playground, which writes no page.
-func WriteTemplate(w io.Writer, file, name string, page any) error {
-	t := template.Must(template.New(file).Funcs(template.FuncMap{
-		"style":        func() template.CSS { return template.CSS(File("page.css")) },
-		"pictureStyle": func() template.CSS { return template.CSS(File("picture.css")) },
-		"script":       func() template.JS { return template.JS(File("timeline.js")) },
-	}).ParseFS(htmlFiles, "html/parts.gohtml", "html/"+file))
-	var b bytes.Buffer
-	if err := t.ExecuteTemplate(&b, name, page); err != nil {
-		return err
-	}
-	_, err := b.WriteTo(w)
-	return err
-}
 
 type Group struct {
 	ID, Verdict      string
