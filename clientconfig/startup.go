@@ -18,7 +18,7 @@ func (m *merger) checkStartup(entries []entry) {
 	refusesClassic := protocol.Value == "consumer" && !conditional && !profile.ToleratesClassicSettings
 	// Plain properties are read as Java's by default, but may be for librdkafka.
 	showsJava := slices.Contains(onJVM, m.builtClient()) ||
-		slices.ContainsFunc(entries, func(e entry) bool { return strings.HasPrefix(e.value, "org.apache.kafka.") })
+		slices.ContainsFunc(entries, func(e entry) bool { return strings.HasPrefix(e.value, "org.apache.kafka.common.serialization.") })
 	isShortName := func(name string) bool { return !strings.Contains(name, ".") }
 	for _, e := range entries {
 		if e.key != "session.timeout.ms" && e.key != "heartbeat.interval.ms" && e.key != assignorKey {
@@ -29,7 +29,7 @@ func (m *merger) checkStartup(entries []entry) {
 			c.extra = append(c.extra, scenario.LinkedValue{Key: "refused." + e.key, Value: []string{text, fix}, Origin: at})
 		}
 		taken := slices.IndexFunc(c.Settings, func(s Setting) bool { return s.Key == e.key && e.left == nil })
-		unknown := e.left != nil && e.left.Reason == Placeholder && !e.optional()
+		unknown := e.left != nil && e.left.Reason == Placeholder && !e.optional() && !e.inCode() // code may branch
 		reachesJava := slices.Contains(onJVM, e.rule.client) || e.rule.framework == plainKeys && showsJava
 		switch {
 		case refusesClassic && taken >= 0: // the loader says to remove the line, which must be the key's

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -216,5 +217,20 @@ func (l *loader) checkUnusedTimers(broker *table) {
 			Rule: RuleConsumerTimersInvalid, Path: v.path, Text: "%s, so the broker does not start",
 			Instead: cmp.Or(v.fix, "lower the heartbeat interval"),
 		}, v.text)
+	}
+}
+
+// checkAckMode reports auto-commit beside a manual ack-mode. Source code may set them for different listeners.
+func (l *loader) checkAckMode(t *table, c *consumers.Config) {
+	inCode := func(key string) bool {
+		return slices.Contains([]string{".java", ".kt", ".scala", ".groovy"}, filepath.Ext(l.origins[t.at(key)].File))
+	}
+	keys := []string{"enable.auto.commit", "ack-mode"}
+	conflicts := c.AutoCommit && strings.HasPrefix(c.Spring.AckMode, "manual")
+	if conflicts && slices.ContainsFunc(keys, t.has) && !slices.ContainsFunc(keys, inCode) {
+		l.caveat(Caveat{
+			Rule: ruleCannotStart, Path: t.at(keys[0]), Instead: "set enable.auto.commit=false",
+			Text: "Spring's listener container fails to start with enable.auto.commit=true and ack-mode %s",
+		}, c.Spring.AckMode)
 	}
 }

@@ -139,13 +139,7 @@ func (l *loader) config(t *table, client string, c consumers.Config, fleet assig
 	l.protocol(t, client, &c, fleet)
 	library, _ := consumers.FindProfile(client)
 	l.checkAssignorNames(t, &library)
-	setsCommits := t.has("ack-mode") || t.has("enable.auto.commit")
-	if setsCommits && c.AutoCommit && strings.HasPrefix(c.Spring.AckMode, "manual") {
-		l.caveat(Caveat{
-			Rule: ruleCannotStart, Path: t.at("enable.auto.commit"), Instead: "set enable.auto.commit=false",
-			Text: "Spring's listener container fails to start with enable.auto.commit=true and ack-mode %s",
-		}, c.Spring.AckMode)
-	}
+	l.checkAckMode(t, &c)
 	// Kafka: CommonClientConfigs.postProcessReconnectBackoffConfigs. A back-off without a maximum does not grow.
 	if library.OnJava() && t.has("reconnect.backoff.ms") && !t.has("reconnect.backoff.max.ms") && c.ReconnectMax == consumers.Defaults().ReconnectMax {
 		c.ReconnectMax = c.ReconnectBackoff
