@@ -26,8 +26,10 @@ func unrotated(path string) string {
 	for _, compression := range []string{".gz", ".bz2", ".xz", ".zst"} {
 		name = strings.TrimSuffix(name, compression)
 	}
+	suffix := strings.TrimPrefix(filepath.Ext(name), ".")
+	isProcessID := len(suffix) > 3 && len(suffix) < len("20260131") && strings.Trim(suffix, "0123456789") == ""
 	name, isLog := strings.CutSuffix(strings.TrimRight(name, numbering), ".log")
-	if !isLog {
+	if !isLog || isProcessID {
 		return path
 	}
 	for i := len(strings.TrimRight(name, numbering)) + 1; i+len(time.DateOnly) <= len(name); i++ {

@@ -22,6 +22,9 @@ func brokerLogMisses(g *incident.Group) string {
 			if j.Generation < 0 { // only the time places this join, and clocks differ
 				skew = 5 * time.Second
 			}
+			if offset := g.Clients[i].Offset; offset != nil {
+				skew += min(offset.Low.Abs(), offset.High.Abs())
+			}
 			switch {
 			case at == logs.NoTime, j.Failed != "":
 			case at > to.Add(skew) && !showsGeneration(g, j.Generation) && (j.Generation < 0 || j.Generation != g.Generation):
@@ -61,6 +64,9 @@ func (d *diagnoser) uncovered() findings {
 	}
 	if r := missingStart(d.Group); r != nil {
 		e.Cause, e.Lines = "The log shows neither why a rebalance began nor how long it took.", r.Lines
+		if d.planned != nil {
+			e.Cause += " " + d.planned.Cause
+		}
 		return found(finding.Inconclusive, "had a rebalance whose start is missing from the log", e)
 	}
 	return nil

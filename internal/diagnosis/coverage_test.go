@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -182,5 +183,18 @@ func TestPollTimeoutAtTheStartCountsOnce(t *testing.T) {
 	}
 	if got := files.answer(t); !strings.Contains(got, "lost 1 member") {
 		t.Error(got)
+	}
+}
+
+func TestAKnownClockOffsetIsNoGapInTheBrokerLog(t *testing.T) {
+	const ahead, end = 20 * time.Second, logs.Instant(1e15)
+	join := incident.ClientJoin{Generation: logs.Unknown, Sent: end.Add(ahead)}
+	g := &incident.Group{Spans: []incident.Span{{Until: end}}, Clients: []incident.Client{{Joins: []incident.ClientJoin{join}}}}
+	if got := brokerLogMisses(g); got != "ends before" {
+		t.Errorf("without an offset: %q", got)
+	}
+	g.Clients[0].Offset = &incident.Offset{Low: ahead, High: ahead}
+	if got := brokerLogMisses(g); got != "" {
+		t.Errorf("with an offset: %q", got)
 	}
 }
