@@ -21,7 +21,7 @@ func (s *Search) withSessionForMembership(ctx context.Context, from, to *candida
 		}
 	}
 	both := s.withoutRestartCover(ctx, to)
-	if both == nil {
+	if both == nil || slices.ContainsFunc(s.fleets(of), remedy.HasState) {
 		return to
 	}
 	// The membership must not take the credit for what the shorter timeout saves alone.
@@ -42,7 +42,7 @@ func (s *Search) withCheaperRebalances(ctx context.Context, from, to *candidate)
 		return g.Least >= 2*g.Needs // for two changes
 	}
 	turnsDynamic := to != nil && to.settings[k.static] == "false"
-	if !turnsDynamic || !remedy.HasRates(before, s.group()) || paysOff(to) {
+	if !turnsDynamic || !remedy.HasRates(before, s.group()) || slices.ContainsFunc(s.fleets(before), remedy.HasState) || paysOff(to) {
 		return to
 	}
 	for _, l := range s.ladders(to) {

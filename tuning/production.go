@@ -378,7 +378,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 }
 
 // diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one
-// cause, unless a planned change does serious harm that no setting removes.
+// cause, unless a planned change or a hang does serious harm that the search cannot remove.
 func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	run, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(0))
 	if err != nil || run.Outcome != runner.Finished { // the search has made this run, so it was interrupted
@@ -404,9 +404,17 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		}
 		return nil
 	}
+	hangs := cause.Blame.Fault == answer.Stall && s.hangsWithoutBatchTime()
 	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
-	if remedy.HasRates(s.Study.Base.Scenario, s.group()) && !avoidable && !s.unformed {
+	if remedy.HasRates(s.Study.Base.Scenario, s.group()) && !avoidable && !hangs && !s.unformed {
 		return nil
 	}
 	return cause
+}
+
+// hangsWithoutBatchTime reports whether consumers hang at a measured rate, and no batch can size a shorter poll interval.
+func (s *Search) hangsWithoutBatchTime() bool {
+	base := s.Study.Base.Scenario
+	hasPollTimeout := s.fleets(base)[0].Plan.Config.MaxPollInterval > 0
+	return hasPollTimeout && safety.HasMeasuredHang(base, s.group()) && !s.exposure(base).Poll.Transient
 }

@@ -155,7 +155,11 @@ func (s *Search) describeAdvice(best *candidate) {
 			"The gain may not hold for another member with that callback.")
 	}
 	stalls := s.blames(answer.Stall) && !s.causeIsOutage(now) // only a production search has a cause
-	if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
+	if s.planned && s.hangsWithoutBatchTime() {
+		r.Production.Hangs = s.blames(answer.Stall)
+		r.Warnings = append(r.Warnings, "A shorter poll interval would end each hang sooner. To test one, give the fleet's "+
+			"processing or per-record time.")
+	} else if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
 		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day).")
 	}
@@ -186,9 +190,13 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	for _, f := range s.findings(then) {
-		if r.Warnings = append(r.Warnings, remedy.Warning(then, f)); isAboutGrace(f) {
-			r.Warnings[len(r.Warnings)-1] += " Check terminationGracePeriodSeconds, whose default is 30s."
+		text, at := remedy.Warning(then, f), len(r.Warnings)
+		if isAboutGrace(f) {
+			if text += " Check terminationGracePeriodSeconds, whose default is 30s."; r.Production.Applies(answer.Dynamic) {
+				at = 0 // the change brings this risk
+			}
 		}
+		r.Warnings = slices.Insert(r.Warnings, at, text)
 	}
 	// With several fleets, a limit and a fault may belong to different ones.
 	exceeded := slices.ContainsFunc([]Tolerance{r.Margin.Pause, r.Margin.Batch, r.Margin.Stall}, func(t Tolerance) bool { return t.Scenario > t.Limit })

@@ -1,6 +1,7 @@
 package tuning
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -94,8 +95,8 @@ func (s *Search) lintObjects(c *candidate) bool {
 		now, then = withoutCrashRestarts(now), withoutCrashRestarts(then)
 	}
 	current := s.lint(now)
-	// A batch with a rate seldom meets a deployment. With changing instance IDs, every restart leaves a stale member already.
-	graceOnlyWarns := s.planned && (remedy.HasRates(now, s.group()) ||
+	// A rare batch seldom meets a deployment. With changing instance IDs, every restart leaves a stale member already.
+	graceOnlyWarns := s.planned && (s.stallsAreRare() ||
 		slices.ContainsFunc(current, func(f lint.Finding) bool { return f.Rule.ID == "static-id-changes" }))
 	return slices.ContainsFunc(remedy.Introduced(current, s.findings(then)), func(f lint.Finding) bool {
 		if graceOnlyWarns && f.Rule.ID == ghostRule {
@@ -103,6 +104,17 @@ func (s *Search) lintObjects(c *candidate) bool {
 		}
 		return f.Rule.Severity == lint.Error || s.automatic && len(s.race.limits) == 0
 	})
+}
+
+// stallsAreRare reports whether the group's rates show that its stalls take less than 1% of a day.
+func (s *Search) stallsAreRare() bool {
+	base, days := s.Study.Base.Scenario, 0.0
+	for _, e := range remedy.Events(base, s.group()) {
+		if e.Do == scenario.Stall {
+			days += cmp.Or(e.PerDay, 24/base.Duration.Hours()) * remedy.Mean(e.For).Hours() / 24
+		}
+	}
+	return remedy.HasRates(base, s.group()) && days < 0.01
 }
 
 // withoutCrashRestarts leaves out the restarts after a crash that have a rate. The runs measure their cost, and a static

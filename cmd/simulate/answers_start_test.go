@@ -71,6 +71,23 @@ func TestARareLongBatchDoesNotKeepCostlyStaticMembers(t *testing.T) {
 		wantAll(t, screen, "without static membership", "30s to shut down")
 		wantNone(t, screen, "Restart static members")
 	}
+	wantNone(t, screenOf(t, "tune", "app.toml", "--set", "event.2.per-day=2000"), "without static membership")
+}
+
+func TestStreamsWithStateKeepsItsStaticMembers(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	const config = `config = { session.timeout.ms = 300000, num.standby.replicas = 1, restore-time = "30m" }`
+	saveApp(t, halfAnHour, fleetOf("streams", 4, "5s", true)+"\n"+config, ordinaryLife(60, 10))
+	wantNone(t, screenOf(t, "tune", "app.toml"), "without static membership")
+}
+
+func TestTuneNamesADailyHangThatItCannotShorten(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 3", eventAt("2m", "stall", `who = "app-2"`, `for = "1h"`, "per-day = 1"))
+	screen := screenOf(t, "tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE", "Stall (app-2)", "would end each hang sooner")
+	wantNone(t, screen, "give the stall a rate")
 }
 
 func TestAThinMarginElsewhereDoesNotKeepALongSession(t *testing.T) {

@@ -116,6 +116,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Doubt != nil && len(a.Incurable) == 0:
 		guess := a.Doubt.Guess
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
+	case a.Hangs && a.Daily.Rated > 0:
+		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
 	case t.Margin != nil && t.Margin.Evicts:

@@ -124,3 +124,9 @@ func HoldsRebalance(f *scenario.Fleet) bool {
 	c := &f.Plan.Config
 	return c.MaxPollInterval == 0 && f.TasksOf == "" && (Profile(f).Handler || c.BlockRebalance)
 }
+
+// HasState reports whether a Streams fleet shows that its tasks have state. Moving such tasks also loads brokers and
+// disks, which downtime does not measure.
+func HasState(f *scenario.Fleet) bool {
+	return f.Plan.Config.Streams.RestoreTime > 0 || f.Plan.Config.Streams.StandbyReplicas > 0
+}

@@ -343,7 +343,7 @@ func (z *sizer) dynamic() Proposal {
 func (z *sizer) dynamicSession(f *scenario.Fleet) time.Duration {
 	s, c := z.Subject.Scenario, &f.Plan.Config
 	crashes := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return IsCrash(&e) && Affects(&e, f) })
-	if !crashes || c.ConsumerProtocol {
+	if !crashes || c.ConsumerProtocol || HasState(f) {
 		return c.SessionTimeout
 	}
 	dynamic := *f
