@@ -99,6 +99,10 @@ func TestAThinMarginElsewhereDoesNotKeepALongSession(t *testing.T) {
 	saveApp(t, halfAnHour, "count = 4\nconfig.max.poll.interval.ms = 60000", ordinaryLife(60, 60)+batch("45s"))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "session.timeout.ms=20000")
 
+	const loaded = "duration = \"22m\"\ntopic = [{ name = \"t\", partitions = 6, rate = \"1/s\" }]"
+	saveApp(t, loaded, "count = 3\nper-record = \"200ms\"\nconfig.session.timeout.ms = 120000", ordinaryLife(60, 60))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "session.timeout.ms=20000", "max.poll.records=")
+
 	const slowHeartbeats = "config = { session.timeout.ms = 120000, heartbeat.interval.ms = 40000, rebalance.timeout.ms = 600000 }"
 	saveApp(t, halfAnHour, "count = 3\nclient = \"kafkajs\"\n"+slowHeartbeats, ordinaryLife(5, 10)+batch("100s"))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "sessionTimeout: 180000")

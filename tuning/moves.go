@@ -1,0 +1,191 @@
+package tuning
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/remedy"
+	"simulate/internal/safety"
+	"simulate/sim/consumers"
+	"simulate/sim/scenario"
+)
+
+// move is a change of one setting, with those that it needs.
+type move struct {
+	to    *candidate
+	param int
+	steps int // of round values; each has to pay for itself
+	gain  safety.Gain
+}
+
+func (m *move) surplus() float64 { return m.gain.Expected - m.gain.Needs*float64(m.steps) }
+
+// bestMove returns the safe change that saves the most, or nil if none is worth making. It notes in a what came closest.
+func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[int]bool, a *safety.Assessment) *candidate {
+	moves := s.screen(ctx, from, exhausted)
+	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(b.surplus(), a.surplus()) })
+	a.TooSmall, a.Undecided = nil, nil
+	for _, m := range moves {
+		robust := m.gain.Least >= m.gain.Needs
+		switch {
+		case m.gain.Most < m.gain.Needs:
+			if o := s.option(&m, nil); o.Gain >= 100*time.Millisecond && (a.TooSmall == nil || o.Gain > a.TooSmall.Gain) {
+				a.TooSmall = o
+			}
+			continue
+		case !robust && (a.Undecided != nil || m.gain.Expected < m.gain.Needs/2):
+			continue
+		}
+		o := s.objection(ctx, from, m.to)
+		if o.reason != "" { // a long heartbeat interval uses up much of a session
+			if quicker := s.withUsualHeartbeat(m.to); quicker != nil {
+				m.to.rejected = o.reason
+				m.to, o = s.tried(quicker), s.objection(ctx, from, quicker)
+			}
+		}
+		if m.to.rejected = o.reason; o.reason != "" && o.guess == nil {
+			continue
+		}
+		was, will := from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario
+		if s.cause != nil && safety.StopsForCrashes(was, will, s.group(), s.cause.Blame.Fault) {
+			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
+				" needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)")
+			continue
+		}
+		if s.faults.NeedsOverlap(ctx, was, will, s.group()) {
+			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
+				" gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)")
+			continue
+		}
+		if o.guess == nil && robust {
+			var worth bool
+			m.gain, worth = s.confirmedGain(ctx, was, will)
+			if worth && (m.param != s.knobs.heartbeat || !s.gainsByTiming(ctx, was, will)) {
+				return m.to
+			}
+		}
+		if guess := cmp.Or(o.guess, m.gain.Guess); guess != nil && m.gain.Most >= m.gain.Needs && m.gain.Expected >= m.gain.Needs/2 && a.Undecided == nil {
+			a.Undecided = s.option(&m, guess)
+		}
+	}
+	return nil
+}
+
+func (s *Search) option(m *move, guess *safety.Guess) *safety.Option {
+	change := s.Study.Params[m.param].Key + "=" + m.to.settings[m.param]
+	if m.param == s.knobs.static {
+		change = map[string]string{"true": "static membership", "false": "dynamic membership"}[m.to.settings[m.param]]
+	}
+	return &safety.Option{Change: change, Gain: seconds(m.gain.Expected), Needs: seconds(m.gain.Needs), Guess: guess}
+}
+
+// screen estimates the gain of each change. A ladder begins with its boldest value, and ends where the gain is too small.
+func (s *Search) screen(ctx context.Context, from *candidate, exhausted map[int]bool) (moves []move) {
+	before := from.cell.Loaded.Scenario
+	var hopeless []int
+	for _, l := range s.ladders(from) {
+		for i, value := range l.values {
+			if exhausted[l.param] {
+				break
+			}
+			to := s.changed(ctx, from, l.param, value)
+			if to == nil || to == from || s.lintObjects(to) {
+				continue
+			}
+			after := s.tried(to).cell.Loaded.Scenario
+			m := move{to, l.param, len(l.values) - i, s.screenedGain(ctx, before, after)}
+			if m.gain.Harms {
+				to.rejected = moreEvictions
+				continue
+			}
+			if moves = append(moves, m); m.gain.Most < m.gain.Needs {
+				hopeless = append(hopeless, l.param)
+				break
+			}
+		}
+	}
+	for _, param := range hopeless {
+		exhausted[param] = !slices.ContainsFunc(moves, func(m move) bool { return m.param == param && m.gain.Most >= m.gain.Needs/2 })
+	}
+	return moves
+}
+
+// changed returns the settings with one new value, and with the other changes that it needs. It returns nil if they are refused.
+func (s *Search) changed(ctx context.Context, from *candidate, param int, value string) *candidate {
+	to := s.step(from, param, value).to
+	switch {
+	case to != nil && param == s.knobs.static:
+		return s.withCheaperRebalances(ctx, from, s.withSessionForMembership(ctx, from, to))
+	case to == nil && param == s.knobs.session && remedy.HasRates(s.Study.Base.Scenario, s.group()):
+		for _, l := range s.ladders(from) { // a Java consumer's full batch has to fit into a shorter session
+			if l.param != s.knobs.records {
+				continue
+			}
+			if smaller := s.step(from, l.param, l.values[0]).to; smaller != nil {
+				return s.step(smaller, param, value).to
+			}
+		}
+	}
+	return to
+}
+
+// ladders lists the changes that could save downtime.
+func (s *Search) ladders(from *candidate) (all []ladder) {
+	of := from.cell.Loaded.Scenario
+	x := s.exposure(of)
+	for _, f := range s.fleets(of) {
+		for _, l := range s.laddersOf(of, f, &x) {
+			if !slices.ContainsFunc(all, func(o ladder) bool { return o.param == l.param && slices.Equal(o.values, l.values) }) {
+				all = append(all, l)
+			}
+		}
+	}
+	return all
+}
+
+func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure) (all []ladder) {
+	add := func(param int, values ...string) {
+		if param >= 0 {
+			all = append(all, ladder{param, values})
+		}
+	}
+	k, c := &s.knobs, &f.Plan.Config
+	shortest, _ := s.sessionBounds()
+	if !x.Session.Transient && x.Session.OutlastsJoinPhase {
+		shortest = max(shortest, answer.HangingPause)
+	}
+	if mayShortenSession(x) {
+		add(k.session, durations(roundBetween(max(shortest, x.Pause+time.Second, of.SafetyFloor().Drop+time.Second), c.SessionTimeout-1))...)
+	}
+	if covering := s.sessionForRestarts(of, f); f.Static && covering > c.SessionTimeout {
+		add(k.session, remedy.Span(covering))
+	}
+	if x.Poll.Transient && safety.HasMeasuredHang(of, s.group()) {
+		add(k.poll, durations(roundBetween(max(time.Minute, c.SessionTimeout), f.Plan.RebalanceTimeout()-1))...)
+	}
+	heartbeats := []time.Duration{time.Second, 3 * time.Second}
+	if c.ConsumerProtocol {
+		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
+	}
+	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
+	const longBatch = 10 * time.Second // a rebalance waits for it
+	batch := s.expose(of, f, remedy.Usual).Repeated
+	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, batch.Seconds())); n < c.MaxPollRecords/2 {
+		add(k.records, fewerRecords(max(n, 1) + 1)[0])
+	}
+	// If the script switches the assignor itself, starting with the new one would only hide the cost of that switch.
+	switches := func(p *consumers.Plan) bool { return !slices.Equal(p.Config.Assignors, c.Assignors) }
+	if !slices.ContainsFunc(of.Events, func(e scenario.Event) bool { return e.Plan != nil && remedy.Affects(&e, f) && switches(e.Plan) }) {
+		add(k.assignor, remedy.Cooperative)
+	}
+	add(k.leave, "true")
+	// A script without a harmful fault lacks the crashes in which static membership pays off.
+	if harmless := !remedy.HasRates(of, s.group()) && s.cause == nil; !f.Static || !harmless {
+		add(k.static, strconv.FormatBool(!f.Static))
+	}
+	return all
+}
