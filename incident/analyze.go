@@ -39,7 +39,7 @@ func (f *Fold) Read(r *logs.Reader) {
 	f.Uncovered(r.Gaps)
 	f.read = r.Sources
 	for i, s := range r.Sources {
-		of := f.source(f.source(int32(i)).log)
+		of := f.source(int32(i))
 		of.written = max(of.written, s.Until)
 	}
 }

@@ -19,7 +19,6 @@ type stream struct {
 	pod        *string // of its last event
 	source     *Source
 	index      int32
-	log        int32 // see firstOfLog
 	path       string
 	system     fileSystem
 	stdin      io.Reader // nil when it is a file
