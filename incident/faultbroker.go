@@ -185,6 +185,9 @@ func (c *classifier) removal(i int, symptom Symptom) {
 		if c.waitsToJoin(e.member) {
 			return
 		}
+		if c.replacedBeforeLog(&f, i) {
+			break
+		}
 		from := i
 		heardOfIt := symptom == SymptomNotRejoined && c.logOf[f.Member] == nil && c.unnamedLog(&f) != nil // so it returns afterwards
 		if c.preparing > c.completed && !heardOfIt {

@@ -36,6 +36,27 @@ func (c *classifier) noteUnloggedLoad(all []Fault) {
 	}
 }
 
+// replacedBeforeLog explains an eviction in the join phase during which the log begins, if the member's replacement had
+// joined by then. The next logged join belongs to that replacement's own eviction. Pairing it with this one would make
+// every restart of a crash loop look like a return after a pause.
+func (c *classifier) replacedBeforeLog(f *Fault, i int) bool {
+	joins := c.newcomers[f.Client]
+	if max(c.completed, c.preparing, c.loaded) >= 0 || len(joins) == 0 || joins[0] < i || c.logOf[f.Member] != nil || c.filtered {
+		return false
+	}
+	phase := firstClue(c.clues[i:], ofKind(logs.Preparing, logs.Completing))
+	next := firstClue(c.clues[joins[0]:], ofKind(c.clues[i].kind, logs.Completing))
+	if phase == nil || phase.kind != logs.Completing || next == nil || next.member == "" || ClientOf(next.member) != f.Client {
+		return false
+	}
+	if _, joinLogged := c.added[next.member]; joinLogged {
+		return false
+	}
+	f.Successor, f.Until, f.Evidence = next.member, f.At, f.evictedBy()
+	f.conclude("Another member with its client ID had joined before the log begins.", FaultRestart, FaultPause, FaultNetwork)
+	return true
+}
+
 // noteOpenJoin qualifies the evictions in a join phase that has no end in the log. The coordinator ends the phase as soon
 // as it removes the last missing member.
 func (c *classifier) noteOpenJoin(all []Fault) {

@@ -71,7 +71,8 @@ func (f *Fault) mayHaveExited() bool {
 
 // concludeLoop gives all evictions of a loop the candidates of one that looks like a restart.
 func concludeLoop(loop []*Fault, othersLoop bool) {
-	restart := *loop[slices.IndexFunc(loop, looksLikeRestart)]
+	joinLogged := func(f *Fault) bool { return looksLikeRestart(f) && f.Until != f.At } // see replacedBeforeLog
+	restart := *loop[max(slices.IndexFunc(loop, looksLikeRestart), slices.IndexFunc(loop, joinLogged))]
 	evidence := fmt.Sprintf("%s was evicted %d times", loop[0].subject(), len(loop))
 	if loop[0].Client != loop[1].Client { // member IDs of the consumer protocol name no client
 		evidence = fmt.Sprintf("A member and its replacements were evicted %d times", len(loop))

@@ -26,6 +26,8 @@ func TopicChange(g *incident.Group) string {
 		tooLateForSecondRound := r.At.Sub(g.Rebalances[i-1].Until) > incident.DefaultStuckAfter
 		if strings.Contains(r.ClientReason, "metadata") {
 			return "Topic metadata changed too. " + addedPartitions
+		} else if strings.Contains(r.ClientReason, "subscription has changed") {
+			return "A subscription changed too, as when a new topic matches a pattern. " + addedPartitions
 		} else if rejoined && c.Possible && tooLateForSecondRound {
 			return "A member also rejoined by itself, as after a slow revoke callback or a topic change. " + addedPartitions
 		}

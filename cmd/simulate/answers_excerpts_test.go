@@ -1,0 +1,58 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func savedLines(t *testing.T) []string {
+	t.Helper()
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Collect(strings.Lines(string(log)))
+}
+
+func TestCrashLoopIsNamedWhereverTheLogBegins(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for i, client := range []string{"java", "kafkajs", "librdkafka", "franz-go"}[:testenv.Scale(2, 4)] {
+		r := rand.New(rand.NewPCG(uint64(i), 77))
+		saveLog(t, halfAnHour, fleetOf(client, 3+r.IntN(4), "1s", false), eventAt("2m", "restart", `who = "app-2"`, "graceful = false",
+			fmt.Sprintf(`down = "%ds"`, 2+r.IntN(8)), fmt.Sprintf(`every = "%ds"`, 70+r.IntN(60)), "times = 10"))
+		lines := savedLines(t)
+		for cut := range len(lines) / 2 {
+			save(t, "rest.log", strings.Join(lines[cut:], ""))
+			if screen := flatOutput("analyze", "rest.log"); !strings.Contains(screen, "keeps restarting without LeaveGroup") {
+				t.Fatalf("%s, from line %d: %s", client, cut+1, screen)
+			}
+		}
+	}
+}
+
+func TestCutDeploymentIsNoSignOfFailedProbes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("java", 6, "2s", false), eventAt("2m", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`))
+	lines := savedLines(t)
+	cut := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "Stabilized group app generation 2") })
+	save(t, "rest.log", strings.Join(lines[cut:], ""))
+	screen := flatOutput("analyze", "rest.log")
+	wantAll(t, screen, "INCONCLUSIVE", "looks like a deployment")
+	wantNone(t, screen, "Not every member stopped")
+}
+
+func TestOneNewTopicAfterAGradualStartIsNoProblem(t *testing.T) {
+	t.Chdir(t.TempDir())
+	log, err := simulate("run", "regex-new-topic", "--no-verify", "--format", "broker-log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	save(t, "server.log", log)
+	wantAll(t, flatOutput("analyze", "server.log"), "NO PROBLEM FOUND", "A subscription changed too")
+}
