@@ -39,7 +39,7 @@ func (f *Fold) Read(r *logs.Reader) {
 	f.Uncovered(r.Gaps)
 	f.read = r.Sources
 	for i, s := range r.Sources {
-		of := f.source(int32(i))
+		of := f.source(f.source(int32(i)).log)
 		of.written = max(of.written, s.Until)
 	}
 }
@@ -103,7 +103,7 @@ func (g *group) history(f *Fold) Group {
 		Anomalies: c.watch.found.list(), AnomalyCount: c.watch.counts, Samples: g.samples.result(), Recorded: g.stored.recorded,
 	}
 	byReason(out.ByReason, c.byReason[:])
-	byReason(out.Evicted, g.evicted[:])
+	maps.Copy(out.Evicted, g.evicted)
 	for _, w := range g.writers {
 		if b := f.writers.list[w].broker; b != logs.Unknown && !slices.Contains(out.Brokers, b) {
 			out.Brokers = append(out.Brokers, b)
@@ -146,10 +146,10 @@ func (g *group) judge(out *Group) {
 }
 
 // byReason copies the counts that are not 0.
-func byReason[N int | int32](to map[trace.Reason]int, counts []N) {
+func byReason(to map[trace.Reason]int, counts []int) {
 	for reason, n := range counts {
 		if n > 0 {
-			to[trace.Reason(reason)] = int(n)
+			to[trace.Reason(reason)] = n
 		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 // causes collects what speaks for each kind of cause, while the events go by.
 type causes struct {
 	tallies [NumCauseKinds]tally
-	before  CauseKind // of the last rebalance; NumCauseKinds before the first
+	reasons map[CauseKind]string // the last one that a client gave; nil in most groups
+	before  CauseKind            // of the last rebalance; NumCauseKinds before the first
 	loop    loop
 	said    string    // what a client said last as its reason to join again
 	saidFor CauseKind // what that means
@@ -56,9 +57,8 @@ type causes struct {
 // tally is what speaks for one kind of cause.
 type tally struct {
 	rebalances int
-	signs      int    // other records
-	stays      int    // that were too long for it
-	reason     string // that a client gave last
+	signs      int // other records
+	stays      int // that were too long for it
 	lines      []logs.Place
 }
 
@@ -112,7 +112,7 @@ func (c *causes) count(kind CauseKind, r *round) {
 		c.newcomers = c.newcomers.came(r)
 	}
 	if (kind == Enforced || kind == MetadataChanges) && r.ClientReason != "" && c.saidFor == kind {
-		c.tallies[kind].reason = r.ClientReason
+		c.noteReason(kind, r.ClientReason)
 	}
 	c.tallies[kind].rebalances++
 	c.tallies[kind].line(r.lines[0])
@@ -513,4 +513,11 @@ func (l *loop) found() *loop {
 		return best
 	}
 	return nil
+}
+
+func (c *causes) noteReason(kind CauseKind, reason string) {
+	if c.reasons == nil {
+		c.reasons = map[CauseKind]string{}
+	}
+	c.reasons[kind] = reason
 }

@@ -16,7 +16,8 @@ import (
 type evidence struct {
 	*group
 	*tally
-	out *Group
+	reason string // that a client gave
+	out    *Group
 }
 
 // tier orders causes before their weight does.
@@ -126,7 +127,7 @@ func (g *group) likelyCauses(out *Group) []Cause {
 	var list []Cause
 	var tiers [NumCauseKinds]tier
 	for kind := range NumCauseKinds {
-		rule, e := &causeRules[kind], evidence{g, &g.causes.tallies[kind], out}
+		rule, e := &causeRules[kind], evidence{g, &g.causes.tallies[kind], g.causes.reasons[kind], out}
 		if e.most()+e.stays == 0 {
 			continue
 		}

@@ -297,7 +297,7 @@ func (v *view) statedReason(g *group, e *logs.Event, at logs.Instant) {
 	if kind := saidFor(e.Text); kind == MetadataChanges || kind == Enforced && enforced(e.Text, e.Library) {
 		v.stated, v.statedAt = e.Text, at
 		g.causes.tallies[kind].sign(e.Place)
-		g.causes.tallies[kind].reason = e.Text
+		g.causes.noteReason(kind, e.Text)
 	}
 }
 

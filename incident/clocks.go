@@ -102,6 +102,11 @@ func (f *Fold) zones() map[int32]time.Duration {
 			zones[source] = 0
 		}
 	}
+	for i := range f.sources {
+		if zone, ok := zones[f.sources[i].log]; ok {
+			zones[int32(i)] = zone
+		}
+	}
 	return zones
 }
 

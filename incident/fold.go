@@ -44,6 +44,7 @@ type Fold struct {
 
 // source is what is known of one source.
 type source struct {
+	log      int32              // the first file of a rotated log, which has the other fields for all of them
 	written  logs.Instant       // until when it goes, as far as that is known; NoTime
 	writer   int32              // the broker that wrote its last record; nobody
 	group    *group             // that its clients' last record with a group was about; nil
@@ -70,15 +71,16 @@ func NewFold(o Options) *Fold {
 
 // Add takes the next event, in the order of time. It keeps nothing of it but its strings and the details of members.
 func (f *Fold) Add(e *logs.Event) {
-	o := &f.options
+	o, log := &f.options, e.Place.Log().Source
+	f.source(e.Place.Source).log = log
 	if e.Kind == logs.ClientConfigured && e.Details != nil {
-		f.source(e.Place.Source).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
+		f.source(log).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
 		return
 	}
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {
 		return
 	}
-	s := f.source(e.Place.Source)
+	s := f.source(log)
 	if e.Kind == logs.ProcessPaused {
 		s.pauses.add(clue{at: e.At, took: e.For, place: e.Place, library: e.Library}, &f.room)
 		return
@@ -133,7 +135,7 @@ func (f *Fold) deleted(s *source, e *logs.Event) {
 func (f *Fold) source(index int32) *source {
 	at := max(0, int(index))
 	for len(f.sources) <= at {
-		f.sources = append(f.sources, source{written: logs.NoTime, writer: nobody})
+		f.sources = append(f.sources, source{log: int32(len(f.sources)), written: logs.NoTime, writer: nobody})
 	}
 	return &f.sources[at]
 }

@@ -2,6 +2,7 @@ package incident
 
 import (
 	"simulate/incident/logs"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -38,7 +39,7 @@ type group struct {
 
 	fleetCount int
 	evictions  kept[Eviction]
-	evicted    [32]int32 // by trace.Reason
+	evicted    map[trace.Reason]int // nil in most groups
 	departures kept[Leave]
 	unattached int // evictions since the last entry to PreparingRebalance
 	burstCount int // evictions that bursts have seen

@@ -376,7 +376,7 @@ func (g *group) evicts(id wire.MemberID, cause trace.Reason, e *logs.Event, at l
 		successor := g.process(id, "").joinedAt
 		ev.Replaced = successor != logs.NoTime && successor.Add(slack) >= c.since && at.Sub(successor) > slack
 	}
-	g.evicted[ev.Cause]++
+	g.countEviction(ev.Cause)
 	g.evictions.add(ev, g.room)
 	g.leaves(id, at, true, evictedFor(ev.Cause))
 	if c.rebalancing() && c.now != nil {

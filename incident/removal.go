@@ -33,12 +33,12 @@ type removal struct {
 // removals counts removals with one explanation and keeps the first.
 type removals struct {
 	count int
-	first removal
+	first *removal // nil if there is none, as in most groups
 }
 
 func (r *removals) add(one *removal) {
 	if r.count++; r.count == 1 {
-		r.first = *one
+		r.first = new(*one)
 	}
 }
 
@@ -116,7 +116,7 @@ func (v *view) attribute(g *group, c *client) {
 	t.line(r.Line)
 	if evicted {
 		t.signs++
-		g.evicted[r.Cause]++
+		g.countEviction(r.Cause)
 		g.evictions.add(r.Eviction, g.room)
 	}
 }
@@ -176,4 +176,11 @@ func (g *group) noteReturn(c *client, at logs.Instant) {
 			g.causes.returned++
 		}
 	}
+}
+
+func (g *group) countEviction(cause trace.Reason) {
+	if g.evicted == nil {
+		g.evicted = map[trace.Reason]int{}
+	}
+	g.evicted[cause]++
 }

@@ -71,8 +71,8 @@ func (f *Fold) clientsGroup(s *source, e *logs.Event) *group {
 	if e.Group == "" && g != nil {
 		s.nameless = true
 		if g.records == 0 {
-			f.nameless = e.Place.Source
-		} else if f.nameless != e.Place.Source {
+			f.nameless = e.Place.Log().Source
+		} else if f.nameless != e.Place.Log().Source {
 			f.nameless = nobody // of several sources
 		}
 	}
@@ -93,7 +93,7 @@ func reportsTrouble(e *logs.Event) bool {
 // named gives records without a group, with which a source began, to the group that it names afterwards.
 func (f *Fold) named(e *logs.Event, g *group) *group {
 	nameless := f.groups[""]
-	if nameless == nil || g == nil || g.records > 0 || f.nameless != e.Place.Source {
+	if nameless == nil || g == nil || g.records > 0 || f.nameless != e.Place.Log().Source {
 		return g
 	}
 	delete(f.groups, "")

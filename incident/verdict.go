@@ -229,7 +229,7 @@ func (c *causes) slowSentence(out *Group) string {
 			longest = s
 		}
 	}
-	switch late := &c.missedJoin.first; {
+	switch late := c.missedJoin.first; {
 	case c.missedJoin.count > 0:
 		return fmt.Sprintf("%s was told to rejoin, and %s later it was no longer a member%s", subject(late.who), rounded.Duration(late.sinceTold), repeated(c.missedJoin.count))
 	case longest != nil && len(longest.Missing) == 0:

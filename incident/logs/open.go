@@ -27,7 +27,7 @@ func Open(paths []string, stdin io.Reader, o Options) (*Reader, error) {
 	files, wrong := fileSystem{o.FS}.expand(paths)
 	var left []error
 	names := messages.NewNames()
-	r := &Reader{options: o, names: names, finder: messages.NewFinder(names), window: newWindow()}
+	r := &Reader{options: o, names: names, finder: messages.NewFinder(names), window: newWindow(), lastOfLog: map[string]*stream{}}
 	for _, path := range files {
 		s, err := r.look(path, stdin)
 		if foreign := (*foreignError)(nil); errors.As(err, &foreign) && !slices.Contains(paths, path) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/incident/logs/internal/envelope"
 	"simulate/incident/logs/internal/messages"
 	stored "simulate/internal/snapshot"
 )
@@ -47,6 +48,8 @@ type Reader struct {
 	active  []*stream // that have a next event, or wait for one
 	window  *window
 	covered []*stream // that are at their end, and have stamps
+
+	lastOfLog map[string]*stream // the file opened last, by its unrotated name
 
 	overlap *overlap // nil unless a source is a snapshot
 
@@ -141,7 +144,7 @@ func (r *Reader) choose(ctx context.Context) (*stream, error) {
 			s.close()
 			continue
 		}
-		s.next = r.window.fresh()
+		s.next, s.log = r.window.fresh(), r.firstOfLog(s)
 		r.active = append(r.active, s)
 		r.advance(s)
 	}
@@ -164,6 +167,9 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key = s.key
+		if s.log != s.index {
+			envelope.Continue(&s.next.Place, s.log)
+		}
 		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup() {
 			s.source.firstNamed = naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
 		}

@@ -19,6 +19,7 @@ type stream struct {
 	pod        *string // of its last event
 	source     *Source
 	index      int32
+	log        int32 // see firstOfLog
 	path       string
 	system     fileSystem
 	stdin      io.Reader // nil when it is a file

@@ -94,6 +94,23 @@ func TestOrderWithinAMillisecondChangesNoAnswer(t *testing.T) {
 	}
 }
 
+func TestRotationChangesNoAnswer(t *testing.T) {
+	for _, name := range []string{"alerts", "ledger", "stock"} {
+		whole := labLogs(t, name)
+		want := whole.answer(t)
+		for tenths := 1; tenths < 10; tenths++ {
+			rotated, suffix := logFiles{}, []string{".log.1", ".log.2026-11-30", "-2026-11-30.0.log"}[tenths%3]
+			for file, lines := range whole {
+				at := len(lines) * tenths / 10
+				rotated[strings.TrimSuffix(file, ".log")+suffix], rotated[file] = lines[:at], lines[at:]
+			}
+			if got := rotated.answer(t); got != want {
+				t.Errorf("%s, split at %d0%%:\ngot  %swant %s", name, tenths, got, want)
+			}
+		}
+	}
+}
+
 func TestMissingMiddleFileClearsNoGroup(t *testing.T) {
 	lines := simulatedLog(t, "gc-pause-long")
 	// Only generations show that whole rebalances are missing, so the first file must have one.

@@ -103,10 +103,16 @@ type Place struct {
 
 	// The pod, container or host that a shipper names for a client's line, or nil. Lines of one source share the pointer.
 	Pod *string
+
+	toFirst int32 // from Source to the first file of a rotated log
 }
 
-// Log returns a value that is equal for all lines of one process's log, even if a source merges several.
-func (p Place) Log() Place { return Place{Source: p.Source, Pod: p.Pod} }
+// Continue makes a place part of the log that begins in another source.
+func Continue(p *Place, first int32) { p.toFirst = first - p.Source }
+
+// Log returns a value that is equal for all lines of one process's log, even if a source merges several or the log
+// was rotated.
+func (p Place) Log() Place { return Place{Source: p.Source + p.toFirst, Pod: p.Pod} }
 
 // HeadStamp returns the record's timestamp without looking for its message.
 func (r *Record) HeadStamp() (timestamp.Stamp, bool) {
