@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -23,6 +24,7 @@ type lintFlags struct {
 	format   string
 	disabled []string
 	profiles []string
+	sets     []string
 	strict   bool
 	list     bool
 	explain  string
@@ -62,6 +64,7 @@ annotations.`,
 	c.Flags().StringVar(&f.format, "format", "text", "Print findings in `FORMAT`: text, json or sarif; with --list, text or markdown")
 	c.Flags().StringArrayVar(&f.disabled, "disable", nil, "Skip `RULE` (repeatable)")
 	c.Flags().StringSliceVar(&f.profiles, "profile", nil, "Read client configurations with profile `NAME` (repeatable)")
+	c.Flags().StringArrayVar(&f.sets, "set", nil, "Override a scenario setting with `KEY=VALUE`, to try a fix (repeatable)")
 	c.Flags().BoolVar(&f.strict, "strict", false, "Treat warnings as errors")
 	c.Flags().BoolVar(&f.list, "list", false, "List all rules")
 	c.Flags().StringVar(&f.explain, "explain", "", "Explain `RULE`")
@@ -90,6 +93,14 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 		return err
 	}
 	files, sources := t.findLinted(paths, f)
+	overrides, err := overridesOf("--set", f.sets)
+	if err != nil {
+		return err
+	}
+	isOther := func(s check.Source) bool { return isSnapshot(s.Name) || isConfigurationSource(s) }
+	if len(overrides) > 0 && (len(files) > 0 || f.cluster != nil || slices.ContainsFunc(sources, isOther)) {
+		return errors.New("--set applies only to scenarios; name only scenario files, or edit the configuration itself")
+	}
 	repositories := slices.Clone(files)
 	if f.cluster != nil {
 		files = append(files, t.lintSnapshot(f, f.cluster))
@@ -103,7 +114,7 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 		case isSnapshot(source.Name):
 			files = append(files, t.lintSnapshotFile(f, source.Name))
 		case !isConfigurationSource(source):
-			files = append(files, withoutRepeats(t.lint(source, f.disabled), repositories))
+			files = append(files, withoutRepeats(t.lint(source, f.disabled, overrides), repositories))
 		case pair == nil:
 			files = append(files, t.lintConfiguration(f, clientconfig.File{Name: source.Name, Text: source.Text}))
 		case source.Name == pair[0].Name:
@@ -123,8 +134,8 @@ func runLint(t *terminal, paths []string, f *lintFlags) error {
 }
 
 // lint looks at one source, and says at once what keeps it from being read.
-func (t *terminal) lint(source check.Source, disabled []string) reports.Linted {
-	loaded, err := source.Load()
+func (t *terminal) lint(source check.Source, disabled []string, overrides []scenario.Override) reports.Linted {
+	loaded, err := source.Load(overrides...)
 	if err != nil {
 		err = cmp.Or(notScenario(source), err)
 		fmt.Fprintln(t.stderr, err)
@@ -134,7 +145,7 @@ func (t *terminal) lint(source check.Source, disabled []string) reports.Linted {
 		return slices.ContainsFunc(loaded.Scenario.Caveats, func(c scenario.Caveat) bool { return c.Warning() == w })
 	}))
 	findings := lint.Check(loaded.Scenario, source.Text, disabled...)
-	dropInvalidSets(source, findings)
+	dropInvalidSets(source, findings, overrides...)
 	return reports.Linted{File: source.Name, IsPath: source.File, Findings: findings}
 }
 

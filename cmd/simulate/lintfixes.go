@@ -23,7 +23,8 @@ var tableOfKey = regexp.MustCompile(`^(fleet|event|topic)\.[^.]+\.`)
 // dropInvalidSets removes each --set with which the scenario would not load: a rule looks only at its own subject, and
 // another line may need the current value. One load per finding would take quadratic time, so the suggestions for one
 // setting are tested together.
-func dropInvalidSets(source check.Source, findings []lint.Finding) {
+func dropInvalidSets(source check.Source, findings []lint.Finding, given ...scenario.Override) {
+	loads := func(all []suggestion) bool { return loadsWith(source, given, all) }
 	bySetting, invalid := map[string][]suggestion{}, map[string]bool{}
 	seen := map[string]bool{"": true}
 	for _, f := range findings {
@@ -40,7 +41,7 @@ func dropInvalidSets(source check.Source, findings []lint.Finding) {
 	}
 	for _, all := range bySetting {
 		slices.SortStableFunc(all, func(a, b suggestion) int { return cmp.Compare(a.duration, b.duration) })
-		findInvalid(source, all, invalid)
+		findInvalid(loads, all, invalid)
 	}
 	for i := range findings {
 		if invalid[findings[i].Set] {
@@ -51,21 +52,21 @@ func dropInvalidSets(source check.Source, findings []lint.Finding) {
 
 // findInvalid bisects suggestions that are sorted by duration. The valid values of a setting form a range, so it is
 // enough to load the highest and the lowest value of each key.
-func findInvalid(source check.Source, all []suggestion, invalid map[string]bool) {
+func findInvalid(loads func([]suggestion) bool, all []suggestion, invalid map[string]bool) {
 	lowestLast := slices.Clone(all)
 	slices.Reverse(lowestLast)
 	switch {
-	case loadsWith(source, all) && (len(all) == 1 || loadsWith(source, lowestLast)):
+	case loads(all) && (len(all) == 1 || loads(lowestLast)):
 	case len(all) == 1:
 		invalid[all[0].set] = true
 	default:
-		findInvalid(source, all[:len(all)/2], invalid)
-		findInvalid(source, all[len(all)/2:], invalid)
+		findInvalid(loads, all[:len(all)/2], invalid)
+		findInvalid(loads, all[len(all)/2:], invalid)
 	}
 }
 
 // loadsWith reports whether the scenario loads with the last suggestion for each key.
-func loadsWith(source check.Source, all []suggestion) bool {
+func loadsWith(source check.Source, given []scenario.Override, all []suggestion) bool {
 	var sets []string
 	seen := map[string]bool{}
 	for _, s := range slices.Backward(all) {
@@ -75,7 +76,7 @@ func loadsWith(source check.Source, all []suggestion) bool {
 	}
 	overrides, err := overridesOf("--set", sets)
 	if err == nil {
-		_, err = source.Load(overrides...)
+		_, err = source.Load(slices.Concat(given, overrides)...)
 	}
 	return err == nil
 }
