@@ -224,6 +224,12 @@ func (f *Fix) misplaced(o Outcome) bool {
 	return false
 }
 
+// delaysFailover reports whether a longer session spares no live consumer, and keeps partitions idle for far longer.
+func (f *Fix) delaysFailover(current, fixed Outcome) bool {
+	return f.ID == string(answer.RaiseSession) && current.Fault == incident.FaultRestart &&
+		fixed.HealthyEvictions >= current.HealthyEvictions && 2*fixed.Downtime > 3*current.Downtime
+}
+
 // overall returns the effect over all hypotheses.
 func (f *Fix) overall() Effect {
 	var seen []Effect
@@ -285,15 +291,17 @@ func sign[N float64 | time.Duration](difference, tolerance N) int {
 // BestFix returns the index of the best fix under one hypothesis, by its index in Current, or -1 if none helps.
 func (r *Reproduction) BestFix(hypothesis int) int {
 	best, found := Fix{}, -1
-	var evictions float64
+	var current Outcome
 	if hypothesis < len(r.Current) { // no fix was tested otherwise
-		evictions = r.Current[hypothesis].HealthyEvictions
+		current = r.Current[hypothesis]
 	}
+	evictions := current.HealthyEvictions
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
 		// A fix that leaves nearly every eviction only softens the incident.
 		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
-		if (f.Effect == Helps || f.Effect == TradeOff) && !f.misplaced(f.Outcomes[0]) && (found < 0 || byBenefit(f, best) < 0) {
+		applies := !f.misplaced(f.Outcomes[0]) && !f.delaysFailover(current, f.Outcomes[0])
+		if (f.Effect == Helps || f.Effect == TradeOff) && applies && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}
 	}

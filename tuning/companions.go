@@ -102,13 +102,12 @@ func (s *Search) withCompanions(at Point) Point {
 
 // withUsualHeartbeat returns a classic group's settings with Kafka's default heartbeat interval, or nil if theirs is no longer.
 func (s *Search) withUsualHeartbeat(c *candidate) *candidate {
-	const usual = 3 * time.Second
 	if !slices.ContainsFunc(s.fleets(c.cell.Loaded.Scenario), func(f *scenario.Fleet) bool {
-		return !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > usual
+		return !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > answer.DefaultHeartbeat
 	}) {
 		return nil
 	}
-	return s.step(c, s.knobs.heartbeat, remedy.Span(usual)).to
+	return s.step(c, s.knobs.heartbeat, remedy.Span(answer.DefaultHeartbeat)).to
 }
 
 // probeThreshold returns the failureThreshold that outlasts each fleet's faults below two limits, or 0 if the current

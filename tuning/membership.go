@@ -20,8 +20,11 @@ func (s *Search) withSessionForMembership(ctx context.Context, from, to *candida
 			return s.step(to, s.knobs.session, remedy.Span(covering)).to
 		}
 	}
+	if slices.ContainsFunc(s.fleets(of), remedy.HasState) {
+		return to
+	}
 	both := s.withoutRestartCover(ctx, to)
-	if both == nil || slices.ContainsFunc(s.fleets(of), remedy.HasState) {
+	if both == nil {
 		return to
 	}
 	// The membership must not take the credit for what the shorter timeout saves alone.

@@ -51,14 +51,8 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 			continue
 		}
 		was, will := from.cell.Loaded.Scenario, m.to.cell.Loaded.Scenario
-		if s.cause != nil && safety.StopsForCrashes(was, will, s.group(), s.cause.Blame.Fault) {
-			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
-				" needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)")
-			continue
-		}
-		if s.faults.NeedsOverlap(ctx, was, will, s.group()) {
-			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+
-				" gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)")
+		if reason := s.onlyForScript(ctx, was, will); reason != "" {
+			s.report.Untested = appendNew(s.report.Untested, s.option(&m, nil).Change+" "+reason)
 			continue
 		}
 		if o.guess == nil && robust {
@@ -73,6 +67,19 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 		}
 	}
 	return nil
+}
+
+// onlyForScript says why a change that gains in a scripted incident is no advice for production, or returns "".
+func (s *Search) onlyForScript(ctx context.Context, was, will *scenario.Scenario) string {
+	switch {
+	case s.cause != nil && safety.StopsForCrashes(was, will, s.group(), s.cause.Blame.Fault):
+		return "needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)"
+	case s.cause != nil && s.cause.Advises(answer.RaiseGrace) && safety.ForRollout(was, will) == safety.ForFullStop:
+		return "needs a full stop, and pods would still be killed before they leave. Fix that first, then tune again"
+	case s.faults.NeedsOverlap(ctx, was, will, s.group()):
+		return "gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)"
+	}
+	return ""
 }
 
 func (s *Search) option(m *move, guess *safety.Guess) *safety.Option {
@@ -167,7 +174,7 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 	if x.Poll.Transient && safety.HasMeasuredHang(of, s.group()) {
 		add(k.poll, durations(roundBetween(max(time.Minute, c.SessionTimeout), f.Plan.RebalanceTimeout()-1))...)
 	}
-	heartbeats := []time.Duration{time.Second, 3 * time.Second}
+	heartbeats := []time.Duration{time.Second, answer.DefaultHeartbeat}
 	if c.ConsumerProtocol {
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}

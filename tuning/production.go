@@ -254,6 +254,6 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 // hangsWithoutBatchTime reports whether consumers hang at a measured rate, and no batch can size a shorter poll interval.
 func (s *Search) hangsWithoutBatchTime() bool {
 	base := s.Study.Base.Scenario
-	hasPollTimeout := s.fleets(base)[0].Plan.Config.MaxPollInterval > 0
+	hasPollTimeout := slices.ContainsFunc(s.fleets(base), func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval > 0 })
 	return hasPollTimeout && safety.HasMeasuredHang(base, s.group()) && !s.exposure(base).Poll.Transient
 }

@@ -38,6 +38,9 @@ func Covering(fault, heartbeat time.Duration) time.Duration {
 // not outlast a dead connection.
 const DefaultSession = kafka.DefaultSession
 
+// DefaultHeartbeat is the default heartbeat interval of the classic protocol.
+const DefaultHeartbeat = 3 * time.Second
+
 // RoundRecords are the values of max.poll.records that recommendations use, in descending order.
 var RoundRecords = []int{5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1}
 

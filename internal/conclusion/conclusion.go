@@ -393,6 +393,8 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 	switch {
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
+	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
+		return "can evict a busy consumer"
 	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
 		return "not if killed"
 	case f.ID == string(answer.LeaveOnClose) && assumesStateless(r):

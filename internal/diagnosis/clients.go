@@ -86,7 +86,7 @@ func clientOf(g *incident.Group) client {
 			c.Cooperative = ""
 			break
 		}
-		c.Cooperative = "Set partition.assignment.strategy to CooperativeStickyAssignor in Java and cooperative-sticky in librdkafka"
+		c.Cooperative = answer.ClientNamed("java").Cooperative + " in Java and cooperative-sticky in librdkafka"
 		c.Switch = answer.ClientNamed("librdkafka").Switch
 	}
 	c.ConsumerProtocol = g.Consumer || g.ClientView && g.Reconciliation.Clients

@@ -30,6 +30,16 @@ func (d *diagnoser) stopSeries() (all [][]incident.Fault) {
 	return all
 }
 
+// stopsSingly reports whether members stopped minutes apart while others kept consuming. No rollout can be gentler.
+func (d *diagnoser) stopsSingly() bool {
+	for i := 1; i < len(d.leaves); i++ {
+		if d.leaves[i].At.Sub(d.leaves[i-1].At) < cheapChange {
+			return false
+		}
+	}
+	return len(d.leaves) > 1 && d.smallestSize() > 1
+}
+
 // partialRestarts returns the start of each change that replaced only some members, unless most changes are of another kind.
 func (d *diagnoser) partialRestarts() (starts []logs.Instant) {
 	if len(d.leaves) == 0 || d.ClientView {

@@ -196,7 +196,7 @@ func (x Subject) Case() answer.Case {
 		c.SilentHandler = SilentInStall(f)
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
-		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > kafkaDefault
+		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > answer.DefaultHeartbeat
 		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
 		c.HasMargin = answer.WithMargin(fault.Longest())+usualHeartbeat(f) < f.Plan.Config.SessionTimeout
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
@@ -219,7 +219,7 @@ func CallbackTime(f *scenario.Fleet) time.Duration {
 
 // usualHeartbeat returns a heartbeat interval that leaves a fleet's session room for an interruption.
 func usualHeartbeat(f *scenario.Fleet) time.Duration {
-	return min(kafkaDefault, f.Plan.Config.SessionTimeout/3).Truncate(time.Second)
+	return min(answer.DefaultHeartbeat, f.Plan.Config.SessionTimeout/3).Truncate(time.Second)
 }
 
 // hasFewHeartbeats reports whether a fleet's session would outlast an interruption, but for its long heartbeat interval.

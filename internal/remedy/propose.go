@@ -83,9 +83,9 @@ type sizer struct {
 }
 
 const (
-	kafkaDefault = 3 * time.Second // of both the heartbeat interval and the initial rebalance delay
-	quick        = time.Second     // a callback or fault this short does no harm
-	coldStart    = 15 * time.Second
+	defaultInitialDelay = 3 * time.Second
+	quick               = time.Second // a callback or fault this short does no harm
+	coldStart           = 15 * time.Second
 )
 
 // propose returns the proposal for a fix. It is zero if the fix cannot be simulated or has nothing to gain.
@@ -95,7 +95,7 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.RaiseSession, answer.LowerSession, answer.RaisePoll, answer.LowerPoll, answer.OutlastHeartbeat:
 		return z.timeout(id)
 	case answer.LowerHeartbeat:
-		return when(!c.ConsumerProtocol, heartbeatAtMost(kafkaDefault))
+		return when(!c.ConsumerProtocol, heartbeatAtMost(answer.DefaultHeartbeat))
 	case answer.MoreHeartbeats:
 		return heartbeatAtMost(usualHeartbeat(z.fleet))
 	case answer.LowerRequest: // anything below 15s fails healthy requests
@@ -186,12 +186,12 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 			return changeIf(f.StartEvery > 0, "fleet."+f.Name+".start.every", "0s")
 		})}
 	case answer.LowerInitialDelay:
-		if s.Broker.InitialRebalanceDelay > kafkaDefault {
-			return initialDelay(kafkaDefault)
+		if s.Broker.InitialRebalanceDelay > defaultInitialDelay {
+			return initialDelay(defaultInitialDelay)
 		}
 		return when(z.fleet.StartEvery > 0, initialDelay(z.fleet.StartEvery/2))
 	case answer.RaiseInitialDelay:
-		return when(s.Broker.InitialRebalanceDelay < kafkaDefault, initialDelay(kafkaDefault))
+		return when(s.Broker.InitialRebalanceDelay < defaultInitialDelay, initialDelay(defaultInitialDelay))
 	case answer.RemovePause:
 		p := removal("the pauses", scenario.Pause, scenario.FreezeInAssign)
 		p.changes = both(p.changes, eachFleet(func(f *scenario.Fleet) []scenario.Change {

@@ -183,7 +183,7 @@ func Companions(f *scenario.Fleet, session time.Duration) []scenario.Change {
 	}
 	heartbeat := c.HeartbeatInterval
 	if 3*heartbeat > session && session >= 3*time.Second {
-		heartbeat = min(kafkaDefault, (session / 3).Truncate(time.Second))
+		heartbeat = min(answer.DefaultHeartbeat, (session / 3).Truncate(time.Second))
 	}
 	request, fits := RequestTimeout(f, session, heartbeat)
 	return slices.Concat(

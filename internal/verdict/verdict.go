@@ -35,8 +35,8 @@ func Of(r *runner.Report) answer.Run {
 		return cmp.Or(cmp.Compare(y.Findings[0].Level, x.Findings[0].Level), fatal(y)-fatal(x), cmp.Compare(downtime[y.Name], downtime[x.Name]))
 	})
 	a.Rated = r.Input != nil && len(a.Groups) > 0 && remedy.HasRates(r.Input, a.Groups[0].Name)
-	if !alerted && len(a.Groups) == 1 && a.Groups[0].Findings[0].Level == answer.Good && r.Input != nil {
-		a.Risks = untestedRisk(r.Input)
+	if !alerted && len(a.Groups) == 1 && r.Input != nil {
+		a.Risks = untestedRisk(r.Input, &a.Groups[0])
 	}
 	return a
 }

@@ -3,6 +3,7 @@ package verdict
 import (
 	"slices"
 
+	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/lint"
@@ -32,12 +33,18 @@ func Risks(s *scenario.Scenario) []string {
 	return firstWarnings("Lint warns: ", s, found)
 }
 
-// untestedRisk returns the first thing that lint finds. A healthy run may lack the fault that it is about.
-func untestedRisk(s *scenario.Scenario) []string {
+// untestedRisk returns the first thing that lint finds. A healthy run may lack the fault that it is about. A scenario of
+// daily events has no backlog, so the risk of a full batch is named beside its other problems too.
+func untestedRisk(s *scenario.Scenario, g *answer.Group) []string {
+	healthy := g.Findings[0].Level == answer.Good
+	showsBatches := slices.ContainsFunc(g.Findings, func(f answer.Finding) bool { return f.Blame != nil && f.Blame.Fault == answer.SlowBatch })
+	if !healthy && (showsBatches || !remedy.HasRates(s, g.Name)) {
+		return nil
+	}
 	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }) {
 		return nil // the warning may be about settings that the event replaces
 	}
-	found := remedy.Lint(s)
+	found := slices.DeleteFunc(remedy.Lint(s), func(f lint.Finding) bool { return !healthy && f.Rule.ID != "full-batch-above-poll-interval" })
 	return firstWarnings("", s, found[:min(1, len(found))])
 }
 
