@@ -22,6 +22,7 @@ func noteCrashLoops(all []Fault) {
 			open[f.Member] = f
 		}
 	}
+	noteBackOff(all, open)
 	var loops [][]*Fault
 	for i := range all {
 		var chain []*Fault
@@ -53,6 +54,39 @@ func noteCrashLoops(all []Fault) {
 	for _, loop := range loops {
 		concludeLoop(loop, slices.ContainsFunc(loops, func(other []*Fault) bool { return other[0].Client != loop[0].Client }))
 	}
+}
+
+// noteBackOff puts the restart first for a consumer whose absences grow as Kubernetes' CrashLoopBackOff does. open has the
+// faults that can be exits, by member.
+func noteBackOff(all []Fault, open map[wire.MemberID]*Fault) {
+	returned := func(f *Fault) bool {
+		return f != nil && f.Successor != "" && f.Successor != f.Member && slices.Contains(f.Kinds, FaultRestart)
+	}
+	for i := range all {
+		var run []*Fault
+		var away []time.Duration
+		for f := open[all[i].Member]; returned(f) && len(run) < 3; f = open[f.Successor] {
+			run, away = append(run, f), append(away, elapsed(f.At, f.Until))
+		}
+		if len(run) < 3 || elapsed(run[0].At, run[2].At) > 2*longestLoopStep || !backsOff(away[1]-away[0], away[2]-away[1]) {
+			continue
+		}
+		for _, f := range run {
+			others := slices.DeleteFunc(slices.Clone(f.Kinds), func(k FaultKind) bool { return k == FaultRestart })
+			f.Kinds = slices.Insert(others, 0, FaultRestart)
+		}
+	}
+}
+
+// backsOff reports whether two increases fit a delay that starts at 10s and doubles up to 5m.
+func backsOff(first, second time.Duration) bool {
+	const longest, tolerance = 5 * time.Minute, 8 * time.Second
+	for delay := 20 * time.Second; 2*delay < longest; delay *= 2 { // a step of 10s is within the noise of a boot
+		if (first-delay).Abs() < tolerance && (second-min(2*delay, longest-2*delay)).Abs() < tolerance {
+			return true
+		}
+	}
+	return false
 }
 
 func looksLikeRestart(f *Fault) bool { return f.Kinds[0] == FaultRestart }

@@ -3,6 +3,7 @@ package reproduce
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident"
 	"simulate/incident/logs"
@@ -57,7 +58,7 @@ func (s *story) library(p *process) setting {
 		if model := modelOf(logs.NoLibrary, incident.ClientOf(l.id)); model != "" && model != consumers.KafkaConnect {
 			return setting{"client", model, derived, "the client ID has this library's default format"}
 		}
-		if l.direct && len(s.clients) == 0 && slices.ContainsFunc(s.faults, diagnosis.LeftAtPollTimeout) { // kafka-go has no poll timeout
+		if l.direct && len(s.clients) == 0 && s.suggestsPollTimeout() { // kafka-go has no poll timeout
 			return setting{"client", "kafka-python-2.0", assumed, "it joins with an old protocol version, and seems to have a poll timeout"}
 		}
 		if l.direct && len(s.clients) == 0 {
@@ -65,6 +66,15 @@ func (s *story) library(p *process) setting {
 		}
 	}
 	return setting{}
+}
+
+// suggestsPollTimeout reports whether a leave has the timing of a poll timeout, or may be one in a group that waits far
+// longer for its members than kafka-go's default of 30s allows.
+func (s *story) suggestsPollTimeout() bool {
+	mayBeOne := func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomLeft && slices.Contains(f.Kinds, incident.FaultSlow)
+	}
+	return slices.ContainsFunc(s.faults, diagnosis.LeftAtPollTimeout) || s.longestWait() > time.Minute && slices.ContainsFunc(s.faults, mayBeOne)
 }
 
 // silent reports whether a process does not say why it joins, though clients like the Java consumer do.

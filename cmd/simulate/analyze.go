@@ -172,6 +172,7 @@ func (f *analyzeFlags) report(ctx context.Context, t *terminal, r *logs.Reader, 
 	}
 	fold.Read(r)
 	a := reports.Analysis{Analysis: fold.Analysis(), Sources: r.Sources, Location: f.location(), StuckAfter: o.StuckAfter, Thresholds: o.Thresholds}
+	f.warnOfCut(a.Analysis, r.Sources, o)
 	if f.showUnparsed {
 		a.Unparsed = r.Unparsed.Lines
 	}

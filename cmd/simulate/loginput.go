@@ -14,6 +14,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/diagnosis"
 	"simulate/internal/progress"
 	"simulate/sim/scenario"
 )
@@ -28,6 +29,7 @@ type logInput struct {
 	cluster   clusterFlags
 
 	ahead map[string]time.Duration // set by realign
+	start logs.Instant             // what --since came to; 0 without it
 }
 
 func (in *logInput) flags(c *cobra.Command) {
@@ -70,6 +72,7 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 			return nil, nil, err
 		}
 	}
+	in.start = o.Since
 	r, err := logs.Open(paths, stdin, o)
 	if err != nil {
 		return nil, nil, err
@@ -90,6 +93,16 @@ func (in *logInput) open(ctx context.Context, t *terminal, paths []string) (*log
 	}
 	progress.From(ctx).BeginBytes(label, size)
 	return r, stdin, nil
+}
+
+// warnOfCut adds a warning if --since may have cut the worst incident off from its cause.
+func (in *logInput) warnOfCut(a *incident.Analysis, sources []*logs.Source, o incident.Options) {
+	if skipped, _ := logs.PassedOver(sources); in.start == 0 || skipped == 0 || len(a.Groups) == 0 {
+		return
+	}
+	if _, worst := diagnosis.Worst(a, o); diagnosis.MayBeginBefore(&worst, in.start) {
+		a.Warnings = append(a.Warnings, "this incident may have begun before --since; try an earlier time")
+	}
 }
 
 // realign reports whether the logs have to be read again, because some are in another time zone than the broker's.

@@ -153,6 +153,7 @@ func (f *reproduceFlags) read(ctx context.Context, t *terminal, paths []string, 
 			return nil, err
 		}
 	}
+	f.warnOfCut(log.Analysis, reader.Sources, incident.Options{})
 	warnings := log.Analysis.Warnings
 	for _, s := range reader.Sources {
 		if s.Warning != "" {

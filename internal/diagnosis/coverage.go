@@ -71,3 +71,14 @@ func (d *diagnoser) uncovered() findings {
 	}
 	return nil
 }
+
+// MayBeginBefore reports whether the cause of an incident is open, and can lie before the start of a window.
+func MayBeginBefore(in *finding.Incident, start logs.Instant) bool {
+	f, g := &in.Findings[0], in.Group
+	undecided := len(f.Candidates) > 0 || f.Verdict == finding.Inconclusive
+	return undecided && g.From != logs.NoTime && g.From.Sub(start) < betweenChanges && !showsStartup(g)
+}
+
+func showsStartup(g *incident.Group) bool {
+	return hasFirstEpoch(g) || len(g.Rebalances) > 0 && g.Rebalances[0].IsStartup()
+}

@@ -80,7 +80,11 @@ func (d *diagnoser) staticReplaced() findings {
 	replaced := d.faultsThat(func(f *incident.Fault) bool { return f.Symptom == incident.SymptomReplaced })
 	// Two running processes take an instance ID from each other within seconds.
 	last, quick := map[string]logs.Instant{}, 0
+	times, looping := map[string]int{}, 0
 	for _, f := range replaced {
+		if times[f.Client]++; times[f.Client] == 3 { // more than in a deployment and its rollback
+			looping++
+		}
 		if at, again := last[f.Client]; again && f.At.Sub(at) <= 30*time.Second {
 			quick++
 		}
@@ -90,6 +94,11 @@ func (d *diagnoser) staticReplaced() findings {
 		likely = kinds{incident.FaultCrash, incident.FaultSlow, incident.FaultDuplicate}
 	}
 	e = d.undecided(e, likely...)
+	if looping > 1 {
+		e.Cause = fmt.Sprintf("%d static members rejoined with new member IDs, %s in all. Check what they share, such as a "+
+			"liveness probe or a database.", len(last), metrics.Times(len(replaced)))
+		return found(finding.Anomaly, fmt.Sprintf("has %d static members that are replaced again and again", looping), e)
+	}
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)
 }
 

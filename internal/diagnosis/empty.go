@@ -186,6 +186,8 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 		f.Summary += ", and was empty for " + rounded.Duration(d.timeEmptiedBy(d.Faults))
 	} else if f.CountsLost && d.desertedBy(d.faults[f.Rank-1]) {
 		f.Summary += thenHadNone
+	} else if f.Verdict == finding.Stuck && d.desertedBy(d.faults[f.Rank-1]) && len(d.faults[f.Rank-1]) > 1 {
+		f.Summary = "has no members when the log ends, and " + f.Summary
 	} else if gap := d.gap; gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}
@@ -196,7 +198,7 @@ func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
 	until := logs.NoTime // when the last of the earlier members left
 	byJoin := func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) }
 	for i, m := range stable.Sorted(d.Fleet, byJoin) {
-		if i > 0 && m.Joined > until {
+		if i > 0 && m.Joined > until && !d.keptMembers(until, m.Joined) {
 			gaps = append(gaps, m.Joined.Sub(until))
 		}
 		if m.Left == logs.NoTime {
@@ -205,6 +207,13 @@ func (d *diagnoser) timesWithoutMembers() (gaps []time.Duration) {
 		until = max(until, m.Left)
 	}
 	return gaps
+}
+
+// keptMembers reports whether the last generation that formed between two times had members. A log does not name those that
+// joined before it begins.
+func (d *diagnoser) keptMembers(from, to logs.Instant) bool {
+	next, _ := slices.BinarySearchFunc(d.Rebalances, to, func(r incident.Rebalance, t logs.Instant) int { return cmp.Compare(r.Until, t) })
+	return next > 0 && d.Rebalances[next-1].Until >= from && d.Rebalances[next-1].Members > 0
 }
 
 // longestOfManyStops returns the longest time without members, if the whole group keeps stopping for a while. Otherwise it is 0.
@@ -236,6 +245,10 @@ func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
 		"All members left %s, and the group then had none for up to %s.",
 		metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))}
+	if !d.knowsAllMembers() {
+		e.Cause = fmt.Sprintf("The members in this log were all gone %s, for up to %s. It does not show members that stayed.",
+			metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))
+	}
 	if d.mostLeftAtOnce() {
 		e.Cause += " Most left as soon as they had joined, so they consumed next to nothing."
 		offer(&e, "probe fails during boot", "the pods' events", d.client.fixes(answer.DelayProbe))

@@ -109,6 +109,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
 	} else if headline.Verdict == finding.Stuck {
 		first.HealthyEvictions += d.joinTimeouts()
+		if len(all) == 1 { // such leaves get no finding of their own beside slow processing
+			first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
+		}
 	}
 }
 

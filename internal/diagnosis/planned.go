@@ -117,7 +117,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Cause += " If a rollout was running, check why its new consumers did not join."
 	} else if e.Title == partialRestart || isRestart && stopped < d.toReplace() && missingStart(d.Group) == nil { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
-	} else if len(d.briefReplacements()) > 0 || d.ClientView && stopped > len(d.runningAtSecondLeave()) {
+	} else if len(d.briefReplacements())+d.repeatsByName().stops > 0 || d.ClientView && stopped > len(d.runningAtSecondLeave()) {
 		e.Cause += " Some new members soon stopped too. If no second change ran, check for failed liveness probes."
 	}
 	return &e

@@ -82,9 +82,8 @@ func (d *diagnoser) rollsOut(starts []logs.Instant) bool {
 // sparesMember reports whether a member ran before a series of shutdowns and was not stopped by it.
 func (d *diagnoser) sparesMember(stops []incident.Fault) bool {
 	from, to := stops[0].At, stops[len(stops)-1].At
-	showsStartup := hasFirstEpoch(d.Group) || len(d.Rebalances) > 0 && d.Rebalances[0].IsStartup()
 	return len(stops) < d.sizeBefore(from.Add(-betweenChanges)) || slices.ContainsFunc(d.Fleet, func(m incident.Member) bool {
-		isSurge := m.Joined > from.Add(-betweenChanges) && (!showsStartup || m.Joined > d.From.Add(startTogether))
+		isSurge := m.Joined > from.Add(-betweenChanges) && (!showsStartup(d.Group) || m.Joined > d.From.Add(startTogether))
 		stopped := slices.ContainsFunc(stops, func(f incident.Fault) bool { return f.Member == m.ID }) // a static member stays
 		return m.Joined < from && !isSurge && !stopped && (m.Left == logs.NoTime || m.Left > to)
 	})
