@@ -99,6 +99,7 @@ func livenessProbeTooStrict(v *view) {
 		pause, stall := v.longestTolerated(s)
 		what, batch := v.fullBatch(s)
 		if stall > rare(batch) {
+			v.outlastsProbe(i, what, batch, liveness.InBatch(s.fleet)) // the stall's backlog then keeps the restarts going
 			what, batch = aStall, random.Constant(stall)
 		}
 		if callback := v.longestCallback(s); callback > rare(batch) {

@@ -115,12 +115,15 @@ func (s *Search) harmful(ctx context.Context, from, to *candidate, i int) bool {
 	if i < 0 || s.checks(from)[i].Name != safety.WholeScenario || remedy.HasRates(now, s.group()) {
 		return false
 	}
-	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) ||
-		s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
+	if curesScript && s.causeHoldsRebalance(now) || s.causeIsOutage(now) {
 		return true
 	}
 	runs := func(c safety.Check) []impact.Impact { return safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs)) }
-	effect := impact.Judge(runs(s.checks(from)[i]), runs(s.checks(to)[i]), safety.Partitions(now, s.group()))
+	after := runs(s.checks(to)[i])
+	effect := impact.Judge(runs(s.checks(from)[i]), after, safety.Partitions(now, s.group()))
+	if s.cause != nil && s.cause.Blame.BlockingStall() && s.toleratesLongerStall(now, to.cell.Loaded.Scenario) {
+		return effect != answer.Helps || impact.Stuck.Mean(after) > 0 // unless only the evictions started those rebalances
+	}
 	return effect == answer.Harmful || loops && effect == answer.TradeOff
 }
 

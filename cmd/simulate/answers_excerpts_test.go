@@ -56,3 +56,43 @@ func TestOneNewTopicAfterAGradualStartIsNoProblem(t *testing.T) {
 	save(t, "server.log", log)
 	wantAll(t, flatOutput("analyze", "server.log"), "NO PROBLEM FOUND", "A subscription changed too")
 }
+
+func TestMembersThatTheLogDoesNotNameKeepAGroupAlive(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, fleet := range []string{`client = "java"`, `client = "sarama"`, `config.group.protocol = "consumer"`} {
+		saveLog(t, halfAnHour, "count = 4\n"+fleet, eventAt("2m", "restart", `who = "app-4"`, `down = "2m"`, `every = "3m"`, "times = 8"))
+		screen := flatOutput("analyze", "server.log", "--since", "2026-01-01 00:01")
+		wantAll(t, screen, "FREQUENT REBALANCES")
+		wantNone(t, screen, "All members left")
+	}
+}
+
+func TestWindowThatMayCutAnIncidentGetsAWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const warning = "may have begun before --since"
+	saveLog(t, halfAnHour, "count = 4", eventAt("20m", "kill", `who = "app-2"`))
+	wantAll(t, flatOutput("analyze", "server.log", "--since", "2026-01-01 00:20"), warning)
+	wantNone(t, flatOutput("analyze", "server.log", "--since", "2026-01-01 00:10"), warning)
+	wantNone(t, flatOutput("analyze", "server.log"), warning)
+}
+
+// probedBatches is a fleet whose liveness probe fails in each full batch.
+const probedBatches = `count = 6
+client = "spring"
+boot = "20s"
+per-record = "200ms"
+pod.liveness = { initial-delay = "40s", poll-within = "30s" }
+`
+
+func TestWholeGroupInAProbeLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stall := eventAt("7m", "stall", `who = "app"`, `for = "3m"`)
+	saveLog(t, halfAnHourAt(20), probedBatches, stall)
+	wantAll(t, flatOutput("lint", "app.toml"), "a full batch takes 1m40s", "a stall takes 3m")
+	wantAll(t, flatOutput("analyze", "server.log"), "has no members when the log ends")
+	for _, since := range []string{"00:05", "00:10", "00:12", "00:15"} {
+		wantAll(t, flatOutput("analyze", "server.log", "--since", "2026-01-01 "+since), "keep restarting without LeaveGroup")
+	}
+	saveLog(t, halfAnHourAt(20), probedBatches+"static = true\nconfig.session.timeout.ms = 300000", stall)
+	wantAll(t, flatOutput("analyze", "server.log"), "6 static members that are replaced again and again")
+}

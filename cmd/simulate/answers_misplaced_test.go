@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -29,13 +30,16 @@ func TestPodsKilledInTheirCallbackNeedNoFullStop(t *testing.T) {
 	wantNone(t, screen, "Full stop", "--apply")
 }
 
-const fewRecords = "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"2/s\" }]"
+// halfAnHourAt is halfAnHour with so many records a second.
+func halfAnHourAt(rate int) string {
+	return fmt.Sprintf("duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"%d/s\" }]", rate)
+}
 
 const slowFullBatch = "count = 6\nper-record = \"250ms\"\nconfig.max.poll.records = 200\nconfig.max.poll.interval.ms = 30000"
 
 func TestRunNamesAFullBatchBesideADailyCrash(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, fewRecords, slowFullBatch,
+	saveApp(t, halfAnHourAt(2), slowFullBatch,
 		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`, "per-day = 1")+
 			eventAt("6m", "drop", `who = "app-1"`, `for = "1m"`, "per-day = 1"))
 	screen := flatOutput("run", "app.toml")
@@ -45,7 +49,7 @@ func TestRunNamesAFullBatchBesideADailyCrash(t *testing.T) {
 
 func TestLintTakesTheOverrideThatItPrints(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, fewRecords, slowFullBatch, "")
+	saveApp(t, halfAnHourAt(2), slowFullBatch, "")
 	_, rest, found := strings.Cut(flatOutput("lint", "app.toml"), "--set ")
 	if !found {
 		t.Fatal("lint printed no override")
@@ -56,4 +60,33 @@ func TestLintTakesTheOverrideThatItPrints(t *testing.T) {
 	if _, err := simulate("lint", "consumer.properties", "--set", "session.timeout.ms=6000"); err == nil {
 		t.Error("lint ignored an override of a configuration file")
 	}
+}
+
+func TestStallsThatBlockOnlyEachOthersEvictionsAreTolerated(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var stalls strings.Builder
+	for i := range 4 {
+		stalls.WriteString(eventAt(fmt.Sprintf("%ds", 120+25*i), "stall", fmt.Sprintf(`who = "app-%d"`, i+1), `for = "80s"`))
+	}
+	saveApp(t, twelveMinutes, "count = 6\nclient = \"librdkafka\"\nconfig.max.poll.interval.ms = 60000", stalls.String())
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "max.poll.interval.ms=120000", "if the stall is slow work")
+	wantNone(t, screen, "Full stop")
+}
+
+func TestBacklogOfAStallNeedsSmallerBatches(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHourAt(4), "count = 4\nclient = \"kafka-python-2.0\"\nper-record = \"900ms\"",
+		eventAt("3m", "stall", `who = "app-2"`, `for = "10m"`))
+	wantAll(t, flatOutput("run", "app.toml"), "A) max.poll.records=20", "Try A")
+	wantAll(t, flatOutput("analyze", "server.log"), "0-1 healthy evictions")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "If slow", "client=kafka-python-2.0")
+}
+
+func TestQuickReturnOfAStaticMemberNeedsNoShorterSession(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 4, "10s", true)+"\npod = {}", eventAt("2m", "kill", `who = "app-2"`))
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "KEEP THE CURRENT SETTINGS")
+	wantNone(t, screen, "a shorter session timeout may help")
 }

@@ -209,6 +209,9 @@ func (c Case) faultCandidates() []FixID {
 	case Pause, Network, Coordinator:
 		return append(ids, RaiseSession, RaisePoll, LowerSession, LowerRequest)
 	case Stall, SlowBatch, SlowCallback, ListenerError:
+		if c.Fault == Stall && c.Blocking && !c.FixedBatches { // its backlog fills the batches for which the group then waits
+			ids = append(ids, FewerRecords)
+		}
 		if c.isSlowWork() {
 			return append(ids, RaiseSession, Cooperative)
 		}

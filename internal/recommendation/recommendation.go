@@ -105,6 +105,12 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
+// returnsAtOnce reports whether crashed static members are back before even a short session would expire.
+func returnsAtOnce(a *safety.Assessment) bool {
+	const shortSession = 20 * time.Second
+	return a.Current.Lost > 0 && a.Current.Crash < shortSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
+}
+
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, keepSettings, "no safe change is worth making"), assumedSettings(a)
@@ -120,6 +126,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
+	case a.Costly && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites:
+		f.Title, f.Summary = fixCause, "repair the brokers first, then tune without that event"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
@@ -137,7 +145,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
 		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
-	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "":
+	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "" && !returnsAtOnce(a):
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
 			f.Title, f.Summary = fixCause, "a shorter session timeout may help too, but measure your pauses first"
