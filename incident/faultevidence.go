@@ -240,6 +240,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteSlowHandlers(all, g.course.rounds.list())
 	c.noteOverruns(all)
 	c.noteLateExpiries(all)
+	c.noteStaticLoops(all)
 	c.noteHangs(all)
 	c.noteTurnovers(all, changes, g.members)
 	doubtLongPauses(all)

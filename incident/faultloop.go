@@ -127,3 +127,26 @@ func concludeLoop(loop []*Fault, othersLoop bool) {
 		f.Detail, f.Evidence, f.Kinds, f.Also, f.Handler = faultdetail.Loop, evidence, kinds, restart.Also, false
 	}
 }
+
+// noteStaticLoops ties the expiry of a static member to the returns that came just before it. A loop that backs off stays
+// within the session at first, so its first eviction would look like a deployment or a network fault.
+func (c *classifier) noteStaticLoops(all []Fault) {
+	returns := map[string][]*Fault{}
+	for i := range all {
+		f := &all[i]
+		before := returns[f.Client]
+		if n := len(before); n > 0 && elapsed(before[n-1].At, f.At) > longestLoopStep {
+			before = nil
+		}
+		switch {
+		case len(f.Kinds) < 2, f.Kinds[0] == FaultSlow, f.Detail != NoDetail, len(c.clients) > 0:
+		case f.Symptom == SymptomReplaced:
+			returns[f.Client] = append(before, f)
+		case f.Symptom == SymptomExpired && len(before) >= leastLoop:
+			f.Detail, f.Also, f.Evidence = faultdetail.Loop, nil, f.evictedBy()
+			f.conclude(fmt.Sprintf("It had taken a new member ID %d times before, so it keeps restarting or exceeding its poll interval.",
+				len(before)), FaultRestart, FaultSlow)
+			returns[f.Client] = append(before, f)
+		}
+	}
+}

@@ -93,6 +93,9 @@ func TestWholeGroupInAProbeLoop(t *testing.T) {
 	for _, since := range []string{"00:05", "00:10", "00:12", "00:15"} {
 		wantAll(t, flatOutput("analyze", "server.log", "--since", "2026-01-01 "+since), "keep restarting without LeaveGroup")
 	}
-	saveLog(t, halfAnHourAt(20), probedBatches+"static = true\nconfig.session.timeout.ms = 300000", stall)
+	const static = probedBatches + "static = true\nconfig.session.timeout.ms = 300000"
+	saveLog(t, halfAnHourAt(20), static, stall)
+	wantAll(t, flatOutput("analyze", "server.log"), "confirm it crash loop")
+	saveLog(t, halfAnHourAt(20), static, eventAt("18m", "stall", `who = "app"`, `for = "3m"`)) // the log ends before a session expires
 	wantAll(t, flatOutput("analyze", "server.log"), "6 static members that are replaced again and again")
 }
