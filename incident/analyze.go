@@ -60,7 +60,7 @@ func (f *Fold) Analysis() *Analysis {
 			continue
 		}
 		history := g.history(f)
-		history.Episodes = f.episodesOf(g)
+		history.Episodes, history.Isolated = f.episodesOf(g), g.endsQuietly(f)
 		history.sharePartitions(f.read)
 		a.Groups = append(a.Groups, history)
 		g.clues, g.episodes.done, g.episodes.now = clues{}, nil, nil // free the memory for the next groups
@@ -181,6 +181,15 @@ func (g *Group) until() logs.Instant {
 		return logs.NoTime
 	}
 	return g.Spans[len(g.Spans)-1].Until
+}
+
+// endsQuietly reports whether a log that would show the group's next rebalance goes on for long without one.
+func (g *group) endsQuietly(f *Fold) bool {
+	goesOn := func(s *source) bool { return elapsed(g.to, s.written) >= quietPeriod }
+	if g.brokered() {
+		return slices.ContainsFunc(f.sources, func(s source) bool { return s.writer == g.owner && goesOn(&s) })
+	}
+	return g.view != nil && slices.ContainsFunc(g.view.order, func(c *client) bool { return goesOn(f.source(c.source.Source)) })
 }
 
 // watched returns until when the end of what is going on in the group would have been logged: its coordinator, or where no

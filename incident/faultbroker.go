@@ -269,8 +269,21 @@ func (c *classifier) succeed(f *Fault, from int) {
 	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && sharedID() {
 		return
 	}
+	if own == nil && elapsed(f.At, next.at) > time.Minute && c.awaitedBy(joins[n]) != "" { // it replaces that member instead
+		return
+	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)
 	c.newcomers[f.Client] = slices.Delete(joins, n, n+1)
+}
+
+// awaitedBy returns the member with the same client ID whose eviction a join had to wait for, or "".
+func (c *classifier) awaitedBy(join int) wire.MemberID {
+	joiner := c.clues[join].member
+	e := firstClue(c.clues[join:], ofKind(logs.MemberFailed, logs.NotRejoined, logs.Completing))
+	if c.filtered || e == nil || e.member == "" || e.member == joiner || ClientOf(e.member) != ClientOf(joiner) {
+		return ""
+	}
+	return e.member
 }
 
 // witness returns the log of the member of a fault, and its lines from the member's last join until its return.

@@ -167,7 +167,9 @@ func (k *consumerClassifier) replacement(f *Fault, i int, after logs.Instant) bo
 	first, _ := slices.BinarySearchFunc(k.changes, after, func(e change, t logs.Instant) int { return cmp.Compare(e.at, t) })
 	for j := first; j < len(k.changes) && elapsed(f.At, k.changes[j].at) < rolloutStep; j++ {
 		e := &k.changes[j]
-		if e.kind == logs.ConsumerJoined && !k.claimed[j] && e.member != f.Member && e.name == "" && e.previous < 0 {
+		// An eviction names no instance ID, so a member that joined before the log may have been static.
+		mayHaveItsID := k.changes[i].previous < 0 && e.other == "" && e.at > f.At
+		if e.kind == logs.ConsumerJoined && !k.claimed[j] && e.member != f.Member && (e.name == "" || mayHaveItsID) && e.previous < 0 {
 			return k.claim(f, j)
 		}
 	}

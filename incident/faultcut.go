@@ -41,18 +41,15 @@ func (c *classifier) noteUnloggedLoad(all []Fault) {
 // every restart of a crash loop look like a return after a pause.
 func (c *classifier) replacedBeforeLog(f *Fault, i int) bool {
 	joins := c.newcomers[f.Client]
-	if max(c.completed, c.preparing, c.loaded) >= 0 || len(joins) == 0 || joins[0] < i || c.logOf[f.Member] != nil || c.filtered {
+	if max(c.completed, c.preparing, c.loaded) >= 0 || len(joins) == 0 || joins[0] < i || c.logOf[f.Member] != nil {
 		return false
 	}
 	phase := firstClue(c.clues[i:], ofKind(logs.Preparing, logs.Completing))
-	next := firstClue(c.clues[joins[0]:], ofKind(c.clues[i].kind, logs.Completing))
-	if phase == nil || phase.kind != logs.Completing || next == nil || next.member == "" || ClientOf(next.member) != f.Client {
+	next := c.awaitedBy(joins[0])
+	if _, joinLogged := c.added[next]; phase == nil || phase.kind != logs.Completing || next == "" || joinLogged {
 		return false
 	}
-	if _, joinLogged := c.added[next.member]; joinLogged {
-		return false
-	}
-	f.Successor, f.Until, f.Evidence = next.member, f.At, f.evictedBy()
+	f.Successor, f.Until, f.Evidence = next, f.At, f.evictedBy()
 	f.conclude("Another member with its client ID had joined before the log begins.", FaultRestart, FaultPause, FaultNetwork)
 	return true
 }

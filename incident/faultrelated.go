@@ -31,8 +31,17 @@ func shareSurvival(all []Fault) {
 		} else if hasPeer(slow) {
 			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultNetwork, FaultRestart}
 			f.conclude("So was another member, which had exceeded max.poll.interval.ms.", FaultSlow)
+		} else if slices.ContainsFunc(all, func(o Fault) bool { return restartedWith(&o, f) }) {
+			f.Evidence = f.evictedBy()
+			f.conclude("It expired and returned together with a member that had restarted.", FaultRestart)
 		}
 	}
+}
+
+// restartedWith reports whether a peer certainly restarted, and was away for the same time as the member of a fault.
+func restartedWith(peer, f *Fault) bool {
+	restarted := peer.Symptom == SymptomExpired && slices.Equal(peer.Kinds, []FaultKind{FaultRestart}) && peer.Until > peer.At
+	return restarted && elapsed(peer.At, f.At).Abs() < LateJoin && elapsed(peer.Until, f.Until).Abs() < slowJoin
 }
 
 // noteSharedTimeouts makes a pause less likely for sessions that timed out together in the logs of separate processes.
@@ -190,7 +199,7 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 		joinedAgain := slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
 			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < goneForGood
 		})
-		if len(series) > 1 || !joinedAgain || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member) {
+		if len(series) > 1 || !joinedAgain || f.Inferred || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member) {
 			continue
 		}
 		f.Evidence, f.Decisive, f.Also = f.evictedBy(), logs.Place{}, []FaultKind{FaultCrash}

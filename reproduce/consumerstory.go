@@ -287,6 +287,12 @@ func (s *story) protocol() Protocol {
 
 func (s *story) epochsOnly() bool { return s.consumer && !s.sketch && !s.debug }
 
+// lacksSize reports whether a broker's log begins after the group formed, and never gives its size.
+func (s *story) lacksSize() bool {
+	givesSize := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Members > 0 })
+	return !s.sketch && !s.debug && !givesSize && slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins })
+}
+
 // missingEpochs counts the epoch bumps that only a gap in the numbers shows.
 func (s *story) missingEpochs() (n int) {
 	for i := s.after(-1, logs.EpochBumped); i >= 0; i = s.after(i, logs.EpochBumped) {

@@ -294,6 +294,11 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		count := strconv.Itoa(t.draft.topics * partitions)
 		r.Settings = append(r.Settings, Inferred{Key: "partitions", Value: count, Origin: string(assumed), Why: "downtime grows with it"})
 	}
+	if s.story.lacksSize() {
+		r.Settings = append(r.Settings, Inferred{
+			Key: "count", Value: strconv.Itoa(r.Members), Origin: string(assumed), Why: "the log does not show members that stayed",
+		})
+	}
 	if slices.ContainsFunc(s.story.lives, t.draft.guessesRestart) {
 		r.Settings = append(r.Settings, Inferred{
 			Key: "down", Value: assumedRestart.String(), Origin: string(assumed), Why: "the log does not show when a static member stopped",

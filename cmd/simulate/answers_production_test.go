@@ -36,7 +36,7 @@ func defaultClientID(client string) string {
 }
 
 // asInProduction makes some of a run's broker logs like real ones. Every third begins after the startup, and in two of five
-// the members share a client ID.
+// the members share a client ID. Every sixth is of a group at a high generation.
 func asInProduction(seed uint64, client string) func(output, text string) string {
 	return func(output, text string) string {
 		if output != "log" {
@@ -47,6 +47,9 @@ func asInProduction(seed uint64, client string) func(output, text string) string
 			text = withSharedClientID(text, defaultClientID(client))
 		case 2:
 			text = withSharedClientID(text, "billing")
+		}
+		if seed%6 == 0 {
+			return cmp.Or(ofOldGroup(afterStartup(text)), text)
 		}
 		if seed%3 == 0 {
 			return cmp.Or(afterStartup(text), text)

@@ -214,7 +214,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 	// The log of a new coordinator begins with a load, which is no move.
 	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil
 	d.change = d.plannedChange(harmlessMoves || d.coordinatorLost() != nil)
-	if len(d.stops) == len(d.leaves) && d.onlyGraceful(harmlessMoves) && (!d.ClientView || d.unexplained() <= 0) {
+	if len(d.stops) == len(d.leaves) && d.onlyGraceful(harmlessMoves) && (!d.ClientView || d.unexplained() <= 0) && !d.mayBePartOfLoop() {
 		d.planned = d.change
 	}
 	return d

@@ -22,7 +22,7 @@ func (d *diagnoser) minorFinding() findings {
 	for _, find := range []func() findings{
 		d.tasksOfStoppedWorker, d.churn, func() findings { return d.shrunk }, d.commitRejected, d.lateAssignment, d.staticReplaced, d.anomaly,
 		d.longEmpty, d.idleConsumer, d.incomplete, d.unexplainedLeave, d.restartedAgain, d.unknownState,
-		d.uncovered, d.unexplainedRebalances,
+		d.uncovered, d.unexplainedRebalances, d.shortExcerpt,
 	} {
 		if f := find(); f != nil {
 			return f
@@ -41,6 +41,8 @@ func (d *diagnoser) usualCause() finding.Explanation {
 	case c == nil:
 		return finding.Explanation{}
 	case d.change != nil && c.Kind == incident.NewMembers && omitsEnds(d.Group): // the filter hides most leaves
+		return *d.change
+	case d.change != nil && d.mayBePartOfLoop() && len(d.stops) == len(d.leaves):
 		return *d.change
 	case c.Kind == incident.Startup:
 		return d.fromCause(c, false)
@@ -180,9 +182,11 @@ func (d *diagnoser) unexplainedLeave() findings {
 	e := d.fromFault(f, false)
 	deserted := f.Symptom == incident.SymptomLeft && d.desertedBy(d.faults[e.Rank-1])
 	if deserted {
+		summary = "has no members when the log ends, and the log does not say why"
 		e.Cause += " The group then had no members."
 	}
-	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) {
+	surged := !deserted && d.surges() && d.replacementsJoined()
+	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) && !surged {
 		if !deserted {
 			e.Cause += " No member joined afterwards, as in a scale-down."
 		}
@@ -223,6 +227,15 @@ func (d *diagnoser) unexplainedRebalances() findings {
 		return found(finding.Inconclusive, "rebalanced without delay, but these logs do not give each reason", *d.change)
 	}
 	return found(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
+}
+
+func (d *diagnoser) shortExcerpt() findings {
+	if !d.mayBePartOfLoop() {
+		return nil
+	}
+	summary := fmt.Sprintf("rebalanced %s in %s, and the log is too short to show whether that recurs",
+		metrics.Times(len(d.Rebalances)), rounded.Duration(d.To.Sub(d.From)))
+	return found(finding.Inconclusive, summary, d.usualCause())
 }
 
 func (d *diagnoser) healthy() findings {

@@ -114,7 +114,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	// A longer session saves the rebalances of a deployment and costs downtime. Under the consumer protocol they stop no one.
 	cheapRebalances := kind == incident.FaultDeployment && c.ConsumerProtocol
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
-		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || id == answer.StaggerRollout && d.stopsSingly()
+		gentleAlready := id == answer.StaggerRollout && (d.stopsSingly() || d.surges())
+		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready
 	})
 	return onlyIfBusy(c.fixes(append(first, rest...)...))
 }

@@ -106,7 +106,7 @@ func noDeployment(onlyLeaver string) string {
 	return "Only " + onlyLeaver + " left, so this is no deployment."
 }
 
-// onlyLeaver returns the client ID behind all leaves, if other members have other IDs. Two leaves count only if they are close.
+// onlyLeaver names the one consumer behind all leaves, or returns "". Two leaves count only if they are close.
 func (d *diagnoser) onlyLeaver() string {
 	if len(d.leaves) < 2 || len(d.leaves) == 2 && !d.restartLoop {
 		return ""
@@ -118,10 +118,29 @@ func (d *diagnoser) onlyLeaver() string {
 	}
 	otherIDs := slices.ContainsFunc(clientIDs(d.Group), isOther) ||
 		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.Leader != "" && incident.ClientOf(r.Leader) != client })
-	if othersLeft || !otherIDs {
-		return ""
+	switch {
+	case !othersLeft && otherIDs:
+		return client
+	case d.onlyReplacementsLeft():
+		return fmt.Sprintf("1 of the %d consumers", d.Members)
 	}
-	return client
+	return ""
+}
+
+// onlyReplacementsLeft reports whether each member that left had been the only one to join since the previous leave. That
+// identifies a consumer whose client ID is shared, or changes with each start.
+func (d *diagnoser) onlyReplacementsLeft() bool {
+	if d.ClientView || d.Consumer || d.Members < 2 || len(d.leaves) < scatteredCount {
+		return false
+	}
+	joined := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool { return m.Joined < d.leaves[0].At })
+	stable.Sort(joined, func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) })
+	for i, f := range d.leaves[1:] {
+		if i >= len(joined) || joined[i].ID != f.Member || joined[i].Joined < d.leaves[i].At {
+			return false
+		}
+	}
+	return true
 }
 
 // expectedRebalances counts those that a healthy group has too: its first, and the second round of a cooperative one.

@@ -16,6 +16,7 @@ import (
 func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	stopped, headline := make([]time.Duration, len(all)), all[0].Findings[0]
 	waits := make([]time.Duration, len(all)) // as stopped, but of one member
+	unknownSize := make([]bool, len(all))
 	countsAll := isFrequent(headline) && headline.Rank == 0
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
@@ -28,7 +29,12 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		}
 		all[nearest].Rebalances++
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
-			stopped[nearest] += r.For() * time.Duration(max(1, r.Members))
+			members := r.Members
+			if stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group); stillOpen && members <= 0 {
+				members = d.sizeBefore(r.At)
+				unknownSize[nearest] = members <= 0 && r.For() > d.stuckAfter
+			}
+			stopped[nearest] += r.For() * time.Duration(max(1, members))
 			waits[nearest] += r.For()
 		}
 	}
@@ -70,7 +76,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
-		if d.From != logs.NoTime && !unmeasured && (in.Routine || !d.hidesOutage(faults[i])) {
+		if d.From != logs.NoTime && !unmeasured && !unknownSize[i] && (in.Routine || !d.hidesOutage(faults[i])) {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
 		in.AllStopped = in.Harm == stopped[i] && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)

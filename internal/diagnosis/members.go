@@ -19,12 +19,15 @@ import (
 
 // losses is the removals of one kind. A long log lists only the latest, so there may be fewer client IDs than count.
 type losses struct {
-	count     int
-	clientIDs []string
-	last      logs.Instant
+	count       int
+	clientIDs   []string
+	first, last logs.Instant
 }
 
 func (l *losses) add(clientID string, at logs.Instant) {
+	if l.count == 0 {
+		l.first = at
+	}
 	l.count, l.clientIDs, l.last = l.count+1, append(l.clientIDs, clientID), at
 }
 
@@ -49,8 +52,8 @@ func lossesOf(g *incident.Group) (evictions, pollTimeouts losses) {
 	return evictions, pollTimeouts
 }
 
-// finding counts the removals as members only if each has its own client ID. Otherwise one consumer may have been
-// removed repeatedly.
+// finding counts the removals as members only if each has its own client ID, or all came at once. Otherwise one
+// consumer may have been removed repeatedly.
 func (l losses) finding(v finding.Verdict, e finding.Explanation) findings {
 	which := ""
 	if v == finding.PollTimeout {
@@ -58,7 +61,8 @@ func (l losses) finding(v finding.Verdict, e finding.Explanation) findings {
 	}
 	ids := slices.Compact(slices.Sorted(slices.Values(l.clientIDs)))
 	f := finding.Finding{Verdict: v, Summary: "lost a member" + which + " " + metrics.Times(l.count), At: l.last, Explanation: e, CountsLost: true}
-	if n := max(1, l.count); n == 1 || len(ids) == n && ids[0] != "" {
+	atOnce := len(l.clientIDs) == l.count && l.first != logs.NoTime && l.last.Sub(l.first) < incident.LateJoin
+	if n := max(1, l.count); n == 1 || atOnce || len(ids) == n && ids[0] != "" {
 		f.Summary = "lost " + metrics.Plural(n, "member") + strings.TrimSuffix(which, ",")
 	}
 	return findings{f}

@@ -42,12 +42,12 @@ func isChange(k incident.CauseKind) bool {
 // plannedChange describes the cheap deployment or scaling that can explain all of a group's rebalances, or returns nil. With
 // besideMoves, the coordinator may also have moved.
 func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
-	// Client logs may lack the member that causes a rebalance, and a short excerpt may be part of a loop.
+	// Client logs may lack the member that causes a rebalance.
 	lacksMembers := d.ClientView && d.unexplained() > roundsAfterLeave*len(d.leaves)
 	newPods := lacksMembers && d.onlyNewPods()
 	lacksMembers = lacksMembers && !newPods
 	unexplainedLeaves := d.ClientView && len(d.leaves) == 0 && slices.ContainsFunc(d.Leaves, unsubscribed)
-	incomplete := lacksMembers || unexplainedLeaves || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances) || d.excerpt()
+	incomplete := lacksMembers || unexplainedLeaves || d.From == logs.NoTime || d.UnseenCount > 0 || d.Count > len(d.Rebalances)
 	if incomplete || len(d.Stuck) > 0 || d.evictions.count > 0 || !d.onlyGraceful(besideMoves) || d.restartLoop || d.shrunk != nil {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
 		joined := newcomers != nil || d.Consumer
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
-		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() {
+		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() && d.swings == "" {
 			what, partial := "deployment", len(d.partialRestarts())
 			if partial > 0 {
 				e.Title = partialRestart
@@ -74,6 +74,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 			e.Cause = "a " + what + ": " + metrics.Plural(stopped, "member") + " stopped, and new ones joined"
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
+		} else if !d.ClientView && !d.Consumer && d.Members > 0 && d.Members < stopped {
+			e.Cause += fmt.Sprintf(", which leaves only %d", d.Members)
 		}
 	case newPods:
 		e.Name, e.Title, e.Lines = incident.NewMembers.String(), incident.FaultDeployment.Title(), newcomers.Lines
@@ -223,6 +225,13 @@ func (d *diagnoser) onlyJoins() bool {
 // excerpt reports whether the log is a few seconds of a group that has rebalanced very often.
 func (d *diagnoser) excerpt() bool {
 	return d.Generation >= highGeneration && d.To.Sub(d.From) < time.Minute && !d.Isolated
+}
+
+// mayBePartOfLoop reports whether an excerpt has several rebalances, and no deployment of the whole group explains them. Years
+// of deployments also raise the generation, so it is no proof of a loop.
+func (d *diagnoser) mayBePartOfLoop() bool {
+	replacedAll := d.Members > 1 && len(d.leaves) >= d.Members
+	return d.excerpt() && len(d.Rebalances)-d.expectedRebalances() > 1 && !replacedAll
 }
 
 // mayBeGraceful reports whether a shutdown is the likeliest reason for which a member left or was replaced.

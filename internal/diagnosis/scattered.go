@@ -40,6 +40,12 @@ func (d *diagnoser) stopsSingly() bool {
 	return len(d.leaves) > 1 && d.smallestSize() > 1
 }
 
+// surges reports whether the group had at least its final size from the first stop on. Replacements then join first.
+func (d *diagnoser) surges() bool {
+	smaller := func(r incident.Rebalance) bool { return r.Until >= d.leaves[0].At && r.Members < d.Members }
+	return len(d.leaves) > 0 && d.Members > 0 && d.sizeBefore(d.leaves[0].At) > d.Members && !slices.ContainsFunc(d.Rebalances, smaller)
+}
+
 // partialRestarts returns the start of each change that replaced only some members, unless most changes are of another kind.
 func (d *diagnoser) partialRestarts() (starts []logs.Instant) {
 	if len(d.leaves) == 0 || d.ClientView {

@@ -13,6 +13,7 @@ import (
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
@@ -89,7 +90,8 @@ func swings(g *incident.Group) string {
 	var all, sizes []int
 	for i := range g.Rebalances {
 		if r := &g.Rebalances[i]; r.Members > 0 {
-			if all = append(all, r.Members); i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held {
+			startsLow := i == 0 && !r.IsStartup() && r.Reason == trace.MemberJoined // the size before the log was smaller still
+			if all = append(all, r.Members); startsLow || i+1 == len(g.Rebalances) || g.Rebalances[i+1].At.Sub(r.Until) >= held {
 				sizes = append(sizes, r.Members)
 			}
 		}

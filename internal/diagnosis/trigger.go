@@ -41,10 +41,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		if stop.Kinds[0] == incident.FaultSlow { // its evidence says why
 			return d.fromFault(stop, false)
 		}
-		e := d.fromCause(c, false)
-		if c.Kind == incident.Departures && len(d.leaves) > 0 && d.replacementsJoined() {
-			e.Cause += " Other members joined at about that time."
-		} else if c.Kind == incident.Restarts && c.Text != "" && slices.Contains(stop.Kinds, incident.FaultSlow) {
+		e := d.withJoins(c)
+		if c.Kind == incident.Restarts && c.Text != "" && slices.Contains(stop.Kinds, incident.FaultSlow) {
 			e.Cause = capitalized(c.Text) + ". A restart and a poll timeout both look like that."
 		}
 		return d.undecided(e, stop.Kinds...)
@@ -53,7 +51,16 @@ func (d *diagnoser) trigger() finding.Explanation {
 			return d.rejoining(c, client, n)
 		}
 	}
-	return d.fromCause(c, false)
+	return d.withJoins(c)
+}
+
+// withJoins explains a cause. It adds replacements that joined first, or under another client ID.
+func (d *diagnoser) withJoins(c *incident.Cause) finding.Explanation {
+	e := d.fromCause(c, false)
+	if c.Kind == incident.Departures && len(d.leaves) > 0 && d.replacementsJoined() {
+		e.Cause += " Other members joined at about that time."
+	}
+	return e
 }
 
 // rejoiner returns the client ID that started the most rebalances by joining.

@@ -265,6 +265,8 @@ func (p *page) assumed() {
 		switch {
 		case s.Key == "partitions" && len(p.r.Current) > 0: // only the table of fixes depends on it
 			assumed = append(assumed, s.Value+" partitions")
+		case s.Key == "count" && len(p.r.Current) > 0:
+			assumed = append(assumed, "a group of "+s.Value+" (edit count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
 			assumed = append(assumed, "restarts of "+s.Value+" (down)")
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"simulate/internal/drawn"
+	"simulate/internal/testenv"
+)
+
+// A simulated log begins with the group's first generation, and gives each process a client ID of its own. The tests in this
+// file remove both advantages.
+
+var generationNumber = regexp.MustCompile(`(generation|epoch|epoch to) \d+`)
+
+func savedAfterStartup(t *testing.T) string {
+	t.Helper()
+	return afterStartup(strings.Join(savedLines(t), ""))
+}
+
+// ofOldGroup raises the generations and epochs of a log.
+func ofOldGroup(log string) string {
+	return generationNumber.ReplaceAllStringFunc(log, func(text string) string {
+		label := strings.TrimRight(text, "0123456789")
+		n, _ := strconv.Atoi(text[len(label):]) // the pattern has only digits there
+		return label + strconv.Itoa(n+4710)
+	})
+}
+
+// analyzeAsInProduction returns the screen for an old group whose processes share a client ID.
+func analyzeAsInProduction(t *testing.T, fleet, events string) string {
+	t.Helper()
+	saveLog(t, halfAnHour, fleet, events)
+	save(t, "server.log", withSharedClientID(ofOldGroup(savedAfterStartup(t)), "worker"))
+	return flatOutput("analyze", "server.log")
+}
+
+func TestAgeOfAGroupRaisesNoAlarm(t *testing.T) {
+	t.Chdir(t.TempDir())
+	verdictOf := func(log string) string {
+		save(t, "part.log", log)
+		verdict, _, _ := strings.Cut(flatOutput("analyze", "part.log"), ":")
+		return verdict
+	}
+	for seed := range testenv.Scale[uint64](30, 200) {
+		save(t, "app.toml", drawn.Plant(seed).Text())
+		saveLogOfApp(t)
+		log := savedAfterStartup(t)
+		young, old := verdictOf(log), verdictOf(ofOldGroup(log))
+		if onlyLessSure := young == "NO PROBLEM FOUND" && old == "INCONCLUSIVE"; young != old && !onlyLessSure {
+			t.Errorf("seed %d: %s becomes %s at a high generation", seed, young, old)
+		}
+	}
+}
+
+func TestQuietLinesClearAShortBurst(t *testing.T) {
+	t.Chdir(t.TempDir())
+	screen := analyzeAsInProduction(t, "count = 4", eventAt("5m", "restart", `who = "app-2"`, `down = "10s"`))
+	wantAll(t, screen, "INCONCLUSIVE", "too short to show whether that recurs")
+	save(t, "server.log", savedAfterStartup(t)+"[2026-01-01 00:40:00,000] INFO Rolled new log segment at offset 9 in 1 ms. (kafka.log.LocalLog)\n")
+	wantAll(t, flatOutput("analyze", "server.log"), "NO PROBLEM FOUND")
+}
+
+func TestAnswersForProductionLogs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const consumerProtocol = "\nconfig.group.protocol = \"consumer\""
+	scale := func(at string, to int) string { return eventAt(at, "scale", `who = "app"`, "to = "+strconv.Itoa(to)) }
+	crash := func(at, who, down string) string {
+		return eventAt(at, "restart", "who = "+who, "graceful = false", "down = "+strconv.Quote(down))
+	}
+	for _, c := range []struct{ name, fleet, events, want string }{
+		{"deployment", fleetOf("java", 12, "5s", false), rolloutOf("deployment"), "NO PROBLEM FOUND"},
+		{"most leave", "count = 12", scale("5m", 2), "which leaves only 2"},
+		{"all leave", "count = 2" + consumerProtocol, scale("5m", 0), "has no members when the log ends"},
+		{"all expire", "count = 5", eventAt("5m", "kill", `who = "app"`), "lost 5 members"},
+		{"lost node", fleetOf("franz-go", 8, "1s", false), crash("5m", `["app-1", "app-2", "app-3"]`, "5m"), "lost 3 members"},
+		{
+			"crash after a surge", fleetOf("java", 2, "5s", false), rolloutOf("deployment") + crash("9m", `"any(app)"`, "2s"),
+			"Cause Restart without LeaveGroup",
+		},
+		{
+			"one pod loops", "count = 6", eventAt("2m", "restart", `who = "app-2"`, `down = "9s"`, `every = "4m"`, "times = 6"),
+			"Only 1 of the 6 consumers left",
+		},
+		{"still stuck", "count = 6", eventAt("26m", "stall", `who = "app-2"`, `for = "9m"`) + scale("27m", 7) + scale("29m", 8), "Downtime unknown"},
+		{"static return", "count = 4\nstatic = true" + consumerProtocol, crash("5m", `"app-2"`, "70s"), "may be its replacement"},
+	} {
+		t.Run(c.name, func(t *testing.T) { wantAll(t, analyzeAsInProduction(t, c.fleet, c.events), c.want) })
+	}
+}
+
+func TestReproduceSaysThatItAssumesTheSize(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 8\nconfig.group.protocol = \"consumer\"", eventAt("5m", "kill", `who = "app-2"`))
+	wantNone(t, flatOutput("reproduce", "server.log", "-o", "whole.toml"), "a group of")
+	save(t, "server.log", savedAfterStartup(t))
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "part.toml"), "a group of 3 (edit count)")
+}
