@@ -183,6 +183,12 @@ func (g *Group) until() logs.Instant {
 	return g.Spans[len(g.Spans)-1].Until
 }
 
+// awaitsJavaJoin reports whether a Java consumer has logged a JoinGroup request. It logs the response at the same level.
+func (c *client) awaitsJavaJoin() bool {
+	last := c.joins.last()
+	return c.Library == logs.Java && last != nil && last.Sent != logs.NoTime && last.Answered == logs.NoTime && last.Failed == ""
+}
+
 // endsQuietly reports whether a log that would show the group's next rebalance goes on for long without one.
 func (g *group) endsQuietly(f *Fold) bool {
 	goesOn := func(s *source) bool { return elapsed(g.to, s.written) >= quietPeriod }
@@ -205,7 +211,7 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 				until = max(until, s.written)
 			}
 		}
-	case c.completed > 0: // of some clients no assignment is ever logged
+	case c.completed > 0, g.name != "" && g.view != nil && slices.ContainsFunc(g.view.order, (*client).awaitsJavaJoin): // of some clients no assignment is ever logged
 		for key := range g.view.clients {
 			until = max(until, f.source(key.source.Source).written)
 		}

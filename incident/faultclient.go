@@ -203,6 +203,7 @@ func (f *Fault) episode(said []clue) {
 	}):
 		f.Callback, f.limit = true, time.Minute // only franz-go logs that, and this is its default rebalance timeout
 		f.conclude(f.subject()+" was removed from the group while its revoke callback was still running.", FaultSlow)
+	case f.joinTimedOut(said):
 	case shows(SymptomRemoved, clue.rejected):
 		f.Evidence = f.subject() + " was removed from the group. The log does not say by which timer."
 		if firstClue(said, clue.rejected).during == kafka.InTransaction {
@@ -221,6 +222,24 @@ func (f *Fault) episode(said []clue) {
 	default:
 		f.waited(said)
 	}
+}
+
+// joinTimedOut blames another member if the coordinator dropped a new one that had waited for the end of a join phase.
+func (f *Fault) joinTimedOut(said []clue) bool {
+	dropped := firstClue(said, clue.rejected)
+	if dropped == nil || dropped.kind != logs.JoinFailed || f.Since != logs.NoTime {
+		return false
+	}
+	sent := firstClue(said, func(c clue) bool {
+		return c.kind == logs.JoinSent && (elapsed(c.at, dropped.at)-kafka.NewMemberTimeout).Abs() < time.Second
+	})
+	if sent == nil {
+		return false
+	}
+	f.Symptom, f.Peer, f.Lines = SymptomLateJoin, true, []logs.Place{dropped.place}
+	f.At, f.Until = sent.at, max(dropped.at, said[len(said)-1].at)
+	f.conclude(f.subject()+" waited for another member to rejoin, until the broker's 5m limit for a new member.", FaultSlow, FaultCrash)
+	return true
 }
 
 // lateJoin concludes slow processing if a client did not follow the notices of a rebalance.

@@ -56,6 +56,9 @@ const initialDelay = 3 * time.Second
 // startSentence says what is normal about the first rebalance of a group, and what it waited for.
 func startSentence(out *Group) string {
 	const normal = "the first members joined"
+	if out.ClientView && int(out.Generation) > out.Count+1 { // the group is older than these logs
+		return "the logged consumers joined"
+	}
 	waited := firstWait(out)
 	times := waited / initialDelay
 	if times == 0 || waited%initialDelay > 2*slack { // for something else

@@ -89,7 +89,7 @@ func TestWholeGroupInAProbeLoop(t *testing.T) {
 	stall := eventAt("7m", "stall", `who = "app"`, `for = "3m"`)
 	saveLog(t, halfAnHourAt(20), probedBatches, stall)
 	wantAll(t, flatOutput("lint", "app.toml"), "a full batch takes 1m40s", "a stall takes 3m")
-	wantAll(t, flatOutput("analyze", "server.log"), "has no members when the log ends")
+	wantAll(t, flatOutput("analyze", "server.log"), "lost all its members")
 	for _, since := range []string{"00:05", "00:10", "00:12", "00:15"} {
 		wantAll(t, flatOutput("analyze", "server.log", "--since", "2026-01-01 "+since), "keep restarting without LeaveGroup")
 	}

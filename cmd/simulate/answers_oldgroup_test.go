@@ -73,7 +73,7 @@ func TestAnswersForProductionLogs(t *testing.T) {
 	for _, c := range []struct{ name, fleet, events, want string }{
 		{"deployment", fleetOf("java", 12, "5s", false), rolloutOf("deployment"), "NO PROBLEM FOUND"},
 		{"most leave", "count = 12", scale("5m", 2), "which leaves only 2"},
-		{"all leave", "count = 2" + consumerProtocol, scale("5m", 0), "has no members when the log ends"},
+		{"all leave", "count = 2" + consumerProtocol, scale("5m", 0), "lost all its members"},
 		{"all expire", "count = 5", eventAt("5m", "kill", `who = "app"`), "lost 5 members"},
 		{"lost node", fleetOf("franz-go", 8, "1s", false), crash("5m", `["app-1", "app-2", "app-3"]`, "5m"), "lost 3 members"},
 		{
@@ -97,4 +97,51 @@ func TestReproduceSaysThatItAssumesTheSize(t *testing.T) {
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "whole.toml"), "a group of")
 	save(t, "server.log", savedAfterStartup(t))
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "part.toml"), "a group of 3 (edit count)")
+}
+
+func TestSlowLossOfMembersIsNoRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const oneDay = "duration = \"24h\"\nskip-quiet = true\ntopic = [{ name = \"t\", partitions = 12 }]"
+	hourly := func(sizes ...int) (events string) {
+		for i, size := range sizes {
+			events += eventAt(strconv.Itoa(10+i)+"h", "scale", `who = "app"`, "to = "+strconv.Itoa(size))
+		}
+		return events
+	}
+	deployments := eventAt("1h", "rolling-restart", `who = "app"`, `down = "5s"`, `gap = "15s"`, `every = "2h"`, "times = 4")
+	for _, c := range []struct{ fleet, events, want string }{
+		{"count = 6", hourly(5, 4, 3, 2), "shrank from 6 members to 2"},
+		{"count = 6", hourly(0, 0, 0, 0, 0, 6), "had no members for 5h"},
+		{"count = 2", hourly(6, 5, 4, 3, 2), "NO PROBLEM FOUND"},
+		{"count = 6\nstatic = true", "", "NO PROBLEM FOUND"},
+	} {
+		saveLog(t, oneDay, c.fleet, deployments+c.events)
+		wantAll(t, flatOutput("analyze", "server.log"), c.want)
+	}
+}
+
+func TestOnePodsLogOfAnOldGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	line := func(at, text string) string {
+		return "2026-03-04 " + at + ",000 [main] INFO org.apache.kafka.clients.consumer.internals.ConsumerCoordinator - " +
+			"[Consumer clientId=c, groupId=pay] " + text + "\n"
+	}
+	joins := func(at string) string { return line(at, "(Re-)joining group") }
+	joined := func(at, number string) string {
+		generation := "generation Generation{generationId=" + number + ", memberId='c-063d774b-a77c-43b6-8594-0ea4860c36aa', protocol='range'}"
+		return line(at, "Successfully joined group with "+generation) + line(at, "Successfully synced group in "+generation)
+	}
+	rejoins := func(at, number string) string {
+		return line(at, "Request joining group due to: group is already rebalancing") + joins(at) + joined(at, number)
+	}
+	dropped := line("09:05:00", "JoinGroup failed: The coordinator is not aware of this member. Need to re-join the group. "+
+		"Sent generation was Generation{generationId=-1, memberId='c-97dbe92f-c5a6-4c44-9d10-9ba7964e86aa', protocol='null'}")
+	for _, c := range []struct{ log, want string }{
+		{rejoins("09:00:00", "4201") + rejoins("09:00:20", "4202"), "INCONCLUSIVE"},
+		{joins("09:00:00") + "2026-03-04 09:04:00,000 [web] INFO com.example.Health - ready\n", "still in PreparingRebalance after 4m"},
+		{joins("09:00:00") + dropped + joins("09:05:00") + joined("09:05:40", "4201"), "c waited for another member"},
+	} {
+		save(t, "pod.log", c.log)
+		wantAll(t, flatOutput("analyze", "pod.log"), c.want)
+	}
 }

@@ -210,6 +210,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 			d.shrunk = append(d.shrunk, d.longEmpty()...)
 		}
 	}
+	d.shrunk = append(d.shrunk, d.acrossEpisodes()...)
 	d.moved = d.briefMoves()
 	// The log of a new coordinator begins with a load, which is no move.
 	harmlessMoves := d.moved != nil || !d.ClientView && d.cause(incident.CoordinatorMoved) == nil

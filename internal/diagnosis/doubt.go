@@ -182,7 +182,7 @@ func (d *diagnoser) unexplainedLeave() findings {
 	e := d.fromFault(f, false)
 	deserted := f.Symptom == incident.SymptomLeft && d.desertedBy(d.faults[e.Rank-1])
 	if deserted {
-		summary = "has no members when the log ends, and the log does not say why"
+		summary = "lost all its members, and the log does not say why"
 		e.Cause += " The group then had no members."
 	}
 	surged := !deserted && d.surges() && d.replacementsJoined()
@@ -226,7 +226,11 @@ func (d *diagnoser) unexplainedRebalances() findings {
 	if d.change != nil {
 		return found(finding.Inconclusive, "rebalanced without delay, but these logs do not give each reason", *d.change)
 	}
-	return found(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", d.unknownTrigger())
+	e := d.unknownTrigger()
+	if d.oneHarmlessBurst() {
+		e.Cause = fitsOneChange + e.Cause
+	}
+	return found(finding.Inconclusive, "rebalanced without delay, but these logs do not say why", e)
 }
 
 func (d *diagnoser) shortExcerpt() findings {

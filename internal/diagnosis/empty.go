@@ -187,7 +187,7 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 	} else if f.CountsLost && d.desertedBy(d.faults[f.Rank-1]) {
 		f.Summary += thenHadNone
 	} else if f.Verdict == finding.Stuck && d.desertedBy(d.faults[f.Rank-1]) && len(d.faults[f.Rank-1]) > 1 {
-		f.Summary = "has no members when the log ends, and " + f.Summary
+		f.Summary = "lost all its members, and " + f.Summary
 	} else if gap := d.gap; gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
 	}

@@ -114,7 +114,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	// A longer session saves the rebalances of a deployment and costs downtime. Under the consumer protocol they stop no one.
 	cheapRebalances := kind == incident.FaultDeployment && c.ConsumerProtocol
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
-		gentleAlready := id == answer.StaggerRollout && (d.stopsSingly() || d.surges())
+		gentleAlready := id == answer.StaggerRollout && (d.stopsSingly() || d.surges() || d.oneHarmlessBurst())
 		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready
 	})
 	return onlyIfBusy(c.fixes(append(first, rest...)...))

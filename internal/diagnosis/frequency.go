@@ -55,6 +55,8 @@ func (d *diagnoser) frequent() findings {
 	case counts[metrics.Frequent] > 0 && unexpected >= d.thresholds.FrequentCount:
 	case counts[metrics.Storm]+counts[metrics.GenerationLoop] > 0:
 	case unexpected >= loopCount && loops(n, span):
+	case d.oneHarmlessBurst() && d.onlyGraceful(false): // a pod's view of a deployment
+		return nil
 	case unexpected >= 2 && d.excerpt(), d.cause(incident.LeaderLoop) != nil:
 		summary += fmt.Sprintf(" and is at generation %d", d.Generation)
 	default:
@@ -77,7 +79,7 @@ func (d *diagnoser) frequent() findings {
 		e.Candidates = append(e.Candidates, finding.Candidate{Cause: "broker fault", Check: `the reasons in the "Preparing to rebalance" lines`})
 	}
 	if len(e.Candidates) > 0 && d.oneHarmlessBurst() {
-		e.Cause = "One short burst also fits a deployment or a scale-up. " + needsNoFix + " " + e.Cause
+		e.Cause = fitsOneChange + e.Cause
 	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
@@ -93,10 +95,12 @@ func (d *diagnoser) frequent() findings {
 	return foundAt(at, finding.Frequent, summary, e)
 }
 
+const fitsOneChange = "One short burst also fits a deployment or a scale-up. " + needsNoFix + " "
+
 // oneHarmlessBurst reports whether clients logged no fault, and all their rebalances are as close together as in one change.
 func (d *diagnoser) oneHarmlessBurst() bool {
 	n := len(d.Rebalances)
-	if !d.ClientView || n < 2 || n < d.Count || len(d.Faults) > 0 || d.excerpt() {
+	if !d.ClientView || n < 2 || n < d.Count || len(d.Faults) > 0 || d.excerpt() && n >= loopCount {
 		return false
 	}
 	return d.Rebalances[n-1].At.Sub(d.Rebalances[1].At) < cheapChange // the first may be the consumer's start

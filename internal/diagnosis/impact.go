@@ -18,6 +18,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	waits := make([]time.Duration, len(all)) // as stopped, but of one member
 	unknownSize := make([]bool, len(all))
 	countsAll := isFrequent(headline) && headline.Rank == 0
+	othersConsume := countsAll && len(d.Stuck) == 0 && isCooperative(d.Group)
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
@@ -33,6 +34,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			if stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group); stillOpen && members <= 0 {
 				members = d.sizeBefore(r.At)
 				unknownSize[nearest] = members <= 0 && r.For() > d.stuckAfter
+			}
+			if othersConsume {
+				members = 1
 			}
 			stopped[nearest] += r.For() * time.Duration(max(1, members))
 			waits[nearest] += r.For()
@@ -79,7 +83,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		if d.From != logs.NoTime && !unmeasured && !unknownSize[i] && (in.Routine || !d.hidesOutage(faults[i])) {
 			in.Downtime, in.OnePartition = time.Duration(float64(in.Harm)*cmp.Or(partitions, 1)), partitions == 0
 		}
-		in.AllStopped = in.Harm == stopped[i] && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)
+		in.AllStopped = in.Harm == stopped[i] && !othersConsume && (verdict == finding.Stuck || verdict == finding.Frequent && in.Downtime > 0)
 		if verdict == finding.Stuck && in.Downtime > 0 && len(faults[i]) > 0 && isCooperative(d.Group) {
 			in.AllStopped = pollIntervalLogged // ownHarm knows only the default
 			if own := max(waits[i].Seconds(), ownHarm(faults[i])); !in.AllStopped {

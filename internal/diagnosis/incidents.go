@@ -81,6 +81,9 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 		noteScatteredRestarts(&all[i], g)
 	}
 	stable.Sort(all, byHarm)
+	if all[0].Routine && !isJob {
+		all = append(newDiagnoser(g, o).incidentsAcrossEpisodes(), all...)
+	}
 	if first := &all[0]; first.Routine && first.Findings[0].Verdict == finding.NoProblem {
 		first.Findings = slices.Clone(first.Findings)
 		first.Findings[0].Summary = healthySummary(g)
@@ -139,6 +142,8 @@ func pattern(starts []logs.Instant) (text string, exact bool) {
 		return "", false
 	case (usual - 24*time.Hour).Abs() <= tolerance:
 		return finding.Daily, true
+	case len(regular) < min(3, len(gaps)): // such as two pairs of events
+		return "", false
 	case regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50):
 		return "about " + every, false
 	default:

@@ -74,7 +74,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 			e.Cause = "a " + what + ": " + metrics.Plural(stopped, "member") + " stopped, and new ones joined"
 		} else if newcomers != nil {
 			e.Cause = "scaling: new members joined, and " + metrics.Plural(stopped, "member") + " left without a replacement"
-		} else if !d.ClientView && !d.Consumer && d.Members > 0 && d.Members < stopped {
+		} else if d.ClientView {
+			e.Cause = "a deployment or a scale-down: " + metrics.Plural(stopped, "member") + " left"
+		} else if !d.Consumer && d.Members > 0 && d.Members < stopped {
 			e.Cause += fmt.Sprintf(", which leaves only %d", d.Members)
 		}
 	case newPods:
@@ -115,7 +117,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
-	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) { // a broker logs nothing about a consumer that fails before it joins
+	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) && !d.ClientView { // a broker logs nothing about a consumer that fails before it joins
 		e.Cause += " If a rollout was running, check why its new consumers did not join."
 	} else if e.Title == partialRestart || isRestart && stopped < d.toReplace() && missingStart(d.Group) == nil { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."

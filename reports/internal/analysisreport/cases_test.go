@@ -80,7 +80,7 @@ func TestCases(t *testing.T) {
 			"EVICTION", "StreamThread-1", "max.poll.records"},
 		{"assign-under-cooperative", `"refunds" [{client-error}] map[] []`,
 			"CLIENT ERROR", "calls assign() under a cooperative assignor", "incremental_assign()"},
-		{"franz-go-bare", `"" [] map[] [{210 400} {211 400}]`, "FREQUENT REBALANCES", "do not say what triggers", "Collect The coordinator's"},
+		{"franz-go-bare", `"" [] map[] [{210 400} {211 400}]`, "INCONCLUSIVE", "do not say what triggers", "Collect The coordinator's"},
 		{"redpanda-trace", `"tracking" [{slow-rejoin}] map[] [{7 44000}]`,
 			"STUCK REBALANCE: tracking waited 44s", "What would confirm it", "max.poll.records"},
 		{"max-poll-exceeded-by", `"" [{poll-timeouts}] map[] []`, "POLL TIMEOUT", "length of the stall is unknown", "max.poll.interval.ms"},
