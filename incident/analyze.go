@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/kafka"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -183,10 +184,12 @@ func (g *Group) until() logs.Instant {
 	return g.Spans[len(g.Spans)-1].Until
 }
 
-// awaitsJavaJoin reports whether a Java consumer has logged a JoinGroup request. It logs the response at the same level.
-func (c *client) awaitsJavaJoin() bool {
-	last := c.joins.last()
-	return c.Library == logs.Java && last != nil && last.Sent != logs.NoTime && last.Answered == logs.NoTime && last.Failed == ""
+// awaitsJavaJoin reports whether a group's last record is a JoinGroup request in a Java consumer's own log. Java logs the
+// response at the same level.
+func (c *client) awaitsJavaJoin(lastRecord logs.Instant) bool {
+	j := c.joins.last()
+	unanswered := j != nil && j.Sent == lastRecord && j.Answered == logs.NoTime && j.Failed == ""
+	return unanswered && c.Library == logs.Java && c.source.Pod == nil
 }
 
 // endsQuietly reports whether a log that would show the group's next rebalance goes on for long without one.
@@ -211,9 +214,17 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 				until = max(until, s.written)
 			}
 		}
-	case c.completed > 0, g.name != "" && g.view != nil && slices.ContainsFunc(g.view.order, (*client).awaitsJavaJoin): // of some clients no assignment is ever logged
+	case c.completed > 0: // of some clients no assignment is ever logged
 		for key := range g.view.clients {
 			until = max(until, f.source(key.source.Source).written)
+		}
+	case g.name != "" && g.view != nil:
+		for _, client := range g.view.order {
+			// After a longer wait, the consumer would have logged another attempt.
+			end := f.source(client.source.Source).written
+			if client.awaitsJavaJoin(g.to) && elapsed(g.to, end) <= kafka.NewMemberTimeout {
+				until = max(until, end)
+			}
 		}
 		if elapsed(c.last, until) > longestSilentWait {
 			return logs.NoTime

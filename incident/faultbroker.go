@@ -269,7 +269,8 @@ func (c *classifier) succeed(f *Fault, from int) {
 	if away := elapsed(f.At, next.at); away > longestAbsence || away > goneForGood && sharedID() {
 		return
 	}
-	if own == nil && elapsed(f.At, next.at) > time.Minute && c.awaitedBy(joins[n]) != "" { // it replaces that member instead
+	onlyJoin := n+1 == len(joins) || elapsed(next.at, c.clues[joins[n+1]].at) > rolloutStep
+	if own == nil && (onlyJoin || f.Symptom == SymptomLeft) && elapsed(f.At, next.at) > time.Minute && c.awaitedBy(joins[n]) != "" { // it replaces that member instead
 		return
 	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)

@@ -62,13 +62,16 @@ func noteBackOff(all []Fault, open map[wire.MemberID]*Fault) {
 	returned := func(f *Fault) bool {
 		return f != nil && f.Successor != "" && f.Successor != f.Member && slices.Contains(f.Kinds, FaultRestart)
 	}
+	seen := map[*Fault]bool{}
 	for i := range all {
 		var run []*Fault
-		var away []time.Duration
-		for f := open[all[i].Member]; returned(f) && len(run) < 3; f = open[f.Successor] {
-			run, away = append(run, f), append(away, elapsed(f.At, f.Until))
+		for f := open[all[i].Member]; returned(f) && !seen[f]; f = open[f.Successor] {
+			if len(run) > 0 && elapsed(run[len(run)-1].At, f.At) > longestLoopStep {
+				break
+			}
+			run, seen[f] = append(run, f), true
 		}
-		if len(run) < 3 || elapsed(run[0].At, run[2].At) > 2*longestLoopStep || !backsOff(away[1]-away[0], away[2]-away[1]) {
+		if !backsOff(run) {
 			continue
 		}
 		for _, f := range run {
@@ -78,15 +81,21 @@ func noteBackOff(all []Fault, open map[wire.MemberID]*Fault) {
 	}
 }
 
-// backsOff reports whether two increases fit a delay that starts at 10s and doubles up to 5m.
-func backsOff(first, second time.Duration) bool {
+// backsOff reports whether absences never get shorter, and three in a row fit a delay that doubles from 10s up to 5m.
+func backsOff(run []*Fault) (fits bool) {
 	const longest, tolerance = 5 * time.Minute, 8 * time.Second
-	for delay := 20 * time.Second; 2*delay < longest; delay *= 2 { // a step of 10s is within the noise of a boot
-		if (first-delay).Abs() < tolerance && (second-min(2*delay, longest-2*delay)).Abs() < tolerance {
-			return true
+	var previous time.Duration
+	for i := 1; i < len(run); i++ {
+		increase := elapsed(run[i].At, run[i].Until) - elapsed(run[i-1].At, run[i-1].Until)
+		if increase < -tolerance {
+			return false
 		}
+		for delay := 20 * time.Second; 2*delay < longest; delay *= 2 { // a step of 10s is within the noise of a boot
+			fits = fits || (previous-delay).Abs() < tolerance && (increase-min(2*delay, longest-2*delay)).Abs() < tolerance
+		}
+		previous = increase
 	}
-	return false
+	return fits
 }
 
 func looksLikeRestart(f *Fault) bool { return f.Kinds[0] == FaultRestart }
@@ -142,9 +151,9 @@ func (c *classifier) noteStaticLoops(all []Fault) {
 		case len(f.Kinds) < 2, f.Kinds[0] == FaultSlow, f.Detail != NoDetail, len(c.clients) > 0:
 		case f.Symptom == SymptomReplaced:
 			returns[f.Client] = append(before, f)
-		case f.Symptom == SymptomExpired && len(before) >= leastLoop:
-			f.Detail, f.Also, f.Evidence = faultdetail.Loop, nil, f.evictedBy()
-			f.conclude(fmt.Sprintf("It had taken a new member ID %d times before, so it keeps restarting or exceeding its poll interval.",
+		case f.Symptom == SymptomExpired && len(before) >= leastLoop && slices.Contains(f.Kinds, FaultRestart):
+			f.Detail, f.Also, f.Evidence = faultdetail.Loop, []FaultKind{FaultNetwork, FaultPause}, f.evictedBy()
+			f.conclude(fmt.Sprintf("It had taken a new member ID %d times before, as in a loop of restarts or poll timeouts.",
 				len(before)), FaultRestart, FaultSlow)
 			returns[f.Client] = append(before, f)
 		}

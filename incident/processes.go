@@ -107,6 +107,9 @@ func (r *run) ended(runs []*run) Fault {
 	if next != nil {
 		back = *firstClue(next.clues, clue.joined)
 		f.Successor, f.Until, waited = next.firstMember(), next.clues[0].at, next.firstWait()
+		if restartedInOneLog := !r.last && f.Successor != r.member; restartedInOneLog && f.UsesConsumerProtocol() {
+			after = back.at // takenOver knows only the partitions of a log's last process
+		}
 	}
 	f.At = cmp.Or(known(after), known(back.at))
 	static := r.of.Instance != ""

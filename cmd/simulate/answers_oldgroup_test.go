@@ -85,6 +85,11 @@ func TestAnswersForProductionLogs(t *testing.T) {
 			"Only 1 of the 6 consumers left",
 		},
 		{"still stuck", "count = 6", eventAt("26m", "stall", `who = "app-2"`, `for = "9m"`) + scale("27m", 7) + scale("29m", 8), "Downtime unknown"},
+		{
+			"pause after three deployments", "count = 3\nstatic = true",
+			eventAt("2m", "rolling-restart", `who = "app"`, `down = "5s"`, `every = "5m"`, "times = 3") +
+				eventAt("17m", "pause", `who = "app-2"`, `for = "70s"`), "confirm it process pause",
+		},
 		{"static return", "count = 4\nstatic = true" + consumerProtocol, crash("5m", `"app-2"`, "70s"), "may be its replacement"},
 	} {
 		t.Run(c.name, func(t *testing.T) { wantAll(t, analyzeAsInProduction(t, c.fleet, c.events), c.want) })
@@ -139,6 +144,7 @@ func TestOnePodsLogOfAnOldGroup(t *testing.T) {
 	for _, c := range []struct{ log, want string }{
 		{rejoins("09:00:00", "4201") + rejoins("09:00:20", "4202"), "INCONCLUSIVE"},
 		{joins("09:00:00") + "2026-03-04 09:04:00,000 [web] INFO com.example.Health - ready\n", "still in PreparingRebalance after 4m"},
+		{joins("09:00:00") + "2026-03-04 10:30:00,000 [web] INFO com.example.Health - ready\n", "INCONCLUSIVE"},
 		{joins("09:00:00") + dropped + joins("09:05:00") + joined("09:05:40", "4201"), "c waited for another member"},
 	} {
 		save(t, "pod.log", c.log)

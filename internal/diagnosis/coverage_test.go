@@ -198,3 +198,15 @@ func TestAKnownClockOffsetIsNoGapInTheBrokerLog(t *testing.T) {
 		t.Errorf("with an offset: %q", got)
 	}
 }
+
+func TestRestartsInOneFileAreSeenUnderTheConsumerProtocol(t *testing.T) {
+	apart, joined := labLogs(t, "alerts"), logFiles{}
+	maps.DeleteFunc(apart, func(file string, _ []string) bool { return !strings.HasPrefix(file, "alerts-1_") })
+	for _, file := range slices.Sorted(maps.Keys(apart)) {
+		joined["app.log"] = append(joined["app.log"], apart[file]...)
+	}
+	// The estimates differ, because each file counts with its largest assignment.
+	if got, want := joined.worst(t).Title, apart.worst(t).Title; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

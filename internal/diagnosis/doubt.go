@@ -97,8 +97,8 @@ func (d *diagnoser) staticReplaced() findings {
 	}
 	e = d.undecided(e, likely...)
 	if looping > 1 {
-		e.Cause = fmt.Sprintf("%d static members rejoined with new member IDs, %s in all. Check what they share, such as a "+
-			"liveness probe or a database.", len(last), metrics.Times(len(replaced)))
+		e.Cause = fmt.Sprintf("%d static members rejoined with new member IDs, %s in all. Unless those were deployments, check "+
+			"what they share, such as a liveness probe or a database.", len(last), metrics.Times(len(replaced)))
 		return found(finding.Anomaly, fmt.Sprintf("has %d static members that are replaced again and again", looping), e)
 	}
 	return found(finding.Anomaly, "has a static member that is replaced again and again", e)

@@ -100,7 +100,7 @@ const fitsOneChange = "One short burst also fits a deployment or a scale-up. " +
 // oneHarmlessBurst reports whether clients logged no fault, and all their rebalances are as close together as in one change.
 func (d *diagnoser) oneHarmlessBurst() bool {
 	n := len(d.Rebalances)
-	if !d.ClientView || n < 2 || n < d.Count || len(d.Faults) > 0 || d.excerpt() && n >= loopCount {
+	if !d.ClientView || n < 2 || n < d.Count || len(d.Faults) > 0 || d.excerpt() && n+d.UnseenCount >= loopCount {
 		return false
 	}
 	return d.Rebalances[n-1].At.Sub(d.Rebalances[1].At) < cheapChange // the first may be the consumer's start
@@ -126,7 +126,7 @@ func (d *diagnoser) onlyLeaver() string {
 	case !othersLeft && otherIDs:
 		return client
 	case d.onlyReplacementsLeft():
-		return fmt.Sprintf("1 of the %d consumers", d.Members)
+		return fmt.Sprintf("1 of the %d consumers", d.sizeBefore(d.leaves[1].At))
 	}
 	return ""
 }
@@ -134,13 +134,16 @@ func (d *diagnoser) onlyLeaver() string {
 // onlyReplacementsLeft reports whether each member that left had been the only one to join since the previous leave. That
 // identifies a consumer whose client ID is shared, or changes with each start.
 func (d *diagnoser) onlyReplacementsLeft() bool {
-	if d.ClientView || d.Consumer || d.Members < 2 || len(d.leaves) < scatteredCount {
+	if d.ClientView || d.Consumer || len(d.leaves) < scatteredCount || d.sizeBefore(d.leaves[1].At) < 2 {
 		return false
 	}
 	joined := slices.DeleteFunc(slices.Clone(d.Fleet), func(m incident.Member) bool { return m.Joined < d.leaves[0].At })
 	stable.Sort(joined, func(a, b incident.Member) int { return cmp.Compare(a.Joined, b.Joined) })
 	for i, f := range d.leaves[1:] {
-		if i >= len(joined) || joined[i].ID != f.Member || joined[i].Joined < d.leaves[i].At {
+		if i >= len(joined) || joined[i].ID != f.Member {
+			return false
+		}
+		if away := joined[i].Joined.Sub(d.leaves[i].At); away < 0 || away > held { // an autoscaler also removes its newest pod
 			return false
 		}
 	}

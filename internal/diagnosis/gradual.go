@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/rounded"
@@ -47,9 +48,9 @@ func (d *diagnoser) dwindled() findings {
 		return nil
 	}
 	start, left := &steps[0][0], len(slices.Concat(steps...))
-	for i := 1; i < len(d.Rebalances) && d.Rebalances[i].At < start.At; i++ {
+	for i := 1; i < len(d.Rebalances) && d.Rebalances[i-1].At < start.At; i++ {
 		r := &d.Rebalances[i-1]
-		grewFromIt := i == 1 && !r.IsStartup() && r.Members <= d.Members+1
+		grewFromIt := i == 1 && !r.IsStartup() && r.Members-d.joinsUntil(r.Until) <= d.Members
 		if grewFromIt || r.Members <= d.Members && d.Rebalances[i].At.Sub(r.Until) > betweenChanges {
 			return nil
 		}
@@ -63,4 +64,13 @@ func (d *diagnoser) dwindled() findings {
 	e.Candidates = []finding.Candidate{{Cause: "scale-down", Check: "the number of replicas; the autoscaler's events"}}
 	offer(&e, "consumers close on an error", "more pods run than the group has members", d.client.fixes(answer.FixError))
 	return foundAt(start.At, finding.Inconclusive, fmt.Sprintf("shrank from %d members to %d", d.Members+left, d.Members), e)
+}
+
+func (d *diagnoser) joinsUntil(t logs.Instant) (n int) {
+	for i := range d.Fleet {
+		if at := d.Fleet[i].Joined; at != logs.NoTime && at <= t {
+			n++
+		}
+	}
+	return n
 }

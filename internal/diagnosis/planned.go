@@ -114,6 +114,9 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	if d.startsWithoutDelay() {
 		e.Cause += " The first rebalance did not wait for more members. With the default group.initial.rebalance.delay.ms of 3s, it would."
 	}
+	if d.excerpt() && e.Name == incident.NewMembers.String() {
+		e.Cause += " A consumer that returns after an earlier eviction looks the same."
+	}
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."

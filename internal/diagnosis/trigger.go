@@ -57,7 +57,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 // withJoins explains a cause. It adds replacements that joined first, or under another client ID.
 func (d *diagnoser) withJoins(c *incident.Cause) finding.Explanation {
 	e := d.fromCause(c, false)
-	if c.Kind == incident.Departures && len(d.leaves) > 0 && d.replacementsJoined() {
+	if c.Kind == incident.Departures && len(d.leaves) > 0 && d.replacementsJoined() && d.onlyLeaver() == "" {
 		e.Cause += " Other members joined at about that time."
 	}
 	return e
