@@ -157,6 +157,10 @@ func (d *draft) planProduction() {
 	}
 	add("A crash. The session timeout has to detect it.", "restart", one, down+recovery, []row{{"graceful", "false", ""}}, value, crashes)
 	verb, rollout, length := d.deployment()
+	if needsHandler := d.profile.Framework == "" && d.Config.CodeRead; needsHandler && !d.static() && d.Measured.Rolling == nil {
+		d.caveats = append(d.caveats, "Assumed: your code closes the consumer on SIGTERM, which needs a signal handler.\n"+
+			"Without one, each pod of a deployment costs as much as a crash.")
+	}
 	add("A deployment.", verb, scenario.Literal(d.fleet), length+recovery, rollout, deploys)
 	d.duration = at
 }

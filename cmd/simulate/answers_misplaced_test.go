@@ -90,3 +90,10 @@ func TestQuickReturnOfAStaticMemberNeedsNoShorterSession(t *testing.T) {
 	wantAll(t, screen, "KEEP THE CURRENT SETTINGS")
 	wantNone(t, screen, "a shorter session timeout may help")
 }
+
+func TestOneSlowMessageInKafkajsNeedsHeartbeats(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("kafkajs", 3, "1s", false), eventAt("3m", "pause", `who = "app-2"`, `for = "50s"`))
+	save(t, "server.log", withSharedClientID(savedAfterStartup(t), "kafkajs"))
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "heartbeat() in the handler")
+}

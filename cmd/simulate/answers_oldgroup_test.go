@@ -151,3 +151,14 @@ func TestOnePodsLogOfAnOldGroup(t *testing.T) {
 		wantAll(t, flatOutput("analyze", "pod.log"), c.want)
 	}
 }
+
+func TestNewInstanceIDsKeepTheirFixWhereverTheLogEnds(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fleet = "\nconfig = { concurrency = 2, session.timeout.ms = 120000 }"
+	saveLog(t, halfAnHour, fleetOf("spring", 4, "3s", true)+fleet, strings.Replace(rolloutOf("deployment"), "\n", "\nreadiness = \"10s\"\n", 1))
+	log := savedAfterStartup(t)
+	for _, end := range []string{"07:20", "08:00", "12:00"} {
+		save(t, "part.log", keepLines(log, func(line string) bool { return line < "[2026-01-01 00:"+end }))
+		wantAll(t, flatOutput("reproduce", "part.log", "-o", end[:2]+".toml"), "a StatefulSet")
+	}
+}

@@ -77,6 +77,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
 		a.Withheld = "The table holds only if a second process had the same instance ID."
 		return a
+	case decided && r.Assumed == "" && firstDetail(r) == incident.DetailRenamed && headlineFault(r) != incident.FaultDeployment:
+		a.Repair = "if it was a deployment, " + repair(r, incident.FaultDeployment)
+		a.Withheld = "The table holds only for a less likely cause. Test the deployment with --assume deployment."
+		return a
 	case firstDetail(r) == faultdetail.Blocked:
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
@@ -391,6 +395,8 @@ func caveat(current, fixed reproduce.Outcome) string {
 // premise says what a fix needs that the logs do not show, or returns "".
 func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
 	switch {
+	case fault == incident.FaultSlow && assumesBusy(r, f) && library(r) == "kafkajs": // one message may take that long
+		return "or heartbeat() in the handler"
 	case fault == incident.FaultSlow && assumesBusy(r, f):
 		return "if busy, not blocked"
 	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
