@@ -185,7 +185,7 @@ func (d *diagnoser) unexplainedLeave() findings {
 		summary = "lost all its members, and the log does not say why"
 		e.Cause += " The group then had no members."
 	}
-	surged := !deserted && d.surges() && d.replacementsJoined()
+	surged := !deserted && d.surges() && d.joinedAfter(f.At.Add(-held))
 	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) && !surged {
 		if !deserted {
 			e.Cause += " No member joined afterwards, as in a scale-down."

@@ -126,12 +126,12 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
-	case a.Costly && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites:
-		f.Title, f.Summary = fixCause, "repair the brokers first, then tune without that event"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
 			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
+		} else if a.Costly && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites {
+			f.Summary = "repair the brokers first, then tune without that event"
 		} else if a.Costly {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
 		} else if a.Overridden != "" {
