@@ -181,7 +181,7 @@ func (s *story) populateConsumers() {
 			n--
 		}
 	}
-	if s.after(-1, logs.MemberReconciled) >= 0 && len(s.lives) > 0 { // DEBUG lines name every member
+	if (s.after(-1, logs.MemberReconciled) >= 0 || s.wasEmptied()) && len(s.lives) > 0 { // the log then names every member
 		return
 	}
 	converted := s.after(-1, logs.Migrated) >= 0 // the others were classic members at that time
@@ -287,10 +287,21 @@ func (s *story) protocol() Protocol {
 
 func (s *story) epochsOnly() bool { return s.consumer && !s.sketch && !s.debug }
 
+// wasEmptied reports whether the departure of a member left a consumer group without any subscription.
+func (s *story) wasEmptied() bool {
+	for i := 1; i < len(s.events); i++ {
+		e, previous := &s.events[i], s.events[i-1].Kind
+		if e.Kind == logs.EpochBumped && e.Text == "0" && (previous == logs.ConsumerFenced || previous == logs.ConsumerLeft) {
+			return true
+		}
+	}
+	return false
+}
+
 // lacksSize reports whether a broker's log begins after the group formed, and never gives its size.
 func (s *story) lacksSize() bool {
 	givesSize := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Members > 0 })
-	return !s.sketch && !s.debug && !givesSize && slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins })
+	return !s.sketch && !s.debug && !givesSize && !s.wasEmptied() && slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins })
 }
 
 // missingEpochs counts the epoch bumps that only a gap in the numbers shows.

@@ -97,3 +97,17 @@ func TestOneSlowMessageInKafkajsNeedsHeartbeats(t *testing.T) {
 	save(t, "server.log", withSharedClientID(savedAfterStartup(t), "kafkajs"))
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "heartbeat() in the handler")
 }
+
+func TestMembersThatCloseOnJoiningAreNoRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("java", 3, "1s", false), eventAt("3s", "stop", `who = "app"`))
+	wantAll(t, flatOutput("analyze", "server.log"), "close right after they join", "probe fails during boot")
+	wantNone(t, flatOutput("reproduce", "server.log", "-o", "out.toml"), "routine")
+}
+
+func TestReplicationsShowARareEviction(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "jitter = \"18s\"\n"+twelveMinutes, "count = 4", eventAt("2m", "pause", `who = "app-2"`, `for = "42200ms"`)+
+		eventAt("5m", "restart", `who = "app-3"`, "graceful = false", `down = { min = "1s", max = "20s" }`))
+	wantAll(t, flatOutput("run", "app.toml", "--replications", "40"), "; 1 healthy eviction;")
+}

@@ -162,3 +162,10 @@ func TestNewInstanceIDsKeepTheirFixWhereverTheLogEnds(t *testing.T) {
 		wantAll(t, flatOutput("reproduce", "part.log", "-o", end[:2]+".toml"), "a StatefulSet")
 	}
 }
+
+func TestReproduceAddsNoSurvivorToAnEmptiedGroup(t *testing.T) {
+	t.Chdir(t.TempDir())
+	analyzeAsInProduction(t, "count = 4\nconfig.group.protocol = \"consumer\"", eventAt("5m", "pause", `who = "app"`, `for = "2m"`))
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "a group of")
+	wantAll(t, flatOutput("run", "out.toml", "--no-verify", "--verbose"), ", 4 members")
+}

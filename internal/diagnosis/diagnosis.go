@@ -206,7 +206,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 	}
 	d.restartLoop, d.swings, d.gap = d.keepsRestarting(), swings(g), d.emptyGap()
 	if d.shrunk = d.notReplaced(); !d.restartLoop {
-		if d.shrunk = slices.Concat(d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
+		if d.shrunk = slices.Concat(d.neverStarted(), d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
 			d.shrunk = append(d.shrunk, d.longEmpty()...)
 		}
 	}

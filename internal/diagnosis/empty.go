@@ -251,8 +251,7 @@ func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
 	}
 	if d.mostLeftAtOnce() {
 		e.Cause += " Most left as soon as they had joined, so they consumed next to nothing."
-		offer(&e, "probe fails during boot", "the pods' events", d.client.fixes(answer.DelayProbe))
-		offer(&e, "error at startup", "the consumers' logs", d.client.fixes(answer.FixError))
+		d.offerFailedStarts(&e)
 	} else {
 		e.Candidates = []finding.Candidate{{Cause: "scale to zero, or a job", Check: "the autoscaler's events; it needs no fix"}}
 		offer(&e, "repeated restarts", "the pods' restart count", d.client.fixes(answer.FindRestarts))
@@ -261,4 +260,23 @@ func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(&d.leaves[0], incident.FaultSlow, false))
 	}
 	return e
+}
+
+func (d *diagnoser) offerFailedStarts(e *finding.Explanation) {
+	offer(e, "probe fails during boot", "the pods' events", d.client.fixes(answer.DelayProbe))
+	offer(e, "error at startup", "the consumers' logs", d.client.fixes(answer.FixError))
+}
+
+// neverStarted finds a group that is empty because its members closed as soon as they had joined.
+func (d *diagnoser) neverStarted() findings {
+	if d.ClientView || len(d.leaves) < 2 || !endsEmpty(d.Group) || !d.mostLeftAtOnce() {
+		return nil
+	}
+	e := finding.Explanation{
+		Name: incident.Restarts.String(), Title: "failed start", Lines: d.leaves[0].Lines,
+		Cause: "Members left as soon as they had joined, so they consumed next to nothing. The group was then empty.",
+	}
+	d.offerFailedStarts(&e)
+	e.Candidates = append(e.Candidates, finding.Candidate{Cause: "a short-lived tool", Check: "the client IDs; it needs no fix"})
+	return foundAt(d.leaves[0].At, finding.Inconclusive, "has members that close right after they join", e)
 }

@@ -18,7 +18,7 @@ func (d *diagnoser) acrossEpisodes() findings {
 	if d.Episodes == nil || d.ClientView || d.Consumer || !keptAll {
 		return nil
 	}
-	return slices.Concat(d.singleLongStop(), d.dwindled())
+	return slices.Concat(d.neverStarted(), d.singleLongStop(), d.dwindled())
 }
 
 func (d *diagnoser) incidentsAcrossEpisodes() (all []finding.Incident) {

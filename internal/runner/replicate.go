@@ -48,6 +48,15 @@ type replicated struct {
 	warnings []string
 	downtime time.Duration // of all groups, startup included
 	fatal    int           // errors; they rank first, because losing a consumer can lower the downtime
+	evicted  int           // healthy members
+}
+
+// harm ranks runs. One that evicts a healthy member comes first, unless another has over twice its downtime.
+func (r *replicated) harm() time.Duration {
+	if r.evicted > 0 {
+		return 2 * r.downtime
+	}
+	return r.downtime
 }
 
 // overviewed is what the metrics of a group came to, in the order of overviewOf; nil where there is no value.
@@ -87,7 +96,7 @@ func Replicate(ctx context.Context, l Loaded) (Runs, error) {
 		r.Warnings = append(r.Warnings, warningsOf(runs)...)
 		r.Expectations = judge(l.Scenario, trials)
 		worst := slices.MaxFunc(runs, func(a, b *replicated) int {
-			return cmp.Or(cmp.Compare(a.fatal, b.fatal), cmp.Compare(a.downtime, b.downtime))
+			return cmp.Or(cmp.Compare(a.fatal, b.fatal), cmp.Compare(a.harm(), b.harm()))
 		})
 		if report, err := Run(ctx, l.Replication(int(worst.run.Seed-r.Scenario.Seed))); err == nil && report.Outcome == Finished && !r.Cut() {
 			r.Worst = &report
@@ -109,6 +118,7 @@ func (l Loaded) overview(ctx context.Context) *replicated {
 	for i := range report.Summary.Groups {
 		name := report.Summary.Groups[i].Name
 		r.fatal += len(report.Summary.Groups[i].FatalErrors())
+		r.evicted += report.Summary.Groups[i].HealthyEvictions()
 		r.downtime += report.Summary.Groups[i].Downtime + report.Summary.Groups[i].StartupDowntime
 		g := overviewed{name: name}
 		for _, q := range overviewOf(l.Scenario) {

@@ -51,11 +51,11 @@ func writeRunsVerdict(p *textfmt.Page, r *runner.Runs, a answer.Run) {
 		return
 	}
 	if all := summariesOf(r.Worst, a); len(all) > 0 {
-		worst, by := &all[0], "downtime"
+		worst, by := &all[0], ""
 		if fatalErrors(&r.Worst.Summary) > 0 {
-			by = "fatal errors"
+			by = " by fatal errors"
 		}
-		worst.Summary += fmt.Sprintf(" (the worst of %s by %s)", metrics.Plural(len(r.Runs), "run"), by)
+		worst.Summary += fmt.Sprintf(" (the worst of %s%s)", metrics.Plural(len(r.Runs), "run"), by)
 		phrase.WriteHeadlines(p, worst.Finding)
 		worst.writeBody(p)
 		p.Labelled("Replay", fmt.Sprintf("Replace --replications with --seed %d.", r.Worst.Scenario.Seed))
