@@ -117,6 +117,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
 	case helps || fairTrade:
 		a.Try = 0
+	case decided && slices.ContainsFunc(r.Fixes, helpsLesserFault):
+		a.Withheld = `A change that the table marks "helps" is for one of the other faults.`
 	}
 	a.Unless = reservations(r, a.Try)
 	if a.BesideCause {
@@ -137,6 +139,11 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
+}
+
+// helpsLesserFault tells the two reasons apart for which a helpful fix is not the first: its fault, or a guessed timeout.
+func helpsLesserFault(f reproduce.Fix) bool {
+	return f.Effect == reproduce.Helps && (f.ID != string(answer.LowerSession) || f.Guess == "")
 }
 
 // outdone reports whether the first fix leaves a third of the downtime under the likeliest fault, and another removes it.
@@ -224,38 +231,6 @@ func firstCauseDecided(r *reproduce.Reproduction) bool {
 // slowComesFirst reports whether slow processing is the only candidate for the first cause.
 func slowComesFirst(r *reproduce.Reproduction) bool {
 	return firstCauseDecided(r) && headlineFault(r) == incident.FaultSlow
-}
-
-// sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.
-func sizeRepair(r *reproduce.Reproduction) string {
-	switch {
-	case hasDetail(r, incident.DetailAutoscaled):
-		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize) + " or a higher minimum"
-	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
-		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
-	case hasDetail(r, incident.DetailNotReplaced):
-		return "if that is not intended, search the logs of the new consumers for startup errors and INCONSISTENT_GROUP_PROTOCOL"
-	}
-	return ""
-}
-
-// triggerRepair returns what removes the trigger of frequent rebalances, or "". The tested fixes only make each one cheaper.
-func triggerRepair(r *reproduce.Reproduction) string {
-	switch firstDetail(r) {
-	case faultdetail.Requested:
-		return answer.Clause(clientOf(r), answer.StopForcing)
-	case faultdetail.Metadata:
-		text := "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
-		if r.Protocol == reproduce.Classic && (library(r) == "" || library(r) == "kafka-python") {
-			text += ". With kafka-python 3, " + answer.Clause(clientOf(r), answer.AwaitJoin)
-		}
-		return text
-	case faultdetail.Recreated:
-		return answer.Clause(clientOf(r), answer.PauseInsteadOfStop)
-	case faultdetail.Joins:
-		return "if consumers were added, " + answer.Clause(clientOf(r), answer.ScaleInSteps)
-	}
-	return ""
 }
 
 func mayBeSlow(c reproduce.Cause) bool { return slices.Contains(c.Faults, incident.FaultSlow) }
@@ -412,57 +387,6 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 // mayBeCrashLoop reports whether the logs show a crash loop, or more undecided evictions than the group has processes.
 func mayBeCrashLoop(r *reproduce.Reproduction) bool {
 	return hasDetail(r, faultdetail.Loop) || len(r.Causes) > 0 && !firstCauseDecided(r) && r.Causes[0].Count > max(2, r.Members)
-}
-
-// repairs remove the faults that a setting can only tolerate.
-var repairs = map[incident.FaultKind]answer.FixID{
-	incident.FaultPause: answer.RemovePause, incident.FaultNetwork: answer.RepairNetwork,
-	incident.FaultSlow: answer.ShortenBatches, incident.FaultCrash: answer.FindCrash,
-	incident.FaultRestart: answer.FindCrash, incident.FaultCoordinator: answer.CheckBrokers,
-}
-
-// repair returns what removes a fault as part of a sentence, or "".
-func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
-	id, known := repairs[fault]
-	filtered := hasDetail(r, faultdetail.Filtered)
-	if fault == incident.FaultDeployment && (hasDetail(r, incident.DetailRenamed) || filtered && r.Assumed == fault) {
-		id, known = answer.StableInstance, true
-	}
-	if fault == incident.FaultDeployment && firstDetail(r) == incident.DetailRetired {
-		id, known = answer.RemoveMember, true
-	}
-	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
-		id, known = answer.UniqueInstance, true
-	}
-	if work, isWork := diagnosis.SlowWork[firstDetail(r)]; fault == incident.FaultSlow && isWork {
-		if id = work.Fix; id == answer.ShortenHandler && library(r) == "aiokafka" {
-			return answer.Clause(clientOf(r), answer.ShortenBatches) // its heartbeats need the event loop
-		}
-	}
-	// Some clients send no LeaveGroup even when they close, so their restart is no sign of a crash.
-	staysOnClose := tested(r, answer.LeaveOnClose)
-	if !known || fault == incident.FaultRestart && staysOnClose {
-		return ""
-	}
-	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault) {
-		id = answer.CloseOnExit
-	}
-	if fault == incident.FaultRestart && firstDetail(r) == faultdetail.ClosedLate {
-		id = answer.RaiseGrace
-	}
-	text := answer.Clause(clientOf(r), id)
-	if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {
-		text = answer.Clause(clientOf(r), answer.RemoveStall)
-	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
-		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"
-	} else if id == answer.ShortenBatches && tested(r, answer.ShortenCallback) {
-		text += ", and " + answer.Clause(clientOf(r), answer.ShortenCallback)
-	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
-		text += ", and put a timeout on calls that can block"
-	} else if id == answer.RemovePause && mayBeHandler(r) {
-		text += " or the handler"
-	}
-	return text
 }
 
 // mayBeHandler reports whether the members' library may stop its heartbeats in a slow handler.
