@@ -270,7 +270,8 @@ func (c *classifier) succeed(f *Fault, from int) {
 		return
 	}
 	onlyJoin := n+1 == len(joins) || elapsed(next.at, c.clues[joins[n+1]].at) > rolloutStep
-	if own == nil && (onlyJoin || f.Symptom == SymptomLeft) && elapsed(f.At, next.at) > time.Minute && c.awaitedBy(joins[n]) != "" { // it replaces that member instead
+	mayBeAnothers := own == nil && (onlyJoin || f.Symptom == SymptomLeft) && elapsed(f.At, next.at) > restartWithin
+	if mayBeAnothers && c.awaitedBy(joins[n]) != "" { // it replaces that member instead
 		return
 	}
 	f.Successor, f.Until, f.Lines = next.member, next.at, append(f.Lines, next.place)

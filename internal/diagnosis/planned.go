@@ -120,7 +120,8 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 	isRestart := e.Name == incident.Restarts.String()
 	if stopped > 0 && newcomers != nil && !isRestart {
 		e.Cause += " Otherwise, check for failed liveness probes and evicted pods."
-	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) && !d.ClientView { // a broker logs nothing about a consumer that fails before it joins
+	} else if stopped > 0 && !isRestart && !endsEmpty(d.Group) && !d.ClientView {
+		// A broker logs nothing about a consumer that fails before it joins.
 		e.Cause += " If a rollout was running, check why its new consumers did not join."
 	} else if e.Title == partialRestart || isRestart && stopped < d.toReplace() && missingStart(d.Group) == nil { // a deployment replaces all
 		e.Cause += " Not every member stopped, so check for failed liveness probes and evicted pods."
