@@ -218,6 +218,9 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 		for key := range g.view.clients {
 			until = max(until, f.source(key.source.Source).written)
 		}
+		if elapsed(c.last, until) > longestSilentWait {
+			return logs.NoTime
+		}
 	case g.name != "" && g.view != nil:
 		for _, client := range g.view.order {
 			// After a longer wait, the consumer would have logged another attempt.
@@ -225,9 +228,6 @@ func (g *group) watched(f *Fold, c *course) logs.Instant {
 			if client.awaitsJavaJoin(g.to) && elapsed(g.to, end) <= kafka.NewMemberTimeout {
 				until = max(until, end)
 			}
-		}
-		if elapsed(c.last, until) > longestSilentWait {
-			return logs.NoTime
 		}
 	}
 	return until

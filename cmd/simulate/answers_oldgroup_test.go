@@ -145,6 +145,7 @@ func TestOnePodsLogOfAnOldGroup(t *testing.T) {
 		{rejoins("09:00:00", "4201") + rejoins("09:00:20", "4202"), "INCONCLUSIVE"},
 		{joins("09:00:00") + "2026-03-04 09:04:00,000 [web] INFO com.example.Health - ready\n", "still in PreparingRebalance after 4m"},
 		{joins("09:00:00") + "2026-03-04 10:30:00,000 [web] INFO com.example.Health - ready\n", "INCONCLUSIVE"},
+		{rejoins("08:58:00", "4201") + joins("09:00:00") + "2026-03-04 15:00:00,000 [web] INFO com.example.Health - ready\n", "INCONCLUSIVE"},
 		{joins("09:00:00") + dropped + joins("09:05:00") + joined("09:05:40", "4201"), "c waited for another member"},
 	} {
 		save(t, "pod.log", c.log)

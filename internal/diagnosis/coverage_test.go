@@ -210,3 +210,10 @@ func TestRestartsInOneFileAreSeenUnderTheConsumerProtocol(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestJobThatSkipsARunKeepsItsSchedule(t *testing.T) {
+	const hour = logs.Instant(time.Hour)
+	if text, exact := pattern([]logs.Instant{hour, 2 * hour, 4 * hour, 5 * hour}); text != "" || !exact {
+		t.Errorf("got %q and exact=%t, want a schedule without a stated interval", text, exact)
+	}
+}

@@ -137,14 +137,15 @@ func pattern(starts []logs.Instant) (text string, exact bool) {
 	usual := gaps[(len(gaps)-1)/2]
 	tolerance := min(usual/10, 30*time.Minute)
 	regular := slices.DeleteFunc(slices.Clone(gaps), func(d time.Duration) bool { return (d - usual).Abs() > tolerance })
+	exact = len(regular) > 0 && regular[len(regular)-1]-regular[0] <= max(time.Minute, usual/50)
 	switch every := "every " + rounded.Duration(usual.Round(time.Minute)); {
 	case 3*len(regular) < 2*len(gaps):
 		return "", false
 	case (usual - 24*time.Hour).Abs() <= tolerance:
 		return finding.Daily, true
-	case len(regular) < min(3, len(gaps)): // such as two pairs of events
-		return "", false
-	case regular[len(regular)-1]-regular[0] > max(time.Minute, usual/50):
+	case len(regular) < min(3, len(gaps)): // two pairs of events, or a job that skipped a run
+		return "", exact
+	case !exact:
 		return "about " + every, false
 	default:
 		return every, true
