@@ -38,6 +38,9 @@ func Covering(fault, heartbeat time.Duration) time.Duration {
 // not outlast a dead connection.
 const DefaultSession = kafka.DefaultSession
 
+// ShortestSession is the shortest session timeout that is ever proposed.
+const ShortestSession = 20 * time.Second
+
 // DefaultHeartbeat is the default heartbeat interval of the classic protocol.
 const DefaultHeartbeat = 3 * time.Second
 

@@ -242,13 +242,12 @@ func (d *diagnoser) mostLeftAtOnce() bool {
 
 // emptiesRepeatedly lists the candidates for a group that stops and starts as a whole.
 func (d *diagnoser) emptiesRepeatedly(c *incident.Cause) finding.Explanation {
-	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Cause: fmt.Sprintf(
-		"All members left %s, and the group then had none for up to %s.",
-		metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))}
+	text := "All members left %s, and the group then had none for up to %s."
 	if !d.knowsAllMembers() {
-		e.Cause = fmt.Sprintf("The members in this log were all gone %s, for up to %s. It does not show members that stayed.",
-			metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))
+		text = "The members in this log were all gone %s, for up to %s. It does not show members that stayed."
 	}
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines}
+	e.Cause = fmt.Sprintf(text, metrics.Times(len(d.timesWithoutMembers())), rounded.Duration(d.longestOfManyStops()))
 	if d.mostLeftAtOnce() {
 		e.Cause += " Most left as soon as they had joined, so they consumed next to nothing."
 		d.offerFailedStarts(&e)

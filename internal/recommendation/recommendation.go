@@ -107,8 +107,7 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 
 // returnsAtOnce reports whether crashed static members are back before even a short session would expire.
 func returnsAtOnce(a *safety.Assessment) bool {
-	const shortSession = 20 * time.Second
-	return a.Current.Lost > 0 && a.Current.Crash < shortSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
+	return a.Current.Lost > 0 && a.Current.Crash < answer.ShortestSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
 }
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	shortestSession = 20 * time.Second // that is ever proposed
-	longestSession  = 5 * time.Minute  // likewise
+	shortestSession = answer.ShortestSession
+	longestSession  = 5 * time.Minute // that is ever proposed
 	rebalanceKey    = "rebalance.timeout.ms"
 )
 
