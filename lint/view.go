@@ -261,7 +261,8 @@ func setTo(key string, d time.Duration) string {
 // limit of the brokers or the client that the silence itself stays within.
 func (v *view) sessionFor(p *consumers.Plan, silence time.Duration) time.Duration {
 	c := &p.Config
-	d, most := max(answer.Covering(silence, c.HeartbeatInterval), answer.DefaultSession), v.Broker.MaxSessionTimeout
+	d := max(answer.Covering(silence, c.HeartbeatInterval), answer.UsualSession(p.Client, c.RequestTimeout))
+	most := v.Broker.MaxSessionTimeout
 	if c.ConsumerProtocol {
 		most = v.ConsumerBounds.MaxSessionTimeout
 	} else if c.MaxPollInterval > 0 {

@@ -243,10 +243,11 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	}
 	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), answer.LongestForPauses
 	_, allowed := s.sessionBounds()
-	records := 0
+	records, usual := 0, answer.DefaultSession
 	for _, f := range fleets {
 		records, allowed = max(records, f.Plan.Config.MaxPollRecords), remedy.AcceptedSession(f, allowed)
 		session, poll = min(session, f.Plan.Config.SessionTimeout), min(poll, f.Plan.RebalanceTimeout())
+		usual = min(usual, answer.UsualSession(f.Plan.Client, f.Plan.Config.RequestTimeout))
 		if remedy.Profile(f).HandlerSilent || remedy.CanExpireInBatch(of, f) {
 			longest = max(longest, min(answer.RoundUp(2*s.exposure(of).Batch), longestForBatch))
 		}
@@ -256,8 +257,8 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 		add(s.knobs.static, []string{"false"})
 	}
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
-	// A session that has to grow starts from Kafka's default. It comes down again if that is worth it.
-	add(s.knobs.session, durations(roundBetween(max(session+1, min(answer.DefaultSession, allowed)), min(longest, allowed))))
+	// A session that has to grow starts from the usual one. It comes down again if that is worth it.
+	add(s.knobs.session, durations(roundBetween(max(session+1, min(usual, allowed)), min(longest, allowed))))
 	add(s.knobs.records, slices.DeleteFunc(fewerRecords(records), func(value string) bool {
 		return s.knobs.records < 0 || s.step(c, s.knobs.records, value).to == nil
 	}))

@@ -34,9 +34,21 @@ func Covering(fault, heartbeat time.Duration) time.Duration {
 	return RoundUp(WithMargin(fault) + heartbeat)
 }
 
-// DefaultSession is Kafka's default session timeout, and the least that is advised against evictions. A shorter one may
-// not outlast a dead connection.
+// DefaultSession is Kafka's default session timeout.
 const DefaultSession = kafka.DefaultSession
+
+// UsualSession returns the least session timeout that is advised against evictions. One below Kafka's default may not
+// outlast a dead connection, but some clients cannot wait that long for a crashed member to expire.
+func UsualSession(client string, requestTimeout time.Duration) time.Duration {
+	const shorter = 30 * time.Second
+	if AbandonsJoin(client) && requestTimeout >= shorter && requestTimeout < DefaultSession {
+		return shorter
+	}
+	return DefaultSession
+}
+
+// AbandonsJoin reports whether a client waits for a JoinGroup response only as long as for any other.
+func AbandonsJoin(client string) bool { return client == "sarama" || client == "aiokafka" }
 
 // ShortestSession is the shortest session timeout that is ever proposed.
 const ShortestSession = 20 * time.Second

@@ -109,7 +109,7 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	heartbeat := z.fleet.Plan.Config.HeartbeatInterval
 	d := answer.Covering(max(silence, z.Session.Value), heartbeat)
 	if !z.Fault.Planned() {
-		d = max(d, AcceptedSession(z.fleet, answer.DefaultSession))
+		d = max(d, AcceptedSession(z.fleet, answer.UsualSession(z.fleet.Plan.Client, z.fleet.Plan.Config.RequestTimeout)))
 	}
 	most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
 	if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
@@ -206,14 +206,13 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 }
 
 // JoinWarning returns a warning if the client abandons its JoinGroup while the rebalance still waits, or "".
-// Sarama and aiokafka wait for that response only as long as for any other.
 func JoinWarning(f *scenario.Fleet, batch time.Duration) string {
 	c, client := &f.Plan.Config, Profile(f)
 	wait, awaited := c.SessionTimeout, "a crashed member"
 	if batch = min(batch, f.Plan.RebalanceTimeout()).Round(time.Second); HoldsRebalance(f) && batch > wait {
 		wait, awaited = batch, "the longest batch"
 	}
-	if !slices.Contains([]string{"sarama", "aiokafka"}, client.Name) || wait <= c.RequestTimeout {
+	if !answer.AbandonsJoin(client.Name) || wait <= c.RequestTimeout {
 		return ""
 	}
 	return "A rebalance can wait " + Span(wait) + " for " + awaited + ", but JoinGroup fails after " +
