@@ -101,6 +101,11 @@ func moreMembers(s *scenario.Scenario, group string, added int) (events []scenar
 func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string) Limits {
 	l := Limits{Pause: r.longest(ctx, s, group, Pause), Drop: r.longest(ctx, s, group, Drop), Batch: r.longest(ctx, s, group, Batch)}
 	fleets := remedy.Fleets(s, group)
+	for _, f := range fleets {
+		// An offset commit also renews a session, but a consumer without records may send none.
+		silence := max(0, f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval).Truncate(time.Second)
+		l.Pause, l.Drop = min(l.Pause, silence), min(l.Drop, silence)
+	}
 	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !f.Static || f.RandomInstanceID || s.IsDeployment(f) }) {
 		l.Restart = r.longest(ctx, s, group, Restart)
 	}
