@@ -24,7 +24,7 @@ type choices struct {
 	slowJoin   bool          // writes that time out were already slow during the join phase
 	partitions int           // of each topic; 0: usualPartitions
 
-	givenPartitions int // from --set; 0 if the user gave none
+	givenPartitions, givenMembers int // from --set; 0 if the user gave none
 
 	fetchWait  time.Duration // how long a fetch waits for records; 0: the default
 	batch      time.Duration // how long every batch takes; 0: there are no records

@@ -27,13 +27,18 @@ func (o *Options) choices() (choices, error) {
 	for _, config := range o.Configs {
 		c.take(config)
 	}
+	const mostMembers = 500 // a fit takes hundreds of runs
+	sizes := map[string]struct {
+		given *int
+		most  int
+	}{"partitions": {&c.givenPartitions, starter.MostPartitions}, "count": {&c.givenMembers, mostMembers}}
 	for _, s := range o.Set {
-		if s.Key == "partitions" {
+		if size, ok := sizes[s.Key]; ok {
 			n, err := strconv.Atoi(s.Value)
-			if err != nil || n < 1 || n > starter.MostPartitions {
-				return c, fmt.Errorf("--set partitions=%s: give a count from 1 to %d", scenario.Brief(s.Value), starter.MostPartitions)
+			if err != nil || n < 1 || n > size.most {
+				return c, fmt.Errorf("--set %s=%s: give a count from 1 to %d", s.Key, scenario.Brief(s.Value), size.most)
 			}
-			c.givenPartitions = n
+			*size.given = n
 			continue
 		}
 		value, err := s.written()
@@ -70,6 +75,9 @@ func (d *draft) unused() error {
 		}
 	}
 	var wrong []error
+	if given := d.choices.givenMembers; given > 0 && given != d.story.initialSize() {
+		wrong = append(wrong, fmt.Errorf("--set count=%d: the logs show how many members the group had; omit the count", given))
+	}
 	for _, s := range d.choices.set {
 		if ofBroker(s.key) || ofConsumerProtocol(s.key) || slices.ContainsFunc(clients, func(name string) bool {
 			profile, _ := consumers.FindProfile(name)

@@ -38,7 +38,7 @@ config = { heartbeat.interval.ms = %d }
 			fmt.Fprintf(&text, "[[event]]\nat  = \"%dms\"\ndo  = \"start\"\nwho = \"orders-%d\"\n", 20_000+31_170*n, n+2)
 		}
 		log := logOf(t, text.String())
-		story := tell("orders", log.events[log.Analysis.Groups[0].Name], nil, nil, nil, hypothesis{})
+		story := tell("orders", log.events[log.Analysis.Groups[0].Name], nil, nil, nil, &choices{})
 		if got := story.heartbeat(usual); got.duration() != c.want {
 			t.Errorf("heartbeats each %v, %d members come: %s ms, %s", c.interval, c.events, got.value, got.why)
 		}

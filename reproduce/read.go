@@ -217,10 +217,10 @@ func (x *selected) story(faults []incident.Fault, c *choices) *story {
 	})
 	var s *story
 	if needsSketch(g) {
-		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer())
+		s = sketchOf(g, faults, g.UsedConsumerProtocol() || c.saysConsumer(), cmp.Or(c.givenMembers, sketchMembers))
 	} else {
 		events, earlier := x.events()
-		s = tell(g.Name, events, earlier, clients, faults, c.hypothesis)
+		s = tell(g.Name, events, earlier, clients, faults, c)
 		if logged := l.consumers[g.Name]; logged != nil {
 			s.debug, s.assignor, s.partitions, s.slowest = logged.debug, logged.assignor, len(logged.partitions), g.Reconciliation.Slowest
 			s.length = max(s.length, since(s.start, cmp.Or(s.slowest.Until, s.start)))

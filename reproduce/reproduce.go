@@ -294,9 +294,9 @@ func (s *search) report(x *selected, o Options, sizeChange Cause) Reproduction {
 		count := strconv.Itoa(t.draft.topics * partitions)
 		r.Settings = append(r.Settings, Inferred{Key: "partitions", Value: count, Origin: string(assumed), Why: "downtime grows with it"})
 	}
-	if s.story.lacksSize() {
+	if (s.story.lacksSize() || s.story.sketch) && t.draft.choices.givenMembers == 0 {
 		r.Settings = append(r.Settings, Inferred{
-			Key: "count", Value: strconv.Itoa(r.Members), Origin: string(assumed), Why: "the log does not show members that stayed",
+			Key: "count", Value: strconv.Itoa(s.story.initialSize()), Origin: string(assumed), Why: "the log does not show members that stayed",
 		})
 	}
 	if slices.ContainsFunc(s.story.lives, t.draft.guessesRestart) {

@@ -147,7 +147,7 @@ func TestFirstPhase(t *testing.T) {
 // TestLives holds which member ids are taken for one process.
 func TestLives(t *testing.T) {
 	log := fixture(t, "orders.log")
-	s := tell("orders", log.events["orders"], nil, nil, nil, hypothesis{})
+	s := tell("orders", log.events["orders"], nil, nil, nil, &choices{})
 	var ends []ending
 	for _, p := range s.processes {
 		for _, l := range p.lives {

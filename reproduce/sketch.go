@@ -31,14 +31,14 @@ func hasTimeline(g *incident.Group) bool {
 	})
 }
 
-func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool) *story {
+func sketchOf(g *incident.Group, faults []incident.Fault, consumer bool, members int) *story {
 	s := &story{group: g.Name, faults: faults[max(0, len(faults)-mostSketched):], sketch: true, counted: g.Count, start: g.From, length: g.To.Sub(g.From)}
 	if s.consumer = consumer; consumer {
 		s.counted = g.EpochCount
 	}
 	static := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Symptom == incident.SymptomFenced }) ||
 		slices.ContainsFunc(g.Clients, func(c incident.Client) bool { return c.Instance != "" })
-	for range max(sketchMembers, len(g.Clients), len(s.victims())) {
+	for range max(members, len(g.Clients), len(s.victims())) {
 		l := &life{until: -1, consumer: consumer}
 		l.process = &process{lives: []*life{l}, static: static}
 		s.lives, s.processes = append(s.lives, l), append(s.processes, l.process)

@@ -86,7 +86,7 @@ type process struct {
 }
 
 // tell orders what a log says of a group.
-func tell(group string, events, earlier []logs.Event, clients []*clientFacts, faults []incident.Fault, h hypothesis) *story {
+func tell(group string, events, earlier []logs.Event, clients []*clientFacts, faults []incident.Fault, c *choices) *story {
 	s := &story{group: group, clients: clients, faults: faults}
 	if len(events) == 0 {
 		return s
@@ -104,9 +104,12 @@ func tell(group string, events, earlier []logs.Event, clients []*clientFacts, fa
 		s.counts = s.counts || e.Kind == logs.Completing && e.Members > 0
 	}
 	s.populate(s.inherit(earlier), len(earlier) > 0)
+	if s.lacksSize() && c.givenMembers > 0 {
+		s.resize(c.givenMembers)
+	}
 	s.inferInstances()
 	s.attachFaults()
-	s.giveProcesses(h)
+	s.giveProcesses(c.hypothesis)
 	return s
 }
 
@@ -135,6 +138,24 @@ func (s *story) populate(known []*life, read bool) {
 		known = append(known, &life{until: -1})
 	}
 	s.lives = append(s.lives, known[:max(n, 0)]...)
+}
+
+// initialSize counts the members that the group has when the story begins.
+func (s *story) initialSize() (n int) {
+	for _, l := range s.lives {
+		if !l.joins {
+			n++
+		}
+	}
+	return n
+}
+
+// resize replaces the guessed members with as many as the given initial size needs.
+func (s *story) resize(members int) {
+	s.lives = slices.DeleteFunc(s.lives, func(l *life) bool { return l.id == "" && !l.joins && l.end == stays })
+	for range members - s.initialSize() {
+		s.lives = append(s.lives, &life{until: -1, consumer: s.consumer && s.after(-1, logs.Migrated) < 0})
+	}
 }
 
 // outlived reports whether the group still had members when a life had ended.

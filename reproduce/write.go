@@ -52,6 +52,7 @@ func (d *draft) partitionCount() (count int, guessed bool) {
 	} else if s.consumer {
 		members = len(s.processes)
 	}
+	members = max(members, d.choices.givenMembers)
 	if logged == 0 { // some libraries log only how many partitions they get
 		for _, c := range d.story.clients {
 			if c.assigned > 0 && since(d.story.clients[0].assignedAt, c.assignedAt).Abs() < Within {

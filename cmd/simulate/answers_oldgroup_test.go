@@ -101,7 +101,7 @@ func TestReproduceSaysThatItAssumesTheSize(t *testing.T) {
 	saveLog(t, halfAnHour, "count = 8\nconfig.group.protocol = \"consumer\"", eventAt("5m", "kill", `who = "app-2"`))
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "whole.toml"), "a group of")
 	save(t, "server.log", savedAfterStartup(t))
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "part.toml"), "a group of 3 (edit count)")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "part.toml"), "a group of 3 (count)")
 }
 
 func TestSlowLossOfMembersIsNoRoutine(t *testing.T) {

@@ -266,7 +266,7 @@ func (p *page) assumed() {
 		case s.Key == "partitions" && len(p.r.Current) > 0: // only the table of fixes depends on it
 			assumed = append(assumed, s.Value+" partitions")
 		case s.Key == "count" && len(p.r.Current) > 0:
-			assumed = append(assumed, "a group of "+s.Value+" (edit count)")
+			assumed = append(assumed, "a group of "+s.Value+" (count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
 			assumed = append(assumed, "restarts of "+s.Value+" (down)")
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
