@@ -130,11 +130,15 @@ func (t *Table) writeRow(p *Page, row []string, widths []int) {
 
 // wrap breaks a cell into lines of at most width columns.
 func wrap(cell string, width int) []string {
+	const hang = "   " // below the letter of an option
+	lettered := strings.Index(cell, ") ") == 1
 	var lines []string
 	for text := range strings.SplitSeq(cell, "\n") {
 		for i, word := range pieces(text, width) {
 			if last := len(lines) - 1; i > 0 && Columns(lines[last])+1+Columns(word) <= width {
 				lines[last] += " " + word
+			} else if i > 0 && lettered && len(hang)+Columns(word) <= width {
+				lines = append(lines, hang+word)
 			} else {
 				lines = append(lines, word)
 			}

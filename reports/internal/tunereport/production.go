@@ -165,6 +165,11 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 		}
 	}
 	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
+	for i, p := range t.Params { // without it, the table would show no change
+		if brief && a.IsDaily() && strings.HasSuffix(p.Key, "max.poll.records") && p.Present != t.Best.Values[i] {
+			add(settingName(p.Key), settingValue(p.Present), settingValue(t.Best.Values[i]))
+		}
+	}
 	pause, batch := "Longest pause survived", "Longest batch survived"
 	if a.Current.Awaited {
 		pause, batch = "Longest pause or blocking call", "Longest batch, if it awaits"
