@@ -57,8 +57,22 @@ func Report(g *incident.Group, o incident.Options) finding.Group {
 	if r.Findings[0].Verdict == finding.ClientError {
 		r.Causes, errors = errors, r.Causes
 	}
-	r.Causes, r.Collect = append(r.Causes, errors...), toCollect(g, &r.Incidents[0])
+	r.Causes, r.Collect = append(r.Causes, errors...), cmp.Or(unfinished(g, r.Incidents), toCollect(g, &r.Incidents[0]))
 	return r
+}
+
+// unfinished asks for later lines if a broker's log ends during another incident than the worst one. It returns "" otherwise.
+func unfinished(g *incident.Group, all []finding.Incident) string {
+	if !EndsInJoinPhase(g) || all[0].Ongoing || all[0].Unfinished {
+		return ""
+	}
+	for i, in := range all {
+		if in.Unfinished && in.Findings[0].Verdict.Problem() {
+			return fmt.Sprintf("Later lines: incident %d (%s) is not over when the log ends, and may become the worst. "+
+				"--verbose shows its fixes.", i+1, in.Title)
+		}
+	}
+	return ""
 }
 
 // toCollect names the evidence that would make the verdict on a group's worst incident more certain, or returns "".

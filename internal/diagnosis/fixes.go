@@ -52,7 +52,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			first = append(first, answer.FindCrash)
 		}
 		leaves := d.leavesNear(f)
-		inRollout := leaves > 1 || f.Detail == incident.DetailStays
+		inRollout := leaves > 1 && !d.replacementLeft(f) || f.Detail == incident.DetailStays
 		if x.Killed = leaves > 0; x.Returned && x.Killed && inRollout { // only some members closed in time
 			if f.Detail != incident.DetailStays && first == nil {
 				first = append(first, answer.FindCrash)
@@ -139,6 +139,14 @@ func (d *diagnoser) leavesNear(f *incident.Fault) (n int) {
 		}
 	}
 	return n
+}
+
+// replacementLeft reports whether the replacement of a member soon left too. A deployment stops each consumer once, so the
+// nearby leaves then belong to a later change.
+func (d *diagnoser) replacementLeft(f *incident.Fault) bool {
+	return f.Successor != "" && slices.ContainsFunc(d.Leaves, func(l incident.Leave) bool {
+		return l.Member == f.Successor && l.At.Sub(f.At) < betweenChanges
+	})
 }
 
 // failedToLeave reports whether a fault is certainly a restart without LeaveGroup, although other members left.

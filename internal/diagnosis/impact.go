@@ -29,9 +29,11 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			continue
 		}
 		all[nearest].Rebalances++
+		stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group)
+		all[nearest].Unfinished = stillOpen
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
 			members := r.Members
-			if stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group); stillOpen && members <= 0 {
+			if stillOpen && members <= 0 {
 				members = d.sizeBefore(r.At)
 				unknownSize[nearest] = members <= 0 && r.For() > d.stuckAfter
 			}
@@ -151,7 +153,10 @@ func nearestFault(faults [][]incident.Fault, at logs.Instant) (int, time.Duratio
 	for i := range faults {
 		for j := range faults[i] {
 			f := &faults[i][j]
-			gap := min(at.Sub(f.At).Abs(), at.Sub(max(f.At, f.Until)).Abs())
+			gap := at.Sub(f.At).Abs()
+			if f.Until != logs.NoTime { // a replacement can also join before the eviction
+				gap = min(gap, at.Sub(f.Until).Abs())
+			}
 			if AbsentAt(f, at) {
 				gap = 0
 			}

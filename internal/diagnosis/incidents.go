@@ -56,6 +56,7 @@ func Incidents(g *incident.Group, o incident.Options) []finding.Incident {
 			f := &in.Findings[0]
 			partlyLogged := f.Verdict == finding.Inconclusive && f.Rank == 0 && d.shrunk == nil && !d.restartLoop
 			in.Routine = in.Routine || !last && partlyLogged && slices.Contains(changes, f.Name)
+			in.Unfinished = in.Unfinished && last
 			if isJob {
 				noteScheduledExit(&in)
 			}
@@ -110,7 +111,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		if !in.Continues {
 			sum.Count, sum.Starts = sum.Count+in.Count, append(sum.Starts, in.Starts...)
 		}
-		sum.OnePartition = sum.OnePartition || in.OnePartition
+		sum.OnePartition, sum.Unfinished = sum.OnePartition || in.OnePartition, sum.Unfinished || in.Unfinished
 		sum.DefaultTimeouts, sum.MaybeBusy = sum.DefaultTimeouts || in.DefaultTimeouts, sum.MaybeBusy || in.MaybeBusy
 		sum.AllStopped, sum.KeptPolling = sum.AllStopped || in.AllStopped, sum.KeptPolling || in.KeptPolling
 		sum.Restarts = append(sum.Restarts, in.Restarts...)
@@ -217,7 +218,7 @@ func (d *diagnoser) addLikeRemovals(faults [][]incident.Fault) {
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 	switch move := d.fault(incident.SymptomCoordinator); {
-	case f.At == logs.NoTime && f.Rank > 0:
+	case (f.At == logs.NoTime || f.CountsLost) && f.Rank > 0:
 		return slices.MinFunc(d.faults[f.Rank-1], func(a, b incident.Fault) int { return cmp.Compare(a.At, b.At) }).At
 	case f.At != logs.NoTime || !f.Verdict.Problem() && f.Name != incident.NewMembers.String():
 		return f.At

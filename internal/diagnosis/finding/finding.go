@@ -59,8 +59,9 @@ type Incident struct {
 	MaybeHealthy     int // further evictions, of members that may have been dead
 	Rebalances       int
 
-	Ongoing bool          // it stops consumers until someone acts
-	Harm    time.Duration // consumer-time, by which incidents are ranked
+	Unfinished bool          // the log ends in one of its rebalances
+	Ongoing    bool          // it stops consumers until someone acts
+	Harm       time.Duration // consumer-time, by which incidents are ranked
 }
 
 // Member is a client ID with the time at which it first lost its membership.
