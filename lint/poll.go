@@ -378,7 +378,7 @@ func handlerLongerThanSession(v *view) {
 	for _, s := range v.setups(sessionTimeout, handlerHeartbeat) {
 		if profileOf(s.plan).HandlerSilent {
 			what, d := v.oneRecord(s)
-			if s.plan.Config.EachBatch {
+			if s.batchSize() > 1 {
 				what, d = v.fullBatch(s)
 			}
 			v.silentHandler(s, s.at(sessionTimeout), what, d, true)

@@ -127,8 +127,8 @@ func (s *Search) changed(ctx context.Context, from *candidate, param int, value 
 	switch {
 	case to != nil && param == s.knobs.static:
 		return s.withCheaperRebalances(ctx, from, s.withSessionForMembership(ctx, from, to))
-	case to == nil && param == s.knobs.session && remedy.HasRates(s.Study.Base.Scenario, s.group()):
-		for _, l := range s.ladders(from) { // a Java consumer's full batch has to fit into a shorter session
+	case to == nil && (param == s.knobs.session || param == s.knobs.assignor) && remedy.HasRates(s.Study.Base.Scenario, s.group()):
+		for _, l := range s.ladders(from) { // a Java consumer's full batch has to fit into the session
 			if l.param != s.knobs.records {
 				continue
 			}

@@ -113,6 +113,9 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		if i := s.knobs.static; i >= 0 && next.settings[i] != best.settings[i] {
 			clear(exhausted)
 		}
+		if i := s.knobs.assignor; i >= 0 && next.settings[i] != best.settings[i] { // its second round waits for a heartbeat
+			delete(exhausted, s.knobs.heartbeat)
+		}
 		delete(exhausted, s.knobs.static) // its gain depends on every other setting
 		best = next
 	}
@@ -211,6 +214,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed || a.Chosen.Partial {
 			a.Ranges = nil // no value is safe then
 		}
+		s.warnOfOtherLoads(then)
 		a.Cause, a.Unblamed = s.remainingCause(a), s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}

@@ -69,6 +69,11 @@ func (s *Search) assess(c *candidate) {
 	}
 	for i, before := range s.guard.current {
 		after := s.expose(then, &then.Fleets[i], s.guard.percentile)
+		// Events with rates run one at a time, so no run shows this overlap.
+		newRisk := !expiresInRebalance(&now.Fleets[i], &before) || after.Session.Value < before.Session.Value
+		if s.planned && newRisk && expiresInRebalance(&then.Fleets[i], &after) && remedy.HasRates(now, s.group()) {
+			c.obstacle = cmp.Or(c.obstacle, "the longest batch would evict a cooperative Java consumer if it began during a rebalance")
+		}
 		var restart time.Duration
 		if then.Fleets[i].Static && !now.Fleets[i].Static {
 			restart = after.Restart

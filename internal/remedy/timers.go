@@ -122,6 +122,9 @@ func (x *Exposure) Tolerated(f *scenario.Fleet) (pause, batch, restart time.Dura
 // SilentInStall reports whether a stall stands for a handler that does not call heartbeat(), as in kafkajs.
 func SilentInStall(f *scenario.Fleet) bool { return Profile(f).HandlerSilent && Profile(f).Handler }
 
+// UsesEventLoop reports whether processing blocks heartbeats although a stall does not, as in aiokafka.
+func UsesEventLoop(f *scenario.Fleet) bool { return Profile(f).HandlerSilent && !Profile(f).Handler }
+
 func silentInHandler(f *scenario.Fleet) bool {
 	return Profile(f).HandlerSilent && f.Plan.Config.HandlerHeartbeat == 0
 }

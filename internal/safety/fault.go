@@ -82,11 +82,19 @@ func probe(of *scenario.Scenario, group, name string, events ...scenario.Event) 
 	}
 	// A stall that waits for a record could miss the rebalance, or the whole run. Without records, it begins at once.
 	if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return remedy.StallDelay(s, &f) > time.Second/2 }) {
-		for i := range s.Topics {
-			s.Topics[i].Rate.Records = 0
-		}
+		s = idle(s)
 	}
 	return Fault{Name: name, Scenario: s, Group: group, From: formed}
+}
+
+// idle returns a scenario in which no records arrive.
+func idle(of *scenario.Scenario) *scenario.Scenario {
+	s := *of
+	s.Topics = slices.Clone(of.Topics)
+	for i := range s.Topics {
+		s.Topics[i].Rate.Records = 0
+	}
+	return &s
 }
 
 // shrink scales the fleets, their partitions and their load down by one factor.

@@ -101,21 +101,18 @@ func moreMembers(s *scenario.Scenario, group string, added int) (events []scenar
 func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string) Limits {
 	l := Limits{Pause: r.longest(ctx, s, group, Pause), Drop: r.longest(ctx, s, group, Drop), Batch: r.longest(ctx, s, group, Batch)}
 	fleets := remedy.Fleets(s, group)
-	for _, f := range fleets {
-		// An offset commit also renews a session, but a consumer without records may send none.
-		silence := max(0, f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval).Truncate(time.Second)
-		l.Pause, l.Drop = min(l.Pause, silence), min(l.Drop, silence)
-	}
 	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !f.Static || f.RandomInstanceID || s.IsDeployment(f) }) {
 		l.Restart = r.longest(ctx, s, group, Restart)
+	}
+	for _, f := range fleets { // runs can miss a fault that begins just before a heartbeat
+		silence := max(0, f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval).Truncate(time.Second)
+		l.Pause, l.Drop, l.Restart = min(l.Pause, silence), min(l.Drop, silence), min(l.Restart, silence)
 	}
 	if slices.ContainsFunc(fleets, remedy.RevokesInThreePolls) && l.Batch != Unlimited {
 		l.Batches = (l.Batch / 3).Truncate(time.Second)
 	}
 	l.Partial = !shareAssignor(fleets)
-	l.Awaited = slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool {
-		return remedy.Profile(f).HandlerSilent && !remedy.Profile(f).Handler
-	})
+	l.Awaited = slices.ContainsFunc(fleets, remedy.UsesEventLoop)
 	l.ProbedPause, l.ProbedBatch = probeLimit(fleets, liveness.InPause, l.Pause), probeLimit(fleets, liveness.InBatch, l.Batch)
 	for _, f := range Floor(s, group) {
 		if r.Harms(ctx, f, ProbeRuns) {
@@ -226,9 +223,15 @@ func (r *Runner) longest(ctx context.Context, s *scenario.Scenario, group string
 		}
 	}
 	lengths := roundLengths(2*timeout + time.Minute)
+	loads := []*scenario.Scenario{s}
+	if kind != Batch && s.HasRecords() { // an offset commit also renews a session, but an idle consumer may send none
+		loads = []*scenario.Scenario{idle(s), s}
+	}
 	evicts := func(i, runs int) bool {
 		tested := lengths[i] + max(time.Second, lengths[i]/50)
-		return r.some(ctx, Probe(s, group, kind, tested), runs, func(x Result) bool { return x.Harm()+x.Evicted > 0 })
+		return slices.ContainsFunc(loads, func(of *scenario.Scenario) bool {
+			return r.some(ctx, Probe(of, group, kind, tested), runs, func(x Result) bool { return x.Harm()+x.Evicted > 0 })
+		})
 	}
 	i := sort.Search(len(lengths), func(i int) bool { return evicts(i, 1) }) - 1
 	for i >= 0 && evicts(i, runs) {

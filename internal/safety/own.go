@@ -162,7 +162,11 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 		if revocation, _ := remedy.SlowRevocation(s, f); remedy.RevokesInThreePolls(f) {
 			name, batch = "a revocation during full batches", max(batch, revocation.Takes)
 		}
-		add(name, scenario.Stall, batch, batchGuess(f))
+		do := scenario.Stall
+		if remedy.UsesEventLoop(f) && batch > remedy.LongestCallback(f) {
+			do = scenario.Pause
+		}
+		add(name, do, batch, batchGuess(f))
 	}
 	for _, e := range s.Events {
 		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && remedy.Concerns(s, group, &e) {

@@ -1,0 +1,59 @@
+package tuning
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/remedy"
+	"simulate/internal/safety"
+	"simulate/sim/assignors"
+	"simulate/sim/scenario"
+)
+
+// warnOfOtherLoads names the evictions that the chosen settings avoid only at the scenario's load.
+func (s *Search) warnOfOtherLoads(then *scenario.Scenario) {
+	a := s.report.Production
+	if a.Ranges == nil || a.Doubt != nil { // the report names evictions already
+		return
+	}
+	guessed := slices.ContainsFunc(a.Guesses, func(g safety.Guess) bool { return g.IsBatch() })
+	for _, f := range s.fleets(then) {
+		if warning := backlogWarning(then, f); warning != "" && !guessed {
+			s.report.Warnings = appendNew(s.report.Warnings, warning)
+		}
+		c, pause := &f.Plan.Config, s.expose(then, f, remedy.Usual).Pause
+		if pause > c.SessionTimeout-c.HeartbeatInterval && pause < c.SessionTimeout {
+			s.report.Warnings = appendNew(s.report.Warnings, "The longest pause ("+remedy.Span(pause.Round(time.Second))+
+				") can evict a member that is idle, or was about to send a heartbeat. A session timeout of "+
+				remedy.Span(answer.Covering(pause, c.HeartbeatInterval))+" has a margin.")
+		}
+	}
+}
+
+// backlogWarning says when a batch stops a fleet's heartbeats for longer than its session, or returns "".
+func backlogWarning(of *scenario.Scenario, f *scenario.Fleet) string {
+	c, x := &f.Plan.Config, remedy.Expose(of, f, remedy.Usual)
+	perRecord := remedy.Mean(f.Plan.PerRecord)
+	switch {
+	case remedy.UsesEventLoop(f) && c.MaxPollRecords == 0 && perRecord > 0 && of.HasRecords():
+		return fmt.Sprintf("If the handler never awaits, a backlog of %d records evicts its consumer. Set max_poll_records well below that.",
+			x.Session.Tolerates/perRecord+1)
+	case expiresInRebalance(f, &x):
+		text := "A batch of over " + remedy.Span(c.SessionTimeout) + " evicts a cooperative Java consumer if it begins during a rebalance. "
+		if x.Repeated > c.SessionTimeout {
+			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so lower max.poll.records."
+		}
+		return text + "The longest takes " + remedy.Span(x.Batch.Round(time.Second)) + ", so such batches have to be rare."
+	}
+	return ""
+}
+
+// expiresInRebalance reports whether the longest batch evicts a member if it begins during a rebalance. A cooperative Java
+// consumer gets records while it joins, and sends no heartbeats until its next poll.
+func expiresInRebalance(f *scenario.Fleet, x *remedy.Exposure) bool {
+	c := &f.Plan.Config
+	pollsInJoin := remedy.Profile(f).OnJava() && !c.ConsumerProtocol && assignors.Cooperative(c.Assignors)
+	return pollsInJoin && x.Batch > max(c.SessionTimeout, remedy.LongestCallback(f))
+}
