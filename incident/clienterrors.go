@@ -254,7 +254,7 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	gap := lateRejoin
-	if isNotice(e) && !c.behaviour().OneNotice {
+	if b := c.behaviour(); isNotice(e) && !b.OneNotice && (v.joinsLogged || !b.WarnsOfRebalance) {
 		gap = longestNoticeGap
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation

@@ -441,7 +441,9 @@ func (v *view) rebalances(g *group, c *client, e *logs.Event, at logs.Instant) {
 	if c.starting && v.wantsAt == logs.NoTime {
 		v.started = g.startedFor(c, at)
 	}
-	if e.Kind == logs.JoinSent { // that of a static member is answered, and nothing else happens
+	// With whole seconds, a start can be sorted after the rebalance that it began. The generation of its join then tells.
+	mayBeAnswered := e.Kind == logs.ClientStarted && near
+	if e.Kind == logs.JoinSent || mayBeAnswered { // that of a static member is answered, and nothing else happens
 		if v.wantsAt == logs.NoTime {
 			v.wanted, v.wantsAt = logs.Event{Kind: e.Kind, Place: e.Place, Member: e.Member, Library: e.Library}, at
 		}

@@ -119,12 +119,13 @@ func (l *clientLog) faults() []Fault {
 	last, from := clue{at: logs.NoTime}, 0
 	var own wire.MemberID // the ID that a client of the consumer protocol logged last
 	consumer, clues := false, withoutFailuresAfterLeave(l.clues)
+	rejoinedAfter := unloggedJoins(clues)
 	for i, c := range clues {
 		if c.consumer {
 			own = cmp.Or(c.member, own)
 		}
 		consumer = c.consumer || consumer && c.kind != logs.JoinAnswered
-		if !c.joined() && c.during != nextPoll && i < len(clues)-1 {
+		if !c.joined() && c.during != nextPoll && !rejoinedAfter[i] && i < len(clues)-1 {
 			continue
 		}
 		f := Fault{Member: last.member, Library: c.library, Since: last.at, Until: logs.NoTime}
@@ -137,6 +138,7 @@ func (l *clientLog) faults() []Fault {
 				f.Protocol = wire.ClassicProtocol
 			}
 			f.episode(clues[from : i+1])
+			f.idleLeave(clues[from:i+1], l.end)
 		}
 		if f.outage(clues[from : i+1]); f.Kinds != nil {
 			if f.Kinds[0] == FaultNetwork {
@@ -252,8 +254,8 @@ func (f *Fault) lateJoin(said []clue) bool {
 		return c.kind != logs.HeartbeatRebalances || f.Until != logs.NoTime && c.at > f.Until
 	})
 	gap := longestNoticeGap
-	if hidesJoins := f.Since == logs.NoTime && f.Until == logs.NoTime; hidesJoins && f.behaviour().OneNotice {
-		gap = lateRejoin
+	if hidesJoins := f.Since == logs.NoTime && f.Until == logs.NoTime; hidesJoins {
+		gap = f.noticeGap(notices)
 	}
 	var longest time.Duration
 	var first, last, from int

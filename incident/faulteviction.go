@@ -96,6 +96,9 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	if f.At == logs.NoTime {
 		back = "The same client ID rejoined later."
 	}
+	if b := clientlib.Of(logs.NoLibrary, f.Client); b.Name != "" && !b.StaysOnClose && !survivedBy(reason) { // Streams adds a UUID
+		back = strings.TrimSuffix(back, ".") + ", but processes can share that ID."
+	}
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
 		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that eviction.", FaultRestart)

@@ -21,6 +21,7 @@ type clue struct {
 	reason     trace.Reason
 	library    logs.Library
 	consumer   bool // only a client of the consumer protocol logs it
+	held       bool // the message lists partitions
 	slowPoll   bool // the message blames the poll loop
 	generation int32
 	broker     int32
@@ -102,8 +103,8 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 	}
 	c.client.add(clue{
 		kind: kind, consumer: consumer, library: e.Library, generation: e.Generation, broker: e.Broker, at: e.At, place: e.Place,
-		took: max(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
-		slowPoll: e.ClientReason == logs.SlowPollHint, during: e.ClientReason,
+		took: cmp.Or(e.For, time.Duration(e.Quiet)*time.Millisecond), member: e.Member, name: e.Client, text: e.Text,
+		slowPoll: e.ClientReason == logs.SlowPollHint, during: e.ClientReason, held: len(e.Partitions) > 0,
 	}, r)
 }
 
@@ -243,6 +244,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteStaticLoops(all)
 	c.noteHangs(all)
 	c.noteTurnovers(all, changes, g.members)
+	noteSharedExpiry(all)
 	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)
 	c.noteRebalanceWork(all, g.course.rounds.list(), g.course.assignments == assignmentsLogged)

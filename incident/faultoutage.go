@@ -26,11 +26,18 @@ func (f *Fault) outage(said []clue) {
 	if all != nil {
 		line, text = *all, " reported that all brokers are down."
 	}
-	rejoined := said[len(said)-1].joined()
+	rejoined, lasting := said[len(said)-1].joined(), downUntil(failures, said[len(said)-1].at)
 	logsNoMore := line.library == logs.KafkaJS // it has no line for a lost coordinator, or for all brokers
 	switch {
 	case f.Kinds == nil && !rejoined && (all != nil || f.Since == logs.NoTime || logsNoMore):
 		f.Symptom, f.At, f.Lines, f.Evidence = SymptomCoordinator, line.at, nil, f.subject()+text
+		if all == nil {
+			f.Evidence += " If only that broker was restarting and the lag is normal, this needs no fix."
+		}
+	case f.Kinds == nil && rejoined && lasting != nil:
+		line = *lasting
+		f.Symptom, f.At, f.Until, f.Lines = SymptomCoordinator, line.at, said[len(said)-1].at, nil
+		f.Evidence = f.subject() + text + " It had partitions again " + roughly(elapsed(f.At, f.Until)) + " later."
 	case f.Kinds == nil:
 		return
 	case f.Symptom == SymptomExpired, f.Symptom == SymptomRemoved && (all != nil || !slices.Contains(f.Kinds, FaultSlow)):
@@ -45,6 +52,21 @@ func (f *Fault) outage(said []clue) {
 		return
 	}
 	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
+}
+
+// downUntil returns the first of the reports that all brokers are down, if they went on until shortly before a time.
+// It returns nil for a brief one, which can be due to idle connections.
+func downUntil(failures []clue, end logs.Instant) (first *clue) {
+	last, next := logs.NoTime, end
+	for i, c := range slices.Backward(failures) {
+		if c.text == logs.BrokersDown && elapsed(c.at, next) < time.Minute {
+			first, next, last = &failures[i], c.at, max(last, c.at)
+		}
+	}
+	if first == nil || elapsed(first.at, last) < time.Second || elapsed(first.at, end) < longWait {
+		return nil
+	}
+	return first
 }
 
 // noteWorkingPeers rules the brokers out for a consumer that was cut off while another member completed a rebalance.

@@ -62,6 +62,21 @@ func noteSharedTimeouts(all []Fault) {
 	}
 }
 
+// noteSharedExpiry puts the network first for members of the consumer protocol that expired together and survived.
+func noteSharedExpiry(all []Fault) {
+	const heartbeatInterval = 5 * time.Second
+	for i := range all {
+		f := &all[i]
+		together := func(o Fault) bool {
+			return o.Symptom == SymptomExpired && o.Member != f.Member && elapsed(o.At, f.At).Abs() <= heartbeatInterval
+		}
+		survived := f.UsesConsumerProtocol() && slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork, FaultSlow})
+		if survived && f.At != logs.NoTime && slices.ContainsFunc(all, together) {
+			f.Kinds = []FaultKind{FaultNetwork, FaultPause, FaultSlow}
+		}
+	}
+}
+
 // doubtLongPauses makes a pause the last candidate for a member that stayed away for longer than pauses usually last.
 func doubtLongPauses(all []Fault) {
 	const longestPause = 5 * time.Minute

@@ -113,6 +113,8 @@ func (r *run) ended(runs []*run) Fault {
 	}
 	f.At = cmp.Or(known(after), known(back.at))
 	static := r.of.Instance != ""
+	// Only Java names the consumer in each line, so for other libraries the restart has to be within one log.
+	wouldLogLeave := f.Library == logs.Java || f.behaviour().LogsLeave && !r.last && next != nil && r.neverSeenAgain(runs)
 	switch expired := back.generation > r.generation+1 && r.generation >= 0; {
 	case static && closed != nil && next != nil && expired:
 		f.For, f.Decisive = elapsed(closed.at, f.At), closed.place
@@ -128,7 +130,7 @@ func (r *run) ended(runs []*run) Fault {
 		f.blocked, f.Decisive, f.Lines = waited, back.place, append(f.Lines, back.place)
 		f.conclude(f.subject()+" ended without LeaveGroup, and a new process with its client ID waited "+roughly(waited)+
 			" for the old member's session to expire.", FaultRestart)
-	case after == logs.NoTime || f.Library != logs.Java: // other libraries do not log every leave
+	case after == logs.NoTime || !wouldLogLeave:
 	case closed != nil && f.behaviour().StaysOnClose && next != nil:
 		f.Decisive = closed.place
 		f.conclude(f.subject()+" shut down without LeaveGroup, as Streams does by default, and then started again.", FaultRestart)
@@ -142,6 +144,14 @@ func (r *run) ended(runs []*run) Fault {
 			FaultCrash, FaultPause, FaultDeployment)
 	}
 	return f
+}
+
+// neverSeenAgain reports whether no later line has the member ID of a process. One that does is of a consumer that only
+// shares the log with a new one.
+func (r *run) neverSeenAgain(runs []*run) bool {
+	return !slices.ContainsFunc(runs, func(o *run) bool {
+		return o.of == r.of && firstClue(o.between(r.end, logs.NoTime), func(c clue) bool { return c.member == r.member }) != nil
+	})
 }
 
 // longestUsualSession bounds a wait for a stale member. A longer one points to the rebalance timeout.

@@ -54,8 +54,9 @@ func (v *view) evicted(g *group, c *client, e *logs.Event, at logs.Instant) {
 		v.rejoined(g, c)
 		c.standing.polledLate, c.standing.fenced, c.standing.sessionLost = s.polledLate, s.fenced, s.sessionLost
 	}
-	// Commits keep failing while the client rejoins.
-	if r := c.standing.removal; r != nil && (c.evicted || e.Kind == logs.CommitRefused) {
+	// Commits keep failing while the client rejoins, and a second eviction takes at least a session.
+	justRemoved := c.standing.removal != nil && e.At != logs.NoTime && at.Sub(c.standing.removal.At) < shortestSession
+	if r := c.standing.removal; r != nil && (c.evicted || e.Kind == logs.CommitRefused || justRemoved) {
 		r.last, r.Member = at, cmp.Or(r.Member, e.Member)
 		r.who = cmp.Or(ClientOf(r.Member), r.who)
 		if hint && !r.SlowPoll {

@@ -24,12 +24,15 @@ const leastOverruns = 3
 
 const usualRejoin = 3 * time.Second // one default heartbeat interval
 
-// withRepeats gives each poll timeout its own fault. In a client log without joins, the classifier reports only the first.
+// withRepeats gives each poll timeout its own fault. In a client log without joins, the classifier may report only the first.
 func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incident.Fault) {
 	for _, f := range faults {
 		i := slices.IndexFunc(x.log.clients, func(c *clientFacts) bool { return c.name == f.Client && slices.Contains(c.pollTimeouts, f.At) })
 		if i < 0 || !x.group.ClientView || f.Symptom != incident.SymptomPollTimeout || f.Until != logs.NoTime || f.UsesConsumerProtocol() {
 			all = append(all, f)
+			continue
+		}
+		if slices.ContainsFunc(all, func(o incident.Fault) bool { return victim(&o) == victim(&f) && o.At == f.At }) {
 			continue
 		}
 		client := x.log.clients[i]
@@ -64,7 +67,7 @@ func (d *draft) overruns() (all []time.Duration) {
 	for i := range d.story.faults {
 		f := &d.story.faults[i]
 		timedOut := f.Symptom < incident.SymptomUnusedID || diagnosis.LeftAtPollTimeout(*f)
-		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback
+		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback && !diagnosis.Awaited(f)
 		if busy := since(f.Since, f.Until); removed && busy > 0 {
 			all = append(all, busy)
 		}

@@ -55,7 +55,7 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	}
 	if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
 		a.do, a.note = scenario.SlowRevoke, "this stands for an offset commit that fails before the member rejoins"
-	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" {
+	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" && !diagnosis.Awaited(f) {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"
 	}
 	const blocks = "BlockRebalanceOnPoll"

@@ -8,6 +8,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/kafka"
 	"simulate/sim/scenario"
 )
 
@@ -125,6 +126,8 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 	timer := f.duration(sessionTimeout)
 	if kind == incident.FaultSlow && !profile.HandlerSilent {
 		timer = f.duration(profile.RebalanceTimeoutKey())
+	} else if diagnosis.Awaited(fault) {
+		timer = cmp.Or(f.duration(maxPollInterval), kafka.DefaultPollInterval)
 	}
 	a := d.faultAct(kind, fault, p)
 	a.at = at

@@ -90,6 +90,14 @@ func TestAnswersForProductionLogs(t *testing.T) {
 			eventAt("2m", "rolling-restart", `who = "app"`, `down = "5s"`, `every = "5m"`, "times = 3") +
 				eventAt("17m", "pause", `who = "app-2"`, `for = "70s"`), "confirm it process pause",
 		},
+		{
+			"expired together", "count = 6" + consumerProtocol, eventAt("5m", "drop", `who = ["app-1", "app-2"]`, `for = "70s"`),
+			"confirm it network loss",
+		},
+		{
+			"static deployment", "count = 3\nstatic = true", eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`),
+			"back without a rebalance",
+		},
 		{"static return", "count = 4\nstatic = true" + consumerProtocol, crash("5m", `"app-2"`, "70s"), "may be its replacement"},
 	} {
 		t.Run(c.name, func(t *testing.T) { wantAll(t, analyzeAsInProduction(t, c.fleet, c.events), c.want) })
@@ -102,6 +110,27 @@ func TestReproduceSaysThatItAssumesTheSize(t *testing.T) {
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "whole.toml"), "a group of")
 	save(t, "server.log", savedAfterStartup(t))
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "part.toml"), "a group of 3 (count)")
+	for _, count := range []string{"2", "8", "20"} {
+		wantAll(t, flatOutput("reproduce", "server.log", "--set", "count="+count), "count = "+count+" ")
+	}
+	saveLog(t, halfAnHour, "count = 8", eventAt("5m", "kill", `who = "app-2"`))
+	if _, err := simulate("reproduce", "server.log", "--set", "count=5"); err == nil {
+		t.Error("a count that contradicts the log was accepted")
+	}
+}
+
+func TestFinishedCrashDoesNotHideAnOpenIncident(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stall := func(at, who, length string) string {
+		return eventAt(at, "stall", "who = "+strconv.Quote(who), "for = "+strconv.Quote(length))
+	}
+	saveLog(t, halfAnHour, "count = 6\nconfig.max.poll.interval.ms = 60000",
+		eventAt("25m", "restart", `who = "app-1"`, "graceful = false", `down = "2s"`)+
+			eventAt("26m10s", "rolling-restart", `who = "app"`, `down = "2s"`, `gap = "10s"`)+
+			stall("28m50s", "app-2", "5m")+stall("29m40s", "app-3", "5m"))
+	screen := flatOutput("analyze", "server.log")
+	wantAll(t, screen, "Restart without LeaveGroup", "incident 2 (slow processing) is not over")
+	wantNone(t, screen, "terminationGracePeriodSeconds")
 }
 
 func TestSlowLossOfMembersIsNoRoutine(t *testing.T) {

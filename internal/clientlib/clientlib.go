@@ -20,6 +20,8 @@ type Behaviour struct {
 	HandlerHeartbeats   bool          // heartbeats share a thread with the handler, so a slow handler stops them
 	NoPollTimeout       bool          // it never leaves because the application is slow
 	OneNotice           bool          // it logs "the group is rebalancing" once per rebalance, not on every heartbeat
+	WarnsOfRebalance    bool          // its default log level has those notices, and no joins
+	LogsLeave           bool          // it logs each LeaveGroup at the level of its joins
 	Rejoin              time.Duration // how long a healthy member can take to rejoin, if that is more than a heartbeat interval
 	SlowSign            string        // what shows slow processing, if no poll timeout does
 
@@ -38,7 +40,7 @@ var table = []Behaviour{
 	{Name: "connect", Library: logs.Connect, clientID: id(`^connect-`)},
 	{Name: "librdkafka", Library: logs.Librdkafka, clientID: id(`^rdkafka$`)},
 	{
-		Name: "franz-go", Library: logs.FranzGo, clientID: id(`^kgo$`), NoPollTimeout: true, OneNotice: true,
+		Name: "franz-go", Library: logs.FranzGo, clientID: id(`^kgo$`), NoPollTimeout: true, OneNotice: true, LogsLeave: true,
 		SlowSign: "slow OnPartitionsRevoked or late AllowRebalance",
 	},
 	{
@@ -53,9 +55,10 @@ var table = []Behaviour{
 		Name: "kafkajs", Library: logs.KafkaJS, clientID: id(`^kafkajs$`), HandlerHeartbeats: true, NoPollTimeout: true,
 		OneNotice: true, SlowSign: "a handler that runs longer than sessionTimeout",
 	},
-	{Name: "kafka-python", Library: logs.KafkaPython, clientID: id(`^kafka-python-`)},
+	{Name: "kafka-python", Library: logs.KafkaPython, clientID: id(`^kafka-python-`), WarnsOfRebalance: true, LogsLeave: true},
 	{
 		Name: "aiokafka", Library: logs.Aiokafka, clientID: id(`^aiokafka-`), HandlerHeartbeats: true,
+		WarnsOfRebalance: true, LogsLeave: true,
 		SlowSign: "slow callbacks in asyncio debug mode; batch duration",
 	},
 	{

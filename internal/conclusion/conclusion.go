@@ -288,6 +288,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "No timeout shortens that wait. Check the leader's log and network. If it is busy, " + repair(r, incident.FaultSlow) + "."
 	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
 		return "The logs show no fault that a consumer timeout would fix. They do not show whether the group keeps up."
+	case len(r.Hypotheses) == 0 && r.ClientView && r.Verdict != reproduce.Reproduced:
+		return "These logs show no fault, and the run differs from them, so no setting is advised. Add the coordinator's log."
 	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
 		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
 	case missesLikeliest(r):

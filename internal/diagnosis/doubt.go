@@ -108,9 +108,10 @@ func (d *diagnoser) staticReplaced() findings {
 var ofChanges = []metrics.AnomalyKind{metrics.Storm, metrics.GenerationLoop, metrics.LeaderChurn, metrics.FlappingMember}
 
 func (d *diagnoser) anomaly() findings {
+	mayBeChange := d.change != nil || d.oneHarmlessBurst()
 	for kind, n := range d.AnomalyCount {
 		kind := metrics.AnomalyKind(kind)
-		expected := d.change != nil && slices.Contains(ofChanges, kind) || kind == metrics.LongCompleting && d.mayOmitAssignments()
+		expected := mayBeChange && slices.Contains(ofChanges, kind) || kind == metrics.LongCompleting && d.mayOmitAssignments()
 		if n > 0 && kind != metrics.Frequent && kind != metrics.LongEmpty && !expected && !d.reconcilingClients() {
 			return found(finding.Anomaly, "exceeds the threshold for "+kind.String(), d.usualCause())
 		}
@@ -329,6 +330,9 @@ func (d *diagnoser) doubt() string {
 	case d.UnseenCount > 0, slices.ContainsFunc(d.Rebalances, untimed):
 		return "had rebalances that the log does not cover completely"
 	case d.EpochCount == 0 && !slices.ContainsFunc(d.Rebalances, timed) && d.moved == nil:
+		if d.fault(incident.SymptomReplaced) != nil && len(d.Rebalances) == 0 {
+			return "took static members back without a rebalance; the log does not show how long they were away"
+		}
 		if d.Generation >= highGeneration {
 			return fmt.Sprintf("is at generation %d, but the log shows no complete rebalance", d.Generation)
 		}

@@ -75,7 +75,7 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			return c.fixes(answer.RepairOffsets)
 		case f.Callback:
 			x.Fault, x.PollExpired = answer.SlowCallback, !blocking
-		case c.Records != "" && c.library != logs.Aiokafka:
+		case c.Records != "" && (c.library != logs.Aiokafka || Awaited(f)):
 			first = append(first, answer.FewerRecords)
 		default:
 			first = append(first, answer.ShortenBatches)
@@ -203,4 +203,9 @@ func (d *diagnoser) offerChangingSubscription(e *finding.Explanation) {
 
 func (d *diagnoser) offerFailingConsumers(e *finding.Explanation) {
 	offer(e, "new consumers fail", "their logs: a startup error, INCONSISTENT_GROUP_PROTOCOL", d.client.fixes(answer.FixError))
+}
+
+// Awaited reports whether aiokafka left by itself, which shows that its event loop was running. f may be nil.
+func Awaited(f *incident.Fault) bool {
+	return f != nil && f.Library == logs.Aiokafka && (f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomLeft)
 }

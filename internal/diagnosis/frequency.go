@@ -78,8 +78,10 @@ func (d *diagnoser) frequent() findings {
 		e.Cause += " The log seems filtered, so it does not show the reasons of the rebalances."
 		e.Candidates = append(e.Candidates, finding.Candidate{Cause: "broker fault", Check: `the reasons in the "Preparing to rebalance" lines`})
 	}
-	if len(e.Candidates) > 0 && d.oneHarmlessBurst() {
-		e.Cause = fitsOneChange + e.Cause
+	verdict := finding.Frequent
+	stoppedOnce := e.Name == incident.Departures.String() && len(d.leaves) <= len(d.Clients)
+	if (len(e.Candidates) > 0 || stoppedOnce) && d.oneHarmlessBurst() {
+		verdict, e.Cause = finding.Inconclusive, fitsOneChange+e.Cause
 	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
@@ -92,7 +94,7 @@ func (d *diagnoser) frequent() findings {
 			e.Fixes = d.client.fixes(answer.FindRestarts)
 		}
 	}
-	return foundAt(at, finding.Frequent, summary, e)
+	return foundAt(at, verdict, summary, e)
 }
 
 const fitsOneChange = "One short burst also fits a deployment or a scale-up. " + needsNoFix + " "

@@ -80,6 +80,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		verdict := in.Findings[0].Verdict
 		failed := verdict == finding.ClientError && len(faults[i]) == 0 || math.IsInf(seconds, 1) // the consumer may be down still
 		unmeasured := verdict == finding.CoordinatorLost && !d.ClientView || verdict == finding.BrokerError || failed ||
+			verdict == finding.Unreachable && seconds <= 0 ||
 			in.Title == unassignedTasks || handover || len(faults[i]) > 0 && d.mayStayDown(&in.Findings[0], &faults[i][0]) ||
 			(verdict == finding.Inconclusive || verdict == finding.Frequent) && len(faults[i]) > 0 && mayBePollTimeout(&faults[i][0])
 		if d.From != logs.NoTime && !unmeasured && !unknownSize[i] && (in.Routine || !d.hidesOutage(faults[i])) {
@@ -98,7 +99,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
-			countEviction(in, f, d.lostMembers() > 0)
+			countEviction(in, f, d.lostMembers() > 0 || f.Symptom == incident.SymptomPollTimeout)
 			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			in.DefaultTimeouts = in.DefaultTimeouts || needsTimeout && f.For == 0 && f.Timeout == 0
 			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0

@@ -188,6 +188,8 @@ func (d *diagnoser) eviction() findings {
 		summary := "has a consumer whose session timed out"
 		if n := len(slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool { return c.SessionsLost == 0 })); n > 1 {
 			summary = "has " + metrics.Plural(n, "consumer") + " whose sessions timed out"
+		} else if len(removals) == 1 && len(removals[0]) > 1 {
+			summary += " " + metrics.Times(len(removals[0]))
 		}
 		return found(finding.Eviction, summary, d.explain(f, d.cause(incident.SessionTimeouts), false))
 	case f != nil && d.reconcilingClients():
@@ -220,8 +222,8 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 		isNew := !slices.ContainsFunc(named, func(o *incident.Fault) bool {
 			return slices.Equal(o.Kinds, f.Kinds) && (f.Detail != faultdetail.Loop || o.Detail == f.Detail)
 		})
-		harmful := removal(f) || ownWait || maybeSlow || f.Symptom == incident.SymptomPollTimeout
-		if isNew && !f.Outage && (unwitnessed(f) || len(reported) > 0 && harmful) {
+		harmful := removal(f) || ownWait || maybeSlow
+		if isNew && !f.Outage && (unwitnessed(f) || f.Symptom == incident.SymptomPollTimeout || len(reported) > 0 && harmful) {
 			all, named = append(all, d.faultFinding(same)...), append(named, f)
 		}
 	}

@@ -254,7 +254,9 @@ func graceful(f *incident.Fault) bool {
 func loggedShutdowns(g *incident.Group) (all []incident.Fault) {
 	closes := unsubscribesToClose(g)
 	for _, l := range g.Leaves {
-		failed := slices.ContainsFunc(g.Faults, func(f incident.Fault) bool { return Fatal(&f) && f.Member == l.Member })
+		failed := slices.ContainsFunc(g.Faults, func(f incident.Fault) bool {
+			return Fatal(&f) && f.Member == l.Member || f.Kinds[0] == incident.FaultSlow && slices.Contains(f.Lines, l.Line)
+		})
 		if !l.PollTimeout && !failed && (closes || !unsubscribed(l)) {
 			all = append(all, incident.Fault{
 				Symptom: incident.SymptomLeft, Kinds: kinds{incident.FaultDeployment}, Member: l.Member,

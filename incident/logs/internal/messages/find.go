@@ -99,11 +99,12 @@ var coordinatorSays = []byte("[GroupCoordinator ")
 // something that no template knows. Where runs of blanks hide a message, r.text becomes the text with single ones.
 func (f *Finder) Find(r *envelope.Record, e *Event) (at int, ok bool) {
 	if len(r.Fields) > 0 {
-		if at, ok = f.whole(r, e); ok {
-			return at, true
-		}
+		at, ok = f.whole(r, e)
 	}
-	if at, ok = f.usual(r, e); !ok {
+	if !ok {
+		at, ok = f.usual(r, e)
+	}
+	if !ok {
 		if !bytes.HasPrefix(r.Text[r.Start:], coordinatorSays) && f.loggers.silent(r.Text) {
 			return -1, false
 		}
