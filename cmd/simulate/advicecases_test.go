@@ -198,7 +198,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"run and tune raise a short session timeout alike", `client = "sarama"`, `{ at = "2m", do = "pause", who = "app-1", for = "14s" }`,
-			"run", `session.timeout.ms=45s`,
+			"run", `session.timeout.ms=30s`,
 		},
 		{
 			"a crowded screen names the second fault", `client = "kafkajs"`,

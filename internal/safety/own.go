@@ -167,6 +167,10 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 			do = scenario.Pause
 		}
 		add(name, do, batch, batchGuess(f))
+		if remedy.UsesEventLoop(f) && f.Plan.Config.MaxPollRecords > 0 && s.HasRecords() {
+			busy := backloggedRebalance(s, group, batch)
+			checks = append(checks, Check{Fault: busy, Longer: busy, Runs: ProbeRuns, Guess: batchGuess(f)})
+		}
 	}
 	for _, e := range s.Events {
 		if transient := e.For.Quantile(remedy.Usual) > 0 && !outlastsRun(s, &e); e.PerDay > 0 && transient && remedy.Concerns(s, group, &e) {
@@ -183,6 +187,21 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 	whole := Check{Fault: asWritten(s, group), Runs: scriptRuns}
 	whole.Longer, whole.Guess = withLongerFaults(s, group)
 	return append(checks, whole)
+}
+
+// backloggedRebalance adds a member while every batch is full. On an event loop, each step of a rejoin waits for a batch.
+func backloggedRebalance(s *scenario.Scenario, group string, batch time.Duration) Fault {
+	const endless = 100_000_000
+	f := probe(s, group, "a rebalance with a backlog", moreMembers(s, group, 1)...)
+	*f.Scenario.Jitter += 2 * batch // a heartbeat and its answer take one each
+	f.Scenario.Duration += 2 * batch
+	for i := range f.Scenario.Topics {
+		f.Scenario.Topics[i].Backlog = endless
+	}
+	for i := range f.Scenario.Fleets {
+		f.Scenario.Fleets[i].Plan.Config.AutoOffsetReset = "earliest"
+	}
+	return f
 }
 
 // checksOf turns a transient fault with a rate into checks. In some clients, a batch does harm only during a rebalance.
