@@ -254,7 +254,9 @@ func (v *view) endUnloggedRebalance(c *client, e *logs.Event, at logs.Instant) {
 		return
 	}
 	gap := lateRejoin
-	if b := c.behaviour(); isNotice(e) && !b.OneNotice && (v.joinsLogged || !b.WarnsOfRebalance) {
+	if isNotice(e) && !v.joinsLogged {
+		gap = noticeGap(c.behaviour())
+	} else if isNotice(e) && !c.behaviour().OneNotice {
 		gap = longestNoticeGap
 	}
 	advanced := c.generation >= 0 && e.Generation > c.generation

@@ -138,7 +138,7 @@ func (l *clientLog) faults() []Fault {
 				f.Protocol = wire.ClassicProtocol
 			}
 			f.episode(clues[from : i+1])
-			f.idleLeave(clues[from:i+1], l.end)
+			f.idleLeave(clues[from:i+1], l)
 		}
 		if f.outage(clues[from : i+1]); f.Kinds != nil {
 			if f.Kinds[0] == FaultNetwork {
@@ -255,7 +255,7 @@ func (f *Fault) lateJoin(said []clue) bool {
 	})
 	gap := longestNoticeGap
 	if hidesJoins := f.Since == logs.NoTime && f.Until == logs.NoTime; hidesJoins {
-		gap = f.noticeGap(notices)
+		gap = noticeGap(f.behaviour())
 	}
 	var longest time.Duration
 	var first, last, from int

@@ -31,7 +31,7 @@ func (f *Fault) outage(said []clue) {
 	switch {
 	case f.Kinds == nil && !rejoined && (all != nil || f.Since == logs.NoTime || logsNoMore):
 		f.Symptom, f.At, f.Lines, f.Evidence = SymptomCoordinator, line.at, nil, f.subject()+text
-		if all == nil {
+		if all == nil && !outlastsRestart(failures) {
 			f.Evidence += " If only that broker was restarting and the lag is normal, this needs no fix."
 		}
 	case f.Kinds == nil && rejoined && lasting != nil:
@@ -52,6 +52,20 @@ func (f *Fault) outage(said []clue) {
 		return
 	}
 	f.Outage, f.Kinds, f.Lines = true, []FaultKind{FaultCoordinator, FaultNetwork}, slices.Insert(f.Lines, 0, line.place)
+}
+
+// outlastsRestart reports whether connections kept failing for longer than a broker usually takes to restart.
+func outlastsRestart(failures []clue) bool {
+	const restart = 2 * time.Minute
+	from := failures[0].at
+	for i := 1; i < len(failures); i++ {
+		if elapsed(failures[i-1].at, failures[i].at) > restart {
+			from = failures[i].at
+		} else if elapsed(from, failures[i].at) > restart {
+			return true
+		}
+	}
+	return false
 }
 
 // downUntil returns the first of the reports that all brokers are down, if they went on until shortly before a time.

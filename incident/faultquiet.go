@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
+	"simulate/internal/kafka"
 )
 
 // The rules in this file infer what a library does not log at its usual level.
@@ -21,7 +23,8 @@ func unloggedJoins(clues []clue) map[int]bool {
 		if !ofMember {
 			continue
 		}
-		if previous >= 0 && clues[previous].kind == c.kind && elapsed(clues[previous].at, c.at) >= shortestSession {
+		timeout := max(shortestSession, c.took, loggedLimit(c.text)) // a closer line is of another process that shares the log
+		if previous >= 0 && clues[previous].kind == c.kind && elapsed(clues[previous].at, c.at) >= timeout {
 			end := previous // the lines in between go with the nearer timeout
 			for end+1 < i && elapsed(clues[previous].at, clues[end+1].at) < elapsed(clues[end+1].at, c.at) {
 				end++
@@ -33,8 +36,8 @@ func unloggedJoins(clues []clue) map[int]bool {
 	return after
 }
 
-// idleLeave finds a poll timeout of aiokafka, which logs the same line as for a shutdown. end is when the log ends.
-func (f *Fault) idleLeave(said []clue, end logs.Instant) {
+// idleLeave finds a poll timeout of aiokafka, which logs the same line as for a shutdown.
+func (f *Fault) idleLeave(said []clue, l *clientLog) {
 	i := slices.IndexFunc(said, ofKind(logs.LeaveSent))
 	if f.Kinds != nil && !f.Peer || i < 0 || f.Library != logs.Aiokafka {
 		return
@@ -49,15 +52,19 @@ func (f *Fault) idleLeave(said []clue, end logs.Instant) {
 		Since: f.Since, At: leave.at, Until: logs.NoTime, Lines: []logs.Place{leave.place},
 	}
 	const longestShutdown = 2 * time.Minute
-	switch back := firstClue(later, ofKind(logs.JoinSent)); {
-	case back != nil && firstClue(later, func(c clue) bool { return c.kind == logs.PartitionsRevoked && c.held }) != nil:
+	back, joined := firstClue(later, ofKind(logs.JoinSent)), said[len(said)-1]
+	hadPartitions := firstClue(later, func(c clue) bool { return c.kind == logs.PartitionsRevoked && c.held }) != nil
+	newID := joined.member != "" && firstClue(l.between(logs.NoTime, leave.at), func(c clue) bool { return c.member == joined.member }) == nil
+	stayedLong := f.Since == logs.NoTime || elapsed(f.Since, leave.at) >= kafka.DefaultPollInterval
+	switch {
+	case back != nil && hadPartitions && newID && elapsed(leave.at, back.at) > lateRejoin: // its peers rejoin sooner
 		idle.Symptom, idle.Until = SymptomPollTimeout, back.at
 		idle.conclude(f.subject()+" left, and the same consumer rejoined. aiokafka does that when max_poll_interval_ms expires.",
 			FaultSlow)
-	case len(later) == 0 && elapsed(leave.at, end) > longestShutdown:
+	case len(later) == 0 && stayedLong && elapsed(leave.at, l.end) > longestShutdown:
 		idle.Symptom = SymptomLeft
-		idle.conclude(f.subject()+" left, but its log goes on for "+roughly(elapsed(leave.at, end))+" without a rejoin. "+
-			"aiokafka logs no reason when max_poll_interval_ms expires.", FaultSlow, FaultDeployment)
+		idle.conclude(f.subject()+" left, but its process kept logging. aiokafka logs no reason when max_poll_interval_ms expires.",
+			FaultSlow, FaultDeployment)
 	default:
 		return
 	}
@@ -65,23 +72,12 @@ func (f *Fault) idleLeave(said []clue, end logs.Instant) {
 }
 
 // noticeGap returns the longest time between two notices of one rebalance, in a log without joins.
-func (f *Fault) noticeGap(notices []clue) time.Duration {
-	b := f.behaviour()
-	if b.OneNotice || b.WarnsOfRebalance && !evenlySpaced(notices) {
+func noticeGap(b clientlib.Behaviour) time.Duration {
+	switch {
+	case b.OneNotice:
 		return lateRejoin
+	case b.WarnsOfRebalance: // longer heartbeat intervals are rarer than the steps of a deployment
+		return 11 * time.Second
 	}
 	return longestNoticeGap
-}
-
-// evenlySpaced reports whether enough notices follow each other as exactly as heartbeats do, at more than the default interval.
-func evenlySpaced(notices []clue) bool {
-	const least = 8
-	run := 2
-	for i := 2; i < len(notices) && run < least; i++ {
-		before, gap := elapsed(notices[i-2].at, notices[i-1].at), elapsed(notices[i-1].at, notices[i].at)
-		if run++; gap <= lateRejoin || (gap-before).Abs() > time.Second {
-			run = 2
-		}
-	}
-	return run == least
 }

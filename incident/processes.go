@@ -114,7 +114,8 @@ func (r *run) ended(runs []*run) Fault {
 	f.At = cmp.Or(known(after), known(back.at))
 	static := r.of.Instance != ""
 	// Only Java names the consumer in each line, so for other libraries the restart has to be within one log.
-	wouldLogLeave := f.Library == logs.Java || f.behaviour().LogsLeave && !r.last && next != nil && r.neverSeenAgain(runs)
+	replacedInLog := !r.last && next != nil && back.generation > r.generation
+	wouldLogLeave := f.Library == logs.Java || f.behaviour().LogsLeave && replacedInLog && !r.mayOverlap(runs, back.at)
 	switch expired := back.generation > r.generation+1 && r.generation >= 0; {
 	case static && closed != nil && next != nil && expired:
 		f.For, f.Decisive = elapsed(closed.at, f.At), closed.place
@@ -146,12 +147,13 @@ func (r *run) ended(runs []*run) Fault {
 	return f
 }
 
-// neverSeenAgain reports whether no later line has the member ID of a process. One that does is of a consumer that only
-// shares the log with a new one.
-func (r *run) neverSeenAgain(runs []*run) bool {
-	return !slices.ContainsFunc(runs, func(o *run) bool {
-		return o.of == r.of && firstClue(o.between(r.end, logs.NoTime), func(c clue) bool { return c.member == r.member }) != nil
-	})
+// mayOverlap reports whether a process may only share its log with one that joined at a time. Its member ID then appears
+// again, or a leave follows, which need not name the member.
+func (r *run) mayOverlap(runs []*run, joined logs.Instant) bool {
+	mayBeOwn := func(c clue) bool {
+		return c.member == r.member || c.kind == logs.LeaveSent && elapsed(joined, c.at) < rolloutStep
+	}
+	return slices.ContainsFunc(runs, func(o *run) bool { return o.of == r.of && firstClue(o.between(r.end, logs.NoTime), mayBeOwn) != nil })
 }
 
 // longestUsualSession bounds a wait for a stale member. A longer one points to the rebalance timeout.

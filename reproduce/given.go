@@ -76,7 +76,7 @@ func (d *draft) unused() error {
 	}
 	var wrong []error
 	if given := d.choices.givenMembers; given > 0 && given != d.story.initialSize() {
-		wrong = append(wrong, fmt.Errorf("--set count=%d: the logs show how many members the group had; omit the count", given))
+		wrong = append(wrong, fmt.Errorf("--set count=%d: this scenario takes its members from the logs; omit the count", given))
 	}
 	for _, s := range d.choices.set {
 		if ofBroker(s.key) || ofConsumerProtocol(s.key) || slices.ContainsFunc(clients, func(name string) bool {

@@ -40,7 +40,7 @@ func TestPythonWarningsAreStuckOnlyAtThePaceOfHeartbeats(t *testing.T) {
 	for _, c := range []struct {
 		count, gap int
 		slow       bool
-	}{{4, 20, false}, {3, 9, false}, {20, 3, true}, {20, 10, true}} {
+	}{{4, 20, false}, {3, 15, false}, {7, 10, true}, {20, 3, true}, {20, 10, true}} {
 		log := ""
 		for i := range c.count {
 			log += kafkaPythonAt(i*c.gap, "Heartbeat failed for group app because it is rebalancing")
@@ -65,6 +65,7 @@ func TestLeaveOfAiokafka(t *testing.T) {
 	left := start(0, 5) + aiokafkaAt(400, "LeaveGroup request succeeded")
 	wantNone(t, analyzePod(t, left), "max_poll_interval_ms")
 	wantNone(t, analyzePod(t, left+start(420, 7)), "max_poll_interval_ms")
+	wantNone(t, analyzePod(t, left+join(402, 7, partitions)), "max_poll_interval_ms") // a peer in a merged log
 	wantAll(t, analyzePod(t, left+aiokafkaAt(900, "health check passed")), "INCONCLUSIVE", "max_poll_interval_ms")
 	wantAll(t, analyzePod(t, left+join(420, 7, partitions)), "POLL TIMEOUT", "1 healthy eviction", "Fix 1 Lower max_poll_records")
 	wantAll(t, flatOutput("reproduce", "pod.log", "-o", "r.toml"), "APPROXIMATED", "longer poll interval")
@@ -78,6 +79,8 @@ func TestDowntimeGrowsWithEachTimeoutOfLibrdkafka(t *testing.T) {
 		"MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 80ms " +
 			"(adjust max.poll.interval.ms for long-running message processing): leaving group": 5,
 	} {
+		ofTwoPods := fmt.Sprintf("%%4|%d.000|%s\n%%4|%d.000|%[2]s\n", clockAt(0).Unix(), message, clockAt(7).Unix())
+		wantNone(t, analyzePod(t, ofTwoPods), "timed out twice")
 		for _, gap := range []int{400, 600, 3600} {
 			log := ""
 			for n := 1; n <= 5; n++ {
@@ -150,7 +153,7 @@ func TestStartWithinTheSecondOfItsRebalance(t *testing.T) {
 	wantNone(t, flatOutput("analyze", "a.log", "b.log"), "STUCK", "SLOW")
 }
 
-func TestOneBurstInAPodsLogIsNoAlarm(t *testing.T) {
+func TestFinishedBurstInAPodsLogIsNoAlarm(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for count, want := range map[int]string{7: "INCONCLUSIVE", 60: "FREQUENT REBALANCES"} {
 		var lines []string
@@ -158,6 +161,14 @@ func TestOneBurstInAPodsLogIsNoAlarm(t *testing.T) {
 			at := clockAt(6 * i).Format(time.TimeOnly)
 			lines = append(lines, at+" (Re-)joining group", joinedAt(at, 2+i, 1))
 		}
-		wantAll(t, analyzePod(t, javaLog(lines...)), want)
+		wantAll(t, analyzePod(t, javaLog(lines...)), "FREQUENT REBALANCES")
+		wantAll(t, analyzePod(t, javaLog(append(lines, "14:40:00 Node 1 disconnected.")...)), want)
 	}
+}
+
+func TestOnlyBriefConnectionFailuresMayBeARestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const failure = "WARN NetworkClient - [Consumer clientId=c, groupId=app] Error connecting to node kafka-0:9092 (id: 0 rack: null)"
+	wantAll(t, analyzePod(t, repeatedLine(2, failure)), "needs no fix")
+	wantNone(t, analyzePod(t, repeatedLine(20, failure)), "needs no fix")
 }

@@ -9,6 +9,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/answer"
+	"simulate/internal/clientlib"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
@@ -81,7 +82,12 @@ func (d *diagnoser) frequent() findings {
 	verdict := finding.Frequent
 	stoppedOnce := e.Name == incident.Departures.String() && len(d.leaves) <= len(d.Clients)
 	if (len(e.Candidates) > 0 || stoppedOnce) && d.oneHarmlessBurst() {
-		verdict, e.Cause = finding.Inconclusive, fitsOneChange+e.Cause
+		if e.Cause = fitsOneChange + e.Cause; stoppedOnce || d.Isolated { // otherwise the burst may go on
+			verdict = finding.Inconclusive
+		}
+	}
+	if len(e.Candidates) > 0 && d.ClientView && !slices.ContainsFunc(d.Clients, showsRejoins) {
+		offer(&e, "one stuck rebalance", "the warnings are heartbeat_interval_ms apart", d.client.fixes(answer.RemoveStall))
 	}
 	if client := d.onlyLeaver(); client != "" {
 		e.Cause += " " + noDeployment(client)
@@ -95,6 +101,11 @@ func (d *diagnoser) frequent() findings {
 		}
 	}
 	return foundAt(at, verdict, summary, e)
+}
+
+// showsRejoins reports whether a client's log tells separate rebalances from repeated warnings about one.
+func showsRejoins(c incident.Client) bool {
+	return len(c.Joins) > 0 || !clientlib.Of(c.Library, c.Name).WarnsOfRebalance
 }
 
 const fitsOneChange = "One short burst also fits a deployment or a scale-up. " + needsNoFix + " "

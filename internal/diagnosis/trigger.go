@@ -21,12 +21,10 @@ func (d *diagnoser) trigger() finding.Explanation {
 	}
 	duringWrites := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailWrites })
 	mostlyWrites := 2*int(d.ByReason[trace.AppendFailed]) > d.Count || 2*len(duringWrites) >= len(d.Faults)
-	created, late := d.recreatedConsumers(), d.fault(incident.SymptomLateJoin)
+	created := d.recreatedConsumers()
 	switch store := d.cause(incident.StoreErrors); {
 	case store != nil && mostlyWrites: // clients then rejoin in ways that look like restarts and slow processing
 		return d.fromCause(store, false)
-	case c == nil && d.ClientView && late != nil && len(late.Kinds) == 1: // its warnings may all be of one rebalance
-		return d.fromFault(late, true)
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
 		return d.unknownTrigger()
 	case (c.Kind == incident.Startup || joins) && restart == nil && len(d.faultsThat(unwitnessed)) > max(1, c.Rebalances/2):
