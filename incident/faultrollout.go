@@ -40,6 +40,9 @@ func (c *classifier) noteRollouts(members int) {
 		if mostlyStalled := 2*len(timely) < len(leaves); mostlyStalled || !isRollout(leaves, restartWithin, 0) {
 			continue
 		}
+		if c.firstLeftAlone(timely) {
+			timely = timely[1:]
+		}
 		for _, f := range timely {
 			undecided := slices.Contains(f.Kinds, FaultSlow) || slices.Equal(f.Kinds, []FaultKind{FaultCoordinator, FaultDeployment})
 			if undecided {
@@ -108,6 +111,22 @@ func (c *classifier) noteRollouts(members int) {
 			}
 		}
 	}
+}
+
+// firstLeftAlone reports whether the first leave came long before a rollout, and no member joined in its place as a canary
+// would. A hung consumer is a common reason to restart a deployment.
+func (c *classifier) firstLeftAlone(leaves []*Fault) bool {
+	const fewest, ahead = 3, 2 * time.Minute
+	if len(leaves) < fewest {
+		return false
+	}
+	lead, rest := elapsed(leaves[0].At, leaves[1].At), elapsed(leaves[1].At, leaves[len(leaves)-1].At)
+	for _, i := range c.added {
+		if elapsed(leaves[0].At, c.clues[i].at).Abs() < lead/2 {
+			return false
+		}
+	}
+	return lead > max(ahead, 2*rest)
 }
 
 // surges returns the steady series of expiries in which only the last member seems not to return. If a deployment starts each

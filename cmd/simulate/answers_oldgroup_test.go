@@ -98,6 +98,11 @@ func TestAnswersForProductionLogs(t *testing.T) {
 			"static deployment", "count = 3\nstatic = true", eventAt("5m", "rolling-restart", `who = "app"`, `down = "5s"`),
 			"back without a rebalance",
 		},
+		{
+			"hang before a deployment", "count = 8\nclient = \"librdkafka\"\npod = {}",
+			eventAt("5m", "stall", `who = "app-2"`, `for = "1h"`) + eventAt("14m", "rollout", `who = "app"`, `kind = "deployment"`),
+			"slow processing",
+		},
 		{"static return", "count = 4\nstatic = true" + consumerProtocol, crash("5m", `"app-2"`, "70s"), "may be its replacement"},
 	} {
 		t.Run(c.name, func(t *testing.T) { wantAll(t, analyzeAsInProduction(t, c.fleet, c.events), c.want) })
