@@ -86,8 +86,8 @@ func TestTimeoutsOfAnotherServiceExplainAPollTimeout(t *testing.T) {
 	save(t, "app.log", stalledLog("", applicationLine(33*time.Minute, once)+rejoined))
 	wantAll(t, flatOutput("analyze", "app.log"), waitedForService)
 	screen := reproduceOutput(t, "app.log")
-	wantAll(t, screen, "Repair the service")
-	wantNone(t, screen, "Try A")
+	wantAll(t, screen, "Repair the service", "the call returns in time")
+	wantNone(t, screen, "Try A", "shorter batches")
 }
 
 // librdkafka names neither its group nor its member, so only the time ties its log to the broker's.

@@ -14,15 +14,20 @@ import (
 	"simulate/reproduce"
 )
 
+const forAnotherFault = "for another fault"
+
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
 	if ofLesserFault := a.BesideCause || firstCauseDecided(r); ofLesserFault && a.Withheld != "" {
 		for i := range a.Candidates {
-			if c := &a.Candidates[i]; c.Best == 0 && c.Caveat == "" { // a withheld fix must not return as plain advice
-				c.Best, c.Repair = -1, repair(r, r.Hypotheses[i].Fault)
+			if c := &a.Candidates[i]; c.Best == 0 && (c.Caveat == "" || c.Caveat == forAnotherFault) { // a withheld fix must not return as plain advice
+				c.Best, c.Caveat, c.Repair = -1, "", repair(r, r.Hypotheses[i].Fault)
 			}
 		}
+	}
+	if firstDetail(r) == faultdetail.Blocked && firstCauseDecided(r) { // the lesser fault must not displace that repair
+		a.Candidates = nil
 	}
 	a.Current, a.Rows = currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
@@ -337,7 +342,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {
-				c.Caveat = "for another fault"
+				c.Caveat = forAnotherFault
 			} else if c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}

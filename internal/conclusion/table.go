@@ -43,6 +43,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
 			row.Title = "the listener returns in time"
 		}
+		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.Blocked {
+			row.Title = "the call returns in time"
+		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]))
 		}

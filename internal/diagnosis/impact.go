@@ -99,7 +99,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 				!slices.ContainsFunc(in.Members, func(m finding.Member) bool { return m.Client == f.Client }) {
 				in.Members = append(in.Members, finding.Member{Client: f.Client, At: f.At})
 			}
-			countEviction(in, f, d.lostMembers() > 0 || f.Symptom == incident.SymptomPollTimeout)
+			countEviction(in, f, d.lostMembers() > 0 || Awaited(f))
 			needsTimeout := removal(f) || f.Symptom == incident.SymptomPollTimeout && !pollIntervalLogged
 			in.DefaultTimeouts = in.DefaultTimeouts || needsTimeout && f.For == 0 && f.Timeout == 0
 			mayHaveHung := f.UsesConsumerProtocol() && f.Symptom == incident.SymptomExpired && slices.Index(f.Kinds, incident.FaultSlow) > 0

@@ -31,6 +31,13 @@ func (l *losses) add(clientID string, at logs.Instant) {
 	l.count, l.clientIDs, l.last = l.count+1, append(l.clientIDs, clientID), at
 }
 
+func lossesAmong(faults []incident.Fault) (lost losses) {
+	for i := range faults {
+		lost.add(faults[i].Client, faults[i].At)
+	}
+	return lost
+}
+
 func lossesOf(g *incident.Group) (evictions, pollTimeouts losses) {
 	evictions.last, pollTimeouts.last = logs.NoTime, logs.NoTime
 	for i := range g.Evictions {
@@ -117,7 +124,9 @@ func (d *diagnoser) pollTimeout() findings {
 	} else {
 		d.noteSharedStall(&e, f)
 	}
-	e.Rank = d.rank(f)
+	if e.Rank = d.rank(f); e.Rank > 0 && len(d.faults[e.Rank-1]) > d.pollTimeouts.count { // only some have a log that says so
+		return lossesAmong(d.faults[e.Rank-1]).finding(finding.PollTimeout, e)
+	}
 	return d.pollTimeouts.finding(finding.PollTimeout, e)
 }
 
@@ -232,11 +241,7 @@ func (d *diagnoser) otherFaults(reported []result) findings {
 
 // faultFinding reports faults with one symptom and the same candidates.
 func (d *diagnoser) faultFinding(same []incident.Fault) findings {
-	var lost losses
-	for i := range same {
-		lost.add(same[i].Client, same[i].At)
-	}
-	f := &same[0]
+	f, lost := &same[0], lossesAmong(same)
 	switch e := d.explain(f, nil, f.Symptom == incident.SymptomLateJoin); {
 	case unwitnessed(f):
 		return foundAt(f.At, finding.Inconclusive, "has a consumer whose log ends while it is a member", e)
