@@ -141,7 +141,8 @@ func (d *draft) planProduction() {
 		about += " If the handler calls heartbeat(), give the longest time between two calls."
 	}
 	if d.isFullBatch(poll) {
-		d.caveats = append(d.caveats, "--longest-batch is about max.poll.records times --per-record, so it counts as a full batch.")
+		d.caveats = append(d.caveats, "WARNING: --longest-batch is a full batch, and exceeds max.poll.interval.ms. "+
+			"The scenario has no backlog, so run and check do not show that eviction.\nFix: simulate tune finds a safe max.poll.records.")
 	} else if !d.worker() {
 		add(about, "stall", one, batch+40*time.Second, nil, value, daily)
 	} else if d.LongestBatch != nil {

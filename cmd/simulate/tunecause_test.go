@@ -76,6 +76,6 @@ func TestLeavingOnCloseIsCodeInALinkedApplication(t *testing.T) {
 func TestAHealthyRunShowsWhatLintWarnsOf(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLoaded(t, `duration = "5m"`, 1, "count = 3\nper-record = \"800ms\"", "")
-	wantAll(t, screenOf(t, "run", "app.toml"), "OK", "[full-batch-above-poll-interval]")
+	wantAll(t, screenOf(t, "run", "app.toml"), "OK", "but a backlog would evict", "[full-batch-above-poll-interval]")
 	wantNone(t, screenOf(t, "run", "app.toml", "--set", "max.poll.records=100"), "Lint")
 }

@@ -36,7 +36,11 @@ func Of(r *runner.Report) answer.Run {
 	})
 	a.Rated = r.Input != nil && len(a.Groups) > 0 && remedy.HasRates(r.Input, a.Groups[0].Name)
 	if !alerted && len(a.Groups) == 1 && r.Input != nil {
-		a.Risks = untestedRisk(r.Input, &a.Groups[0])
+		risks, lead := untestedRisks(r.Input, &a.Groups[0]), &a.Groups[0].Findings[0]
+		if i := slices.IndexFunc(risks, isAboutFullBatch); i >= 0 && lead.Level == answer.Good {
+			risks, lead.Summary = risks[i:], lead.Summary+", but a backlog would evict its consumers"
+		}
+		a.Risks = firstWarnings("", r.Input, risks[:min(1, len(risks))])
 	}
 	return a
 }

@@ -33,9 +33,9 @@ func Risks(s *scenario.Scenario) []string {
 	return firstWarnings("Lint warns: ", s, found)
 }
 
-// untestedRisk returns the first thing that lint finds. A healthy run may lack the fault that it is about. A scenario of
+// untestedRisks returns what lint finds. A healthy run may lack the fault that it is about. A scenario of
 // daily events has no backlog, so the risk of a full batch is named beside its other problems too.
-func untestedRisk(s *scenario.Scenario, g *answer.Group) []string {
+func untestedRisks(s *scenario.Scenario, g *answer.Group) []lint.Finding {
 	healthy := g.Findings[0].Level == answer.Good
 	showsBatches := slices.ContainsFunc(g.Findings, func(f answer.Finding) bool { return f.Blame != nil && f.Blame.Fault == answer.SlowBatch })
 	if !healthy && (showsBatches || !remedy.HasRates(s, g.Name)) {
@@ -44,9 +44,10 @@ func untestedRisk(s *scenario.Scenario, g *answer.Group) []string {
 	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }) {
 		return nil // the warning may be about settings that the event replaces
 	}
-	found := slices.DeleteFunc(remedy.Lint(s), func(f lint.Finding) bool { return !healthy && f.Rule.ID != "full-batch-above-poll-interval" })
-	return firstWarnings("", s, found[:min(1, len(found))])
+	return slices.DeleteFunc(remedy.Lint(s), func(f lint.Finding) bool { return !healthy && !isAboutFullBatch(f) })
 }
+
+func isAboutFullBatch(f lint.Finding) bool { return f.Rule.ID == "full-batch-above-poll-interval" }
 
 func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {
 	const most = 2
