@@ -173,9 +173,16 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 			return e.Cause == answer.Dependency && remedy.Affects(&e, f) && e.For.Quantile(0.5) >= answer.HangingPause
 		})
 	}
-	return fault == answer.Network && slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
+	return fault == answer.Network && len(withoutNetworkOutages(of, f).Events) < len(of.Events)
+}
+
+// withoutNetworkOutages leaves out the network drops of a fleet that are so long that its partitions should fail over.
+func withoutNetworkOutages(of *scenario.Scenario, f *scenario.Fleet) *scenario.Scenario {
+	rest := *of
+	rest.Events = slices.DeleteFunc(slices.Clone(of.Events), func(e scenario.Event) bool {
 		return e.Do == scenario.Drop && remedy.Affects(&e, f) && answer.IsOutage(e.For.Quantile(0.5), f.Plan.Config.HeartbeatInterval)
 	})
+	return &rest
 }
 
 // cureCheck finds what the most lenient settings achieve, then moves each back as far as that result holds. It returns
@@ -242,6 +249,10 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 		}
 	}
 	session, poll, longest := fleets[0].Plan.Config.SessionTimeout, fleets[0].Plan.RebalanceTimeout(), answer.LongestForPauses
+	if rest := withoutNetworkOutages(of, fleets[0]); len(rest.Events) < len(of.Events) && !remedy.HasRates(of, s.group()) {
+		// The longest session would delay every failover, and still not outlast those.
+		longest = min(longest, max(answer.DefaultSession, answer.Covering(s.exposure(rest).Pause, fleets[0].Plan.Config.HeartbeatInterval)))
+	}
 	_, allowed := s.sessionBounds()
 	records, usual := 0, answer.DefaultSession
 	for _, f := range fleets {

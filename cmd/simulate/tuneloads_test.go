@@ -89,3 +89,13 @@ func TestUsualSessionOfSaramaFitsItsJoin(t *testing.T) {
 		wantNone(t, screen, "JoinGroup fails")
 	}
 }
+
+func TestSessionDoesNotGrowForAnOutageBesideAWorseFault(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, "count = 4\nclient = \"librdkafka\"",
+		eventAt("5m", "drop", `who = "app-1"`, `for = "80s"`)+eventAt("15m", "stall", `who = "app-3"`, `for = "6m"`))
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "Also: network fault")
+	wantNone(t, screen, "session.timeout.ms=")
+}
