@@ -204,3 +204,12 @@ func TestReproduceAddsNoSurvivorToAnEmptiedGroup(t *testing.T) {
 	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "a group of")
 	wantAll(t, flatOutput("run", "out.toml", "--no-verify", "--verbose"), ", 4 members")
 }
+
+func TestReproduceChecksTheWorstFault(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 3\nconfig.group.protocol = \"consumer\"", eventAt("5m", "kill", `who = "app-2"`)+
+		eventAt("9m", "slow-revoke", `who = "app-1"`, `for = "7m"`)+eventAt("10m", "scale", `who = "app"`, "to = 5"))
+	screen := flatOutput("reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "If crash", "thread dump")
+	wantNone(t, screen, "--assume crash")
+}

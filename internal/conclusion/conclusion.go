@@ -26,7 +26,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 			}
 		}
 	}
-	if firstDetail(r) == faultdetail.Blocked && firstCauseDecided(r) { // the lesser fault must not displace that repair
+	if slowComesFirst(r) && a.Withheld != "" && a.Repair != "" { // the checks for a lesser fault would displace both
 		a.Candidates = nil
 	}
 	a.Current, a.Rows = currentRow(r), rows(r, &a)
@@ -88,7 +88,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		return a
 	case firstDetail(r) == faultdetail.Blocked:
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
-		a.Withheld = "The table assumes long batches. None of its settings helps a consumer that waits for another service."
+		a.Withheld = "No setting helps a consumer that waits for another service."
 		return a
 	case firstDetail(r) == faultdetail.SharedStall && r.Assumed == "":
 		a.Repair = answer.Clause(clientOf(r), answer.RemoveStall)

@@ -80,6 +80,7 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	f, missing := &worst.Findings[0], worst.Group.Missing
 	unconfirmed := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Possible })
 	replaced := func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced && f.At == f.Until }
+	onlyLacksStartup := len(missing) == 1 && strings.HasPrefix(missing[0], "earlier lines") // as almost every log does
 	switch {
 	case f.Fatal:
 	case g.ClientView && f.Verdict == finding.NoProblem:
@@ -106,6 +107,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
 	case f.Verdict == finding.Inconclusive && len(f.Candidates) > 0 && g.Consumer && g.LeaveCount > 0 && len(g.Clients) == 0:
 		return "The consumers' logs, to see why they left."
+	case len(f.Candidates) > 0 && f.Verdict.Problem() && f.Rank > 0 && len(g.Clients) == 0 && onlyLacksStartup:
+		return "The consumers' logs and restart counts, to tell these causes apart."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		if len(missing) > 1 && slices.ContainsFunc(missing[1:], func(m string) bool { return strings.Contains(m, "DEBUG") }) {
 			return capitalized(missing[0]) + ". The broker shows slow revocations only at DEBUG level."

@@ -120,7 +120,9 @@ func (p *page) fix() {
 		if a.Repair != "" {
 			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are the candidates for a lesser fault.")
 		}
-		p.candidates(true)
+		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
+			p.Labelled("Check", a.Withheld)
+		}
 		return
 	case a.Withheld != "":
 		p.Labelled("Fix", textfmt.Capital(strings.TrimPrefix(a.Repair+". "+a.Withheld, ". ")))
