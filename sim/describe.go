@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sort"
 
 	"simulate/sim/assignors"
 	"simulate/sim/clock"
@@ -89,8 +90,10 @@ func (w *world) describe(group string) Description {
 	}
 	request := wire.Request{API: wire.OffsetFetch, Group: group, Generation: wire.NoGeneration, Body: &wire.OffsetFetchRequest{All: true}}
 	if fetched, ok := w.ask(p, request).(*wire.OffsetFetchResponse); ok {
-		d.Offsets = slices.SortedFunc(slices.Values(fetched.Offsets), func(a, b wire.FetchedOffset) int {
-			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+		d.Offsets = append(d.Offsets, fetched.Offsets...)
+		sort.SliceStable(d.Offsets, func(i, j int) bool { // see package stable
+			a, b := &d.Offsets[i], &d.Offsets[j]
+			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition)) < 0
 		})
 	}
 	for i, o := range d.Offsets {

@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -95,6 +95,6 @@ func (w *world) skipPauses(to clock.Time, v *survey) (listed []trace.Event) {
 			p.next, *p.every, *p.lasts = s.Next.Add(-to.Sub(w.now())), s.Gaps, s.Lengths
 		}
 	}
-	slices.SortStableFunc(listed, func(a, b trace.Event) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(listed, func(i, j int) bool { return listed[i].At < listed[j].At }) // see package stable
 	return listed
 }
