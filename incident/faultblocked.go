@@ -18,7 +18,17 @@ import (
 var errorRoom = room{each: 200, left: 2_000}
 
 // lastPoll returns when a stalled member had last polled.
-func (f *Fault) lastPoll() logs.Instant { return f.At.Add(-f.patience()) }
+func (f *Fault) lastPoll() logs.Instant {
+	if f.expiredAfterPollTimeout() {
+		return f.At.Add(-f.For - f.patience())
+	}
+	return f.At.Add(-f.patience())
+}
+
+// expiredAfterPollTimeout reports whether a member stopped its heartbeats at a poll timeout, instead of leaving.
+func (f *Fault) expiredAfterPollTimeout() bool {
+	return f.Symptom == SymptomExpired && slices.Equal(f.Kinds, []FaultKind{FaultSlow}) && !f.behaviour().HandlerHeartbeats
+}
 
 // patience returns for how long a member may be busy. kafkajs has no limit but its session timeout.
 func (f *Fault) patience() time.Duration {
@@ -31,7 +41,7 @@ func (f *Fault) patience() time.Duration {
 // stalled reports whether a member stopped polling, or probably sent no heartbeats because its handler was running.
 func (f *Fault) stalled() bool {
 	lost := f.Symptom == SymptomExpired || f.Symptom == SymptomRemoved
-	return f.Symptom == SymptomPollTimeout || lost && f.Library == logs.KafkaJS && f.Kinds[0] == FaultSlow
+	return f.Symptom == SymptomPollTimeout || f.expiredAfterPollTimeout() || lost && f.Library == logs.KafkaJS && f.Kinds[0] == FaultSlow
 }
 
 // stalledUntil returns the end of a fault. A log without joins has one fault for all its poll timeouts.
@@ -84,7 +94,7 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 			first := waits[f][0].place
 			f.Decisive, f.Lines, f.Also = first, append(f.Lines, first), nil
 			evidence := "Its log has " + metrics.Plural(len(waits[f]), "timeout") + " of another call in that time."
-			if f.Symptom != SymptomPollTimeout {
+			if f.Library == logs.KafkaJS {
 				f.Evidence = f.subject() + " lost its membership."
 				evidence += " Its handler probably waited for a database or a service, and kafkajs sends no heartbeats meanwhile."
 			}

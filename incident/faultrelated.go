@@ -71,7 +71,15 @@ func noteSharedExpiry(all []Fault) {
 			return o.Symptom == SymptomExpired && o.Member != f.Member && elapsed(o.At, f.At).Abs() <= heartbeatInterval
 		}
 		survived := f.UsesConsumerProtocol() && slices.Equal(f.Kinds, []FaultKind{FaultPause, FaultNetwork, FaultSlow})
-		if survived && f.At != logs.NoTime && slices.ContainsFunc(all, together) {
+		cutOff := func(o Fault) bool {
+			return together(o) && o.Library != logs.NoLibrary && slices.Equal(o.Kinds, []FaultKind{FaultNetwork})
+		}
+		switch {
+		case !survived || f.At == logs.NoTime:
+		case slices.ContainsFunc(all, cutOff):
+			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultPause}
+			f.conclude("So was another member at that time, whose log shows that it could not reach the coordinator.", FaultNetwork)
+		case slices.ContainsFunc(all, together):
 			f.Kinds = []FaultKind{FaultNetwork, FaultPause, FaultSlow}
 		}
 	}

@@ -195,7 +195,9 @@ func (d *draft) foldSimultaneous() {
 
 // foldRecurring replaces three or more acts of one kind by a repeating one.
 func (d *draft) foldRecurring(verb scenario.Verb) {
-	recurs := func(a act) bool { return a.do == verb && a.group == nil && !a.followUp }
+	ofVerb := func(a act) bool { return a.do == verb && a.group == nil && !a.followUp }
+	usual := d.usualVictim(ofVerb)
+	recurs := func(a act) bool { return ofVerb(a) && (usual == "" || a.who == usual) }
 	d.foldSeries(recurs, func([]act, act) bool { return true }, func(series []act) []act {
 		a, all := series[0], lengths(series)
 		overlaps := len(members(series)) == 1 && slices.Max(all) >= period(series) // two faults would merge into one
@@ -211,6 +213,18 @@ func (d *draft) foldRecurring(verb scenario.Verb) {
 		a.with(pair{"every", span(period(series))}, pair{"times", strconv.Itoa(len(series))})
 		return []act{a}
 	})
+}
+
+// usualVictim returns the member that most of the matching acts are about, or "". Its loop is a fault of its own.
+func (d *draft) usualVictim(matches func(act) bool) string {
+	acts := slices.DeleteFunc(slices.Clone(d.acts), func(a act) bool { return !matches(a) })
+	counts := map[string]int{}
+	for _, a := range acts {
+		if counts[a.who]++; 4*counts[a.who] > 3*len(acts) {
+			return a.who
+		}
+	}
+	return ""
 }
 
 // foldStarts joins the starts with which a fleet first forms.

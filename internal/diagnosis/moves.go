@@ -21,9 +21,12 @@ func (d *diagnoser) coordinatorLost() findings {
 	}
 	brokersMoved := d.TimeIn[incident.Elsewhere] > 0 || d.State == incident.Elsewhere || len(d.Brokers) > 1
 	onlyLostConnections := f == nil && !brokersMoved && (c.Rebalances == 0 || c.Disconnected)
+	keptLosing := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { // long after the evictions
+		return c.CoordinatorLost >= loopCount && d.evictions.last != logs.NoTime && c.CoordinatorLostAt > d.evictions.last.Add(betweenChanges)
+	})
 	e := d.fromCause(c, false)
 	switch {
-	case onlyLostConnections && d.eviction() != nil:
+	case onlyLostConnections && d.eviction() != nil && !keptLosing:
 		return nil
 	case onlyLostConnections:
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)

@@ -36,17 +36,25 @@ func (g *group) isDaily(f *harm.Fault) bool {
 	return !x.Case().Blocking && len(f.Removals)+len(f.Overruns) == 0
 }
 
-// knownFirst returns the faults by harm, with the guesses last.
+// knownFirst returns the faults by harm, with the guesses last. A daily fault that the group tolerates follows one that
+// evicts healthy members, because a run has each only once, whatever their rates.
 func (g *group) knownFirst() []*harm.Fault {
-	var known, guesses []*harm.Fault
+	evictsDaily := slices.ContainsFunc(g.faults, func(f *harm.Fault) bool {
+		known := g.subject(f).Provenance()
+		return known.Rated && !known.Guessed && f.Blame().HealthyEvictions > 0
+	})
+	var known, tolerated, guesses []*harm.Fault
 	for _, f := range g.faults {
-		if g.isGuess(f) {
+		switch {
+		case g.isGuess(f):
 			guesses = append(guesses, f)
-		} else {
+		case evictsDaily && g.isDaily(f):
+			tolerated = append(tolerated, f)
+		default:
 			known = append(known, f)
 		}
 	}
-	return append(known, guesses...)
+	return append(append(known, tolerated...), guesses...)
 }
 
 // isOrdinary reports whether a fault is a guess or a daily event, from which the group recovers as any group would.
