@@ -117,7 +117,9 @@ func moreMembersThanPartitions(v *view) {
 		}
 		c := cure{instead: "run no more members than partitions"}
 		threaded := slices.ContainsFunc(g.fleets, func(i int) bool { return v.Fleets[i].Plan.Consumers() > 1 })
-		if g.fleet > surplus && !threaded {
+		if v.busyConsumers(&v.Fleets[g.fleets[0]].Plan) >= float64(partitions) {
+			c.instead = "add partitions, because the load needs more active members"
+		} else if g.fleet > surplus && !threaded {
 			c.set = g.to + "=" + strconv.Itoa(g.fleet-surplus)
 		}
 		v.report(g.path, c, "group %s reaches %s for %s. That leaves %s idle but still part of every rebalance",

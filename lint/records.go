@@ -58,6 +58,16 @@ func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
 	return time.Duration(min(records*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
 }
 
+// busyConsumers returns how many consumers the records of a plan's topics keep busy.
+func (v *view) busyConsumers(p *consumers.Plan) (busy float64) {
+	for _, t := range v.Topics {
+		if slices.Contains(p.Topics, t.Name) && t.Rate.Records > 0 {
+			busy += float64(t.Rate.Records) * float64(mean(p.PerRecord)) / float64(t.Rate.Per)
+		}
+	}
+	return busy
+}
+
 // mean estimates the mean of a distribution from its quantiles.
 func mean(d random.Distribution) time.Duration {
 	if d.IsConstant() {
