@@ -79,6 +79,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
 		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
 			worst.Detail = faultdetail.ClosedLate
+		case worst.Detail == faultdetail.Loop && sharedKill != "":
+			worst.Evidence += " " + sharedKill
 		case worst.Detail != incident.NoDetail:
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin

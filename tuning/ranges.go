@@ -45,7 +45,7 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 			"Raise their limit to use "+remedy.Span(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval))+".")
 	}
 	silence := x.Pause + f.Plan.Config.HeartbeatInterval
-	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(best.cell.Loaded.Scenario) {
+	if silence > longest && silence < answer.LongestForPauses && !s.causeIsOutage(of) && !s.blames(answer.CrashLoop) {
 		needed := min(answer.Covering(x.Pause, f.Plan.Config.HeartbeatInterval), answer.LongestForPauses)
 		s.report.Production.AboveLimit = needed
 		if !atLimit {

@@ -59,3 +59,28 @@ func TestLogOfOneMemberDoesNotSplitASharedOutage(t *testing.T) {
 	save(t, "app.log", log)
 	wantAll(t, flatOutput("analyze", "server.log", "app.log"), "lost 2 members", "could not reach the coordinator", "lost its coordinator")
 }
+
+func TestLesserEvictionDoesNotLeadACrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, "count = 4\npod = {}\nconfig.group.protocol = \"consumer\"",
+		eventAt("2m", "crash-loop", `who = "app-2"`, `up = "70s"`, `until = "15m"`)+eventAt("22m", "drop", `who = "app-3"`, `for = "70s"`))
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "FIX THE CAUSE")
+	wantNone(t, screen, "max.session.timeout.ms")
+}
+
+func TestLoopOfAllMembersPointsToWhatTheyShare(t *testing.T) {
+	t.Chdir(t.TempDir())
+	waves := eventAt("5m", "restart", `who = "app"`, "graceful = false", `down = "20s"`, `every = "8m"`, "times = 3")
+	saveLog(t, halfAnHour, "count = 4", waves)
+	wantAll(t, flatOutput("analyze", "server.log"), "Crash loop", "check what they share")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml"), "check what they share")
+}
+
+func TestIdleMembersOfAnOverloadedGroupNeedPartitions(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for perRecord, want := range map[string]string{"100ms": "fleet.app.count=12", "700ms": "add partitions"} {
+		saveApp(t, steadyLoad, "count = 16\nper-record = "+strconv.Quote(perRecord), "")
+		wantAll(t, flatOutput("lint", "app.toml"), want)
+	}
+}

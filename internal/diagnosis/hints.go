@@ -28,7 +28,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	replacedAhead := f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultRestart && f.Successor != "" && f.Until < f.At
 	restarted := slices.Equal(f.Kinds, kinds{incident.FaultRestart}) || replacedAhead
-	if f.Detail == incident.NoDetail && restarted && d.expiredWithOthers(f) {
+	if (f.Detail == incident.NoDetail || f.Detail == faultdetail.Loop) && restarted && d.expiredWithOthers(f) {
 		return restartedTogether
 	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {

@@ -123,7 +123,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
 	case a.Hangs && a.Daily.Rated > 0:
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
-	case needsOtherSetting(a):
+	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
