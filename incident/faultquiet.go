@@ -54,7 +54,8 @@ func (f *Fault) idleLeave(said []clue, l *clientLog) {
 	const longestShutdown = 2 * time.Minute
 	back, joined := firstClue(later, ofKind(logs.JoinSent)), said[len(said)-1]
 	hadPartitions := firstClue(later, func(c clue) bool { return c.kind == logs.PartitionsRevoked && c.held }) != nil
-	newID := joined.member != "" && firstClue(l.between(logs.NoTime, leave.at), func(c clue) bool { return c.member == joined.member }) == nil
+	sameMember := func(c clue) bool { return c.member == joined.member }
+	newID := joined.member != "" && !slices.ContainsFunc(l.between(logs.NoTime, leave.at), sameMember)
 	stayedLong := f.Since == logs.NoTime || elapsed(f.Since, leave.at) >= kafka.DefaultPollInterval
 	switch {
 	case back != nil && hadPartitions && newID && elapsed(leave.at, back.at) > lateRejoin: // its peers rejoin sooner

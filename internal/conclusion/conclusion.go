@@ -21,7 +21,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
 	if ofLesserFault := a.BesideCause || firstCauseDecided(r); ofLesserFault && a.Withheld != "" {
 		for i := range a.Candidates {
-			if c := &a.Candidates[i]; c.Best == 0 && (c.Caveat == "" || c.Caveat == forAnotherFault) { // a withheld fix must not return as plain advice
+			// A withheld fix must not return as plain advice.
+			if c := &a.Candidates[i]; c.Best == 0 && (c.Caveat == "" || c.Caveat == forAnotherFault) {
 				c.Best, c.Caveat, c.Repair = -1, "", repair(r, r.Hypotheses[i].Fault)
 			}
 		}
