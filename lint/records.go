@@ -46,27 +46,25 @@ func (v *view) fullBatch(s setup) (what string, d random.Distribution) {
 
 // backlogBatch returns the first batch of a member that has kept its partitions but has not polled for a time.
 func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
-	var records float64
-	for _, t := range v.Topics {
-		if slices.Contains(s.plan.Topics, t.Name) && t.Rate.Records > 0 {
-			records += float64(t.Rate.Records) * float64(idle) / float64(t.Rate.Per) / float64(max(1, s.fleet.Count))
-		}
-	}
+	records := v.producedIn(s.plan, idle) / float64(max(1, s.fleet.Count))
 	if unlimited := s.plan.Config.MaxPollRecords == 0 && profileOf(s.plan).Has(maxPollRecords); !unlimited {
 		records = min(records, float64(s.batchSize()))
 	}
 	return time.Duration(min(records*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
 }
 
-// busyConsumers returns how many consumers the records of a plan's topics keep busy.
-func (v *view) busyConsumers(p *consumers.Plan) (busy float64) {
+// producedIn returns how many records a plan's topics get in a time.
+func (v *view) producedIn(p *consumers.Plan, d time.Duration) (records float64) {
 	for _, t := range v.Topics {
 		if slices.Contains(p.Topics, t.Name) && t.Rate.Records > 0 {
-			busy += float64(t.Rate.Records) * float64(mean(p.PerRecord)) / float64(t.Rate.Per)
+			records += float64(t.Rate.Records) * float64(d) / float64(t.Rate.Per)
 		}
 	}
-	return busy
+	return records
 }
+
+// busyConsumers returns how many consumers the records of a plan's topics keep busy.
+func (v *view) busyConsumers(p *consumers.Plan) float64 { return v.producedIn(p, mean(p.PerRecord)) }
 
 // mean estimates the mean of a distribution from its quantiles.
 func mean(d random.Distribution) time.Duration {

@@ -176,11 +176,7 @@ func (s *story) populateConsumers() {
 	if len(s.lives) == 0 {
 		n = max(n, 1)
 	}
-	for _, l := range s.lives {
-		if !l.joins {
-			n--
-		}
-	}
+	n -= s.initialSize()
 	if (s.after(-1, logs.MemberReconciled) >= 0 || s.wasEmptied()) && len(s.lives) > 0 { // the log then names every member
 		return
 	}
@@ -301,7 +297,7 @@ func (s *story) wasEmptied() bool {
 // lacksSize reports whether a broker's log begins after the group formed, and never gives its size.
 func (s *story) lacksSize() bool {
 	givesSize := slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Members > 0 })
-	return !s.sketch && !s.debug && !givesSize && !s.wasEmptied() && slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins })
+	return !s.sketch && !s.debug && !givesSize && !s.wasEmptied() && s.initialSize() > 0
 }
 
 // missingEpochs counts the epoch bumps that only a gap in the numbers shows.

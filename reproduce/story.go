@@ -153,8 +153,9 @@ func (s *story) initialSize() (n int) {
 // resize replaces the guessed members with as many as the given initial size needs.
 func (s *story) resize(members int) {
 	s.lives = slices.DeleteFunc(s.lives, func(l *life) bool { return l.id == "" && !l.joins && l.end == stays })
+	consumer := s.consumer && s.after(-1, logs.Migrated) < 0
 	for range members - s.initialSize() {
-		s.lives = append(s.lives, &life{until: -1, consumer: s.consumer && s.after(-1, logs.Migrated) < 0})
+		s.lives = append(s.lives, &life{until: -1, consumer: consumer})
 	}
 }
 

@@ -20,10 +20,11 @@ func (s *Search) warnOfOtherLoads(then *scenario.Scenario) {
 	}
 	guessed := slices.ContainsFunc(a.Guesses, func(g safety.Guess) bool { return g.IsBatch() })
 	for _, f := range s.fleets(then) {
-		if warning := backlogWarning(then, f); warning != "" && !guessed {
+		x := remedy.Expose(then, f, remedy.Usual)
+		if warning := backlogWarning(then, f, &x); warning != "" && !guessed {
 			s.report.Warnings = appendNew(s.report.Warnings, warning)
 		}
-		c, pause := &f.Plan.Config, s.expose(then, f, remedy.Usual).Pause
+		c, pause := &f.Plan.Config, x.Pause
 		if pause > c.SessionTimeout-c.HeartbeatInterval && pause < c.SessionTimeout {
 			s.report.Warnings = appendNew(s.report.Warnings, "The longest pause ("+remedy.Span(pause.Round(time.Second))+
 				") can evict a member that is idle, or was about to send a heartbeat. A session timeout of "+
@@ -33,14 +34,13 @@ func (s *Search) warnOfOtherLoads(then *scenario.Scenario) {
 }
 
 // backlogWarning says when a batch stops a fleet's heartbeats for longer than its session, or returns "".
-func backlogWarning(of *scenario.Scenario, f *scenario.Fleet) string {
-	c, x := &f.Plan.Config, remedy.Expose(of, f, remedy.Usual)
-	perRecord := remedy.Mean(f.Plan.PerRecord)
+func backlogWarning(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure) string {
+	c, perRecord := &f.Plan.Config, remedy.Mean(f.Plan.PerRecord)
 	switch {
 	case remedy.UsesEventLoop(f) && c.MaxPollRecords == 0 && perRecord > 0 && of.HasRecords():
 		return fmt.Sprintf("If the handler never awaits, a backlog of %d records evicts its consumer. Set max_poll_records well below that.",
 			x.Session.Tolerates/perRecord+1)
-	case expiresInRebalance(f, &x):
+	case expiresInRebalance(f, x):
 		text := "A batch of over " + remedy.Span(c.SessionTimeout) + " evicts a cooperative Java consumer if it begins during a rebalance. "
 		if x.Repeated > c.SessionTimeout {
 			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so lower max.poll.records."

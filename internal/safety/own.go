@@ -191,12 +191,11 @@ func Checks(s *scenario.Scenario, group string) (checks []Check) {
 
 // backloggedRebalance adds a member while every batch is full. On an event loop, each step of a rejoin waits for a batch.
 func backloggedRebalance(s *scenario.Scenario, group string, batch time.Duration) Fault {
-	const endless = 100_000_000
 	f := probe(s, group, "a rebalance with a backlog", moreMembers(s, group, 1)...)
 	*f.Scenario.Jitter += 2 * batch // a heartbeat and its answer take one each
 	f.Scenario.Duration += 2 * batch
 	for i := range f.Scenario.Topics {
-		f.Scenario.Topics[i].Backlog = endless
+		f.Scenario.Topics[i].Backlog = answer.EndlessBacklog
 	}
 	for i := range f.Scenario.Fleets {
 		f.Scenario.Fleets[i].Plan.Config.AutoOffsetReset = "earliest"
