@@ -31,7 +31,7 @@ func playground(r release, dir string) (files, error) {
 	const engine, reportFiles = "./cmd/playground", "reports/internal/htmlfmt/html/"
 	wasm := platform{"js", "wasm"}
 	module := filepath.Join(dir, "simulate.wasm")
-	if err := wasm.build(r, engine, module, append(inliningFlags(), "-tags=playground")...); err != nil {
+	if err := wasm.build(r, engine, module, append(sizeFlags(), "-tags=playground")...); err != nil {
 		return nil, err
 	}
 	root, err := wasm.goTool("env", "GOROOT")
@@ -62,9 +62,10 @@ func playground(r release, dir string) (files, error) {
 	return site, err
 }
 
-// inliningFlags limit inlining to the simulation's inner loop. Elsewhere it mainly adds to the download.
-func inliningFlags() []string {
-	flags := []string{"-gcflags=all=-l"}
+// sizeFlags limit inlining and stack buffers for slices to the simulation's inner loop. Elsewhere they mainly add to the
+// download.
+func sizeFlags() []string {
+	flags := []string{"-gcflags=all=-l -d=variablemakethreshold=0"}
 	for _, pattern := range []string{
 		"runtime", "internal/runtime/...", "internal/abi", "internal/goarch", "internal/bytealg", "internal/byteorder",
 		"math", "math/bits", "cmp", "sync/atomic", "unicode/utf8",
