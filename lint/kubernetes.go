@@ -34,11 +34,16 @@ func (v *view) staticDeployments() {
 	}
 }
 
+// scalesDown reports whether an autoscaler can remove pods of a fleet.
+func scalesDown(f *scenario.Fleet) bool {
+	return f.Autoscaler != nil && f.Autoscaler.Min < max(f.Autoscaler.Max, f.Count)
+}
+
 // staticAutoscaled reports static members that an autoscaler can remove.
 func (v *view) staticAutoscaled() {
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
-		if a := f.Autoscaler; f.Static && a != nil && a.Min < max(a.Max, f.Count) && !leaves(&scenario.Event{Do: scenario.Stop}, f) {
+		if f.Static && scalesDown(f) && !leaves(&scenario.Event{Do: scenario.Stop}, f) {
 			v.report(fleetKey(i, "static"), cure{"use dynamic membership, or a fixed number of pods", "fleet." + f.Name + ".static=false"},
 				"static members of %s stay in the group after a scale-down. Their partitions are not consumed for up to %s",
 				f.Name, in(f.Plan.Config.SessionTimeout))
@@ -93,7 +98,8 @@ const aStall, aCallback = "a stall", "a rebalance callback"
 func livenessProbeTooStrict(v *view) {
 	for i := range v.Fleets {
 		s := v.setupOf(i)
-		if v.probesDuringBoot(i) || s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
+		v.probesDuringBoot(i)
+		if s.fleet.Pod == nil || s.fleet.Pod.Liveness == nil {
 			continue
 		}
 		pause, stall := v.longestTolerated(s)
@@ -123,10 +129,10 @@ func (v *view) longestCallback(s setup) time.Duration {
 }
 
 // probesDuringBoot reports a probe that can give up before the application has booted.
-func (v *view) probesDuringBoot(fleet int) bool {
+func (v *view) probesDuringBoot(fleet int) {
 	f := &v.Fleets[fleet]
 	if f.Pod == nil {
-		return false
+		return
 	}
 	name, probe, fix := "liveness", f.Pod.Liveness, answer.DelayProbe
 	if f.Pod.Startup != nil {
@@ -134,11 +140,10 @@ func (v *view) probesDuringBoot(fleet int) bool {
 	}
 	check := liveness.InBoot(probe)
 	if !check.Restarts(rare(f.Plan.Boot)) {
-		return false
+		return
 	}
 	v.report(fleetKey(fleet, "pod."+name), cure{instead: answer.Clause(answer.Client{}, fix)},
 		"%s, but the %s probe of %s can restart the pod after %s", lasts("the boot", f.Plan.Boot), name, f.Name, in(check.Limit()))
-	return true
 }
 
 // longestTolerated returns the longest pause and stall of a fleet that end before its timeouts expire. A probe exists to

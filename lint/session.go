@@ -69,7 +69,11 @@ func sessionBelowRequestTimeout(v *view) {
 		if !profileOf(s.plan).OnJava() || c.SessionTimeout >= noticed+c.ReconnectMax {
 			continue
 		}
-		fix := v.longerSession(s.plan, "raise the session timeout to "+in(need)+", or lower "+requestTimeout, s.to+sessionTimeout, need)
+		instead := "raise the session timeout to " + in(need) + ", or lower " + requestTimeout
+		if !v.crashes(s.plan.Group) { // otherwise longerSession names that cost
+			instead += "; a longer session timeout delays each failover"
+		}
+		fix := v.longerSession(s.plan, instead, s.to+sessionTimeout, need)
 		v.report(s.at(sessionTimeout), fix.withoutSetIf(v.expiresAnyway(s, need)),
 			"detecting a dead coordinator connection takes %s + %s (%s), and reconnecting up to %s more. By then %s (%s) has expired",
 			keyOf(s.plan, heartbeat), requestTimeout, in(noticed), in(c.ReconnectMax), keyOf(s.plan, sessionTimeout), in(c.SessionTimeout))

@@ -424,6 +424,11 @@ func (c *answerCase) lintDoesNoHarm() {
 			c.broke("4 lint's --set does not load", "%v", err)
 			continue
 		}
+		if fleet, static := strings.CutSuffix(f.Set, ".static=true"); static {
+			if again, _ := simulate("lint", c.file, "--set", f.Set); strings.Contains(again, fleet+".static=false") {
+				c.broke("4 lint takes its --set back", "%s, %s", f.Rule, f.Set)
+			}
+		}
 		before := c.baseline()
 		if after.worseOtherwise(before) || after.moreDowntime(before) && after.healthy >= before.healthy {
 			c.broke("4 lint's --set does harm", "%s, %s: %+v becomes %+v", f.Rule, f.Set, before, after)
