@@ -12,11 +12,14 @@ import (
 	"simulate/sim/scenario"
 )
 
-// warnOfOtherLoads names the evictions that the chosen settings avoid only at the scenario's load.
+// warnOfOtherLoads names the lag and the evictions that the chosen settings avoid only at the scenario's load.
 func (s *Search) warnOfOtherLoads(then *scenario.Scenario) {
 	a := s.report.Production
 	if a.Ranges == nil || a.Doubt != nil { // the report names evictions already
 		return
+	}
+	if cost := remedy.ThroughputCost(s.Study.Base.Scenario, then, s.group()); cost != "" {
+		s.report.Warnings = append(s.report.Warnings, cost)
 	}
 	guessed := slices.ContainsFunc(a.Guesses, func(g safety.Guess) bool { return g.IsBatch() })
 	for _, f := range s.fleets(then) {

@@ -7,7 +7,6 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
-	"simulate/internal/safety"
 	"simulate/sim/scenario"
 )
 
@@ -77,18 +76,6 @@ func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candida
 		}
 	}
 	return nil
-}
-
-// remainingCause returns the cause without the advice to restart sooner, if the chosen settings make that unnecessary.
-func (s *Search) remainingCause(a *safety.Assessment) *answer.Finding {
-	restart := s.exposure(s.best.cell.Loaded.Scenario).Restart
-	outlastsRestart := a.Applies(answer.RaiseSession) && restart > 0 && a.Chosen.Restart > restart
-	if s.cause == nil || !outlastsRestart && !a.Applies(answer.Dynamic) {
-		return s.cause
-	}
-	cause := *s.cause
-	cause.Fixes = slices.DeleteFunc(slices.Clone(cause.Fixes), func(fix answer.Fix) bool { return fix.ID == answer.RestartSooner })
-	return &cause
 }
 
 // warnOfLocalState names the usual reason for static members, if the recommendation drops them and the scenario lacks it.

@@ -215,7 +215,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 			a.Ranges = nil // no value is safe then
 		}
 		s.warnOfOtherLoads(then)
-		a.Cause, a.Unblamed = s.remainingCause(a), s.unblamed
+		a.Cause, a.Unblamed = s.remainingCause(ctx, a), s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
 }
@@ -253,6 +253,36 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	return cause
+}
+
+// remainingCause returns the cause without the fixes that the chosen settings make unnecessary.
+func (s *Search) remainingCause(ctx context.Context, a *safety.Assessment) *answer.Finding {
+	if s.cause == nil {
+		return nil
+	}
+	var needless []answer.FixID
+	restart := s.exposure(s.best.cell.Loaded.Scenario).Restart
+	if outlasts := a.Applies(answer.RaiseSession) && restart > 0 && a.Chosen.Restart > restart; outlasts || a.Applies(answer.Dynamic) {
+		needless = append(needless, answer.RestartSooner)
+	}
+	forLongBatches := []answer.FixID{answer.TolerantProbe, answer.RaiseGrace, answer.RaiseMinimum}
+	if a.Applies(answer.FewerRecords) && slices.ContainsFunc(forLongBatches, s.cause.Advises) && s.hasNoCause(ctx, s.best) {
+		needless = append(needless, forLongBatches...)
+	}
+	cause := *s.cause
+	cause.Fixes = slices.DeleteFunc(slices.Clone(cause.Fixes), func(fix answer.Fix) bool { return slices.Contains(needless, fix.ID) })
+	return &cause
+}
+
+// hasNoCause reports whether no fault harms the group in several runs with a candidate's settings.
+func (s *Search) hasNoCause(ctx context.Context, c *candidate) bool {
+	for r := range fewestCompared {
+		run, _, err := runner.RunUnjudged(ctx, c.cell.Loaded.Replication(r))
+		if err != nil || run.Outcome != runner.Finished || verdict.RootCause(&run, s.group()) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // hangsWithoutBatchTime reports whether consumers hang at a measured rate, and no batch can size a shorter poll interval.

@@ -108,9 +108,12 @@ func (z *sizer) stabilize() Proposal {
 	}
 	now := z.fleet.Autoscaler.Stabilization
 	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.Subject.longestDip())))
-	return Proposal{Title: "autoscaler.stabilization=" + Span(window), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-		return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
-	})}
+	return Proposal{
+		Title: "autoscaler.stabilization=" + Span(window), Cost: "Spare pods then run for longer.",
+		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
+			return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
+		}),
+	}
 }
 
 // longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.

@@ -35,10 +35,13 @@ func (z *sizer) batchLimit() time.Duration {
 
 // fewerRecords proposes the largest round batch that fits the limit with the margin.
 func (z *sizer) fewerRecords() Proposal {
-	batch := func(records int) time.Duration {
+	with := func(records int) *scenario.Fleet {
 		changed := *z.fleet
 		changed.Plan.Config.MaxPollRecords = records
-		return answer.WithMargin(FullBatch(z.Subject.Scenario, &changed))
+		return &changed
+	}
+	batch := func(records int) time.Duration {
+		return answer.WithMargin(FullBatch(z.Subject.Scenario, with(records)))
 	}
 	now, most := mostRecords(z.Subject.Scenario, z.fleet), z.batchLimit()
 	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
@@ -47,18 +50,40 @@ func (z *sizer) fewerRecords() Proposal {
 	fitting := func(limit time.Duration) int {
 		return answer.RoundRecords[slices.IndexFunc(answer.RoundRecords, func(n int) bool { return batch(n) <= max(batch(1), limit) })]
 	}
-	n := fitting(most)
+	n, enough := fitting(most), fitting(z.longestBatch())
+	for _, more := range slices.Backward(answer.RoundRecords) { // spare capacity is worth more than a shorter wait
+		if n < more && more <= min(enough, now-1) && !z.ProbedInBatch && losesReserve(z.Subject.Scenario, z.fleet, with(n)) {
+			n = more
+		}
+	}
 	p := setting(RecordsKey, strconv.Itoa(n))
 	p.changes = only(func(f *scenario.Fleet) bool {
 		return f.Name == z.fleet.Name || mostRecords(z.Subject.Scenario, f) > n && NeedsFewerRecords(z.Subject.Scenario, f, z.fleet)
 	}, p.changes)
-	if enough := fitting(z.longestBatch()); n < enough && enough < now && z.PollExpired { // lint and tune advise that value
+	if n < enough && enough < now && z.PollExpired { // lint and tune advise that value
 		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
 	}
 	if LimitsBytes(z.fleet) {
 		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}
 	return when(batch(n) < batch(now) && batch(now) > most, p)
+}
+
+// losesReserve reports whether a fleet keeps up with one process down, but no longer does with smaller batches.
+func losesReserve(s *scenario.Scenario, was, will *scenario.Fleet) bool {
+	left := max(mostConsumers(s, was)-was.Plan.Consumers(), was.Plan.Consumers())
+	before, after := SteadyLoad(s, was, left), SteadyLoad(s, will, left)
+	return before < 1 && after >= 1 && after > leastHeadroom*before
+}
+
+// ThroughputCost says that smaller batches use up a group's spare capacity, or returns "".
+func ThroughputCost(before, after *scenario.Scenario, group string) string {
+	was, will := Fleets(before, group), Fleets(after, group)
+	if len(was) != 1 || len(will) != 1 || !losesReserve(before, was[0], will[0]) {
+		return ""
+	}
+	return fmt.Sprintf("Smaller batches raise the load to %.0f%% of capacity, so lag grows while one process is down.",
+		100*Load(after, will[0]))
 }
 
 // NeedsFewerRecords reports whether a fleet should get the smaller batches of a slow peer. They cost throughput, so its own

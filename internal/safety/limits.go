@@ -38,7 +38,7 @@ type Limits struct {
 	// The mean time for which at least one partition is not consumed.
 	Crash, Deployment, Failover time.Duration
 
-	OwnDeployment bool // the scenario describes one; otherwise Deployment is that of a standard rolling restart
+	OwnDeployment bool // the scenario describes one; otherwise Deployment is that of a standard one
 
 	Lost time.Duration // the outage without a restart, if a static member ends a crash sooner by restarting; otherwise 0
 
@@ -119,12 +119,8 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 			l.FailsFloor = append(l.FailsFloor, f.Name)
 		}
 	}
-	const down, gap = standardDown, 30 * time.Second
+	const down = standardDown
 	crash := scenario.Event{Do: scenario.Restart, Who: members(s, group, scenario.ByAny), Down: random.Constant(down)}
-	deployment := scenario.Event{
-		Do: scenario.RollingRestart, Who: members(s, group, scenario.ByFleet), Graceful: true,
-		Down: random.Constant(down), Gap: gap, Batch: (fleets[0].Count + 9) / 10,
-	}
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
 	l.Crash = r.outage(ctx, ownOr(s, group, remedy.IsCrash, crash))
 	if owners := Partitions(s, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
@@ -136,7 +132,8 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if f := longestSession(fleets); f.Static && hasPeers(fleets) && l.Crash < f.Plan.Config.SessionTimeout-2*f.Plan.Config.HeartbeatInterval {
 		l.Lost = r.Lost(ctx, s, group)
 	}
-	l.Deployment, l.OwnDeployment = r.outage(ctx, ownOr(s, group, isDeployment, deployment)), HasDeployment(s, group)
+	l.Deployment = r.outage(ctx, ownOr(s, group, isDeployment, standardDeployment(s, group)))
+	l.OwnDeployment = HasDeployment(s, group)
 	l.Failover = r.outage(ctx, probe(s, group, "a failover", failover))
 	return l
 }

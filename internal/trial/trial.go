@@ -208,6 +208,12 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 			return "Its safety depends on " + guess.What + ", which is assumed.", b.takeError()
 		}
 	}
+	if r.Effect == answer.Helps {
+		if reason = b.runner.RolloutCost(ctx, b.Scenario, r.Scenario, b.Group.Name); reason != "" {
+			r.Effect = answer.Undecided
+			return "It " + reason + ".", b.takeError()
+		}
+	}
 	if r.Effect == answer.Helps && r.Setting {
 		if r.Effect, reason = b.worth(ctx, r, baseline); r.Effect != answer.Helps {
 			return reason, b.takeError()
@@ -226,7 +232,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
 	case safety.StopsForCrashes(b.Scenario, r.Scenario, b.Group.Name, p.Faults...):
 		r.Effect = answer.Undecided
-		return "It needs a full stop, which pays off only if the crashes go on.", nil
+		return "It needs a full stop, which pays off only if such faults go on.", nil
 	case p.Undecided != "":
 		r.Effect = answer.Undecided
 		return p.Undecided, nil
@@ -355,8 +361,10 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 	}
 	key := changes[0].Key
 	r.Costs = precondition(r.Changes)
-	if p.Cost != "" {
-		r.Costs = append(r.Costs, p.Cost)
+	for _, cost := range []string{p.Cost, remedy.ThroughputCost(b.Scenario, r.Scenario, b.Group.Name)} {
+		if cost != "" {
+			r.Costs = append(r.Costs, cost)
+		}
 	}
 	for _, f := range remedy.Introduced(remedy.LintGroup(b.Scenario, b.Group.Name), remedy.LintGroup(r.Scenario, b.Group.Name)) {
 		if f.Rule.Severity == lint.Error {

@@ -6,6 +6,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/sim/metrics"
 )
@@ -54,7 +55,31 @@ func (g *group) knownFirst() []*harm.Fault {
 			known = append(known, f)
 		}
 	}
-	return append(append(known, tolerated...), guesses...)
+	return append(append(g.loopFirst(known), tolerated...), guesses...)
+}
+
+// loopFirst moves a loop ahead of the faults that are over. Only the end of the run limits its harm.
+func (g *group) loopFirst(faults []*harm.Fault) []*harm.Fault {
+	for i, f := range faults {
+		if g.keepsLooping(f) {
+			return slices.Concat(faults[i:i+1], faults[:i], faults[i+1:])
+		}
+		if g.isRecent(f) || slices.ContainsFunc(f.Outages, func(o metrics.Outage) bool { return o.Open }) {
+			break
+		}
+	}
+	return faults
+}
+
+// keepsLooping reports whether a fault's backlog still causes its next occurrence when the run ends.
+func (g *group) keepsLooping(f *harm.Fault) bool {
+	evictsInBatches := f.Kind == answer.SlowBatch && f.Blame().HealthyEvictions+len(f.Overruns) > 2 && impact.Stalled(g.Group, g.report.At)
+	return (evictsInBatches || g.probeLoop(f) != nil) && g.isRecent(f) && g.Records != nil && g.Records.Trend.Growth > 0
+}
+
+// isRecent reports whether a fault occurred in the last third of the run.
+func (g *group) isRecent(f *harm.Fault) bool {
+	return slices.ContainsFunc(f.Occurrences, func(o *harm.Occurrence) bool { return o.At > g.report.At/3*2 })
 }
 
 // isOrdinary reports whether a fault is a guess or a daily event, from which the group recovers as any group would.

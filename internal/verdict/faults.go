@@ -33,8 +33,10 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if fault.Kind == answer.Deployment && !fault.Flaps() { // a deployment always causes many rebalances
 		frequent = nil
 	}
-	if first == nil && frequent != nil && g.longStandstill(fault) > 0 { // that is worse than an eviction within it
-		first, frequent = frequent, nil
+	// A standstill is worse than an eviction or a short wait within it.
+	shortWait := fault.Kind == answer.OffsetsWrites && len(fault.Waits) > 0 && 2*longestWait(fault).For() < g.longStandstill(fault)
+	if (first == nil || shortWait) && frequent != nil && g.longStandstill(fault) > 0 {
+		first, frequent = frequent, first
 	}
 	failed, crashLoop := g.failed(fault), g.crashLoop(fault)
 	if crashLoop != nil && refusedAfterCrashes(fault) { // those errors end with the loop
@@ -56,6 +58,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		return nil
 	}
 	f := &symptoms[0]
+	if f.Title == evictedTitle && g.keepsLooping(fault) {
+		f.Summary += ", and that goes on"
+	}
 	var besides []string
 	for _, other := range symptoms[1:] {
 		// The impact line has the downtime, the healthy evictions and the number of rebalances.

@@ -12,6 +12,7 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // probing reports the periodic rebalances of a Streams application that is moving state.
@@ -46,22 +47,28 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 	for _, f := range g.fleets {
 		c, settled := &f.Plan.Config, o.Since
 		lost, expired := false, false
+		var stable time.Duration // for how long the group was Stable during the outage
 		for i := range g.Rebalances {
 			if r := &g.Rebalances[i]; r.At >= o.Since && r.At < o.Until {
+				stable += r.At.Sub(settled)
 				settled = r.Until
 				lost = lost || r.Reason == trace.Left || r.Reason == trace.SessionExpired
 				expired = expired || r.ClientReason == trace.ScheduledRebalance
 			}
 		}
+		waited := stable >= harm.Noticeable && fault.Kind.Planned() && len(fault.Removals) == 0 && g.TimeIn[wire.Empty] < time.Second
 		switch {
 		case c.ScheduledRebalanceDelay >= harm.Noticeable && (expired || lost && o.Open && g.Members > 0):
 			return "Connect leaves a lost worker's tasks unassigned for scheduled.rebalance.max.delay.ms (" +
 					textfmt.Duration(c.ScheduledRebalanceDelay) + "), even if the worker returns sooner. Downtime counts tasks here.",
 				[]answer.FixID{answer.LowerTasksDelay}
+		case c.ScheduledRebalanceDelay >= harm.Noticeable && waited:
+			return "Connect leaves a stopped worker's tasks unassigned for up to scheduled.rebalance.max.delay.ms (" +
+				textfmt.Duration(c.ScheduledRebalanceDelay) + "). Downtime counts tasks here.", []answer.FixID{answer.LowerTasksDelay}
 		case c.Streams.RestoreTime > 0 && g.Members > 0 && g.Unassigned > o.Downtime/2 && o.Until.Sub(settled) >= c.Streams.RestoreTime &&
 			(settled > o.Since || !c.Streams.PersistentState):
 			fixes = []answer.FixID{answer.PersistState, answer.Standbys}
-			if lostForGood := fault.Kind == answer.Crash && !fault.Worst().Returned; lostForGood {
+			if gone := (fault.Kind == answer.Crash || fault.Kind == answer.Scaling) && !fault.Worst().Returned; gone {
 				fixes = fixes[1:]
 			}
 			return "Tasks had to restore their state before they could run.", fixes

@@ -70,9 +70,10 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 		shown = 2
 	}
 	lead.Fixes = lead.Fixes[:min(shown, len(lead.Fixes))]
-	// An autoscaler whose minimum cannot carry the load keeps triggering the rebalances that a callback prolongs.
+	// An autoscaler whose minimum cannot carry the load keeps triggering the rebalances that a callback or a batch prolongs.
 	needsMinimum := func(f answer.Finding) bool { return len(f.Fixes) > 0 && f.Fixes[0].ID == answer.RaiseMinimum }
-	if lead.Blame.Fault == answer.SlowCallback && slices.ContainsFunc(a.Findings, needsMinimum) {
+	prolongs := lead.Blame.Fault == answer.SlowCallback || lead.Blame.Fault == answer.SlowBatch
+	if prolongs && !lead.Advises(answer.RaiseMinimum) && slices.ContainsFunc(a.Findings, needsMinimum) {
 		lead.Fixes = append(lead.Fixes, g.fixes(nil, answer.RaiseMinimum)...)
 	}
 	return lead
@@ -287,7 +288,7 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 	lead := &a.Findings[0]
 	left, evictions := lead.Blame.Downtime, advice.Current.HealthyEvictions
-	if a.Try >= 0 {
+	if a.Try >= 0 && advice.Options[a.Try].ID != answer.RaiseMinimum {
 		left, evictions = min(left, advice.Options[a.Try].Downtime), advice.Options[a.Try].HealthyEvictions
 	}
 	i := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
@@ -314,8 +315,10 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		advised = advice.Options[try].Downtime
 	}
 	for i, o := range advice.Options {
-		other := i != try && len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
-		competes := try >= 0 || other && o.Effect == answer.Helps
+		forOther := i != try && len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
+		halvesHarm := blame != nil && 2*o.Downtime < blame.Downtime
+		other := forOther && !halvesHarm
+		competes := try >= 0 || forOther && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
 	}

@@ -1,0 +1,46 @@
+package safety
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"simulate/internal/impact"
+	"simulate/internal/remedy"
+	"simulate/sim/random"
+	"simulate/sim/scenario"
+)
+
+// standardDeployment returns the deployment of a group whose scenario describes none. The pods of a Deployment get a rollout
+// with the defaults of Kubernetes, because a restart would keep their names and their local state.
+func standardDeployment(s *scenario.Scenario, group string) scenario.Event {
+	who, fleets := members(s, group, scenario.ByFleet), remedy.Fleets(s, group)
+	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !s.IsDeployment(f) }) {
+		quarter := scenario.Portion{N: 25, Percent: true}
+		return scenario.Event{Do: scenario.Rollout, Who: who, Kind: scenario.Deployment, MaxSurge: quarter, MaxUnavailable: quarter}
+	}
+	return scenario.Event{
+		Do: scenario.RollingRestart, Who: who, Graceful: true,
+		Down: random.Constant(standardDown), Gap: 30 * time.Second, Batch: (fleets[0].Count + 9) / 10,
+	}
+}
+
+// RolloutCost says in a clause that a change adds downtime to a rollout that the scenario lacks, or returns "". It tests only
+// stateful tasks in a Deployment: a task that moves to an old pod has to restore its state twice.
+func (r *Runner) RolloutCost(ctx context.Context, before, after *scenario.Scenario, group string) string {
+	losesState := func(f *scenario.Fleet) bool { return remedy.HasState(f) && before.IsDeployment(f) }
+	if HasDeployment(before, group) || !slices.ContainsFunc(remedy.Fleets(before, group), losesState) {
+		return ""
+	}
+	downtime := func(s *scenario.Scenario) float64 {
+		const runs = 16
+		rollout := standard(s, group, standardDeployment(s, group))
+		return impact.MeanPerPartition(Impacts(r.Sample(ctx, rollout, runs)), Partitions(s, group))
+	}
+	was, will := downtime(before), downtime(after)
+	if impact.Material(was, will, ForFullStop.Seconds()) <= 0 {
+		return ""
+	}
+	return fmt.Sprintf("adds %.0fs of downtime per partition to a default rollout. Add your rollout to the scenario", will-was)
+}
