@@ -54,9 +54,8 @@ func TestAdviceForAStatefulScaleDownCountsRollouts(t *testing.T) {
 	scaleDown := eventAt("5m", "scale", `who = "app"`, "to = 3")
 	saveApp(t, anHourAt("100/s"), fleet+`"deployment"`, scaleDown)
 	for _, command := range []string{"run", "tune"} {
-		screen := flatOutput(command, "app.toml")
-		wantAll(t, screen, "to a default rollout")
-		wantNone(t, screen, "persistent volume", "LEAVE_GROUP")
+		wantAll(t, flatOutput(command, "app.toml", "--verbose"), "to a default rollout")
+		wantNone(t, flatOutput(command, "app.toml"), "persistent volume", "LEAVE_GROUP")
 	}
 	saveApp(t, anHourAt("100/s"), fleet+`"statefulset"`, scaleDown)
 	wantAll(t, flatOutput("run", "app.toml"), "--set-b fleet.app.config.num.standby.replicas=1")
