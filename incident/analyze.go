@@ -55,6 +55,9 @@ func (f *Fold) Analysis() *Analysis {
 		From: f.from, To: f.to, LeftOut: f.others.count(), Records: f.records,
 		Moves: f.moves.list(), MoveCount: f.moves.count, Groups: make([]Group, 0, len(f.order)),
 	}
+	if !f.replaying && len(f.sources) > 1 {
+		a.zones = f.zones()
+	}
 	for _, g := range f.order {
 		if reason := f.whyLeftOut(g); reason != "" {
 			a.Warnings = append(a.Warnings, reason)
@@ -68,7 +71,7 @@ func (f *Fold) Analysis() *Analysis {
 		a.To = max(a.To, a.Groups[len(a.Groups)-1].until())
 	}
 	stable.Sort(a.Groups, func(a, b Group) int { return cmp.Compare(a.Name, b.Name) })
-	a.Warnings, a.zones = append(a.Warnings, f.warnings(a)...), f.zones()
+	a.Warnings = append(a.Warnings, f.warnings(a)...)
 	return a
 }
 
@@ -349,7 +352,12 @@ func (f *Fold) warnings(a *Analysis) []string {
 		say("%d of %d records have no timestamp; they are counted, but their durations are unknown", f.noStamps, f.records)
 	}
 	for _, gap := range f.uncovered {
-		say("the logs have a gap of %s between two files; a rebalance may have ended during the gap", metrics.Duration(gap.To.Sub(gap.From)))
+		length, doubt := gap.To.Sub(gap.From), "a rebalance may have ended during the gap"
+		ofBroker := func(source int32) bool { return f.source(f.source(source).log).writer != nobody }
+		if ofBroker(gap.Before) != ofBroker(gap.After) && length > quarter && length < lastZone {
+			doubt = "if their time zones differ, one incident appears twice"
+		}
+		say("the logs have a gap of %s between two files; %s", metrics.Duration(length), doubt)
 	}
 	if g := f.groups[""]; g != nil && g.view != nil && len(f.groups) > 1 && slices.ContainsFunc(g.view.order, timedOutInLibrdkafka) {
 		say("a client log names no group, and some of its timeouts match no single group; debug=cgrp logs the group")

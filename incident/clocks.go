@@ -1,8 +1,6 @@
 package incident
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident/logs"
@@ -46,68 +44,6 @@ func (g *group) offset(c *client) *Offset {
 		o.Zone = zone
 	}
 	return o
-}
-
-// OtherZones returns, for each client log that is in another time zone than the broker's, how far it is ahead. It is nil if
-// there is none. Read the logs again with it as logs.Options.Ahead, or one incident appears at two times.
-func (a *Analysis) OtherZones(sources []*logs.Source) (ahead map[string]time.Duration) {
-	for i, source := range sources {
-		zone, measured := a.zones[int32(i)]
-		for j := 0; j < len(sources) && !measured; j++ { // a rotated file may have no join
-			if other := sources[j].Name; strings.HasPrefix(other, source.Name+".") || strings.HasPrefix(source.Name, other+".") {
-				zone, measured = a.zones[int32(j)]
-			}
-		}
-		if zone != 0 {
-			if ahead == nil {
-				ahead = map[string]time.Duration{}
-			}
-			ahead[source.Name] = zone
-		}
-	}
-	return ahead
-}
-
-// zones returns how far the clients of each source are ahead. It is 0 if they disagree, or if the source mixes them with a
-// broker or with a group whose zone is unknown.
-func (f *Fold) zones() map[int32]time.Duration {
-	zones, groups, measured := map[int32]time.Duration{}, map[int32]int{}, map[int32]int{}
-	for _, g := range f.order {
-		if g.view == nil || !g.brokered() {
-			continue
-		}
-		known := map[int32]bool{}
-		for _, c := range g.view.order {
-			source := c.source.Source
-			// Generations alone can coincide, because a group that is created again counts from 1.
-			isMember := g.live[c.Member] != nil || slices.ContainsFunc(g.gone.items, func(m Member) bool { return m.ID == c.Member })
-			sure := c.Offset != nil && !c.Offset.Broken && isMember
-			if known[source] = known[source] || sure; !sure {
-				continue
-			}
-			if zone, seen := zones[source]; seen && zone != c.Offset.Zone || f.sources[source].writer != nobody {
-				zones[source] = 0
-			} else {
-				zones[source] = c.Offset.Zone
-			}
-		}
-		for source, sure := range known {
-			if groups[source]++; sure {
-				measured[source]++
-			}
-		}
-	}
-	for source := range zones {
-		if measured[source] < groups[source] {
-			zones[source] = 0
-		}
-	}
-	for i := range f.sources {
-		if zone, ok := zones[f.sources[i].log]; ok {
-			zones[int32(i)] = zone
-		}
-	}
-	return zones
 }
 
 // byGeneration returns the rebalance of each generation, but of those that were lost with a coordinator and came again.
@@ -169,7 +105,7 @@ func (o *Offset) warn(group, client string, say func(string, ...any)) {
 		say("%s: the clock of %s was reset or drifts relative to the broker's", group, client)
 	case o.Zone != 0:
 		say("%s: the timestamps of %s differ by %v from the broker's (another time zone); times are not adjusted", group, client, o.Zone)
-	case o.Low > 0 || o.High < 0:
+	case o.Low > simultaneous || o.High < -simultaneous:
 		say("%s: the clock of %s is %v (± %v) ahead of the broker's; times are not adjusted", group, client,
 			middle.Round(time.Millisecond), half.Round(time.Millisecond))
 	}

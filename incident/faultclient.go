@@ -96,6 +96,8 @@ func (f *Fault) survived(said []clue) {
 			f.Overdue = late
 		}
 		f.conclude("Its own timer fired "+roughly(late)+" late, and the same process then rejoined.", blocked...)
+	case timer && late >= prompt && outage < longWait && recovered == f.Until: // two clocks measure that outage
+		f.conclude("It noticed only "+roughly(late)+" later, and the same process then rejoined.", f.silentKinds()...)
 	case timer && noticed.took > time.Minute && noticed.library == logs.KafkaPython:
 		f.conclude("Its log was silent for "+roughly(noticed.took)+" before that.", FaultPause, FaultSlow, FaultNetwork)
 	case outage >= prompt:

@@ -24,6 +24,9 @@ func (c *classifier) evicted(f *Fault, i int) {
 	own, said := c.witness(f)
 	timeout, closed := firstClue(said, clue.pollTimeout), firstClue(said, clue.closing)
 	started := slices.IndexFunc(said, ofKind(logs.ClientStarted))
+	if started >= 0 && slices.ContainsFunc(said[started:], func(e clue) bool { return e.member == f.Member }) {
+		started = -1 // the member logs on, so another process that shares its file has started
+	}
 	alive := slices.IndexFunc(said, func(e clue) bool { return e.rejected() || e.unreachable() || e.pollTimeout() })
 	next := c.logOf[f.Successor]
 	// The move does not explain a member that had been replaced before it.

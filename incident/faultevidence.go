@@ -253,6 +253,7 @@ func (g *group) faults(f *Fold) []Fault {
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
 	all = c.noteAbsences(all)
 	brokerSaw := len(all) > 0
+	brokerSawWait := slices.ContainsFunc(all, func(f Fault) bool { return f.Symptom <= SymptomLateJoin })
 	var runs []*run
 	for _, l := range clients {
 		runs = append(runs, l.runs()...)
@@ -267,7 +268,8 @@ func (g *group) faults(f *Fold) []Fault {
 		for _, fault := range l.faults() {
 			// A broker that logged no symptom outranks what clients infer about other members and about the coordinator.
 			// At INFO level, it logs nothing about a slow revocation.
-			unlogged := g.epochs.consumer && !g.epochs.told && fault.Symptom == SymptomLateJoin && ClientOf(fault.Member) == string(fault.Member)
+			uncovered := !g.epochs.told || !brokerSawWait && g.beforeBrokerLog(fault.At)
+			unlogged := g.epochs.consumer && uncovered && fault.Symptom == SymptomLateJoin && ClientOf(fault.Member) == string(fault.Member)
 			if !g.brokered() || !brokerSaw && fault.Symptom <= SymptomRemoved || unlogged {
 				all = append(all, fault)
 			}
@@ -295,6 +297,12 @@ func (g *group) faults(f *Fold) []Fault {
 	noteApplicationErrors(all, clients)
 	stable.Sort(all, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return all
+}
+
+// beforeBrokerLog reports whether a time precedes the coordinator's first line about the group by more than clocks differ.
+func (g *group) beforeBrokerLog(at logs.Instant) bool {
+	spans := &g.course.spans
+	return spans.count > 0 && spans.count == len(spans.items) && elapsed(at, spans.items[0].Since) > LateJoin
 }
 
 // noteLimit takes the max.poll.interval.ms that a client logged with the poll timeout of a fault.

@@ -62,7 +62,7 @@ func noteSharedTimeouts(all []Fault) {
 	}
 }
 
-// noteSharedExpiry puts the network first for members of the consumer protocol that expired together and survived.
+// noteSharedExpiry puts the network first for members that expired together and returned.
 func noteSharedExpiry(all []Fault) {
 	const heartbeatInterval = 5 * time.Second
 	for i := range all {
@@ -74,12 +74,13 @@ func noteSharedExpiry(all []Fault) {
 		cutOff := func(o Fault) bool {
 			return together(o) && o.Library != logs.NoLibrary && slices.Equal(o.Kinds, []FaultKind{FaultNetwork})
 		}
+		returned := f.Symptom == SymptomExpired && f.Until > f.At && f.Library == logs.NoLibrary && len(f.Kinds) > 1 && f.Kinds[0] == FaultNetwork
 		switch {
-		case !survived || f.At == logs.NoTime:
+		case !survived && !returned || f.At == logs.NoTime:
 		case slices.ContainsFunc(all, cutOff):
 			f.Evidence, f.Also = f.evictedBy(), []FaultKind{FaultPause}
 			f.conclude("So was another member at that time, whose log shows that it could not reach the coordinator.", FaultNetwork)
-		case slices.ContainsFunc(all, together):
+		case survived && slices.ContainsFunc(all, together):
 			f.Kinds = []FaultKind{FaultNetwork, FaultPause, FaultSlow}
 		}
 	}

@@ -24,7 +24,7 @@ func lossIn(e *Event) (loss, bool) {
 	starts := func(reason trace.Reason) bool { return e.Kind == Preparing && e.Reason == reason }
 	left := starts(trace.Left) || e.Kind == MemberLeft || e.Kind == ConsumerLeft
 	expired := starts(trace.SessionExpired) || e.Kind == MemberFailed || e.Kind == NotRejoined || e.Kind == ConsumerFenced
-	fenced := e.Kind == StaticReplaced
+	fenced := e.Kind == StaticReplaced || e.Kind == Fenced && e.Text == InstanceUnreleased
 	return loss{e.At, e.Group, e.Member, left, fenced, e.Kind >= ConsumerJoined}, (left || expired || fenced) && e.At != NoTime
 }
 

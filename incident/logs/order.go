@@ -20,6 +20,7 @@ const (
 // entry is an event on its way through the window.
 type entry struct {
 	Event
+	from *stream
 	key  Instant // by which it is sorted: its instant, or that of the event before it in its source
 	step int64   // among those of the same instant, where that has to be found out
 	size int     // in bytes, about
@@ -95,9 +96,12 @@ func (w *window) pop() *entry {
 	}
 	w.events = w.events[1:]
 	w.weight -= e.size
-	if len(w.recent) > 0 && slices.ContainsFunc(w.recent, e.same) {
-		w.release(e)
-		return nil
+	for _, earlier := range w.recent {
+		if e.same(earlier) {
+			e.from.repeated(earlier.from)
+			w.release(e)
+			return nil
+		}
 	}
 	if len(w.recent) == maxRecent {
 		w.release(w.recent[0])
@@ -130,7 +134,8 @@ func (e *entry) same(other *entry) bool {
 	if a.Kind != b.Kind || a.Group != b.Group || a.Member != b.Member || a.Generation != b.Generation || a.At == NoTime {
 		return false
 	}
-	if a.Library != Broker && (a.Place.Source == b.Place.Source || a.Client == "") || a.Kind == MemberLoaded && a.Place.Source == b.Place.Source {
+	mayBeAnother := a.Client == "" && !e.from.mayCopy(other.from)
+	if a.Library != Broker && (a.Place.Source == b.Place.Source || mayBeAnother) || a.Kind == MemberLoaded && a.Place.Source == b.Place.Source {
 		return false
 	}
 	return a.Library == b.Library && a.Broker == b.Broker && a.Partition == b.Partition && a.Other == b.Other && a.Instance == b.Instance &&

@@ -166,7 +166,7 @@ func (r *Reader) advance(s *stream) {
 			s.key = s.next.At
 			s.cover(s.key)
 		}
-		s.next.key = s.key
+		s.next.key, s.next.from = s.key, s
 		if s.log != s.index {
 			envelope.Continue(&s.next.Place, s.log)
 		}
@@ -270,6 +270,9 @@ func (r *Reader) give(each func(*Event) error) error {
 	if e == nil || r.repeats(&e.Event) {
 		source.Duplicates++
 		return nil
+	}
+	if s := e.from; s.log != s.index { // an overlap shows only after its first events were read
+		envelope.Continue(&e.Place, s.log)
 	}
 	if e.Kind == ApplicationError || e.Kind == ClientConfigured { // they count as unrelated, because most such records are
 		return each(&e.Event)

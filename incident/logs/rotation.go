@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"hash/crc32"
 	"path/filepath"
 	"strings"
 	"time"
@@ -9,13 +10,34 @@ import (
 // firstOfLog returns the source with which the log of a stream begins. That is another one if the log was rotated: the
 // names then differ only in a number or a date, and the other file ends before this one begins.
 func (r *Reader) firstOfLog(s *stream) int32 {
-	name := unrotated(s.path)
-	earlier := r.lastOfLog[name]
-	r.lastOfLog[name] = s
+	s.family = unrotated(s.path)
+	earlier := r.lastOfLog[s.family]
+	r.lastOfLog[s.family] = s
 	if earlier != nil && earlier.to != NoTime && earlier.to <= s.first {
 		return earlier.log
 	}
 	return s.index
+}
+
+// mayCopy reports whether two files can have lines of one process: their names differ only by rotation, or they begin alike.
+func (s *stream) mayCopy(other *stream) bool {
+	return s != other && (s.family == other.family || s.opening != 0 && s.opening == other.opening)
+}
+
+// openingOf returns a checksum of the start of a file, or 0 if it is so short that two processes may have logged the same.
+func openingOf(head []byte) uint32 {
+	const compared = 1 << 10
+	if len(head) < compared {
+		return 0
+	}
+	return crc32.ChecksumIEEE(head[:compared])
+}
+
+// repeated notes that a file has an event of another. If it has had none of its own, it continues that log.
+func (s *stream) repeated(original *stream) {
+	if s.source.Events == 0 && s.mayCopy(original) {
+		s.log = original.log
+	}
 }
 
 // unrotated returns "app" for app.log, app.log.1.gz, app.log.2026-01-31 and app-2026-01-31.0.log. It keeps the number of

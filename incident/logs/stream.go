@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"time"
 
 	"simulate/incident/logs/internal/export"
 	"simulate/incident/logs/internal/timestamp"
@@ -19,7 +20,9 @@ type stream struct {
 	pod        *string // of its last event
 	source     *Source
 	index      int32
-	log        int32 // see firstOfLog
+	log        int32  // see firstOfLog
+	family     string // its unrotated name
+	opening    uint32 // a checksum of its first bytes; 0 if unknown
 	path       string
 	system     fileSystem
 	stdin      io.Reader // nil when it is a file
@@ -55,7 +58,9 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	s := &stream{source: &Source{Name: path, First: NoTime, Last: NoTime, Until: NoTime}, path: path, first: NoTime, key: NoTime, from: NoTime, to: NoTime, written: NoTime}
 	s.calendar = timestamp.NewCalendar(r.options.Location, timestamp.DayOf(r.options.Date))
 	s.calendar.Order, s.calendar.Ahead = r.options.DateOrder, r.options.Ahead[path]
-	if ahead := s.calendar.Ahead; ahead != 0 {
+	if ahead := s.calendar.Ahead; ahead%zoneStep != 0 {
+		s.source.addWarning(fmt.Sprintf("its clock differs; its times were moved by %v to the broker's", -ahead.Round(100*time.Millisecond)))
+	} else if ahead != 0 {
 		s.source.addWarning(fmt.Sprintf("it is in another time zone; its times were moved by %+gh to the broker's", -ahead.Hours()))
 	}
 	s.system = fileSystem{r.options.FS}
@@ -86,6 +91,7 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 		s.detectDateOrder(io.MultiReader(bytes.NewReader(head), plain))
 	}
 	s.lookAt(head, r)
+	s.opening = openingOf(head)
 	if s.survey.newestFirst && !s.compressed {
 		s.first = r.surveyOf(s, tailOf(file, info.Size())).earliest
 		s.cover(s.first)

@@ -17,10 +17,13 @@ func brokerLogMisses(g *incident.Group) string {
 	}
 	from, to, keptAll := g.Spans[0].Since, g.Spans[len(g.Spans)-1].Until, g.SpanCount == len(g.Spans)
 	for i := range g.Clients {
+		if c := &g.Clients[i]; c.Library == logs.Sarama && reassignedAfter(c, to.Add(usualSkew)) { // it logs no joins
+			return "ends before"
+		}
 		for _, j := range g.Clients[i].Joins {
 			at, skew := max(j.Sent, j.Answered, j.Synced), time.Duration(0)
 			if j.Generation < 0 { // only the time places this join, and clocks differ
-				skew = 5 * time.Second
+				skew = usualSkew
 			}
 			if offset := g.Clients[i].Offset; offset != nil {
 				skew += min(offset.Low.Abs(), offset.High.Abs())
@@ -35,6 +38,14 @@ func brokerLogMisses(g *incident.Group) string {
 		}
 	}
 	return ""
+}
+
+const usualSkew = 5 * time.Second
+
+// reassignedAfter reports whether a client gave its partitions up after a time, and then got new ones.
+func reassignedAfter(c *incident.Client, t logs.Instant) bool {
+	i := slices.IndexFunc(c.Moves, func(m incident.PartitionMove) bool { return m.At > t && !m.Assigned() })
+	return i >= 0 && slices.ContainsFunc(c.Moves[i:], func(m incident.PartitionMove) bool { return m.Assigned() })
 }
 
 func showsGeneration(g *incident.Group, n int32) bool {
