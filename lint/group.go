@@ -105,12 +105,16 @@ func (v *view) sizeOf(g group, size map[string]int) int {
 	return members
 }
 
+func (v *view) partitionsOf(g group) (n int) {
+	for _, topic := range v.read(g) {
+		n += v.partitions(topic)
+	}
+	return n
+}
+
 func moreMembersThanPartitions(v *view) {
 	for _, g := range v.growths() {
-		partitions := 0
-		for _, topic := range v.read(g.group) {
-			partitions += v.partitions(topic)
-		}
+		partitions := v.partitionsOf(g.group)
 		surplus := g.members - partitions
 		if partitions == 0 || surplus <= 0 {
 			continue

@@ -66,6 +66,27 @@ func (v *view) producedIn(p *consumers.Plan, d time.Duration) (records float64) 
 // busyConsumers returns how many consumers the records of a plan's topics keep busy.
 func (v *view) busyConsumers(p *consumers.Plan) float64 { return v.producedIn(p, mean(p.PerRecord)) }
 
+// loadAboveCapacity reports a group of one fleet that cannot keep up at its largest size. It counts only the time per record.
+func loadAboveCapacity(v *view) {
+	if slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Plan != nil || e.Topic != "" || e.Do == scenario.Subscribe }) {
+		return
+	}
+	for _, g := range v.groups {
+		f, partitions := &v.Fleets[g.fleets[0]], v.partitionsOf(g)
+		active, fix := v.most[f.Name]*f.Plan.Consumers(), answer.AddConsumers
+		if f.Autoscaler != nil {
+			active, fix = max(active, f.Autoscaler.Max*f.Plan.Consumers()), answer.RaiseMaximum
+		}
+		if active >= partitions || f.Plan.Client == "sarama" { // it consumes its partitions in parallel
+			active, fix = partitions, answer.AddPartitions
+		}
+		if busy := v.busyConsumers(&f.Plan); len(g.fleets) == 1 && f.TasksOf == "" && active > 0 && busy > float64(active) {
+			v.report(fleetKey(g.fleets[0], "per-record"), cure{instead: answer.Clause(answer.Client{}, fix)},
+				"group %s needs %.0f%% of its processing capacity, so its lag keeps growing", g.name, 100*busy/float64(active))
+		}
+	}
+}
+
 // mean estimates the mean of a distribution from its quantiles.
 func mean(d random.Distribution) time.Duration {
 	if d.IsConstant() {

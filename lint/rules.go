@@ -398,6 +398,14 @@ var groupRules = []Rule{
 		check:   partitionsUnwatched,
 	},
 	{
+		ID: "load-above-capacity", Severity: Note,
+		Summary: "records arrive faster than the consumers can process them",
+		Why:     "The lag grows without bound and every batch is full. No timeout changes that.",
+		Instead: "Process records faster, or add consumers and partitions.",
+		Sources: []string{consumerKey + "max.poll.records"},
+		check:   loadAboveCapacity,
+	},
+	{
 		ID: "initial-delay-zero", Severity: Warning,
 		Summary: "group.initial.rebalance.delay.ms is 0 and several members start",
 		Why: "The delay lets members join an empty group before the first assignment. Without it, the first member gets " +
