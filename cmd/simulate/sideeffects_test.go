@@ -49,8 +49,7 @@ func TestALoopLeadsHoweverLongTheOutageBeforeIt(t *testing.T) {
 func TestAdviceForAStatefulScaleDownCountsRollouts(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	const fleet = "count = 4\nclient = \"streams\"\nconfig.restore-time = \"3m\"\nboot = \"20s\"\nper-record = \"10ms\"\n" +
-		"start.every = \"100ms\"\npod.kind = "
+	const fleet = "count = 4\nclient = \"streams\"\nconfig.restore-time = \"3m\"\nboot = \"20s\"\nper-record = \"10ms\"\npod.kind = "
 	scaleDown := eventAt("5m", "scale", `who = "app"`, "to = 3")
 	saveApp(t, anHourAt("100/s"), fleet+`"deployment"`, scaleDown)
 	for _, command := range []string{"run", "tune"} {

@@ -24,19 +24,29 @@ import (
 // logFiles has the lines of each file.
 type logFiles map[string][]string
 
-func (l logFiles) worst(t *testing.T) finding.Incident {
+// read returns the analysis, and how far each file is still ahead of the broker's.
+func (l logFiles) read(t *testing.T, ahead map[string]time.Duration) (*incident.Analysis, map[string]time.Duration) {
 	t.Helper()
 	files := fstest.MapFS{}
 	for name, lines := range l {
 		files[name] = &fstest.MapFile{Data: []byte(strings.Join(lines, ""))}
 	}
-	r, err := logs.Open(slices.Sorted(maps.Keys(l)), nil, logs.Options{FS: files})
+	r, err := logs.Open(slices.Sorted(maps.Keys(l)), nil, logs.Options{FS: files, Ahead: ahead})
 	if err != nil {
 		t.Fatal(err)
 	}
 	a, err := incident.Analyze(t.Context(), r, incident.Options{})
 	if err != nil {
 		t.Fatal(err)
+	}
+	return a, a.OtherZones(r.Sources)
+}
+
+func (l logFiles) worst(t *testing.T) finding.Incident {
+	t.Helper()
+	a, ahead := l.read(t, nil)
+	if ahead != nil {
+		a, _ = l.read(t, ahead)
 	}
 	_, in := Worst(a, incident.Options{})
 	return in

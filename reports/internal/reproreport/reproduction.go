@@ -176,7 +176,7 @@ func (p *page) blocker(b *reproduce.Blocker) {
 	if b.Simulated {
 		fix += " No consumer timeout restores consumption."
 	} else {
-		cause += " The reproduce command does not rebuild this fault."
+		cause += " A scenario has at most the effects of this fault."
 	}
 	p.Labelled("Cause", cause)
 	p.Labelled("Fix", fix)
