@@ -16,6 +16,8 @@ import (
 const (
 	sameMoment = 500 * time.Millisecond  // a request and the broker's line about it
 	leastSkew  = 1500 * time.Millisecond // less can come from timestamps in whole seconds
+
+	manyMatches = 3 // lines that agree on a zone
 )
 
 // OtherZones returns, for each client log with another time zone or clock than the broker's, how far it is ahead. It is nil if
@@ -113,7 +115,7 @@ func (m *landmarks) clientOffsets(g *group) map[*client]time.Duration {
 func (m *landmarks) nearAny(said []clue, zone time.Duration) bool {
 	last := said[len(said)-1].at.Add(-zone)
 	for _, marks := range m.changes {
-		if nearestOffset(last, marks, 0).Abs() < rolloutStep {
+		if nearestOffset(last, marks).Abs() < rolloutStep {
 			return true
 		}
 	}
@@ -209,16 +211,19 @@ func (m *landmarks) add(c clue) {
 	}
 }
 
-// of returns the times at which the coordinator may have logged what a client's line says about a member.
-func (m *landmarks) of(c *clue) []logs.Instant {
+// of returns the times at which the coordinator may have logged what a client's line says about a member. starting says that
+// its process has not joined before.
+func (m *landmarks) of(c *clue, starting bool) []logs.Instant {
 	switch {
 	case !m.known[c.member]:
 	case c.kind == logs.LeaveSent, c.pollTimeout():
 		return m.leaves[c.member]
 	case c.kind == logs.MemberIDChanged, c.kind == logs.JoinSent && c.consumer, c.askedForID():
 		return m.joins[c.member]
-	case c.kind == logs.JoinAnswered: // a static member that returns gets the generation at once
+	case c.kind == logs.JoinAnswered && starting: // a static member that returns gets the generation at once
 		return slices.Concat(m.generations[c.generation], m.joins[c.member])
+	case c.kind == logs.JoinAnswered:
+		return m.generations[c.generation]
 	}
 	return nil
 }
@@ -227,19 +232,27 @@ func (m *landmarks) of(c *clue) []logs.Instant {
 func (m *landmarks) offsetOf(said []clue) (ahead time.Duration, found bool) {
 	const mostCompared = 500
 	said = said[max(0, len(said)-mostCompared):]
-	votes := zoneVotes{}
+	votes, compared, starting := zoneVotes{}, 0, false
 	for i := range said {
-		votes.add(said[i].at, m.of(&said[i]), quarter, longWait)
+		c := &said[i]
+		if marks := m.of(c, starting); len(marks) > 0 {
+			if nearestOffset(c.at, marks).Abs() <= longWait { // a line that matches as it is keeps its log in the zone
+				return withSkew(0, m.skew(said)), true
+			}
+			votes.add(c.at, marks, quarter, prompt)
+			compared++
+		}
+		starting = c.kind == logs.ClientStarted || starting && !c.joined()
 	}
-	if zone, n := votes.winner(); n > 0 {
-		return withSkew(zone, m.exactOffset(said, zone)), true
+	if zone, n := votes.winner(); n >= manyMatches || n > 0 && 2*n >= compared {
+		return zone, true
 	}
 	return m.zoneByTiming(said)
 }
 
-// exactOffset returns the offset on which all promptly answered first joins agree, or else the zone. A join that was not
+// skew returns the offset on which all promptly answered first joins agree, or else 0. A join that was not
 // answered at once may have been delayed on its way.
-func (m *landmarks) exactOffset(said []clue, zone time.Duration) time.Duration {
+func (m *landmarks) skew(said []clue) time.Duration {
 	var offsets []time.Duration
 	seen := map[wire.MemberID]bool{}
 	for i, c := range said {
@@ -249,19 +262,19 @@ func (m *landmarks) exactOffset(said []clue, zone time.Duration) time.Duration {
 			return (next.reconciling() || next.joined()) && elapsed(c.at, next.at) < sameMoment
 		})
 		if seen[c.member] = true; c.member != "" && len(joins) > 0 && (answered || c.askedForID()) {
-			offsets = append(offsets, nearestOffset(c.at, joins, zone))
+			offsets = append(offsets, nearestOffset(c.at, joins))
 		}
 	}
-	if len(offsets) == 0 || slices.Max(offsets)-slices.Min(offsets) > sameMoment || (offsets[0]-zone).Abs() > longWait {
-		return zone
+	if len(offsets) == 0 || slices.Max(offsets)-slices.Min(offsets) > sameMoment || offsets[0].Abs() > longWait {
+		return 0
 	}
 	return offsets[0]
 }
 
-func nearestOffset(at logs.Instant, marks []logs.Instant, zone time.Duration) time.Duration {
+func nearestOffset(at logs.Instant, marks []logs.Instant) time.Duration {
 	nearest := at.Sub(marks[0])
 	for _, mark := range marks {
-		if d := at.Sub(mark); (d - zone).Abs() < (nearest - zone).Abs() {
+		if d := at.Sub(mark); d.Abs() < nearest.Abs() {
 			nearest = d
 		}
 	}
@@ -271,7 +284,7 @@ func nearestOffset(at logs.Instant, marks []logs.Instant, zone time.Duration) ti
 // zoneByTiming finds the zone of a log without member IDs, such as one of warnings. A client leaves or rejoins just when it
 // logs a timeout. The match has to be too exact, or too frequent, to be chance.
 func (m *landmarks) zoneByTiming(said []clue) (zone time.Duration, found bool) {
-	const fewPairs, manyMatches = 20, 3 // each pair matches by chance once in 1,800
+	const fewPairs = 20 // each pair matches by chance once in 1,800
 	votes, timeouts, pairs, last := zoneVotes{}, 0, 0, logs.NoTime
 	for _, c := range said {
 		lost := c.pollTimeout() || c.rejected() || c.sessionTimer() || c.kind == logs.ClientFenced
@@ -283,7 +296,7 @@ func (m *landmarks) zoneByTiming(said []clue) (zone time.Duration, found bool) {
 		if len(marks) == 0 {
 			marks = m.changes[""]
 		}
-		inTime := len(marks) > 0 && nearestOffset(c.at, marks, 0).Abs() < rolloutStep
+		inTime := len(marks) > 0 && nearestOffset(c.at, marks).Abs() < rolloutStep
 		if stranger := c.member != "" && !m.known[c.member]; inTime || stranger {
 			return 0, false
 		}
@@ -307,7 +320,7 @@ func (v zoneVotes) add(at logs.Instant, marks []logs.Instant, step, tolerance ti
 	}
 }
 
-// winner returns the zone with the most votes, or no votes for a tie. A line that matches as it is keeps its log in place.
+// winner returns the zone with the most votes, or no votes for a tie.
 func (v zoneVotes) winner() (zone time.Duration, votes int) {
 	tied := false
 	for z, n := range v {
@@ -315,8 +328,8 @@ func (v zoneVotes) winner() (zone time.Duration, votes int) {
 			zone, votes, tied = z, n, n == votes
 		}
 	}
-	if tied || v[0] > 0 {
-		return 0, v[0]
+	if tied {
+		return 0, 0
 	}
 	return zone, votes
 }

@@ -98,7 +98,7 @@ func (w *window) pop() *entry {
 	w.weight -= e.size
 	for _, earlier := range w.recent {
 		if e.same(earlier) {
-			e.from.repeated(earlier.from)
+			e.repeated(earlier)
 			w.release(e)
 			return nil
 		}
@@ -134,7 +134,7 @@ func (e *entry) same(other *entry) bool {
 	if a.Kind != b.Kind || a.Group != b.Group || a.Member != b.Member || a.Generation != b.Generation || a.At == NoTime {
 		return false
 	}
-	mayBeAnother := a.Client == "" && !e.from.mayCopy(other.from)
+	mayBeAnother := a.Client == "" && !e.mayCopy(other)
 	if a.Library != Broker && (a.Place.Source == b.Place.Source || mayBeAnother) || a.Kind == MemberLoaded && a.Place.Source == b.Place.Source {
 		return false
 	}

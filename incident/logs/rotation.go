@@ -19,9 +19,11 @@ func (r *Reader) firstOfLog(s *stream) int32 {
 	return s.index
 }
 
-// mayCopy reports whether two files can have lines of one process: their names differ only by rotation, or they begin alike.
-func (s *stream) mayCopy(other *stream) bool {
-	return s != other && (s.family == other.family || s.opening != 0 && s.opening == other.opening)
+// mayCopy reports whether two events can be one line in two files: the names differ only by rotation, or the files begin
+// alike. With timestamps in whole seconds, different processes log the same lines too.
+func (e *entry) mayCopy(other *entry) bool {
+	a, b := e.from, other.from
+	return a != b && e.Precision <= time.Millisecond && (a.family == b.family || a.opening != 0 && a.opening == b.opening)
 }
 
 // openingOf returns a checksum of the start of a file, or 0 if it is so short that two processes may have logged the same.
@@ -33,10 +35,10 @@ func openingOf(head []byte) uint32 {
 	return crc32.ChecksumIEEE(head[:compared])
 }
 
-// repeated notes that a file has an event of another. If it has had none of its own, it continues that log.
-func (s *stream) repeated(original *stream) {
-	if s.source.Events == 0 && s.mayCopy(original) {
-		s.log = original.log
+// repeated notes that an event is in another file too. If its own file has had no other events, it continues that log.
+func (e *entry) repeated(original *entry) {
+	if e.from.source.Events == 0 && e.mayCopy(original) {
+		e.from.log = original.from.log
 	}
 }
 

@@ -61,7 +61,7 @@ func (r *Reader) look(path string, stdin io.Reader) (*stream, error) {
 	if ahead := s.calendar.Ahead; ahead%zoneStep != 0 {
 		s.source.addWarning(fmt.Sprintf("its clock differs; its times were moved by %v to the broker's", -ahead.Round(100*time.Millisecond)))
 	} else if ahead != 0 {
-		s.source.addWarning(fmt.Sprintf("it is in another time zone; its times were moved by %+gh to the broker's", -ahead.Hours()))
+		s.source.addWarning(fmt.Sprintf("it seems to be in another time zone; its times were moved by %+gh to the broker's", -ahead.Hours()))
 	}
 	s.system = fileSystem{r.options.FS}
 	if path == Stdin {

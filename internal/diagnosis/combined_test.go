@@ -119,6 +119,24 @@ func expiredAt(at, member string) string {
 	return brokerLine(at, "Member "+member+" in group g has failed, removing it from the group.")
 }
 
+func TestLaterJoinsOfAMemberProveNoZone(t *testing.T) {
+	files := logFiles{"server.log": formedWith(someMember)}
+	for i, at := range []string{"15:00,100", "22:10,000", "41:30,000"} {
+		files["app.log"] = append(files["app.log"], clientLine(at,
+			fmt.Sprintf("Successfully joined group with generation Generation{generationId=%d, memberId='%s', protocol='range'}", i+2, someMember)))
+		if _, moved := files.read(t, nil); moved != nil {
+			t.Errorf("after %d joins: moved by %v", i+1, moved)
+		}
+	}
+}
+
+func TestPodsThatBeginAlikeInOneSecondStayApart(t *testing.T) {
+	lines := saramaLines(slices.Repeat([]string{"00:04 client/metadata fetching metadata for all topics"}, 20)...)
+	if a, _ := (logFiles{"a.log": lines, "b.log": lines}).read(t, nil); len(a.Groups[0].Clients) != 2 {
+		t.Errorf("got %d clients, want 2", len(a.Groups[0].Clients))
+	}
+}
+
 func saramaLines(lines ...string) []string {
 	all := append([]string{
 		"00:00 client/coordinator coordinator for g is #1 (broker:9092)", "00:03 consumer/broker/1 added subscription to t/0",
