@@ -138,6 +138,11 @@ func (s *Search) describeAdvice(best *candidate) {
 				metrics.Brief(batch.Round(time.Second))+". Fewer records shorten that wait.")
 		}
 	}
+	const longestRestart = 10 * time.Minute
+	if lost := r.Production.Chosen.Lost; s.planned && lost > longestRestart {
+		r.Warnings = append(r.Warnings, "A static member that does not return, as after a lost node, stops its partitions for "+
+			metrics.Brief(lost)+". Shorten the session timeout, unless moving them takes longer.")
+	}
 	crashesStayLong := r.Production.Chosen.Crash > answer.DefaultSession // a static member's restart can end the outage sooner
 	if len(r.Changes) > 0 && r.Production.HasUntestedLongSession() && crashesStayLong {
 		r.Warnings = slices.Insert(r.Warnings, 0, "A shorter session timeout would shorten each crash, and may gain more. "+

@@ -46,6 +46,29 @@ func TestALoopLeadsHoweverLongTheOutageBeforeIt(t *testing.T) {
 	}
 }
 
+func TestAnOutageBehindALoopKeepsItsFigure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, anHourAt("1/s"), costlyPolls+`processing = "8s"`, fullStopOf("10m"))
+	wantAll(t, flatOutput("run", "app.toml"), "Also deployment or restart (1")
+}
+
+func TestEndingThePollTimeoutsOfStaticMembersIsAGain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, steadyLoad, "count = 4\nstatic = true\nconfig.max.poll.interval.ms = 10000",
+		eventAt("2m", "stall", `who = "app-1"`, `for = "30s"`, "per-day = 2"))
+	screen := flatOutput("run", "app.toml")
+	wantAll(t, screen, "It ends the poll timeouts")
+	wantNone(t, screen, "No gain: max.poll")
+}
+
+func TestTuneWarnsOfALongSessionThatNoEventTests(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, steadyLoad, "count = 4\nstatic = true\nconfig.session.timeout.ms = \"30m\"",
+		eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 1"))
+	wantAll(t, flatOutput("tune", "app.toml"), "1 warning", "stops its partitions for 30m")
+}
+
 func TestAdviceForAStatefulScaleDownCountsRollouts(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
@@ -66,7 +89,7 @@ func TestAConnectRolloutWaitsForTheRebalanceDelay(t *testing.T) {
 		eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`, "max-surge = 1", "max-unavailable = 0"))
 	for _, command := range []string{"run", "explain"} {
 		screen := flatOutput(command, "app.toml")
-		wantAll(t, screen, "unassigned for up to scheduled.rebalance.max.delay.ms")
+		wantAll(t, screen, "unassigned for up to", "Lower scheduled.rebalance.max.delay.ms")
 		wantNone(t, screen, "readiness probe")
 	}
 }

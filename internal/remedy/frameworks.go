@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -90,8 +91,12 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 		return when(c.Streams.RestoreTime >= quick && restarts, p)
 	case answer.LowerTasksDelay:
 		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))
+		cost, outlasts := "", func(o metrics.Outage) bool { return o.For() > delay }
+		if z.Fault.Planned() && !slices.ContainsFunc(z.Subject.Fault.Outages, outlasts) { // a new leader ends the delay early
+			delay, cost = 0, "Tasks then move at once, also when their worker only restarts."
+		}
 		p := setting("scheduled.rebalance.max.delay.ms", Span(delay))
-		p.Title = "rebalance delay of " + metrics.Duration(delay)
+		p.Title, p.Cost = "rebalance delay of "+metrics.Duration(delay), cost
 		return when(delay < c.ScheduledRebalanceDelay, p)
 	}
 	return Proposal{}

@@ -108,7 +108,12 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
 		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback)
 		mayBeChance := p.ID == answer.Cooperative && overlaps || b.isLucky(before, baseline)
-		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
+		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && b.endsOverruns(ctx, p, r.Scenario, baseline) {
+			r.Effect = answer.TradeOff
+			r.Notes = []string{"It ends the poll timeouts, after which a batch is delivered again, but a hang is detected later."}
+			return r, b.takeError()
+		}
+		if r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
 				r.Notes = []string{"It saves less than a second per partition, averaged over the group."}
 			}
@@ -140,6 +145,17 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)
 	}
 	return r, err
+}
+
+// endsOverruns reports whether a longer poll interval ends the poll timeouts of static members, and adds no downtime. The
+// judge does not see those, because they evict no member.
+func (b *Bench) endsOverruns(ctx context.Context, p *remedy.Proposal, changed *scenario.Scenario, baseline []impact.Impact) bool {
+	overran := func(x safety.Result) bool { return x.Overruns > 0 }
+	if p.ID != answer.RaisePoll || !slices.ContainsFunc(b.runner.Sample(ctx, b.withJitter(b.Scenario), b.Jittered), overran) {
+		return false
+	}
+	after := b.runner.Sample(ctx, b.withJitter(changed), len(baseline))
+	return !slices.ContainsFunc(after, overran) && b.judge(p, baseline, safety.Impacts(after)) != answer.Harmful
 }
 
 // isLucky reports whether the shown run has under half the usual downtime, so that it cannot rule out a gain.
@@ -424,16 +440,11 @@ func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (
 		}
 		return ctx.Err()
 	}
-	jittered := *s
-	jittered.Jitter, jittered.Duration = new(b.Scenario.JitterOrDefault()), b.Scenario.Duration
-	if b.exact {
-		*jittered.Jitter = 0
-	}
 	count := map[string]int{}
 	if b.kept != nil {
 		n = slices.Max(b.kept) + 1
 	}
-	for i, x := range b.runner.Sample(ctx, safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}, n) {
+	for i, x := range b.runner.Sample(ctx, b.withJitter(s), n) {
 		if b.kept != nil && !slices.Contains(b.kept, i) {
 			continue
 		}
@@ -443,6 +454,15 @@ func (b *Bench) jitteredRuns(ctx context.Context, s *scenario.Scenario, n int) (
 		}
 	}
 	return impacts, fatal, b.takeError()
+}
+
+func (b *Bench) withJitter(s *scenario.Scenario) safety.Fault {
+	jittered := *s
+	jittered.Jitter, jittered.Duration = new(b.Scenario.JitterOrDefault()), b.Scenario.Duration
+	if b.exact {
+		*jittered.Jitter = 0
+	}
+	return safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}
 }
 
 // takeError returns what stopped the runner, and lets it go on with the next proposal.

@@ -231,8 +231,15 @@ func (g *group) also(findings []answer.Finding) string {
 func otherFaults(findings []answer.Finding) string {
 	var names []string
 	for _, f := range findings[1:] {
-		if f.Blame != nil && f.Blame.Fault != answer.Unknown && !slices.Contains(names, f.Blame.Fault.Name()) {
-			names = append(names, f.Blame.Fault.Name())
+		if f.Blame == nil || f.Blame.Fault == answer.Unknown {
+			continue
+		}
+		name := f.Blame.Fault.Name()
+		if lead := findings[0].Blame; lead != nil && lead.Downtime > 0 && f.Blame.Downtime > 2*lead.Downtime {
+			name += " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
 	return strings.Join(names, "; ")
