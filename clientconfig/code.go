@@ -46,6 +46,12 @@ func (m *merger) codeEntries() (all []entry) {
 	for _, c := range m.code {
 		all = append(append(all, c.at), c.settings...)
 	}
+	for i := range all {
+		// If nothing names the active profiles, only those of other environments are ruled out.
+		if e := &all[i]; e.profile != "" && !matches(e.profile, m.active) && (m.activated || environment.MatchString(e.profile)) {
+			e.inactive = m.notActive(e.profile)
+		}
+	}
 	return all
 }
 

@@ -85,6 +85,23 @@ func (d deployed) resemblance(name, directory string, only bool) (score int) {
 
 var consumerName = regexp.MustCompile(`consum|worker|listen|processor`)
 
+// variantName matches the part of a name that marks a canary, or an environment that is not production.
+var variantName = regexp.MustCompile(`(?i)(^|[/._-])(dev|development|local|qa|uat|stage|staging|sandbox|preview|canary)([/._-]|$)`)
+
+// isVariantBeside reports whether a path has more such marks than another. Their common directories may have some too.
+func isVariantBeside(path, main string) bool {
+	return len(variantName.FindAllString(filepath.ToSlash(path), -1)) > len(variantName.FindAllString(filepath.ToSlash(main), -1))
+}
+
+// isVariantOf reports whether a workload is a copy of another, for a canary or for an environment that is not production.
+func (d deployed) isVariantOf(main deployed) bool {
+	plain := func(name string) string {
+		return squash(production.ReplaceAllString(variantName.ReplaceAllString(name, ""), ""))
+	}
+	same := d.kubernetes && main.kubernetes && d.imageName() == main.imageName() && plain(d.name) == plain(main.name)
+	return same && isVariantBeside(d.file.Name+"/"+d.name, main.file.Name+"/"+main.name)
+}
+
 // bestWorkload returns the workload that most likely runs a service, or nil.
 func bestWorkload(all []deployed, name, directory string, only bool) (best *deployed) {
 	highest := 0
@@ -108,7 +125,13 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 		named := slices.Contains(strings.Split(filepath.ToSlash(f.Path), "/"), s.Name)
 		return !only && !isBelow(f.Path, s.Directory) && !named || ofInnerService(f.Path)
 	})
-	best := bestWorkload(all, s.Name, s.Directory, only)
+	isCopy := func(d deployed) bool {
+		original := func(main deployed) bool {
+			return d.isVariantOf(main) && main.resemblance(s.Name, s.Directory, only) > 0
+		}
+		return !slices.ContainsFunc(o.Profiles, variantName.MatchString) && slices.ContainsFunc(all, original)
+	}
+	best := bestWorkload(slices.DeleteFunc(slices.Clone(all), isCopy), s.Name, s.Directory, only)
 	chart := slices.IndexFunc(own, func(f project.File) bool {
 		return filepath.Base(f.Path) == "values.yaml" && !infrastructure.MatchString(filepath.Base(filepath.Dir(f.Path)))
 	})
@@ -144,7 +167,10 @@ func (a *application) deployWith(p *project.Project, d deployed) {
 			defining := slices.DeleteFunc(slices.Clone(p.Manifests), func(o project.File) bool { return !defines(o, ref.value) })
 			return len(defining) == 1 && defining[0].Path == f.Name
 		})
-		if (needed || filepath.Dir(f.Name) == filepath.Dir(d.file.Name)) && parses(f) {
+		beside := filepath.Dir(f.Name) == filepath.Dir(d.file.Name)
+		if beside && !needed && isVariantBeside(f.Name, d.file.Name) {
+			a.notes = append(a.notes, scenario.Brief(f.Name)+" is not read: its name suggests another environment")
+		} else if (needed || beside) && parses(f) {
 			a.files = append(a.files, f)
 		}
 	}

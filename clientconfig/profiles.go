@@ -178,6 +178,7 @@ func (m *merger) applyProfiles(entries []entry, kubernetes bool) []entry {
 	if kubernetes {
 		active = append(active, onKubernetes)
 	}
+	m.active = active
 	hasBase := slices.ContainsFunc(m.readers, func(r *reader) bool { return r.profile == "" && profileFile.MatchString(filepath.Base(r.name)) })
 	reasons := map[string]string{"": ""}
 	for i := range entries {
@@ -187,11 +188,15 @@ func (m *merger) applyProfiles(entries []entry, kubernetes bool) []entry {
 		}
 		if _, known := reasons[e.profile]; !known {
 			if reasons[e.profile] = ""; !matches(e.profile, active) {
-				reasons[e.profile] = "profile " + scenario.Quote(e.profile) + " is not active; select it with " + m.option("profile")
+				reasons[e.profile] = m.notActive(e.profile)
 			}
 		}
 		e.inactive = cmp.Or(e.inactive, reasons[e.profile])
 	}
 	stable.Sort(entries, func(a, b entry) int { return a.file.layer - b.file.layer })
 	return entries
+}
+
+func (m *merger) notActive(profile string) string {
+	return "profile " + scenario.Quote(profile) + " is not active; select it with " + m.option("profile")
 }

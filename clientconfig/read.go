@@ -50,6 +50,7 @@ type merger struct {
 	objects   []manifest
 	code      []*codeConsumer
 	selected  *codeConsumer // the first one of the selected consumer, or nil
+	active    []string      // the profiles
 	activated bool          // a flag or a file names the active profiles
 	expanded  int           // bytes read through references to ConfigMaps
 	services  []*workload

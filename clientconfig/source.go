@@ -46,6 +46,16 @@ func codeConsumers(files []sourcecode.File, byPath map[string]*reader) (all []*c
 		for _, s := range found.Settings {
 			e := at(s.Path, s.Offset, c)
 			e.key, e.spelled, e.value = s.Key, s.Name, s.Value
+			e.fallback = s.Default
+			if s.Key == sourcecode.GuaranteeKey {
+				s.Ignored = commitHints[s.Key]
+			}
+			if s.Ignored != "" {
+				e.left = &Left{Reason: NotModelled, Why: s.Ignored}
+			}
+			if bearsOnGroup(s.Key) && !s.Listener { // a listener is a consumer under any profile
+				e.profile = s.Profile
+			}
 			if s.Listener {
 				e.rule = &listenerRule
 			}

@@ -55,10 +55,11 @@ type entry struct {
 	unresolved *entry // the entry before that move
 	sharedWith *entry // see markShared
 
-	code    *codeConsumer // set for a setting in source code
-	written string        // the text that the code reads, if its value has another unit
-	doubt   string        // why the value is only a guess
-	remark  string        // a warning to give if the value is used
+	fallback bool          // the code sets it only as a default
+	code     *codeConsumer // set for a setting in source code
+	written  string        // the text that the code reads, if its value has another unit
+	doubt    string        // why the value is only a guess
+	remark   string        // a warning to give if the value is used
 }
 
 // optional reports whether the value is HOCON's ${?NAME}, which has no effect unless NAME is set.

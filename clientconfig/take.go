@@ -77,9 +77,12 @@ func passesOn(e *entry) bool {
 	return (ofFramework || strings.Contains(e.spelled, ".kafka-clients.")) && !e.env && strings.HasSuffix(e.spelled, "."+e.key)
 }
 
-// isDefaultFor reports whether a framework uses a value only if another entry is absent, against the usual precedence.
+// isDefaultFor reports whether code or a framework uses a value only if another entry is absent, against the usual precedence.
 // Source: Micronaut's KafkaConsumerProcessor, and the configuration inheritance of Alpakka's ConsumerSettings.
 func isDefaultFor(e, other *entry) bool {
+	if e.fallback && !other.fallback {
+		return other.inCode() || other.rule.framework == plainKeys || other.rule.framework == "spring" && !e.code.ownConsumerFactory
+	}
 	ofMicronaut := e.rule == &listenerRule && (e.spelled == "sessionTimeout" || e.spelled == "heartbeatInterval")
 	inheritingBlock := other.rule == &ownRule && other.note != assumedNote && strings.Contains(other.spelled, ".kafka-clients.")
 	return ofMicronaut && other.rule.framework == "micronaut" || e.rule.framework == "alpakka" && inheritingBlock
@@ -116,7 +119,7 @@ func (m *merger) take(entries []entry) (relevant bool) {
 			if !certain && !intended && e.value != w.value {
 				e.left = &Left{Reason: NotModelled, Why: "the value at " + w.place() + " is used instead"}
 			}
-			if e.inCode() && e.rule == w.rule && e.value != w.value {
+			if e.inCode() && e.rule == w.rule && e.value != w.value && !isDefaultFor(e, w) {
 				m.assume(w, "the code sets it in several places")
 			}
 		}
@@ -177,6 +180,8 @@ func (m *merger) translate(e *entry) {
 		e.key, e.value, e.note = "enable.auto.commit", "false", "disabled by auto.commit.interval.ms = 0"
 	case e.key == "metadata.max.age.ms":
 		e.left = &Left{Reason: NotModelled, Why: "in librdkafka this is the metadata cache lifetime, not the refresh interval"}
+	case e.key == "max.poll.records" && e.inCode() && e.spelled == e.key:
+		e.left = &Left{Reason: NotModelled, Why: "it is a Java setting, and librdkafka can refuse to start with it, as version 2.6 does"}
 	case e.key == "max.poll.records" && e.inCode():
 		e.left = &Left{Reason: NotModelled, Why: "the model polls one message, not the num_messages of consume(). " +
 			"The longest batch has to cover a full one"}

@@ -188,7 +188,8 @@ func (m *merger) namedVariable(o object) entry {
 	switch o.get("valueFrom.fieldRef.fieldPath").value {
 	case "metadata.uid", "status.podIP": // it differs for each new pod, also in a StatefulSet
 		e.value = randomValue
-	case "metadata.namespace", "spec.serviceAccountName":
+	case "metadata.namespace", "spec.serviceAccountName", "metadata.labels['app']",
+		"metadata.labels['app.kubernetes.io/name']", "metadata.labels['app.kubernetes.io/instance']":
 		e.value = "${" + sameInAllPods + "}"
 	}
 	e.spelled, e.env, e.value = below("", o.get("name").value), true, reference.ReplaceAllString(e.value, "$${$1}")

@@ -40,6 +40,7 @@ func (p *program) sites(u *unit) (all []site) {
 			continue
 		}
 		all = append(append(all, p.backOffAt(u, i)...), p.spreadAt(u, i)...)
+		all = append(all, u.exactlyOnceAt(i)...)
 		switch key, from := u.settingAt(i); {
 		case key == "":
 			if key = u.mentionAt(i); key != "" {
@@ -70,7 +71,10 @@ func (u *unit) mentionAt(i int) (key string) {
 }
 
 func (u *unit) setting(i int, key string) Setting {
-	return Setting{Key: key, Name: u.at(i).text, Value: Unknown, Path: u.Path, Offset: u.at(i).offset}
+	return Setting{
+		Key: key, Name: u.at(i).text, Value: Unknown, Path: u.Path, Offset: u.at(i).offset,
+		Default: u.isDefault(i), Ignored: u.whyIgnored(i, key), Profile: u.profileAt(i),
+	}
 }
 
 func (p *program) site(u *unit, i int, key string, from int) site {
