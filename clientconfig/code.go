@@ -1,6 +1,7 @@
 package clientconfig
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"path/filepath"
@@ -42,13 +43,31 @@ func (e *entry) inCode() bool { return e.code != nil }
 // isUnknown reports whether code sets a value that only the running program knows.
 func (e *entry) isUnknown() bool { return e.inCode() && hasPlaceholder(e.value) }
 
+// reaches reports whether the code that sets a default shows that it also gets an entry's value.
+func (e *entry) reaches(fallback *entry) bool {
+	mentions := func(name string) bool { return bytes.Contains(fallback.file.text, []byte(name)) }
+	switch {
+	case e.inCode():
+		return e.doubt == ""
+	case e.rule.framework == "spring":
+		return mentions("buildConsumerProperties")
+	}
+	return e.rule.framework == plainKeys && mentions(filepath.Base(e.file.name))
+}
+
+// rulesOut reports whether production lacks the profiles of a bean. The files often activate only a developer's profile.
+func (m *merger) rulesOut(profile string) bool {
+	known := len(m.Profiles) > 0 || slices.Contains(m.active, "prod") || slices.Contains(m.active, "production")
+	mayBeProduction := func(name string) bool { return !environment.MatchString(name) || name == "docker" }
+	return !matches(profile, m.active) && (known || !slices.ContainsFunc(splitList(profile), mayBeProduction))
+}
+
 func (m *merger) codeEntries() (all []entry) {
 	for _, c := range m.code {
 		all = append(append(all, c.at), c.settings...)
 	}
 	for i := range all {
-		// If nothing names the active profiles, only those of other environments are ruled out.
-		if e := &all[i]; e.profile != "" && !matches(e.profile, m.active) && (m.activated || environment.MatchString(e.profile)) {
+		if e := &all[i]; e.profile != "" && m.rulesOut(e.profile) {
 			e.inactive = m.notActive(e.profile)
 		}
 	}

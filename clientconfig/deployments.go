@@ -88,6 +88,10 @@ var consumerName = regexp.MustCompile(`consum|worker|listen|processor`)
 // variantName matches the part of a name that marks a canary, or an environment that is not production.
 var variantName = regexp.MustCompile(`(?i)(^|[/._-])(dev|development|local|qa|uat|stage|staging|sandbox|preview|canary)([/._-]|$)`)
 
+func (o *Options) wantsVariant() bool {
+	return slices.ContainsFunc(o.Profiles, variantName.MatchString)
+}
+
 // isVariantBeside reports whether a path has more such marks than another. Their common directories may have some too.
 func isVariantBeside(path, main string) bool {
 	return len(variantName.FindAllString(filepath.ToSlash(path), -1)) > len(variantName.FindAllString(filepath.ToSlash(main), -1))
@@ -129,20 +133,20 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 		original := func(main deployed) bool {
 			return d.isVariantOf(main) && main.resemblance(s.Name, s.Directory, only) > 0
 		}
-		return !slices.ContainsFunc(o.Profiles, variantName.MatchString) && slices.ContainsFunc(all, original)
+		return !o.wantsVariant() && slices.ContainsFunc(all, original)
 	}
 	best := bestWorkload(slices.DeleteFunc(slices.Clone(all), isCopy), s.Name, s.Directory, only)
 	chart := slices.IndexFunc(own, func(f project.File) bool {
 		return filepath.Base(f.Path) == "values.yaml" && !infrastructure.MatchString(filepath.Base(filepath.Dir(f.Path)))
 	})
-	a.notes = append(a.notes, templateNotes(own, o)...)
+	a.notes = slices.Concat(a.notes, templateNotes(own, o), dockerfileNotes(s.Dockerfile))
 	if chart >= 0 && (best == nil || !best.kubernetes) {
 		a.files = append(a.files, filesOf(own[chart:chart+1])...)
 		return
 	} else if best == nil {
 		return
 	}
-	a.deployWith(p, *best)
+	a.deployWith(p, *best, o)
 	for _, d := range all {
 		if d.workload != best.workload && d.kubernetes == best.kubernetes && d.resemblance(s.Name, s.Directory, only && d.kubernetes) > 0 {
 			a.notes = append(a.notes, fmt.Sprintf("workload %s of %s is used, not %s of %s; to use another, add its file to %s",
@@ -153,7 +157,7 @@ func (a *application) addDeployment(p *project.Project, s *project.Service, all 
 }
 
 // deployWith adds a workload's file, and the ConfigMaps, autoscalers and topics that belong to it.
-func (a *application) deployWith(p *project.Project, d deployed) {
+func (a *application) deployWith(p *project.Project, d deployed, o Options) {
 	a.workload, a.files = d.name, slices.Concat(a.files, []File{d.file}, clustersOf(p, d.file))
 	for _, f := range filesOf(p.Manifests) {
 		if !d.kubernetes || f.Name == d.file.Name || !supportText.Match(f.Text) || workloadText.Match(f.Text) {
@@ -168,7 +172,8 @@ func (a *application) deployWith(p *project.Project, d deployed) {
 			return len(defining) == 1 && defining[0].Path == f.Name
 		})
 		beside := filepath.Dir(f.Name) == filepath.Dir(d.file.Name)
-		if beside && !needed && isVariantBeside(f.Name, d.file.Name) {
+		unnamed := strings.NewReplacer(d.name, "") // the service's own name may have such a word
+		if beside && !needed && !o.wantsVariant() && isVariantBeside(unnamed.Replace(f.Name), unnamed.Replace(d.file.Name)) {
 			a.notes = append(a.notes, scenario.Brief(f.Name)+" is not read: its name suggests another environment")
 		} else if (needed || beside) && parses(f) {
 			a.files = append(a.files, f)
@@ -197,7 +202,7 @@ func deployedApplications(p *project.Project, o Options) (all []*application) {
 			if slices.ContainsFunc(all, func(other *application) bool { return other.name == a.name }) {
 				a.name = filepath.Base(filepath.Dir(d.file.Name)) + "-" + a.name
 			}
-			a.deployWith(p, d)
+			a.deployWith(p, d, o)
 			all = append(all, a)
 		}
 	}
@@ -207,6 +212,21 @@ func deployedApplications(p *project.Project, o Options) (all []*application) {
 		}
 	}
 	return all
+}
+
+var imageSetting = regexp.MustCompile(`(?i)[\w.-]*(kafka[\w.-]*(session.?timeout|heartbeat.?interval|group.?protocol)|` +
+	`max.?poll.?(interval|records)|assignment.?strategy|group.?instance.?id|spring.profiles.active)[\w.-]*`)
+
+// dockerfileNotes names the lines of a service's Dockerfile that may override its consumer's settings.
+func dockerfileNotes(f project.File) (notes []string) {
+	for i, line := range strings.Split(string(f.Text), "\n") {
+		line, _, _ = strings.Cut(line, "#")
+		if name := imageSetting.FindString(line); name != "" && !strings.Contains(squash(name), "zookeeper") {
+			notes = append(notes, fmt.Sprintf("%s: %s is not read; if production uses it, set it in the scenario",
+				scenario.Origin{File: f.Path, Line: i + 1}, name))
+		}
+	}
+	return notes
 }
 
 // templateNotes names the templates that are not rendered, each with its command. Production comes first.

@@ -271,7 +271,7 @@ func (r *rule) apply(e *entry, name string) bool {
 // commitHints describe unmodelled keys that decide how often offsets are committed, and so the lag and the redeliveries.
 var commitHints = map[string]string{
 	"processing.guarantee": "transactions are not modelled; with exactly-once, set commit.interval.ms, whose default is then 100. " +
-		"A batch or pause above transaction.timeout.ms, then 10s, also causes a rebalance",
+		"A batch or pause above transaction.timeout.ms (10s by default) also causes a rebalance",
 	"offset.flush.interval.ms": "to model its lag and redeliveries, use a fleet with tasks-of, and set its auto.commit.interval.ms",
 }
 

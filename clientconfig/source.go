@@ -47,9 +47,6 @@ func codeConsumers(files []sourcecode.File, byPath map[string]*reader) (all []*c
 			e := at(s.Path, s.Offset, c)
 			e.key, e.spelled, e.value = s.Key, s.Name, s.Value
 			e.fallback = s.Default
-			if s.Key == sourcecode.GuaranteeKey {
-				s.Ignored = commitHints[s.Key]
-			}
 			if s.Ignored != "" {
 				e.left = &Left{Reason: NotModelled, Why: s.Ignored}
 			}

@@ -81,7 +81,7 @@ func passesOn(e *entry) bool {
 // Source: Micronaut's KafkaConsumerProcessor, and the configuration inheritance of Alpakka's ConsumerSettings.
 func isDefaultFor(e, other *entry) bool {
 	if e.fallback && !other.fallback {
-		return other.inCode() || other.rule.framework == plainKeys || other.rule.framework == "spring" && !e.code.ownConsumerFactory
+		return other.reaches(e)
 	}
 	ofMicronaut := e.rule == &listenerRule && (e.spelled == "sessionTimeout" || e.spelled == "heartbeatInterval")
 	inheritingBlock := other.rule == &ownRule && other.note != assumedNote && strings.Contains(other.spelled, ".kafka-clients.")

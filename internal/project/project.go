@@ -25,7 +25,10 @@ type Service struct {
 	Configuration []File
 	Sources       []File
 	Builds        []File // its own, then those of its dependencies and of the directories above
+	Dockerfile    File   // beside its build file; zero if there is none
 }
+
+const dockerfile = "Dockerfile"
 
 var (
 	buildFile = regexp.MustCompile(`^(pom\.xml|build\.gradle(\.kts)?|build\.sbt|go\.mod|package\.json|requirements[\w.-]*\.txt|` +
@@ -67,6 +70,10 @@ func Scan(root string) (*Project, error) {
 		}
 		yaml := strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
 		switch s := byDirectory[directory]; {
+		case name == dockerfile:
+			if filepath.Dir(f.Path) == s.Directory {
+				s.Dockerfile = f
+			}
 		case buildFile.MatchString(name):
 			s.Builds = append(s.Builds, f)
 		case sourcecode.Is(name):
@@ -111,7 +118,7 @@ func services(modules []*Service) (all []*Service) {
 		if isLibrary[s] {
 			continue
 		}
-		merged := &Service{Name: s.Name, Directory: s.Directory}
+		merged := &Service{Name: s.Name, Directory: s.Directory, Dockerfile: s.Dockerfile}
 		for i, parts := 0, []*Service{s}; i < len(parts); i++ {
 			merged.Configuration = slices.Concat(parts[i].Configuration, merged.Configuration) // the service's own come last
 			merged.Sources, merged.Builds = append(merged.Sources, parts[i].Sources...), append(merged.Builds, parts[i].Builds...)

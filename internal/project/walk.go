@@ -81,7 +81,7 @@ func (w *walker) walk(directory string, rules []ignoreRule) error {
 		if w.count++; w.count > maxFiles || w.bytes > maxBytes {
 			return fmt.Errorf("more than %d files or %d MiB of source and configuration; name one service's directory", maxFiles, maxBytes>>20)
 		}
-		wanted := sourcecode.Is(name) || configurationFile.MatchString(name) || buildFile.MatchString(name)
+		wanted := sourcecode.Is(name) || configurationFile.MatchString(name) || buildFile.MatchString(name) || name == dockerfile
 		switch {
 		case e.IsDir():
 			built := buildOutput.MatchString(name) && has(buildFile.MatchString)
@@ -93,8 +93,6 @@ func (w *walker) walk(directory string, rules []ignoreRule) error {
 			} else if err != nil {
 				return err
 			}
-		case (name == "Dockerfile" || name == "Containerfile") && e.Type().IsRegular():
-			w.noteImageSettings(path)
 		case !wanted || testFile.MatchString(name) || ignored(rules, path, false):
 		case !e.Type().IsRegular():
 			w.notes = append(w.notes, path+" is not read: it is a link or a special file")
@@ -103,18 +101,6 @@ func (w *walker) walk(directory string, rules []ignoreRule) error {
 		}
 	}
 	return nil
-}
-
-var imageSetting = regexp.MustCompile(`(?i)^[^#]*?(session.?timeout|heartbeat.?interval|max.?poll.?(interval|records)|` +
-	`assignment.?strategy|group.?instance.?id|group.?protocol|spring.profiles.active)`)
-
-// noteImageSettings names the lines of a Dockerfile that may override a consumer's settings.
-func (w *walker) noteImageSettings(path string) {
-	for i, line := range bytes.Split(w.read(path), []byte("\n")) {
-		if found := imageSetting.FindSubmatch(line); found != nil {
-			w.notes = append(w.notes, fmt.Sprintf("%s:%d: %q is not read; if production uses it, set it in the scenario", path, i+1, found[1]))
-		}
-	}
 }
 
 func (w *walker) read(path string) []byte {

@@ -1,6 +1,7 @@
 package sourcecode
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"text/scanner"
@@ -14,10 +15,15 @@ func (u *unit) isDefault(i int) bool {
 	if u.is(call, "putIfAbsent", "setdefault") {
 		return true
 	}
-	return u.is(call, "put", "setProperty") && slices.ContainsFunc(u.names["load"], func(j int) bool {
-		return j > i && u.at(j).function == u.at(i).function && u.is(j-1, ".") && u.chain(j-2) == u.chain(call-2)
+	loads := u.names["load"]
+	first := slices.IndexFunc(loads, func(j int) bool {
+		return u.at(j).function == u.at(i).function && u.is(j-1, ".") && u.chain(j-2) == u.chain(call-2)
 	})
+	return u.is(call, "put", "setProperty") && first >= 0 && loads[first] > i
 }
+
+// importsKafkaJS matches an import of the class itself, as opposed to a wrapper with its name.
+var importsKafkaJS = regexp.MustCompile(`\bKafka\s*(,[^{}]*)?\}\s*(from|= *require\()\s*['"]kafkajs['"]`)
 
 // whyIgnored says why kafkajs ignores an option, or returns "". JavaScript accepts any key without an error.
 func (u *unit) whyIgnored(i int, key string) string {
@@ -25,10 +31,10 @@ func (u *unit) whyIgnored(i int, key string) string {
 		"session.timeout.ms": "sessionTimeout", "rebalance.timeout.ms": "rebalanceTimeout", "heartbeat.interval.ms": "heartbeatInterval",
 	}[key]
 	switch open := u.at(i).parent; {
-	case u.client != "kafkajs" || own == "" || !u.is(open, "{") || !u.is(open-1, "("):
+	case u.client != "kafkajs" || own == "" || !u.is(open, "{") || !u.is(open-1, "(") || !importsKafkaJS.Match(u.Text):
 	case u.is(open-2, "Kafka") && u.is(open-3, "new"):
 		return "kafkajs reads " + own + " only in the options of consumer()"
-	case u.is(open-2, "consumer") && u.is(open-3, ".") && u.at(i).text != own:
+	case u.is(open-2, "consumer") && strings.Contains(strings.ToLower(u.at(open-4).text), "kafka") && u.at(i).text != own:
 		return "kafkajs calls it " + own
 	}
 	return ""
@@ -60,13 +66,18 @@ func (u *unit) profileAt(i int) string {
 	return ""
 }
 
-// GuaranteeKey is the key of a Setting that turns on exactly-once processing in Kafka Streams.
-const GuaranteeKey = "processing.guarantee"
-
-func (u *unit) exactlyOnceAt(i int) []site {
-	named := u.is(i, "EXACTLY_ONCE_V2", "EXACTLY_ONCE") || u.at(i).text == "exactly_once_v2"
-	if u.client != "streams" || !named || !u.is(u.at(i).parent, "(") {
+// unmodelledAt returns an option that changes how a group behaves, but that no scenario has.
+func (u *unit) unmodelledAt(i int) []site {
+	var s Setting
+	switch t := u.at(i); {
+	case u.client == "streams" && strings.EqualFold(t.text, "exactly_once_v2") && u.is(t.parent-1, "put", "setProperty"):
+		s = u.setting(i, "processing.guarantee")
+		s.Ignored = "transactions are not modelled; a batch or pause above transaction.timeout.ms (10s by default) causes a rebalance"
+	case u.client == "kafkajs" && u.is(i, "partitionsConsumedConcurrently") && u.is(i+1, ":") && u.at(i+2).text != "1":
+		s = u.setting(i, t.text)
+		s.Ignored = "the model processes one partition at a time, so it overstates the load"
+	default:
 		return nil
 	}
-	return []site{{u.setting(i, GuaranteeKey), u, i}}
+	return []site{{s, u, i}}
 }

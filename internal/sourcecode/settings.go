@@ -40,7 +40,7 @@ func (p *program) sites(u *unit) (all []site) {
 			continue
 		}
 		all = append(append(all, p.backOffAt(u, i)...), p.spreadAt(u, i)...)
-		all = append(all, u.exactlyOnceAt(i)...)
+		all = append(all, u.unmodelledAt(i)...)
 		switch key, from := u.settingAt(i); {
 		case key == "":
 			if key = u.mentionAt(i); key != "" {

@@ -31,7 +31,7 @@ type Setting struct {
 	Listener bool // it is an attribute of @KafkaListener, so it overrides the factory's
 
 	Default bool   // a configuration file or other code overrides it
-	Ignored string // why the client ignores it; "" if it does not
+	Ignored string // why the client or the model ignores it, or ""
 	Profile string // the Spring profiles under which it applies; "" for all
 }
 
@@ -223,7 +223,7 @@ func constructed(sites []site) (all []Consumer) {
 	}
 	for _, s := range sites { // a consumer whose group is set in no known way
 		taken := slices.ContainsFunc(anchors, func(a site) bool { return closeness(s, a) >= 0 })
-		if !taken && s.Key != GuaranteeKey && (s.Key != topicsKey || s.in.client != "") && len(anchors) < maxConsumers {
+		if !taken && s.Ignored == "" && (s.Key != topicsKey || s.in.client != "") && len(anchors) < maxConsumers {
 			anchors = append(anchors, s)
 		}
 	}
