@@ -94,7 +94,7 @@ func (c *classifier) static(id wire.MemberID) bool {
 
 // unwitnessed explains an eviction from the broker log alone.
 func (c *classifier) unwitnessed(f *Fault, i int) {
-	reason := c.reasons[f.Successor]
+	reason, peers := c.reasons[f.Successor], c.loggedBehaviour()
 	back := "The same client ID rejoined " + roughly(elapsed(f.At, f.Until)) + " later."
 	if f.At == logs.NoTime {
 		back = "The same client ID rejoined later."
@@ -105,7 +105,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	switch {
 	case f.Successor != "" && c.added[f.Successor] < i:
 		f.conclude("It sent no LeaveGroup. A new member with the same client ID had already joined and waited for that eviction.", FaultRestart)
-		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) {
+		if f.behaviour().Library == logs.Librdkafka || c.unknownLibrary(f) && (peers.Name == "" || peers.Library == logs.Librdkafka) {
 			f.conclude("librdkafka also rejoins this way after network loss.", FaultRestart, FaultNetwork)
 		}
 		if c.unknownLibrary(f) { // several processes may share the client ID
@@ -143,7 +143,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		}
 	case f.behaviour().StaysOnClose:
 		f.conclude(back+" It is a Streams thread, which sends no LeaveGroup when it closes.", FaultRestart, FaultPause, FaultNetwork)
-	case f.behaviour().HandlerHeartbeats:
+	case f.behaviour().HandlerHeartbeats, c.unknownLibrary(f) && peers.HandlerHeartbeats && !c.together(i):
 		f.Also = []FaultKind{FaultPause}
 		f.conclude(back+" A slow handler stops this library's heartbeats.", FaultSlow, FaultNetwork, FaultRestart)
 	case c.together(i):
@@ -177,6 +177,14 @@ func (f *Fault) behaviour() clientlib.Behaviour { return clientlib.Of(f.Library,
 // unknownLibrary reports whether no client log, default client ID or join reason narrows down a member's library.
 func (c *classifier) unknownLibrary(f *Fault) bool {
 	return !c.reasoned && f.behaviour().Name == ""
+}
+
+// loggedBehaviour returns the behaviour of the library that all client logs show. It is zero if there is no such library.
+func (c *classifier) loggedBehaviour() clientlib.Behaviour {
+	if len(c.clients) == 0 || slices.ContainsFunc(c.clients, func(l *clientLog) bool { return l.of.Library != c.clients[0].of.Library }) {
+		return clientlib.Behaviour{}
+	}
+	return clientlib.Of(c.clients[0].of.Library, "")
 }
 
 // together reports whether another session expired within a heartbeat interval.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -43,6 +44,16 @@ func TestALoopLeadsHoweverLongTheOutageBeforeIt(t *testing.T) {
 			wantAll(t, screen, c.want)
 			wantNone(t, screen, "readiness probe")
 		}
+	}
+}
+
+func TestLogsOfALoopAfterAStopPointToTheBacklog(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, anHourAt("4/s"), "count = 4\nper-record = \"800ms\"",
+		eventAt("30m", "stop", `who = "app"`)+eventAt("40m", "start", `who = "app"`))
+	wantAll(t, flatOutput("analyze", "server.log"), "without members, so a backlog", "Fix 1 Lower max.poll.records")
+	if screen := flatOutput("reproduce", "server.log", "-o", "incident.toml"); !regexp.MustCompile(`shorter batches \S+ 0 `).MatchString(screen) {
+		t.Errorf("shorter batches leave evictions:\n%s", screen)
 	}
 }
 

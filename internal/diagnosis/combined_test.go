@@ -181,7 +181,7 @@ func sessionLostAt(second int) []string {
 
 func TestAClockDoesNotTurnAPauseIntoNetworkLoss(t *testing.T) {
 	const resumed = 80
-	files := logFiles{"server.log": append(formedWith(someMember), expiredAt("01:00,000", someMember), addedAt("01:20,005", memberID("c1")))}
+	files := logFiles{"server.log": oneEviction()}
 	for _, ahead := range []int{0, -2, -5, 3600} {
 		files["app.log"] = sessionLostAt(resumed + ahead)
 		if got := files.answer(t); !strings.Contains(got, "process pause") || ahead >= 0 && strings.Contains(got, "network") {
@@ -225,5 +225,30 @@ func TestALateBrokerLogHidesNoSlowRevocation(t *testing.T) {
 	}
 	if !files.verdict(t).Problem() {
 		t.Error(files.answer(t))
+	}
+}
+
+func oneEviction() []string {
+	return append(formedWith(someMember), expiredAt("01:00,000", someMember), addedAt("01:20,005", memberID("c1")))
+}
+
+func TestSaramasFailedDialsAreConnectionErrors(t *testing.T) {
+	const consuming = "kafka: error while consuming t/0: "
+	for _, failed := range []string{"client/metadata got error from broker 1 while fetching metadata: ", consuming} {
+		files := logFiles{"server.log": oneEviction(), "app.log": saramaLines("01:10 "+failed+"dial tcp 10.0.0.1:9092: i/o timeout",
+			"01:20 "+consuming+"kafka server: The provided member is not known in the current generation")}
+		if cause := files.worst(t).Findings[0].Cause; !strings.Contains(cause, "failed to connect") {
+			t.Errorf("%s%s", failed, cause)
+		}
+	}
+}
+
+func TestAPeersLogShowsTheLibraryOfAnEvictedMember(t *testing.T) {
+	files := logFiles{"server.log": oneEviction(), "peer.log": {
+		`{"level":"INFO","timestamp":"2026-01-01T00:00:03.020Z","logger":"kafkajs","message":"[ConsumerGroup] Consumer has joined the group",` +
+			`"groupId":"g","memberId":"` + memberID("c2") + `"}` + "\n",
+	}}
+	if title := files.worst(t).Title; !strings.HasPrefix(title, "slow") {
+		t.Error(title)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/kafka"
 	"simulate/internal/rounded"
 	"simulate/internal/stable"
 	"simulate/sim/metrics"
@@ -53,6 +54,22 @@ func (d *diagnoser) emptyGap() (longest *emptying) {
 		}
 	}
 	return longest
+}
+
+// stopBeforeTimeouts returns for how long the group had been shut down, if its first poll timeout came within one default
+// poll interval of its return. Otherwise it returns 0.
+func (d *diagnoser) stopBeforeTimeouts() time.Duration {
+	f := first(d.Faults, timedOut)
+	if f == nil || f.Callback || d.ClientView || !d.knowsAllMembers() {
+		return 0
+	}
+	for _, s := range d.emptySpans() {
+		stopped := slices.ContainsFunc(d.stops, func(stop incident.Fault) bool { return precedes(&stop, s) })
+		if after := f.At.Sub(s.Until); stopped && s.For() >= time.Minute && after > 0 && after < kafka.DefaultPollInterval+time.Minute {
+			return s.For()
+		}
+	}
+	return 0
 }
 
 // precedes reports whether a fault came just before a span.

@@ -64,6 +64,9 @@ func (b *Bench) Baseline(ctx context.Context) (runs []impact.Impact, err error) 
 // such a run says nothing about a fix.
 func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 	const mostTries, fewestKept = 4, 3
+	if b.exact = stallsAfterRestart(b.Scenario); b.exact {
+		return nil
+	}
 	var kept []int
 	for tries := 1; tries <= mostTries && len(kept) < b.Jittered; tries++ {
 		runs, _, err := b.jitteredRuns(ctx, b.Scenario, tries*b.Jittered)
@@ -85,6 +88,18 @@ func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 		b.kept, b.exact = nil, true
 	}
 	return err
+}
+
+// stallsAfterRestart reports whether a stall stands for the first batch after a long stop. Jitter would move it into the join,
+// where it evicts members for another reason.
+func stallsAfterRestart(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Events, func(stop scenario.Event) bool {
+		down := stop.Down.Quantile(0.5)
+		return down >= time.Minute && slices.ContainsFunc(s.Events, func(e scenario.Event) bool {
+			after := e.At - stop.At - down
+			return e.Do == scenario.Stall && slices.Equal(e.Who, stop.Who) && after >= 0 && after < 2*s.JitterOrDefault()
+		})
+	})
 }
 
 // Try simulates the changes of a proposal.

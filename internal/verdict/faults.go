@@ -33,10 +33,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if fault.Kind == answer.Deployment && !fault.Flaps() { // a deployment always causes many rebalances
 		frequent = nil
 	}
-	// A standstill is worse than an eviction or a short wait within it.
-	shortWait := fault.Kind == answer.OffsetsWrites && len(fault.Waits) > 0 && 2*longestWait(fault).For() < g.longStandstill(fault)
-	if (first == nil || shortWait) && frequent != nil && g.longStandstill(fault) > 0 {
-		first, frequent = frequent, first
+	if first == nil && frequent != nil && g.longStandstill(fault) > 0 { // that is worse than an eviction within it
+		first, frequent = frequent, nil
 	}
 	failed, crashLoop := g.failed(fault), g.crashLoop(fault)
 	if crashLoop != nil && refusedAfterCrashes(fault) { // those errors end with the loop

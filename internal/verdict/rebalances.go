@@ -78,7 +78,7 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	switch {
 	case w.State == wire.Dead:
 		f.Title, f.Summary, f.Brief = "COORDINATOR UNAVAILABLE", g.name+" had no coordinator for "+length, "no coordinator for "+length
-	case w.Stopped > w.For()/2:
+	case w.Stopped > w.For()/2, fault.Kind == answer.OffsetsWrites && g.longStandstill(fault) > 2*w.For():
 		stopped, o := max(w.Stopped, fault.Standstill), g.worstOutage(fault)
 		if g.stopsGroup(o) && o.For() > 2*stopped {
 			stopped = o.For() // short rebalances that follow each other are not stuck, but consume nothing either
