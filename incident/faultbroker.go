@@ -324,7 +324,9 @@ func (c *classifier) witness(f *Fault) (*clientLog, []clue) {
 		if i := slices.IndexFunc(later, another); i >= 0 { // the rest is about a later membership
 			later = later[:i]
 		}
-		said = slices.Concat(said, later)
+		if said = slices.Concat(said, later); own == nil && firstClue(later, clue.rejected) != nil { // the log begins after its join
+			f.Library = next.clues[0].library
+		}
 	}
 	return own, said
 }

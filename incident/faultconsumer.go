@@ -196,6 +196,11 @@ func (k *consumerClassifier) testimony(f *Fault) (*clientLog, []clue) {
 			own = l
 		}
 	}
+	if own == nil && f.Symptom == SymptomExpired && f.Successor == f.Member && f.At != logs.NoTime && len(k.clients) == 1 {
+		if l := k.clients[0]; l.anonymous() && firstClue(l.between(f.At.Add(-usualGroupSession), f.Until), ofKind(logs.HeartbeatFailed)) != nil {
+			own = l
+		}
+	}
 	if own == nil {
 		return nil, nil
 	}

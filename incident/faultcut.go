@@ -29,8 +29,8 @@ func (c *classifier) noteUnloggedLoad(all []Fault) {
 			return o.Member != f.Member && abandonedID(&o) && elapsed(o.At, f.At).Abs() < oneInstant
 		}
 		if abandonedID(f) && slices.ContainsFunc(all, sameInstant) {
-			f.Evidence = f.subject() + " and others took new member IDs and expired at one instant, as after a coordinator failover. " +
-				"Check the log's previous minute."
+			f.Evidence = f.subject() + " and others took new member IDs and expired at one instant. They restarted together, or reconnected " +
+				"as after a coordinator failover: check restart counts, and the log's previous minute."
 			f.Also = append([]FaultKind{FaultCoordinator}, f.Also...)
 		}
 	}

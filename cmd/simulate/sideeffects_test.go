@@ -153,3 +153,13 @@ func TestAGainFromSlowWritesIsNotCreditedToACrash(t *testing.T) {
 	wantAll(t, screen, "consumed nothing for 2m", "cooperative-sticky")
 	wantNone(t, screen, "This is for the crash")
 }
+
+func TestTuneRaisesNoBrokerLimitForALesserOutage(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, "count = 4\nconfig.group.protocol = \"consumer\"",
+		eventAt("5m", "stall", `who = "app-1"`, `for = "4m"`)+eventAt("20m", "drop", `who = "app-2"`, `for = "70s"`))
+	screen := flatOutput("tune", "app.toml")
+	wantAll(t, screen, "Also: network fault")
+	wantNone(t, screen, "To outlast the pause", "let the brokers allow")
+}

@@ -45,6 +45,8 @@ func (l *loss) explains(e *Event) bool {
 			window = time.Minute
 		}
 		return !l.left && after <= time.Second && after >= -window
+	case isUnanswered(e): // under the consumer protocol, it logs nothing else about its eviction
+		return l.consumer && !l.left && after.Abs() <= time.Minute
 	case e.Kind == SessionLost: // a paused process notices late
 		return !l.left && after <= 15*time.Second && after >= -2*time.Minute
 	case l.left:
@@ -89,7 +91,11 @@ func (l *loss) library() Library {
 // showsLoss reports whether a client's record can be matched with a loss.
 func showsLoss(e *Event) bool {
 	return e.Kind == PollTimeout || e.Kind == SessionLost || e.Kind == ClientFenced || isUnknownMember(e) || isRefusal(e) ||
-		e.Text == messages.AuthenticationFailed
+		e.Text == messages.AuthenticationFailed || isUnanswered(e)
+}
+
+func isUnanswered(e *Event) bool {
+	return e.Kind == HeartbeatFailed && e.Library == Librdkafka && e.Text == "request timed out"
 }
 
 // namesClient reports whether a record has librdkafka's name for its client, such as rdkafka#consumer-1.

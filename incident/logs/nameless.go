@@ -105,6 +105,10 @@ func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
 	switch cause := nearest(earlier, e); {
 	case isEcho(e):
 		return t, false
+	case isUnanswered(e):
+		if cause == nil && !n.severalGroups { // an outage often evicts members of other groups too
+			t.group = n.groupOf(e)
+		}
 	case e.Kind == PollTimeout, e.Kind == SessionLost:
 		t.group = n.groupOf(e)
 		return t, true

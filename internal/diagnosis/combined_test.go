@@ -252,3 +252,30 @@ func TestAPeersLogShowsTheLibraryOfAnEvictedMember(t *testing.T) {
 		t.Error(title)
 	}
 }
+
+func TestALogThatBeginsAfterTheJoinShowsTheLibrary(t *testing.T) {
+	const line = `{"level":"INFO","timestamp":"2026-01-01T00:01:%sZ","logger":"kafkajs","groupId":"g","message":%s}` + "\n"
+	files := logFiles{"server.log": oneEviction(), "app.log": {
+		fmt.Sprintf(line, "20.000", `"[Runner] The coordinator is not aware of this member, re-joining the group"`),
+		fmt.Sprintf(line, "22.000", `"[ConsumerGroup] Consumer has joined the group","memberId":"`+memberID("c1")+`"`),
+	}}
+	if title := files.worst(t).Title; !strings.HasPrefix(title, "slow") {
+		t.Error(title)
+	}
+}
+
+func TestAnUnansweredHeartbeatExplainsAnExpiry(t *testing.T) {
+	const member = "[GroupId g] Member aaaaaaaaaaaaaaaaaaaaaa "
+	files := logFiles{"server.log": {
+		brokerLine("01:00,000", member+"fenced from the group because the member session expired."),
+		brokerLine("01:30,000", member+"joins the consumer group using the consumer protocol."),
+	}}
+	// A paused process notices only when it resumes.
+	for second, decided := range map[int]bool{20: true, 89: false} {
+		files["app.log"] = []string{fmt.Sprintf("%%5|%d.000|REQTMOUT|c1#consumer-1| [thrd:GroupCoordinator]: GroupCoordinator/1: "+
+			"Timed out ConsumerGroupHeartbeatRequest in flight (after 5001ms, timeout #0)\n", 1767225600+second)}
+		if title := files.worst(t).Title; (title == "network loss") != decided {
+			t.Errorf("at %ds: %s", second, title)
+		}
+	}
+}

@@ -80,7 +80,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		default:
 			first = append(first, answer.ShortenBatches)
 		}
-		mayBeHung := f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && len(d.Clients) == 0
+		mayBeHung := f.Symptom == incident.SymptomPollTimeout && f.Successor == "" && !d.ClientView &&
+			!slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollTimeouts > 1 })
 		if mayBeHung && !f.Callback {
 			first = slices.Insert(first, 0, answer.RemoveStall)
 		}

@@ -26,7 +26,8 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		return nil
 	}
 	first, second := g.stuck(fault), g.evicted(fault, true)
-	if first != nil && (isBacklog(longestWait(fault)) || g.mostlyEvicts(fault) || g.keepsLooping(fault)) { // that wait is an aftermath of the evictions
+	outranksOutage := fault != g.faults[0] && g.keepsLooping(fault)
+	if first != nil && (isBacklog(longestWait(fault)) || g.mostlyEvicts(fault) || outranksOutage) { // that wait is an aftermath of the evictions
 		first, second = second, first
 	}
 	frequent := g.frequent(fault)

@@ -55,7 +55,7 @@ func (p *page) shown() []int {
 
 func (p *page) fixTable() {
 	r, several := p.r, len(p.r.Current) > 1
-	t := textfmt.Table{Head: []string{"Fix\n(means of runs with jitter)", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
+	t := textfmt.Table{Head: []string{"Fix\n(means over repeated runs)", "Downtime\npartition-min", "Healthy\nevictions", "Rebalances"}}
 	if p.a.MaybeBusy {
 		t.Head[1] = "Down or busy\npartition-min"
 	}
