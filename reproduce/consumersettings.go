@@ -178,8 +178,9 @@ func (d *draft) boundGroupSession(b, needed *bounds, l *life, heartbeat time.Dur
 	s, f := d.story, l.fault
 	b.atMost(since(f.Since, f.At))
 	if f.For > 0 {
-		b.atLeast(f.For)
-		b.atMost(f.For + heartbeat)
+		silent := f.For - f.Overdue // a paused client's own timer fires late
+		b.atLeast(silent)
+		b.atMost(silent + heartbeat)
 	} else if d.fate(l) == incident.FaultSlow {
 		needed.atMost(since(f.Since, f.At) - d.fleetOf(l.process).patience())
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"testing"
+	"time"
 
 	"simulate/internal/testenv"
 )
@@ -162,4 +163,23 @@ func TestTuneRaisesNoBrokerLimitForALesserOutage(t *testing.T) {
 	screen := flatOutput("tune", "app.toml")
 	wantAll(t, screen, "Also: network fault")
 	wantNone(t, screen, "To outlast the pause", "let the brokers allow")
+}
+
+func TestALateTimerIsNotTheGroupsSessionTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 3\nclient = \"librdkafka\"\nconfig.group.protocol = \"consumer\"",
+		eventAt("15m", "pause", `who = "app-1"`, `for = "70s"`))
+	resumed := duringRun(16*time.Minute + 10*time.Second)
+	silent := excerptStart.Add(resumed).Sub(brokerTimes(t, "fenced from")[0]) + 45*time.Second
+	save(t, "app.log", rdkafkaLine(resumed, "SESSTMOUT", fmt.Sprintf("Consumer group session timed out (in join-state steady) after %d ms "+
+		"without a successful response from the group coordinator (broker 1, last error was Success): revoking assignment", silent.Milliseconds())))
+	wantAll(t, flatOutput("reproduce", "server.log", "app.log", "-o", "incident.toml"), "timer fired", "consumer.session.timeout.ms=45s")
+}
+
+func TestTuneDoesNotRuleOutASessionThatItCouldNotTest(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, "count = 5\nclient = \"librdkafka\"\npod.kind = \"deployment\"",
+		eventAt("5m", "kill", `who = "app-3"`, `every = "4m"`, "times = 5", `cause = "out-of-memory"`))
+	wantAll(t, flatOutput("tune", "app.toml"), "FIX THE CAUSE: a shorter session timeout may help too")
 }

@@ -121,6 +121,12 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = "A blocked call looks the same in these logs, so take a thread dump before you change the callbacks."
 	case helps && (leavesEvictions || findFirst || onlyRunDiffers):
 		a.Withheld = "The table holds only for the simulated cause, so confirm that first."
+	case (helps || fairTrade) && omitsSlowProcessing(r):
+		if decided { // otherwise each candidate has its repair
+			a.Repair = "if it was slow processing, " + repair(r, incident.FaultSlow)
+		}
+		a.Withheld = "No run reproduces slow processing, so the table holds only for less likely causes."
+		return a
 	case helps || fairTrade:
 		a.Try = 0
 	case decided && slices.ContainsFunc(r.Fixes, helpsLesserFault):
@@ -145,6 +151,13 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was " + fault.Title() + ", " + a.Repair
 	}
 	return a
+}
+
+// omitsSlowProcessing reports whether slow processing is the first of several candidates, but has no run that fits. It depends
+// on the load, which logs do not show, so that does not rule it out.
+func omitsSlowProcessing(r *reproduce.Reproduction) bool {
+	tested := slices.ContainsFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == incident.FaultSlow })
+	return r.Assumed == "" && !tested && len(r.Causes) > 0 && !firstCauseDecided(r) && slices.Index(r.Causes[0].Faults, incident.FaultSlow) == 0
 }
 
 // helpsLesserFault tells the two reasons apart for which a helpful fix is not the first: its fault, or a guessed timeout.

@@ -26,3 +26,18 @@ func TestHelpfulFixForALesserFaultIsAcknowledged(t *testing.T) {
 		}
 	}
 }
+
+func TestNoFixIsAdvisedWithoutARunOfSlowProcessing(t *testing.T) {
+	outcomes := []reproduce.Outcome{{Fault: incident.FaultPause}}
+	for likeliest, want := range map[incident.FaultKind]int{incident.FaultSlow: -1, incident.FaultNetwork: 0} {
+		a := decide(&reproduce.Reproduction{
+			Causes:     []reproduce.Cause{{Faults: []incident.FaultKind{likeliest, incident.FaultPause}}},
+			Hypotheses: []reproduce.Hypothesis{{Fault: incident.FaultPause, Fits: true}, {Fault: likeliest}},
+			Current:    outcomes,
+			Fixes:      []reproduce.Fix{{ID: string(answer.Cooperative), Effect: reproduce.Helps, Outcomes: outcomes}},
+		})
+		if a.Try != want {
+			t.Errorf("%v: try %d, want %d", likeliest, a.Try, want)
+		}
+	}
+}

@@ -20,6 +20,8 @@ import (
 
 const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
 
+const measurePauses = "a shorter session timeout may help too, but measure your pauses first"
+
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
 func Of(t *tuning.Tune) answer.Finding {
 	f := headline(t)
@@ -125,6 +127,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
+		if a.Cause.Blame.Fault == answer.Crash && a.UndecidedSession != "" && !returnsAtOnce(a) && !a.Cause.Advises(answer.SecondConsumer) {
+			f.Summary = measurePauses
+		}
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
@@ -147,7 +152,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "" && !returnsAtOnce(a):
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
-			f.Title, f.Summary = fixCause, "a shorter session timeout may help too, but measure your pauses first"
+			f.Title, f.Summary = fixCause, measurePauses
 		}
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
