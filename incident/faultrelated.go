@@ -74,7 +74,8 @@ func noteSharedExpiry(all []Fault) {
 		cutOff := func(o Fault) bool {
 			return together(o) && o.Library != logs.NoLibrary && slices.Equal(o.Kinds, []FaultKind{FaultNetwork})
 		}
-		returned := f.Symptom == SymptomExpired && f.Until > f.At && f.Library == logs.NoLibrary && len(f.Kinds) > 1 && f.Kinds[0] == FaultNetwork
+		returned := f.Symptom == SymptomExpired && f.Until > f.At && f.Library == logs.NoLibrary &&
+			len(f.Kinds) > 1 && f.Kinds[0] == FaultNetwork
 		switch {
 		case !survived && !returned || f.At == logs.NoTime:
 		case slices.ContainsFunc(all, cutOff):

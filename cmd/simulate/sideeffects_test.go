@@ -53,7 +53,8 @@ func TestLogsOfALoopAfterAStopPointToTheBacklog(t *testing.T) {
 	saveLog(t, anHourAt("4/s"), "count = 4\nper-record = \"800ms\"",
 		eventAt("30m", "stop", `who = "app"`)+eventAt("40m", "start", `who = "app"`))
 	wantAll(t, flatOutput("analyze", "server.log"), "without members, so a backlog", "Fix 1 Lower max.poll.records")
-	if screen := flatOutput("reproduce", "server.log", "-o", "incident.toml"); !regexp.MustCompile(`shorter batches \S+ 0 `).MatchString(screen) {
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+	if !regexp.MustCompile(`shorter batches \S+ 0 `).MatchString(screen) {
 		t.Errorf("shorter batches leave evictions:\n%s", screen)
 	}
 }
@@ -172,7 +173,8 @@ func TestALateTimerIsNotTheGroupsSessionTimeout(t *testing.T) {
 	resumed := duringRun(16*time.Minute + 10*time.Second)
 	silent := excerptStart.Add(resumed).Sub(brokerTimes(t, "fenced from")[0]) + 45*time.Second
 	save(t, "app.log", rdkafkaLine(resumed, "SESSTMOUT", fmt.Sprintf("Consumer group session timed out (in join-state steady) after %d ms "+
-		"without a successful response from the group coordinator (broker 1, last error was Success): revoking assignment", silent.Milliseconds())))
+		"without a successful response from the group coordinator (broker 1, last error was Success): revoking assignment",
+		silent.Milliseconds())))
 	wantAll(t, flatOutput("reproduce", "server.log", "app.log", "-o", "incident.toml"), "timer fired", "consumer.session.timeout.ms=45s")
 }
 

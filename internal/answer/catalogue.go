@@ -132,7 +132,8 @@ var (
 	Standbys        = define("standby-replicas", "Set num.standby.replicas, so that another instance can take over without restoring", "")
 	PersistState    = define("persist-state", "Keep the state directory on a persistent volume (a StatefulSet in Kubernetes)", "")
 	FinishWarmUp    = define("finish-warm-up", "To finish sooner, raise max.warmup.replicas or lower probing.rebalance.interval.ms", "")
-	LowerTasksDelay = define("lower-tasks-delay", "Lower scheduled.rebalance.max.delay.ms to just above a worker's usual restart time, or to 0", "")
+	LowerTasksDelay = define("lower-tasks-delay",
+		"Lower scheduled.rebalance.max.delay.ms to just above a worker's usual restart time, or to 0", "")
 )
 
 // Brokers.

@@ -3,6 +3,7 @@ package conclusion
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -28,16 +29,17 @@ func TestHelpfulFixForALesserFaultIsAcknowledged(t *testing.T) {
 }
 
 func TestNoFixIsAdvisedWithoutARunOfSlowProcessing(t *testing.T) {
-	outcomes := []reproduce.Outcome{{Fault: incident.FaultPause}}
-	for likeliest, want := range map[incident.FaultKind]int{incident.FaultSlow: -1, incident.FaultNetwork: 0} {
+	const slow, pause, network = incident.FaultSlow, incident.FaultPause, incident.FaultNetwork
+	outcomes := []reproduce.Outcome{{Fault: pause, Effect: reproduce.Helps}, {Fault: network, Effect: reproduce.Helps}}
+	for want, candidates := range map[int][]incident.FaultKind{-1: {slow, pause, network}, 0: {pause, network, slow}} {
 		a := decide(&reproduce.Reproduction{
-			Causes:     []reproduce.Cause{{Faults: []incident.FaultKind{likeliest, incident.FaultPause}}},
-			Hypotheses: []reproduce.Hypothesis{{Fault: incident.FaultPause, Fits: true}, {Fault: likeliest}},
-			Current:    outcomes,
+			Causes:     []reproduce.Cause{{Faults: candidates}},
+			Hypotheses: []reproduce.Hypothesis{{Fault: pause, Fits: true}, {Fault: network, Fits: true}, {Fault: slow}},
+			Current:    []reproduce.Outcome{{Fault: pause, Downtime: time.Hour}, {Fault: network, Downtime: time.Hour}},
 			Fixes:      []reproduce.Fix{{ID: string(answer.Cooperative), Effect: reproduce.Helps, Outcomes: outcomes}},
 		})
-		if a.Try != want {
-			t.Errorf("%v: try %d, want %d", likeliest, a.Try, want)
+		if a.Try != want || (a.Withheld != "") != (want < 0) {
+			t.Errorf("%v: want try %d, got %+v", candidates, want, a)
 		}
 	}
 }

@@ -123,7 +123,8 @@ func TestLaterJoinsOfAMemberProveNoZone(t *testing.T) {
 	files := logFiles{"server.log": formedWith(someMember)}
 	for i, at := range []string{"15:00,100", "22:10,000", "41:30,000"} {
 		files["app.log"] = append(files["app.log"], clientLine(at,
-			fmt.Sprintf("Successfully joined group with generation Generation{generationId=%d, memberId='%s', protocol='range'}", i+2, someMember)))
+			fmt.Sprintf("Successfully joined group with generation Generation{generationId=%d, memberId='%s', protocol='range'}",
+				i+2, someMember)))
 		if _, moved := files.read(t, nil); moved != nil {
 			t.Errorf("after %d joins: moved by %v", i+1, moved)
 		}
