@@ -274,9 +274,7 @@ func TestTheWindowOutlastsTheDips(t *testing.T) {
 on-revoke = "5s"
 pod.kind = "deployment"
 autoscaler = { min = 4, max = 9, stabilization = "60s", demand = [`+demand+"] }", "")
-		if page := screenOf(t, "run", "app.toml"); !strings.Contains(page, "Try A: autoscaler.stabilization=") {
-			t.Errorf("dips of %dm: %s", dip, page)
-		}
+		wantAll(t, screenOf(t, "run", "app.toml"), "A) autoscaler.stabilization=", "Try A. Spare pods")
 	}
 }
 

@@ -105,7 +105,7 @@ pod = { kind = "statefulset", grace = "5s", liveness = { period = "5s", failures
 		t.Errorf("run advises %q", id)
 	}
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
-	wantAll(t, screen, "Find why the process died", "such faults go on")
+	wantAll(t, screen, "Find why the process died", "the crashes go on")
 	wantNone(t, screen, "Try A")
 }
 
