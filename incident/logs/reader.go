@@ -167,11 +167,8 @@ func (r *Reader) advance(s *stream) {
 			s.cover(s.key)
 		}
 		s.next.key, s.next.from = s.key, s
-		if s.log != s.index {
-			envelope.Continue(&s.next.Place, s.log)
-		}
 		if e := &s.next.Event; e.Group != "" && !s.source.namesGroup() {
-			s.source.firstNamed = naming{e.At, e.Place.Log(), e.Place.Line, e.Group}
+			s.source.firstNamed = naming{e.At, Place{Source: s.log, Pod: e.Place.Pod}, e.Place.Line, e.Group}
 		}
 		s.source.namedByClient = s.source.namedByClient || s.next.Group != "" && s.next.Library != Broker
 		if len(r.Sources) > 1 || s.isTagged() {

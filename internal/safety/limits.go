@@ -119,9 +119,9 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 			l.FailsFloor = append(l.FailsFloor, f.Name)
 		}
 	}
-	const down = standardDown
-	crash := scenario.Event{Do: scenario.Restart, Who: members(s, group, scenario.ByAny), Down: random.Constant(down)}
-	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: random.Constant(max(down, s.SafetyFloor().BrokerRestart))}
+	crash := scenario.Event{Do: scenario.Restart, Who: members(s, group, scenario.ByAny), Down: random.Constant(standardDown)}
+	brokerDown := random.Constant(max(standardDown, s.SafetyFloor().BrokerRestart))
+	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: brokerDown}
 	l.Crash = r.outage(ctx, ownOr(s, group, remedy.IsCrash, crash))
 	if owners := Partitions(s, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
 		lean := *s

@@ -12,15 +12,17 @@ import (
 // isDefault reports whether a setting gives way to another value: it is set only if absent, or a file is loaded over it.
 func (u *unit) isDefault(i int) bool {
 	call := u.at(i).parent - 1
-	if u.is(call, "putIfAbsent", "setdefault") {
-		return true
+	if !u.is(call, "put", "setProperty") {
+		return u.onlyIfAbsent(i)
 	}
 	loads := u.names["load"]
 	first := slices.IndexFunc(loads, func(j int) bool {
 		return u.at(j).function == u.at(i).function && u.is(j-1, ".") && u.chain(j-2) == u.chain(call-2)
 	})
-	return u.is(call, "put", "setProperty") && first >= 0 && loads[first] > i
+	return first >= 0 && loads[first] > i
 }
+
+func (u *unit) onlyIfAbsent(i int) bool { return u.is(u.at(i).parent-1, "putIfAbsent", "setdefault") }
 
 // importsKafkaJS matches an import of the class itself, as opposed to a wrapper with its name.
 var importsKafkaJS = regexp.MustCompile(`\bKafka\s*(,[^{}]*)?\}\s*(from|= *require\()\s*['"]kafkajs['"]`)

@@ -85,7 +85,7 @@ func (p *program) site(u *unit, i int, key string, from int) site {
 		s.Value = "true"
 	} else if s.Name == franzOptIn {
 		s.Value = "consumer"
-	} else if key == instanceKey && !u.is(u.at(i).parent-1, "putIfAbsent", "setdefault") && u.isRandom(from, 0) {
+	} else if key == instanceKey && !u.onlyIfAbsent(i) && u.isRandom(from, 0) {
 		s.Value = randomValue
 	} else if u.isNanoseconds(i, key, from) {
 		s.Value = Unknown

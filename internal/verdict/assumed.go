@@ -74,7 +74,11 @@ func (g *group) loopFirst(faults []*harm.Fault) []*harm.Fault {
 // keepsLooping reports whether a fault's backlog still causes its next occurrence when the run ends.
 func (g *group) keepsLooping(f *harm.Fault) bool {
 	evictsInBatches := f.Kind == answer.SlowBatch && f.Blame().HealthyEvictions+len(f.Overruns) > 2 && impact.Stalled(g.Group, g.report.At)
-	return (evictsInBatches || g.probeLoop(f) != nil) && g.isRecent(f) && g.Records != nil && g.Records.Trend.Growth > 0
+	return (evictsInBatches || g.probeLoop(f) != nil) && g.recursAsLagGrows(f)
+}
+
+func (g *group) recursAsLagGrows(f *harm.Fault) bool {
+	return g.isRecent(f) && g.Records != nil && g.Records.Trend.Growth > 0
 }
 
 // isRecent reports whether a fault occurred in the last third of the run.

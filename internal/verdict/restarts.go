@@ -71,7 +71,7 @@ func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
 		return nil
 	}
 	last := fault.InOrder()[len(fault.Occurrences)-1]
-	goesOn := last.ProbedInBatch() && last.At > g.report.At/3*2 && g.Records != nil && g.Records.Trend.Growth > 0
+	goesOn := last.ProbedInBatch() && g.recursAsLagGrows(fault)
 	if !repeatsWork && !goesOn {
 		return nil
 	}
