@@ -43,7 +43,7 @@ var arrows = map[string][]string{
 	"timeline":  {"sim/clock", "sim/trace", "sim/wire"},
 	"diff":      {"sim/clock", "sim/metrics", "sim/scenario", "sim/trace"},
 	"explain":   {"sim/clock", "sim/consumers", "sim/metrics", "sim/scenario", "sim/trace", "sim/wire"},
-	"lint":      {"internal/answer", "internal/liveness", "sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
+	"lint":      {"internal/answer", "internal/liveness", "internal/remedy", "sim/assignors", "sim/consumers", "sim/metrics", "sim/random", "sim/scenario"},
 	"check":     {"internal/progress", "diff", "explain", "internal/runner", "sim/..."},
 
 	"internal/brokerlog":              {"sim/trace", "sim/wire"},
@@ -63,7 +63,7 @@ var arrows = map[string][]string{
 	"internal/textfmt":                {"internal/rounded", "sim/..."},
 	"reports/internal/timelinereport": renderer("internal/brokerlog", "internal/runner", "timeline"),
 	"reports/internal/tunereport":     renderer("internal/rounded", "internal/safety", "tuning"),
-	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/liveness", "internal/phrase", "internal/remedy", "internal/runner", "internal/textfmt", "lint", "sim/..."},
+	"internal/verdict":                {"diff", "internal/answer", "internal/harm", "internal/impact", "internal/liveness", "internal/phrase", "internal/remedy", "internal/runner", "internal/safety", "internal/textfmt", "lint", "sim/..."},
 
 	"incident/logs/internal/ascii":     {},
 	"incident/logs/internal/timestamp": {"incident/logs/internal/ascii"},
@@ -92,13 +92,13 @@ var arrows = map[string][]string{
 	"internal/harm":     {"internal/answer", "internal/kafka", "sim/..."},
 	"internal/impact":   {"internal/answer", "internal/harm", "internal/remedy", "sim/..."},
 	"internal/liveness": {"internal/answer", "sim/scenario"},
-	"internal/remedy":   {"internal/kafka", "internal/answer", "internal/harm", "internal/liveness", "lint", "sim/..."},
+	"internal/remedy":   {"internal/kafka", "internal/answer", "internal/harm", "internal/liveness", "sim/..."},
 	"internal/trial":    {"internal/safety", "internal/answer", "internal/harm", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim/..."},
 
 	"internal/picture":        {"internal/harm", "internal/textfmt", "sim/...", "timeline"},
 	"internal/picture/logged": {"internal/kafka", "incident", "incident/logs", "internal/picture", "internal/textfmt", "sim/...", "timeline"},
 
-	"internal/safety": {"internal/answer", "internal/harm", "internal/kafka", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "sim", "sim/..."},
+	"internal/safety": {"internal/answer", "internal/harm", "internal/kafka", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim", "sim/..."},
 
 	"tuning": {"internal/answer", "internal/kafka", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},

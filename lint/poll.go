@@ -8,6 +8,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/liveness"
+	"simulate/internal/remedy"
 	"simulate/sim/assignors"
 	"simulate/sim/consumers"
 	"simulate/sim/random"
@@ -104,7 +105,7 @@ func (v *view) transientStall(e *scenario.Event) bool {
 func (v *view) backOffTooLong(s setup) {
 	c, interval := &s.plan.Config.Spring, s.plan.Config.MaxPollInterval
 	longest := c.BackOffBefore(c.MaxRetries)
-	work := mean(s.plan.PerRecord) // the failing attempt falls between the same two polls
+	work := remedy.Mean(s.plan.PerRecord) // the failing attempt falls between the same two polls
 	if work >= interval {
 		work = 0 // that has a finding of its own
 	}
@@ -183,7 +184,7 @@ func fullBatchAbovePollInterval(v *view) {
 		return
 	}
 	for _, s := range v.setups(maxPollRecords, maxPollInterval) {
-		c, each, batch := s.plan.Config, mean(s.plan.PerRecord), rare(s.plan.Processing)
+		c, each, batch := s.plan.Config, remedy.Mean(s.plan.PerRecord), rare(s.plan.Processing)
 		if s.batchSize() == 1 || each == 0 || batch >= c.MaxPollInterval {
 			continue
 		}
@@ -191,18 +192,10 @@ func fullBatchAbovePollInterval(v *view) {
 		if int64(c.MaxPollRecords) <= fits {
 			continue
 		}
-		of := cure{instead: "make a full batch fit within max.poll.interval.ms"}
+		of := s.fewerRecords(v.Scenario, "make a full batch fit within max.poll.interval.ms").withoutSetIf(fits == 0)
 		what := "per-record"
 		if !s.plan.PerRecord.IsConstant() {
-			what, fits = "the average record", fits/2 // leave room for slower batches
-		} else if fits > 1 {
-			fits = int64(float64(fits) / answer.Margin)
-		}
-		if c.ConsumerProtocol && profileOf(s.plan).OnJava() {
-			fits = max(1, fits/revocationPolls)
-		}
-		if i := slices.IndexFunc(answer.RoundRecords, func(n int) bool { return int64(n) <= fits }); i >= 0 {
-			of.set = s.to + maxPollRecords + "=" + strconv.Itoa(answer.RoundRecords[i])
+			what = "the average record"
 		}
 		v.report(s.at(maxPollRecords), of, "%s, so a full batch (%s = %d) exceeds %s (%s). With a backlog, the consumer leaves the group mid-batch and the records are redelivered", lasts(what, random.Constant(each)), maxPollRecords, c.MaxPollRecords,
 			maxPollInterval, in(c.MaxPollInterval))

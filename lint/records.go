@@ -2,9 +2,11 @@ package lint
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/remedy"
 	"simulate/sim/consumers"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
@@ -37,11 +39,23 @@ func (s *setup) batchSize() int {
 // fullBatch is oneRecord for a batch of the maximum size.
 func (v *view) fullBatch(s setup) (what string, d random.Distribution) {
 	what, d = v.oneRecord(s)
-	records := time.Duration(min(float64(s.batchSize())*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
+	records := time.Duration(min(float64(s.batchSize())*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
 	if full := rare(s.plan.Processing) + records; v.HasRecords() && full > rare(d) {
 		return "a full batch", random.Constant(full)
 	}
 	return what, d
+}
+
+// running returns the fleet with these settings.
+func (s *setup) running() *scenario.Fleet {
+	f := *s.fleet
+	f.Plan = *s.plan
+	return &f
+}
+
+// fewerRecords gives some advice the batch size that every command advises.
+func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
+	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(remedy.BatchSize(of, s.running()))}
 }
 
 // backlogBatch returns the first batch of a member that has kept its partitions but has not polled for a time.
@@ -50,7 +64,7 @@ func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
 	if unlimited := s.plan.Config.MaxPollRecords == 0 && profileOf(s.plan).Has(maxPollRecords); !unlimited {
 		records = min(records, float64(s.batchSize()))
 	}
-	return time.Duration(min(records*float64(mean(s.plan.PerRecord)), float64(longestBatch)))
+	return time.Duration(min(records*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
 }
 
 // producedIn returns how many records a plan's topics get in a time.
@@ -64,7 +78,9 @@ func (v *view) producedIn(p *consumers.Plan, d time.Duration) (records float64) 
 }
 
 // busyConsumers returns how many consumers the records of a plan's topics keep busy.
-func (v *view) busyConsumers(p *consumers.Plan) float64 { return v.producedIn(p, mean(p.PerRecord)) }
+func (v *view) busyConsumers(p *consumers.Plan) float64 {
+	return v.producedIn(p, remedy.Mean(p.PerRecord))
+}
 
 // loadAboveCapacity reports a group of one fleet that cannot keep up at its largest size. It counts only the time per record.
 func loadAboveCapacity(v *view) {
@@ -85,14 +101,6 @@ func loadAboveCapacity(v *view) {
 				"group %s needs %.0f%% of its processing capacity, so its lag keeps growing", g.name, 100*busy/float64(active))
 		}
 	}
-}
-
-// mean estimates the mean of a distribution from its quantiles.
-func mean(d random.Distribution) time.Duration {
-	if d.IsConstant() {
-		return rare(d)
-	}
-	return answer.Mean(d.Quantile)
 }
 
 // ignoresNewPartitions reports whether a client finds new partitions only in a rebalance that has another cause.

@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/liveness"
+	"simulate/internal/remedy"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -141,10 +142,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 		if need < c.SessionTimeout {
 			continue
 		}
-		enough := v.sessionFor(&f.Plan, rare(e.For))
-		if cut && !e.Held { // TCP doubles its retransmission delay, so traffic can resume twice as late
-			enough = max(enough, answer.RoundUp(need+rare(e.For)+time.Second))
-		}
+		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(e, rare(e.For), c.HeartbeatInterval))
 		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
 		switch probe := liveness.InPause(f.Fleet); {
 		case cut && f.Plan.Client == "kafka-go":

@@ -2,13 +2,13 @@ package lint
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/remedy"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -342,22 +342,7 @@ func (v *view) fleetsOf(who []scenario.Selector) []int {
 
 // Selects reports whether a selector can choose a member of a fleet that grows to the given size.
 func Selects(s scenario.Selector, f *scenario.Fleet, size int) bool {
-	switch s.Kind {
-	case scenario.ByFleet:
-		return s.Name == f.Name
-	case scenario.ByMember:
-		return fleetName(s.Name) == f.Name
-	case scenario.ByGlob:
-		for n := 1; n <= size; n++ {
-			if ok, _ := path.Match(s.Name, f.Member(n)); ok { // the loader has checked the pattern
-				return true
-			}
-		}
-		return false
-	case scenario.ByLeader:
-		return s.Name == f.Plan.Group
-	}
-	return s.Name == f.Plan.Group || s.Name == f.Name // any of a group or of a fleet
+	return remedy.Selects(s, f, size)
 }
 
 // fleetName returns the name of a member's fleet.

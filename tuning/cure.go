@@ -270,9 +270,12 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
 	// A session that has to grow starts from the usual one. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(usual, allowed)), min(longest, allowed))))
-	add(s.knobs.records, slices.DeleteFunc(fewerRecords(records), func(value string) bool {
+	sizes := slices.DeleteFunc(fewerRecords(records), func(value string) bool {
 		return s.knobs.records < 0 || s.step(c, s.knobs.records, value).to == nil
-	}))
+	})
+	// A larger batch may end the evictions too, but every rebalance would wait for it.
+	advised := slices.Index(sizes, strconv.Itoa(remedy.BatchSize(of, s.slowestFleet(of))))
+	add(s.knobs.records, sizes[max(0, advised):])
 	return all
 }
 

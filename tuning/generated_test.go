@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
 	"simulate/internal/testenv"
@@ -44,7 +43,7 @@ func TestGeneratedFleets(t *testing.T) {
 					t.Errorf("floor: the recommendation fails a %s (graceful: %v) that the current settings pass", e.Do, e.Graceful)
 				}
 			}
-			for _, f := range remedy.Introduced(remedy.Lint(now), s.findings(then)) {
+			for _, f := range safety.Introduced(safety.Lint(now), s.findings(then)) {
 				t.Errorf("lint: the recommendation adds %s", f.Rule.ID)
 			}
 		})

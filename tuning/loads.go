@@ -3,12 +3,12 @@ package tuning
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
-	"simulate/sim/assignors"
 	"simulate/sim/scenario"
 )
 
@@ -46,17 +46,18 @@ func backlogWarning(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure
 	case expiresInRebalance(f, x):
 		text := "A batch of over " + remedy.Span(c.SessionTimeout) + " evicts a cooperative Java consumer if it begins during a rebalance. "
 		if x.Repeated > c.SessionTimeout {
-			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so lower max.poll.records."
+			fix := "shorten it"
+			if n := remedy.BatchSize(of, f); remedy.FullBatch(of, remedy.WithRecords(f, n)) < c.SessionTimeout {
+				fix = "lower max.poll.records to " + strconv.Itoa(n)
+			}
+			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so " + fix + "."
 		}
 		return text + "The longest takes " + remedy.Span(x.Batch.Round(time.Second)) + ", so such batches have to be rare."
 	}
 	return ""
 }
 
-// expiresInRebalance reports whether the longest batch evicts a member if it begins during a rebalance. A cooperative Java
-// consumer gets records while it joins, and sends no heartbeats until its next poll.
+// expiresInRebalance reports whether the longest batch evicts a member if it begins during a rebalance.
 func expiresInRebalance(f *scenario.Fleet, x *remedy.Exposure) bool {
-	c := &f.Plan.Config
-	pollsInJoin := remedy.Profile(f).OnJava() && !c.ConsumerProtocol && assignors.Cooperative(c.Assignors)
-	return pollsInJoin && x.Batch > max(c.SessionTimeout, remedy.LongestCallback(f))
+	return remedy.PollsInJoin(f) && x.Batch > max(f.Plan.Config.SessionTimeout, remedy.LongestCallback(f))
 }

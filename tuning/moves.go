@@ -179,10 +179,8 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}
 	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
-	const longBatch = 10 * time.Second // a rebalance waits for it
-	batch := s.expose(of, f, remedy.Usual).Repeated
-	if n := int(float64(c.MaxPollRecords) * longBatch.Seconds() / max(1, batch.Seconds())); n < c.MaxPollRecords/2 {
-		add(k.records, fewerRecords(max(n, 1) + 1)[0])
+	if n := remedy.BatchSize(of, f); n < c.MaxPollRecords && answer.WithMargin(remedy.FullBatch(of, f)) > of.StuckAfter {
+		add(k.records, strconv.Itoa(n))
 	}
 	// If the script switches the assignor itself, starting with the new one would only hide the cost of that switch.
 	switches := func(p *consumers.Plan) bool { return !slices.Equal(p.Config.Assignors, c.Assignors) }

@@ -135,7 +135,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	if s.planned && r.Production.Applies(answer.FewerRecords) {
 		if batch := remedy.FullBatch(then, s.slowestFleet(then)); batch > then.StuckAfter {
 			r.Warnings = append(r.Warnings, "A rebalance still waits for each full batch, which takes "+
-				metrics.Brief(batch.Round(time.Second))+". Fewer records shorten that wait.")
+				metrics.Brief(batch.Round(time.Second))+". Faster processing shortens that wait.")
 		}
 	}
 	const longestRestart = 10 * time.Minute
@@ -196,7 +196,7 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	for _, f := range s.findings(then) {
-		text, at := remedy.Warning(then, f), len(r.Warnings)
+		text, at := safety.Warning(then, f), len(r.Warnings)
 		if isAboutGrace(f) {
 			if text += " Check terminationGracePeriodSeconds, whose default is 30s."; r.Production.Applies(answer.Dynamic) {
 				at = 0 // the change brings this risk

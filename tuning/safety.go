@@ -103,7 +103,7 @@ func (s *Search) lintObjects(c *candidate) bool {
 	// A rare batch seldom meets a deployment. With changing instance IDs, every restart leaves a stale member already.
 	graceOnlyWarns := s.planned && (s.stallsAreRare() ||
 		slices.ContainsFunc(current, func(f lint.Finding) bool { return f.Rule.ID == "static-id-changes" }))
-	return slices.ContainsFunc(remedy.Introduced(current, s.findings(then)), func(f lint.Finding) bool {
+	return slices.ContainsFunc(safety.Introduced(current, s.findings(then)), func(f lint.Finding) bool {
 		if graceOnlyWarns && f.Rule.ID == ghostRule {
 			return false
 		}
@@ -142,9 +142,9 @@ func (s *Search) findings(of *scenario.Scenario) []lint.Finding {
 // lint checks the tuned group. Parameters of the user's own can change any group.
 func (s *Search) lint(of *scenario.Scenario) []lint.Finding {
 	if s.automatic {
-		return remedy.LintGroup(of, s.group())
+		return safety.LintGroup(of, s.group())
 	}
-	return remedy.Lint(of)
+	return safety.Lint(of)
 }
 
 // isAboutGrace reports whether a batch outlasts the grace period. The runs show that only if a deployment meets the batch.

@@ -1,13 +1,16 @@
 package remedy
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/liveness"
+	"simulate/sim/assignors"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -33,40 +36,66 @@ func (z *sizer) batchLimit() time.Duration {
 	return limit
 }
 
-// fewerRecords proposes the largest round batch that fits the limit with the margin.
-func (z *sizer) fewerRecords() Proposal {
-	with := func(records int) *scenario.Fleet {
-		changed := *z.fleet
-		changed.Plan.Config.MaxPollRecords = records
-		return &changed
+// BatchSize returns the max.poll.records that every command advises for a fleet whose batches are too long.
+func BatchSize(s *scenario.Scenario, f *scenario.Fleet) int { return batchSizeFor(s, f, s.StuckAfter) }
+
+// batchSizeFor returns the largest round batch that, with the margin, fits the fleet's timeouts and liveness probe, and keeps a
+// rebalance waiting no longer than a limit. Spare capacity is worth more than a shorter wait, so only that limit gives way to it.
+func batchSizeFor(s *scenario.Scenario, f *scenario.Fleet, wait time.Duration) int {
+	x := Expose(s, f, Usual)
+	_, timeout, _ := x.Tolerated(f)
+	if PollsInJoin(f) {
+		timeout = min(timeout, x.Session.Tolerates)
+	} else if CanExpireInBatch(s, f) {
+		wait = min(wait, x.Session.Tolerates)
 	}
-	batch := func(records int) time.Duration {
-		return answer.WithMargin(FullBatch(z.Subject.Scenario, with(records)))
+	if probe := liveness.InBatch(f).Limit(); probe > 0 {
+		timeout = min(timeout, probe)
 	}
-	now, most := mostRecords(z.Subject.Scenario, z.fleet), z.batchLimit()
-	if batch(now) <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
-		most = batch(now) / 3
+	fits := func(n int, limit time.Duration) bool {
+		return batchWithMargin(s, f, n) <= max(batchWithMargin(s, f, 1), limit)
 	}
-	fitting := func(limit time.Duration) int {
-		return answer.RoundRecords[slices.IndexFunc(answer.RoundRecords, func(n int) bool { return batch(n) <= max(batch(1), limit) })]
-	}
-	n, enough := fitting(most), fitting(z.longestBatch())
-	for _, more := range slices.Backward(answer.RoundRecords) { // spare capacity is worth more than a shorter wait
-		if n < more && more <= min(enough, now-1) && !z.ProbedInBatch && losesReserve(z.Subject.Scenario, z.fleet, with(n)) {
-			n = more
+	size := 1
+	for _, n := range slices.Backward(answer.RoundRecords) {
+		if n < cmp.Or(mostRecords(s, f), math.MaxInt) && fits(n, timeout) && (fits(n, wait) || losesReserve(s, f, WithRecords(f, size))) {
+			size = n
 		}
 	}
+	return size
+}
+
+// PollsInJoin reports whether a fleet's consumers get records while they join. They send no heartbeats until their next poll.
+func PollsInJoin(f *scenario.Fleet) bool {
+	return Profile(f).OnJava() && !f.Plan.Config.ConsumerProtocol && assignors.Cooperative(f.Plan.Config.Assignors)
+}
+
+// WithRecords returns a copy of a fleet with another max.poll.records.
+func WithRecords(f *scenario.Fleet, records int) *scenario.Fleet {
+	changed := *f
+	changed.Plan.Config.MaxPollRecords = records
+	return &changed
+}
+
+func batchWithMargin(s *scenario.Scenario, f *scenario.Fleet, records int) time.Duration {
+	return answer.WithMargin(FullBatch(s, WithRecords(f, records)))
+}
+
+// fewerRecords proposes BatchSize, or less if batches of that size have done harm.
+func (z *sizer) fewerRecords() Proposal {
+	s := z.Subject.Scenario
+	current, most := batchWithMargin(s, z.fleet, mostRecords(s, z.fleet)), z.batchLimit()
+	if current <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
+		most = current / 3
+	}
+	n := batchSizeFor(s, z.fleet, min(most, s.StuckAfter))
 	p := setting(RecordsKey, strconv.Itoa(n))
 	p.changes = only(func(f *scenario.Fleet) bool {
-		return f.Name == z.fleet.Name || mostRecords(z.Subject.Scenario, f) > n && NeedsFewerRecords(z.Subject.Scenario, f, z.fleet)
+		return f.Name == z.fleet.Name || mostRecords(s, f) > n && NeedsFewerRecords(s, f, z.fleet)
 	}, p.changes)
-	if n < enough && enough < now && z.PollExpired { // lint and tune advise that value
-		p.Cost = fmt.Sprintf("A batch of %d fits the timeout too, but a rebalance waits for each batch.", enough)
-	}
 	if LimitsBytes(z.fleet) {
 		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}
-	return when(batch(n) < batch(now) && batch(now) > most, p)
+	return when(batchWithMargin(s, z.fleet, n) < current && current > most, p)
 }
 
 // losesReserve reports whether a fleet keeps up with one process down, but no longer does with smaller batches.

@@ -3,7 +3,6 @@ package remedy
 import (
 	"slices"
 
-	"simulate/lint"
 	"simulate/sim/scenario"
 )
 
@@ -36,16 +35,4 @@ func Events(s *scenario.Scenario, group string) []scenario.Event {
 // HasRates reports whether some event of the group says how often it happens.
 func HasRates(s *scenario.Scenario, group string) bool {
 	return slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.PerDay > 0 && Concerns(s, group, &e) })
-}
-
-// LintGroup is Lint without the fleets of other groups, unless an event can move a fleet or a connector ties them together.
-func LintGroup(s *scenario.Scenario, group string) []lint.Finding {
-	reconfigures := slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil })
-	if reconfigures || slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return f.TasksOf != "" }) {
-		return Lint(s)
-	}
-	own := *s
-	own.Events = Events(s, group)
-	own.Fleets = slices.DeleteFunc(slices.Clone(s.Fleets), func(f scenario.Fleet) bool { return f.Plan.Group != group })
-	return Lint(&own)
 }

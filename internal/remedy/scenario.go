@@ -1,14 +1,12 @@
 package remedy
 
 import (
-	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/internal/liveness"
-	"simulate/lint"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
 )
@@ -39,7 +37,27 @@ func IsClientPath(key string) bool {
 
 // Affects reports whether an event can act on a member of the fleet.
 func Affects(e *scenario.Event, f *scenario.Fleet) bool {
-	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return lint.Selects(who, f, f.Count) })
+	return slices.ContainsFunc(e.Who, func(who scenario.Selector) bool { return Selects(who, f, f.Count) })
+}
+
+// Selects reports whether a selector can choose a member of a fleet that grows to the given size.
+func Selects(s scenario.Selector, f *scenario.Fleet, size int) bool {
+	switch s.Kind {
+	case scenario.ByFleet:
+		return s.Name == f.Name
+	case scenario.ByMember:
+		return Runs(f, s.Name)
+	case scenario.ByGlob:
+		for n := 1; n <= size; n++ {
+			if ok, _ := path.Match(s.Name, f.Member(n)); ok { // the loader has checked the pattern
+				return true
+			}
+		}
+		return false
+	case scenario.ByLeader:
+		return s.Name == f.Plan.Group
+	}
+	return s.Name == f.Plan.Group || s.Name == f.Name // any of a group or of a fleet
 }
 
 // Stretch returns a copy of the scenario whose pauses, stalls, back-offs, network faults and restarts last Margin times as long.
@@ -100,18 +118,6 @@ func StaticObstacle(s *scenario.Scenario, f *scenario.Fleet) string {
 	return ""
 }
 
-// Lint returns the errors and warnings of a scenario's configuration, one per rule.
-func Lint(s *scenario.Scenario) []lint.Finding {
-	config := *s
-	config.Expectations = nil
-	seen := map[*lint.Rule]bool{}
-	return slices.DeleteFunc(lint.Check(&config, []byte(config.TOML())), func(f lint.Finding) bool {
-		repeated := seen[f.Rule]
-		seen[f.Rule] = true
-		return repeated || f.Rule.Severity == lint.Note
-	})
-}
-
 // AtBaseline returns a scenario with the linked values of its config-baseline. It returns nil if they do not load.
 func AtBaseline(s *scenario.Scenario) *scenario.Scenario {
 	var undo []scenario.Override
@@ -136,38 +142,4 @@ func AtBaseline(s *scenario.Scenario) *scenario.Scenario {
 		return nil
 	}
 	return before
-}
-
-// Warning words a finding for a recommendation. If the request timeout is too long, it gives the value that fits.
-func Warning(s *scenario.Scenario, f lint.Finding) string {
-	text := strings.TrimSuffix(f.Text, ".") + "."
-	if _, threshold, found := strings.Cut(f.Set, liveness.ThresholdSuffix+"="); found {
-		text += " A failureThreshold of " + threshold + " outlasts it."
-	}
-	for i := range s.Fleets {
-		c := &s.Fleets[i].Plan.Config
-		request, fits := RequestTimeout(&s.Fleets[i], c.SessionTimeout, c.HeartbeatInterval)
-		if f.Rule.ID == "session-below-request-timeout" && fits && request < c.RequestTimeout {
-			text = fmt.Sprintf("Replacing a dead connection takes up to %v, longer than this session timeout. Lower request.timeout.ms to %d too.",
-				c.HeartbeatInterval+c.RequestTimeout+c.ReconnectMax, request.Milliseconds())
-		}
-	}
-	return sentence(s, text) + " [" + f.Rule.ID + "]"
-}
-
-// sentence capitalises a text, unless it begins with a setting or a name.
-func sentence(s *scenario.Scenario, text string) string {
-	first, _, _ := strings.Cut(text, " ")
-	isName := func(f scenario.Fleet) bool { return f.Name == first || f.Plan.Group == first || f.Plan.Client == first }
-	if strings.ContainsFunc(first, func(r rune) bool { return r < 'a' || r > 'z' }) || slices.ContainsFunc(s.Fleets, isName) {
-		return text
-	}
-	return strings.ToUpper(text[:1]) + text[1:]
-}
-
-// Introduced returns the findings of after whose rules do not appear in before.
-func Introduced(before, after []lint.Finding) []lint.Finding {
-	return slices.DeleteFunc(slices.Clone(after), func(f lint.Finding) bool {
-		return slices.ContainsFunc(before, func(old lint.Finding) bool { return old.Rule == f.Rule })
-	})
 }

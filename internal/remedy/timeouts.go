@@ -111,6 +111,11 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	if !z.Fault.Planned() {
 		d = max(d, AcceptedSession(z.fleet, answer.UsualSession(z.fleet.Plan.Client, z.fleet.Plan.Config.RequestTimeout)))
 	}
+	for _, e := range z.Subject.Scenario.Events {
+		if length := e.For.Quantile(Usual); z.Fault == answer.Network && Affects(&e, z.fleet) && !answer.IsOutage(length, heartbeat) {
+			d = max(d, AcceptedSession(z.fleet, SessionForDrop(&e, length, heartbeat)))
+		}
+	}
 	most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
 	if z.Session.Key == GroupSessionKey && z.Session.Value < most && silence+heartbeat < most {
 		d = min(d, most) // this spares a restart of the brokers
@@ -118,6 +123,15 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p := z.session(d)
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect."
 	return p
+}
+
+// SessionForDrop returns the session timeout that outlasts lost packets, or 0 if the event loses none. TCP doubles its
+// retransmission delay, so traffic can resume twice as late.
+func SessionForDrop(e *scenario.Event, length, heartbeat time.Duration) time.Duration {
+	if e.Do != scenario.Drop || e.Held {
+		return 0
+	}
+	return answer.RoundUp(2*length + heartbeat + time.Second)
 }
 
 // AcceptedSession lowers a session timeout to a round value with which the fleet's client starts, or to its current one.

@@ -397,11 +397,11 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 			r.Costs = append(r.Costs, cost)
 		}
 	}
-	for _, f := range remedy.Introduced(remedy.LintGroup(b.Scenario, b.Group.Name), remedy.LintGroup(r.Scenario, b.Group.Name)) {
+	for _, f := range safety.Introduced(safety.LintGroup(b.Scenario, b.Group.Name), safety.LintGroup(r.Scenario, b.Group.Name)) {
 		if f.Rule.Severity == lint.Error {
 			return r, ErrUnusable
 		}
-		r.Costs = append(r.Costs, remedy.Warning(r.Scenario, f))
+		r.Costs = append(r.Costs, safety.Warning(r.Scenario, f))
 	}
 	client := remedy.IsClientPath(key)
 	r.Setting = client || strings.HasPrefix(key, "broker.") || strings.Contains(key, ".autoscaler.")

@@ -5,6 +5,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
+	"simulate/internal/safety"
 	"simulate/internal/textfmt"
 	"simulate/lint"
 	"simulate/sim/scenario"
@@ -15,7 +16,7 @@ func newWarnings(a, b *scenario.Scenario) []string {
 	if a == nil || b == nil {
 		return nil
 	}
-	return firstWarnings("New in B: ", b, remedy.Introduced(remedy.Lint(a), remedy.Lint(b)))
+	return firstWarnings("New in B: ", b, safety.Introduced(safety.Lint(a), safety.Lint(b)))
 }
 
 // Risks returns the first things that lint finds only since a scenario's linked values have changed. The scenario may be nil.
@@ -23,9 +24,9 @@ func Risks(s *scenario.Scenario) []string {
 	if s == nil || s.Drifts == nil {
 		return nil
 	}
-	found := remedy.Lint(s)
+	found := safety.Lint(s)
 	if before := remedy.AtBaseline(s); before != nil {
-		found = remedy.Introduced(remedy.Lint(before), found)
+		found = safety.Introduced(safety.Lint(before), found)
 	}
 	if errors := slices.DeleteFunc(slices.Clone(found), func(f lint.Finding) bool { return f.Rule.Severity != lint.Error }); len(errors) > 0 {
 		return firstWarnings("Lint fails: ", s, errors)
@@ -44,7 +45,7 @@ func untestedRisks(s *scenario.Scenario, g *answer.Group) []lint.Finding {
 	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }) {
 		return nil // the warning may be about settings that the event replaces
 	}
-	return slices.DeleteFunc(remedy.Lint(s), func(f lint.Finding) bool { return !healthy && !isAboutFullBatch(f) })
+	return slices.DeleteFunc(safety.Lint(s), func(f lint.Finding) bool { return !healthy && !isAboutFullBatch(f) })
 }
 
 func isAboutFullBatch(f lint.Finding) bool { return f.Rule.ID == "full-batch-above-poll-interval" }
@@ -52,7 +53,7 @@ func isAboutFullBatch(f lint.Finding) bool { return f.Rule.ID == "full-batch-abo
 func firstWarnings(label string, s *scenario.Scenario, found []lint.Finding) (all []string) {
 	const most = 2
 	for _, f := range found[:min(most, len(found))] {
-		all = append(all, label+textfmt.Clean(remedy.Warning(s, f)))
+		all = append(all, label+textfmt.Clean(safety.Warning(s, f)))
 	}
 	return all
 }
