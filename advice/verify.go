@@ -101,9 +101,8 @@ func (v *verifier) affordable() (changes int, err error) {
 func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 	var subjects []remedy.Subject
 	for _, f := range faults {
-		// The judge sees overruns only if they stop the group's progress.
 		x := remedy.Subject{Scenario: v.scenario, Group: g, Fault: f}
-		if f.Troubles() || x.SkipsNewRecords() || len(f.Overruns) > 0 && impact.Stalled(g, v.now.To) {
+		if f.Troubles() || x.SkipsNewRecords() || len(f.Overruns) > 0 {
 			subjects = append(subjects, x)
 		}
 	}

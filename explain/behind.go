@@ -28,6 +28,9 @@ func (g *Group) Behind(m *metrics.Moment) Cause {
 	if m.Kind == metrics.ProbeRestarted { // no rebalance causes that
 		return c
 	}
+	if m.Kind == metrics.PollOverran { // a static member returns without one
+		return Cause{Settings: []Setting{{Name: "max.poll.interval.ms"}}}
+	}
 	if i := slices.IndexFunc(g.unserved, func(s *Step) bool { return s.At == m.At }); i >= 0 && m.State == wire.Dead {
 		return Cause{Steps: chainTo(g.unserved[i])}
 	}

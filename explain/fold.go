@@ -109,6 +109,19 @@ type eventKey struct {
 
 // event returns the event of the scenario that the trace names as the cause of e.
 func (c *causes) event(e trace.Event) *Step {
+	latest := c.latestEvent(e)
+	// An event that acts on several processes has a step for each.
+	if p := c.processes[e.Who]; p != nil && latest != nil && latest.Who != "" && latest.Who != e.Who {
+		for _, own := range slices.Backward(p.acts) {
+			if own.Event == latest.Event && own.Text == latest.Text && own.Source == latest.Source {
+				return own
+			}
+		}
+	}
+	return latest
+}
+
+func (c *causes) latestEvent(e trace.Event) *Step {
 	if s := c.events[eventKey{e.Cause, e.Group}]; s != nil {
 		return s
 	}

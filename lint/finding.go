@@ -44,6 +44,7 @@ func Check(s *scenario.Scenario, text []byte, disabled ...string) []Finding {
 		}
 	}
 	v.suppress(disabled)
+	v.agreeOnTimeouts()
 	stable.Sort(v.found, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})

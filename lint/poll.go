@@ -354,6 +354,7 @@ func processingLongerThanSession(v *view) {
 	for _, s := range classic(v.setups(sessionTimeout, maxPollInterval, heartbeat)) {
 		c, batch := s.plan.Config, rare(s.plan.Processing)
 		need := batch + c.HeartbeatInterval
+		v.backlogLongerThanSession(s)
 		if !profileOf(s.plan).OnJava() || need < c.SessionTimeout || batch >= c.MaxPollInterval {
 			continue
 		}

@@ -58,6 +58,18 @@ func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
 	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(remedy.BatchSize(of, s.running()))}
 }
 
+// backlogLongerThanSession reports a cooperative Java consumer that a rebalance evicts only when its batches are full.
+func (v *view) backlogLongerThanSession(s setup) {
+	f, c := s.running(), &s.plan.Config
+	full := remedy.FullBatch(v.Scenario, f)
+	if !remedy.PollsInJoin(f) || full < c.SessionTimeout || full >= c.MaxPollInterval || remedy.CanExpireInBatch(v.Scenario, remedy.WithRecords(f, 1)) {
+		return
+	}
+	v.report(s.at(maxPollRecords), s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords)),
+		"a full batch takes %s, but %s is %s. A cooperative consumer sends no heartbeats in a batch that begins during a rebalance, "+
+			"so a deployment with a backlog evicts members", in(seconds(full)), sessionTimeout, in(c.SessionTimeout))
+}
+
 // backlogBatch returns the first batch of a member that has kept its partitions but has not polled for a time.
 func (v *view) backlogBatch(s setup, idle time.Duration) time.Duration {
 	records := v.producedIn(s.plan, idle) / float64(max(1, s.fleet.Count))

@@ -33,6 +33,7 @@ const happens = 5 * time.Minute
 var pinned = []expected{
 	{metric: "rebalances", afterStart: true, comment: "after startup"},
 	{metric: "healthy_evictions", comment: "live members removed by a timeout"},
+	{metric: "poll_overruns", comment: "poll timeouts without an eviction"},
 	{metric: "longest", arg: "PreparingRebalance", comment: "longest join wait"},
 	{metric: "downtime", afterStart: true, comment: "summed over partitions"},
 	{metric: "stuck", comment: "rebalances longer than 30s"},
@@ -112,6 +113,8 @@ func (d *draft) expects(e expected) bool {
 	switch e.metric {
 	case "members":
 		return !d.scalable()
+	case "poll_overruns":
+		return d.overruns
 	case "lag":
 		return d.scalable()
 	case "probe_restarts": // a later change can add a probe to a linked manifest
@@ -161,6 +164,8 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 		}
 	}
 	d.probed = base.Fleets[0].Pod != nil && base.Fleets[0].Pod.Liveness != nil
+	c := &base.Fleets[0].Plan.Config
+	d.overruns = c.MaxPollInterval > 0 && (base.Fleets[0].Static || c.ConsumerProtocol && !d.profile.OnJava())
 	loaded := runner.Loaded{Scenario: base}
 	values = make([][]metrics.Value, len(pinned))
 	progress.From(ctx).Begin("measuring expectations", fewestRuns)

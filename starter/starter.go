@@ -74,6 +74,7 @@ type draft struct {
 	arrival         float64 // records a second
 	behind          int     // runs in which the consumers are too slow
 	probed          bool    // the pods have a liveness probe
+	overruns        bool    // a poll timeout need not evict its member
 	warning         string
 	caveats         []string
 

@@ -47,7 +47,7 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 // withMargin lengthens the timeouts if the cure for another check passes this one only barely.
 func (s *Search) withMargin(ctx context.Context, c *candidate, i int) *candidate {
 	check := s.checks(c)[i]
-	if check.Floor || check.Guess != nil || !s.faults.NeedsCure(ctx, check.Longer, check.Runs) {
+	if check.Floor || check.Guess != nil || !s.faults.Harms(ctx, check.Longer, check.Runs) {
 		return c
 	}
 	next := s.cureCheck(ctx, c, i)
@@ -60,7 +60,7 @@ func (s *Search) withMargin(ctx context.Context, c *candidate, i int) *candidate
 // fails reports whether a check does harm to a candidate that needs a cure.
 func (s *Search) fails(ctx context.Context, c *candidate, i int) bool {
 	check := s.checks(c)[i]
-	return s.faults.NeedsCure(ctx, check.Fault, check.Runs)
+	return s.faults.Harms(ctx, check.Fault, check.Runs)
 }
 
 // doubt returns the guess because of which the current settings fail a check, or nil if they fail it anyway.
@@ -75,6 +75,9 @@ func (s *Search) doubt(ctx context.Context, i int) *safety.Guess {
 
 // assessCures notes what the chosen settings do about each check that the current ones fail.
 func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
+	of := s.best.cell.Loaded.Scenario
+	c := &s.blamedFleet(of).Plan.Config
+	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(s.exposure(of).Pause, c.HeartbeatInterval)
 	named := false // one of the scenario's own faults is cured
 	for i, check := range s.checks(s.present) {
 		if !s.fails(ctx, s.present, i) {

@@ -11,7 +11,7 @@ import (
 	"simulate/sim/scenario"
 )
 
-// sweptPartitions sets the noise in a sweep's downtime to 0.1 partition-minutes, as in diff. Only a classic group has a
+// sweptPartitions sets the least noise in a sweep's downtime to 0.1 partition-minutes, as in diff. Only a classic group has a
 // first SyncGroup, which counts after its startup.
 const sweptPartitions = 6
 
@@ -80,10 +80,14 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			continue
 		}
 		shifts, trends := map[string]impact.Shift{}, make([]int, len(impactMeasures))
+		partitions := c.partitions()
 		for m, measure := range impactMeasures {
 			own := c.Impact[m]
 			if impactTypes[m] == metrics.PartitionSeconds { // in milliseconds
 				own.Value -= 1000 * c.shifts[impact.Background.Name].After
+				differs := shiftOf(&own, impactTypes[m], measure.Noise).Trend != 0
+				measure = impact.Downtime(partitions)
+				v.Slight = v.Slight || differs && shiftOf(&own, impactTypes[m], measure.Noise).Trend == 0
 			}
 			shifts[measure.Name] = shiftOf(&own, impactTypes[m], measure.Noise)
 			trends[m] = shifts[measure.Name].Trend
@@ -98,8 +102,9 @@ func (s *SweepResult) Verdict() answer.Sweep {
 			shifts[impactMeasures[0].Name], trends[0], v.PerPartition = down, down.Trend, true
 		}
 		shift := func(m impact.Measure) impact.Shift { return shifts[m.Name] }
-		v.Effects[i] = impact.Weigh(shift, sweptPartitions)
-		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Loss).Trend, impact.LagTrend(shift, sweptPartitions))
+		v.Effects[i] = impact.Weigh(shift, partitions)
+		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Overruns).Trend, impact.LossTrend(shift),
+			impact.LagTrend(shift, sweptPartitions))
 		if lag := &trends[len(trends)-1]; *lag == 0 && impact.Relieves(shift) {
 			*lag, v.Effects[i] = -1, relieved(v.Effects[i], shift)
 		}
@@ -109,6 +114,9 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		sooner := impact.EvictsSooner(shift)
 		if addsLag := trends[len(trends)-1] > 0; (sooner || addsLag) && v.Effects[i] == answer.Helps {
 			v.Effects[i] = answer.TradeOff
+		}
+		if impact.LossTrend(shift) != 0 { // the judge counts skipped records as lag, but no report does
+			trends[len(trends)-1] = 0
 		}
 		kind := slices.Index(headlines, v.Effects[i])
 		// The best configuration loses no records and keeps up. Among harmful ones, the headline is about one that does not.
@@ -152,6 +160,14 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 	}
 	return v
+}
+
+// partitions returns the size for which the judge allows noise. A large group must not hide the harm to a small one.
+func (c *SweepCell) partitions() int {
+	if c.shifts[impact.Groups.Name].Before != 1 {
+		return sweptPartitions
+	}
+	return max(sweptPartitions, int(c.shifts[impact.Partitions.Name].Before))
 }
 
 // relieved returns the effect of a configuration that also eases an overload. Only downtime can be its price.

@@ -351,10 +351,6 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"run", `Without the pauses: <0.1 partition-minutes`,
 		},
 		{
-			"run names the batch size that tune advises", `per-record = "800ms"` + "\nconfig.max.poll.interval.ms = 240000", "",
-			"run", `max.poll.records=20 .* A batch of 100 fits the timeout too`,
-		},
-		{
 			"a catch-up batch belongs to the fault before it", `client = "franz-go"` + "\n" + kip848 + `per-record = "60ms"`,
 			`{ at = "2m", do = "drop", who = "app-2", for = "80s" }`, "explain", `Root cause.*network fault \(app-2\)[ \d.]+startup`,
 		},

@@ -45,12 +45,12 @@ fleet = [{ name = "app", topics = ["t", "u"], count = 6, start.every = "100ms", 
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "not catching up. Use an assignor that balances")
 }
 
-// The value of tune only ends the evictions. Like run, it must say that rebalances still wait.
+// If one record outlasts stuck-after, no batch size ends the waits.
 func TestTuneSaysThatRebalancesWaitForItsBatches(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())
-	saveLog(t, backlogged, workingOff("java", 3, false, 700), "")
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "max.poll.records=", "A rebalance still waits for each full batch")
+	saveApp(t, strings.Replace(backlogged, "3/s", "2/min", 1), workingOff("java", 3, false, 40000), "")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "max.poll.records=1 ", "A rebalance still waits for each full batch")
 }
 
 // Lint reports the surge of a rollout exactly if the run refuses a pod.

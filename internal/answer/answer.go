@@ -230,7 +230,7 @@ type Comparison struct {
 type Sweep struct {
 	Effects  []Effect // of each configuration against the baseline; empty for the baseline
 	Lead     int      // the configuration that the headline is about, or -1
-	Trends   []int    // of its downtime, healthy evictions, rebalances, stuck rebalances, skipped records and lag: -1, 0 or +1
+	Trends   []int    // of its downtime, healthy evictions, rebalances, stuck rebalances, overruns, skipped records and lag: -1, 0 or +1
 	Sooner   bool     // it evicts a healthy consumer sooner
 	PeakLag  float64  // its peak lag divided by that of the baseline; 0 if either has none
 	Stalled  bool     // no configuration recovers by the end of a run
@@ -241,6 +241,8 @@ type Sweep struct {
 	Overloaded   bool      // it does in all, although their groups make progress, and only their lag differs
 	Skipped      []float64 // the mean of the records that each configuration loses; nil if none does
 	PerPartition bool      // the partition counts differ, so the effects compare the downtime per partition
+
+	Slight bool // some downtime differs clearly, but by less than a second per partition
 }
 
 // Extreme names the configurations with the lowest and the highest value of a metric that the parameters change.

@@ -1,7 +1,6 @@
 package answer
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -72,19 +71,3 @@ func IsOutage(length, heartbeat time.Duration) bool {
 
 // EndlessBacklog is the backlog of a reproduced topic whose consumers never catch up. Logs do not show the real one.
 const EndlessBacklog = 1_000_000_000
-
-// Mean integrates a quantile function, which also covers caps. The steps get finer towards the tail, where rare values can
-// make up much of the mean.
-func Mean(quantile func(float64) time.Duration) time.Duration {
-	const decades, steps = 6, 90
-	rest := math.Pow10(-decades)
-	sum := rest * float64(quantile(1-rest/2))
-	for decade := range decades {
-		tail := math.Pow10(-decade)
-		width := 0.9 * tail / steps
-		for i := range steps {
-			sum += width * float64(quantile(1-tail+width*(float64(i)+0.5)))
-		}
-	}
-	return time.Duration(sum).Round(time.Microsecond)
-}

@@ -38,6 +38,8 @@ func Blocker(s *metrics.Stuck) (longest trace.Link) {
 		because string
 	}
 	held, most, since := map[identity]time.Duration{}, time.Duration(-1), s.Since // the first turn is recorded late
+	within := func(l trace.Link) time.Duration { return overlap(l.Since, l.Until, s.Since, s.Until) }
+	links := map[identity]trace.Link{} // of several batches of a member, the one that took most of the wait
 	for i, turn := range s.Blocked {
 		until := s.Until
 		if i+1 < len(s.Blocked) {
@@ -45,9 +47,12 @@ func Blocker(s *metrics.Stuck) (longest trace.Link) {
 		}
 		for _, l := range turn.Chain {
 			id := identity{l.Member, l.Because}
+			if known, seen := links[id]; !seen || l.Because != trace.CauseProcessing || within(l) >= within(known) {
+				links[id] = l
+			}
 			held[id] += max(0, until.Sub(max(since, l.Since)))
 			if held[id] > most || held[id] == most && l.Member == s.Freed.Member {
-				longest, most = l, held[id]
+				longest, most = links[id], held[id]
 			}
 		}
 		since = until

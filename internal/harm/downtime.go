@@ -49,8 +49,8 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 		g := &s.Groups[i]
 		l := newLedger(g, f.group(g.Name))
 		l.chargeEvents()
-		for _, o := range f.overruns.List {
-			if cause := l.removals[moment{string(o.Member), o.At}]; cause != nil && o.Group == g.Name {
+		for _, o := range g.Overruns {
+			if cause := l.removals[moment{string(o.Member), o.At}]; cause != nil {
 				fault := l.charge(cause, rebalanceWeight)
 				fault.Overruns = append(fault.Overruns, o)
 			}

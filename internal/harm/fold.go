@@ -23,14 +23,13 @@ type Fold struct {
 	members   map[wire.MemberID]*member
 	events    map[int32]*Occurrence // the latest occurrence of each scenario event or source, by its number
 	cluster   []*Occurrence         // faults of brokers and topics, which concern every group
-	overruns  Overruns
 }
 
 // NewFold returns an empty Fold. The given fold has to record each event first.
 func NewFold(s *scenario.Scenario, fold *metrics.Fold) *Fold {
 	return &Fold{
 		scenario: s, metrics: fold, groups: map[string]*group{}, processes: map[string]*process{},
-		members: map[wire.MemberID]*member{}, events: map[int32]*Occurrence{}, overruns: Overruns{Metrics: fold},
+		members: map[wire.MemberID]*member{}, events: map[int32]*Occurrence{},
 	}
 }
 
@@ -96,7 +95,6 @@ func (f *Fold) IgnoresRoutine() bool { return true }
 
 // Record adds an event.
 func (f *Fold) Record(e trace.Event) {
-	f.overruns.Record(e)
 	switch {
 	case e.Kind.Routine():
 	case e.Kind == trace.FaultBegan:

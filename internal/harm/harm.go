@@ -90,7 +90,7 @@ type Fault struct {
 	Standstill  time.Duration // the most time in one of its outages in which no consumer had a partition
 	InCallbacks time.Duration // the partition-time of the short rebalance callbacks that it caused
 	Removals    []Removal
-	Overruns    []Overrun
+	Overruns    []metrics.Overrun
 	Bystanders  int // healthy new members whose join timed out behind it; unlike Removals, they do not decide its fixes
 	Waits       []Wait
 	Failures    []metrics.Failure   // fatal errors

@@ -7,6 +7,7 @@ import (
 	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
+	"simulate/sim/wire"
 )
 
 // fallsBehind reports whether a group's lag rises to its peak over at least the last quarter of a run, and is
@@ -48,6 +49,19 @@ func AwaitsCommit(s *scenario.Scenario, g *metrics.Group) bool {
 		explains := func(seconds float64) bool { return float64(g.Records.Lag) <= g.Records.Trend.Arrival*seconds }
 		return c.AutoCommit && explains(slack*c.AutoCommitInterval.Seconds()) ||
 			load > 0 && load < 1 && explains(f.Plan.PerRecord.Quantile(remedy.Usual).Seconds())
+	})
+}
+
+// LagGrows reports whether a group's lag rises at the end of a run. Consumers with spare capacity may only be in the middle of
+// a long batch, which they commit at its end. The scenario may be nil.
+func LagGrows(s *scenario.Scenario, g *metrics.Group, end clock.Time) bool {
+	r := g.Records
+	if r == nil || r.Trend.Growth <= 0 {
+		return false
+	}
+	return r.Lag == r.MaxLag || g.State != wire.Stable || !hasFleet(s, g, func(f *scenario.Fleet) bool {
+		load, batch := remedy.SteadyLoad(s, f, g.Members), remedy.FullBatch(s, f)
+		return load > 0 && load < 1 && batch < f.Plan.Config.MaxPollInterval && end.Sub(r.MaxAt) < 2*batch && !Stalled(g, end)
 	})
 }
 

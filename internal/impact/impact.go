@@ -33,6 +33,7 @@ type Impact struct {
 	stalled bool
 	behind  bool // its consumers are too slow
 
+	overruns    int
 	partitions  int
 	rebalancing time.Duration
 
@@ -51,7 +52,7 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
-		behind: isBehind(s, g, run.To), partitions: g.Partitions,
+		behind: isBehind(s, g, run.To), partitions: g.Partitions, overruns: len(g.Overruns),
 	}
 	for j := range g.Evictions {
 		if !g.Evictions[j].Alive {
@@ -181,6 +182,7 @@ func count(name string, value func(Impact) int) Measure {
 var (
 	HealthyEvictions = count("healthy_evictions", func(i Impact) int { return i.HealthyEvictions })
 	Failures         = count("failures", func(i Impact) int { return i.Failures })
+	Overruns         = count("overruns", func(i Impact) int { return i.overruns })
 	Stuck            = count("stuck", func(i Impact) int { return i.Stuck })
 	Rebalances       = Measure{func(i Impact) float64 { return float64(i.Rebalances) }, 2, "rebalances"}
 
@@ -198,6 +200,9 @@ var (
 	// Partitions and PerPartition let a sweep compare the downtime of groups that differ in size.
 	Partitions   = count("partitions", func(i Impact) int { return i.partitions })
 	PerPartition = Measure{func(i Impact) float64 { return (i.Downtime - i.background).Seconds() / float64(max(1, i.partitions)) }, 1, "per_partition"}
+
+	// Groups lets a sweep, which sums up its groups, count those that a change can affect.
+	Groups = count("groups", func(i Impact) int { return min(1, i.partitions) })
 
 	// Rebalancing is the most downtime per partition that rebalances can have caused.
 	Rebalancing = Measure{func(i Impact) float64 { return i.rebalancing.Seconds() }, 1, "rebalancing"}
@@ -218,7 +223,7 @@ var (
 // order, so add new measures at the end.
 var Secondary = []Measure{
 	Failures, Stuck, Stalls, Fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
-	Lost,
+	Lost, Overruns, Groups,
 }
 
 func (m Measure) sample(runs []Impact) []float64 {
@@ -317,6 +322,14 @@ func LagTrend(shift Shifts, partitions int) int {
 	return 0
 }
 
+// LossTrend returns +1 if a change begins to lose records or loses twice as many, and -1 for the reverse.
+func LossTrend(shift Shifts) int {
+	if lost := shift(Lost); max(lost.Before, lost.After) > 2*min(lost.Before, lost.After) {
+		return cmp.Or(shift(Loss).Trend, lost.Trend)
+	}
+	return shift(Loss).Trend
+}
+
 // EvictsSooner reports whether healthy members are still evicted, but by a shorter timeout. That is a trade-off at best. A command
 // that knows which timeout it shortens does not need this.
 func EvictsSooner(shift Shifts) bool {
@@ -329,7 +342,7 @@ func EvictsSooner(shift Shifts) bool {
 func Weigh(shift Shifts, partitions int) answer.Effect {
 	trend := func(m Measure) int { return shift(m).Trend }
 	lag, rebalances, down, stalls := LagTrend(shift, partitions), shift(Rebalances), shift(Downtime(partitions)), shift(Stalls)
-	downtime, evictions, wait := down.Trend, trend(HealthyEvictions), trend(longestWait)
+	downtime, evictions, wait := down.Trend, cmp.Or(trend(HealthyEvictions), trend(Overruns)), trend(longestWait)
 	failures, stuck, progress := trend(Failures), trend(Stuck), -stalls.Trend
 	// An evicted static member's late requests are fenced too. If no consumer fails, that does not outweigh a large gain.
 	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(Fenced) < 0 || !halvesDowntime) {

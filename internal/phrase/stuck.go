@@ -262,7 +262,7 @@ func (t *teller) session(l *trace.Link) string {
 	switch {
 	case l.Silent && !t.stay.Open && t.stay.Freed.Reason == trace.Left && !t.expired(l) && l.Client == "librdkafka":
 		return "" // it stops its heartbeats only at the poll timeout, just before it leaves
-	case silent(l):
+	case silent(l), leftJoin(l):
 		return "it " + t.tense("sent", "sends") + " no heartbeats" + t.sessionEnd(l)
 	case t.stay.State.Converging(): // librdkafka stops its heartbeats later, at the poll timeout
 		return ""
@@ -279,9 +279,15 @@ func (t *teller) session(l *trace.Link) string {
 func busy(l *trace.Link) bool {
 	switch l.Because {
 	case trace.CauseProcessing, trace.CauseStalled, trace.CauseListener:
-		return !l.Silent
+		return !l.Silent && !leftJoin(l)
 	}
 	return false
+}
+
+// leftJoin reports whether a Java consumer's poll() returned before its JoinGroup response. Its heartbeat thread stays off until
+// the next poll, or else that thread would send the SyncGroup.
+func leftJoin(l *trace.Link) bool {
+	return l.Client == "" && l.On == trace.OwesSync && (l.Because == trace.CauseProcessing || l.Because == trace.CauseStalled)
 }
 
 // silent reports whether no heartbeats of the holder arrive. One that assigns holds the lock of its heartbeat thread.

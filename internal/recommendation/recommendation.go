@@ -239,7 +239,7 @@ func cure(t *tuning.Tune) string {
 	case a.OnlyErrors:
 		return "no more fatal errors in " + a.Cured[0]
 	case a.OnlyOverruns:
-		return "no more loop of poll timeouts"
+		return "no more poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
 		return "no more healthy evictions in " + a.Cured[0]
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):

@@ -3,6 +3,7 @@
 package remedy
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -280,12 +281,23 @@ func LongestCallback(f *scenario.Fleet) time.Duration {
 	return max(f.Plan.OnRevoke.Quantile(Usual), f.Plan.OnAssign.Quantile(Usual))
 }
 
-// Mean returns the mean of a distribution.
+// Mean integrates a distribution's quantiles, which also covers caps. The steps get finer towards the tail, where rare values can
+// make up much of the mean.
 func Mean(d random.Distribution) time.Duration {
 	if d.IsConstant() {
 		return d.Quantile(0.5)
 	}
-	return answer.Mean(d.Quantile)
+	const decades, steps = 6, 90
+	rest := math.Pow10(-decades)
+	sum := rest * float64(d.Quantile(1-rest/2))
+	for decade := range decades {
+		tail := math.Pow10(-decade)
+		width := 0.9 * tail / steps
+		for i := range steps {
+			sum += width * float64(d.Quantile(1-tail+width*(float64(i)+0.5)))
+		}
+	}
+	return time.Duration(sum).Round(time.Microsecond)
 }
 
 // Profile returns the client library of a fleet.

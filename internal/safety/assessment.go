@@ -48,6 +48,8 @@ type Assessment struct {
 	ByChance         bool   // the change may only let a scripted fault miss its member
 	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
+
+	Capped bool // a pause or network drop needs a session timeout above answer.LongestForPauses
 }
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.

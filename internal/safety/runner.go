@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/runner"
 	"simulate/sim"
@@ -17,20 +16,20 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/random"
 	"simulate/sim/scenario"
-	"simulate/sim/trace"
 )
 
 // Result is what one run of a fault did to its group.
 type Result struct {
 	impact.Impact
-	Outage   time.Duration // the time in which at least one partition was not consumed
-	Evicted  int           // members that the coordinator removed, healthy or not
-	Overruns int           // poll timeouts of static members that were not evicted
-	Fatal    string        // the name of the first fatal error
+	Outage  time.Duration // the time in which at least one partition was not consumed
+	Evicted int           // members that the coordinator removed, healthy or not
+	Fatal   string        // the name of the first fatal error
 }
 
 // Harm counts the healthy evictions, overruns and fatal errors.
-func (x Result) Harm() int { return x.HealthyEvictions + x.Overruns + x.Failures }
+func (x Result) Harm() int {
+	return x.HealthyEvictions + int(impact.Overruns.Value(x.Impact)) + x.Failures
+}
 
 // Impacts returns the impact of each run.
 func Impacts(runs []Result) (all []impact.Impact) {
@@ -112,13 +111,6 @@ func (r *Runner) Harms(ctx context.Context, f Fault, n int) bool {
 	return failover && r.some(ctx, f, n, func(x Result) bool { return x.Outage > 0 }) && r.some(ctx, f, rareTiming*n, harms)
 }
 
-// NeedsCure is Harms, except that it counts overruns only if they stop the group's progress, as the judge does.
-func (r *Runner) NeedsCure(ctx context.Context, f Fault, n int) bool {
-	overran := func(x Result) bool { return x.Overruns > 0 }
-	serious := func(x Result) bool { return x.Harm() > x.Overruns || overran(x) && impact.Stalls.Value(x.Impact) > 0 }
-	return r.Harms(ctx, f, n) && (r.some(ctx, f, n, serious) || !r.some(ctx, f, n, overran))
-}
-
 // Harm sums the healthy evictions and fatal errors of n runs.
 func (r *Runner) Harm(ctx context.Context, f Fault, n int) (sum int) {
 	for _, x := range r.Sample(ctx, f, n) {
@@ -149,8 +141,7 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 	s := *f.Scenario
 	s.Seed += random.Seed(f.First + replication)
 	fold := metrics.NewFold(s.MetricsOptions())
-	overruns := &harm.Overruns{Metrics: fold}
-	end, err := sim.Run(ctx, &s, trace.Tee{fold, overruns})
+	end, err := sim.Run(ctx, &s, fold)
 	switch {
 	case err != nil:
 		return Result{}, err
@@ -170,11 +161,6 @@ func run(ctx context.Context, f Fault, replication int) (Result, error) {
 		return Result{}, nil
 	}
 	result := Result{Impact: impact.Of(&s, &summary, f.Group, f.Startup), Evicted: len(g.Evictions)}
-	for _, o := range overruns.List {
-		if o.Group == f.Group && o.At >= clock.At(f.From) {
-			result.Overruns++
-		}
-	}
 	if fatal := g.FatalErrors(); len(fatal) > 0 {
 		result.Fatal = fatal[0].Name()
 	}

@@ -123,12 +123,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		// What cooperative rebalancing saves depends on how events overlap, which one run does not show.
 		overlaps := len(b.Scenario.Events) > 1 || slices.Contains(p.Faults, answer.SlowCallback)
 		mayBeChance := p.ID == answer.Cooperative && overlaps || b.isLucky(before, baseline)
-		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && b.endsOverruns(ctx, p, r.Scenario, baseline) {
-			r.Effect = answer.TradeOff
-			r.Notes = []string{"It ends the poll timeouts, after which a batch is delivered again, but a hang is detected later."}
-			return r, b.takeError()
-		}
-		if r.Effect == answer.NoGain && !mayBeChance || p.Removal {
+		if r.Effect = b.judge(p, before, after); r.Effect == answer.NoGain && !mayBeChance || p.Removal {
 			if thinlySpread := 4*after[0].Downtime < 3*before[0].Downtime-time.Minute; thinlySpread && !p.Removal {
 				r.Notes = []string{"It saves less than a second per partition, averaged over the group."}
 			}
@@ -160,17 +155,6 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)
 	}
 	return r, err
-}
-
-// endsOverruns reports whether a longer poll interval ends the poll timeouts of static members, and adds no downtime. The
-// judge does not see those, because they evict no member.
-func (b *Bench) endsOverruns(ctx context.Context, p *remedy.Proposal, changed *scenario.Scenario, baseline []impact.Impact) bool {
-	overran := func(x safety.Result) bool { return x.Overruns > 0 }
-	if p.ID != answer.RaisePoll || !slices.ContainsFunc(b.runner.Sample(ctx, b.withJitter(b.Scenario), b.Jittered), overran) {
-		return false
-	}
-	after := b.runner.Sample(ctx, b.withJitter(changed), len(baseline))
-	return !slices.ContainsFunc(after, overran) && b.judge(p, baseline, safety.Impacts(after)) != answer.Harmful
 }
 
 // isLucky reports whether the shown run has under half the usual downtime, so that it cannot rule out a gain.
@@ -287,7 +271,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
 	rated, needs := remedy.HasRates(b.Scenario, b.Group.Name), safety.LeastGain(b.Scenario, r.Scenario)
-	harms := []impact.Measure{impact.HealthyEvictions, impact.Failures, impact.Stalls, impact.Loss}
+	harms := []impact.Measure{impact.HealthyEvictions, impact.Overruns, impact.Failures, impact.Stalls, impact.Loss}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
 		if r.ID != answer.Static { // it replaces rebalances with waits, so it has to save downtime
@@ -321,6 +305,7 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 
 // explain returns what a row of figures does not show about an effect.
 func explain(r *Result, before, after []impact.Impact, reason string) (notes []string) {
+	const fewRecords = 10
 	fewer := func(m impact.Measure) bool { return m.Mean(after) < m.Mean(before) }
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
@@ -330,7 +315,9 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		notes = append(notes, "It still skips records.")
 	case r.Effect.Gains() && was.Skipped > 0 && is.Unread == 0:
 		notes = append(notes, "It skips no record.")
-	case r.Effect == answer.TradeOff && 2*is.Redelivered < was.Redelivered:
+	case r.Effect.Gains() && fewer(impact.Overruns) && impact.Overruns.Mean(after) == 0 && !fewer(impact.HealthyEvictions):
+		notes = append(notes, "It ends the poll timeouts.")
+	case r.Effect == answer.TradeOff && 2*is.Redelivered+fewRecords < was.Redelivered:
 		notes = append(notes, "It avoids most redelivered records.")
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
@@ -357,6 +344,8 @@ func explain(r *Result, before, after []impact.Impact, reason string) (notes []s
 		return append(notes, "Fewer rebalances, but partitions wait longer for their member.")
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Stalls) > 0:
 		return []string{"The group does not recover by the end of the run."}
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Overruns) > 0:
+		return []string{"Members then exceed max.poll.interval.ms, and process those batches again."}
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Fenced) > 0:
 		return []string{"The coordinator then refuses requests for their group.instance.id."}
 	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime < before[0].Downtime && r.HealthyEvictions > before[0].HealthyEvictions:

@@ -31,6 +31,7 @@ type totals struct {
 
 	longest                     time.Duration
 	errors, members, partitions int
+	overruns                    int
 	stale                       int   // evictions of members whose process had gone
 	lag, commitLag              int64 // the latter is what the timing of commits alone explains
 	unformed                    bool  // some group has no downtime to measure
@@ -74,6 +75,7 @@ func sum(run *metrics.Summary, input, rival *scenario.Scenario, startup bool) *t
 			t.native++
 		}
 		t.errors += len(g.Survived())
+		t.overruns += len(g.Overruns)
 		t.members += g.Members
 		t.stale += len(slices.DeleteFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.Alive || e.Healthy }))
 		t.partitions += g.Partitions
@@ -118,7 +120,7 @@ func (t *totals) objection(other *totals) string {
 			text = "does not recover by the end"
 		case rises(impact.Loss) && after[0].Skipped == 0:
 			text = "never reads the new partitions"
-		case rises(impact.Loss):
+		case impact.LossTrend(impact.Between(before, after)) > 0 && after[0].Skipped > 0:
 			text = "skips " + records(after[0].Skipped)
 		case rises(impact.HealthyEvictions):
 			text = "evicts more healthy consumers"
@@ -126,6 +128,8 @@ func (t *totals) objection(other *totals) string {
 			continue
 		case rises(impact.Failures):
 			text = "has more fatal consumer errors"
+		case rises(impact.Overruns):
+			text = "exceeds max.poll.interval.ms " + metrics.Times(len(g.Overruns))
 		case len(g.Fenced) > 0 && len(was.Fenced) == 0:
 			text = "has requests refused for their group.instance.id"
 		case impact.Overloads(impact.Between(before, after)):
@@ -148,8 +152,8 @@ func (t *totals) some(is func(*metrics.Group, clock.Time) bool) bool {
 	return slices.ContainsFunc(t.run.Groups, func(g metrics.Group) bool { return is(&g, t.run.To) })
 }
 
-func fallsBehind(g *metrics.Group, _ clock.Time) bool {
-	return g.Records != nil && g.Records.Trend.Growth > 0
+func (t *totals) fallsBehind(g *metrics.Group, end clock.Time) bool {
+	return impact.LagGrows(t.input, g, end)
 }
 
 // endsBehind reports whether a run ends with over twice the lag of another, beyond what the timing of commits explains.
@@ -168,7 +172,7 @@ func (t *totals) drawback(other *totals) string {
 		return objection
 	case t.some(impact.Stalled):
 		return either
-	case t.some(fallsBehind) && other.some(fallsBehind):
+	case t.some(t.fallsBehind) && other.some(other.fallsBehind):
 		return "keeps falling behind too"
 	case t.Skipped > 0: // so does the other run, or there would be an objection
 		return "still skips " + records(t.Skipped)
@@ -271,8 +275,8 @@ func diffHeadline(a, b *totals) string {
 	case !worse && drawback != "":
 		return text + ", but " + drawback
 	}
+	link := map[bool]string{false: ", and", true: ", but"}[worse]
 	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
-		link := map[bool]string{false: ", and", true: ", but"}[worse]
 		return text + link + " " + endsWith(b.lag, a.lag)
 	}
 	// A difference can be a tenth of the smaller downtime but not of the larger one. The text has compared them already.
@@ -282,8 +286,8 @@ func diffHeadline(a, b *totals) string {
 	if overall != "less" && !worse && b.stale > a.stale && b.Rebalances > a.Rebalances { // as when static members outlast their session
 		return text + ", but more evictions and rebalances"
 	}
-	if fewer := a.Rebalances - b.Rebalances; overall == "about the same" && !worse && fewer > max(b.Rebalances, 1) {
-		return text + ", and " + metrics.Plural(b.Rebalances, "rebalance") + " instead of " + textfmt.Count(int64(a.Rebalances))
+	if fewer := a.Rebalances - b.Rebalances; overall != "less" && a.Failures == b.Failures && fewer > max(b.Rebalances, 1) {
+		return text + link + " " + metrics.Plural(b.Rebalances, "rebalance") + " instead of " + textfmt.Count(int64(a.Rebalances))
 	}
 	return text
 }
@@ -360,6 +364,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 		row(name, textfmt.PartitionMinutes(a.Downtime), textfmt.PartitionMinutes(b.Downtime))
 	}
 	count("Healthy evictions", a.HealthyEvictions, b.HealthyEvictions)
+	count("Poll timeouts without an eviction", a.overruns, b.overruns)
 	if a.stale != b.stale {
 		count("Evictions of stopped members", a.stale, b.stale)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/internal/answer"
 	"simulate/internal/harm"
@@ -78,7 +79,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, blocked(fault))
 	}
 	c := g.subject(fault).Case()
-	if away := fault.Worst().Deserted; c.FullStop || c.Alone && away >= harm.Noticeable {
+	if away := fault.Worst().Deserted; away >= time.Minute || c.Alone && away >= harm.Noticeable {
 		f.Cause = append(f.Cause, "No consumer of the group ran for "+textfmt.Duration(away)+".")
 	}
 	if c.InCallbacks {
@@ -245,11 +246,12 @@ func blocked(fault *harm.Fault) string {
 	}
 	r := slices.MaxFunc(long, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
 	text := startedBy(&r) + " It waited for an affected member and took " + textfmt.Duration(r.For())
+	if len(long) > 1 { // the longest one need not belong to the occurrence that the finding describes
+		text = fmt.Sprintf("%d rebalances waited for affected members. The longest started at %s when %s, and took %s",
+			len(long), at(r.At), phrase.RebalanceWords(&r), textfmt.Duration(r.For()))
+	}
 	if stopped := slices.DeleteFunc(slices.Clone(r.Stopped), func(s metrics.Stop) bool { return s.For < r.For()/2 }); len(stopped) > 0 {
 		text += "; " + metrics.Plural(len(stopped), "consumer") + " stopped meanwhile"
-	}
-	if len(long) > 1 {
-		text += fmt.Sprintf(". %d rebalances waited like this", len(long))
 	}
 	return text + "."
 }

@@ -154,7 +154,7 @@ func (g *group) lagging() *answer.Finding {
 		f.Cause = []string{fmt.Sprintf("The mean load is %.0f%% of capacity.", 100*g.load)}
 		return g.withImbalance(g.withCapacity(f))
 	case impact.AwaitsCommit(g.report.Input, g.Group):
-	case r.Trend.Growth > 0:
+	case impact.LagGrows(g.report.Input, g.Group, g.report.At):
 		return g.withAutoscaler(g.withImbalance(g.growing()))
 	case isPlaceholder(r.Lag):
 	case float64(r.Lag) > max(float64(g.Partitions), longBacklog*r.Trend.Arrival):

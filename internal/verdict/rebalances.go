@@ -284,7 +284,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		longest := slices.MaxFunc(fault.Triggered, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
 		f.Cause = append(f.Cause, fmt.Sprintf("The deployment caused %s of up to %s, in which the running consumers gave up their partitions.",
 			metrics.Plural(len(fault.Triggered), "rebalance"), textfmt.Duration(longest.For())))
-	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && o.Partitions == g.Partitions && !c.FullStop {
+	} else if fault.Kind == answer.Deployment && len(fault.Removals) == 0 && o.Partitions == g.Partitions && fault.Worst().Deserted < time.Minute {
 		f.Cause = append(f.Cause, "For a time, no consumer had partitions.")
 	}
 	if o.Downtime < fault.Downtime/3 && !o.Open { // one outage would understate the harm

@@ -286,6 +286,9 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		if !lead.Advises(id) {
 			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
 		}
+		if id != answer.Cooperative && len(lead.Fixes) > 1 && lead.Fixes[0].ID == answer.Cooperative {
+			lead.Fixes = slices.Concat(lead.Fixes[1:], lead.Fixes[:1]) // the option to try has outdone it
+		}
 	}
 	g.noteTrigger(a, advice)
 }
@@ -362,7 +365,9 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 		for _, i := range helpful {
 			o := &a.Options[i]
 			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
-			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) {
+			// A new assignor only softens a fault, and has the hardest rollout.
+			outdone := o.ID == answer.Cooperative && o.Downtime > 2*a.Options[top].Downtime && 5*gain(i) < 4*gain(top)
+			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && !outdone && 2*gain(i) >= gain(top) {
 				return i
 			}
 		}

@@ -121,7 +121,9 @@ func (f *Fold) coordinator(e trace.Event) {
 		h.issued[e.Member] = e.At
 		h.sit(seat{member: e.Member, who: f.who(e), pending: true, vacant: e.At}, e.At)
 	case trace.MemberRemoved:
-		h.remove(f.removal(e))
+		removal := f.removal(e)
+		h.remove(removal)
+		f.noteOverrun(h, &removal)
 		f.unseat(h, e)
 	case trace.PendingRemoved:
 		h.removePending(e, f.who(e))
@@ -162,6 +164,7 @@ func (f *Fold) consumer(e *trace.Event) {
 		if e.Reason == trace.Failed {
 			p.fail(Failure{At: e.At, Who: e.Who, Client: p.client, Err: e.Err, Exception: e.Text})
 		}
+		p.pollExpired = 0
 		p.exited(e.At)
 		if p.subscribed != nil { // the next one begins with the fleet's subscription
 			p.subscribed = nil
@@ -169,6 +172,7 @@ func (f *Fold) consumer(e *trace.Event) {
 		}
 		f.ended(p, e.At)
 	case trace.PartitionsAssigned:
+		p.pollExpired = 0
 		p.assigned(e)
 		p.group.noteStartup(e)
 		p.group.moves.assigned(p, e.At, e.Partitions)
@@ -196,7 +200,7 @@ func (f *Fold) consumer(e *trace.Event) {
 	case trace.RecordsRedelivered:
 		p.group.redelivered = append(p.group.redelivered, Redelivery{At: e.At, Who: e.Who, Records: int(e.Members)})
 	case trace.PollTimeout:
-		p.timedOut, p.limit = true, e.For
+		p.timedOut, p.limit, p.pollExpired = true, e.For, e.At
 	case trace.LeaveSent:
 		if !p.timedOut {
 			p.closeGap(e.At, true) // it is closed or unsubscribes: nobody stopped it

@@ -56,6 +56,8 @@ type history struct {
 	routine     *Routine
 
 	clients []clientAt // the libraries of its processes
+
+	overruns []Overrun
 }
 
 // stay is one stay in a state, with what is needed to explain it.

@@ -68,12 +68,13 @@ const (
 	EpochBumped
 	PartitionMoved
 	ProbeRestarted
+	PollOverran
 )
 
 var momentKinds = [...]string{
 	"rebalance", "state-entered", "stay", "member-came", "member-went", "leader-chosen", "eviction", "unused-id", "leave",
 	"fenced", "unnoticed-death", "failure", "partitions-unassigned", "group-stopped", "lag", "redelivery", "anomaly",
-	"epoch-bump", "partition-move", "probe-restart",
+	"epoch-bump", "partition-move", "probe-restart", "poll-overrun",
 }
 
 func (k MomentKind) String() string { return momentKinds[k] }
@@ -189,6 +190,7 @@ var momentRules = map[string]momentRule{
 	"anomalies":       {(*history).momentsOfAnomalies, tooMany},
 
 	"downtime":          {(*history).momentsOfDowntime, longest},
+	"poll_overruns":     {(*history).momentsOfOverruns, tooMany},
 	"probe_restarts":    {(*history).momentsOfProbeRestarts, tooMany},
 	"epoch_bumps":       {(*history).momentsOfEpochBumps, tooMany},
 	"partition_moves":   {(*history).momentsOfMoves, tooMany},

@@ -109,4 +109,5 @@ var Definitions = []Definition{
 	{"epoch_bumps", CountType, OfGroup, NoArgument, "number of increases of a consumer group's epoch; 0 under the classic protocol"},
 	{"partition_moves", CountType, OfGroup, NoArgument, "number of times a partition was assigned to a consumer other than its last one"},
 	{"probe_restarts", CountType, OfGroup, NoArgument, "number of times a liveness or startup probe restarted a pod of the group"},
+	{"poll_overruns", CountType, OfGroup, NoArgument, "number of times a member exceeded max.poll.interval.ms but was not evicted"},
 }

@@ -44,6 +44,8 @@ type process struct {
 
 	tier *tier // in its group's balance; nil if it is in none
 	rank int   // its index there
+
+	pollExpired clock.Time // its last poll timeout while that member is still in the group, or 0
 }
 
 // act is an event of the scenario that acts on a process.

@@ -84,6 +84,8 @@ type Group struct {
 	ProbeRestarts int // by a liveness or startup probe
 	Partitions    int // that the group subscribes to at the end of the run; 0 in a window
 
+	Overruns []Overrun // poll timeouts without an eviction
+
 	// Only Fold.Detailed sets these.
 
 	Outages []Outage    // the periods that Downtime sums up
@@ -219,6 +221,7 @@ func (h *history) summarize(p period, o Options) Group {
 		Evictions:      within(h.evictions, p, func(e Eviction) clock.Time { return e.At }),
 		PendingExpired: count(h.pending, p),
 		Leaves:         within(h.leaves, p, func(l Leave) clock.Time { return l.At }),
+		Overruns:       h.overrunsIn(p),
 		Fenced:         within(h.fenced, p, func(f Fencing) clock.Time { return f.At }),
 		Failures:       within(h.failures, p, func(f Failure) clock.Time { return f.At }),
 		Thrown:         within(h.thrown, p, func(f Failure) clock.Time { return f.At }),

@@ -25,7 +25,8 @@ func Find(name string) (Definition, bool) {
 func AddsUp(name string) bool {
 	switch name {
 	case "rebalances", "joined", "completed", "time_in", "evictions", "false_evictions", "pending_expired", "leaves", "fenced",
-		"joins", "unassigned", "stopped", "stuck", "redelivered", "anomalies", "downtime", "healthy_evictions", "probe_restarts":
+		"joins", "unassigned", "stopped", "stuck", "redelivered", "anomalies", "downtime", "healthy_evictions", "probe_restarts",
+		"poll_overruns":
 		return true
 	}
 	return false
@@ -92,6 +93,8 @@ func (g *Group) value(d Definition, arg string, observed time.Duration) (Value, 
 		return counted(len(g.Leaves)), nil
 	case "fenced":
 		return counted(len(g.Fenced)), nil
+	case "poll_overruns":
+		return counted(len(g.Overruns)), nil
 	case "probe_restarts":
 		return counted(g.ProbeRestarts), nil
 	case "stuck":

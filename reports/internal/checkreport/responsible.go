@@ -171,6 +171,8 @@ func responsibleMomentWords(r *runner.Responsible) string {
 		return "a partition moved to " + name + " at " + phrase.Instant(m.At)
 	case metrics.ProbeRestarted:
 		return "a probe restarted " + name + " at " + phrase.Instant(m.At)
+	case metrics.PollOverran:
+		return name + " had exceeded max.poll.interval.ms when it polled again at " + phrase.Instant(m.At)
 	case metrics.RequestFenced:
 		return "a request of " + name + " was fenced at " + phrase.Instant(m.At) + ": another process had its group.instance.id"
 	case metrics.DeathUnnoticed:

@@ -40,6 +40,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
 		} else if safety.OfBrokers(a.Incurable) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
+		} else if a.Capped {
+			settings, why = "acceptable", " A session timeout that outlasts the fault would delay every failover."
 		}
 		unsafe = append(unsafe, "No "+settings+" setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
 	}

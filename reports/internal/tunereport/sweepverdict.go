@@ -61,6 +61,9 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 		findings = append(findings, fmt.Sprintf("With %s, the peak lag is %.0f%% of the baseline's.",
 			sweepCellLabel(s, &s.Cells[judged.Lead]), 100*judged.PeakLag))
 	}
+	if judged.Slight {
+		findings = append(findings, "A difference in downtime of under 1s per partition counts as no gain.")
+	}
 	if judged.PerPartition {
 		findings = append(findings, "The partition counts differ, so the effects compare the downtime per partition.")
 	}
@@ -74,7 +77,8 @@ func sweepVerdict(s *tuning.SweepResult, withMetrics bool) (v verdict, findings 
 func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	var better, worse []string
 	for i, less := range []string{
-		"less downtime", "fewer healthy evictions", "fewer rebalances", "fewer stuck rebalances", "fewer skipped records", "less lag",
+		"less downtime", "fewer healthy evictions", "fewer rebalances", "fewer stuck rebalances",
+		"fewer poll timeouts without an eviction", "fewer skipped records", "less lag",
 	} {
 		if _, noun, _ := strings.Cut(less, " "); v.Trends[i] > 0 {
 			worse = append(worse, "more "+noun)

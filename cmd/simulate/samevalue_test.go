@@ -1,0 +1,122 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"simulate/internal/testenv"
+)
+
+// wantOneValue checks that lint, run and tune each advise a setting, and all with the same value.
+func wantOneValue(t *testing.T, key string) {
+	t.Helper()
+	pattern := regexp.MustCompile(key + `=(\w+)`) // a dot also matches Python's underscore
+	advised := map[string][]string{}
+	for _, args := range [][]string{{"lint"}, {"run"}, {"tune", "-q"}} {
+		screen := flatOutput(append(args, "app.toml")...)
+		matches := pattern.FindAllStringSubmatch(screen, -1)
+		if matches == nil {
+			t.Errorf("%s advises no %s:\n%s", args[0], key, screen)
+		}
+		for _, m := range matches {
+			value := m[1]
+			if d, err := time.ParseDuration(value); err == nil {
+				value = strconv.FormatInt(d.Milliseconds(), 10)
+			}
+			advised[value] = append(advised[value], args[0])
+		}
+	}
+	if len(advised) > 1 {
+		t.Errorf("%s: %v", key, advised)
+	}
+}
+
+func TestCommandsAdviseOneBatchSize(t *testing.T) {
+	testenv.Long(t)
+	draw := rand.New(rand.NewPCG(35, 1))
+	for range 12 {
+		client, count := []string{"java", "spring", "kafka-python"}[draw.IntN(3)], 2+draw.IntN(3)
+		perRecord, static := 700<<draw.IntN(4)+draw.IntN(300), client != "kafka-python" && draw.IntN(3) == 0
+		t.Run(fmt.Sprint(client, count, perRecord, static), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveApp(t, strings.NewReplacer("3/s", "6/min", "45m", "3h").Replace(backlogged), workingOff(client, count, static, perRecord), "")
+			wantOneValue(t, "max.poll.records")
+		})
+	}
+}
+
+func TestCommandsAdviseOneSessionTimeout(t *testing.T) {
+	testenv.Long(t)
+	for _, c := range [][3]string{{"librdkafka", "drop", "25s"}, {"java", "pause", "35s"}, {"spring", "pause", "50s"}} {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveApp(t, halfAnHour, fleetOf(c[0], 4, "0s", false)+"\nconfig.session.timeout.ms = 15000",
+				eventAt("3m", c[1], `who = "app-2"`, fmt.Sprintf("for = %q", c[2])))
+			wantOneValue(t, "session.timeout.ms")
+		})
+	}
+}
+
+func TestEveryCommandSeesAPollTimeoutWithoutAnEviction(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const longer = "max.poll.interval.ms=3m"
+	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", true)+"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("5m", "stall", `who = "app-2"`, `for = "90s"`)+"[[expect]]\nthat = \"poll_overruns(app) == 0\"\n")
+	wantAll(t, flatOutput("check", "app.toml"), "poll_overruns(app) == 0: got 1", "app-2 had exceeded max.poll.interval.ms")
+	wantNone(t, screenOf(t, "check", "app.toml", "--set", longer), "got 1")
+	wantAll(t, flatOutput("diff", "app.toml", "--set-b", longer), "A exceeds max.poll.interval.ms once")
+	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", longer+",1m"), "poll timeouts without an eviction")
+	wantOneValue(t, "max.poll.interval.ms")
+}
+
+func TestSweepAllowsTheNoiseThatRunAllows(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, strings.Replace(halfAnHour, "= 12", "= 120", 1), fleetOf("java", 4, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "5s"`))
+	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", "event.1.for=5s,7s"), "NO CLEAR EFFECT", "under 1s per partition")
+	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", "event.1.for=5s,15s"), "HARMFUL")
+}
+
+func TestComparisonsNameMoreSkippedRecords(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "20m"`+"\n"+`topic = [{ name = "t", partitions = 6, rate = "30/s" }]`,
+		"count = 3\nconfig.metadata.max.age.ms = 30000", eventAt("6m", "partitions", `topic = "t"`, "count = 12"))
+	wantAll(t, flatOutput("diff", "app.toml", "--set-b", "metadata.max.age.ms=5m"), "than A, and skips 3,")
+	sweep := flatOutput("sweep", "app.toml", "-q", "--param", "metadata.max.age.ms=30s,5m")
+	wantAll(t, sweep, "more skipped records")
+	wantNone(t, sweep, "lag")
+}
+
+func TestAGroupThatCatchesUpAfterAFullRestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "20m"`+"\n"+`topic = [{ name = "t", partitions = 6, rate = "3/s" }]`,
+		workingOff("kafka-python", 3, false, 800)+"\nconfig.max.poll.interval.ms = 900000", eventAt("3m", "restart", `who = "app"`, `down = "9m"`))
+	screen := flatOutput("explain", "app.toml")
+	wantAll(t, screen, "No consumer of the group ran for 8m", "records behind at the end")
+	wantNone(t, screen, "lag growing")
+	if m := regexp.MustCompile(`restart of (\S+) \S+ (\S+) started`).FindStringSubmatch(screen); m == nil || m[1] != m[2] {
+		t.Errorf("want a start after that member's own restart:\n%s", screen)
+	}
+	wantAll(t, flatOutput("run", "app.toml", "--no-verify", "--set", "max.poll.interval.ms=5m"), "lag growing")
+}
+
+func TestAFullStopIsNotAdvisedBesideAFarBetterOption(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, strings.Replace(halfAnHour, "= 12", "= 32", 1), fleetOf("librdkafka", 8, "0s", false)+`
+on-revoke = "5s"
+on-assign = "8s"
+pod = {}`, eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "Fix Move slow work", "Try B: limit callbacks")
+}
+
+func TestLintSizesTheBatchesOfACooperativeConsumer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, backlogged, workingOff("streams", 4, false, 300), eventAt("5m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "1m"`))
+	wantAll(t, flatOutput("lint", "app.toml"), "a deployment with a backlog", "max.poll.records=50")
+	wantNone(t, flatOutput("run", "app.toml", "--no-verify"), " 0 healthy evictions")
+	wantAll(t, flatOutput("run", "app.toml", "--no-verify", "--set", "max.poll.records=50"), " 0 healthy evictions")
+}
