@@ -216,7 +216,7 @@ func (c *causes) behindRejoin(e trace.Event, p *process) *Step {
 		return cmp.Or(later(p.forgot, g.rebalancing()), later(g.refused, g.loaded), p.life)
 	case says(e.Text, "Disconnect", "NotCoordinator", "CoordinatorNotAvailable", "CoordinatorLoad", "Timeout",
 		"NOT_COORDINATOR", "COORDINATOR_NOT_AVAILABLE", "COORDINATOR_LOAD"):
-		return cmp.Or(later(p.lost, g.loaded, c.brokerEvent(e.Group)), c.behindLoss(e, p))
+		return cmp.Or(later(p.lost, g.loaded, c.brokerEvent(e.Group), p.newDrop()), c.behindLoss(e, p))
 	}
 	if r := g.rebalancing(); r != nil && !g.preparing { // kafkajs takes NOT_COORDINATOR for a rebalance
 		return later(c.brokerEvent(e.Group), r)
@@ -275,7 +275,7 @@ func (c *causes) silenced(e trace.Event, p *process) *Step {
 	if c.former(e.Member, p) {
 		return c.endOfMember(e.Member, p)
 	}
-	if p.ended != nil && p.life != nil && p.ended.At >= p.life.At {
+	if p.life != nil && p.life.end != nil {
 		return p.ended
 	}
 	since := e.Since

@@ -170,6 +170,9 @@ func (c *causes) consumer(e trace.Event, p *process) {
 	case trace.ProcessExited:
 		s.Kind, s.because = Ended, c.endOf(e, p)
 		p.ended = s
+		if p.batch != nil {
+			p.batch.Until = min(p.batch.Until, e.At)
+		}
 		if p.life != nil {
 			p.life.end = s
 		}

@@ -70,6 +70,14 @@ func (p *process) stallEnded(at clock.Time) {
 	}
 }
 
+// newDrop returns a network drop that began after the process last lost its coordinator, or nil.
+func (p *process) newDrop() *Step {
+	if p.lost == nil {
+		return nil
+	}
+	return after(p.lastAct(scenario.Drop), p.lost.At+1)
+}
+
 // lastAct returns the last event of the scenario with one of the verbs that acted on the process.
 func (p *process) lastAct(verbs ...scenario.Verb) *Step {
 	for _, s := range slices.Backward(p.acts) {

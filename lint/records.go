@@ -61,11 +61,12 @@ func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
 // backlogLongerThanSession reports a cooperative Java consumer that a rebalance evicts only when its batches are full.
 func (v *view) backlogLongerThanSession(s setup) {
 	f, c := s.running(), &s.plan.Config
-	full := remedy.FullBatch(v.Scenario, f)
-	if !remedy.PollsInJoin(f) || full < c.SessionTimeout || full >= c.MaxPollInterval || remedy.CanExpireInBatch(v.Scenario, remedy.WithRecords(f, 1)) {
+	full, advice := remedy.FullBatch(v.Scenario, f), s.advise(answer.FewerRecords)
+	canShrink := advice != "" && !remedy.CanExpireInBatch(v.Scenario, remedy.WithRecords(f, 1))
+	if !remedy.PollsInJoin(f) || !canShrink || full < c.SessionTimeout || full >= c.MaxPollInterval {
 		return
 	}
-	v.report(s.at(maxPollRecords), s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords)),
+	v.report(s.at(maxPollRecords), s.fewerRecords(v.Scenario, advice),
 		"a full batch takes %s, but %s is %s. A cooperative consumer sends no heartbeats in a batch that begins during a rebalance, "+
 			"so a deployment with a backlog evicts members", in(seconds(full)), sessionTimeout, in(c.SessionTimeout))
 }

@@ -68,7 +68,7 @@ func TestEveryCommandSeesAPollTimeoutWithoutAnEviction(t *testing.T) {
 	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", true)+"\nconfig.max.poll.interval.ms = 60000",
 		eventAt("5m", "stall", `who = "app-2"`, `for = "90s"`)+"[[expect]]\nthat = \"poll_overruns(app) == 0\"\n")
 	wantAll(t, flatOutput("check", "app.toml"), "poll_overruns(app) == 0: got 1", "app-2 had exceeded max.poll.interval.ms")
-	wantNone(t, screenOf(t, "check", "app.toml", "--set", longer), "got 1")
+	wantNone(t, screenOf(t, "run", "app.toml", "--set", longer), "FAILED")
 	wantAll(t, flatOutput("diff", "app.toml", "--set-b", longer), "A exceeds max.poll.interval.ms once")
 	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", longer+",1m"), "poll timeouts without an eviction")
 	wantOneValue(t, "max.poll.interval.ms")

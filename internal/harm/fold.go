@@ -129,6 +129,9 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	if e.Passes() && p != nil {
 		p.group.blip(e, time.Duration(p.held)*e.Until.Sub(e.At))
 	}
+	if verb == scenario.Stall && p != nil && e.Cause > 0 {
+		p.prolongStall(e.At, f.scenario.Events[e.Cause-1].For.Quantile(0.5))
+	}
 	if !counts || e.Passes() || verb == scenario.FreezeInAssign && !e.Freezes() {
 		return
 	}
@@ -174,6 +177,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	case p != nil && verb != scenario.Scale:
 		o.Who = e.Who
 		p.suffers(o)
+	case verb == scenario.Scale && g.rollout != nil && scripted.To > len(g.running): // it stops no process
 	case verb == scenario.Scale || verb == scenario.RollingRestart || verb == scenario.Rollout:
 		g.rollout = o
 	case verb != scenario.Start:
@@ -304,6 +308,8 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 		p.why = p.reason(e.At)
 	case e.Reason == trace.NewMemberExpired && p.stop == nil && p.blocker(e.At, Noticeable) != nil:
 		p.why = p.blocker(e.At, Noticeable)
+	case !p.timedOut && e.Reason == trace.SessionExpired && p.cutOff(f.fleetOf(p), since, e.At) != nil:
+		p.why = p.cutOff(f.fleetOf(p), since, e.At)
 	case !p.timedOut:
 		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable), g.deletedTopic(since, e.At),
 			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})

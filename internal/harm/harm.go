@@ -36,7 +36,7 @@ type Occurrence struct {
 	OneBroker bool          // of a network drop: the process could still reach the other brokers
 	Restored  bool          // a new coordinator loaded the member although it had left
 	Busy      answer.Fault  // the work that kept the process from closing within its grace period
-	CutShort  clock.Time    // when the process exited, if that ended a stall or a pause early; otherwise 0
+	CutShort  clock.Time    // when the process exited, if that ended a stall, pause or batch early; otherwise 0
 	Probed    bool          // a liveness probe caused that exit
 	Deserted  time.Duration // for how long no process of the group ran after this exit
 	Downtime  time.Duration

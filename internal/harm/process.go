@@ -9,6 +9,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/kafka"
 	"simulate/sim/clock"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -24,6 +25,7 @@ type process struct {
 
 	faults   []*Occurrence // pauses, network faults and stalls
 	spans    []*span       // those that may not have ended
+	stall    *Occurrence   // the one that it is in
 	work     Occurrence    // its latest batch or callback
 	longWork *Occurrence   // the same, once that counts as a fault
 	why      *Occurrence   // what explains its next join
@@ -69,9 +71,12 @@ func (f *Fold) consumer(e *trace.Event, p *process) {
 			p.closing(f, e)
 		}
 	case trace.StallBegan:
-		p.suffers(&Occurrence{Kind: answer.Stall, Who: p.name, At: e.At, Until: e.At.Add(e.For), Verb: string(scenario.Stall)})
+		p.stall = &Occurrence{Kind: answer.Stall, Who: p.name, At: e.At, Until: e.At.Add(e.For), Verb: string(scenario.Stall)}
+		p.suffers(p.stall)
 	case trace.StallEnded:
-		p.resume(e.At, answer.Stall)
+		if p.resume(e.At, answer.Stall); p.stall != nil {
+			p.stall.Until, p.stall = min(p.stall.Until, e.At), nil
+		}
 	case trace.ProcessingBegan, trace.CallbackBegan:
 		p.works(e)
 	case trace.PollTimeout:
@@ -148,9 +153,10 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 	}
 	exit, partitions := p.closing(f, e), p.owned
 	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
-	for _, s := range p.spans {
-		if halted := s.of.Kind == answer.Stall || s.of.Kind == answer.Pause; halted && s.until > e.At && s.of.For() > 0 {
-			s.of.CutShort, s.of.Probed = e.At, exit.Kind == answer.LivenessProbe
+	for _, o := range append(slices.Clip(p.faults), p.longWork) {
+		endsWithProcess := o != nil && (o.Kind == answer.Stall || o.Kind == answer.Pause || o.Kind == answer.SlowBatch)
+		if endsWithProcess && o.Until > e.At && o.For() > 0 && o.CutShort == 0 {
+			o.CutShort, o.Probed = e.At, exit.Kind == answer.LivenessProbe
 		}
 	}
 	p.resume(e.At, "")
@@ -165,7 +171,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 			partitions = 0
 		}
 	}
-	p.members, p.held = nil, 0
+	p.members, p.held, p.stall = nil, 0, nil
 	p.group.trigger(e.At, exit)
 	if delete(p.group.running, p); len(p.group.running) == 0 {
 		p.group.deserted = append(p.group.deserted, trigger{e.At, p.exit})
@@ -245,6 +251,19 @@ func (p *process) halt(o *Occurrence, partitions int) {
 	s := &span{of: o, since: o.At, until: o.Until, partitions: partitions, joined: p.joining}
 	p.spans = append(slices.DeleteFunc(p.spans, func(s *span) bool { return s.until <= o.At }), s)
 	p.group.spans = append(p.group.spans, s)
+}
+
+// prolongStall adds a stall to the one that the process is in. The trace shows them as one.
+func (p *process) prolongStall(now clock.Time, by time.Duration) {
+	if p.stall == nil {
+		return
+	}
+	p.stall.Until = p.stall.Until.Add(by)
+	for _, s := range p.spans {
+		if s.of == p.stall && s.until >= now {
+			s.until = p.stall.Until
+		}
+	}
 }
 
 // resume ends the process's spans of one kind, or of all kinds if that is "".
@@ -347,6 +366,19 @@ func (p *process) silencer(since, until clock.Time) *Occurrence {
 	if p.work.Until >= since.Add(-time.Second) { // several batches in a row can exceed a timeout
 		p.longWork = cmp.Or(p.longWork, new(p.work))
 		return p.longWork
+	}
+	return nil
+}
+
+// cutOff returns the pause or network drop that took most of a silence, or nil. It explains an expired session better than a
+// stall does, unless the client sends no heartbeats in one.
+func (p *process) cutOff(fleet *scenario.Fleet, since, until clock.Time) *Occurrence {
+	profile, _ := consumers.FindProfile(fleet.Plan.Client)
+	for _, o := range slices.Backward(p.faults) {
+		silences := o.Kind == answer.Pause || o.Verb == string(scenario.Drop) && !o.OneBroker
+		if p.stall != nil && !profile.HandlerSilent && silences && overlap(o.At, o.Until, since, until) > until.Sub(since)/2 {
+			return o
+		}
 	}
 	return nil
 }

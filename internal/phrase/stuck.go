@@ -260,7 +260,7 @@ func (t *teller) during(l *trace.Link) string {
 // session says why the session of the holder did or did not expire.
 func (t *teller) session(l *trace.Link) string {
 	switch {
-	case l.Silent && !t.stay.Open && t.stay.Freed.Reason == trace.Left && !t.expired(l) && l.Client == "librdkafka":
+	case l.Silent && !t.stay.Open && !t.expired(l) && l.Client == "librdkafka":
 		return "" // it stops its heartbeats only at the poll timeout, just before it leaves
 	case silent(l), leftJoin(l):
 		return "it " + t.tense("sent", "sends") + " no heartbeats" + t.sessionEnd(l)
@@ -439,7 +439,9 @@ func FreedWords(s *metrics.Stuck) string {
 	case trace.NewMemberExpired:
 		return "the 5m join timeout of " + name + ", a new member, expired"
 	case trace.NotRejoinedInTime:
-		if f.Alike == 0 && f.Member != "" {
+		if n := len(s.Blocked); f.Alike == 0 && n > 0 && slices.Contains(s.Blocked[n-1].Pending, f.Member) {
+			return timerWords(trace.TimerRebalance, s) + " ended the wait for an unused member ID"
+		} else if f.Alike == 0 && f.Member != "" {
 			return timerWords(trace.TimerRebalance, s) + " ended the join phase without the static member " + name
 		}
 		return timerWords(trace.TimerRebalance, s) + " removed " + textfmt.AndOthers(name, f.Alike)

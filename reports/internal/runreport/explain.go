@@ -394,7 +394,9 @@ func StepWords(s *explain.Step) string {
 		if s.Text == trace.ErrorBackOff || s.Text == trace.IdleBetweenPolls {
 			return name + " slept" + takingWords(s.For) + " (" + s.Text + ")"
 		}
-		if s.Records > 0 {
+		if s.Records > 0 && s.At < s.Until && s.Until < s.At.Add(s.For) {
+			return name + " began a batch of " + metrics.Plural(s.Records, "record") + " that needs " + metrics.Brief(s.For)
+		} else if s.Records > 0 {
 			return name + " processed a batch of " + metrics.Plural(s.Records, "record") + takingWords(s.For)
 		}
 		return name + " " + phrase.LibraryOf(s.Client).TookTime() + takingWords(s.For)
