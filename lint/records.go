@@ -53,9 +53,15 @@ func (s *setup) running() *scenario.Fleet {
 	return &f
 }
 
+const fixedTimeAdvice = "shorten the fixed time of each poll, or raise that timeout: batches that fit it cost too much throughput"
+
 // fewerRecords gives some advice the batch size that every command advises.
 func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
-	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(remedy.BatchSize(of, s.running()))}
+	n := remedy.BatchSize(of, s.running())
+	if remedy.TooSmall(of, s.running(), n) {
+		return cure{instead: fixedTimeAdvice}
+	}
+	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(n)}
 }
 
 // backlogLongerThanSession reports a cooperative Java consumer that a rebalance evicts only when its batches are full.
@@ -66,7 +72,11 @@ func (v *view) backlogLongerThanSession(s setup) {
 	if !remedy.PollsInJoin(f) || !canShrink || full < c.SessionTimeout || full >= c.MaxPollInterval {
 		return
 	}
-	v.report(s.at(maxPollRecords), s.fewerRecords(v.Scenario, advice),
+	fix := s.fewerRecords(v.Scenario, advice)
+	if remedy.SizeForSession(v.Scenario, f) == 0 {
+		fix = cure{instead: fixedTimeAdvice}
+	}
+	v.report(s.at(maxPollRecords), fix,
 		"a full batch takes %s, but %s is %s. A cooperative consumer sends no heartbeats in a batch that begins during a rebalance, "+
 			"so a deployment with a backlog evicts members", in(seconds(full)), sessionTimeout, in(c.SessionTimeout))
 }

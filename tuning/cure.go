@@ -85,8 +85,14 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 		}
 		switch now, guess, remains := s.checks(s.best)[i], s.doubt(ctx, i), s.fails(ctx, s.best, i); {
 		case guess != nil && remains:
-			a.Doubt = cmp.Or(a.Doubt, &safety.Doubt{Fault: now.Name, Guess: guess})
+			a.Doubt = cmp.Or(a.Doubt, &safety.Doubt{Fault: now.Name, Guess: guess, OnlyOverruns: s.onlyOverruns(ctx, now)})
 		case remains:
+			if s.onlyOverruns(ctx, now) {
+				s.report.Warnings = appendNew(s.report.Warnings, "Members still exceed max.poll.interval.ms in "+now.Name+
+					". They are not evicted, but process those batches again.")
+				a.Ranges = nil
+				continue
+			}
 			a.Incurable = appendNew(a.Incurable, now.Name)
 			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {
 				a.Fatal = cmp.Or(a.Fatal, run.Fatal)
@@ -102,6 +108,12 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			a.OnlyErrors, a.OnlyOverruns = !evicts && fails, !evicts && !fails
 		}
 	}
+}
+
+// onlyOverruns reports whether a failed check evicts no member, and lets the group make progress.
+func (s *Search) onlyOverruns(ctx context.Context, c safety.Check) bool {
+	runs := safety.Impacts(s.faults.Sample(ctx, c.Fault, min(c.Runs, safety.ScreeningRuns)))
+	return impact.Overruns.Mean(runs) > 0 && impact.HealthyEvictions.Mean(runs)+impact.Failures.Mean(runs)+impact.Stalls.Mean(runs) == 0
 }
 
 // harmful reports whether the judge of all commands rejects a cure for the scenario's script. It cannot weigh rates, and

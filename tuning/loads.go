@@ -46,8 +46,8 @@ func backlogWarning(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure
 	case expiresInRebalance(f, x):
 		text := "A batch of over " + remedy.Span(c.SessionTimeout) + " evicts a cooperative Java consumer if it begins during a rebalance. "
 		if x.Repeated > c.SessionTimeout {
-			fix := "shorten it"
-			if n := remedy.BatchSize(of, f); remedy.FullBatch(of, remedy.WithRecords(f, n)) < c.SessionTimeout {
+			fix := "shorten it or raise the session timeout"
+			if n := remedy.SizeForSession(of, f); n > 0 {
 				fix = "lower max.poll.records to " + strconv.Itoa(n)
 			}
 			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so " + fix + "."

@@ -103,7 +103,11 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		}
 		shift := func(m impact.Measure) impact.Shift { return shifts[m.Name] }
 		v.Effects[i] = impact.Weigh(shift, partitions)
-		trends = append(trends, shift(impact.Stuck).Trend, shift(impact.Overruns).Trend, impact.LossTrend(shift),
+		overruns := shift(impact.Overruns).Trend
+		if shift(impact.HealthyEvictions).Trend != 0 { // the same timeouts may only have changed their kind
+			overruns = 0
+		}
+		trends = append(trends, shift(impact.Stuck).Trend, overruns, impact.LossTrend(shift),
 			impact.LagTrend(shift, sweptPartitions))
 		if lag := &trends[len(trends)-1]; *lag == 0 && impact.Relieves(shift) {
 			*lag, v.Effects[i] = -1, relieved(v.Effects[i], shift)
@@ -162,12 +166,14 @@ func (s *SweepResult) Verdict() answer.Sweep {
 	return v
 }
 
-// partitions returns the size for which the judge allows noise. A large group must not hide the harm to a small one.
+// partitions returns the size for which the judge allows noise. A large group must not hide the harm to a small one, or to
+// one of its members.
 func (c *SweepCell) partitions() int {
+	const most = 60 // one partition-minute
 	if c.shifts[impact.Groups.Name].Before != 1 {
 		return sweptPartitions
 	}
-	return max(sweptPartitions, int(c.shifts[impact.Partitions.Name].Before))
+	return min(most, max(sweptPartitions, int(c.shifts[impact.Partitions.Name].Before)))
 }
 
 // relieved returns the effect of a configuration that also eases an overload. Only downtime can be its price.

@@ -76,9 +76,12 @@ func TestEveryCommandSeesAPollTimeoutWithoutAnEviction(t *testing.T) {
 
 func TestSweepAllowsTheNoiseThatRunAllows(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, strings.Replace(halfAnHour, "= 12", "= 120", 1), fleetOf("java", 4, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "5s"`))
+	saveApp(t, strings.Replace(halfAnHour, "= 12", "= 48", 1), fleetOf("java", 4, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "5s"`))
 	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", "event.1.for=5s,7s"), "NO CLEAR EFFECT", "under 1s per partition")
 	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--param", "event.1.for=5s,15s"), "HARMFUL")
+
+	saveApp(t, strings.Replace(halfAnHour, "= 12", "= 600", 1), fleetOf("java", 60, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "5s"`))
+	wantAll(t, flatOutput("sweep", "app.toml", "-q", "--replications", "2", "--param", "event.1.for=5s,30s"), "HARMFUL")
 }
 
 func TestComparisonsNameMoreSkippedRecords(t *testing.T) {

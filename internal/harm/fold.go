@@ -130,7 +130,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		p.group.blip(e, time.Duration(p.held)*e.Until.Sub(e.At))
 	}
 	if verb == scenario.Stall && p != nil && e.Cause > 0 {
-		p.prolongStall(e.At, f.scenario.Events[e.Cause-1].For.Quantile(0.5))
+		p.prolongStall(e.At, f.scenario.Events[e.Cause-1].For.Quantile(0.9999)) // its end gives the real length
 	}
 	if !counts || e.Passes() || verb == scenario.FreezeInAssign && !e.Freezes() {
 		return

@@ -121,8 +121,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Current.Unformed:
 		return finding(answer.Warn, fixCause, "the group never forms, and no timeout changes that")
 	case a.Doubt != nil && len(a.Incurable) == 0:
-		guess := a.Doubt.Guess
-		f.Title, f.Summary = "MEASURE FIRST", "the current settings evict healthy members if "+guess.What+" is "+guess.Value+", as assumed"
+		guess, harm := a.Doubt.Guess, "the current settings evict healthy members"
+		if a.Doubt.OnlyOverruns {
+			harm = "members exceed max.poll.interval.ms"
+		}
+		f.Title, f.Summary = "MEASURE FIRST", harm+" if "+guess.What+" is "+guess.Value+", as assumed"
 	case a.Hangs && a.Daily.Rated > 0:
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):

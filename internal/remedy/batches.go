@@ -39,29 +39,47 @@ func (z *sizer) batchLimit() time.Duration {
 // BatchSize returns the max.poll.records that every command advises for a fleet whose batches are too long.
 func BatchSize(s *scenario.Scenario, f *scenario.Fleet) int { return batchSizeFor(s, f, s.StuckAfter) }
 
-// batchSizeFor returns the largest round batch that, with the margin, fits the fleet's timeouts and liveness probe, and keeps a
-// rebalance waiting no longer than a limit. Spare capacity is worth more than a shorter wait, so only that limit gives way to it.
+// batchSizeFor returns the largest round batch that fits the fleet's limits with the margin. Each poll has a fixed cost, so two
+// limits give way to throughput: first the wait of a rebalance, then those that only some batches meet.
 func batchSizeFor(s *scenario.Scenario, f *scenario.Fleet, wait time.Duration) int {
-	x := Expose(s, f, Usual)
+	x, shortest := Expose(s, f, Usual), batchWithMargin(s, f, 1)
 	_, timeout, _ := x.Tolerated(f)
+	occasional := cmp.Or(liveness.InBatch(f).Limit(), timeout)
 	if PollsInJoin(f) {
-		timeout = min(timeout, x.Session.Tolerates)
+		occasional = min(occasional, x.Session.Tolerates)
 	} else if CanExpireInBatch(s, f) {
 		wait = min(wait, x.Session.Tolerates)
 	}
-	if probe := liveness.InBatch(f).Limit(); probe > 0 {
-		timeout = min(timeout, probe)
-	}
-	fits := func(n int, limit time.Duration) bool {
-		return batchWithMargin(s, f, n) <= max(batchWithMargin(s, f, 1), limit)
-	}
 	size := 1
 	for _, n := range slices.Backward(answer.RoundRecords) {
-		if n < cmp.Or(mostRecords(s, f), math.MaxInt) && fits(n, timeout) && (fits(n, wait) || losesReserve(s, f, WithRecords(f, size))) {
+		batch, smaller := batchWithMargin(s, f, n), WithRecords(f, size)
+		fits := func(limit time.Duration) bool { return batch <= max(shortest, limit) }
+		costly := losesReserve(s, f, smaller) || recordCost(s, smaller) > answer.WithMargin(recordCost(s, f))
+		preferred := fits(occasional) && (fits(wait) || costly) || TooSmall(s, f, size)
+		if n < cmp.Or(mostRecords(s, f), math.MaxInt) && fits(timeout) && preferred {
 			size = n
 		}
 	}
 	return size
+}
+
+// SizeForSession returns BatchSize if such a batch fits the session timeout and is not too small. Otherwise it returns 0.
+func SizeForSession(s *scenario.Scenario, f *scenario.Fleet) int {
+	if n := BatchSize(s, f); !CanExpireInBatch(s, WithRecords(f, n)) && !TooSmall(s, f, n) {
+		return n
+	}
+	return 0
+}
+
+// TooSmall reports whether batches of a size would leave a fleet unable to work off a backlog. Without a rate, that is if
+// they halve its throughput.
+func TooSmall(s *scenario.Scenario, f *scenario.Fleet, records int) bool {
+	smaller := WithRecords(f, records)
+	before, after := Load(s, f), Load(s, smaller)
+	if before == 0 {
+		return s.HasRecords() && recordCost(s, smaller) > 2*recordCost(s, f)
+	}
+	return before < 1 && after >= 1 || leastHeadroom*after >= 1 && after > leastHeadroom*before
 }
 
 // PollsInJoin reports whether a fleet's consumers get records while they join. They send no heartbeats until their next poll.

@@ -112,7 +112,8 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 		d = max(d, AcceptedSession(z.fleet, answer.UsualSession(z.fleet.Plan.Client, z.fleet.Plan.Config.RequestTimeout)))
 	}
 	for _, e := range z.Subject.Scenario.Events {
-		if length := e.For.Quantile(Usual); z.Fault == answer.Network && Affects(&e, z.fleet) && !answer.IsOutage(length, heartbeat) {
+		cutsOff := Affects(&e, z.fleet) && (e.Broker == 0 || z.Subject.Scenario.Brokers == 1)
+		if length := e.For.Quantile(Usual); z.Fault == answer.Network && cutsOff && !answer.IsOutage(length, heartbeat) {
 			d = max(d, AcceptedSession(z.fleet, SessionForDrop(&e, length, heartbeat)))
 		}
 	}

@@ -120,6 +120,8 @@ type Option struct {
 type Doubt struct {
 	Fault string
 	Guess *Guess
+
+	OnlyOverruns bool // the members exceed their poll interval, but are not evicted
 }
 
 // Profile shows what one timeout decides, with the other chosen settings.

@@ -361,18 +361,24 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 		return a.Current.Downtime - a.Options[i].Downtime
 	}
 	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
+	var ranked []int
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
 			o := &a.Options[i]
 			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
-			// A new assignor only softens a fault, and has the hardest rollout.
-			outdone := o.ID == answer.Cooperative && o.Downtime > 2*a.Options[top].Downtime && 5*gain(i) < 4*gain(top)
-			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && !outdone && 2*gain(i) >= gain(top) {
-				return i
+			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) {
+				ranked = append(ranked, i)
 			}
 		}
 	}
-	return top
+	ranked = append(ranked, top, top)
+	// A new assignor only softens a fault, and has the hardest rollout.
+	first, second := ranked[0], ranked[1]
+	outdone := 2*a.Options[first].Downtime > 3*a.Options[second].Downtime && 5*gain(first) < 4*gain(second)
+	if a.Options[first].ID == answer.Cooperative && outdone {
+		return second
+	}
+	return first
 }
 
 // fixes words some fixes for the client that a fault affected. The fault may be nil.

@@ -88,6 +88,8 @@ func measurement(a *safety.Assessment) []string {
 	var g *safety.Guess
 	var decides string
 	switch o := a.Undecided; {
+	case a.Doubt != nil && a.Doubt.OnlyOverruns:
+		g, decides = a.Doubt.Guess, "whether batches are processed again"
 	case a.Doubt != nil:
 		g, decides = a.Doubt.Guess, "whether healthy members are evicted"
 	case o != nil:
