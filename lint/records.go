@@ -105,23 +105,24 @@ func (v *view) busyConsumers(p *consumers.Plan) float64 {
 	return v.producedIn(p, remedy.Mean(p.PerRecord))
 }
 
-// loadAboveCapacity reports a group of one fleet that cannot keep up at its largest size. It counts only the time per record.
+// loadAboveCapacity reports a group of one fleet that cannot keep up at its largest size.
 func loadAboveCapacity(v *view) {
 	if slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Plan != nil || e.Topic != "" || e.Do == scenario.Subscribe }) {
 		return
 	}
 	for _, g := range v.groups {
-		f, partitions := &v.Fleets[g.fleets[0]], v.partitionsOf(g)
-		active, fix := v.most[f.Name]*f.Plan.Consumers(), answer.AddConsumers
-		if f.Autoscaler != nil {
-			active, fix = max(active, f.Autoscaler.Max*f.Plan.Consumers()), answer.RaiseMaximum
+		f := &v.Fleets[g.fleets[0]]
+		most := remedy.MostConsumers(v.Scenario, f)
+		if len(g.fleets) > 1 || f.TasksOf != "" || most == 0 {
+			continue
 		}
-		if active >= partitions || f.Plan.Client == "sarama" { // it consumes its partitions in parallel
-			active, fix = partitions, answer.AddPartitions
+		who, load := "group "+g.name, remedy.Load(v.Scenario, f)
+		if load <= 1 {
+			who, load = "the busiest consumer of "+who, remedy.BusiestLoad(v.Scenario, f, most)
 		}
-		if busy := v.busyConsumers(&f.Plan); len(g.fleets) == 1 && f.TasksOf == "" && active > 0 && busy > float64(active) {
-			v.report(fleetKey(g.fleets[0], "per-record"), cure{instead: answer.Clause(answer.Client{}, fix)},
-				"group %s needs %.0f%% of its processing capacity, so its lag keeps growing", g.name, 100*busy/float64(active))
+		if load > 1 {
+			v.report(fleetKey(g.fleets[0], "per-record"), cure{instead: answer.Clause(answer.Client{}, remedy.Relief(v.Scenario, g.name))},
+				"%s needs %.0f%% of its processing capacity, so its lag keeps growing", who, 100*load)
 		}
 	}
 }

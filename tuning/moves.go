@@ -188,9 +188,14 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 		add(k.assignor, remedy.Cooperative)
 	}
 	add(k.leave, "true")
-	// A script without a harmful fault lacks the crashes in which static membership pays off.
-	if harmless := !remedy.HasRates(of, s.group()) && s.cause == nil; !f.Static || !harmless {
+	if !s.keepsStatic(of, f) {
 		add(k.static, strconv.FormatBool(!f.Static))
 	}
 	return all
+}
+
+// keepsStatic reports whether dynamic membership is left untested. A script without a harmful fault lacks the crashes in which
+// static membership pays off.
+func (s *Search) keepsStatic(of *scenario.Scenario, f *scenario.Fleet) bool {
+	return f.Static && !remedy.HasRates(of, s.group()) && s.cause == nil
 }

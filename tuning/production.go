@@ -215,6 +215,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 			a.Ranges = nil // no value is safe then
 		}
 		s.warnOfOtherLoads(then)
+		a.KeptStatic = s.keepsStatic(now, s.fleets(now)[0]) && safety.HasDeployment(now, s.group())
 		a.Cause, a.Unblamed = s.remainingCause(ctx, a), s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}

@@ -123,3 +123,34 @@ func TestLintSizesTheBatchesOfACooperativeConsumer(t *testing.T) {
 	wantNone(t, flatOutput("run", "app.toml", "--no-verify"), " 0 healthy evictions")
 	wantAll(t, flatOutput("run", "app.toml", "--no-verify", "--set", "max.poll.records=50"), " 0 healthy evictions")
 }
+
+func TestTuneStatesWhatItsAnswerLeavesOut(t *testing.T) {
+	testenv.Long(t)
+	const head = "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"30/s\" }]"
+	for _, c := range []struct{ name, fleet, events, want string }{
+		{
+			"a crash loop beside the cause", fleetOf("sarama", 6, "3s", false) + "\npod.kind = \"deployment\"",
+			eventAt("8m", "kill", `who = "app-2"`, `every = "3m"`, "times = 4") +
+				eventAt("25m", "drop", `who = "app-5"`, `for = "25s"`, `every = "5m"`, "times = 2"),
+			"stop the repeated crashes of app-2 before",
+		},
+		{
+			"dynamic membership", fleetOf("java", 4, "5s", true) + "\npod = {}",
+			eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`), "to weigh dynamic membership",
+		},
+		{
+			"an assumed batch that evicts no member", fleetOf("java", 4, "0s", true) + "\nconfig.max.poll.interval.ms = 60000",
+			eventAt("3m", "stall", `who = "app-2"`, `for = "70s"`, `assumed = ["for"]`, "per-day = 1"), "members exceed max.poll.interval.ms if",
+		},
+		{
+			"the autoscaler's minimum", "count = 2\nper-record = \"100ms\"\npod = {}\nautoscaler = { min = 1, max = 10, lag = 200, stabilization = \"1m\" }",
+			"", "the steady load (5 replicas)",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveApp(t, head, c.fleet, c.events)
+			wantAll(t, flatOutput("tune", "app.toml", "-q"), c.want)
+		})
+	}
+}

@@ -109,6 +109,8 @@ type Finding struct {
 	Cause   []string
 	Blame   *Blame // nil if no fault of the run is behind it
 	Fixes   []Fix  // the best first
+
+	OtherLoop string // of a root cause: a crash loop that ranks below it, in brief
 }
 
 // Advises reports whether a fix is among those of the finding.

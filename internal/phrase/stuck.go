@@ -287,7 +287,8 @@ func busy(l *trace.Link) bool {
 // leftJoin reports whether a Java consumer's poll() returned before its JoinGroup response. Its heartbeat thread stays off until
 // the next poll, or else that thread would send the SyncGroup.
 func leftJoin(l *trace.Link) bool {
-	return l.Client == "" && l.On == trace.OwesSync && (l.Because == trace.CauseProcessing || l.Because == trace.CauseStalled)
+	betweenPolls := l.Because == trace.CauseProcessing || l.Because == trace.CauseStalled
+	return l.Client == "" && l.On == trace.OwesSync && betweenPolls && sessionTimer(l)
 }
 
 // silent reports whether no heartbeats of the holder arrive. One that assigns holds the lock of its heartbeat thread.

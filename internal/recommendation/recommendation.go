@@ -160,7 +160,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case len(a.Incurable) == 0 && a.Undecided == nil:
-		f.Level = answer.Good
+		if f.Level = answer.Good; a.KeptStatic {
+			f.Summary += "; to weigh dynamic membership too, give deployments and crashes a rate (per-day)"
+		}
 	}
 	if unknown != "" {
 		f.Summary += ", if " + unknown
@@ -182,6 +184,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	}
 	if a.WorsensCause() {
 		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))
+		if loop := a.Cause.OtherLoop; loop != "" {
+			f.Summary = "stop the " + loop + " before you apply the change below. It gives " + gain(t)
+		}
 	}
 	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) {
 		f.Summary += ", if the stall is slow work"

@@ -118,7 +118,7 @@ func (z *sizer) fewerRecords() Proposal {
 
 // losesReserve reports whether a fleet keeps up with one process down, but no longer does with smaller batches.
 func losesReserve(s *scenario.Scenario, was, will *scenario.Fleet) bool {
-	left := max(mostConsumers(s, was)-was.Plan.Consumers(), was.Plan.Consumers())
+	left := max(MostConsumers(s, was)-was.Plan.Consumers(), was.Plan.Consumers())
 	before, after := SteadyLoad(s, was, left), SteadyLoad(s, will, left)
 	return before < 1 && after >= 1 && after > leastHeadroom*before
 }

@@ -22,7 +22,7 @@ func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) (l
 		members := 0
 		for _, peer := range Fleets(s, f.Plan.Group) {
 			if loads(&t, peer) {
-				members += mostConsumers(s, peer)
+				members += MostConsumers(s, peer)
 			}
 		}
 		if f.Plan.Client == "sarama" { // one goroutine per partition
@@ -33,7 +33,8 @@ func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) (l
 	return load
 }
 
-func mostConsumers(s *scenario.Scenario, f *scenario.Fleet) int {
+// MostConsumers returns how many consumers a fleet can grow to.
+func MostConsumers(s *scenario.Scenario, f *scenario.Fleet) int {
 	n := f.Count
 	if f.Autoscaler != nil {
 		n = max(n, f.Autoscaler.Max)

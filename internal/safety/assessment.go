@@ -49,7 +49,8 @@ type Assessment struct {
 	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
 
-	Capped bool // a pause or network drop needs a session timeout above answer.LongestForPauses
+	KeptStatic bool // the scenario has a deployment, but no harmful fault to weigh dynamic membership by
+	Capped     bool // a pause or network drop needs a session timeout above answer.LongestForPauses
 }
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.
@@ -66,9 +67,11 @@ func (a *Assessment) LeavesStaleMembers() bool {
 	return a.Cause != nil && len(a.Cause.Blame.Members) > 1 && len(a.Cause.Fixes) > 0 && slices.Contains(forStale, a.Cause.Fixes[0].ID)
 }
 
-// WorsensCause reports whether the chosen session timeout makes those stale members much more expensive. a may be nil.
+// WorsensCause reports whether the chosen session timeout makes those stale members, or those of a crash loop beside the
+// cause, much more expensive. a may be nil.
 func (a *Assessment) WorsensCause() bool {
-	return a.IsDaily() && a.LeavesStaleMembers() && a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
+	return a.IsDaily() && (a.LeavesStaleMembers() || a.Cause != nil && a.Cause.OtherLoop != "") &&
+		a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

@@ -76,6 +76,16 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	if prolongs && !lead.Advises(answer.RaiseMinimum) && slices.ContainsFunc(a.Findings, needsMinimum) {
 		lead.Fixes = append(lead.Fixes, g.fixes(nil, answer.RaiseMinimum)...)
 	}
+	for i := range lead.Fixes {
+		if fix, n := &lead.Fixes[i], g.subject(nil).SteadyReplicas(); fix.ID == answer.RaiseMinimum && n > 0 && len(g.fleets) == 1 {
+			fix.Change += " (" + metrics.Plural(n, "replica") + ")"
+		}
+	}
+	for _, fault := range g.faults {
+		if loop := g.crashLoop(fault); loop != nil && fault.Kind != lead.Blame.Fault {
+			lead.OtherLoop = loop.Brief
+		}
+	}
 	return lead
 }
 
