@@ -2,6 +2,7 @@ package reports
 
 import (
 	"io"
+	"slices"
 
 	"simulate/check"
 	"simulate/internal/answer"
@@ -68,7 +69,8 @@ func CheckText(w io.Writer, c Checked, o CheckTextOptions) error {
 		if f := &c.Files[i]; f.Verdict == FileFailed {
 			answers[f.Name] = verdict.Of(&f.Report)
 		} else if f.Verdict == FilePassed && !o.Quiet {
-			answers[f.Name] = answer.Run{Risks: append(verdict.Risks(f.Report.Input), verdict.Untested(f.Report.Input, &f.Report.Summary)...)}
+			s, run := f.Report.Input, &f.Report.Summary
+			answers[f.Name] = answer.Run{Risks: slices.Concat(verdict.Risks(s), verdict.Untested(s, run), verdict.Unchecked(s, run))}
 		}
 	}
 	return checkreport.CheckText(w, c, answers, o)

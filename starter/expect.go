@@ -78,6 +78,10 @@ func (d *draft) expectations(ctx context.Context) error {
 			"The limits record that problem. Check the rate, per-record and the replicas.", scenario.Brief(d.named()), d.behind, runs)
 		d.comment("", d.warning)
 	}
+	if d.fenced { // no other limit counts those fatal errors
+		d.text.WriteString("[[expect]]\n")
+		d.rows("", row{"that", scenario.Literal(d.query(expected{metric: "fenced"}).String() + " == 0"), "fails until the instance IDs are unique"})
+	}
 	for i, e := range pinned {
 		if len(measured[i]) < runs || e.final && d.unsettled > 0 || !d.expects(e) {
 			continue
@@ -145,10 +149,9 @@ func (e expected) limit(values []metrics.Value) string {
 	return "<= " + strings.Trim(scenario.Span(limit.Truncate(5*time.Second)+5*time.Second), `"`)
 }
 
-// isUnsettled reports whether a group ends in a rebalance, evicts its healthy members more than twice over, or fences them.
+// isUnsettled reports whether a group ends in a rebalance, or evicts its healthy members more than twice over.
 func isUnsettled(g *metrics.Group, f *scenario.Fleet) bool {
-	fencedEachOther := f.SharedInstanceID && len(g.Fenced) > 0
-	return fencedEachOther || g.State == wire.PreparingRebalance || g.State.Converging() ||
+	return g.State == wire.PreparingRebalance || g.State.Converging() ||
 		g.HealthyEvictions() > 2*f.Count*f.Plan.Consumers()+2
 }
 
@@ -187,7 +190,8 @@ func (d *draft) measure(ctx context.Context) (values [][]metrics.Value, runs int
 			d.unformed++
 		}
 		g := whole.Group(d.named())
-		if g != nil && isUnsettled(g, &s.Fleets[0]) {
+		d.fenced = d.fenced || g != nil && s.Fleets[0].SharedInstanceID && len(g.Fenced) > 0
+		if d.fenced || g != nil && isUnsettled(g, &s.Fleets[0]) {
 			d.unsettled++
 		}
 		if g != nil && g.Records != nil {

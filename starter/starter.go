@@ -74,6 +74,7 @@ type draft struct {
 	arrival         float64 // records a second
 	behind          int     // runs in which the consumers are too slow
 	probed          bool    // the pods have a liveness probe
+	fenced          bool    // the members share an instance ID, and fence each other
 	overruns        bool    // a poll timeout need not evict its member
 	warning         string
 	caveats         []string

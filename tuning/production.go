@@ -222,7 +222,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 }
 
 // diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one
-// cause, unless a planned change or a hang does serious harm that the search cannot remove.
+// cause, unless a planned change, a shared ID or a hang does serious harm that the search cannot remove.
 func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	run, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(0))
 	if err != nil || run.Outcome != runner.Finished { // the search has made this run, so it was interrupted
@@ -249,7 +249,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		return nil
 	}
 	hangs := cause.Blame.Fault == answer.Stall && s.hangsWithoutBatchTime()
-	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0
+	avoidable := cause.Blame.Fault.Planned() && cause.Level == answer.Bad && len(cause.Fixes) > 0 || cause.Blame.Fault == answer.DuplicateID
 	if remedy.HasRates(s.Study.Base.Scenario, s.group()) && !avoidable && !hangs && !s.unformed {
 		return nil
 	}

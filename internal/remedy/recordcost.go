@@ -2,6 +2,7 @@ package remedy
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -44,7 +45,7 @@ func FixedShare(s *scenario.Scenario, f *scenario.Fleet) float64 {
 
 func commitTime(s *scenario.Scenario) time.Duration { return 2*Mean(s.Latency) + Mean(s.Append) }
 
-// HiddenOverload names a cost that runs mostly leave out, if a fleet keeps up only without it. It returns "" otherwise.
+// HiddenOverload says why a fleet that keeps up in a run may not in production, or returns "".
 func HiddenOverload(s *scenario.Scenario, f *scenario.Fleet) string {
 	load, paused := Load(s, f), 0.0
 	for _, p := range f.Pauses {
@@ -52,7 +53,10 @@ func HiddenOverload(s *scenario.Scenario, f *scenario.Fleet) string {
 	}
 	withCommits := loadAt(s, f, recordCost(s, f)+commitTime(s))
 	switch {
-	case load >= 1 || paused >= 1 || slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }):
+	case slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Plan != nil }):
+	case math.Round(100*SteadyLoad(s, f, MostConsumers(s, f))) == 100:
+		return "The load is 100% of capacity, so the consumers never work off the lag of a restart."
+	case load >= 1 || paused >= 1:
 	case f.Plan.Client == "kafka-go" && f.Plan.Config.CommitInterval == 0 && withCommits > 1:
 		return fmt.Sprintf("Runs combine kafka-go's commits. If each message waits %v for its own, the load is %.0f%% of capacity. "+
 			"Set CommitInterval.", commitTime(s).Round(100*time.Microsecond), 100*withCommits)

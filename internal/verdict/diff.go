@@ -277,7 +277,11 @@ func diffHeadline(a, b *totals) string {
 	}
 	link := map[bool]string{false: ", and", true: ", but"}[worse]
 	if a.Failures == b.Failures && b.groupWhere(a, catchesUp) != "" {
-		return text + link + " " + endsWith(b.lag, a.lag)
+		text += link + " " + endsWith(b.lag, a.lag)
+		if b.groupWhere(a, func(shift impact.Shifts, _ int) bool { return shift(impact.Behind).After > 0 }) != "" {
+			text += "; it still has no spare capacity"
+		}
+		return text
 	}
 	// A difference can be a tenth of the smaller downtime but not of the larger one. The text has compared them already.
 	if objection := a.objection(b); objection != "" && objection != moreDowntime && overall != "less" && a.Failures == b.Failures {
