@@ -128,11 +128,14 @@ func (s *Search) changed(ctx context.Context, from *candidate, param int, value 
 	case to != nil && param == s.knobs.static:
 		return s.withCheaperRebalances(ctx, from, s.withSessionForMembership(ctx, from, to))
 	case to == nil && (param == s.knobs.session || param == s.knobs.assignor) && remedy.HasRates(s.Study.Base.Scenario, s.group()):
-		for _, l := range s.ladders(from) { // a Java consumer's full batch has to fit into the session
-			if l.param != s.knobs.records {
-				continue
-			}
-			if smaller := s.step(from, l.param, l.values[0]).to; smaller != nil {
+		// A Java consumer's full batch has to fit into the session, so the new session sizes it.
+		of := from.cell.Loaded.Scenario
+		f := *s.slowestFleet(of)
+		if session, err := time.ParseDuration(value); err == nil {
+			f.Plan.Config.SessionTimeout = session
+		}
+		if s.knobs.records >= 0 && remedy.HasLongBatches(of, &f) {
+			if smaller := s.step(from, s.knobs.records, strconv.Itoa(remedy.BatchSize(of, &f))).to; smaller != nil {
 				return s.step(smaller, param, value).to
 			}
 		}
@@ -179,8 +182,8 @@ func (s *Search) laddersOf(of *scenario.Scenario, f *scenario.Fleet, x *remedy.E
 		heartbeats = []time.Duration{max(time.Second, of.ConsumerBounds.MinHeartbeatInterval)}
 	}
 	add(k.heartbeat, durations(slices.DeleteFunc(heartbeats, func(d time.Duration) bool { return d >= c.HeartbeatInterval }))...)
-	if n := remedy.BatchSize(of, f); n < c.MaxPollRecords && answer.WithMargin(remedy.FullBatch(of, f)) > of.StuckAfter {
-		add(k.records, strconv.Itoa(n))
+	if remedy.HasLongBatches(of, f) {
+		add(k.records, strconv.Itoa(remedy.BatchSize(of, f)))
 	}
 	// If the script switches the assignor itself, starting with the new one would only hide the cost of that switch.
 	switches := func(p *consumers.Plan) bool { return !slices.Equal(p.Config.Assignors, c.Assignors) }

@@ -101,7 +101,7 @@ func TestReportedCases(t *testing.T) {
 		says    string // in the lines to paste, the rollout or the notes
 	}{
 		{"slow-batch", nil, "max.poll.interval.ms=10m", ""},
-		{"poll-loop", nil, "max.poll.records=200", ""},
+		{"poll-loop", nil, "max.poll.records=20", ""},
 		{"small-gain", nil, "", ""},
 		{"network-blip", nil, "", ""},
 		{"network-blip", []string{"session.timeout.ms=10s", "heartbeat.interval.ms=1s"}, "session.timeout.ms=45s", ""},

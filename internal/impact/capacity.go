@@ -59,9 +59,12 @@ func LagGrows(s *scenario.Scenario, g *metrics.Group, end clock.Time) bool {
 	if r == nil || r.Trend.Growth <= 0 {
 		return false
 	}
-	return r.Lag == r.MaxLag || g.State != wire.Stable || !hasFleet(s, g, func(f *scenario.Fleet) bool {
+	uneven := slices.ContainsFunc(g.Anomalies, func(a metrics.Anomaly) bool { return a.Kind == metrics.Imbalance })
+	recovering := 4*r.Lag < 3*r.MaxLag && g.State == wire.Stable && !uneven && !Stalled(g, end)
+	return !recovering || !hasFleet(s, g, func(f *scenario.Fleet) bool {
 		load, batch := remedy.SteadyLoad(s, f, g.Members), remedy.FullBatch(s, f)
-		return load > 0 && load < 1 && batch < f.Plan.Config.MaxPollInterval && end.Sub(r.MaxAt) < 2*batch && !Stalled(g, end)
+		hasSpare := load > 0 && max(load, remedy.BusiestLoad(s, f, g.Members)) < 1
+		return hasSpare && batch < f.Plan.Config.MaxPollInterval && end.Sub(r.MaxAt) < 2*batch
 	})
 }
 

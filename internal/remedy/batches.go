@@ -39,6 +39,11 @@ func (z *sizer) batchLimit() time.Duration {
 // BatchSize returns the max.poll.records that every command advises for a fleet whose batches are too long.
 func BatchSize(s *scenario.Scenario, f *scenario.Fleet) int { return batchSizeFor(s, f, s.StuckAfter) }
 
+// HasLongBatches reports whether a rebalance can get stuck on a full batch that fewer records would shorten.
+func HasLongBatches(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return f.Plan.Config.MaxPollRecords > 1 && answer.WithMargin(FullBatch(s, f)) > max(s.StuckAfter, batchWithMargin(s, f, 1))
+}
+
 // batchSizeFor returns the largest round batch that fits the fleet's limits with the margin. Each poll has a fixed cost, so two
 // limits give way to throughput: first the wait of a rebalance, then those that only some batches meet.
 func batchSizeFor(s *scenario.Scenario, f *scenario.Fleet, wait time.Duration) int {
