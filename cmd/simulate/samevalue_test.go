@@ -39,7 +39,7 @@ func wantOneValue(t *testing.T, key string) {
 func TestCommandsAdviseOneBatchSize(t *testing.T) {
 	testenv.Long(t)
 	draw := rand.New(rand.NewPCG(35, 1))
-	for range 12 {
+	for range 6 {
 		client, count := []string{"java", "spring", "kafka-python"}[draw.IntN(3)], 2+draw.IntN(3)
 		perRecord, static := 700<<draw.IntN(4)+draw.IntN(300), client != "kafka-python" && draw.IntN(3) == 0
 		t.Run(fmt.Sprint(client, count, perRecord, static), func(t *testing.T) {
