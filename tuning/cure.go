@@ -112,7 +112,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 
 // onlyOverruns reports whether a failed check evicts no member, and lets the group make progress.
 func (s *Search) onlyOverruns(ctx context.Context, c safety.Check) bool {
-	runs := safety.Impacts(s.faults.Sample(ctx, c.Fault, min(c.Runs, safety.ScreeningRuns)))
+	runs := safety.Impacts(s.faults.Sample(ctx, c.Fault, c.Runs))
 	return impact.Overruns.Mean(runs) > 0 && impact.HealthyEvictions.Mean(runs)+impact.Failures.Mean(runs)+impact.Stalls.Mean(runs) == 0
 }
 

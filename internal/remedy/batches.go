@@ -84,7 +84,8 @@ func TooSmall(s *scenario.Scenario, f *scenario.Fleet, records int) bool {
 	if before == 0 {
 		return s.HasRecords() && recordCost(s, smaller) > 2*recordCost(s, f)
 	}
-	return before < 1 && after >= 1 || leastHeadroom*after >= 1 && after > leastHeadroom*before
+	overloads, usesUpHeadroom := before < 1 && after >= 1, leastHeadroom*after >= 1 && after > leastHeadroom*before
+	return overloads || usesUpHeadroom
 }
 
 // PollsInJoin reports whether a fleet's consumers get records while they join. They send no heartbeats until their next poll.
