@@ -40,6 +40,7 @@ func BenchmarkAnalyze(b *testing.B) {
 }
 
 func execute(b *testing.B, out io.Writer, args ...string) {
+	reserveHeap(args[0])
 	root := newRoot(&terminal{stdout: out, stderr: io.Discard})
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {

@@ -302,6 +302,7 @@ func (c *answerCase) decode(text string, into any) {
 
 // simulate runs a command in this process and returns its standard output.
 func simulate(args ...string) (string, error) {
+	reserveHeapOnce()
 	var stdout, stderr bytes.Buffer
 	root := newRoot(&terminal{stdin: strings.NewReader(""), stdout: &stdout, stderr: &stderr})
 	root.SetArgs(args)

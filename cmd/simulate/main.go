@@ -25,7 +25,13 @@ func main() { os.Exit(run()) }
 func run() int {
 	signal.Ignore(syscall.SIGPIPE) // writes to a closed pipe return an error instead
 	t := newTerminal()
-	err := newRoot(t).Execute()
+	root := newRoot(t)
+	// Both steps change the whole process, so they stay out of newRoot. Cobra never frees a command with completions.
+	addCompletion(root)
+	if c, _, err := root.Find(os.Args[1:]); err == nil {
+		reserveHeap(c.Name())
+	}
+	err := root.Execute()
 	var ended *verdictError
 	switch {
 	case err == nil:

@@ -26,10 +26,7 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
-		PersistentPreRunE: func(c *cobra.Command, args []string) error {
-			reserveHeap(c.Name())
-			return t.guardOutputs(c, args)
-		},
+		PersistentPreRunE: t.guardOutputs,
 	}
 	root.SetIn(t.stdin)
 	root.SetOut(t.stdout)
@@ -47,7 +44,6 @@ Exit codes: 0 success, 1 failed check or unmet goal, 2 invalid input,
 	addGroup(root, "Look closer:", newExplain(t), newDescribe(t), newDiff(t), newShow(t), newSweep(t), newMerge(t))
 	addGroup(root, "Reference:", newScenarios(t), newClients(t), newPresets(t), newSchema(t))
 	root.AddCommand(newMan(t), newVersion(t), newAnomaliesTopic())
-	addCompletion(root)
 	root.SetUsageTemplate(strings.NewReplacer(
 		".LocalFlags.FlagUsages", "wrapped .LocalFlags", ".InheritedFlags.FlagUsages", "wrapped .InheritedFlags",
 	).Replace(root.UsageTemplate()))
