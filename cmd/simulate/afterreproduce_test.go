@@ -25,6 +25,7 @@ func TestTuneAppliesItsAdviceToAnAssumedTimeout(t *testing.T) {
 }
 
 func TestTuneKeepsTheCommentsOfItsUser(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, list := range []string{`["config.session.timeout.ms"]`, "[\n\"config.session.timeout.ms\", # ask the team\n]"} {
 		saveApp(t, twelvePartitions, "count = 3\nassumed = "+list+"\n[fleet.config]\n"+

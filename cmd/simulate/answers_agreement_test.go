@@ -195,6 +195,7 @@ autoscaler = { min = 2, max = 12, lag = 100, stabilization = "30s" }`)
 }
 
 func TestTuneNamesAFaultBesideAnOverload(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, loadedCluster("100/s"), "count = 3\nper-record = \"40ms\"", eventAt("4m", "drop", `who = "app-2"`, `for = "70s"`))
 	screen := screenOf(t, "tune", "app.toml")

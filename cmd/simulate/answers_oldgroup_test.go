@@ -110,6 +110,7 @@ func TestAnswersForProductionLogs(t *testing.T) {
 }
 
 func TestReproduceSaysThatItAssumesTheSize(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, "count = 8\nconfig.group.protocol = \"consumer\"", eventAt("5m", "kill", `who = "app-2"`))
 	wantNone(t, flatOutput("reproduce", "server.log", "-o", "whole.toml"), "a group of")
@@ -188,6 +189,7 @@ func TestOnePodsLogOfAnOldGroup(t *testing.T) {
 }
 
 func TestNewInstanceIDsKeepTheirFixWhereverTheLogEnds(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const fleet = "\nconfig = { concurrency = 2, session.timeout.ms = 120000 }"
 	saveLog(t, halfAnHour, fleetOf("spring", 4, "3s", true)+fleet, strings.Replace(rolloutOf("deployment"), "\n", "\nreadiness = \"10s\"\n", 1))

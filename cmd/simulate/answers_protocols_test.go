@@ -24,6 +24,7 @@ func underBothProtocols(t *testing.T, test func(t *testing.T, fleet string, coun
 }
 
 func TestPodsKilledInADeploymentAreThatDeployment(t *testing.T) {
+	testenv.Long(t)
 	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
 		for i, slow := range []string{"on-revoke = \"40s\"\npod = {}", "on-revoke = \"2s\"\npod.grace = \"1s\""} {
 			saveLog(t, halfAnHour, fleet+slow, eventAt("8m", "rollout", `who = "app"`, `kind = "deployment"`))
@@ -36,6 +37,7 @@ func TestPodsKilledInADeploymentAreThatDeployment(t *testing.T) {
 }
 
 func TestMembersKilledTogetherAreNoDeployment(t *testing.T) {
+	testenv.Long(t)
 	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
 		for _, who := range []string{`who = "app"`, `who = ["app-1", "app-2"]`} {
 			saveLog(t, halfAnHour, fleet+"pod = {}", eventAt("8m", "kill", who))
@@ -78,6 +80,7 @@ func TestAMemberReplacedBeforeAFailoverIsNoVictimOfIt(t *testing.T) {
 }
 
 func TestADeploymentInWhichSomeMembersLeaveNeedsMoreGrace(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	var events strings.Builder
 	for i := range 6 {
@@ -91,6 +94,7 @@ func TestADeploymentInWhichSomeMembersLeaveNeedsMoreGrace(t *testing.T) {
 }
 
 func TestMembersThatStopPollingTogetherShareACause(t *testing.T) {
+	testenv.Long(t)
 	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
 		for i, fleet := range []string{fleet, strings.Replace(fleet, "static = false", "static = true", 1)} {
 			saveLog(t, halfAnHour, fleet, eventAt("8m", "stall", `who = "app"`, `for = "7m"`, `cause = "dependency"`))
@@ -146,6 +150,7 @@ func TestExpiriesAfterAFailoverNameIt(t *testing.T) {
 }
 
 func TestNoCommandWaitsOutANetworkOutage(t *testing.T) {
+	testenv.Long(t)
 	underBothProtocols(t, func(t *testing.T, fleet string, _ int) {
 		saveLog(t, twelveMinutes, fleet, eventAt("5m", "drop", `who = "app"`, `for = "70s"`))
 		wantAll(t, flatOutput("lint", "app.toml"), "would delay every failover")

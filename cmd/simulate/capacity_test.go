@@ -106,6 +106,7 @@ func TestASweepComparesDowntimePerPartition(t *testing.T) {
 const twelvePartitionsOnly = "[[topic]]\nname = \"t\"\npartitions = 12"
 
 func TestTuneDoesNotKeepAnAssignorThatCannotKeepUp(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const topic = "[[topic]]\nname = %q\npartitions = 2\nrate = \"150/s\"\n"
 	save(t, "app.toml", "duration = \"10m\"\n"+fmt.Sprintf(topic, "a")+fmt.Sprintf(topic, "b")+
@@ -135,6 +136,7 @@ func TestInitWarnsOfAnOverload(t *testing.T) {
 }
 
 func TestOneSeedDoesNotClearAnAutoscaler(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, "duration = \"30m\"\n[[topic]]\nname = \"t\"\npartitions = 24\nrate = \"300/s\"", `count = 4
 per-record = "20ms"

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // keepFrom removes the lines of the log before the first one that has a text.
@@ -56,6 +58,7 @@ func TestAssumedShutdownsOfOneConsumerAreNoDeployment(t *testing.T) {
 
 // After a quiet period, the log of an incident lacks the group's startup. That must not change what is rebuilt.
 func TestAnIncidentIsReproducedWithoutTheStartup(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for fault, who := range map[string]string{"stall": "app-2", "slow-revoke": "app-3", "slow-assign": "app-1"} {
 		for _, minute := range []int{5, 25} {

@@ -21,6 +21,7 @@ func decodeOutput(t *testing.T, into any, args ...string) {
 }
 
 func TestALetterNamesTheSameFixInEveryFormat(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	row := regexp.MustCompile(`(?m)^(?:\| )?([A-F]\) \S+ \S+)`)
 	for _, events := range []string{
@@ -45,6 +46,7 @@ func TestALetterNamesTheSameFixInEveryFormat(t *testing.T) {
 }
 
 func TestTheJSONOfReproduceHasItsAdvice(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, twelvePartitions, fleetOf("java", 4, "0s", false), eventAt("5m", "pause", `who = "app-2"`, `for = "65s"`))
 	var got struct {

@@ -67,6 +67,7 @@ func reproducedKinds(t *testing.T, logs string) (listed []string, stated [][]str
 }
 
 func TestLabIncidents(t *testing.T) {
+	testenv.Long(t)
 	commands := map[string]func(*testing.T, string) ([]string, [][]string){"analyze": analyzedKinds, "reproduce": reproducedKinds}
 	for command, kindsOf := range commands {
 		t.Run(command, func(t *testing.T) {

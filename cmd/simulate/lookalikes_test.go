@@ -296,6 +296,7 @@ func TestAMemberThatNeverReturnsMayHaveBeenShutDown(t *testing.T) {
 
 // A join within a rebalance logs no reason, so it cannot show that the member had kept polling.
 func TestAStaticMemberWithoutAJoinReasonMayHaveStalled(t *testing.T) {
+	testenv.Long(t)
 	seedsKeepTheLaws(t, 39100156)
 }
 

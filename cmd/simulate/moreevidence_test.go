@@ -6,11 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"simulate/internal/testenv"
 )
 
 // A second fault, or a second log, must not cost an answer what it already had.
 
 func TestLoopOfOneMemberStaysItsOwnEvent(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfAnHour, "count = 6\nclient = \"kafka-python\"\nboot = \"4s\"\npod = {}",
 		eventAt("5m", "crash-loop", `who = "app-2"`, `up = "70s"`, `until = "18m"`)+eventAt("25m", "drop", `who = "app-5"`, `for = "80s"`))

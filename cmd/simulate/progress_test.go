@@ -23,6 +23,7 @@ func expect(t *testing.T, that string) {
 }
 
 func TestEveryCommandCreditsCatchingUp(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, client := range []string{"java", "librdkafka", "sarama"} {
 		saveLog(t, loadedTopic, fleetOf(client, 6, "0s", false)+"\nper-record = \"100ms\"", "")
@@ -81,6 +82,7 @@ func TestASweepWeighsTheLongerWait(t *testing.T) {
 }
 
 func TestAnOutageWithoutARebalanceIsNotTracedToOne(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, loadedTopic, fleetOf("kafka-go", 3, "0s", false), eventAt("4m", "partitions", `topic = "t"`, "count = 12"))
 	expect(t, "downtime(app) < 2m")
@@ -203,6 +205,7 @@ func TestLintAddsTheFailingAttemptToTheBackOff(t *testing.T) {
 }
 
 func TestANegligibleGainDoesNotOutrankTheFixForTheCause(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	fleet := fleetOf("kafkajs", 3, "0s", false) + "\nper-record = \"100ms\"\nconfig.eachBatch = true"
 	saveLog(t, strings.NewReplacer("80/s", "24/s", "20m", "30m").Replace(loadedTopic), fleet, eventAt("5m", "drop", `who = "app"`, `for = "3m"`))

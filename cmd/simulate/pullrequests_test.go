@@ -46,6 +46,7 @@ func guardLedger(t *testing.T) (edit func(from, to string)) {
 }
 
 func TestAFailedCheckNamesWhatChanged(t *testing.T) {
+	testenv.Long(t)
 	edit := guardLedger(t)
 	var unchanged struct{ Files []struct{ Changed []any } }
 	if decodeOutput(t, &unchanged, "check", "guard.toml"); unchanged.Files[0].Changed != nil {

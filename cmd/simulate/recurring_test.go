@@ -264,6 +264,7 @@ func TestTheHighestOrdinalsSuggestAScaleDown(t *testing.T) {
 }
 
 func TestTheWindowOutlastsTheDips(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	for _, dip := range []int{3, 7, 12} {
 		var demand string

@@ -63,6 +63,7 @@ func TestCommandsAdviseOneSessionTimeout(t *testing.T) {
 }
 
 func TestEveryCommandSeesAPollTimeoutWithoutAnEviction(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const longer = "max.poll.interval.ms=3m"
 	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", true)+"\nconfig.max.poll.interval.ms = 60000",

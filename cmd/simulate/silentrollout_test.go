@@ -118,6 +118,7 @@ func TestClosingIsNoFixForACrash(t *testing.T) {
 
 // Consumers that close during a blocked rebalance cannot leave, so their expiries follow from the hang.
 func TestAHangComesBeforeTheExpiriesOfItsRollout(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveLog(t, halfHour, fleetOf("spring", 4, "35s", false)+"\nconfig.concurrency = 3\npod.kind = \"deployment\"",
 		eventAt("14m", "stall", `who = "app-4.2"`, `for = "12m"`)+
@@ -131,6 +132,7 @@ func TestAHangComesBeforeTheExpiriesOfItsRollout(t *testing.T) {
 
 // Streams does not leave when it closes, so closing alone is no fix.
 func TestProbingShowsStreamsBehindACustomClientID(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const stateful = "\nper-record = \"1ms\"\nconfig = { restore-time = \"8m\", persistent-state = false }"
 	saveLog(t, "duration = \"1h\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"120/s\" }]", fleetOf("streams", 3, "5s", false)+stateful,

@@ -171,6 +171,7 @@ func TestALoopOfSlowHandlersIsTestedAsALoop(t *testing.T) {
 }
 
 func TestAStallIsNotLostAmongTheScalingAroundIt(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	head := "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"180/s\" }]"
 	fleet := fleetOf("librdkafka", 4, "2s", false) + `

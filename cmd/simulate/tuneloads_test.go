@@ -81,6 +81,7 @@ func TestTuneOnBatchesWithoutHeartbeats(t *testing.T) {
 }
 
 func TestUsualSessionOfSaramaFitsItsJoin(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, "count = 3\nclient = \"sarama\"", eventAt("2m", "pause", `who = "app-1"`, `for = "12s"`))
 	for command, want := range map[string]string{"run": "timeout.ms=30s", "lint": "timeout.ms=30s", "tune": "Timeout = 30 * time.Second"} {

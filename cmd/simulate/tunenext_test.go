@@ -47,6 +47,7 @@ func checkRuns(t *testing.T, args []string) {
 }
 
 func TestTuneEndsWithTheNextStep(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const own = " --param session.timeout.ms=20s,45s --replications 2"
 	save(t, "my app.toml", `duration = "3m"

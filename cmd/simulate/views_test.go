@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 func TestThePageOfAnalyzeSaysWhatItsTextSays(t *testing.T) {
@@ -41,6 +43,7 @@ func TestAStaticMemberThatRetriesItsJoinPointsToSlowWrites(t *testing.T) {
 }
 
 func TestSingleLinesOfClients(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	const pollTimeout = "%4|1610634034.520|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (30000ms) " +
 		"exceeded by 55ms (adjust max.poll.interval.ms for long-running message processing): leaving group"
