@@ -72,9 +72,9 @@ func (v *view) backlogLongerThanSession(s setup) {
 	if !remedy.PollsInJoin(f) || !canShrink || full < c.SessionTimeout || full >= c.MaxPollInterval {
 		return
 	}
-	fix := s.fewerRecords(v.Scenario, advice)
-	if remedy.SizeForSession(v.Scenario, f) == 0 {
-		fix = cure{instead: fixedTimeAdvice}
+	fix := cure{instead: fixedTimeAdvice}
+	if n := remedy.SizeForSession(v.Scenario, f); n > 0 {
+		fix = cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(n)}
 	}
 	v.report(s.at(maxPollRecords), fix,
 		"a full batch takes %s, but %s is %s. A cooperative consumer sends no heartbeats in a batch that begins during a rebalance, "+

@@ -308,9 +308,11 @@ func (f *Fold) removed(e *trace.Event, g *group, m *member) *Occurrence {
 		p.why = p.reason(e.At)
 	case e.Reason == trace.NewMemberExpired && p.stop == nil && p.blocker(e.At, Noticeable) != nil:
 		p.why = p.blocker(e.At, Noticeable)
-	case !p.timedOut && e.Reason == trace.SessionExpired && p.cutOff(f.fleetOf(p), since, e.At) != nil:
-		p.why = p.cutOff(f.fleetOf(p), since, e.At)
 	case !p.timedOut:
+		if o := p.cutOff(f.fleetOf(p), since, e.At); o != nil && e.Reason == trace.SessionExpired {
+			p.why = o
+			break
+		}
 		p.why = cmp.Or(p.silencer(since, e.At), p.closingSince(since), p.blocker(e.At, Noticeable), g.deletedTopic(since, e.At),
 			&Occurrence{Kind: answer.ShortTimeout, Who: p.name, At: since, Until: e.At})
 	}
