@@ -18,7 +18,7 @@ GOFLAGS=${GOFLAGS:-$(go env GOFLAGS 2>/dev/null || true)}
 [[ $GOFLAGS == *-trimpath* ]] || GOFLAGS+=" -trimpath -vet=off"
 export GOFLAGS
 
-# collect_less makes the garbage collector run less often, which saves CPU time in tests that simulate.
+# collect_less makes the garbage collector run less often, which saves CPU time in simulations and in the compiler.
 # Steps that measure a process's memory or speed must not call it.
 collect_less() { export GOGC=400 GOMEMLIMIT=2GiB; }
 
