@@ -162,9 +162,29 @@ func TestNoCommandWaitsOutANetworkOutage(t *testing.T) {
 
 func TestATimeoutMayOutlastABriefDependencyFault(t *testing.T) {
 	t.Chdir(t.TempDir())
-	saveApp(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 30000",
-		eventAt("5m", "stall", `who = "app"`, `for = "40s"`, `cause = "dependency"`))
-	wantAll(t, screenOf(t, "tune", "app.toml"), "max.poll.interval.ms=90000")
+	for _, c := range []struct{ fleet, inRun, inTune string }{
+		{"config.max.poll.interval.ms = 30000", "max.poll.interval.ms=1m30s", "max.poll.interval.ms=90000"},
+		{`client = "kafkajs"`, "session.timeout.ms=1m30s", "sessionTimeout: 90000"},
+	} {
+		saveApp(t, twelveMinutes, "count = 4\n"+c.fleet, eventAt("5m", "stall", `who = "app"`, `for = "40s"`, `cause = "dependency"`))
+		wantAll(t, screenOf(t, "run", "app.toml"), "Fix Repair the service", c.inRun)
+		wantAll(t, screenOf(t, "tune", "app.toml"), "Repair the service", c.inTune)
+	}
+}
+
+func TestAFixForFatalErrorsSaysIfItSavesNoDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fleet = "count = 4\nstatic = true\nboot = \"10s\"\nconfig.group.protocol = \"consumer\"\n"
+	const same = "to 0. Downtime stays about the same."
+	saveLog(t, twelveMinutes, fleet+`pod.kind = "statefulset"`, eventAt("3m", "kill", `who = "app-2"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), same)
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), same)
+
+	// Without a kubelet, the processes that fail stay down.
+	saveApp(t, twelveMinutes, fleet, eventAt("3m", "restart", `who = "app"`, "graceful = false", `down = "5s"`))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "Fatal errors fall from 4 to 0.")
+	wantNone(t, screen, same)
 }
 
 // Kafka 4.0 logs no metadata hash, so a late log does not show whether other members took over.

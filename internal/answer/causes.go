@@ -1,6 +1,9 @@
 package answer
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // The values of an event's key cause.
 const (
@@ -25,8 +28,14 @@ var Causes = map[string]Cause{
 }
 
 // supposeOtherCause are the fixes that look for the cause, or that suppose slow work or a missing close().
-var supposeOtherCause = []FixID{
-	FindCrash, StopCrashLoop, MeasureFault, CloseOnExit, StaggerRollout, RaisePoll, RaiseSession, ShortenBatches, FewerRecords, CallHeartbeat,
+var supposeOtherCause = []FixID{FindCrash, StopCrashLoop, MeasureFault, CloseOnExit, StaggerRollout, ShortenBatches, FewerRecords}
+
+// outlastFault are the fixes that keep a member in its group until the fault ends.
+var outlastFault = []FixID{RaisePoll, RaiseSession, CallHeartbeat}
+
+// IsBriefWait reports whether a stall is a wait for another service that is short enough for a timeout to outlast it.
+func IsBriefWait(cause string, stall time.Duration) bool {
+	return cause == Dependency && stall < HangingPause
 }
 
 // forCause puts the fix for the stated cause first, and drops those that it makes pointless.
@@ -35,6 +44,8 @@ func (c Case) forCause(ids []FixID) []FixID {
 	if !stated {
 		return ids
 	}
-	pointless := func(id FixID) bool { return id == cause.Fix || slices.Contains(supposeOtherCause, id) }
+	pointless := func(id FixID) bool {
+		return id == cause.Fix || slices.Contains(supposeOtherCause, id) || !c.BriefWait && slices.Contains(outlastFault, id)
+	}
 	return append([]FixID{cause.Fix}, slices.DeleteFunc(ids, pointless)...)
 }

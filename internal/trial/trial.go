@@ -145,7 +145,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Effect = answer.TradeOff
 	}
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
-	if r.Notes = explain(&r, before, after, reason); r.Effect == answer.Undecided {
+	if r.Notes = b.explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
 	} else if r.Effect.Gains() {
 		skipped := b.skippedEvent(&r)
@@ -303,12 +303,21 @@ func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) 
 	return answer.Helps, ""
 }
 
+// keepsDowntime reports whether a change leaves the mean downtime of some runs within noise.
+func (b *Bench) keepsDowntime(before, after []impact.Impact) bool {
+	m := impact.Downtime(b.Group.Partitions)
+	return impact.Material(m.Mean(before), m.Mean(after), m.Noise) == 0
+}
+
 // explain returns what a row of figures does not show about an effect.
-func explain(r *Result, before, after []impact.Impact, reason string) (notes []string) {
+func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string) (notes []string) {
 	const fewRecords = 10
 	fewer := func(m impact.Measure) bool { return m.Mean(after) < m.Mean(before) }
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
+		if b.keepsDowntime(before, after) && (b.Shown == nil || b.keepsDowntime(before[:1], after[:1])) {
+			notes[0] += " Downtime stays about the same."
+		}
 	}
 	switch was, is := before[0], after[0]; {
 	case r.Effect.Gains() && was.Skipped > 0 && is.Skipped > 0:
