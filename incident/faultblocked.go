@@ -86,7 +86,7 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 		l.noteSlowShutdowns(all)
 	}
 	stalls = slices.DeleteFunc(stalls, func(f *Fault) bool { return f.Detail != NoDetail })
-	if 2*len(waits) < len(stalls) { // they share one finding, so most of them decide
+	if 2*countWaiting(stalls, waits, clients) < len(stalls) { // they share one finding, so most of them decide
 		return
 	}
 	for _, f := range stalls {
@@ -101,6 +101,20 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 			f.conclude(evidence, FaultSlow)
 		}
 	}
+}
+
+// countWaiting counts the stalls that waited for another service. A member without a log counts if it stalled together with
+// one that did.
+func countWaiting(stalls []*Fault, waits map[*Fault][]clue, clients []*clientLog) int {
+	const within = 10 * time.Second
+	n, waiting := len(waits), slices.Collect(maps.Keys(waits))
+	for _, f := range stalls {
+		together := slices.ContainsFunc(waiting, func(w *Fault) bool { return elapsed(w.At, f.At).Abs() <= within })
+		if together && !slices.ContainsFunc(clients, func(l *clientLog) bool { return l.shows(f) }) {
+			n++
+		}
+	}
+	return n
 }
 
 // noteSlowShutdowns explains the evictions that follow a shutdown in which Spring gave up waiting for a listener.

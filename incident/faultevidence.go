@@ -294,6 +294,7 @@ func (g *group) faults(f *Fold) []Fault {
 			all[i].others = max(1, g.members-1)
 		}
 	}
+	sharePollInterval(all)
 	noteApplicationErrors(all, clients)
 	stable.Sort(all, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return all

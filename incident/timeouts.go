@@ -50,6 +50,21 @@ func (f *Fault) noteListed(l *clientLog) {
 	}
 }
 
+// sharePollInterval gives a logged poll interval to the poll timeouts that have none, unless the logs show several.
+// Members usually share their settings, so it is a better estimate than the default.
+func sharePollInterval(all []Fault) {
+	logged := func(f Fault) bool { return f.Symptom == SymptomPollTimeout && f.limit > 0 && !f.Callback }
+	i := slices.IndexFunc(all, logged)
+	if i < 0 || slices.ContainsFunc(all, func(f Fault) bool { return logged(f) && f.limit != all[i].limit }) {
+		return
+	}
+	for j := range all {
+		if f := &all[j]; f.Symptom == SymptomPollTimeout && f.limit == 0 {
+			f.limit, f.Timeout = all[i].limit, all[i].Timeout
+		}
+	}
+}
+
 // joinOf returns when the log first names the member of a fault, or else the time of the fault.
 func (l *clientLog) joinOf(f *Fault) logs.Instant {
 	if first := firstClue(l.clues, func(c clue) bool { return c.member != "" && c.member == f.Member }); first != nil {

@@ -11,6 +11,7 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
+	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 	"simulate/internal/remedy"
 	"simulate/sim/scenario"
@@ -62,17 +63,32 @@ func (x *selected) withRepeats(faults []incident.Fault, c *choices) (all []incid
 	return all
 }
 
-// overruns returns how long members were busy from a join until they returned, each time that it cost their membership.
-func (d *draft) overruns() (all []time.Duration) {
+// overruns returns the faults in which a member was busy for so long that it lost its membership, and then returned.
+func (d *draft) overruns() (all []incident.Fault) {
 	for i := range d.story.faults {
 		f := &d.story.faults[i]
 		timedOut := f.Symptom < incident.SymptomUnusedID || diagnosis.LeftAtPollTimeout(*f)
 		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback && !diagnosis.Awaited(f)
-		if busy := since(f.Since, f.Until); removed && busy > 0 {
-			all = append(all, busy)
+		if removed && f.Detail != faultdetail.Blocked && since(f.Since, f.Until) > 0 {
+			all = append(all, *f)
 		}
 	}
 	return all
+}
+
+// polledInTime reports whether the members of some faults had all stayed for longer than one overlong batch allows.
+func (t *trial) polledInTime(faults []incident.Fault) bool {
+	var longest time.Duration
+	for _, f := range t.fleets {
+		stay := cmp.Or(f.Plan.Config.MaxPollInterval, f.Plan.Config.SessionTimeout) + 2*usualRejoin
+		if f.Static { // it does not leave, so its session has to expire too
+			stay += f.Plan.Config.SessionTimeout
+		}
+		longest = max(longest, stay)
+	}
+	return !slices.ContainsFunc(faults, func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomNotRejoined || since(f.Since, f.At) <= longest
+	})
 }
 
 // hidesLongBatches reports whether stalls stand in for several slow members. Their batches are then probably long all the time,
@@ -90,7 +106,14 @@ func (d *draft) hidesLongBatches() bool {
 // tryBatches prefers ordinary batches to stalls if they fit the log as well.
 func (s *search) tryBatches() {
 	d := s.best.draft
-	busy := d.overruns()
+	overruns := d.overruns()
+	if atOneTime(overruns) && s.best.polledInTime(overruns) { // one shared stall says nothing about ordinary batches
+		return
+	}
+	var busy []time.Duration
+	for _, f := range overruns {
+		busy = append(busy, since(f.Since, f.Until))
+	}
 	// An assumed library may stand for one that has batches.
 	unbatched := slices.ContainsFunc(d.fleets, func(f *fleet) bool { return !f.profile().Has(remedy.RecordsKey) && f.client.origin != assumed })
 	if len(busy) < leastOverruns || unbatched && !d.choices.pollLoop {

@@ -89,7 +89,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		return a
 	case firstDetail(r) == faultdetail.Blocked:
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
-		a.Withheld = "No setting helps a consumer that waits for another service."
+		a.Withheld = "A longer timeout can avoid the eviction, but not the wait for that service."
 		return a
 	case firstDetail(r) == faultdetail.SharedStall && r.Assumed == "":
 		a.Repair = answer.Clause(clientOf(r), answer.RemoveStall)

@@ -119,7 +119,11 @@ func (d *diagnoser) pollTimeout() findings {
 	blocked := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == faultdetail.Blocked && f.Decisive.Line > 0 })
 	if blocked != nil {
 		who, _, _ := strings.Cut(strings.TrimSuffix(e.Cause, "."), ". ")
-		e.Cause = who + ". Its log has timeouts of other calls in that time, so it probably waited for a database or a service."
+		log := "Its log"
+		if blocked.Client != "" && !strings.Contains(who, blocked.Client+" ") {
+			log = "The log of " + blocked.Client
+		}
+		e.Cause = who + ". " + log + " has timeouts of other calls in that time, so it probably waited for a database or a service."
 		e.Lines, e.Fixes = slices.Insert(slices.Clone(e.Lines), 0, blocked.Decisive), d.fixesFor(blocked, incident.FaultSlow, false)
 	} else if stop := d.stopBeforeTimeouts(); stop > 0 {
 		e.Cause += " The timeouts began after " + rounded.Duration(stop) + " without members, so a backlog may have filled the batches."

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Members that polled in time until they all stalled once have shown that their ordinary batches are short.
+func TestOneSharedStallIsNoBacklog(t *testing.T) {
+	draw := rand.New(rand.NewPCG(35, 2))
+	for range testenv.Scale(2, 12) {
+		count, at, interval := 3+draw.IntN(4), 320+draw.IntN(200), []int{30, 60, 300}[draw.IntN(3)]
+		t.Run(fmt.Sprint(count, at, interval), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			saveLog(t, halfAnHour, fmt.Sprintf("count = %d\nconfig.max.poll.interval.ms = %d000", count, interval),
+				eventAt(fmt.Sprint(at, "s"), "stall", `who = "app"`, fmt.Sprintf(`for = "%ds"`, interval+20)))
+			screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+			wantAll(t, screen, "check what they share", "Find what blocks")
+			wantNone(t, screen, "makes each batch take", "Try A")
+		})
+	}
+}
+
+// The log of app-3, whose call to another service blocks from 6m00s to 6m50s. The placeholder is its member ID.
+const blockedConsumerLog = `[2026-01-01 00:00:00,001] INFO ConsumerConfig values:
+	client.id = app-3
+	group.id = app
+	max.poll.interval.ms = 30000
+	session.timeout.ms = 45000
+ (org.apache.kafka.clients.consumer.ConsumerConfig)
+[2026-01-01 00:06:30,014] WARN [Consumer clientId=app-3, groupId=app] consumer poll timeout has expired.
+[2026-01-01 00:06:30,014] INFO [Consumer clientId=app-3, groupId=app] Member %s sending LeaveGroup request to ` +
+	`coordinator kafka-1:9092 (id: 2147483646 rack: null) due to consumer poll timeout has expired.
+[2026-01-01 00:06:50,010] ERROR Billing call failed (com.example.Listener)
+java.net.SocketTimeoutException: Read timed out
+[2026-01-01 00:06:50,028] INFO [Consumer clientId=app-3, groupId=app] (Re-)joining group
+`
+
+func TestOneConsumersLogSpeaksForThoseThatStalledWithIt(t *testing.T) {
+	saveLogs := func(othersStallAt string) {
+		t.Chdir(t.TempDir())
+		saveLog(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 30000",
+			eventAt("6m", "stall", `who = "app-3"`, `for = "50s"`)+
+				eventAt(othersStallAt, "stall", `who = ["app-1", "app-2", "app-4"]`, `for = "50s"`))
+		log, err := os.ReadFile("server.log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		save(t, "app.log", fmt.Sprintf(blockedConsumerLog, regexp.MustCompile(`app-3-[0-9a-f-]{36}`).Find(log)))
+	}
+	saveLogs("6m")
+	screen := screenOf(t, "analyze", "server.log", "app.log")
+	wantAll(t, screen, "The log of app-3 has", "Read timed out", "Fix 1 Repair the service")
+	wantAll(t, screen, "2.0 partition-minutes") // four members for 30s each
+	wantNone(t, screen, "default timeouts")
+	screen = screenOf(t, "reproduce", "server.log", "app.log", "-o", "r.toml")
+	wantAll(t, screen, "Fix Repair the service")
+	wantNone(t, screen, "makes each batch take", "No setting helps")
+
+	saveLogs("9m")
+	wantNone(t, screenOf(t, "analyze", "server.log", "app.log"), "Repair the service")
+}
