@@ -60,7 +60,10 @@ func (l *clientLog) shows(f *Fault) bool {
 	own := func(c clue) bool {
 		// librdkafka logs no member ID at its default level.
 		sameTimeout := l.of.Member == "" && f.Symptom == SymptomPollTimeout && c.kind == logs.PollTimeout && elapsed(c.at, f.At).Abs() < simultaneous
-		return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) || sameTimeout && c.at != logs.NoTime
+		// A static member sends no LeaveGroup, so only its join has the member ID.
+		sameInstance := c.kind == logs.PollTimeout && c.name != "" && c.name == ClientOf(f.Member) && f.expiredAfterPollTimeout() &&
+			c.at < f.At && elapsed(c.at, f.At) <= longestUsualSession
+		return c.member != "" && c.member == f.Member || slices.Contains(f.Lines, c.place) || (sameTimeout || sameInstance) && c.at != logs.NoTime
 	}
 	return firstClue(l.clues, own) != nil
 }
@@ -90,7 +93,8 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 		return
 	}
 	for _, f := range stalls {
-		if f.Detail = faultdetail.Blocked; waits[f] != nil {
+		f.Detail, f.Decisive = faultdetail.Blocked, logs.Place{} // only a logged timeout is evidence of the wait
+		if waits[f] != nil {
 			first := waits[f][0].place
 			f.Decisive, f.Lines, f.Also = first, append(f.Lines, first), nil
 			evidence := "Its log has " + metrics.Plural(len(waits[f]), "timeout") + " of another call in that time."
@@ -106,10 +110,9 @@ func noteApplicationErrors(all []Fault, clients []*clientLog) {
 // countWaiting counts the stalls that waited for another service. A member without a log counts if it stalled together with
 // one that did.
 func countWaiting(stalls []*Fault, waits map[*Fault][]clue, clients []*clientLog) int {
-	const within = 10 * time.Second
 	n, waiting := len(waits), slices.Collect(maps.Keys(waits))
 	for _, f := range stalls {
-		together := slices.ContainsFunc(waiting, func(w *Fault) bool { return elapsed(w.At, f.At).Abs() <= within })
+		together := slices.ContainsFunc(waiting, f.coincidesWith)
 		if together && !slices.ContainsFunc(clients, func(l *clientLog) bool { return l.shows(f) }) {
 			n++
 		}

@@ -59,7 +59,7 @@ func Harm(faults []Fault) float64 {
 		case SymptomExpired, SymptomNotRejoined, SymptomRemoved:
 			own = f.idle(cmp.Or(f.Timeout, kafka.DefaultSession))
 			if slices.Equal(f.Kinds, []FaultKind{FaultSlow}) { // the session of a static member expires after its poll timeout
-				own = f.idle(f.patience())
+				own = f.idle(f.patience() + f.Timeout)
 			}
 		case SymptomLateJoin:
 			if !f.Peer && !f.ordinaryWait() { // the late member's own fault has the cost

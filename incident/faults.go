@@ -157,7 +157,7 @@ type Fault struct {
 	Until   logs.Instant  // when the member recovered; logs.NoTime if not logged
 	For     time.Duration // how long the member is known to have been silent; 0 if unknown
 	Overdue time.Duration // by how much a pause outlasted the session timeout; 0 if unknown
-	Timeout time.Duration // that expired, as the consumer (or, for a poll timeout, a peer) listed it; 0 if unknown
+	Timeout time.Duration // that expired, as listed by the consumer or one that stalled with it; 0 if unknown
 
 	blocked time.Duration // how long a rebalance had waited when the member was removed
 	limit   time.Duration // on the time between polls, if it is not the default of Java

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 )
@@ -50,19 +51,24 @@ func (f *Fault) noteListed(l *clientLog) {
 	}
 }
 
-// sharePollInterval gives a logged poll interval to the poll timeouts that have none, unless the logs show several.
-// Members usually share their settings, so it is a better estimate than the default.
+// sharePollInterval gives a logged poll interval to the members that timed out at the same time. Those that did so at another
+// time may belong to an application with other settings.
 func sharePollInterval(all []Fault) {
-	logged := func(f Fault) bool { return f.Symptom == SymptomPollTimeout && f.limit > 0 && !f.Callback }
-	i := slices.IndexFunc(all, logged)
-	if i < 0 || slices.ContainsFunc(all, func(f Fault) bool { return logged(f) && f.limit != all[i].limit }) {
-		return
-	}
-	for j := range all {
-		if f := &all[j]; f.Symptom == SymptomPollTimeout && f.limit == 0 {
-			f.limit, f.Timeout = all[i].limit, all[i].Timeout
+	timedOut := func(f *Fault) bool { return f.Symptom == SymptomPollTimeout || f.expiredAfterPollTimeout() }
+	logged := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return !timedOut(&f) || f.limit == 0 || f.Callback })
+	for i := range all {
+		for j := range logged {
+			if f, peer := &all[i], &logged[j]; f.limit == 0 && timedOut(f) && f.coincidesWith(peer) {
+				f.limit, f.Timeout = peer.limit, cmp.Or(f.Timeout, peer.Timeout)
+			}
 		}
 	}
+}
+
+// coincidesWith reports whether two members had the same symptom within a few heartbeats of each other.
+func (f *Fault) coincidesWith(other *Fault) bool {
+	const within = 10 * time.Second
+	return f.Symptom == other.Symptom && f.At != logs.NoTime && other.At != logs.NoTime && elapsed(f.At, other.At).Abs() <= within
 }
 
 // joinOf returns when the log first names the member of a fault, or else the time of the fault.

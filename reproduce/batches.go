@@ -78,6 +78,15 @@ func (d *draft) overruns() (all []incident.Fault) {
 
 // polledInTime reports whether the members of some faults had all stayed for longer than one overlong batch allows.
 func (t *trial) polledInTime(faults []incident.Fault) bool {
+	guessed := slices.ContainsFunc(t.draft.fleets, func(f *fleet) bool {
+		s := f.setting(maxPollInterval)
+		return s.key == "" || s.origin != observed && s.origin != given
+	})
+	// A stay that recurs, or that is a whole number of minutes, may be the real poll interval.
+	wholeMinutes := func(f incident.Fault) bool { return since(f.Since, f.At)%time.Minute < time.Second }
+	if guessed && (!atOneTime(faults) || slices.ContainsFunc(faults, wholeMinutes)) {
+		return false
+	}
 	var longest time.Duration
 	for _, f := range t.fleets {
 		stay := cmp.Or(f.Plan.Config.MaxPollInterval, f.Plan.Config.SessionTimeout) + 2*usualRejoin
@@ -107,7 +116,7 @@ func (d *draft) hidesLongBatches() bool {
 func (s *search) tryBatches() {
 	d := s.best.draft
 	overruns := d.overruns()
-	if atOneTime(overruns) && s.best.polledInTime(overruns) { // one shared stall says nothing about ordinary batches
+	if s.best.polledInTime(overruns) { // their ordinary batches are short
 		return
 	}
 	var busy []time.Duration

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -24,6 +25,17 @@ func TestOneSharedStallIsNoBacklog(t *testing.T) {
 			wantNone(t, screen, "makes each batch take", "Try A")
 		})
 	}
+}
+
+func TestThePollIntervalTellsABacklogFromRecurringStalls(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, "count = 4\nconfig.max.poll.interval.ms = 30000",
+		eventAt("6m", "stall", `who = "app"`, `for = "50s"`, `every = "7m"`, "times = 2"))
+	wantNone(t, screenOf(t, "reproduce", "server.log", "--set", "max.poll.interval.ms=30s", "-o", "a.toml"), "makes each batch take")
+
+	saveLog(t, "duration = \"7m\"\ntopic = [{ name = \"t\", partitions = 8, backlog = 100000 }]",
+		"count = 4\nper-record = \"600ms\"\nconfig = { max.poll.interval.ms = 240000, auto.offset.reset = \"earliest\" }", "")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "b.toml"), "makes each batch take 5m")
 }
 
 // The log of app-3, whose call to another service blocks from 6m00s to 6m50s. The placeholder is its member ID.
@@ -63,5 +75,17 @@ func TestOneConsumersLogSpeaksForThoseThatStalledWithIt(t *testing.T) {
 	wantNone(t, screen, "makes each batch take", "No setting helps")
 
 	saveLogs("9m")
-	wantNone(t, screenOf(t, "analyze", "server.log", "app.log"), "Repair the service")
+	screen = screenOf(t, "analyze", "server.log", "app.log")
+	wantAll(t, screen, "default timeouts")
+	wantNone(t, screen, "Repair the service")
+}
+
+func TestStaticMembersThatStalledTogetherShareTheLoggedTimeouts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, "count = 4\nstatic = true\nconfig.max.poll.interval.ms = 30000",
+		eventAt("6m", "stall", `who = "app"`, `for = "100s"`))
+	log := keepLines(blockedConsumerLog, func(line string) bool { return !strings.Contains(line, "LeaveGroup") })
+	save(t, "app.log", strings.NewReplacer("00:06:50", "00:07:40", "[Consumer ", "[Consumer instanceId=app-3, ").Replace(log))
+	// Each of four members is away for its poll interval and then for its session timeout.
+	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "app-3 did not poll", "Its log has", "Read timed out", "5.0 partition-minutes")
 }
