@@ -187,9 +187,11 @@ func (s subject) qualify(fix *Fix, current, fixed Outcome, forWorstOfSeveral boo
 	muchMore := adds && 4*fixed.Downtime > 5*current.Downtime && s.draft.choices.batch == 0
 	// A group in a loop has little downtime, and smaller batches add no wait of their own.
 	endsLoop := id == answer.FewerRecords && current.Stalled && !fixed.Stalled
+	serviceOutage := func(a act) bool { return answer.IsServiceOutage(a.cause, a.lasts) }
+	waitsOut := (id == answer.RaisePoll || id == answer.RaiseSession) && s.draft.has(serviceOutage)
 	switch {
 	case fixed.Effect != Helps, endsLoop:
-	case fix.Guess != "" && (adds || undoesGuess), muchMore:
+	case fix.Guess != "" && (adds || undoesGuess), muchMore, waitsOut:
 		return TradeOff
 	case id == answer.Cooperative && s.draft.hidesLongBatches():
 		return Depends

@@ -185,7 +185,7 @@ func (s *Search) causeIsOutage(of *scenario.Scenario) bool {
 	}
 	if fault == answer.Stall {
 		return slices.ContainsFunc(of.Events, func(e scenario.Event) bool {
-			return e.Cause == answer.Dependency && remedy.Affects(&e, f) && !answer.IsBriefWait(e.Cause, e.For.Quantile(0.5))
+			return remedy.Affects(&e, f) && answer.IsServiceOutage(e.Cause, e.For.Quantile(0.5))
 		})
 	}
 	return fault == answer.Network && len(withoutNetworkOutages(of, f).Events) < len(of.Events)

@@ -187,6 +187,13 @@ func TestAFixForFatalErrorsSaysIfItSavesNoDowntime(t *testing.T) {
 	wantNone(t, screen, same)
 }
 
+func TestACrashLoopNamesTheErrorOfItsRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 4\nstatic = true\nconfig.group.protocol = \"consumer\"",
+		eventAt("2m", "crash-loop", `who = "app-2"`, `up = "70s"`, `down = "20s"`, `until = "9m"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "CRASH LOOP", "fails with UNRELEASED_INSTANCE_ID")
+}
+
 // Kafka 4.0 logs no metadata hash, so a late log does not show whether other members took over.
 func TestAnOutageOfAllKnownMembersHasAnUnknownDowntime(t *testing.T) {
 	t.Chdir(t.TempDir())

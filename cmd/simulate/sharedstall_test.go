@@ -53,17 +53,37 @@ java.net.SocketTimeoutException: Read timed out
 [2026-01-01 00:06:50,028] INFO [Consumer clientId=app-3, groupId=app] (Re-)joining group
 `
 
+// saveBlockedConsumer saves that log as app.log, with the member ID from server.log.
+func saveBlockedConsumer(t *testing.T, until string) {
+	t.Helper()
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	member := regexp.MustCompile(`app-3-[0-9a-f-]{36}`).Find(log)
+	save(t, "app.log", strings.ReplaceAll(fmt.Sprintf(blockedConsumerLog, member), "00:06:50", until))
+}
+
+func TestOutlastingAServiceOutageIsATradeOff(t *testing.T) {
+	for _, c := range []struct{ stall, until, effect string }{{"50s", "00:06:50", "helps"}, {"4m", "00:10:00", "trade-off"}} {
+		t.Chdir(t.TempDir())
+		saveLog(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 30000",
+			eventAt("6m", "stall", `who = "app"`, `for = "`+c.stall+`"`))
+		saveBlockedConsumer(t, c.until)
+		screen := screenOf(t, "reproduce", "server.log", "app.log", "-o", "r.toml")
+		if !regexp.MustCompile(`max.poll.interval.ms=\w+ [\d. ]+` + c.effect).MatchString(screen) {
+			t.Errorf("want the effect %q in\n%s", c.effect, screen)
+		}
+	}
+}
+
 func TestOneConsumersLogSpeaksForThoseThatStalledWithIt(t *testing.T) {
 	saveLogs := func(othersStallAt string) {
 		t.Chdir(t.TempDir())
 		saveLog(t, twelveMinutes, "count = 4\nconfig.max.poll.interval.ms = 30000",
 			eventAt("6m", "stall", `who = "app-3"`, `for = "50s"`)+
 				eventAt(othersStallAt, "stall", `who = ["app-1", "app-2", "app-4"]`, `for = "50s"`))
-		log, err := os.ReadFile("server.log")
-		if err != nil {
-			t.Fatal(err)
-		}
-		save(t, "app.log", fmt.Sprintf(blockedConsumerLog, regexp.MustCompile(`app-3-[0-9a-f-]{36}`).Find(log)))
+		saveBlockedConsumer(t, "00:06:50")
 	}
 	saveLogs("6m")
 	screen := screenOf(t, "analyze", "server.log", "app.log")

@@ -33,9 +33,9 @@ var supposeOtherCause = []FixID{FindCrash, StopCrashLoop, MeasureFault, CloseOnE
 // outlastFault are the fixes that keep a member in its group until the fault ends.
 var outlastFault = []FixID{RaisePoll, RaiseSession, CallHeartbeat}
 
-// IsBriefWait reports whether a stall is a wait for another service that is short enough for a timeout to outlast it.
-func IsBriefWait(cause string, stall time.Duration) bool {
-	return cause == Dependency && stall < HangingPause
+// IsServiceOutage reports whether a stall is a wait for another service that is too long for a timeout to outlast.
+func IsServiceOutage(cause string, stall time.Duration) bool {
+	return cause == Dependency && stall >= HangingPause
 }
 
 // forCause puts the fix for the stated cause first, and drops those that it makes pointless.

@@ -8,7 +8,7 @@ type Case struct {
 	SessionExpired   bool // the session timeout removed a member
 	PollExpired      bool // the poll or rebalance timeout removed a member
 	Blocking         bool // a rebalance waited for the member
-	BriefWait        bool // see IsBriefWait
+	BriefWait        bool // the member waited for another service, but that was no outage
 	Returned         bool // a process that exited started again
 	Killed           bool // it had no chance to close
 	Rated            bool // the scenario gives it a daily rate, so it is part of normal operation

@@ -181,7 +181,7 @@ func (x Subject) Case() answer.Case {
 			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
 		known := x.Provenance()
 		c.Rated, c.Guessed, c.Cause = known.Rated, known.Guessed, known.Cause
-		c.BriefWait = fault.Kind == answer.Stall && answer.IsBriefWait(c.Cause, fault.Longest())
+		c.BriefWait = fault.Kind == answer.Stall && c.Cause == answer.Dependency && !answer.IsServiceOutage(c.Cause, fault.Longest())
 		c.SlowDetection = fault.Kind == answer.Crash && f.Plan.Config.SessionTimeout > 2*answer.DefaultSession
 		c.ConsumerProtocol = f.Plan.Config.ConsumerProtocol
 		c.HoldsPlace = c.SlowDetection && f.Static && !c.SessionExpired && worst.Away() > 2*answer.DefaultSession

@@ -102,6 +102,9 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		f.Summary += " and was evicted " + metrics.Times(len(own))
 		f.Cause = append(f.Cause, "Each crash leaves a stale member behind.")
 	}
+	if refusedAfterCrashes(fault) {
+		f.Cause = append(f.Cause, "A restart then fails with "+fault.Failures[0].Name()+".")
+	}
 	if len(fault.Waits) > 0 {
 		_, _, ending := phrase.StuckCause(longestWait(fault).Stuck)
 		f.Cause = append(f.Cause, ending)
