@@ -17,6 +17,8 @@ trap 'rm -rf "$scratch"' EXIT
 GOFLAGS=${GOFLAGS:-$(go env GOFLAGS 2>/dev/null || true)}
 [[ $GOFLAGS == *-trimpath* ]] || GOFLAGS+=" -trimpath -vet=off"
 export GOFLAGS
+# Releases and the image are built without cgo, so they can reuse the packages of the tests.
+export CGO_ENABLED=0
 
 # collect_less makes the garbage collector run less often, which saves CPU time in simulations and in the compiler.
 # Steps that measure a process's memory or speed must not call it.
