@@ -63,11 +63,13 @@ func (g *Group) lateClient() bool {
 	})
 }
 
-// retractRestarts counts replaced members as plain session timeouts when the faults show that their processes survived.
+// retractRestarts counts replaced members as plain session timeouts when their processes may have survived.
 // Several processes often share one client ID.
 func (c *causes) retractRestarts(out *Group) {
 	expired := func(f Fault) bool { return f.Symptom == SymptomExpired }
-	restarted := func(f Fault) bool { return expired(f) && f.Kinds[0] == FaultRestart }
+	restarted := func(f Fault) bool {
+		return expired(f) && f.Kinds[0] == FaultRestart && !slices.Contains(f.Kinds, FaultPause)
+	}
 	if c.replaced == 0 || !slices.ContainsFunc(out.Faults, expired) || slices.ContainsFunc(out.Faults, restarted) {
 		return
 	}

@@ -258,6 +258,9 @@ func (c *classifier) succeed(f *Fault, from int) {
 	if n == len(joins) {
 		return
 	}
+	if own == nil && f.evicted() {
+		n += c.survivorAmong(joins[n:], f)
+	}
 	next := c.clues[joins[n]]
 	stayed := func(join int) bool {
 		return !slices.ContainsFunc(c.clues[join:joins[n]], func(e clue) bool {

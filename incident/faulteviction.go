@@ -117,7 +117,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 		if elapsed(f.At, f.Until) > kafka.DefaultPollInterval-kafka.DefaultSession { // a frozen process does not poll either
 			f.Also = []FaultKind{FaultPause}
 		}
-	case strings.HasPrefix(reason, "beginning to manage"):
+	case startedBy(reason):
 		f.conclude(back+" Its join reason is that of a new process.", FaultRestart)
 	case f.Symptom == SymptomNotRejoined && f.Successor == "":
 		f.Also = []FaultKind{FaultRestart} // a shutdown without close()
@@ -166,6 +166,9 @@ func (c *classifier) followsTopicChange(i int) bool {
 		return e.kind == logs.NotRejoined && e.member != c.clues[i].member
 	})
 }
+
+// startedBy reports whether a join reason is that of a new process. Only franz-go has one.
+func startedBy(reason string) bool { return strings.HasPrefix(reason, "beginning to manage") }
 
 // survivedBy reports whether a join reason is that of a process that was a member before.
 func survivedBy(reason string) bool {

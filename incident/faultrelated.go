@@ -213,30 +213,6 @@ func noteSameDelay(all []Fault) {
 	}
 }
 
-// noteSharedClientIDs doubts a single restart that rests on a join with the evicted member's client ID. Processes often
-// share one. If it joined again later and replaced no member, the first join may have been another consumer's.
-func (c *classifier) noteSharedClientIDs(all []Fault) {
-	replacedEarly := func(f *Fault) bool {
-		return f.evicted() && f.Kinds[0] == FaultRestart && f.Successor != "" && f.Until < f.At
-	}
-	for _, series := range inSeries(all, replacedEarly) {
-		f := series[0]
-		joinedAgain := slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
-			return c.clues[i].at > f.At && elapsed(f.At, c.clues[i].at) < goneForGood
-		})
-		if len(series) > 1 || !joinedAgain || f.Inferred || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member) {
-			continue
-		}
-		f.Evidence, f.Decisive, f.Also = f.evictedBy(), logs.Place{}, []FaultKind{FaultCrash}
-		kinds := []FaultKind{FaultRestart, FaultPause, FaultNetwork}
-		if f.Symptom == SymptomNotRejoined || f.behaviour().HandlerHeartbeats {
-			kinds = []FaultKind{FaultSlow, FaultRestart, FaultPause}
-		}
-		f.conclude("Several consumers have that client ID, so the log does not show whether this one restarted or returned.", kinds...)
-		f.Handler = kinds[0] != FaultSlow && c.unknownLibrary(f)
-	}
-}
-
 // outage is a period in which the writes of a group failed.
 type outage struct {
 	from, to logs.Instant

@@ -19,9 +19,12 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	all := s.causesOfFaults(g, o, sizeChange)
 	onlyWaits := !slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
 	onlyShutdowns := len(all) == 1 && slices.Equal(all[0].Faults, []incident.FaultKind{incident.FaultDeployment})
-	if sizeChange.Evidence != "" && len(all) > 0 {
+	lead := &x.incident.Findings[0]
+	if sizeChange.Detail == incident.DetailAutoscaled && lead.Verdict == finding.Stuck && len(all) > 0 && !onlyShutdowns {
+		all[0].Evidence += " " + sizeChange.Evidence // the scaling only starts the rebalances that a member blocks
+	} else if sizeChange.Evidence != "" && len(all) > 0 {
 		all = slices.Insert(all, 0, sizeChange)
-	} else if lead := &x.incident.Findings[0]; onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
+	} else if onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {
 		// The waits only prolong those rebalances.
 		all = slices.Insert(all, 0, causeOf(lead))
 	} else if onlyShutdowns && o.Assume == "" || len(all) == 1 && o.Assume == incident.FaultDeployment {

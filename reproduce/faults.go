@@ -324,6 +324,9 @@ func (d *draft) overlap(l *life) time.Duration {
 	if l.end != expired || d.fate(l) != incident.FaultNetwork || l.fault.Kinds[0] != incident.FaultRestart {
 		return 0
 	}
+	if d.choices.joinedTooEarly(l.fault) { // that join was another consumer's
+		return 0
+	}
 	overlap := since(l.fault.Until, l.fault.At)
 	if overlap > Within && !slices.ContainsFunc(usualSessions, func(session time.Duration) bool { return (session - overlap).Abs() < Within }) {
 		return 0

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/sim/assignors"
 	"simulate/sim/scenario"
@@ -122,6 +123,13 @@ func (s *search) run(c choices) {
 	libraries := s.story.candidates()
 	c.silent = libraries[0]
 	s.settle(begin(s.story, c))
+	// Another library brings other timeouts, so the downtime of the hypotheses would differ by a guess. Try lost packets first.
+	if c.kind == incident.FaultNetwork && len(libraries) > 1 {
+		was := s.best
+		if vary(s, c, []bool{true}, func(c *choices, v bool) { c.lossy = v }); !s.fits() {
+			s.best = was
+		}
+	}
 	vary(s, c, libraries[1:], func(c *choices, v string) { c.silent = v })
 	if s.best == nil {
 		c.plain = true
