@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"simulate/incident/logs"
+	"simulate/internal/clientlib"
 )
 
 // noteSharedClientIDs doubts the restarts that rest on a join with the evicted member's client ID. Processes often share
@@ -35,18 +36,21 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 // spareJoins counts the later joins with the client ID of an evicted member that replaced no member. Each is the return of
 // that member, or shows that the group was growing.
 func (c *classifier) spareJoins(f *Fault, all []Fault) (n int) {
-	from, joins := f.Until, slices.Clone(c.newcomers[f.Client])
-	for i := range all {
-		leave := &all[i]
-		if leave.Symptom != SymptomLeft || leave.Client != f.Client {
-			continue
+	from, joins := max(f.At, f.Until), slices.Clone(c.newcomers[f.Client])
+	if c.hasSharedID(f) {
+		leaves := slices.DeleteFunc(slices.Clone(all), func(o Fault) bool { return o.Symptom != SymptomLeft || o.Client != f.Client })
+		leavesNear := func(of *Fault) bool {
+			return slices.ContainsFunc(leaves, func(o Fault) bool { return o.Member != of.Member && elapsed(of.At, o.At).Abs() < graceAndSession })
 		}
-		if elapsed(f.At, leave.At).Abs() < graceAndSession { // a rollout starts several pods before it stops the old ones
-			from = max(from, f.At)
+		if !leavesNear(f) { // a rollout also starts several pods before it stops the old ones
+			from = f.Until
 		}
-		// After a scale-down, the next join is no replacement.
-		if join, logged := c.added[leave.Successor]; logged && elapsed(leave.At, leave.Until) > restartWithin {
-			joins = append(joins, join)
+		for i := range leaves {
+			leave := &leaves[i]
+			scaledDown := elapsed(leave.At, leave.Until) > restartWithin || leave.Member == f.Successor && !leavesNear(leave)
+			if join, logged := c.added[leave.Successor]; logged && scaledDown {
+				joins = append(joins, join)
+			}
 		}
 	}
 	for _, i := range joins {
@@ -55,6 +59,15 @@ func (c *classifier) spareJoins(f *Fault, all []Fault) (n int) {
 		}
 	}
 	return n
+}
+
+// hasSharedID reports whether a member has its library's default client ID, or that of an older member that stayed.
+func (c *classifier) hasSharedID(f *Fault) bool {
+	library := clientlib.Of(logs.NoLibrary, f.Client)
+	isDefault := library.Name != "" && !library.StaysOnClose // Streams adds a UUID
+	return isDefault || slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
+		return c.clues[i].at < f.Since && !c.removed[c.clues[i].member]
+	})
 }
 
 // survivorAmong returns the index of the join with which an evicted member returned, if new processes with its client ID

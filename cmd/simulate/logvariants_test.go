@@ -427,7 +427,7 @@ config = { session.timeout.ms = 90000, rebalance.timeout.ms = 300000 }`,
 		},
 		{
 			"no wait that the log lacks", event(`do = "drop", who = ["app-1", "app-2"], for = "35s"`) + "client = \"sarama\"\nstart.every = \"370ms\"",
-			strings.Clone, "reproduce", `^REPRODUCED: network loss.*current +1\.\d/2/3 .*client=sarama`,
+			strings.Clone, "reproduce", `^REPRODUCED: network loss.*current +4\.[45]/2/3 .*session.timeout.ms=45s`, // 6 partitions for 45s
 		},
 		{
 			"no follow-up of a prevented eviction", `topic = [{ name = "t", partitions = 16, rate = "200/s" }]
