@@ -33,6 +33,10 @@ func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 	switch prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l); {
 	case joined >= prepared-1:
 		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
+	case stoppedOnPurpose && l.fault != nil && l.fault.Detail == incident.DetailRenamed && s.at(last)-s.at(prepared) > incident.LateJoin:
+		// A rollout stops the old pods as the new ones start. With a later stop, cooperative rebalancing would seem to gain.
+		rejoined, replaced := s.at(prepared)+heartbeat+time.Second, s.at(max(prepared, s.before(last, logs.MemberAdded)))
+		return min(max(rejoined, replaced), s.at(last)-time.Second/2)
 	case d.waitedFor(prepared) == last, stoppedOnPurpose && s.at(last)-s.at(prepared) > incident.LateJoin:
 		return s.at(last) - time.Second/2 // while it waited for others
 	case d.leads(last) == l.process && s.neverAssigned(last):
