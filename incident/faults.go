@@ -103,6 +103,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "unhandled error"
 	case d == faultdetail.SlowShutdown:
 		return "listener outlasted the shutdown"
+	case k == FaultSlow && d == faultdetail.Blocked:
+		return "blocked call"
 	case k == FaultSlow && d == faultdetail.Assigning:
 		return "slow assignor"
 	case k == FaultSlow && d == faultdetail.Handler:

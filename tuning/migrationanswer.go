@@ -30,6 +30,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 		unit += sessionClause(classic, consumer, s.group())
 	}
+	unclear := cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
 		return false, "Not for this cause: it saves " + amount + unit + ", but only while the crashes go on."
@@ -44,7 +45,11 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
-	case cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05:
+	case s.report.Production.Redelivered > 0 && g.Expected > -g.Needs && s.faults.AddedRedeliveries(ctx, consumer, classic, s.group()) > 0:
+		return false, "Only to avoid the redeliveries: its downtime is close to that of the recommendation."
+	case unclear && s.report.Outcome == Recommended:
+		return false, "No: its downtime is about that of the recommendation."
+	case unclear:
 		return false, "No: it makes no clear difference to the downtime."
 	case g.Expected > 0:
 		return false, "No: it saves " + amount + unit + ", and a migration should save " + metrics.Brief(seconds(g.Needs)) + "."

@@ -209,6 +209,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 	a.Relief, a.Needed = remedy.Relief(then, s.group()), remedy.ConsumersFor(then, s.slowestFleet(then))
 	if s.planned {
 		a.Daily, a.Ranges = s.daily(ctx, now, then), s.safeRanges(ctx, s.best)
+		a.Redelivered = s.faults.AddedRedeliveries(ctx, now, then, s.group())
 		a.Separable = s.separable(ctx, a.Daily.Current)
 		a.Current.Unformed, a.Chosen.Unformed = s.unformed, s.unformed && s.best == s.present
 		if s.assessCures(ctx, a); len(a.Incurable) > 0 || a.Chosen.Unformed || a.Chosen.Partial {

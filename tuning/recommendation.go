@@ -11,6 +11,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
+	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -153,6 +154,10 @@ func (s *Search) describeAdvice(best *candidate) {
 			s.warnOfOverride(now, f)
 		}
 	}
+	if n := r.Production.Redelivered; n > 0 {
+		r.Warnings = slices.Insert(r.Warnings, 0, "The scenario's faults then redeliver about "+textfmt.Count(n)+
+			" more records, so processing must be idempotent.")
+	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
 	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {
 		r.Production.ByChance = true
@@ -171,7 +176,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	}
 	scriptsStall := slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Stall })
 	if s.cause != nil && scriptsStall && r.Production.Applies(answer.RaisePoll) {
-		r.Warnings = slices.Insert(r.Warnings, 0, remedy.HangWarning) // it decides whether to apply the result
+		r.Warnings = slices.Insert(r.Warnings, 0, remedy.StallWarning(s.cause.Advises(answer.RepairService))) // it decides whether to apply the result
 	}
 	if objection := safety.Objection(now, then); objection != "" {
 		r.Warnings = append(r.Warnings, "Unsafe: "+objection+".")

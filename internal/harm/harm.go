@@ -17,6 +17,7 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // Noticeable is the length from which an outage, a batch or a callback counts by itself. A routine rebalance takes
@@ -116,9 +117,16 @@ func (f *Fault) Longest() (longest time.Duration) {
 	return longest
 }
 
+// stopsOthers reports whether a wait can hold up other members. Under the consumer protocol, a stalled static member that
+// leaves keeps the group in Reconciling, but only its own partitions wait.
+func (f *Fault) stopsOthers(w Wait) bool {
+	beganIt := slices.ContainsFunc(f.Triggered, func(r metrics.Rebalance) bool { return r.At == w.Since })
+	return f.Kind != answer.Stall || w.State != wire.Reconciling || !beganIt
+}
+
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
-	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
+	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: slices.ContainsFunc(f.Waits, f.stopsOthers)}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {

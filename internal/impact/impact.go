@@ -122,6 +122,15 @@ func KilledAsHealthy(runs []Impact) []Impact {
 	return runs
 }
 
+// WithoutOverruns returns runs in which poll timeouts count only if they evict a member.
+func WithoutOverruns(runs []Impact) []Impact {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].overruns = 0
+	}
+	return runs
+}
+
 // Stalled reports whether a group makes no progress at the end of a run: it is still stuck, its own work keeps getting
 // members evicted, or it receives the same records again and again and commits none. Its downtime can then be low.
 func Stalled(g *metrics.Group, end clock.Time) bool {
@@ -215,6 +224,7 @@ var (
 	longestWait = Measure{func(i Impact) float64 { return i.LongestWait.Seconds() }, 10, "longest_wait"}
 	stopped     = Measure{func(i Impact) float64 { return i.Stopped.Seconds() }, 3, "stopped"}
 	PeakLag     = Measure{func(i Impact) float64 { return float64(i.peakLag) }, 0, "peak_lag"}
+	redelivered = Measure{func(i Impact) float64 { return float64(i.Redelivered) }, 500, "redelivered"} // one default batch
 	lastLag     = Measure{func(i Impact) float64 { return float64(i.lastLag) }, 0, "last_lag"}
 	allowed     = Measure{func(i Impact) float64 { return i.allowed.Seconds() }, 0, "allowed"}
 )
@@ -328,6 +338,16 @@ func LossTrend(shift Shifts) int {
 		return cmp.Or(shift(Loss).Trend, lost.Trend)
 	}
 	return shift(Loss).Trend
+}
+
+// AddedRedeliveries returns how many more records a change delivers twice. It returns 0 unless their number clearly doubles.
+// Every consumer has to tolerate some, so they are a cost to state and do not decide the effect.
+func AddedRedeliveries(before, after []Impact) int64 {
+	s := Between(before, after)(redelivered)
+	if s.Trend <= 0 || s.After <= 2*s.Before {
+		return 0
+	}
+	return int64(math.Round(s.After - s.Before))
 }
 
 // EvictsSooner reports whether healthy members are still evicted, but by a shorter timeout. That is a trade-off at best. A command

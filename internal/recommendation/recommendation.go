@@ -188,7 +188,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Summary = "stop the " + loop + " before you apply the change below. It gives " + gain(t)
 		}
 	}
-	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) {
+	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) && !a.Cause.Advises(answer.RepairService) {
 		f.Summary += ", if the stall is slow work"
 	}
 	if a.Applies(answer.Dynamic) { // the snippet has only a comment

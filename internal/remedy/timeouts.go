@@ -17,9 +17,14 @@ const (
 	rebalanceKey    = "rebalance.timeout.ms"
 )
 
-// HangWarning is the condition for a longer poll interval after a stall, which can stand for slow work or for a hang.
-const HangWarning = "Allow more time between polls only if the stall is slow work. " +
-	"If the consumer hangs, its eviction frees its partitions."
+// StallWarning returns the condition for a longer poll interval after a stall. Unless the member waited for another service,
+// a stall can stand for slow work or for a hang.
+func StallWarning(waitedForService bool) string {
+	if waitedForService {
+		return "More time between polls covers only short outages of that service, so put a timeout on the call too."
+	}
+	return "Allow more time between polls only if the stall is slow work. If the consumer hangs, its eviction frees its partitions."
+}
 
 // RequestKey is the setting that a short session timeout of a Java consumer needs lowered too.
 const RequestKey = "request.timeout.ms"
@@ -38,6 +43,9 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p := z.longerSession(silence)
 		if z.Subject.Client().Probed {
 			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
+		}
+		if z.Fault == answer.SlowAssignor {
+			p.Undecided = "Every rebalance then waits for the assignor, also after a crash."
 		}
 		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
 		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
@@ -68,7 +76,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		revocation, _ := SlowRevocation(z.Subject.Scenario, z.fleet)
 		p := z.poll(answer.Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))
 		if z.Fault == answer.Stall {
-			p.Cost = HangWarning
+			p.Cost = StallWarning(z.BriefWait)
 		}
 		return when(z.PollExpired && !z.Permanent, p.withProbe("poll", z.relaxProbe(0, p.size)))
 	case answer.OutlastHeartbeat:

@@ -41,7 +41,8 @@ type Assessment struct {
 	TooSmall     *Option  // the largest gain that is not worth a change
 	Undecided    *Option  // the largest gain that depends on a guess
 
-	AboveLimit time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
+	Redelivered int64         // the records that the chosen settings add to the redeliveries of one fault, if they are many
+	AboveLimit  time.Duration // the session timeout that would outlast the longest pause, if the brokers refuse it; or 0
 
 	PartlyCurable    bool   // a longer timeout would prevent some evictions, but the judge finds it harmful in the script's failover
 	Hangs            bool   // a consumer of the script never polls again, and no shorter poll interval was tested

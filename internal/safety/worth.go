@@ -131,10 +131,7 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 	partitions, then := float64(Partitions(before, group)), Costs(after, group)
 	alike := func(a, b Result) bool { return a.Downtime == b.Downtime && a.Harm() == b.Harm() }
 	for i, cost := range Costs(before, group) {
-		a, b, first := cost.Fault, then[i].Fault, ScreeningRuns
-		if a.From > 0 { // a single fault
-			first /= 2
-		}
+		a, b, first := cost.Fault, then[i].Fault, cost.screeningRuns()
 		if slices.EqualFunc(r.Sample(ctx, a, first), r.Sample(ctx, b, first), alike) {
 			continue
 		}
@@ -171,4 +168,22 @@ func (r *Runner) Gain(ctx context.Context, before, after *scenario.Scenario, gro
 		g.Needs = max(g.Needs, least)
 	}
 	return g
+}
+
+// AddedRedeliveries returns the most records that a change adds to the redeliveries of one fault, or 0 if they are few.
+func (r *Runner) AddedRedeliveries(ctx context.Context, before, after *scenario.Scenario, group string) (most int64) {
+	then := Costs(after, group)
+	for i, cost := range Costs(before, group) {
+		n := cost.screeningRuns()
+		most = max(most, impact.AddedRedeliveries(Impacts(r.Sample(ctx, cost.Fault, n)), Impacts(r.Sample(ctx, then[i].Fault, n))))
+	}
+	return most
+}
+
+// screeningRuns returns how many runs show whether a change affects a fault. A single event needs fewer than a script.
+func (f Fault) screeningRuns() int {
+	if f.From > 0 {
+		return ScreeningRuns / 2
+	}
+	return ScreeningRuns
 }

@@ -17,6 +17,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
+	"simulate/internal/textfmt"
 	"simulate/lint"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -152,9 +153,23 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		if skipped != nil && p.ID == answer.Cooperative && remedy.PicksSlowRevoker(b.Scenario) {
 			r.Effect = answer.Undecided
 		}
-		r.Notes = slices.Concat(r.Notes, skipped, r.Costs)
+		r.Notes = slices.Concat(r.Notes, skipped, b.redeliveryCost(before, after), r.Costs)
 	}
 	return r, err
+}
+
+// redeliveryCost states the records that only the changed scenario delivers twice, if they are many.
+func (b *Bench) redeliveryCost(before, after []impact.Impact) []string {
+	if b.Shown == nil { // a reproduced load is a guess
+		return nil
+	}
+	if n := impact.AddedRedeliveries(before[:1], after[:1]); n > 0 {
+		return []string{"It redelivers " + textfmt.Count(n) + " more records, so processing must be idempotent."}
+	}
+	if n := impact.AddedRedeliveries(before, after); n > 0 {
+		return []string{"With other seeds and timing, it redelivers " + textfmt.Count(n) + " more records on average."}
+	}
+	return nil
 }
 
 // isLucky reports whether the shown run has under half the usual downtime, so that it cannot rule out a gain.
@@ -242,6 +257,9 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case p.WaitsOut:
 		r.Effect = answer.TradeOff
 		return "It avoids the evictions, but not the outage, and it delays every failover.", nil
+	case b.onlyEndsOverruns(p, baseline, r.Jittered):
+		r.Effect = answer.TradeOff
+		return "It saves no downtime.", nil
 	case b.leavesSlowRevocation(r.Scenario):
 		r.Effect = answer.Undecided
 		return "Three batches still exceed max.poll.interval.ms, so another join or leave can evict members again.", nil
@@ -266,6 +284,15 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 		return "", err
 	}
 	return "", nil
+}
+
+// onlyEndsOverruns reports whether a longer poll interval only spares a static member its poll timeout in a scripted stall.
+// That member was not evicted, and a hang would be detected later.
+func (b *Bench) onlyEndsOverruns(p *remedy.Proposal, before, after []impact.Impact) bool {
+	if p.ID != answer.RaisePoll || !slices.Equal(p.Faults, []answer.Fault{answer.Stall}) || remedy.HasRates(b.Scenario, b.Group.Name) {
+		return false
+	}
+	return impact.Judge(impact.WithoutOverruns(before), impact.WithoutOverruns(after), b.Group.Partitions) == answer.NoGain
 }
 
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.

@@ -115,7 +115,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)
 	}
 	for i := range f.Fixes {
-		if fix := &f.Fixes[i]; fault.Kind == answer.Stall && fix.ID == answer.RaisePoll {
+		if fix := &f.Fixes[i]; fault.Kind == answer.Stall && fix.ID == answer.RaisePoll && !c.BriefWait {
 			fix.Change += ", if the stall is slow work"
 		}
 	}

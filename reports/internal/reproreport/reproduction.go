@@ -147,7 +147,7 @@ func headline(r *reproduce.Reproduction) string {
 		}
 	}
 	if r.Routine && r.EpochsOnly {
-		what += " (routine, no fault logged)"
+		what += " (no fault logged)"
 	} else if r.Routine {
 		what += " (routine, no fault)"
 	}

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// Cooperative members keep consuming in a long rebalance, but cannot commit before their partitions move.
+func TestAdviceStatesItsRedeliveries(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(12), autoscaled("java", 7), eventAt("2m", "stall", `who = "app-2"`, `for = "4m"`))
+	changed := screenOf(t, "run", "app.toml", "--no-verify", "--set", "partition.assignment.strategy=cooperative-sticky")
+	count := regexp.MustCompile(`([\d,]+) redelivered`).FindStringSubmatch(changed)
+	if count == nil {
+		t.Fatalf("nothing is redelivered in\n%s", changed)
+	}
+	wantAll(t, screenOf(t, "run", "app.toml"), "It redelivers "+count[1]+" more records")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "then redeliver about", "KIP-848 Only to avoid the redeliveries")
+}
+
+func TestALongerTimeoutWithoutAGainIsNotAdvised(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 4\nstatic = true\nconfig.max.poll.interval.ms = 90000",
+		eventAt("2m", "stall", `who = "app-4"`, `for = "2m"`))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "trade-off", "It saves no downtime.")
+	wantNone(t, screen, "Try A")
+
+	saveApp(t, twelveMinutes, "count = 5\nclient = \"connect\"",
+		eventAt("2m", "slow-assign", `who = "leader(app)"`, `for = "70s"`)+eventAt("130s", "scale", `who = "app"`, "to = 6"))
+	screen = screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "Every rebalance then waits for the assignor")
+	wantNone(t, screen, "Try A")
+}
+
+func TestAWaitForAServiceIsNotCalledSlowWork(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 3\nconfig.max.poll.interval.ms = 30000",
+		eventAt("2m", "stall", `who = "app"`, `for = "50s"`, `cause = "dependency"`))
+	for _, command := range testenv.Sample([]string{"run", "tune"}) {
+		screen := screenOf(t, command, "app.toml", "-q")
+		wantAll(t, screen, "covers only short outages of that service")
+		wantNone(t, screen, "slow work")
+	}
+}
+
+// Its temporary leave keeps the group in Reconciling, but no other member waits.
+func TestAStalledStaticMemberOfAConsumerGroupBlocksNoOne(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, "count = 4\nstatic = true\nconfig.group.protocol = \"consumer\"", eventAt("5m", "stall", `who = "app-2"`, `for = "7m"`))
+	screen := screenOf(t, "tune", "app.toml", "-q")
+	wantAll(t, screen, "max.poll.interval.ms=900000")
+	wantNone(t, screen, "No acceptable setting", "Remove group.instance.id")
+}
+
+// The old pods have stopped long before the join phase ends, so no assignor keeps their partitions consumed.
+func TestCooperativeRebalancingDoesNotHelpNewInstanceIDs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(20), fleetOf("java", 4, "15s", true)+"\nconfig.session.timeout.ms = 300000", rolloutOf("deployment"))
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	if !regexp.MustCompile(`current 11\d\.\d .*cooperative-sticky [\d. ]+no gain`).MatchString(screen) {
+		t.Errorf("want 12 partitions down for two sessions, with either assignor, in\n%s", screen)
+	}
+}
