@@ -38,10 +38,15 @@ func (f *Fault) patience() time.Duration {
 	return cmp.Or(f.limit, kafka.DefaultPollInterval)
 }
 
+// missedPoll reports whether max.poll.interval.ms expired for a dynamic or a static member.
+func (f *Fault) missedPoll() bool {
+	return f.Symptom == SymptomPollTimeout || f.expiredAfterPollTimeout()
+}
+
 // stalled reports whether a member stopped polling, or probably sent no heartbeats because its handler was running.
 func (f *Fault) stalled() bool {
 	lost := f.Symptom == SymptomExpired || f.Symptom == SymptomRemoved
-	return f.Symptom == SymptomPollTimeout || f.expiredAfterPollTimeout() || lost && f.Library == logs.KafkaJS && f.Kinds[0] == FaultSlow
+	return f.missedPoll() || lost && f.Library == logs.KafkaJS && f.Kinds[0] == FaultSlow
 }
 
 // stalledUntil returns the end of a fault. A log without joins has one fault for all its poll timeouts.

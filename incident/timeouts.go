@@ -54,11 +54,10 @@ func (f *Fault) noteListed(l *clientLog) {
 // sharePollInterval gives a logged poll interval to the members that timed out at the same time. Those that did so at another
 // time may belong to an application with other settings.
 func sharePollInterval(all []Fault) {
-	timedOut := func(f *Fault) bool { return f.Symptom == SymptomPollTimeout || f.expiredAfterPollTimeout() }
-	logged := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return !timedOut(&f) || f.limit == 0 || f.Callback })
+	logged := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return !f.missedPoll() || f.limit == 0 || f.Callback })
 	for i := range all {
 		for j := range logged {
-			if f, peer := &all[i], &logged[j]; f.limit == 0 && timedOut(f) && f.coincidesWith(peer) {
+			if f, peer := &all[i], &logged[j]; f.limit == 0 && f.missedPoll() && f.coincidesWith(peer) {
 				f.limit, f.Timeout = peer.limit, cmp.Or(f.Timeout, peer.Timeout)
 			}
 		}

@@ -211,7 +211,7 @@ func (d *draft) onset(a *act, l, next *life) {
 // guessesRestart reports whether a static member restarts after assumedRestart, because the logs show only its return.
 func (d *draft) guessesRestart(l *life) bool {
 	stopLogged := l.fault != nil && l.fault.At < l.fault.Until
-	return l.end == replaced && !l.consumer && !stopLogged && !l.absent() && d.fate(l) == incident.FaultRestart
+	return l.end == replaced && !l.consumer && !stopLogged && !l.absent() && !transient(d.fate(l))
 }
 
 // placeStart starts a process so that it joins when it did.

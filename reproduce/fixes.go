@@ -132,6 +132,10 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if stallsImitateWaits && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) {
 			continue
 		}
+		// Its gain would depend on when the old pods stopped, which the log does not show.
+		if renamed := len(worst) > 0 && worst[0][0].Detail == incident.DetailRenamed; renamed && p.ID == answer.Cooperative {
+			continue
+		}
 		if cannotClose := hangs && len(drafts) == 1; cannotClose && p.ID == answer.CloseOnExit {
 			continue
 		}

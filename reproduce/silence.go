@@ -34,7 +34,7 @@ func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 	case joined >= prepared-1:
 		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
 	case stoppedOnPurpose && l.fault != nil && l.fault.Detail == incident.DetailRenamed && s.at(last)-s.at(prepared) > incident.LateJoin:
-		// A rollout stops the old pods as the new ones start. With a later stop, cooperative rebalancing would seem to gain.
+		// A rollout stops the old pods as the new ones start.
 		rejoined, replaced := s.at(prepared)+heartbeat+time.Second, s.at(max(prepared, s.before(last, logs.MemberAdded)))
 		return min(max(rejoined, replaced), s.at(last)-time.Second/2)
 	case d.waitedFor(prepared) == last, stoppedOnPurpose && s.at(last)-s.at(prepared) > incident.LateJoin:

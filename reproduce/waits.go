@@ -9,8 +9,9 @@ import (
 	"simulate/incident/logs"
 )
 
-// waitsDiffer reports whether the run lacks the log's longest join phase or sync phase, or waits where the log does
-// not. Either would distort the downtime that fixes are judged by. The log is over at until, and the run at runEnd.
+// waitsDiffer reports whether the run lacks the log's longest join phase or sync phase, lacks a third of their total, or waits
+// where the log does not. Each would distort the downtime that fixes are judged by.
+// The log is over at until, and the run at runEnd.
 func (c *comparison) waitsDiffer(until, runEnd time.Duration) bool {
 	// A race decides whether a failing member still leads, so only a long sync phase makes a run another incident.
 	const slack = incident.DefaultStuckAfter / 2
@@ -40,7 +41,9 @@ func (c *comparison) phasesDiffer(phase logs.Kind, slack, until, runEnd time.Dur
 			return true
 		}
 	}
-	return (want - got).Abs() > tolerance
+	missing := timeInPhase(c.observed, phase) - timeInPhase(c.simulated, phase)
+	lacksAStuckOne := want > incident.DefaultStuckAfter && missing > max(incident.DefaultStuckAfter, timeInPhase(c.observed, phase)/3)
+	return (want-got).Abs() > tolerance || lacksAStuckOne
 }
 
 // phaseAt returns the length of the phase that a moment begins, if it begins one whose end is known.
@@ -64,4 +67,13 @@ func longestPhase(all []moment, phase logs.Kind, until time.Duration) (longest t
 		}
 	}
 	return longest
+}
+
+// timeInPhase sums the phases of a kind whose end is known.
+func timeInPhase(all []moment, phase logs.Kind) (total time.Duration) {
+	for i := range all {
+		length, _ := phaseAt(all, phase, i)
+		total += length
+	}
+	return total
 }

@@ -139,6 +139,9 @@ func (s *Search) describeAdvice(best *candidate) {
 				metrics.Brief(batch.Round(time.Second))+". Faster processing shortens that wait.")
 		}
 	}
+	if r.Production.Relaxed {
+		r.Warnings = append(r.Warnings, "With the longer liveness probe, a hung pod restarts later.")
+	}
 	const longestRestart = 10 * time.Minute
 	if lost := r.Production.Chosen.Lost; s.planned && lost > longestRestart {
 		r.Warnings = append(r.Warnings, "A static member that does not return, as after a lost node, stops its partitions for "+

@@ -62,7 +62,32 @@ func TestCooperativeRebalancingDoesNotHelpNewInstanceIDs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(20), fleetOf("java", 4, "15s", true)+"\nconfig.session.timeout.ms = 300000", rolloutOf("deployment"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	if !regexp.MustCompile(`current 11\d\.\d .*cooperative-sticky [\d. ]+no gain`).MatchString(screen) {
-		t.Errorf("want 12 partitions down for two sessions, with either assignor, in\n%s", screen)
+	if !regexp.MustCompile(`current 11\d\.\d `).MatchString(screen) {
+		t.Errorf("want 12 partitions down for two sessions in\n%s", screen)
 	}
+	wantNone(t, screen, "cooperative")
+}
+
+func TestAnOptionKeepsItsLetter(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"40/s\" }]",
+		fleetOf("spring", 4, "25s", false)+"\nper-record = \"50ms\"\npod.liveness = { initial-delay = \"40s\", poll-within = \"60s\" }",
+		eventAt("5m", "stall", `who = "app-2"`, `for = "3m"`))
+	brief := screenOf(t, "run", "app.toml")
+	wantAll(t, brief, "--verbose shows 1 more option", ") liveness")
+	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), regexp.MustCompile(`[A-H]\) [a-z]\S+`).FindAllString(brief, -1)...)
+}
+
+func TestReproduceStatesWhatNoFlagGave(t *testing.T) {
+	t.Chdir(t.TempDir())
+	given := []string{
+		"reproduce", "server.log", "--client", "java", "--set", "partitions=12", "--set", "session.timeout.ms=3m",
+		"--set", "max.poll.interval.ms=5m", "-o",
+	}
+	const fleet = "count = 4\nconfig.session.timeout.ms = 180000"
+	saveLog(t, twelveMinutes, fleet, eventAt("5m", "restart", `who = "app-2"`, "graceful = false", `down = "5s"`))
+	wantAll(t, screenOf(t, append(given, "a.toml")...), "Assumed No load.")
+
+	saveLog(t, twelveMinutes, fleet+"\nstatic = true", eventAt("2m", "rolling-restart", `who = "app"`, `down = "90s"`, `gap = "10s"`))
+	wantAll(t, screenOf(t, append(given, "b.toml")...), "does not show how long", "Restarts of 3s")
 }

@@ -190,6 +190,7 @@ type Incident struct {
 	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
 	Candidates []Candidate
+	Columns    []string // the short name of each tested hypothesis
 	Rows       []TestedFix
 	Current    TestedFix // the row without a fix
 

@@ -30,7 +30,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if slowComesFirst(r) && a.Withheld != "" && a.Repair != "" { // the checks for a lesser fault would displace both
 		a.Candidates = nil
 	}
-	a.Current, a.Rows = currentRow(r), rows(r, &a)
+	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
 	return a
 }
@@ -301,6 +301,9 @@ func untested(r *reproduce.Reproduction) string {
 		return "The scenario has only the starts and stops. To compare fixes, add their cause to it and use simulate run."
 	case r.Routine && r.EpochsOnly:
 		return hidesRevocations + "a planned change" + ifUnplanned
+	case r.Routine && slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "down" }):
+		return "A static member's partitions wait while it restarts, and this log does not show how long: check the group's lag. " +
+			"Otherwise, a planned change" + ifUnplanned
 	case r.Routine:
 		return "A planned change" + ifUnplanned + " A slow assign callback shows only in the lag."
 	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:

@@ -2,7 +2,9 @@ package conclusion
 
 import (
 	"slices"
+	"strings"
 
+	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/faultdetail"
 	"simulate/reproduce"
@@ -10,6 +12,20 @@ import (
 
 // canHarm is the effect of a fix that is harmful under one of the faults that the logs allow.
 const canHarm = "CAN HARM"
+
+// columns names the tested hypotheses. One can also take another eviction for a restart, which then decides its figures.
+func columns(r *reproduce.Reproduction) (names []string) {
+	lacksRestart := func(h reproduce.Hypothesis) bool { return !slices.Contains(h.Faults, incident.FaultRestart) }
+	for _, o := range r.Current {
+		name, _, _ := strings.Cut(string(o.Fault), "-")
+		restarts := slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return h.Fault == o.Fault && !lacksRestart(h) })
+		if o.Fault == incident.FaultSlow && restarts && slices.ContainsFunc(r.Hypotheses, lacksRestart) {
+			name += "+restart"
+		}
+		names = append(names, name)
+	}
+	return names
+}
 
 // currentRow returns the row without a fix.
 func currentRow(r *reproduce.Reproduction) (row answer.TestedFix) {
@@ -45,6 +61,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		}
 		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.Blocked {
 			row.Title = "the call returns in time"
+		}
+		if f.ID == string(answer.Cooperative) && f.Outcomes[0].Effect == reproduce.Depends {
+			row.Title = "cooperative, if short batches"
 		}
 		for i, o := range f.Outcomes {
 			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]))

@@ -98,7 +98,7 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 		then := "Each old static member keeps its partitions until its session expires, and can block a rebalance that long."
 		if session := to.Plan.Config.SessionTimeout; session > answer.DefaultSession && session == from.Plan.Config.SessionTimeout {
 			then += " Lower the session timeout to " + Span(answer.DefaultSession) +
-				" too, unless pauses need more: each crash would stop partitions for " + Span(session) + "."
+				" too, unless pauses or batches need more: each crash would stop partitions for " + Span(session) + "."
 		} else if from.Plan.Config.SessionTimeout > answer.DefaultSession && !from.Plan.Config.ConsumerProtocol {
 			then = "Each stopped static member blocks rebalances for up to " + Span(from.Plan.Config.SessionTimeout) +
 				", unless you remove it with Admin.removeMembersFromConsumerGroup."

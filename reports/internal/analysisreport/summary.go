@@ -70,10 +70,11 @@ func (a *Analysis) summary(g *incident.Group) summary {
 		s.Also = append(s.Also, text+".")
 	}
 	s.Collect = textfmt.Clean(a.diagnosis(g).Collect)
-	if f.Simulated && f.Verdict.Problem() {
-		s.Next = `Run "simulate reproduce" on the same logs to test fixes.`
-	} else if s.Collect != "" {
+	if s.Collect != "" {
 		s.Next = "Collect " + strings.ToLower(s.Collect[:1]) + s.Collect[1:]
+	}
+	if f.Simulated && f.Verdict.Problem() {
+		s.Next = strings.TrimSpace(s.Next + ` Run "simulate reproduce" on the same logs to test fixes.`)
 	}
 	return s
 }

@@ -63,8 +63,7 @@ func (p *page) fixTable() {
 		if t.Head = []string{"Fix"}; p.a.Repair != "" && p.a.Try >= 0 {
 			t.Head[0] = "Fix, by lesser fault"
 		}
-		for _, o := range r.Current {
-			name, _, _ := strings.Cut(string(o.Fault), "-")
+		for _, name := range p.a.Columns {
 			t.Head = append(t.Head, "If "+name)
 		}
 	}

@@ -276,8 +276,12 @@ func (p *page) assumed() {
 			derived = append(derived, text)
 		}
 	}
+	give := " Give yours with --from, --set or --client."
 	if assumed == nil && derived == nil {
-		return
+		if len(p.r.Fixes) == 0 {
+			return
+		}
+		give = " Add yours to the scenario." // the table still rests on the load
 	}
 	if p.a.Stateless {
 		assumed = append(assumed, "no state (restore-time)")
@@ -290,10 +294,10 @@ func (p *page) assumed() {
 	if derived != nil {
 		text += " Inferred: " + strings.Join(derived, ", ") + "."
 	}
-	if assumed == nil {
+	if startsWithSetting := assumed != nil && strings.Contains(assumed[0], "="); !startsWithSetting {
 		text = textfmt.Capital(text)
 	}
-	p.Labelled("Assumed", text+" Give yours with --from, --set or --client.")
+	p.Labelled("Assumed", text+give)
 }
 
 // otherAssumptions lists the settings that the other columns of the fix table rest on.

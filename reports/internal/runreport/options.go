@@ -76,6 +76,17 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	return o
 }
 
+// letterOf names an option by its row in the full table, so that a letter means the same option in every format.
+func letterOf(all []runner.Option, index int) string {
+	letter := 'A'
+	for _, earlier := range all[:index] {
+		if !earlier.Removal && earlier.Effect != answer.NoGain {
+			letter++
+		}
+	}
+	return string(letter)
+}
+
 // add adds a row with its notes, and before the first one the head and the current figures.
 func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted bool) {
 	option, try := &a.Options[index], index == g.Try
@@ -91,7 +102,7 @@ func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted b
 			o.Notes = append(o.Notes, "Downtime includes the startup.")
 		}
 	}
-	letter, notes := string(rune('A'+len(o.Table.Rows)-1)), option.Notes
+	letter, notes := letterOf(a.Options, index), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
 	if g.Options[index].OtherFault && option.Effect.Gains() {
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
