@@ -22,7 +22,7 @@ type logFile interface {
 type fileSystem struct{ fs fs.FS }
 
 func (f fileSystem) expand(paths []string) ([]string, []error) {
-	if f.fs == nil {
+	if hasOSFiles && f.fs == nil {
 		return expand(paths)
 	}
 	return paths, nil

@@ -291,7 +291,7 @@ func (d *drawing) addLag(c *metrics.Curves) {
 		from, to := Time(d.LagDetail.Since), min(Time(d.LagDetail.Until), d.end)
 		levels = slices.DeleteFunc(slices.Clone(levels), func(l metrics.Level) bool { return from <= l.At && l.At <= to })
 		levels = append(levels, d.metrics.LagExtremes(c.Group, from, to)...)
-		slices.SortStableFunc(levels, func(a, b metrics.Level) int { return cmp.Compare(a.At, b.At) })
+		stable.Sort(levels, func(a, b metrics.Level) int { return cmp.Compare(a.At, b.At) })
 	}
 	for _, l := range levels {
 		d.Lag = append(d.Lag, Point{Seconds(l.At), float64(l.N)})
