@@ -268,7 +268,7 @@ func (p *page) assumed() {
 		case s.Key == "count" && len(p.r.Current) > 0:
 			assumed = append(assumed, "a group of "+s.Value+" (count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
-			assumed = append(assumed, "restarts of "+s.Value+" (down)")
+			assumed = append(assumed, "restarts of "+s.Value+" (edit down in the scenario)")
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
 			assumed = append(assumed, text)
