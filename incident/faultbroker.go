@@ -259,7 +259,7 @@ func (c *classifier) succeed(f *Fault, from int) {
 		return
 	}
 	if own == nil && f.evicted() {
-		n += c.survivorAmong(joins[n:], f)
+		n += c.startsBeforeReturn(joins[n:], f)
 	}
 	next := c.clues[joins[n]]
 	stayed := func(join int) bool {

@@ -111,6 +111,8 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow handler"
 	case k == FaultSlow && d == faultdetail.Revoking:
 		return "slow revoke callback"
+	case k == FaultDeployment && d == DetailAutoscaled:
+		return "repeated scaling"
 	case k == FaultDeployment && d == DetailRetired:
 		return "scale-down or shutdown"
 	case k == FaultDeployment && (d == DetailRenamed || d == faultdetail.Filtered):

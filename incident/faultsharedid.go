@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
@@ -16,8 +17,11 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 	hasOtherEvidence := func(f *Fault) bool {
 		return f.Inferred || f.Detail != NoDetail || c.logOf[f.Member] != nil || c.static(f.Member)
 	}
+	leaves := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return f.Symptom != SymptomLeft })
 	for _, series := range inSeries(all, restsOnJoin) {
-		explained := func(f *Fault) bool { return hasOtherEvidence(f) || c.spareJoins(f, all) < len(series) }
+		explained := func(f *Fault) bool {
+			return hasOtherEvidence(f) || c.spareJoins(f, leaves, len(series) > 1) < len(series)
+		}
 		if slices.ContainsFunc(series, explained) {
 			continue
 		}
@@ -33,28 +37,33 @@ func (c *classifier) noteSharedClientIDs(all []Fault) {
 	}
 }
 
-// spareJoins counts the later joins with the client ID of an evicted member that replaced no member. Each is the return of
-// that member, or shows that the group was growing.
-func (c *classifier) spareJoins(f *Fault, all []Fault) (n int) {
-	from, joins := max(f.At, f.Until), slices.Clone(c.newcomers[f.Client])
-	if c.hasSharedID(f) {
-		leaves := slices.DeleteFunc(slices.Clone(all), func(o Fault) bool { return o.Symptom != SymptomLeft || o.Client != f.Client })
-		leavesNear := func(of *Fault) bool {
-			return slices.ContainsFunc(leaves, func(o Fault) bool { return o.Member != of.Member && elapsed(of.At, o.At).Abs() < graceAndSession })
-		}
-		if !leavesNear(f) { // a rollout also starts several pods before it stops the old ones
-			from = f.Until
-		}
-		for i := range leaves {
-			leave := &leaves[i]
-			scaledDown := elapsed(leave.At, leave.Until) > restartWithin || leave.Member == f.Successor && !leavesNear(leave)
-			if join, logged := c.added[leave.Successor]; logged && scaledDown {
-				joins = append(joins, join)
-			}
+// spareJoins counts the joins with the client ID of an evicted member, besides that of its successor, that can be its
+// return or a scale-up. withOthers says that other members were evicted at about that time.
+func (c *classifier) spareJoins(f *Fault, leaves []Fault, withOthers bool) (spare int) {
+	shared := c.hasSharedID(f)
+	for _, i := range c.newcomers[f.Client] {
+		join := c.clues[i]
+		inRollout := leavesNear(leaves, join.at, graceAndSession) > 0 // which starts pods before it stops the old ones
+		switch {
+		case join.at <= f.Until, elapsed(f.At, join.at) >= goneForGood:
+		case f.Until > f.At && startedBy(c.reasons[join.member]):
+		case join.at > f.At && !withOthers, shared && !inRollout:
+			spare++
 		}
 	}
-	for _, i := range joins {
-		if at := c.clues[i].at; at > from && elapsed(f.At, at) < goneForGood {
+	// If the autoscaler has removed its pod by then, the return looks like a slow restart of that pod.
+	for _, leave := range leaves {
+		slowRestart := leave.Member == f.Successor && elapsed(leave.At, leave.Until) > restartWithin && elapsed(f.At, leave.Until) < goneForGood
+		if shared && slowRestart && leavesNear(leaves, leave.At, rolloutStep) == 1 && !startedBy(c.reasons[leave.Successor]) {
+			spare++
+		}
+	}
+	return spare
+}
+
+func leavesNear(leaves []Fault, at logs.Instant, within time.Duration) (n int) {
+	for i := range leaves {
+		if elapsed(at, leaves[i].At).Abs() < within {
 			n++
 		}
 	}
@@ -70,9 +79,9 @@ func (c *classifier) hasSharedID(f *Fault) bool {
 	})
 }
 
-// survivorAmong returns the index of the join with which an evicted member returned, if new processes with its client ID
-// joined first. It returns 0 if no join reason shows a return, or if that can be another member's.
-func (c *classifier) survivorAmong(joins []int, f *Fault) int {
+// startsBeforeReturn counts the new processes with an evicted member's client ID that joined before it returned. It
+// returns 0 if no join reason shows a return, or if that can be another member's.
+func (c *classifier) startsBeforeReturn(joins []int, f *Fault) int {
 	n := slices.IndexFunc(joins, func(i int) bool { return !startedBy(c.reasons[c.clues[i].member]) })
 	if n <= 0 {
 		return 0

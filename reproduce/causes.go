@@ -21,7 +21,10 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	onlyShutdowns := len(all) == 1 && slices.Equal(all[0].Faults, []incident.FaultKind{incident.FaultDeployment})
 	lead := &x.incident.Findings[0]
 	if sizeChange.Detail == incident.DetailAutoscaled && lead.Verdict == finding.Stuck && len(all) > 0 && !onlyShutdowns {
-		all[0].Evidence += " " + sizeChange.Evidence // the scaling only starts the rebalances that a member blocks
+		// The scaling only starts the rebalances that a member blocks.
+		if i := slices.IndexFunc(all, func(c Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }); i >= 0 {
+			all[i].Evidence, all[i].Detail, all[i].Count = sizeChange.Evidence, sizeChange.Detail, 1
+		}
 	} else if sizeChange.Evidence != "" && len(all) > 0 {
 		all = slices.Insert(all, 0, sizeChange)
 	} else if onlyWaits && o.Assume == "" && triggerOf(lead) != incident.NoDetail {

@@ -41,8 +41,9 @@ func (c *comparison) phasesDiffer(phase logs.Kind, slack, until, runEnd time.Dur
 			return true
 		}
 	}
-	missing := timeInPhase(c.observed, phase) - timeInPhase(c.simulated, phase)
-	lacksAStuckOne := want > incident.DefaultStuckAfter && missing > max(incident.DefaultStuckAfter, timeInPhase(c.observed, phase)/3)
+	total := timeInPhase(c.observed, phase)
+	missing := total - timeInPhase(c.simulated, phase)
+	lacksAStuckOne := want > incident.DefaultStuckAfter && missing > max(incident.DefaultStuckAfter, total/3)
 	return (want-got).Abs() > tolerance || lacksAStuckOne
 }
 

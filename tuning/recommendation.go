@@ -158,8 +158,8 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	if n := r.Production.Redelivered; n > 0 {
-		r.Warnings = slices.Insert(r.Warnings, 0, "The scenario's faults then redeliver about "+textfmt.Count(n)+
-			" more records, so processing must be idempotent.")
+		r.Warnings = slices.Insert(r.Warnings, 0, "With this change, about "+textfmt.Count(n)+
+			" more records are redelivered, so processing must be idempotent.")
 	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
 	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {

@@ -18,7 +18,7 @@ func TestAdviceStatesItsRedeliveries(t *testing.T) {
 		t.Fatalf("nothing is redelivered in\n%s", changed)
 	}
 	wantAll(t, screenOf(t, "run", "app.toml"), "It redelivers "+count[1]+" more records")
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "then redeliver about", "KIP-848 Only to avoid the redeliveries")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "more records are redelivered", "KIP-848 Only to avoid the redeliveries")
 }
 
 func TestALongerTimeoutWithoutAGainIsNotAdvised(t *testing.T) {

@@ -30,6 +30,9 @@ func TestAScaleUpDoesNotHideTheFaultBehindIt(t *testing.T) {
 		client := []string{"java", "spring", "franz-go", "librdkafka", "sarama"}[draw.IntN(5)]
 		fault := []struct{ do, title string }{{"pause", "process pause"}, {"drop", "network loss"}}[draw.IntN(2)]
 		more, times, seconds := 1+draw.IntN(6), 1+draw.IntN(4), 70+draw.IntN(300)
+		if more == 1 { // a return just after the only scale-down gives the same log as a crash and a later restart
+			seconds = min(seconds, 300)
+		}
 		t.Run(fmt.Sprint(client, fault.do, more, times, seconds), func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			var events string
@@ -52,22 +55,24 @@ func TestAStallLeadsTheScalingThatItCauses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveLog(t, underLoad(50), autoscaled("java", 7), eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`, `every = "15m"`, "times = 3"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "REPRODUCED: slow processing")
+	wantAll(t, screen, "REPRODUCED: slow processing", "repeated scaling")
 	wantNone(t, screen, "smaller fault")
 }
 
-func TestScalingByOneMemberIsNoRestartLoop(t *testing.T) {
-	t.Chdir(t.TempDir())
-	cycle := func(at string, to int) string {
-		return eventAt(at, "scale", `who = "app"`, fmt.Sprint("to = ", to), `every = "7m"`, "times = 4")
+func TestALaterRestartCastsNoDoubtOnAKill(t *testing.T) {
+	kill := func(who string) string {
+		return eventAt("2m", "restart", "who = "+who, "graceful = false", `down = "5s"`)
 	}
-	saveLog(t, halfAnHour, "count = 3", cycle("2m", 4)+cycle("6m", 3))
-	shareClientID(t, "billing")
-	wantAll(t, screenOf(t, "analyze", "server.log"), "between 3 and 4 members, as under an autoscaler")
-
-	saveLog(t, halfAnHour, "count = 4", eventAt("2m", "restart", `who = "app-4"`, `down = "3m"`, `every = "7m"`, "times = 4"))
-	shareClientID(t, "billing")
-	wantNone(t, screenOf(t, "analyze", "server.log"), "as under an autoscaler")
+	for _, events := range []string{
+		kill(`"app-2"`) + eventAt("12m", "restart", `who = "app-2"`, `down = "10s"`),
+		kill(`"app-2"`) + eventAt("12m", "rolling-restart", `who = "app"`, `down = "78s"`, `gap = "2m"`),
+		kill(`["app-1", "app-2"]`) + rolloutOf("deployment"),
+	} {
+		t.Chdir(t.TempDir())
+		saveLog(t, halfAnHour, "count = 4", events)
+		shareClientID(t, defaultClientID("java"))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Cause Restart without LeaveGroup")
+	}
 }
 
 // A pause and a network fault of one length cost the same, so their columns must not differ by an assumed setting.

@@ -302,8 +302,8 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Routine && r.EpochsOnly:
 		return hidesRevocations + "a planned change" + ifUnplanned
 	case r.Routine && slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "down" }):
-		return "A static member's partitions wait while it restarts, and this log does not show how long: check the group's lag. " +
-			"Otherwise, a planned change" + ifUnplanned
+		return "A static member's partitions wait while it restarts, and this log does not show how long. " +
+			"If the lag stayed low, a planned change" + ifUnplanned
 	case r.Routine:
 		return "A planned change" + ifUnplanned + " A slow assign callback shows only in the lag."
 	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:

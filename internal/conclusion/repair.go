@@ -64,7 +64,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 // sizeRepair returns what to do if the first cause is a change in the group's size, or "". No simulated fix acts on that.
 func sizeRepair(r *reproduce.Reproduction) string {
 	switch {
-	case hasDetail(r, incident.DetailAutoscaled):
+	case firstDetail(r) == incident.DetailAutoscaled:
 		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize) + " or a higher minimum"
 	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
 		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"

@@ -13,13 +13,18 @@ import (
 // canHarm is the effect of a fix that is harmful under one of the faults that the logs allow.
 const canHarm = "CAN HARM"
 
-// columns names the tested hypotheses. One can also take another eviction for a restart, which then decides its figures.
+// columns names the tested hypotheses. If that of slow processing alone takes a second fault for a restart, its name says so,
+// because the restart can decide its figures.
 func columns(r *reproduce.Reproduction) (names []string) {
-	lacksRestart := func(h reproduce.Hypothesis) bool { return !slices.Contains(h.Faults, incident.FaultRestart) }
+	var withRestart []incident.FaultKind
+	for _, h := range r.Hypotheses {
+		if slices.Contains(h.Faults, incident.FaultRestart) {
+			withRestart = append(withRestart, h.Fault)
+		}
+	}
 	for _, o := range r.Current {
 		name, _, _ := strings.Cut(string(o.Fault), "-")
-		restarts := slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return h.Fault == o.Fault && !lacksRestart(h) })
-		if o.Fault == incident.FaultSlow && restarts && slices.ContainsFunc(r.Hypotheses, lacksRestart) {
+		if o.Fault == incident.FaultSlow && slices.Equal(withRestart, []incident.FaultKind{o.Fault}) {
 			name += "+restart"
 		}
 		names = append(names, name)

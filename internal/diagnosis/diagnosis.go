@@ -221,7 +221,7 @@ func newDiagnoser(g *incident.Group, o incident.Options) *diagnoser {
 		d.stops = loggedShutdowns(g)
 		d.leaves = d.stops
 	}
-	d.restartLoop, d.swings, d.gap = d.keepsRestarting(), d.describeSwings(), d.emptyGap()
+	d.restartLoop, d.swings, d.gap = d.keepsRestarting(), swings(g), d.emptyGap()
 	if d.shrunk = d.notReplaced(); !d.restartLoop {
 		if d.shrunk = slices.Concat(d.neverStarted(), d.drained(), d.shrunk); !d.keepsRebalancingAfterGap() {
 			d.shrunk = append(d.shrunk, d.longEmpty()...)

@@ -39,7 +39,7 @@ func (d *diagnoser) dominantRebalances() findings {
 	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
 		return f.Symptom <= incident.SymptomRemoved || f.Detail == faultdetail.Filtered
 	})
-	if lostMember && (isChange(c.Kind) && (!d.restartLoop || d.scaleDowns() > 0) || isProbing(c)) {
+	if lostMember && (isChange(c.Kind) && (!d.restartLoop || d.scalesAfterLosses()) || isProbing(c)) {
 		return nil // neither a planned change nor the warm-up that follows outranks a lost member
 	}
 	return d.frequent()
@@ -128,18 +128,6 @@ func (d *diagnoser) onlyLeaver() string {
 	if len(d.leaves) < 2 || len(d.leaves) == 2 && !d.restartLoop {
 		return ""
 	}
-	client := d.onlyNamedLeaver()
-	if client == "" && d.onlyReplacementsLeft() {
-		return fmt.Sprintf("1 of the %d consumers", d.sizeBefore(d.leaves[1].At))
-	}
-	return client
-}
-
-// onlyNamedLeaver returns the client ID of several leaves if all have the same one and other members do not, or else "".
-func (d *diagnoser) onlyNamedLeaver() string {
-	if len(d.leaves) < 2 {
-		return ""
-	}
 	client := d.leaves[0].Client
 	othersLeft := slices.ContainsFunc(d.leaves, func(f incident.Fault) bool { return f.Client != client })
 	isOther := func(id string) bool { // a member ID of the consumer protocol has no client ID in it
@@ -147,10 +135,13 @@ func (d *diagnoser) onlyNamedLeaver() string {
 	}
 	otherIDs := slices.ContainsFunc(clientIDs(d.Group), isOther) ||
 		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.Leader != "" && incident.ClientOf(r.Leader) != client })
-	if othersLeft || !otherIDs {
-		return ""
+	switch {
+	case !othersLeft && otherIDs:
+		return client
+	case d.onlyReplacementsLeft():
+		return fmt.Sprintf("1 of the %d consumers", d.sizeBefore(d.leaves[1].At))
 	}
-	return client
+	return ""
 }
 
 // onlyReplacementsLeft reports whether each member that left had been the only one to join since the previous leave. That

@@ -62,8 +62,7 @@ func (d *diagnoser) plannedChange(besideMoves bool) *finding.Explanation {
 		e.Name, e.Cause = incident.Departures.String(), "a scale-down: "+metrics.Plural(stopped, "member")+" left"
 		joined := newcomers != nil || d.Consumer
 		e.Title, e.Lines = incident.FaultDeployment.Title(), d.leaves[0].Lines
-		replaced := joined && d.replacementsJoined() && d.swings == "" && d.scaleDowns() == 0
-		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || replaced {
+		if d.cause(incident.Restarts) != nil || newcomers != nil && d.ClientView || joined && d.replacementsJoined() && d.swings == "" {
 			what, partial := "deployment", len(d.partialRestarts())
 			if partial > 0 {
 				e.Title = partialRestart

@@ -144,7 +144,7 @@ func (d *diagnoser) restartedAgain() findings {
 		return nil
 	}
 	first, last := d.leaves[0], d.leaves[len(d.leaves)-1]
-	if scaled := d.keepsResizing(&last); scaled != nil && d.addedMember(&first) != nil {
+	if scaled := d.keepsResizing(&last); scaled != nil && d.joinedAfterStartup(&first) {
 		d.client.offerProbes(&scaled[0].Explanation)
 		return scaled
 	}
@@ -161,6 +161,12 @@ func (d *diagnoser) restartedAgain() findings {
 		Name: incident.Restarts.String(), Title: repeatedRestart, Lines: last.Lines, Fixes: d.client.fixes(answer.FindRestarts),
 		Cause: fmt.Sprintf("%s shut down %s within %s, and no other member did.", client, metrics.Times(n), within),
 	})
+}
+
+// joinedAfterStartup reports whether the member of a fault was added to a running group, as an autoscaler's members are.
+func (d *diagnoser) joinedAfterStartup(f *incident.Fault) bool {
+	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
+	return m != nil && m.Joined >= d.From && (!hasFirstEpoch(d.Group) || m.Joined.Sub(d.From) > held)
 }
 
 func (c client) offerProbes(e *finding.Explanation) {

@@ -36,10 +36,25 @@ func (d *diagnoser) keepsResizing(stop *incident.Fault) findings {
 	return nil
 }
 
+// scalesAfterLosses reports whether most members that left had joined when another was lost. An autoscaler adds them for
+// that member's lag, and removes them again.
+func (d *diagnoser) scalesAfterLosses() bool {
+	const reaction = 2 * time.Minute
+	losses := d.faultsThat(func(f *incident.Fault) bool { return removal(f) || timedOut(f) })
+	added := 0
+	for _, leave := range d.leaves {
+		m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == leave.Member && m.Joined != logs.NoTime })
+		if m != nil && slices.ContainsFunc(losses, func(f incident.Fault) bool { return m.Joined.Sub(f.At).Abs() < reaction }) {
+			added++
+		}
+	}
+	return 2*added > len(d.leaves)
+}
+
 // A swing changes the size by leastStep members, and the new size is held for some time.
 const held, leastStep, leastCycles = time.Minute, 2, 2
 
-// memberSwings is describeSwings for the consumer protocol, whose log gives no size. It counts only the members that join in the log and
+// memberSwings is swings for the consumer protocol, whose log gives no size. It counts only the members that join in the log and
 // leave for good: a member keeps its ID after a poll timeout.
 func memberSwings(g *incident.Group) string {
 	type change struct {
@@ -80,12 +95,11 @@ func memberSwings(g *incident.Group) string {
 	return text
 }
 
-// describeSwings describes a group that repeatedly grows and shrinks again without an eviction. It returns ""
+// swings describes a group that repeatedly grows by several members and shrinks again without an eviction. It returns ""
 // for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only if they are
 // many, and either double the group's first size or remove its newest members.
-func (d *diagnoser) describeSwings() string {
+func swings(g *incident.Group) string {
 	const leastBriefCycles = 4
-	g := d.Group
 	if g.Consumer {
 		return memberSwings(g)
 	}
@@ -108,8 +122,6 @@ func (d *diagnoser) describeSwings() string {
 	manySmallSteps := cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep
 	if cycles < leastCycles && manySmallSteps && newestLeave(g) {
 		sizes, cycles = all[slices.Index(all, slices.Max(all)):], cyclesOf(all, 1) // without the startup
-	} else if n := min(d.scaleDowns(), cyclesOf(sizes, 1)); cycles < leastCycles && n > leastCycles {
-		cycles = n
 	} else if cycles < leastCycles {
 		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
 			return ""
@@ -117,43 +129,6 @@ func (d *diagnoser) describeSwings() string {
 	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
 		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
-}
-
-// scaleDowns counts how often the group gave up members that it had added, and stayed smaller for a while. It returns 0 if
-// any other member stopped, or if most were replaced soon.
-func (d *diagnoser) scaleDowns() (n int) {
-	if d.ClientView || d.Consumer || d.onlyNamedLeaver() != "" || slices.ContainsFunc(d.Rebalances, empties) {
-		return 0
-	}
-	replaced := 0
-	for i := range d.leaves {
-		f := &d.leaves[i]
-		m := d.addedMember(f)
-		if f.Symptom != incident.SymptomLeft || m == nil {
-			return 0
-		}
-		if d.lastJoinBefore(f.At.Add(held)) > max(m.Joined, f.At.Add(-held)) {
-			replaced++
-		} else if i == 0 || m.Joined > d.leaves[i-1].At {
-			n++
-		}
-	}
-	if 2*replaced > len(d.leaves) {
-		return 0
-	}
-	return n
-}
-
-func empties(r incident.Rebalance) bool { return r.Ended == metrics.Emptied }
-
-// addedMember returns the member of a fault if it joined a running group, as an autoscaler's members do, or else nil.
-func (d *diagnoser) addedMember(f *incident.Fault) *incident.Member {
-	hasStartup := hasFirstEpoch(d.Group) || len(d.Rebalances) > 0 && d.Rebalances[0].IsStartup()
-	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })
-	if m == nil || m.Joined < d.From || hasStartup && m.Joined.Sub(d.From) <= held {
-		return nil
-	}
-	return m
 }
 
 // newestLeave reports whether the members that leave are almost always the newest, while older ones stay. An autoscaler removes

@@ -44,7 +44,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if z.Subject.Client().Probed {
 			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
 		}
-		if z.Fault == answer.SlowAssignor {
+		if z.Fault == answer.SlowAssignor && fault.Longest() > z.Subject.Scenario.StuckAfter {
 			p.Undecided = "Every rebalance then waits for the assignor, also after a crash."
 		}
 		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
@@ -76,7 +76,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		revocation, _ := SlowRevocation(z.Subject.Scenario, z.fleet)
 		p := z.poll(answer.Covering(max(silence, z.Poll.Longest(), z.Poll.Value, revocation.Takes), heartbeat))
 		if z.Fault == answer.Stall {
-			p.Cost = StallWarning(z.BriefWait)
+			p.Cost = StallWarning(z.Cause == answer.Dependency)
 		}
 		return when(z.PollExpired && !z.Permanent, p.withProbe("poll", z.relaxProbe(0, p.size)))
 	case answer.OutlastHeartbeat:

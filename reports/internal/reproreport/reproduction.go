@@ -259,6 +259,7 @@ func settingText(setting string) string {
 // assumed names the client settings that no log line or flag states.
 func (p *page) assumed() {
 	var assumed, derived []string
+	startsWithKey := false
 	for _, s := range p.r.Settings {
 		text := settingText(s.Key + "=" + strings.Trim(s.Value, `["]`))
 		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")
@@ -268,10 +269,10 @@ func (p *page) assumed() {
 		case s.Key == "count" && len(p.r.Current) > 0:
 			assumed = append(assumed, "a group of "+s.Value+" (count)")
 		case s.Key == "down" && len(p.r.Current) > 0:
-			assumed = append(assumed, "restarts of "+s.Value+" (edit down in the scenario)")
+			assumed = append(assumed, "restarts of "+s.Value+` (the scenario key "down")`)
 		case s.Fleet == "" || !decides && p.extras < 2 || slices.Contains(assumed, text) || slices.Contains(derived, text):
 		case s.Origin == "assumed":
-			assumed = append(assumed, text)
+			assumed, startsWithKey = append(assumed, text), true
 		case s.Origin == "derived" && decides:
 			derived = append(derived, text)
 		}
@@ -294,7 +295,7 @@ func (p *page) assumed() {
 	if derived != nil {
 		text += " Inferred: " + strings.Join(derived, ", ") + "."
 	}
-	if startsWithSetting := assumed != nil && strings.Contains(assumed[0], "="); !startsWithSetting {
+	if !startsWithKey {
 		text = textfmt.Capital(text)
 	}
 	p.Labelled("Assumed", text+give)
