@@ -11,7 +11,6 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/remedy"
 	"simulate/internal/safety"
-	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
@@ -158,8 +157,8 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	if n := r.Production.Redelivered; n > 0 {
-		r.Warnings = slices.Insert(r.Warnings, 0, "With this change, about "+textfmt.Count(n)+
-			" more records are redelivered, so processing must be idempotent.")
+		r.Warnings = slices.Insert(r.Warnings, 0,
+			fmt.Sprintf("With this change, about %d more records are redelivered, so processing must be idempotent.", n))
 	}
 	changesAssignor := slices.ContainsFunc(r.Changes, func(c scenario.Change) bool { return strings.HasSuffix(c.Key, remedy.AssignorKey) })
 	if s.blames(answer.SlowCallback) && changesAssignor && remedy.PicksSlowRevoker(now) {

@@ -249,7 +249,8 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"the liveness probe limits a pause", `pod.liveness = { period = "5s", failures = 3 }`,
-			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune", `^RECOMMENDED: fewer restarts by the liveness probe.*failureThreshold: 9.*11s \(probe\)`,
+			`{ at = "2m", do = "pause", who = "app-2", for = "25s" }`, "tune",
+			`^RECOMMENDED, 1 warning: fewer restarts by the liveness probe.*failureThreshold: 9.*11s \(probe\).*a hung pod restarts later`,
 		},
 		{
 			"tune drops the long session timeout with the instance IDs", "static = true\npod = {}\nconfig.session.timeout.ms = 120000", rollout,
@@ -469,7 +470,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{
 			"several slow members and no load", "per-record = \"200ms\"\nconfig = { enable.auto.commit = false, max.poll.records = 200 }",
 			`{ at = "1m", do = "stall", who = "app-3", for = "7m" }, { at = "2m", do = "rolling-restart", who = ["app-1", "app-2"], down = "10s", gap = "30s" }`,
-			"reproduce --verbose", `cooperative-sticky[ \d./]+depends`,
+			"reproduce --verbose", `cooperative, if short batches[ \d./]+depends`,
 		},
 		{
 			"a rollout kills a hung consumer", "pod = {}\nboot = \"30s\"",

@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -17,7 +18,7 @@ func TestAdviceStatesItsRedeliveries(t *testing.T) {
 	if count == nil {
 		t.Fatalf("nothing is redelivered in\n%s", changed)
 	}
-	wantAll(t, screenOf(t, "run", "app.toml"), "It redelivers "+count[1]+" more records")
+	wantAll(t, screenOf(t, "run", "app.toml"), "It redelivers "+strings.ReplaceAll(count[1], ",", "")+" more records")
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "more records are redelivered", "KIP-848 Only to avoid the redeliveries")
 }
 

@@ -17,7 +17,6 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
-	"simulate/internal/textfmt"
 	"simulate/lint"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -164,10 +163,10 @@ func (b *Bench) redeliveryCost(before, after []impact.Impact) []string {
 		return nil
 	}
 	if n := impact.AddedRedeliveries(before[:1], after[:1]); n > 0 {
-		return []string{"It redelivers " + textfmt.Count(n) + " more records, so processing must be idempotent."}
+		return []string{fmt.Sprintf("It redelivers %d more records, so processing must be idempotent.", n)}
 	}
 	if n := impact.AddedRedeliveries(before, after); n > 0 {
-		return []string{"With other seeds and timing, it redelivers " + textfmt.Count(n) + " more records on average."}
+		return []string{fmt.Sprintf("With other seeds and timing, it redelivers %d more records on average.", n)}
 	}
 	return nil
 }
