@@ -13,7 +13,8 @@ import (
 
 const (
 	shortestSession = answer.ShortestSession
-	longestSession  = 5 * time.Minute // that is ever proposed
+	longestSession  = 5 * time.Minute  // that is ever proposed
+	slowestAssignor = 30 * time.Second // that a longer session timeout is advised for
 	rebalanceKey    = "rebalance.timeout.ms"
 )
 
@@ -44,7 +45,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		if z.Subject.Client().Probed {
 			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
 		}
-		if z.Fault == answer.SlowAssignor && fault.Longest() > z.Subject.Scenario.StuckAfter {
+		if z.Fault == answer.SlowAssignor && fault.Longest() > slowestAssignor {
 			p.Undecided = "Every rebalance then waits for the assignor, also after a crash."
 		}
 		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
