@@ -30,13 +30,14 @@ func (d *draft) silentSince(f *fleet, l *life) time.Duration {
 	// It rejoined but did not sync: the answer to that begins a session.
 	inRollout := d.fate(l) == incident.FaultRestart && l.fault.Detail == incident.DetailStays
 	stoppedOnPurpose := d.fate(l) == incident.FaultDeployment || inRollout || slices.ContainsFunc(s.lives, d.hangs)
+	renamed := stoppedOnPurpose && l.fault != nil && l.fault.Detail == incident.DetailRenamed
 	switch prepared, joined := s.before(last, logs.Preparing), s.joinedAt(l); {
-	case joined >= prepared-1:
-		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
-	case stoppedOnPurpose && l.fault != nil && l.fault.Detail == incident.DetailRenamed && s.at(last)-s.at(prepared) > incident.LateJoin:
+	case renamed && prepared >= 0 && s.at(last)-s.at(prepared) > incident.LateJoin:
 		// A rollout stops the old pods as the new ones start.
 		rejoined, replaced := s.at(prepared)+heartbeat+time.Second, s.at(max(prepared, s.before(last, logs.MemberAdded)))
-		return min(max(rejoined, replaced), s.at(last)-time.Second/2)
+		return max(min(max(rejoined, replaced), s.at(last)-time.Second/2), s.at(joined)+time.Millisecond)
+	case joined >= prepared-1:
+		return max(s.at(last)-clearBefore, s.at(joined)+time.Millisecond)
 	case d.waitedFor(prepared) == last, stoppedOnPurpose && s.at(last)-s.at(prepared) > incident.LateJoin:
 		return s.at(last) - time.Second/2 // while it waited for others
 	case d.leads(last) == l.process && s.neverAssigned(last):

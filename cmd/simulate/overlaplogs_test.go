@@ -141,7 +141,7 @@ func TestDisguisedFaults(t *testing.T) {
 		},
 		{"a hang in such a log", java, "", hang, ends, "analyze", `then a kill`, "Fix 1"},
 		{"a migration and a broker restart", java, "", migration, "", "analyze", `^INCONCLUSIVE.*a migration.*Routine Coordinator move`, "Fix"},
-		{"that migration in reproduce", java, "", migration, "", "reproduce", `routine, no fault`, "restarting brokers"},
+		{"that migration in reproduce", java, "", migration, "", "reproduce", `no fault logged.*needs no fix`, "restarting brokers"},
 		{
 			"late requests of a replaced process", fleetOf("streams", 4, "2s", true), session, cutOff, "", "analyze",
 			`fenced a static member.*network`, "has two consumers",
