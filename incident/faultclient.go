@@ -101,7 +101,7 @@ func (f *Fault) survived(said []clue) {
 	case timer && noticed.took > time.Minute && noticed.library == logs.KafkaPython:
 		f.conclude("Its log was silent for "+roughly(noticed.took)+" before that.", FaultPause, FaultSlow, FaultNetwork)
 	case outage >= prompt:
-		f.conclude("It kept running but could not reach the coordinator for another "+roughly(outage)+".", FaultNetwork)
+		f.conclude("It kept running but could not reach the coordinator for at least "+roughly(outage)+".", FaultNetwork)
 	case recovered == logs.NoTime && slices.ContainsFunc(said, clue.closing):
 		f.conclude("It shut down before it rejoined.", f.silentKinds()...)
 	case recovered == logs.NoTime && noticed.at != logs.NoTime && slices.ContainsFunc(said, func(c clue) bool {

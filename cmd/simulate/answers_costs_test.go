@@ -92,3 +92,12 @@ func TestReproduceStatesWhatNoFlagGave(t *testing.T) {
 	saveLog(t, twelveMinutes, fleet+"\nstatic = true", eventAt("2m", "rolling-restart", `who = "app"`, `down = "90s"`, `gap = "10s"`))
 	wantAll(t, screenOf(t, append(given, "b.toml")...), "does not show how long", "Restarts of 3s")
 }
+
+func TestScalingAfterCrashesIsNoReasonForAFullStop(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), autoscaled("librdkafka", 5), eventAt("2m", "kill", `who = "app-3"`, `every = "7m"`, "times = 4"))
+	screen := screenOf(t, "run", "app.toml", "--verbose")
+	wantAll(t, screen, "It needs a full stop, which pays off only if such faults go on.")
+	wantNone(t, screen, "Full stop: stop every consumer")
+}

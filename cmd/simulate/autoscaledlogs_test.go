@@ -56,7 +56,7 @@ func TestAStallLeadsTheScalingThatItCauses(t *testing.T) {
 	saveLog(t, underLoad(50), autoscaled("java", 7), eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`, `every = "15m"`, "times = 3"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
 	wantAll(t, screen, "REPRODUCED: slow processing", "repeated scaling")
-	wantNone(t, screen, "smaller fault")
+	wantNone(t, screen, "for another fault")
 }
 
 func TestALaterRestartCastsNoDoubtOnAKill(t *testing.T) {

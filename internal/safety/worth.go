@@ -56,9 +56,14 @@ func StopsForCrashes(before, after *scenario.Scenario, group string, faults ...a
 }
 
 // OnlyCrashes reports whether all faults are crashes without a rate. They are an incident that ends when the process is mended.
+// The most harmful fault comes first.
 func OnlyCrashes(s *scenario.Scenario, group string, faults ...answer.Fault) bool {
 	crashes := []answer.Fault{answer.Crash, answer.CrashLoop, answer.LivenessProbe}
 	other := func(f answer.Fault) bool { return !slices.Contains(crashes, f) }
+	autoscaled := slices.ContainsFunc(remedy.Fleets(s, group), func(f *scenario.Fleet) bool { return f.Autoscaler != nil })
+	if i := slices.Index(faults, answer.Scaling); autoscaled && i > 0 { // the lag of each crash starts it
+		faults = slices.Concat(faults[:i], faults[i+1:])
+	}
 	return !remedy.HasRates(s, group) && len(faults) > 0 && !slices.ContainsFunc(faults, other)
 }
 

@@ -341,6 +341,9 @@ func (p *page) match() {
 		text += " The log is incomplete and may lack evictions."
 	case verdict(r) == reproduce.Reproduced:
 		text += " Reasons and evictions match."
+		if len(r.Current) == 1 && len(r.Fixes) > 0 && len(p.a.Candidates) > 1 && p.extras < 2 { // the candidates' list has no room
+			text += " The runs of the other candidates differ from the log."
+		}
 	case len(r.Fixes) > 0:
 		text += " The run differs from the log, so treat the fixes as estimates."
 	}
