@@ -99,7 +99,7 @@ func (c *classifier) unwitnessed(f *Fault, i int) {
 	if f.At == logs.NoTime {
 		back = "The same client ID rejoined later."
 	}
-	if b := clientlib.Of(logs.NoLibrary, f.Client); b.Name != "" && !b.StaysOnClose && !survivedBy(reason) { // Streams adds a UUID
+	if f.hasDefaultID() && !survivedBy(reason) {
 		back = strings.TrimSuffix(back, ".") + ", but processes can share that ID."
 	}
 	switch {

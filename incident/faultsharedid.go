@@ -43,11 +43,12 @@ func (c *classifier) spareJoins(f *Fault, leaves []Fault, withOthers bool) (spar
 	shared := c.hasSharedID(f)
 	for _, i := range c.newcomers[f.Client] {
 		join := c.clues[i]
-		inRollout := leavesNear(leaves, join.at, graceAndSession) > 0 // which starts pods before it stops the old ones
-		switch {
-		case join.at <= f.Until, elapsed(f.At, join.at) >= goneForGood:
-		case f.Until > f.At && startedBy(c.reasons[join.member]):
-		case join.at > f.At && !withOthers, shared && !inRollout:
+		startedLater := f.Until > f.At && startedBy(c.reasons[join.member])
+		if join.at <= f.Until || elapsed(f.At, join.at) >= goneForGood || startedLater {
+			continue
+		}
+		mayBeReturn := join.at > f.At && !withOthers
+		if mayBeReturn || shared && leavesNear(leaves, join.at, graceAndSession) == 0 { // a rollout adds pods too, but stops others
 			spare++
 		}
 	}
@@ -70,11 +71,15 @@ func leavesNear(leaves []Fault, at logs.Instant, within time.Duration) (n int) {
 	return n
 }
 
+// hasDefaultID reports whether a member has the client ID that its library gives every process. Streams adds a UUID.
+func (f *Fault) hasDefaultID() bool {
+	library := clientlib.Of(logs.NoLibrary, f.Client)
+	return library.Name != "" && !library.StaysOnClose
+}
+
 // hasSharedID reports whether a member has its library's default client ID, or that of an older member that stayed.
 func (c *classifier) hasSharedID(f *Fault) bool {
-	library := clientlib.Of(logs.NoLibrary, f.Client)
-	isDefault := library.Name != "" && !library.StaysOnClose // Streams adds a UUID
-	return isDefault || slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
+	return f.hasDefaultID() || slices.ContainsFunc(c.newcomers[f.Client], func(i int) bool {
 		return c.clues[i].at < f.Since && !c.removed[c.clues[i].member]
 	})
 }

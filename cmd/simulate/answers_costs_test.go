@@ -101,3 +101,21 @@ func TestScalingAfterCrashesIsNoReasonForAFullStop(t *testing.T) {
 	wantAll(t, screen, "It needs a full stop, which pays off only if such faults go on.")
 	wantNone(t, screen, "Full stop: stop every consumer")
 }
+
+func TestOOMKillsNeedTheirCauseFound(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, halfAnHour, fleetOf("sarama", 4, "5s", false)+"\npod.kind = \"deployment\"",
+		eventAt("5m", "kill", `who = "app-2"`, `every = "3m"`, "times = 4", `cause = "out-of-memory"`))
+	screen := screenOf(t, "tune", "app.toml", "-q")
+	wantAll(t, screen, "FIX THE CAUSE", "Safety floor FAILS")
+	wantNone(t, screen, "a shorter session timeout may help")
+	shareClientID(t, "sarama")
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "ind why the process died")
+}
+
+func TestAGuessedLibraryThatDecidesIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, "count = 5\nclient = \"kafka-python-2.0\"", eventAt("5m", "drop", `who = ["app-2", "app-4"]`, `for = "25s"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "hold only for kafka-go")
+}

@@ -203,6 +203,12 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
 			repair(r, incident.FaultCoordinator)+".")
 	}
+	guessesKafkaGo := func(s reproduce.Inferred) bool {
+		return s.Key == "client" && s.Value == "kafka-go" && s.Origin == "assumed"
+	}
+	if len(r.Current) > 0 && r.Current[0].Fault == incident.FaultNetwork && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
+		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
+	}
 	guessesRestore := func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "assumed" }
 	if !r.Routine && slices.ContainsFunc(r.Settings, guessesRestore) {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
@@ -372,7 +378,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {
-				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), h.Fault == incident.FaultCrash
+				mayBeKilled := h.Fault == incident.FaultCrash || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
+				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled
 			}
 		}
 		all = append(all, c)

@@ -107,6 +107,12 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
+// mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.
+func mayShortenSession(a *safety.Assessment) bool {
+	tooShortAlready := len(a.Current.FailsFloor) > 0 && a.Current.Pause < answer.ShortestSession
+	return a.UndecidedSession != "" && !returnsAtOnce(a) && !tooShortAlready
+}
+
 // returnsAtOnce reports whether crashed static members are back before even a short session would expire.
 func returnsAtOnce(a *safety.Assessment) bool {
 	return a.Current.Lost > 0 && a.Current.Crash < answer.ShortestSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
@@ -130,7 +136,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
-		if a.Cause.Blame.Fault == answer.Crash && a.UndecidedSession != "" && !returnsAtOnce(a) && !a.Cause.Advises(answer.SecondConsumer) {
+		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
 			f.Summary = measurePauses
 		}
 	case t.Margin != nil && t.Margin.Evicts:
@@ -152,7 +158,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
 		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
-	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && a.UndecidedSession != "" && !returnsAtOnce(a):
+	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && mayShortenSession(a):
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
 			f.Title, f.Summary = fixCause, measurePauses
