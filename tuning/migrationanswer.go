@@ -30,6 +30,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		}
 		unit += sessionClause(classic, consumer, s.group())
 	}
+	redelivers := s.report.Outcome == Recommended && s.report.Production != nil && s.report.Production.Redelivered > 0
 	unclear := cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
@@ -45,7 +46,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
-	case s.report.Production.Redelivered > 0 && g.Expected > -g.Needs && s.faults.AddedRedeliveries(ctx, consumer, classic, s.group()) > 0:
+	case redelivers && g.Expected > -g.Needs && s.faults.AddedRedeliveries(ctx, consumer, classic, s.group()) > 0:
 		return false, "Only to avoid the redeliveries: its downtime is close to that of the recommendation."
 	case unclear && s.report.Outcome == Recommended:
 		return false, "No: its downtime is about that of the recommendation."
