@@ -63,7 +63,12 @@ func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool
 			break
 		}
 	}
-	_, err := w.Write(p.Bytes())
+	text := p.Bytes()
+	overflows := !verbose && bytes.Count(text, []byte("\n")) > mostLines
+	if blank := bytes.LastIndex(text, []byte("\n\n")); overflows && blank >= 0 { // a blank line gives way before any advice
+		text = slices.Delete(text, blank, blank+1)
+	}
+	_, err := w.Write(text)
 	return err
 }
 
