@@ -39,8 +39,11 @@ func (d *diagnoser) dominantRebalances() findings {
 	lostMember := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool {
 		return f.Symptom <= incident.SymptomRemoved || f.Detail == faultdetail.Filtered
 	})
+	if !lostMember {
+		return d.frequent()
+	}
 	planned := isChange(c.Kind) && (!d.restartLoop || d.scalesAfterLosses())
-	if lostMember && (planned || isProbing(c)) {
+	if planned || isProbing(c) {
 		return nil // neither a planned change nor the warm-up that follows outranks a lost member
 	}
 	return d.frequent()

@@ -21,6 +21,7 @@ type options struct {
 	Try     string   // "Try A: "; empty if no option helps
 	Command []string // the parts of the command, quoted for a shell
 
+	hidden    int            // the rows left out so far
 	inNext    bool           // the next command has the changes to try
 	explained []answer.FixID // the options whose notes are shown
 }
@@ -32,7 +33,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		return o
 	}
 	var useless, minor, removals []string
-	room, hidden, notable := d.options, 0, ""
+	room, notable := d.options, ""
 	if g.Next >= 0 {
 		room--
 	}
@@ -49,7 +50,7 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 		case i == g.Next:
 			o.add(a, g, i, true)
 		case room == 0, !d.notes && g.Options[i].OtherFault: // without its note, the row would mislead
-			if hidden++; g.Options[i].Tempting && option.Effect == answer.Helps && notable == "" {
+			if o.hidden++; g.Options[i].Tempting && option.Effect == answer.Helps && notable == "" {
 				notable = ", such as " + name + " (downtime " + textfmt.PartitionMinutes(option.Downtime) + ")"
 			}
 		default:
@@ -67,24 +68,13 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	if d.notes {
 		o.Notes = append(o.Notes, removals...)
 	}
-	if hidden > 0 {
-		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(hidden, "more option")+notable+".")
+	if o.hidden > 0 {
+		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, "more option")+notable+".")
 	}
 	if a.Untried > 0 {
 		o.Notes = append(o.Notes, "Skipped "+metrics.Plural(a.Untried, "option")+" to save time.")
 	}
 	return o
-}
-
-// letterOf names an option by its row in the full table, so that a letter means the same option in every format.
-func letterOf(all []runner.Option, index int) string {
-	letter := 'A'
-	for _, earlier := range all[:index] {
-		if !earlier.Removal && earlier.Effect != answer.NoGain {
-			letter++
-		}
-	}
-	return string(letter)
 }
 
 // add adds a row with its notes, and before the first one the head and the current figures.
@@ -102,7 +92,8 @@ func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted b
 			o.Notes = append(o.Notes, "Downtime includes the startup.")
 		}
 	}
-	letter, notes := letterOf(a.Options, index), option.Notes
+	// Hidden rows count, so that a letter means the same option in every format.
+	letter, notes := string(rune('A'+len(o.Table.Rows)-1+o.hidden)), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
 	if g.Options[index].OtherFault && option.Effect.Gains() {
 		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)

@@ -1,0 +1,111 @@
+package trial
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"simulate/internal/answer"
+	"simulate/internal/impact"
+	"simulate/sim/metrics"
+)
+
+// explain returns what a row of figures does not show about an effect.
+func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string) (notes []string) {
+	const fewRecords = 10
+	fewer := func(m impact.Measure) bool { return m.Mean(after) < m.Mean(before) }
+	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
+		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
+		if b.keepsDowntime(before, after) && (b.Shown == nil || b.keepsDowntime(before[:1], after[:1])) {
+			notes[0] += " Downtime stays about the same."
+		}
+	}
+	switch was, is := before[0], after[0]; {
+	case r.Effect.Gains() && was.Skipped > 0 && is.Skipped > 0:
+		notes = append(notes, "It still skips records.")
+	case r.Effect.Gains() && was.Skipped > 0 && is.Unread == 0:
+		notes = append(notes, "It skips no record.")
+	case r.Effect.Gains() && fewer(impact.Overruns) && impact.Overruns.Mean(after) == 0 && !fewer(impact.HealthyEvictions):
+		notes = append(notes, "It ends the poll timeouts.")
+	case r.Effect == answer.TradeOff && 2*is.Redelivered+fewRecords < was.Redelivered:
+		notes = append(notes, "It avoids most redelivered records.")
+	}
+	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
+	switch {
+	case reason != "":
+		return append(notes, reason)
+	case r.Fatal != "" && r.Effect == answer.Harmful:
+		return []string{"Consumers fail with " + r.Fatal + "."}
+	case r.Effect == answer.Unreliable && impact.Trend(before, after, impact.Downtime(0)) < 0:
+		return []string{"It saves downtime on average, but not with every seed and timing."}
+	case r.Effect == answer.Unreliable:
+		return []string{"The effect does not repeat with other seeds and timing."}
+	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
+		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
+	case r.Effect == answer.TradeOff && r.ID == answer.RaiseGrace && !fewer(impact.HealthyEvictions):
+		return append(notes, "A pod that closes slowly can still be evicted before it leaves.")
+	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && onlyOtherSeeds:
+		return append(notes, "With other seeds and timing it avoids evictions, but partitions wait longer for their member.")
+	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions) && r.Shown != nil && r.Downtime <= before[0].Downtime:
+		return append(notes, "Fewer evictions, but with other seeds and timing it adds downtime.")
+	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions):
+		return append(notes, "Fewer evictions, but partitions wait longer for their member.")
+	case r.Effect == answer.TradeOff && fewer(impact.Rebalances):
+		return append(notes, "Fewer rebalances, but partitions wait longer for their member.")
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Stalls) > 0:
+		return []string{"The group does not recover by the end of the run."}
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Overruns) > 0:
+		return []string{"Members then exceed max.poll.interval.ms, and process those batches again."}
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Fenced) > 0:
+		return []string{"The coordinator then refuses requests for their group.instance.id."}
+	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime < before[0].Downtime && r.HealthyEvictions > before[0].HealthyEvictions:
+		return []string{"Less downtime, but it evicts more healthy consumers."}
+	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime <= before[0].Downtime && r.HealthyEvictions <= before[0].HealthyEvictions:
+		return []string{"It adds lag, or with other seeds and timing it adds downtime or evictions."}
+	}
+	return notes
+}
+
+// keepsDowntime reports whether a change leaves the mean downtime of some runs within noise.
+func (b *Bench) keepsDowntime(before, after []impact.Impact) bool {
+	m := impact.Downtime(b.Group.Partitions)
+	return impact.Material(m.Mean(before), m.Mean(after), m.Noise) == 0
+}
+
+// redeliveryCost states the records that only the changed scenario delivers twice, if they are many.
+func (b *Bench) redeliveryCost(before, after []impact.Impact) []string {
+	if b.Shown == nil { // a reproduced load is a guess
+		return nil
+	}
+	if n := impact.AddedRedeliveries(before[:1], after[:1]); n > 0 {
+		return []string{fmt.Sprintf("It redelivers %d more records, so processing must be idempotent.", n)}
+	}
+	if n := impact.AddedRedeliveries(before, after); n > 0 {
+		return []string{fmt.Sprintf("With other seeds and timing, it redelivers %d more records on average.", n)}
+	}
+	return nil
+}
+
+// skippedEvent returns a warning that only the changed run has, such as a scripted fault that found nothing to act on.
+// The gain then rests on that fault's absence.
+func (b *Bench) skippedEvent(r *Result) []string {
+	if r.Shown == nil || len(r.Shown.Warnings) <= len(b.Shown.Warnings) {
+		return nil
+	}
+	for _, w := range r.Shown.Warnings {
+		if !slices.ContainsFunc(b.Shown.Warnings, func(old metrics.Warning) bool { return old.Text == w.Text }) {
+			return []string{"In that run, " + w.Text + "."}
+		}
+	}
+	return nil
+}
+
+// precondition names the broker settings among some changes.
+func precondition(changes []string) (notes []string) {
+	for _, c := range changes {
+		if setting, ok := strings.CutPrefix(c, "broker."); ok {
+			notes = append(notes, "The brokers must first be restarted with "+setting+".")
+		}
+	}
+	return notes
+}
