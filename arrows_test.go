@@ -100,7 +100,7 @@ var arrows = map[string][]string{
 
 	"internal/safety": {"internal/answer", "internal/harm", "internal/kafka", "internal/liveness", "internal/impact", "internal/remedy", "internal/runner", "lint", "sim", "sim/..."},
 
-	"tuning": {"internal/answer", "internal/kafka", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
+	"tuning": {"advice", "internal/answer", "internal/kafka", "internal/liveness", "internal/verdict", "internal/impact", "internal/rounded", "internal/safety", "internal/bounded", "internal/filelock", "internal/progress", "internal/remedy", "lint", "internal/runner", "sim/..."},
 	"advice": {"internal/answer", "internal/harm", "internal/impact", "internal/progress", "internal/remedy", "internal/runner", "internal/trial", "sim/..."},
 
 	"internal/sourcecode": {},

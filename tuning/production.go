@@ -235,11 +235,12 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 		s.unblamed = true
 	}
 	cause := verdict.RootCause(&run, s.group())
+	s.diagnosed = &run
 	// Whether an autoscaler settles depends on the seed.
 	followsLag := slices.ContainsFunc(s.fleets(s.Study.Base.Scenario), remedy.FollowsLag)
 	for r := 1; cause == nil && followsLag && r < fewestCompared; r++ {
 		if other, _, err := runner.RunUnjudged(ctx, s.Study.Base.Replication(r)); err == nil && other.Outcome == runner.Finished {
-			cause = verdict.RootCause(&other, s.group())
+			cause, s.diagnosed = verdict.RootCause(&other, s.group()), &other
 		}
 	}
 	s.unformed = !run.Summary.Group(s.group()).Assigned

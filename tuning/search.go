@@ -10,6 +10,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/progress"
+	"simulate/internal/runner"
 	"simulate/internal/safety"
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
@@ -40,11 +41,12 @@ type Search struct {
 	shortRuns int          // of single faults, which are not among those
 	later     int          // runs that are expected after the current phase
 
-	faults   *safety.Runner  // makes the short runs
-	knobs    knobs           // if automatic
-	cause    *answer.Finding // of a script, if planned; nil if no fault harms the group
-	unformed bool            // the group gets no assignment with the current settings
-	unblamed bool            // see safety.Assessment
+	faults    *safety.Runner  // makes the short runs
+	knobs     knobs           // if automatic
+	cause     *answer.Finding // of a script, if planned; nil if no fault harms the group
+	diagnosed *runner.Report  // the run that has the cause
+	unformed  bool            // the group gets no assignment with the current settings
+	unblamed  bool            // see safety.Assessment
 
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones
@@ -103,6 +105,8 @@ func (s *Search) Run(ctx context.Context) (Tune, Settings, error) {
 	}
 	if a := s.report.Production; a != nil {
 		a.ShortRuns = s.shortRuns
+		a.Better = s.betterThanChosen(ctx, a)
+		s.report.Cut = ctx.Err() != nil
 		if s.ProfileTimeouts && !s.report.Cut {
 			a.Profiles = s.profiles(ctx)
 		}

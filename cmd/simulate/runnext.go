@@ -53,7 +53,7 @@ func (f *runFlags) next(name string, r *reports.Report) string {
 	scenario, a := f.repeated(name), verdict.Of(r)
 	if groups := a.Groups; len(groups) > 0 && groups[0].Next >= 0 {
 		option := r.Advice.Group(groups[0].Name).Options[groups[0].Next]
-		return nextLines(slices.Concat([]string{"diff"}, scenario, repeatedFlag("--set-b", option.Changes))...)
+		return f.nextDiff(name, option.Changes...)
 	}
 	if a.Rated {
 		return nextLines(append([]string{"tune"}, scenario...)...)
@@ -62,6 +62,11 @@ func (f *runFlags) next(name string, r *reports.Report) string {
 		return nextLines(append([]string{"explain"}, scenario...)...)
 	}
 	return f.nextPage(name)
+}
+
+// nextDiff returns the command that compares a scenario with some changes.
+func (in *input) nextDiff(name string, changes ...string) string {
+	return nextLines(slices.Concat([]string{"diff"}, in.repeated(name), repeatedFlag("--set-b", changes))...)
 }
 
 // nextPage returns the command that saves the page of a run.

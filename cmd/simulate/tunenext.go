@@ -29,12 +29,14 @@ func (f *tuneFlags) next(c *cobra.Command, source check.Source, r *reports.Tune,
 		return nextLines("run", textfmt.ShellWord(name))
 	case f.out != "":
 		return nextLines("run", textfmt.ShellWord(f.out))
+	case r.Production.IsDaily() && r.Production.Better != nil && !f.fromConfiguration:
+		return f.nextDiff(name, r.Production.Better.Changes...)
 	case r.Command != nil && !r.Production.WorsensCause():
 		return again("--apply")
 	case r.Protocols != nil && r.Protocols.Migrate, f.report != "":
 		return again("--verbose")
 	case r.Outcome == tuning.Recommended && builtIn && len(r.Changes) == 1:
-		return nextLines(slices.Concat([]string{"diff"}, f.repeated(name), repeatedFlag("--set-b", []string{r.Changes[0].Key + "=" + r.Changes[0].Value}))...)
+		return f.nextDiff(name, r.Changes[0].Key+"="+r.Changes[0].Value)
 	}
 	return again("-o tune.html")
 }

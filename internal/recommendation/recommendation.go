@@ -163,6 +163,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
 			f.Title, f.Summary = fixCause, measurePauses
 		}
+	case a.Better != nil:
+		f.Summary = "no safe change of the timeouts helps enough with it"
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case len(a.Incurable) == 0 && a.Undecided == nil:
@@ -176,7 +178,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	if len(a.Current.FailsFloor) > 0 && f.Title == keepSettings {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor fails"
 	}
-	if f.Title == keepSettings && hasSeriousCause(a) {
+	if f.Title == keepSettings && (hasSeriousCause(a) || a.Better != nil) {
 		f.Title = fixCause
 	}
 	return f
@@ -187,6 +189,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
+	}
+	if a.Better != nil {
+		f = finding(answer.Warn, fixCause, "that can gain more than the settings below, which give "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.WorsensCause() {
 		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))

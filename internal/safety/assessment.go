@@ -24,6 +24,8 @@ type Assessment struct {
 
 	Cause *answer.Finding // the verdict of "run" for a script without rates; nil if no fault harms the group
 
+	Better *Untuned // what run advises for that cause, if it gains far more than the chosen settings; or nil
+
 	Unblamed bool // a warning describes frequent crashes, or an outage or a growing lag that no fault explains
 
 	Daily        *Daily
@@ -118,6 +120,15 @@ type Option struct {
 	Gain   time.Duration // per partition a day, with the values as assumed
 	Needs  time.Duration // the gain that would make it worth its rollout
 	Guess  *Guess        // the measurement that would decide it
+}
+
+// Untuned is an option that the search cannot make, such as a change to the autoscaler or to the application.
+type Untuned struct {
+	ID       answer.FixID
+	Name     string
+	Changes  []string      // KEY=VALUE, as --set takes them
+	Notes    []string      // its conditions and costs
+	Downtime time.Duration // per partition, with the current settings, on the seeds of Daily
 }
 
 // Doubt is a fault that evicts healthy members at its assumed length, but not at a third of it.

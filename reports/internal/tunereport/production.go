@@ -26,7 +26,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 && !a.Current.Unformed {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
-	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
+	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent && a.Better == nil {
 		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change pays off only from %s, so its safety was not tested.",
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}
@@ -64,8 +64,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	if a.Backlogged {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
-	return labels(labelled{"Cause", []string{cause(a.Cause)}}, labelled{"Effect", effect}, labelled{"Unsafe", unsafe},
-		labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+	return labels(labelled{"Cause", []string{cause(a.Cause)}}, labelled{"Try", better(a)}, labelled{"Effect", effect},
+		labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
 // cause names the scenario's most harmful fault, and what removes it.
@@ -81,6 +81,16 @@ func cause(f *answer.Finding) string {
 		text += " Also: " + f.Besides + "."
 	}
 	return text
+}
+
+// better states the option to try before any change of the settings.
+func better(a *safety.Assessment) []string {
+	o := a.Better
+	if o == nil {
+		return nil
+	}
+	result := fmt.Sprintf("%s: %s of downtime per partition instead of %s.", o.Name, round.Tenths(o.Downtime), round.Tenths(a.Daily.Current))
+	return []string{strings.Join(append([]string{result}, o.Notes...), " ")}
 }
 
 // measurement names the guess that matters most and how to measure it. A second text says where the result goes.
@@ -273,6 +283,13 @@ type productionJSON struct {
 	Assumed   []guessJSON    `json:"assumed"`
 	Measure   *guessJSON     `json:"measure"`
 	ShortRuns int            `json:"short_runs"`
+	Better    *betterJSON    `json:"try_first,omitempty"`
+}
+
+type betterJSON struct {
+	Fix      answer.FixID   `json:"fix"`
+	Set      []string       `json:"set"`
+	Downtime jsonfmt.Millis `json:"downtime_per_partition_day_ms"`
 }
 
 type limitsJSON struct {
@@ -334,6 +351,9 @@ func newProductionJSON(a *safety.Assessment) *productionJSON {
 	}
 	if a.Cause != nil {
 		j.Cause = a.Cause.Blame.Fault
+	}
+	if o := a.Better; o != nil {
+		j.Better = &betterJSON{o.ID, o.Changes, jsonfmt.Millis(o.Downtime)}
 	}
 	if a.Doubt != nil {
 		j.Measure = new(guess(a.Doubt.Guess))

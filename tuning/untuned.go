@@ -1,0 +1,86 @@
+package tuning
+
+import (
+	"context"
+	"slices"
+
+	"simulate/advice"
+	"simulate/internal/answer"
+	"simulate/internal/remedy"
+	"simulate/internal/runner"
+	"simulate/internal/safety"
+	"simulate/internal/verdict"
+	"simulate/sim/scenario"
+)
+
+// betterThanChosen returns the option that run advises for a scripted incident, if the search cannot make that change, and it
+// leaves at most half the downtime of the chosen settings. Otherwise it returns nil. Its runs are outside the budget.
+func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *safety.Untuned {
+	if a.Cause == nil || a.Daily.Rated > 0 || a.Cause.Blame.Guessed || a.Cause.Advises(answer.ConfirmFault) {
+		return nil
+	}
+	o := s.untunedAdvice(ctx)
+	if o == nil {
+		return nil
+	}
+	changed, err := s.loadWith(o.Changes)
+	if err != nil {
+		return nil
+	}
+	s.faults.Charge = nil
+	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
+	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
+	halves := 2*downtime <= a.Daily.Chosen && min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
+	if s.faults.Err != nil || !halves || evictions > chosenEvictions {
+		return nil
+	}
+	if i := slices.IndexFunc(a.Cause.Fixes, func(f answer.Fix) bool { return f.ID == o.ID }); i >= 0 && len(o.Notes) > 0 {
+		a.Cause.Fixes[i].Cost = "" // the notes state it
+	}
+	return &safety.Untuned{ID: o.ID, Name: o.Name, Changes: o.Changes, Notes: o.Notes, Downtime: downtime}
+}
+
+// untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.
+func (s *Search) untunedAdvice(ctx context.Context) *runner.Option {
+	isUntuned := func(id answer.FixID) bool { return !remedy.IsTuned(answer.Fix{ID: id}) }
+	run, base := s.diagnosed, s.diagnosed.Input
+	g := run.Summary.Group(s.group())
+	var subjects []remedy.Subject
+	for _, f := range run.Faults.Of(g) {
+		if f.Troubles() {
+			subjects = append(subjects, remedy.Subject{Scenario: base, Group: g, Fault: f})
+		}
+	}
+	if !slices.ContainsFunc(remedy.Propose(subjects...), func(p remedy.Proposal) bool { return !p.Removal && isUntuned(p.ID) }) {
+		return nil // so the options need no runs
+	}
+	load := func(changes ...scenario.Override) (runner.Loaded, error) {
+		l, err := s.Study.Load(changes...)
+		if err == nil {
+			l.Scenario.Seed = base.Seed
+		}
+		return l, err
+	}
+	if advice.Verify(ctx, run, base, advice.Options{Load: load}) != nil {
+		return nil
+	}
+	for _, group := range verdict.Of(run).Groups {
+		if group.Name == g.Name && group.Try >= 0 {
+			if o := &run.Advice.Group(g.Name).Options[group.Try]; isUntuned(o.ID) {
+				return o
+			}
+		}
+	}
+	return nil
+}
+
+// loadWith reads the scenario with changes in the form KEY=VALUE.
+func (s *Search) loadWith(changes []string) (_ runner.Loaded, err error) {
+	overrides := make([]scenario.Override, len(changes))
+	for i, change := range changes {
+		if overrides[i], err = scenario.ParseOverride(change); err != nil {
+			return runner.Loaded{}, err
+		}
+	}
+	return s.Study.Load(overrides...)
+}
