@@ -119,3 +119,25 @@ func TestAGuessedLibraryThatDecidesIsNamed(t *testing.T) {
 	saveLog(t, twelveMinutes, "count = 5\nclient = \"kafka-python-2.0\"", eventAt("5m", "drop", `who = ["app-2", "app-4"]`, `for = "25s"`))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "r.toml"), "hold only for kafka-go")
 }
+
+func TestTuneLeadsToTheOptionOfRunIfThatGainsMore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const flapping = `count = 2
+client = "librdkafka"
+per-record = "100ms"
+boot = "10s"
+on-assign = "8s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 10, lag = 100, stabilization = "30s" }`
+	for _, c := range testenv.Sample([]struct{ load, fleet, events, set string }{
+		{"", "count = 3", eventAt("2m", "slow-revoke", `who = "app-2"`, `for = "3m"`) + eventAt("3m", "scale", `who = "app"`, "to = 6"), "for=1s"},
+		{`rate = "30/s"`, flapping, "", "autoscaler.min=4"},
+	}) {
+		save(t, "app.toml", "duration = '20m'\n[[topic]]\nname = 't'\npartitions = 12\n"+c.load+
+			"\n[[fleet]]\nname = 'app'\ntopics = ['t']\n"+c.fleet+"\n"+c.events)
+		_, next, _ := strings.Cut(screenOf(t, "run", "app.toml"), "Next:")
+		wantAll(t, next, c.set)
+		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE", "of downtime per partition instead of", "Next:"+next)
+		wantAll(t, screenOf(t, "tune", "app.toml", "-q", "--format", "json"), `"try_first"`, c.set)
+	}
+}
