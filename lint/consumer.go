@@ -139,8 +139,10 @@ var consumerRules = []Rule{
 	{
 		ID: "revocation-outlasts-poll-interval", Severity: Warning,
 		Summary: "three batches take longer than the rebalance timeout",
-		Why:     "Under the consumer protocol, a Java consumer can need three polls to revoke a partition. The coordinator waits for max.poll.interval.ms.",
-		Instead: "Keep batches below a third of max.poll.interval.ms.",
+		Why: "Under the consumer protocol, a Java consumer can need three polls to revoke a partition. " +
+			"The coordinator waits for max.poll.interval.ms. Java 4.2 to 4.4 can need a fourth poll, and can time out without a rebalance " +
+			"if two batches in a row exceed that interval.",
+		Instead: "Keep batches below a quarter of max.poll.interval.ms.",
 		Sources: []string{kip848, "AbstractMembershipManager.maybeReconcile"},
 		check:   slowRevocation,
 	},

@@ -131,6 +131,8 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
 			"after 5m of that. It then joins again. "+shorten+" if you can.")
+	} else if hidden := remedy.HiddenPollTimeout(best.cell.Loaded.Scenario, f, batch); hidden != "" && remedy.HasRates(s.Study.Base.Scenario, s.group()) {
+		s.report.Warnings = append(s.report.Warnings, hidden+" If long batches follow each other, allow for "+remedy.Span(answer.RoundUp(4*batch))+".")
 	} else if hasLittleToSpare(batch, survived) {
 		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
 			"Shorten it, or allow for "+remedy.Span(answer.RoundUp(answer.WithMargin(batch)))+".")

@@ -71,3 +71,7 @@ func IsOutage(length, heartbeat time.Duration) bool {
 
 // EndlessBacklog is the backlog of a reproduced topic whose consumers never catch up. Logs do not show the real one.
 const EndlessBacklog = 1_000_000_000
+
+// TwoBatches states a limit of the Java client that the simulated one does not have. docs/consumer-protocol.md has the
+// measurement.
+const TwoBatches = "Under the consumer protocol, Java 4.2 to 4.4 can count two batches in a row as one poll interval."

@@ -1,10 +1,12 @@
 package remedy
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"simulate/internal/answer"
 	"simulate/sim/consumers"
 	"simulate/sim/metrics"
 	"simulate/sim/random"
@@ -106,6 +108,15 @@ func SlowRevocation(s *scenario.Scenario, of *scenario.Fleet) (r Revocation, slo
 	f.Plan.Processing = random.Constant(f.Plan.Processing.Quantile(0.5))
 	r.Takes = r.Batch + 2*FullBatch(s, &f)
 	return r, r.Takes >= r.Limit
+}
+
+// HiddenPollTimeout warns of a batch that fits into a fleet's poll interval only once, or returns "".
+func HiddenPollTimeout(s *scenario.Scenario, f *scenario.Fleet, batch time.Duration) string {
+	f = cmp.Or(Migrated(s, f), f)
+	if limit := f.Plan.Config.MaxPollInterval; !RevokesInThreePolls(f) || batch >= limit || 2*batch < limit {
+		return ""
+	}
+	return "Two batches of " + Span(batch.Round(time.Second)) + " can evict a member, which no run shows. " + answer.TwoBatches
 }
 
 // RevokedTooLate reports whether a member was evicted during a batch because it had not revoked its partitions.

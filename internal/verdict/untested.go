@@ -61,7 +61,7 @@ func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 	if remedy.SilentInStall(f) && f.Plan.Processing.Quantile(remedy.Extreme) > 0 && !s.HasRecords() {
 		all = append(all, "The processing time of "+name+" has no effect, because its handler runs only for records. Give a topic a rate.")
 	}
-	all = append(all, nonEmpty(remedy.HiddenOverload(s, f))...)
+	all = append(all, nonEmpty(remedy.HiddenOverload(s, f), hiddenPollTimeout(s, f))...)
 	if _, skipped := remedy.Traffic(s, f.Plan.Group); skipped > 0 {
 		all = append(all, name+skipsBacklog)
 	}
@@ -76,6 +76,21 @@ func unused(s *scenario.Scenario, f *scenario.Fleet) (all []string) {
 		}
 	}
 	return all
+}
+
+func hiddenPollTimeout(s *scenario.Scenario, f *scenario.Fleet) string {
+	r, _ := remedy.SlowRevocation(s, f)
+	return remedy.HiddenPollTimeout(s, f, r.Batch)
+}
+
+// hiddenPollTimeouts returns the warning for the first fleet of a group that has one.
+func hiddenPollTimeouts(s *scenario.Scenario, group string) []string {
+	for _, f := range remedy.Fleets(s, group) {
+		if warning := hiddenPollTimeout(s, f); warning != "" {
+			return []string{warning}
+		}
+	}
+	return nil
 }
 
 func startsLater(s *scenario.Scenario, configure *scenario.Event, f *scenario.Fleet) bool {

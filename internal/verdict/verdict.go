@@ -41,6 +41,9 @@ func Of(r *runner.Report) answer.Run {
 			risks, lead.Summary = risks[i:], lead.Summary+", but a backlog would evict its consumers"
 		}
 		a.Risks = firstWarnings("", r.Input, risks[:min(1, len(risks))])
+		if a.Risks == nil && lead.Level != answer.Good && r.Summary.Groups[0].HealthyEvictions() == 0 {
+			a.Risks = hiddenPollTimeouts(r.Input, a.Groups[0].Name)
+		}
 	}
 	return a
 }
