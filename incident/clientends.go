@@ -103,7 +103,10 @@ func (v *view) leaves(g *group, c *client, e *logs.Event, at logs.Instant) {
 		v.timedOut(g, c, e, at)
 		return
 	}
-	v.leave(g, c, e, at, false)
+	// Under the consumer protocol, librdkafka sends the leave of a poll timeout only with its next poll.
+	if deferred := e.Library == logs.Librdkafka && c.standing.polledLate; !deferred {
+		v.leave(g, c, e, at, false)
+	}
 }
 
 // justLeft reports whether a line still belongs to a client's last leave, which may be logs.NoTime.

@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
+	"simulate/internal/kafka"
 	"simulate/sim/metrics"
 	"simulate/sim/wire"
 )
@@ -78,6 +79,7 @@ type client struct {
 	askedFrom   logs.Instant // when it was told so for the first time since it last sent JoinGroup
 	askedTo     logs.Instant // and for the last time
 	dialed      logs.Instant // its last failure to connect that was kept as a clue
+	backdated   logs.Instant // of its last kafka.BackdatedRequest
 	failed      logs.Instant // its last known error; 0
 	previous    logs.Kind    // of its last record
 	lastJoin    clue         // its last successful join
@@ -166,6 +168,14 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 			g.clues.fromClient(e, &f.clueRoom)
 		}
 		return
+	}
+	if e.Text == kafka.BackdatedRequest {
+		c.backdated = e.At
+		g.clues.fromClient(e, &f.clueRoom)
+		return
+	}
+	if e.Kind == logs.CoordinatorLost && c.backdated != 0 && e.At != logs.NoTime && elapsed(c.backdated, e.At) <= time.Second {
+		return // the client dropped the connection itself
 	}
 	if startsProcess(c.previous, e.Kind, e.Text, e.Library) {
 		g.view.ends(g, c)

@@ -436,7 +436,7 @@ func (k *consumerClassifier) slowRevocation(f *Fault, i int) {
 		f.conclude("The coordinator was unavailable for part of that time.", FaultSlow, FaultCoordinator)
 	}
 	f.stuckCommit(said)
-	if e.place == (logs.Place{}) {
+	if f.noteBatches(said, e.at); e.place == (logs.Place{}) {
 		f.Until = logs.NoTime
 		f.Evidence += " The log does not show the end of the wait."
 	}

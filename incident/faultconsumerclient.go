@@ -59,6 +59,7 @@ func (f *Fault) slowReconciliation(said []clue) {
 	f.Evidence = ""
 	f.conclude(f.subject()+" took "+roughly(elapsed(f.At, f.Until))+" to apply a new assignment.", FaultSlow)
 	f.stuckCommit(said)
+	f.noteBatches(said, end.at)
 }
 
 // stuckCommit reports whether a connected, polling Java consumer spent a revocation retrying the auto-commit before it.
@@ -80,23 +81,6 @@ func (f *Fault) stuckCommit(said []clue) bool {
 }
 
 func (c clue) reconciling() bool { return c.kind == logs.JoinStateChanged && c.text == "RECONCILING" }
-
-// inCallback reports whether a client had been in its revoke callback for a while at a time. librdkafka logs only that it
-// queues the callback. franz-go does not log its end, so there the sign is that it could not react to its eviction.
-func inCallback(said []clue, at logs.Instant) bool {
-	revoked := firstClue(said, ofKind(logs.PartitionsRevoked))
-	if revoked != nil && firstClue(said, clue.reconciling) != nil { // Java's first line only queues the callback
-		revoked = firstClue(said[slices.Index(said, *revoked)+1:], ofKind(logs.PartitionsRevoked))
-	}
-	if revoked == nil || elapsed(revoked.at, at) < SlowRevocation {
-		return false
-	}
-	if revoked.library == logs.FranzGo {
-		told, back := firstClue(said, clue.rejected), firstClue(said, ofKind(logs.MemberIDChanged))
-		return told != nil && back != nil && elapsed(told.at, back.at) >= prompt && firstClue(said, clue.unreachable) == nil
-	}
-	return revoked.library == logs.Java
-}
 
 func (l *clientLog) anonymous() bool {
 	return firstClue(l.clues, func(c clue) bool { return c.member != "" }) == nil

@@ -83,7 +83,7 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 	kind, consumer := e.Kind, ofConsumerProtocol(e)
 	switch e.Kind {
 	case logs.JoinStateChanged:
-		if !consumer || e.Text == "ACKNOWLEDGING" {
+		if !consumer {
 			return
 		}
 		if e.Text == "JOINING" {
@@ -97,6 +97,8 @@ func (c *clues) fromClient(e *logs.Event, r *room) {
 			kind = logs.HeartbeatEvicted
 		case e.Text == logs.RevokeCommitFailed:
 			kind = logs.CommitRefused
+		case e.Text == kafka.BackdatedRequest:
+			kind = logs.NoKind
 		case !connectionError(e):
 			return
 		}
@@ -279,6 +281,9 @@ func (g *group) faults(f *Fold) []Fault {
 		noteSharedTimeouts(all)
 		noteWorkingPeers(all, clients)
 	}
+	for _, l := range clients {
+		all = l.withAssignCallbacks(all)
+	}
 	all = withoutBystanders(g.noteFatalErrors(f, all, clients))
 	for i := range all {
 		for _, l := range clients {
@@ -290,7 +295,7 @@ func (g *group) faults(f *Fold) []Fault {
 			f.Evidence = f.subject() + " was fenced after a late request with its former member ID."
 			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)
 		}
-		if !all[i].UsesConsumerProtocol() {
+		if !all[i].UsesConsumerProtocol() && all[i].Detail != faultdetail.OnAssign {
 			all[i].others = max(1, g.members-1)
 		}
 	}

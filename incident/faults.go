@@ -109,6 +109,10 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow assignor"
 	case k == FaultSlow && d == faultdetail.Handler:
 		return "slow handler"
+	case k == FaultSlow && d == faultdetail.OnAssign:
+		return "slow assign callback"
+	case k == FaultSlow && d == faultdetail.Batches:
+		return "long batches"
 	case k == FaultSlow && d == faultdetail.Revoking:
 		return "slow revoke callback"
 	case k == FaultDeployment && d == DetailAutoscaled:
@@ -151,9 +155,10 @@ type Fault struct {
 	Library   logs.Library  // known only from a client log
 	Protocol  string        // of the member, which in a migration is not always the group's; "" if unknown
 	Peer      bool          // the fault is in another member than the client that logged it
-	Callback  bool          // the time was spent in the callback that revokes partitions
+	Callback  bool          // the time was spent in the revoke callback, or in the one that Detail.Title names
 	Outage    bool          // the client could not connect: brokers were down or unreachable
 	Handler   bool          // the library is unknown, so FaultPause also stands for a slow handler that stops heartbeats
+	OneRecord bool          // the consumer listed max.poll.records = 1
 	Inferred  bool          // the symptom is inferred from commit times, and no log confirms it
 
 	Since   logs.Instant  // when the member was last known to be healthy; logs.NoTime if unknown

@@ -74,7 +74,7 @@ func (f *Fold) Add(e *logs.Event) {
 	o, log := &f.options, e.Place.Log().Source
 	f.source(e.Place.Source).log = log
 	if e.Kind == logs.ClientConfigured && e.Details != nil {
-		f.source(log).listed.add(timeouts{e.At, e.Place.Log(), e.Group, *e.Details}, &f.errorRoom)
+		f.source(log).listed.add(timeouts{e.At, e.Place.Log(), e.Group, e.Count, *e.Details}, &f.errorRoom)
 		return
 	}
 	if e.At != logs.NoTime && (o.Since != 0 && e.At < o.Since || o.Until != 0 && e.At >= o.Until) {

@@ -10,6 +10,7 @@ import (
 	"simulate/internal/kafka"
 	"simulate/internal/rounded"
 	"simulate/sim/trace"
+	"simulate/sim/wire"
 )
 
 // leastLoop is how many poll timeouts in a row make a loop.
@@ -85,6 +86,16 @@ func (v *view) repeated(e *logs.Event, reported bool) *client {
 		}
 	}
 	return nil
+}
+
+// nameOf returns the name of the client whose log has a member ID, or "". v may be nil.
+func (v *view) nameOf(id wire.MemberID) string {
+	for i := 0; v != nil && i < len(v.order); i++ {
+		if v.order[i].Member == id {
+			return v.order[i].Name
+		}
+	}
+	return ""
 }
 
 // nextPoll is the reason of an event that ends a stall. Its For is the time between the two polls.

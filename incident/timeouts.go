@@ -10,9 +10,10 @@ import (
 
 // timeouts are those that a Java consumer listed when it was created.
 type timeouts struct {
-	at    logs.Instant
-	log   logs.Place
-	group string
+	at      logs.Instant
+	log     logs.Place
+	group   string
+	records int32 // max.poll.records
 	logs.MemberDetails
 }
 
@@ -39,8 +40,12 @@ func (f *Fault) noteListed(l *clientLog) {
 		same := t.SessionTimeout == last.SessionTimeout && t.RebalanceTimeout == last.RebalanceTimeout
 		return !same && elapsed(t.at, last.at) < slowJoin
 	}
-	switch {
-	case slices.ContainsFunc(earlier, differs):
+	if slices.ContainsFunc(earlier, differs) {
+		return
+	}
+	switch f.OneRecord = last.records == 1; {
+	case f.Symptom == SymptomNotRejoined && f.UsesConsumerProtocol():
+		f.limit, f.For = cmp.Or(f.limit, last.RebalanceTimeout), max(f.For, last.RebalanceTimeout)
 	case f.Symptom == SymptomPollTimeout:
 		f.limit = cmp.Or(f.limit, last.RebalanceTimeout)
 		f.Timeout = f.limit

@@ -141,6 +141,8 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 		name := ClientOf(l.Member)
 		if name == "" { // a log can begin after the member got its ID
 			name = g.view.writerOf(l.Line)
+		} else if name == string(l.Member) { // under the consumer protocol, a member ID contains no client ID
+			name = cmp.Or(g.view.nameOf(l.Member), name)
 		}
 		byName[name]++
 	}
@@ -160,6 +162,8 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 			}
 			if name := c.Name; c.PollTimeouts > 0 && ofLeaves[name] == 0 {
 				byName[name] += c.PollTimeouts // pods often share the name
+			} else if c.PollTimeouts > 0 && g.epochs.consumer { // the coordinator can evict a member before it leaves
+				byName[name] = max(byName[name], c.PollTimeouts)
 			}
 		}
 	}
@@ -178,6 +182,9 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 			"max.poll.interval.ms", metrics.Times(t.signs)), ""
 	}
 	text := fmt.Sprintf("%s did not poll within max.poll.interval.ms%s%s", subject(who), limit, repeated(byName[who]))
+	if g.epochs.consumer {
+		left = len(byName)
+	}
 	text += likewise(cmp.Or(left, len(byName)) - 1)
 	if loop := loops[who]; loop.count >= leastLoop {
 		text += ". " + loop.sentence()

@@ -115,6 +115,10 @@ func (d *draft) hidesLongBatches() bool {
 // tryBatches prefers ordinary batches to stalls if they fit the log as well.
 func (s *search) tryBatches() {
 	d := s.best.draft
+	if worst := s.story.ranked; len(worst) > 0 && worst[0][0].Detail == faultdetail.Batches { // the log shows their length
+		s.preferBatches(choices{batch: worst[0][0].For})
+		return
+	}
 	overruns := d.overruns()
 	if s.best.polledInTime(overruns) { // their ordinary batches are short
 		return
@@ -132,18 +136,31 @@ func (s *search) tryBatches() {
 	if s.story.sketch && median(busy) > shortest*3/2 { // there is no timeline that could refute it
 		return
 	}
-	stalls, c := s.best, d.choices
+	// A cooperative member with auto-commit needs two batches to rejoin.
+	s.preferBatches(choices{batch: shortest}, choices{batch: shortest / 2, assignors: cooperative})
+}
+
+// inventsCallback reports whether a slow revoke callback stands in for time that a Java member's own log shows elsewhere.
+func (d *draft) inventsCallback() bool {
+	mayBeCallback := func(f incident.Fault) bool {
+		return f.Symptom == incident.SymptomNotRejoined && (f.Library != logs.Java || f.Detail != incident.NoDetail) || f.Callback
+	}
+	return d.story.consumer && d.has(func(a act) bool { return a.do == scenario.SlowRevoke }) && !slices.ContainsFunc(d.story.faults, mayBeCallback)
+}
+
+// preferBatches takes the best of some variants with batches, unless the stalls explain the log better.
+func (s *search) preferBatches(variants ...choices) {
+	stalls, c := s.best, s.best.draft.choices
 	s.best = nil
-	// A cooperative member with auto-commit needs two batches to rejoin. A heartbeat can race with the end of a batch.
-	for _, variant := range []choices{{batch: shortest}, {batch: shortest / 2, assignors: cooperative}} {
+	for _, variant := range variants {
 		c.assignors = cmp.Or(variant.assignors, c.assignors)
-		for _, percent := range []time.Duration{100, 102, 98} {
+		for _, percent := range []time.Duration{100, 102, 98} { // a heartbeat can race with the end of a batch
 			if c.batch = variant.batch * percent / 100; !s.fits() {
 				s.settle(begin(s.story, c))
 			}
 		}
 	}
-	if s.best == nil || stalls.score.rough().less(s.best.score.rough()) {
+	if s.best == nil || stalls.score.rough().less(s.best.score.rough()) && !stalls.draft.inventsCallback() {
 		s.best = stalls
 	}
 }

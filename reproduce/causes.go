@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
@@ -76,6 +77,10 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		if harmless || len(all) > 0 && len(all[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
 			continue
 		}
+		if len(all) == 1 && g.Consumer && missedDeadline(&worst) && missedDeadline(&s.story.ranked[0][0]) {
+			all[0].Count += len(same) // the client's timer and the coordinator's race for the same long batch
+			continue
+		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
 		var sharedKill string
 		if len(all) == 0 {
@@ -109,6 +114,12 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		})
 	}
 	return all
+}
+
+// missedDeadline reports whether a member's own log shows that it lost its membership between two polls.
+func missedDeadline(f *incident.Fault) bool {
+	timedOut := f.Symptom == incident.SymptomPollTimeout || f.Symptom == incident.SymptomNotRejoined
+	return timedOut && f.Library == logs.Java && len(f.Kinds) == 1 && !f.Callback && f.Detail == incident.NoDetail
 }
 
 func atOneTime(same []incident.Fault) bool {

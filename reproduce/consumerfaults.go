@@ -8,6 +8,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -81,7 +82,7 @@ func (d *draft) placeConsumerGroup() {
 	for i := range s.faults {
 		f := &s.faults[i]
 		l := s.life(f.Member)
-		if f.Symptom != incident.SymptomLateJoin || l == nil || d.choices.pick(f) != incident.FaultSlow ||
+		if f.Symptom != incident.SymptomLateJoin || l == nil || d.choices.pick(f) != incident.FaultSlow || onlyInAssign(f) ||
 			slices.ContainsFunc(s.events, func(e logs.Event) bool { return e.Kind == logs.Preparing && e.At == f.At }) {
 			continue
 		}
@@ -101,6 +102,23 @@ func (d *draft) placeConsumerGroup() {
 				keys: []pair{{"topic", `"topic-1"`}, {"count", strconv.Itoa(d.partitions() + d.more)}},
 				note: "assumed: a new partition stands for the changed topic or subscription that bumped the epoch",
 			})
+		}
+	}
+}
+
+// onlyInAssign reports whether a slow assign callback delayed nothing that a coordinator logs.
+func onlyInAssign(f *incident.Fault) bool {
+	return f.Detail == faultdetail.OnAssign && f.Symptom == incident.SymptomLateJoin && f.Since == f.At
+}
+
+// placeAssignCallbacks adds those callbacks.
+func (d *draft) placeAssignCallbacks() {
+	for i := range d.story.faults {
+		f := &d.story.faults[i]
+		if l := d.story.life(f.Member); l != nil && onlyInAssign(f) {
+			a := d.faultAct(incident.FaultSlow, f, l.process)
+			a.at, a.lasts = since(d.story.start, f.At)+time.Second, since(f.At, f.Until)-time.Second // once it has its partitions
+			d.add(a)
 		}
 	}
 }

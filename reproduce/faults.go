@@ -53,7 +53,9 @@ func (d *draft) faultAct(kind incident.FaultKind, f *incident.Fault, p *process)
 	if (f != nil && (f.Callback || f.Detail == faultdetail.Revoking) || fleet.consumer && fleet.client.value == "franz-go") && kind == incident.FaultSlow {
 		a.do = scenario.SlowRevoke
 	}
-	if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
+	if f != nil && f.Detail == faultdetail.OnAssign && kind == incident.FaultSlow {
+		a.do, a.note = scenario.Stall, "this stands for a slow assign callback; if every call is slow, set the fleet's on-assign instead"
+	} else if f != nil && f.Detail == incident.DetailWrites && kind == incident.FaultSlow { // the scenario has no records, so it has no commits
 		a.do, a.note = scenario.SlowRevoke, "this stands for an offset commit that fails before the member rejoins"
 	} else if kind == incident.FaultSlow && fleet.client.value == "aiokafka" && !diagnosis.Awaited(f) {
 		a.do, a.note = scenario.Pause, a.note+", which blocks the event loop"

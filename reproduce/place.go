@@ -37,6 +37,7 @@ func (d *draft) place() {
 	if d.story.consumer {
 		d.placeConsumerGroup()
 	}
+	d.placeAssignCallbacks()
 	d.placeBrokers()
 }
 

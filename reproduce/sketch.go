@@ -146,6 +146,8 @@ func (d *draft) sketchFault(fault *incident.Fault, f *fleet, p *process) {
 		a.do, a.keys = scenario.Reset, nil
 	case kind == incident.FaultDeployment:
 		a.at -= fault.For
+	case onlyInAssign(fault):
+		a.lasts = rest
 	case fault.Symptom == incident.SymptomLateJoin && transient(kind):
 		a.at, a.lasts, a.guessed = at-time.Second, time.Second+cmp.Or(rest, d.story.length-at+pastLog), rest == 0
 		d.add(d.newcomer(f, at))
@@ -205,8 +207,8 @@ func (d *draft) compareSketch(events []logs.Event, revocation time.Duration) *co
 	switch {
 	case d.choices.pick(worst) == incident.FaultCoordinator:
 		shown = run.after(-1, logs.GroupLoaded) >= 0
-	case worst.Symptom == incident.SymptomCoordinator:
-		shown = true // the event itself is the symptom: a lost connection
+	case worst.Symptom == incident.SymptomCoordinator, onlyInAssign(worst):
+		shown = true // the event itself is the symptom
 	case worst.Symptom == incident.SymptomLateJoin:
 		shown = max(run.longestWait(), revocation) > max(incident.LateJoin, since(worst.At, worst.Until)/2)
 	}

@@ -91,6 +91,10 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
 		a.Withheld = "A longer timeout can avoid the eviction, but not the wait for that service."
 		return a
+	case firstDetail(r) == faultdetail.OnAssign:
+		a.Repair = answer.Clause(clientOf(r), answer.ShortenCallback)
+		a.Withheld = "No setting shortens the callback."
+		return a
 	case firstDetail(r) == faultdetail.SharedStall && r.Assumed == "":
 		a.Repair = answer.Clause(clientOf(r), answer.RemoveStall)
 		a.Withheld = "Take a thread dump: the table holds only if the consumers were busy with long batches, not blocked."
@@ -202,6 +206,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
 			repair(r, incident.FaultCoordinator)+".")
+	}
+	if r.Protocol == reproduce.Consumer && r.Batch > 0 && firstDetail(r) != faultdetail.Batches && clientOf(r).Records == "max.poll.records" {
+		all = append(all, "Measure a full batch. "+answer.TwoBatches)
 	}
 	guessesKafkaGo := func(s reproduce.Inferred) bool {
 		return s.Key == "client" && s.Value == "kafka-go" && s.Origin == "assumed"

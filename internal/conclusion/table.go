@@ -67,6 +67,9 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.Blocked {
 			row.Title = "the call returns in time"
 		}
+		if f.ID == string(answer.ShortenBatches) && firstDetail(r) == faultdetail.OnAssign {
+			row.Title = "a shorter assign callback"
+		}
 		if f.ID == string(answer.Cooperative) && f.Outcomes[0].Effect == reproduce.Depends {
 			row.Title = "cooperative, if short batches"
 		}

@@ -37,8 +37,11 @@ func TimesOutAfterAssignment(g *incident.Group) bool {
 	all := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool {
 		return !timedOut(&f) || f.Since == logs.NoTime || f.At == logs.NoTime
 	})
-	if len(all) == 0 || len(g.Clients) > 0 || g.Consumer {
+	if len(all) == 0 || g.UsedConsumerProtocol() {
 		return false
+	}
+	if len(g.Clients) > 0 { // a listed poll interval needs no repetition
+		return !slices.ContainsFunc(all, func(f incident.Fault) bool { return (f.At.Sub(f.Since) - f.Timeout).Abs() >= time.Second/2 })
 	}
 	interval := all[0].At.Sub(all[0].Since).Truncate(time.Second)
 	follows := func(f incident.Fault) bool {

@@ -80,6 +80,9 @@ func clientOf(g *incident.Group) client {
 			c.Switch = "one rolling restart if all members list it already, as the logged ones do"
 		}
 	}
+	if slow := (&diagnoser{Group: g}).faultsThat(mayBeSlow); len(slow) > 0 && first(slow, takesBatches) == nil {
+		c.Records = ""
+	}
 	c.mixed = mixedLibraries(g)
 	for _, other := range c.mixed { // all members must share an assignor
 		if c.Cooperative == "" || answer.ClientNamed(other.Name).Cooperative == "" {
@@ -95,6 +98,11 @@ func clientOf(g *incident.Group) client {
 	}
 	return c
 }
+
+func mayBeSlow(f *incident.Fault) bool {
+	return f.Kinds[0] == incident.FaultSlow && f.Library != logs.NoLibrary
+}
+func takesBatches(f *incident.Fault) bool { return !f.OneRecord }
 
 // mixedLibraries returns the library of each member for which the logs show one. It returns nil unless they differ.
 func mixedLibraries(g *incident.Group) map[string]clientlib.Behaviour {

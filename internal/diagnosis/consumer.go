@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
@@ -81,11 +82,12 @@ func (d *diagnoser) slowAssignment() findings {
 	for i := range d.Faults {
 		f := &d.Faults[i]
 		ownID := f.Member != "" && incident.ClientOf(f.Member) == string(f.Member) // as only the consumer protocol has
-		if took := f.Until.Sub(f.At); f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && ownID && took > longest {
+		applying := ownID && d.Reconciliation.Clients || f.Detail == faultdetail.OnAssign
+		if took := f.Until.Sub(f.At); f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && applying && took > longest {
 			worst, longest = f, took
 		}
 	}
-	if worst == nil || !d.Reconciliation.Clients {
+	if worst == nil {
 		return nil
 	}
 	verdict := finding.Slow
@@ -118,7 +120,7 @@ func (d *diagnoser) revocation(v finding.Verdict) findings {
 		if own.Client != "" && own.Client != string(r.Member) {
 			who = own.Client
 		}
-		if own.Detail == incident.DetailCommit {
+		if own.Detail == incident.DetailCommit || own.Detail == faultdetail.Batches {
 			f, who = *own, ""
 		}
 	}

@@ -68,7 +68,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	unproven := removal(f) && len(f.Also) > 0
 	if len(f.Kinds)+len(e.Candidates) == 1 && !mayBeCallback && !unproven {
 		title := detail.Title(f.Kinds[0])
-		if f.Callback {
+		if f.Callback && detail != faultdetail.OnAssign {
 			title = slowCallback
 		}
 		e.Title = title

@@ -25,6 +25,7 @@ var SlowWork = map[incident.FaultDetail]Work{
 	faultdetail.Hung:      {"exit code 137; a batch or a callback in a thread dump", answer.RemoveStall},
 	faultdetail.Assigning: {"a thread dump of the leader shows its assignor", answer.FastAssignor},
 	faultdetail.Revoking:  {"kafka-python only: duration of the callback", answer.ShortenCallback},
+	faultdetail.OnAssign:  {"duration of onPartitionsAssigned", answer.ShortenCallback},
 	faultdetail.Handler:   {"batch duration in kafkajs, aiokafka or ruby-kafka", answer.ShortenHandler},
 
 	faultdetail.LateRejoin: {"duration of a batch or a revoke callback", answer.ShortenBatches},
@@ -73,6 +74,10 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			return onlyIfBusy(c.fixes(answer.RepairService, answer.RemoveStall, answer.FewerRecords))
 		case f.Detail == incident.DetailWrites:
 			return c.fixes(answer.RepairOffsets)
+		case f.Detail == faultdetail.Batches:
+			return c.fixes(answer.FewerRecords, answer.ShortenBatches)
+		case f.Detail == faultdetail.OnAssign && f.Symptom == incident.SymptomLateJoin:
+			return c.fixes(answer.ShortenCallback)
 		case f.Callback:
 			x.Fault, x.PollExpired = answer.SlowCallback, !blocking
 		case c.Records != "" && (c.library != logs.Aiokafka || Awaited(f)):

@@ -171,7 +171,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
 	}
-	d.addLikeRemovals(faults)
+	d.addLikeRemovals(all, faults)
 	first, stops := &all[0], d.stops
 	if d.planned != nil && len(stops) > 0 && first.Title == d.planned.Title {
 		first.Starts[0] = stops[0].At
@@ -203,14 +203,19 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 }
 
 // addLikeRemovals gives each incident the removals that have no finding because they have the same candidates as its own.
-func (d *diagnoser) addLikeRemovals(faults [][]incident.Fault) {
+func (d *diagnoser) addLikeRemovals(all []finding.Incident, faults [][]incident.Fault) {
 	for n, same := range d.faults {
 		if !removal(&same[0]) || slices.ContainsFunc(d.findings, func(f finding.Finding) bool { return f.Rank == n+1 }) {
 			continue
 		}
-		alike := func(f incident.Fault) bool { return removal(&f) && slices.Equal(f.Kinds, same[0].Kinds) }
+		alike := func(f incident.Fault) bool {
+			return (removal(&f) || f.Symptom == incident.SymptomPollTimeout && d.pollTimeoutsExplainEvictions()) && slices.Equal(f.Kinds, same[0].Kinds)
+		}
 		if i := slices.IndexFunc(faults, func(own []incident.Fault) bool { return slices.ContainsFunc(own, alike) }); i >= 0 {
-			faults[i] = append(faults[i], same...)
+			if faults[i] = append(faults[i], same...); all[i].Findings[0].Verdict == finding.PollTimeout && same[0].At != logs.NoTime {
+				all[i].Starts[0] = min(all[i].Starts[0], same[0].At)
+				stable.Sort(faults[i], func(a, b incident.Fault) int { return cmp.Compare(a.At, b.At) })
+			}
 		}
 	}
 }

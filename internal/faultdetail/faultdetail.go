@@ -62,6 +62,12 @@ const SharedKill = ClosedLate - 1
 // AfterRestart marks a hang in a rebalance that an assumed restart began. Only the causes of a reproduction have it.
 const AfterRestart = SharedKill - 1
 
+// OnAssign marks time that a member spent in its assign callback.
+const OnAssign = AfterRestart - 1
+
+// Batches marks a revocation that took one step with each poll. Fault.For is the time between two polls.
+const Batches = OnAssign - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

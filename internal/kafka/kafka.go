@@ -17,6 +17,17 @@ const NewMemberTimeout = 5 * time.Minute
 // ProtocolUnsupported names the error of a consumer whose cluster lacks the consumer protocol, or has it disabled.
 const ProtocolUnsupported = "consumer-protocol-unsupported"
 
+// The errors of a consumer whose configuration does not fit the consumer protocol.
+const (
+	ClassicSetting      = "classic-only-setting"
+	UnsupportedAssignor = "unsupported-assignor"
+	InvalidRegex        = "invalid-regular-expression"
+)
+
+// BackdatedRequest names a request that timed out as soon as it was created. The classic Java consumer dates the first
+// request after a callback from before that callback.
+const BackdatedRequest = "backdated-request"
+
 // RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
 const RollbackRefused = "rollback-refused"
 

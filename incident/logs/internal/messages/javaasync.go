@@ -1,6 +1,10 @@
 package messages
 
-import "bytes"
+import (
+	"bytes"
+
+	"simulate/internal/kafka"
+)
 
 // javaAsync are the messages of Java's consumer with the consumer protocol, 3.7 to 4.x.
 func javaAsync() []template {
@@ -39,6 +43,13 @@ func newAssignment(m *message, e *Event) bool {
 	return true
 }
 
+// finalRefusals are the answers to a heartbeat after which a consumer does not join again.
+var finalRefusals = []struct{ text, name string }{
+	{" is not a consumer group", GroupDowngraded},
+	{"UNSUPPORTED_ASSIGNOR", kafka.UnsupportedAssignor},
+	{"INVALID_REGULAR_EXPRESSION", kafka.InvalidRegex},
+}
+
 // epochRefused reads "for member m because epoch 8 is fenced. in 0ms: …" and "because member m is unknown. in 0ms: …".
 func epochRefused(m *message, e *Event) bool {
 	if member, ok := cut(m.after, "member ", " "); ok {
@@ -48,9 +59,11 @@ func epochRefused(m *message, e *Event) bool {
 		e.Kind = ClientError
 		return upgradeRefusal(m, e)
 	}
-	if bytes.Contains(m.after, []byte(" is not a consumer group")) {
-		e.Kind, e.Text = ClientError, GroupDowngraded
-		return true
+	for _, refusal := range finalRefusals {
+		if bytes.Contains(m.after, []byte(refusal.text)) {
+			e.Kind, e.Text = ClientError, refusal.name
+			return true
+		}
 	}
 	if name := ProtocolError(string(m.after)); name == fencedInstanceID || name == GroupFull {
 		e.Member, e.Text = "", name

@@ -3,6 +3,7 @@ package messages
 import (
 	"bytes"
 	"slices"
+	"time"
 
 	"simulate/internal/kafka"
 )
@@ -44,6 +45,8 @@ func reportedErrors() []template {
 		connectionErrors(),
 		by(Java, java(ClientError, "=UNKNOWN_TOPIC_OR_PARTITION", inGroup, saying(MissingTopic)),
 			java(ClientError, "does not support the new CONSUMER group protocol", saying(kafka.ProtocolUnsupported)),
+			java(ClientError, " cannot be set when group.protocol=CONSUMER", saying(kafka.ClassicSetting)),
+			java(ClientError, "Cancelled in-flight OFFSET_FETCH request ", backdated),
 			java(SyncFailed, "Unexpected error from SyncGroup: {text}", unlessFenced)),
 		by(Librdkafka, rdkafka(ClientError, "Subscribed topic not available: {any}Unknown topic", saying(MissingTopic))),
 		// rd_kafka_err2str, which the bindings for Python, Go, .NET, Ruby, Node, Rust and PHP all print.
@@ -186,4 +189,12 @@ func setAssignor(m *message, e *Event, name []byte) {
 	if len(name) > 0 && string(name) != "null" && (e.Kind == JoinAnswered || e.Kind == Synced || e.Kind == LeaderElected) {
 		details(e).Protocols = []string{m.names.Text(name)}
 	}
+}
+
+// backdated accepts a cancelled request that was sent, by the client's clock, well before it was created.
+func backdated(m *message, e *Event) bool {
+	age, hasAge := cut(m.after, "since creation: ", "ms")
+	waited, hasWait := cut(m.after, "since send: ", "ms")
+	e.Text, e.For = kafka.BackdatedRequest, time.Duration(Wholly(waited)-Wholly(age))*time.Millisecond
+	return hasAge && hasWait && Wholly(age) < 1000 && e.For >= time.Second
 }

@@ -20,7 +20,7 @@ func listedTimeouts(m *message, e *Event) bool {
 		return nil
 	}
 	millis := func(key string) time.Duration { return time.Duration(max(0, Wholly(value(key)))) * time.Millisecond }
-	e.Group = m.names.Text(value("group.id"))
+	e.Group, e.Count = m.names.Text(value("group.id")), Wholly(value("max.poll.records"))
 	e.Details = &MemberDetails{
 		ClientID: m.names.Text(value("client.id")), SessionTimeout: millis("session.timeout.ms"), RebalanceTimeout: millis("max.poll.interval.ms"),
 	}

@@ -1,0 +1,137 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
+	"simulate/internal/kafka"
+	"simulate/sim/wire"
+)
+
+// The rules in this file tell a slow rebalance callback from a long batch, by the log of the member.
+
+// revokeCall returns the line with which a client began its revoke callback, or nil. Under the consumer protocol, Java first
+// logs that it queues the callback for its next poll. queued is how long that poll took to come.
+func revokeCall(said []clue) (call *clue, queued time.Duration) {
+	first := slices.IndexFunc(said, ofKind(logs.PartitionsRevoked))
+	if first < 0 {
+		return nil, 0
+	} else if firstClue(said, clue.reconciling) == nil {
+		return &said[first], 0
+	}
+	if call = firstClue(said[first+1:], ofKind(logs.PartitionsRevoked)); call == nil {
+		return nil, 0
+	}
+	return call, elapsed(said[first].at, call.at)
+}
+
+// inCallback reports whether a client had been in its revoke callback for a while at a time. librdkafka logs only that it
+// queues the callback. franz-go does not log its end, so there the sign is that it could not react to its eviction.
+func inCallback(said []clue, at logs.Instant) bool {
+	call, batch := revokeCall(said)
+	// Java processes one more batch before it logs the next step.
+	if call == nil || elapsed(call.at, at) < max(SlowRevocation, batchSpread*batch) {
+		return false
+	}
+	if call.library == logs.FranzGo {
+		told, back := firstClue(said, clue.rejected), firstClue(said, ofKind(logs.MemberIDChanged))
+		return told != nil && back != nil && elapsed(told.at, back.at) >= prompt && firstClue(said, clue.unreachable) == nil
+	}
+	return call.library == logs.Java
+}
+
+// batchSpread is the factor by which two batches in a row can differ.
+const batchSpread = 2
+
+// noteBatches explains a slow revocation whose steps came one batch apart.
+func (f *Fault) noteBatches(said []clue, end logs.Instant) {
+	const mostPolls = 4
+	call, batch := revokeCall(said)
+	if call == nil || f.Callback || f.Detail != NoDetail || len(f.Kinds) > 1 {
+		return
+	}
+	steady := batchSpread*elapsed(call.at, end) > batch && elapsed(f.At, end) < batchSpread*mostPolls*batch
+	if steady {
+		f.Detail, f.For = faultdetail.Batches, batch
+		f.Evidence += " That takes several polls, and it polled only about every " + roughly(batch) + "."
+	}
+}
+
+// assignCall is a slow call of Java's onPartitionsAssigned.
+type assignCall struct {
+	began, last *clue // last shows that the callback was still running, or had just returned
+	member      wire.MemberID
+}
+
+// explains reports whether a member missed a poll or a rebalance during the call.
+func (c assignCall) explains(f Fault) bool {
+	until := c.last.at
+	if c.last.text == givingUp { // a static member keeps its place for one more session
+		until = until.Add(usualGroupSession)
+	}
+	missed := f.Symptom <= SymptomLateJoin && slices.Contains(f.Kinds, FaultSlow) && !f.Peer
+	return missed && f.Member == c.member && f.At > c.began.at && f.At <= until
+}
+
+// slowAssignCalls finds the slow calls. Under the consumer protocol, a member changes its state when the callback returns.
+// A classic member shows only a callback that outlasts request.timeout.ms.
+func (l *clientLog) slowAssignCalls() (all []assignCall) {
+	var call assignCall
+	for i := range l.clues {
+		c := &l.clues[i]
+		call.member = cmp.Or(c.member, call.member)
+		switch {
+		case c.library != logs.Java:
+		case c.kind == logs.PartitionsAssigned:
+			call.began = c
+		case call.began == nil, c.kind == logs.PollTimeout, c.kind == logs.HeartbeatRebalances:
+		default:
+			took := elapsed(call.began.at, c.at)
+			changesState := c.kind == logs.JoinStateChanged && (c.text == acknowledging || c.text == givingUp)
+			timesOutAtOnce := c.text == kafka.BackdatedRequest && (took-c.took).Abs() < SlowRevocation
+			if call.last = c; took >= SlowRevocation && (changesState && l.logsAcknowledgements() || timesOutAtOnce) {
+				all = append(all, call)
+			}
+			call.began = nil
+		}
+	}
+	return all
+}
+
+// The states that follow RECONCILING when the callback returns, and when the poll interval expires.
+const acknowledging, givingUp = "ACKNOWLEDGING", "PREPARE_LEAVING"
+
+// logsAcknowledgements reports whether a missing acknowledgement is evidence. A filter can drop those lines.
+func (l *clientLog) logsAcknowledgements() bool {
+	return firstClue(l.clues, func(c clue) bool { return c.text == acknowledging }) != nil
+}
+
+// withAssignCallbacks blames the fault during a slow assign callback on it, or adds one.
+func (l *clientLog) withAssignCallbacks(all []Fault) []Fault {
+	for _, call := range l.slowAssignCalls() {
+		began, last := call.began, call.last
+		took := roughly(elapsed(began.at, last.at))
+		if i := slices.IndexFunc(all, call.explains); i >= 0 {
+			f := &all[i]
+			f.Detail, f.Callback, f.Decisive, f.Lines = faultdetail.OnAssign, true, began.place, append(f.Lines, began.place)
+			f.conclude("It had been in onPartitionsAssigned for "+took+".", FaultSlow)
+			continue
+		}
+		f := Fault{
+			Symptom: SymptomLateJoin, Detail: faultdetail.OnAssign, Callback: true, Lines: []logs.Place{began.place, last.place},
+			Member: call.member, Client: began.name, Library: logs.Java, Protocol: wire.ClassicProtocol,
+			Since: began.at, At: began.at, Until: last.at,
+		}
+		f.conclude(f.subject()+" spent "+took+" in onPartitionsAssigned, and consumed nothing meanwhile.", FaultSlow)
+		if last.consumer {
+			f.Protocol = wire.ConsumerProtocol
+		} else {
+			f.Evidence += " Its next request then timed out at once, which is no sign of a broker or network fault."
+		}
+		all = append(all, f)
+	}
+	return all
+}
