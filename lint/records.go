@@ -64,11 +64,16 @@ func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
 	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(n)}
 }
 
-// backlogLongerThanSession reports a cooperative Java consumer that a rebalance evicts only when its batches are full.
+// backlogLongerThanSession reports a cooperative Java consumer whose rebalances fail only when its batches are full.
 func (v *view) backlogLongerThanSession(s setup) {
 	f, c := s.running(), &s.plan.Config
 	full, advice := remedy.FullBatch(v.Scenario, f), s.advise(answer.FewerRecords)
 	canShrink := advice != "" && !remedy.CanExpireInBatch(v.Scenario, remedy.WithRecords(f, 1))
+	if remedy.OutlastsSync(v.Scenario, f) && full < c.SessionTimeout {
+		v.report(s.at(maxPollRecords), cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(remedy.BatchSize(v.Scenario, f))},
+			"a full batch takes %s, but request.timeout.ms is %s. With a backlog, members give up waiting for a cooperative leader, "+
+				"and the rebalance keeps restarting", in(seconds(full)), in(c.RequestTimeout))
+	}
 	if !remedy.PollsInJoin(f) || !canShrink || full < c.SessionTimeout || full >= c.MaxPollInterval {
 		return
 	}

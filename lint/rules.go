@@ -182,7 +182,8 @@ var pollRules = []Rule{
 		ID: "processing-longer-than-session", Severity: Note,
 		Summary: "a batch takes longer than the session timeout",
 		Why: "Heartbeats normally continue during processing. If poll() returns before the JoinGroup response arrives, " +
-			"they resume only one interval after the next poll(). A long batch then lets the session expire.",
+			"they resume only one interval after the next poll(). A long batch then lets the session expire. " +
+			"In a cooperative group, a batch longer than request.timeout.ms can also keep restarting the rebalance.",
 		Instead: "Raise session.timeout.ms above the batch time, or use smaller batches.",
 		Sources: []string{consumerKey + "session.timeout.ms", "AbstractCoordinator.joinGroupIfNeeded, HeartbeatThread.disable"},
 		check:   processingLongerThanSession,

@@ -21,7 +21,7 @@ const longestForBatch = 5 * time.Minute
 
 // cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
 func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
-	c := s.withTolerantProbe()
+	c := s.withoutLoop(s.withTolerantProbe())
 	for i := range s.checks(c) {
 		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil {
 			continue
@@ -40,6 +40,20 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		default:
 			c = next
 		}
+	}
+	return c
+}
+
+// loops reports whether the script's long batches keep restarting a rebalance. That costs no downtime and evicts no member.
+func (s *Search) loops() bool {
+	base := s.Study.Base.Scenario
+	return s.blames(answer.SlowBatch) && remedy.OutlastsSync(base, s.slowestFleet(base)) && impact.Loops(s.diagnosed.Summary.Group(s.group()))
+}
+
+// withoutLoop lowers the batch size if that ends such a loop.
+func (s *Search) withoutLoop(c *candidate) *candidate {
+	if of := c.cell.Loaded.Scenario; s.loops() && s.knobs.records >= 0 {
+		return cmp.Or(s.step(c, s.knobs.records, strconv.Itoa(remedy.BatchSize(of, s.slowestFleet(of)))).to, c)
 	}
 	return c
 }
@@ -78,6 +92,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	of := s.best.cell.Loaded.Scenario
 	c := &s.blamedFleet(of).Plan.Config
 	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(s.exposure(of).Pause, c.HeartbeatInterval)
+	a.EndsLoop = s.loops() && !remedy.OutlastsSync(of, s.slowestFleet(of))
 	named := false // one of the scenario's own faults is cured
 	for i, check := range s.checks(s.present) {
 		if !s.fails(ctx, s.present, i) {

@@ -139,7 +139,7 @@ func (s *Search) waitsForMetadata() bool {
 // simplified reverts each change that the others have made unnecessary, except that of one parameter.
 func (s *Search) simplified(ctx context.Context, c *candidate, keep int) *candidate {
 	for _, step := range s.back(c) {
-		if step.param == keep || step.to == nil || step.to == c || step.to == s.present {
+		if step.param == keep || step.param == s.knobs.records && s.loops() || step.to == nil || step.to == c || step.to == s.present {
 			continue
 		}
 		with, without := c.cell.Loaded.Scenario, step.to.cell.Loaded.Scenario

@@ -74,6 +74,9 @@ func (s *Search) assess(c *candidate) {
 		if s.planned && newRisk && expiresInRebalance(&then.Fleets[i], &after) && remedy.HasRates(now, s.group()) {
 			c.obstacle = cmp.Or(c.obstacle, "the longest batch would evict a cooperative Java consumer if it began during a rebalance")
 		}
+		if s.planned && remedy.OutlastsSync(then, &then.Fleets[i]) && !remedy.OutlastsSync(now, &now.Fleets[i]) {
+			c.obstacle = cmp.Or(c.obstacle, "a full batch would outlast request.timeout.ms, and keep restarting a cooperative rebalance")
+		}
 		var restart time.Duration
 		if then.Fleets[i].Static && !now.Fleets[i].Static {
 			restart = after.Restart

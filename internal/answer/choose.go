@@ -167,6 +167,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.Blocking, LowerInitialDelay)
 	case ShortTimeout:
 		add(c.PollExpired, OutlastHeartbeat)
+		add(c.SessionExpired && c.FewHeartbeats, MoreHeartbeats)
 		add(c.SessionExpired, RaiseSession)
 		add(!c.SessionExpired, LowerHeartbeat)
 	case TopicChange:

@@ -148,7 +148,22 @@ func Stalled(g *metrics.Group, end clock.Time) bool {
 		}
 	}
 	keepsEvicting := recurs(evicted) && !overdue(evicted, end)
-	return keepsEvicting || recurs(redelivered) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
+	return keepsEvicting || recurs(redelivered) || Loops(g) || slices.ContainsFunc(g.Stuck, func(s metrics.Stuck) bool { return s.Open })
+}
+
+// Loops reports whether a classic group ends a run in rebalances that keep restarting while they wait for the assignment.
+func Loops(g *metrics.Group) bool {
+	const longWait, repeats = 10 * time.Second, 2
+	restarts := 0
+	for i, t := range g.Transitions {
+		switch {
+		case t.To != wire.PreparingRebalance && t.To != wire.CompletingRebalance:
+			restarts = 0
+		case i > 0 && g.Transitions[i-1].To == wire.CompletingRebalance && t.At.Sub(g.Transitions[i-1].At) >= longWait:
+			restarts++
+		}
+	}
+	return restarts >= repeats
 }
 
 // overdue reports whether a series has ended: it has been quiet for ten minutes, and for twice as long as ever before.

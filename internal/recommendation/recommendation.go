@@ -96,7 +96,7 @@ func hasSeriousCause(a *safety.Assessment) bool {
 
 // leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.
 func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
-	if a.Cause == nil || a.Daily == nil {
+	if a.Cause == nil || a.Daily == nil || a.EndsLoop {
 		return false
 	}
 	keepsDowntime := a.Daily.Chosen > a.Daily.Current*3/4
@@ -255,6 +255,8 @@ func cure(t *tuning.Tune) string {
 	a, before, after := t.Production, cmp.Or(t.Present, t.Best).HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean
 	beyondFloor := func(fault string) bool { return !slices.Contains(a.Chosen.FailsFloor, fault) }
 	switch scriptEvicts := slices.Contains(a.Incurable, safety.WholeScenario); {
+	case a.EndsLoop:
+		return "an end to the rebalance loop"
 	case a.OnlyErrors:
 		return "no more fatal errors in " + a.Cured[0]
 	case a.OnlyOverruns:

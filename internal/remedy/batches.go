@@ -88,6 +88,11 @@ func TooSmall(s *scenario.Scenario, f *scenario.Fleet, records int) bool {
 	return overloads || usesUpHeadroom
 }
 
+// OutlastsSync reports whether the other members of a fleet give up on their assignment during one full batch of the leader.
+func OutlastsSync(s *scenario.Scenario, f *scenario.Fleet) bool {
+	return PollsInJoin(f) && FullBatch(s, f) >= f.Plan.Config.RequestTimeout && FullBatch(s, WithRecords(f, 1)) < f.Plan.Config.RequestTimeout
+}
+
 // PollsInJoin reports whether a fleet's consumers get records while they join. They send no heartbeats until their next poll.
 func PollsInJoin(f *scenario.Fleet) bool {
 	return Profile(f).OnJava() && !f.Plan.Config.ConsumerProtocol && assignors.Cooperative(f.Plan.Config.Assignors)

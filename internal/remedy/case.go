@@ -198,7 +198,8 @@ func (x Subject) Case() answer.Case {
 		c.Unwatched = f.Plan.Client == "kafka-go" && !f.Plan.Config.WatchPartitionChanges
 		c.TwoPolls = assignors.Cooperative(f.Plan.Config.Assignors) && rejoinsLate(f)
 		c.SlowHeartbeat = !f.Plan.Config.ConsumerProtocol && f.Plan.Config.HeartbeatInterval > answer.DefaultHeartbeat
-		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest())
+		c.FewHeartbeats = (fault.Kind == answer.Pause || fault.Kind == answer.Network) && hasFewHeartbeats(f, fault.Longest()) ||
+			fault.Kind == answer.ShortTimeout && hasFewHeartbeats(f, 0)
 		c.HasMargin = answer.WithMargin(fault.Longest())+usualHeartbeat(f) < f.Plan.Config.SessionTimeout
 		longStall := fault.Kind == answer.Stall && fault.Longest() > 2*kafka.DefaultPollInterval
 		c.LongPoll = longStall && !c.Rated && f.Plan.Config.MaxPollInterval > fault.Longest()

@@ -104,9 +104,13 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.RaiseRetries: // the back-off doubles, so five more outlast any failover
 		return setting(retriesKey, strconv.Itoa(max(10, c.Retries+5)))
 	case answer.Cooperative:
-		p := Proposal{Title: Cooperative, changes: cooperate}
+		p, switched := Proposal{Title: Cooperative, changes: cooperate}, *z.fleet
+		switched.Plan.Config.Assignors = []string{Cooperative}
 		if rejoinsLate(z.fleet) && 2*z.Repeated > z.Poll.Tolerates {
 			p.Cost = "With auto-commit, a busy member then needs two polls to rejoin, and two full batches exceed " + PollKey + "."
+			p.Undecided = p.Cost
+		} else if OutlastsSync(s, &switched) {
+			p.Cost = "Lower " + RecordsKey + " first: a full batch outlasts " + RequestKey + ", and can then keep restarting a rebalance."
 			p.Undecided = p.Cost
 		}
 		return p

@@ -35,6 +35,7 @@ type Assessment struct {
 	Fatal        string   // the first fatal error in those faults; "" if they only evict
 	OnlyErrors   bool     // the first of Cured causes fatal errors, and no evictions
 	OnlyOverruns bool     // the same, for poll timeouts of static members that were not evicted
+	EndsLoop     bool     // the chosen batch size lets rebalances finish that now keep restarting
 	Relaxed      bool     // the chosen liveness probe outlasts faults in which the current one restarts the pod
 	Costly       bool     // a longer timeout would prevent those evictions, but the judge finds it harmful
 	ProbeKills   bool     // the liveness probe restarts a paused pod, whatever the session timeout

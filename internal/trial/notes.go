@@ -27,6 +27,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		notes = append(notes, "It skips no record.")
 	case r.Effect.Gains() && fewer(impact.Overruns) && impact.Overruns.Mean(after) == 0 && !fewer(impact.HealthyEvictions):
 		notes = append(notes, "It ends the poll timeouts.")
+	case r.Effect == answer.Helps && impact.Trend(before, after, impact.Stalls) < 0 && was.HealthyEvictions == 0 && is.Downtime > was.Downtime:
+		notes = append(notes, "It lets the rebalance finish.")
 	case r.Effect == answer.TradeOff && 2*is.Redelivered+fewRecords < was.Redelivered:
 		notes = append(notes, "It avoids most redelivered records.")
 	}

@@ -84,7 +84,8 @@ func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 	}
 	// Faults that follow each other closely merge under jitter, and the loop that they stand for is gone.
 	runs, err := b.Baseline(ctx)
-	if incident.HealthyEvictions > fewestKept && 2*impact.HealthyEvictions.Mean(runs) < float64(incident.HealthyEvictions) {
+	lost := 4*impact.Downtime(0).Mean(runs) < incident.Downtime.Seconds() // as when a callback is slowed just before it runs
+	if lost || incident.HealthyEvictions > fewestKept && 2*impact.HealthyEvictions.Mean(runs) < float64(incident.HealthyEvictions) {
 		b.kept, b.exact = nil, true
 	}
 	return err

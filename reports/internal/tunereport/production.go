@@ -26,7 +26,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 && !a.Current.Unformed {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
-	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent && a.Better == nil {
+	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
 		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change pays off only from %s, so its safety was not tested.",
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}

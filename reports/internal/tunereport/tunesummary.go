@@ -33,6 +33,12 @@ func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions)
 	}{
 		{usualLines, func() { s.dropRows("Outage in a coordinator failover", true) }},
 		{usualLines, func() { s.dropRows("Outage in a deployment", true) }},
+		{mostLines, func() {
+			if t.Production.IsDaily() && t.Production.Better != nil { // the timeouts come second then
+				s.keepTexts("Untested", 0)
+				s.dropRows("Longest network drop", true)
+			}
+		}},
 		{mostLines, func() { s.keepTexts("Effect", 0) }},
 		{mostLines, func() { s.firstSentences("Measure", "") }},
 		{mostLines, func() { s.dense = true }},
