@@ -32,6 +32,7 @@ const shortestSession = 6 * time.Second
 // reinterpret corrects an error that reads like an eviction, but is none in the client's situation.
 func (c *client) reinterpret(e *logs.Event) *logs.Event {
 	joining := c.join.Sent != logs.NoTime && c.join.Answered == logs.NoTime
+	c.unsynced = e.Kind == logs.JoinSent || c.unsynced && !isAssignment(e.Kind)
 	switch {
 	case (clue{text: e.Text}).askedForID():
 		c.lateID = joining && !c.established && elapsed(c.join.Sent, e.At) >= shortestSession
@@ -40,7 +41,7 @@ func (c *client) reinterpret(e *logs.Event) *logs.Event {
 		corrected.Kind, corrected.Text = logs.ClientError, MemberIDExpired
 		return &corrected
 	case e.Kind == logs.CommitRefused && e.ClientReason == "" && unknownMember(e.Text) && e.Library == logs.Java &&
-		joining && c.established && c.standing == standing{}:
+		(joining || c.unsynced && strings.Contains(c.Assignor, "cooperative")) && c.established && c.standing == standing{}:
 		corrected := *e // a member has no generation to commit with while it rejoins
 		corrected.Text = "REBALANCE_IN_PROGRESS"
 		return &corrected

@@ -79,6 +79,7 @@ type client struct {
 	askedFrom   logs.Instant // when it was told so for the first time since it last sent JoinGroup
 	askedTo     logs.Instant // and for the last time
 	dialed      logs.Instant // its last failure to connect that was kept as a clue
+	unsynced    bool         // it has sent a JoinGroup since its last assignment
 	backdated   logs.Instant // of its last kafka.BackdatedRequest
 	failed      logs.Instant // its last known error; 0
 	previous    logs.Kind    // of its last record
@@ -174,8 +175,8 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 		g.clues.fromClient(e, &f.clueRoom)
 		return
 	}
-	if e.Kind == logs.CoordinatorLost && c.backdated != 0 && e.At != logs.NoTime && elapsed(c.backdated, e.At) <= time.Second {
-		return // the client dropped the connection itself
+	if c.dropsConnection(e) {
+		return
 	}
 	if startsProcess(c.previous, e.Kind, e.Text, e.Library) {
 		g.view.ends(g, c)

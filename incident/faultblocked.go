@@ -189,3 +189,20 @@ func (f *Fault) noteDeadThread(l *clientLog) {
 	f.Evidence = ""
 	f.conclude("A thread died of this error, and "+f.subject()+" did not poll again in this log. The process kept running.", FaultSlow)
 }
+
+// noteRetriedRecords marks the stalls that ended when Spring's error handler retried a record. It logs that after its back-off.
+func noteRetriedRecords(all []Fault, clients []*clientLog) {
+	for _, l := range clients {
+		retries := slices.DeleteFunc(slices.Clone(l.errors), func(c clue) bool { return c.text != kafka.RecordRetried })
+		for i := range all {
+			f := &all[i]
+			slow := slices.Equal(f.Kinds, []FaultKind{FaultSlow}) && f.Detail == NoDetail && !f.Callback && f.Until != logs.NoTime
+			// Retries throughout the stall are those of another consumer in the process.
+			retry := firstClue(retries, func(c clue) bool { return c.at > f.At })
+			if slow && retry != nil && elapsed(retry.at, f.Until).Abs() < prompt && l.shows(f) {
+				f.Detail, f.Decisive, f.Lines = faultdetail.BackOff, retry.place, append(f.Lines, retry.place)
+				f.Evidence += " It resumed when Spring retried a record, so the time probably passed in the back-off or in the call that failed."
+			}
+		}
+	}
+}

@@ -373,6 +373,9 @@ func (c *classifier) replaced(f *Fault) {
 		f.conclude("Its log shows a graceful shutdown.", FaultDeployment)
 	case c.anotherReplacedWithin(f, rolloutStep):
 		f.conclude("Other instances did the same within minutes.", FaultDeployment, FaultRestart)
+	case own != nil && firstClue(said, ofKind(logs.ClientStarted)) != nil && len(own.runs()) > 1:
+		f.Decisive = firstClue(said, ofKind(logs.ClientStarted)).place
+		f.conclude("Its log shows a new process, and no shutdown of the old one.", FaultRestart, FaultDeployment)
 	case own != nil && own.end < f.At && slices.ContainsFunc(c.clients, succeeds):
 		f.conclude("The log of the previous process ends before that.", FaultRestart, FaultDeployment)
 	default:

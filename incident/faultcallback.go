@@ -60,6 +60,32 @@ func (f *Fault) noteBatches(said []clue, end logs.Instant) {
 	}
 }
 
+// noteRevokeCallbacks marks the removals of a classic Java member that was still in its revoke callback. After that callback,
+// it logs its JoinGroup or its new assignment at once.
+func (l *clientLog) noteRevokeCallbacks(all []Fault) {
+	if l.of.Library != logs.Java || firstClue(l.clues, ofKind(logs.JoinSent)) == nil {
+		return
+	}
+	for i := range all {
+		f := &all[i]
+		removed := f.Symptom >= SymptomPollTimeout && f.Symptom <= SymptomRemoved && f.At != logs.NoTime
+		if !removed || f.Callback || f.Detail != NoDetail || f.Kinds[0] != FaultSlow || f.UsesConsumerProtocol() || !l.shows(f) {
+			continue
+		}
+		said := l.between(logs.NoTime, f.At.Add(-time.Second))
+		last := len(said) - 1
+		for last >= 0 && said[last].toldToRejoin() { // its heartbeat thread logs those
+			last--
+		}
+		wasRunning := last < len(said)-1 || len(f.Kinds) == 1
+		if last < 0 || !wasRunning || said[last].kind != logs.PartitionsRevoked || elapsed(said[last].at, f.At) < SlowRevocation {
+			continue
+		}
+		f.Callback, f.Also, f.Decisive, f.Lines = true, nil, said[last].place, append(f.Lines, said[last].place)
+		f.conclude("It had been in onPartitionsRevoked for "+roughly(elapsed(said[last].at, f.At))+".", FaultSlow)
+	}
+}
+
 // assignCall is a slow call of Java's onPartitionsAssigned.
 type assignCall struct {
 	began, last *clue // last shows that the callback was still running, or had just returned

@@ -156,10 +156,14 @@ func (l *clientLog) faults() []Fault {
 
 // withoutFailuresAfterLeave drops the JoinGroup or SyncGroup that fails because the client has just left.
 func withoutFailuresAfterLeave(all []clue) []clue {
-	left := logs.NoTime
+	left, out := logs.NoTime, false
 	return slices.DeleteFunc(slices.Clone(all), func(c clue) bool {
 		if c.kind == logs.LeaveSent {
 			left = c.at
+		}
+		// A cooperative member that timed out in its revoke callback still finishes that round.
+		if out = c.pollTimeout() || out && c.kind != logs.JoinSent; out && c.kind == logs.PartitionsAssigned && c.library == logs.Java && !c.held {
+			return true
 		}
 		failed := c.kind == logs.JoinFailed || c.kind == logs.SyncFailed
 		return failed && c.rejected() && justLeft(left, max(left, c.at))

@@ -191,7 +191,7 @@ func (k *consumerClassifier) testimony(f *Fault) (*clientLog, []clue) {
 		own = k.unnamedLog(f)
 	}
 	for _, l := range k.clients { // without debug logging, librdkafka reports only the poll timeout
-		if own == nil && f.At != logs.NoTime && f.Symptom != SymptomLeft && l.anonymous() &&
+		if own == nil && f.At != logs.NoTime && (f.Symptom != SymptomLeft || f.Successor == f.Member) && l.anonymous() &&
 			firstClue(l.between(f.At.Add(-usualGroupSession), f.At), clue.pollTimeout) != nil {
 			own = l
 		}
@@ -226,11 +226,15 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 	own, said := k.testimony(f)
 	left := f.subject() + " left the group"
 	switch timeout := firstClue(said, clue.pollTimeout); {
-	case PolledLate(e.text), timeout != nil && elapsed(f.At, timeout.at) < prompt:
+	case PolledLate(e.text), timeout != nil && timeout.expiredBy(f.At):
 		if f.Successor == "" && e.text != "" { // a classic member returns with a new ID
 			k.replacement(f, i, f.At)
 		}
 		f.Symptom, f.Callback = SymptomPollTimeout, inCallback(said, f.At)
+		if timeout != nil && timeout.library == logs.Librdkafka { // it leaves only with its next poll
+			f.For = loggedLimit(timeout.text) + max(0, elapsed(timeout.at, f.At))
+			f.limit = f.For
+		}
 		f.conclude(left+" because max.poll.interval.ms expired.", FaultSlow)
 	case f.Successor == f.Member && firstClue(said, ofKind(logs.LeaveSent)) != nil:
 		f.Detail = DetailUnsubscribed
@@ -291,7 +295,7 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	f.Symptom, f.Evidence = SymptomExpired, f.subject()+" was evicted when its session expired."
 	k.comeback(f, i)
 	own, said := k.testimony(f)
-	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && elapsed(f.At, timeout.at) < prompt {
+	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && timeout.expiredBy(f.At) {
 		f.For, f.Lines, f.Decisive = max(0, elapsed(timeout.at, f.At)), append(f.Lines, timeout.place), timeout.place
 		f.conclude("It had stopped its heartbeats when max.poll.interval.ms expired.", FaultSlow)
 		return

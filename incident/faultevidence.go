@@ -137,6 +137,12 @@ func (c clue) pollTimeout() bool {
 	return c.kind == logs.PollTimeout || c.kind == logs.LeaveSent && PolledLate(c.text) || c.kind == logs.JoinStateChanged && c.text == "STALE"
 }
 
+// expiredBy reports whether a poll timeout had occurred by a time. A log callback delays librdkafka's line until the next
+// poll, but after a pause that line would report a longer excess.
+func (c clue) expiredBy(at logs.Instant) bool {
+	return elapsed(at, c.at) < prompt || c.library == logs.Librdkafka && c.took > 0 && c.took < time.Second
+}
+
 // closing reports whether a client shuts down. Java logs the same reason after a poll timeout, so check for that first.
 func (c clue) closing() bool {
 	return c.kind == logs.ClientStopped && c.text == "" || c.kind == logs.RejoinRequested && c.text == leftByItself
@@ -282,8 +288,11 @@ func (g *group) faults(f *Fold) []Fault {
 		noteWorkingPeers(all, clients)
 	}
 	for _, l := range clients {
+		l.noteRevokeCallbacks(all)
 		all = l.withAssignCallbacks(all)
 	}
+	c.noteBatchesInJoins(all)
+	noteMissingHeartbeats(all, clients)
 	all = withoutBystanders(g.noteFatalErrors(f, all, clients))
 	for i := range all {
 		for _, l := range clients {
@@ -301,6 +310,7 @@ func (g *group) faults(f *Fold) []Fault {
 	}
 	sharePollInterval(all)
 	noteApplicationErrors(all, clients)
+	noteRetriedRecords(all, clients)
 	stable.Sort(all, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
@@ -316,7 +326,7 @@ func (f *Fault) noteLimit(l *clientLog) {
 	if f.Symptom != SymptomPollTimeout || f.At == logs.NoTime || l.of.PollInterval == "" {
 		return
 	}
-	for _, c := range l.between(f.At.Add(-prompt), f.At.Add(prompt)) {
+	for _, c := range l.between(f.At.Add(-prompt), max(f.At, f.Until).Add(prompt)) {
 		if c.kind == logs.PollTimeout && (f.limit == 0 || slices.Contains(f.Lines, c.place)) {
 			f.limit = cmp.Or(loggedLimit(c.text), f.limit)
 		}

@@ -47,7 +47,7 @@ func Harm(faults []Fault) float64 {
 	if !slices.ContainsFunc(faults, func(f Fault) bool { return !f.ordinaryWait() }) {
 		return -1
 	}
-	sum := 0.0
+	sum, waitBegan, counted := 0.0, logs.NoTime, time.Duration(0)
 	for i := range faults {
 		f := &faults[i]
 		own, blocked := time.Duration(0), f.blocked
@@ -71,8 +71,12 @@ func Harm(faults []Fault) float64 {
 			blocked = 0
 		}
 		sum += (max(own, blocked) - blocked).Seconds()
-		if sameWait := i > 0 && blocked > 0 && faults[i-1].At == f.At; !sameWait { // one wait can end with several removals
-			sum += float64(1+f.others) * blocked.Seconds()
+		if began := f.At.Add(-f.blocked); blocked > 0 {
+			if f.At != logs.NoTime && elapsed(waitBegan, began).Abs() >= BrokerLag { // one wait can end with several removals
+				counted = 0
+			}
+			sum += float64(1+f.others) * max(0, blocked-counted).Seconds()
+			waitBegan, counted = began, max(counted, blocked)
 		}
 	}
 	return sum

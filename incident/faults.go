@@ -111,6 +111,10 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "slow handler"
 	case k == FaultSlow && d == faultdetail.OnAssign:
 		return "slow assign callback"
+	case k == FaultSlow && d == faultdetail.BackOff:
+		return "slow processing or back-off"
+	case d == faultdetail.RareHeartbeats:
+		return "missing heartbeats"
 	case k == FaultSlow && d == faultdetail.Batches:
 		return "long batches"
 	case k == FaultSlow && d == faultdetail.Revoking:

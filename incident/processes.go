@@ -136,6 +136,7 @@ func (r *run) ended(runs []*run) Fault {
 		f.Decisive = closed.place
 		f.conclude(f.subject()+" shut down without LeaveGroup, as Streams does by default, and then started again.", FaultRestart)
 	case closed != nil:
+	case next == nil && last.kind == logs.JoinSent && elapsed(last.at, after) < prompt: // that generation has it as a member
 	case next != nil:
 		f.Symptom = SymptomRemoved
 		f.conclude("The log of "+f.subject()+" ends without LeaveGroup, and a new process followed.", FaultRestart, FaultDeployment)

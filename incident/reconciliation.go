@@ -71,7 +71,9 @@ func (g *Group) UsedConsumerProtocol() bool {
 // ofConsumerProtocol reports whether a client logs this only under the consumer protocol. librdkafka has join states under
 // both protocols, but only here makes up its own member ID: a UUID in base64.
 func ofConsumerProtocol(e *logs.Event) bool {
-	if e.Library == logs.Librdkafka {
+	if e.ClientReason == logs.InstanceUnreleased {
+		return true
+	} else if e.Library == logs.Librdkafka {
 		return len(e.Member) == 22 && !strings.Contains(string(e.Member), "-")
 	}
 	return e.Kind == logs.JoinStateChanged || e.Text == logs.GroupDowngraded || LibraryOf(e.Member) == logs.FranzGo || e.Library == logs.Java && e.Kind == logs.HeartbeatSent && e.For > 0

@@ -44,7 +44,7 @@ func (f *Fault) noteListed(l *clientLog) {
 		return
 	}
 	switch f.OneRecord = last.records == 1; {
-	case f.Symptom == SymptomNotRejoined && f.UsesConsumerProtocol():
+	case f.Symptom == SymptomNotRejoined && slices.Equal(f.Kinds, []FaultKind{FaultSlow}):
 		f.limit, f.For = cmp.Or(f.limit, last.RebalanceTimeout), max(f.For, last.RebalanceTimeout)
 	case f.Symptom == SymptomPollTimeout:
 		f.limit = cmp.Or(f.limit, last.RebalanceTimeout)

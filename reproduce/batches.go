@@ -69,7 +69,7 @@ func (d *draft) overruns() (all []incident.Fault) {
 		f := &d.story.faults[i]
 		timedOut := f.Symptom < incident.SymptomUnusedID || diagnosis.LeftAtPollTimeout(*f)
 		removed := timedOut && d.choices.pick(f) == incident.FaultSlow && !f.Callback && !diagnosis.Awaited(f)
-		if removed && f.Detail != faultdetail.Blocked && since(f.Since, f.Until) > 0 {
+		if removed && f.Detail != faultdetail.Blocked && f.Detail != faultdetail.BackOff && since(f.Since, f.Until) > 0 {
 			all = append(all, *f)
 		}
 	}
@@ -109,14 +109,22 @@ func (d *draft) hidesLongBatches() bool {
 			slow[a.who] = true
 		}
 	}
-	return d.choices.batch == 0 && (len(slow) > 1 || slow[d.anyMember()])
+	return d.choices.batch == 0 && (len(slow) > 1 || slow[d.anyMember()] || len(slow) > 0 && d.choices.severalLate)
+}
+
+// loggedBatch returns the length of a batch if the logs show that batches are the cause, or 0.
+func (s *story) loggedBatch() time.Duration {
+	if len(s.ranked) == 0 || s.ranked[0][0].Detail != faultdetail.Batches {
+		return 0
+	}
+	return s.ranked[0][0].For
 }
 
 // tryBatches prefers ordinary batches to stalls if they fit the log as well.
 func (s *search) tryBatches() {
 	d := s.best.draft
-	if worst := s.story.ranked; len(worst) > 0 && worst[0][0].Detail == faultdetail.Batches { // the log shows their length
-		s.preferBatches(choices{batch: worst[0][0].For})
+	if batch := s.story.loggedBatch(); batch > 0 {
+		s.preferBatches(choices{batch: batch})
 		return
 	}
 	overruns := d.overruns()
@@ -160,14 +168,18 @@ func (s *search) preferBatches(variants ...choices) {
 			}
 		}
 	}
-	if s.best == nil || stalls.score.rough().less(s.best.score.rough()) && !stalls.draft.inventsCallback() {
+	refuted := s.story.loggedBatch() > 0 || stalls.draft.inventsCallback()
+	if s.best == nil || !refuted && stalls.score.rough().less(s.best.score.rough()) {
 		s.best = stalls
 	}
 }
 
 // useBatches replaces the draft's stalls by records that take as long.
 func (d *draft) useBatches() {
-	d.take(func(a act) bool { return a.fault == incident.FaultSlow })
+	d.take(func(a act) bool {
+		standIn := a.do == scenario.SlowRevoke || a.do == scenario.SlowAssign || a.do == scenario.HoldLeaderSync
+		return a.fault == incident.FaultSlow || standIn && d.story.loggedBatch() > 0
+	})
 	for _, f := range d.fleets {
 		if f.setting(remedy.RecordsKey).key == "" && f.profile().Has(remedy.RecordsKey) && f.profile().Config.MaxPollRecords > 0 {
 			records := strconv.Itoa(f.profile().Config.MaxPollRecords)

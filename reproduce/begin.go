@@ -37,7 +37,8 @@ type choices struct {
 	configured setting   // the client of that configuration
 	set        []setting // by --set
 
-	pollLoop bool // a client logs poll timeouts back to back
+	severalLate bool // see diagnosis.SeveralRejoinLate
+	pollLoop    bool // a client logs poll timeouts back to back
 }
 
 // tail is how long a run goes on after the end of the log, so that what comes too late is seen.

@@ -93,6 +93,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		case worst.Detail == faultdetail.Loop && sharedKill != "":
 			worst.Evidence += " " + sharedKill
 		case worst.Detail != incident.NoDetail:
+		case onlySlow && worst.Callback:
+			worst.Detail = faultdetail.Revoking
 		case !g.Consumer && (lateInBrokerLog || len(worst.Kinds) > 1 && diagnosis.MayBeRevoking(g, &worst)):
 			worst.Detail = faultdetail.LateRejoin
 		case t.draft.choices.oneHang && worst.Symptom == incident.SymptomLeft && slices.Index(worst.Kinds, incident.FaultSlow) == 0:

@@ -190,7 +190,11 @@ func (d *draft) onset(a *act, l, next *life) {
 			a.at = s.at(completing) + time.Millisecond
 		}
 	case slow && l.consumer: // the client notices at its next heartbeat
-		if a.at = end - f.patience() - f.duration(groupHeartbeat)/2; l.joins {
+		stalled := f.patience() + f.duration(groupHeartbeat)/2
+		if l.fault != nil {
+			stalled = max(stalled, l.fault.For)
+		}
+		if a.at = end - stalled; l.joins {
 			a.at = max(a.at, s.at(l.from)+shortJoin) // a stall does not act on a process that has not started
 		}
 		if a.do == scenario.SlowRevoke {

@@ -35,7 +35,7 @@ func newSubject(ctx context.Context, d *draft) (s subject, err error) {
 	s.Load = func(changes ...scenario.Override) (*scenario.Scenario, error) {
 		loaded, _, err := scenario.Load("reproduced.toml", d.text(), changes...)
 		// Time without consumers would count as downtime, and an endless backlog would add evictions that are not in the log.
-		if err == nil && !d.endsEmpty() && d.choices.batch == 0 {
+		if err == nil && !d.endsEmpty() && (d.choices.batch == 0 || d.story.loggedBatch() > 0) {
 			loaded.Duration += longestSession + time.Minute
 		}
 		return loaded, err

@@ -2,12 +2,15 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
-// The logs in testdata/busy are of Kafka 4.4.0 and real consumers with a backlog. b.log is the broker's.
+// The logs in testdata/busy are of Kafka 4.4.0 and real consumers under load. b.log is the broker's.
 func TestRecordingsWithABacklog(t *testing.T) {
 	for _, c := range []struct {
 		name, truth, client string
@@ -32,12 +35,34 @@ func TestRecordingsWithABacklog(t *testing.T) {
 		{"assignor_consumer", "an unknown assignor", "c3", []string{"CANNOT JOIN", "group.remote.assignor"}, nil, ""},
 		{"regex_consumer", "a lookahead", "c3", []string{"CANNOT JOIN", "RE2 syntax"}, nil, ""},
 		{"config_consumer", "a session timeout", "c3", []string{"CANNOT JOIN", "Remove session.timeout.ms"}, nil, ""},
+
+		// Spring and Java 3.9
+		{"s-batch40", "batches of 38s in both members", "", []string{"Lower max.poll.records"}, []string{"CooperativeSticky"}, "Try A Limit a batch"},
+		{"s-batch40coop", "the same, cooperative", "", []string{"Long batches", "every 38s"}, []string{"lost a member", "pause"},
+			"It lets the rebalance finish"},
+		{"j-coop40", "batches of 40s, cooperative", "c?", []string{"Long batches", "request.timeout.ms"}, []string{"lost its coordinator", "crash"},
+			"Try A max.poll.records="},
+		{"j-coop20", "batches of 20s, cooperative", "", []string{"Long batches"}, []string{"callback", "request.timeout.ms starts"}, "long batches"},
+		{"j-cooprev", "80s in the revoke callback", "c?", []string{"Slow revoke callback"}, []string{"records", "pause"}, "Try A Limit callbacks"},
+		{"s-rev", "the same, eager", "c?", []string{"Slow revoke callback"}, []string{"max.poll.records"}, ""},
+		{"s-backoff", "back-offs of 70s", "c2", []string{"Fix 1 Keep each back-off"}, []string{"max.poll.records"}, "Keep each back-off"},
+		{"j-statickill", "a static member was killed", "c?", []string{"logged no shutdown"}, nil, ""},
+		{"j-staticroll", "a deployment of static members", "c?", []string{"NO PROBLEM"}, nil, ""},
+
+		// confluent-kafka
+		{"r-hb", "heartbeats every 15s, a session of 10s", "c?", []string{"Fix 1 Lower heartbeat.interval.ms"}, []string{"restarting"},
+			"lower heartbeat.interval.ms"},
+		{"r-block", "a blocked call, with a log callback", "", []string{"POLL TIMEOUT: g16"}, []string{"Other groups"}, ""},
+		{"r-nlogger", "the same, consumer protocol", "", []string{"POLL TIMEOUT: g08"}, []string{"Other groups", "process pause"}, "slow processing"},
+		{"r-nblock", "the same, without the callback", "", []string{"POLL TIMEOUT: g23"}, []string{"Other groups"}, ""},
+		{"r-nstatickill", "a static member was killed", "c2", []string{"instance ID was in use"}, []string{"two consumers"}, ""},
 	} {
 		t.Run(c.name+": "+c.truth, func(t *testing.T) {
 			dir := filepath.Join("testdata", "busy", c.name)
 			screens := []string{screenOf(t, "analyze", dir)}
 			if c.client != "" {
-				screens = append(screens, screenOf(t, "analyze", filepath.Join(dir, c.client+".log.gz")))
+				files, _ := filepath.Glob(filepath.Join(dir, c.client+".log.gz"))
+				screens = append(screens, screenOf(t, append([]string{"analyze"}, files...)...))
 			}
 			for _, screen := range screens {
 				wantAll(t, screen, c.want...)
@@ -79,5 +104,37 @@ config = { group.protocol = %q, max.poll.interval.ms = 20000, auto.offset.reset 
 			}
 			check(t, screenOf(t, "run", file), "two batches in a row")
 		}
+	}
+}
+
+// The measured downtime comes from the gaps between processed records.
+func TestEstimatedDowntimeIsCloseToTheMeasuredOne(t *testing.T) {
+	for name, measured := range map[string]float64{"s-rev": 11.6, "s-kill": 7.3} {
+		_, impact, _ := strings.Cut(screenOf(t, "analyze", filepath.Join("testdata", "busy", name)), "Impact ")
+		var estimate float64
+		if _, err := fmt.Sscan(impact, &estimate); err != nil || math.Abs(estimate-measured) > measured/5 {
+			t.Errorf("%s: want about %v partition-minutes, got %s", name, measured, impact)
+		}
+	}
+}
+
+func TestEveryCommandEndsALoopOfLongBatches(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, perRecord := range testenv.Sample([]string{"80ms", "70ms", "75ms"}) {
+		save(t, "app.toml", `duration = "6m"
+topic = [{ name = "t", partitions = 12, backlog = 90000 }]
+event = [{ at = "92s", do = "scale", who = "app", to = 3 }]
+[[fleet]]
+name = "app"
+topics = ["t"]
+count = 2
+config = { auto.offset.reset = "earliest", partition.assignment.strategy = "cooperative-sticky" }
+per-record = "`+perRecord+`"`)
+		for _, command := range []string{"run", "tune", "lint"} {
+			wantAll(t, screenOf(t, command, "app.toml", "-q"), "max.poll.records=200")
+		}
+		wantAll(t, screenOf(t, "run", "app.toml"), "--set-b fleet.app.config.max.poll.records=200")
+		eager := screenOf(t, "run", "app.toml", "--set", "partition.assignment.strategy=range")
+		wantNone(t, eager, "--set-b fleet.app.config.partition.assignment.strategy")
 	}
 }

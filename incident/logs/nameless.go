@@ -22,6 +22,7 @@ const (
 type nameless struct {
 	held   []Event
 	losses []loss    // in the order in which they were read, also those of groups that are not selected
+	joins  []loss    // of members whose group lost one before
 	handed []timeout // the latest that were released; later records can still belong to them
 
 	lastGroup     string // that a coordinator logged
@@ -60,6 +61,9 @@ func (n *nameless) note(e *Event) {
 		n.lastGroup = e.Group
 	}
 	l, ok := lossIn(e)
+	if (e.Kind == MemberIDIssued || e.Kind == ConsumerJoined) && n.lostLately(&l) {
+		n.joins = append(n.joins[max(0, len(n.joins)-mostHeld):], l)
+	}
 	if !ok || len(n.losses) >= mostLost {
 		return
 	}
@@ -69,6 +73,32 @@ func (n *nameless) note(e *Event) {
 	for _, l.member = range e.List {
 		n.losses = append(n.losses, l)
 	}
+}
+
+// lostLately reports whether a member that joins can be one of the last that were lost.
+func (n *nameless) lostLately(join *loss) bool {
+	const recent = 50
+	return slices.ContainsFunc(n.losses[max(0, len(n.losses)-recent):], func(l loss) bool {
+		return l.group == join.group && (!l.consumer || l.member == join.member)
+	})
+}
+
+// rejoinedGroup returns the only group that a librdkafka client can have rejoined after a poll timeout, or "". With a log
+// callback, it logs the timeout only in its next poll. Under the consumer protocol, it also leaves only then.
+func (n *nameless) rejoinedGroup(e *Event) (group string) {
+	for i := range n.joins {
+		j, within := &n.joins[i], time.Second/2
+		if j.consumer {
+			within = time.Minute
+		}
+		if after := j.at.Sub(e.At); after < -time.Second/2 || after > within || !j.mayBe(e) {
+			continue
+		} else if group != "" && group != j.group {
+			return ""
+		}
+		group = j.group
+	}
+	return group
 }
 
 // groupOf returns the only group with a loss that a record explains, or "". A loss that shows the client ID comes first.
@@ -110,7 +140,9 @@ func (n *nameless) match(e *Event, earlier []timeout) (timeout, bool) {
 			t.group = n.groupOf(e)
 		}
 	case e.Kind == PollTimeout, e.Kind == SessionLost:
-		t.group = n.groupOf(e)
+		if t.group = n.groupOf(e); t.group == "" && e.Kind == PollTimeout && e.Library == Librdkafka {
+			t.group = n.rejoinedGroup(e)
+		}
 		return t, true
 	case cause != nil && (cause.group != "" || isRefusal(e)): // only the first of several refusals can start with a rollout
 		t.group = cause.group

@@ -36,8 +36,7 @@ var (
 	RestoreAccess       = define("restore-access", "Check the credentials and the topic's ACLs. Spring retries only with authExceptionRetryInterval", "")
 	DropClassicSettings = define("drop-classic-settings",
 		"Remove session.timeout.ms, heartbeat.interval.ms and partition.assignment.strategy from the consumer", "")
-	OfferedAssignor = define("offered-assignor", "Remove group.remote.assignor, or set it to one in the brokers' group.consumer.assignors", "")
-	RE2Pattern      = define("re2-pattern", "Write the pattern in RE2 syntax, without lookarounds or backreferences", "")
+	RE2Pattern = define("re2-pattern", "Write the pattern in RE2 syntax, without lookarounds or backreferences", "")
 
 	RepairService   = define("repair-service", "Repair the service that times out, and pause() the consumer while it is down", "")
 	CheckService    = define("check-service", "Check the service or the brokers that the error names, and retry instead of stopping", "")

@@ -9,6 +9,7 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 )
 
@@ -53,6 +54,23 @@ func TimesOutAfterAssignment(g *incident.Group) bool {
 	return slices.Contains(answer.RoundTimeouts, interval) && recurs && 2*len(same) > len(all)
 }
 
+// SeveralRejoinLate reports whether the logs of several Java members show a late rejoin. Their batches are then probably long
+// all the time, and a cooperative assignor can keep such a group from ever finishing a rebalance.
+func SeveralRejoinLate(g *incident.Group) bool {
+	late := func(j incident.ClientJoin) bool {
+		return j.Told != logs.NoTime && j.Sent != logs.NoTime && j.Sent.Sub(j.Told) >= NoticeableWait
+	}
+	members := 0
+	for i := range g.Clients {
+		if c := &g.Clients[i]; c.Library == logs.Java && slices.ContainsFunc(c.Joins, late) {
+			members++
+		}
+	}
+	return members > 1
+}
+
+func inLongBatches(f *incident.Fault) bool { return f.Detail == faultdetail.Batches }
+
 func timedOut(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomPollTimeout || LeftAtPollTimeout(*f)
 }
@@ -61,7 +79,9 @@ func timedOut(f *incident.Fault) bool {
 func (d *diagnoser) offerCallback(e *finding.Explanation, f *incident.Fault, blocking bool) {
 	// Under the consumer protocol, the log does not show when a member learned its assignment.
 	recursUntimed := d.Consumer && len(d.Clients) == 0 && len(d.faultsThat(timedOut)) > 2
-	if blocking && MayBeRevoking(d.Group, f) {
+	if rank := d.rank(f); f.Detail == faultdetail.Assigning && rank > 0 && len(d.faults[rank-1]) > 1 && d.client.Records != "" {
+		offer(e, "long batches", "cooperative Java only: batches take over 30s", d.client.fixes(answer.FewerRecords))
+	} else if blocking && MayBeRevoking(d.Group, f) {
 		offer(e, slowCallback, callbackCheck, d.client.fixes(answer.ShortenCallback))
 	} else if timedOut(f) && (recursUntimed || TimesOutAfterAssignment(d.Group)) {
 		offer(e, anyCallback, callbackCheck, d.client.fixes(answer.ShortenCallback))

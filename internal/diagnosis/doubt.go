@@ -160,9 +160,15 @@ func (d *diagnoser) incomplete() findings {
 	return found(finding.Inconclusive, doubt, e)
 }
 
+// restartedUnclosed reports whether a static Java member restarted without the lines that close() logs.
+func restartedUnclosed(f *incident.Fault) bool {
+	return f.Symptom == incident.SymptomReplaced && f.Library == logs.Java &&
+		slices.Equal(f.Kinds, kinds{incident.FaultRestart, incident.FaultDeployment})
+}
+
 func (d *diagnoser) unexplainedLeave() findings {
 	f := d.worst(func(f *incident.Fault) bool {
-		mayBeUnplanned := slices.Contains(f.Kinds, incident.FaultSlow) || f.Kinds[0] == incident.FaultCoordinator
+		mayBeUnplanned := slices.Contains(f.Kinds, incident.FaultSlow) || f.Kinds[0] == incident.FaultCoordinator || restartedUnclosed(f)
 		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && mayBeUnplanned
 	})
 	if f == nil {
@@ -173,6 +179,8 @@ func (d *diagnoser) unexplainedLeave() findings {
 	}
 	summary := "has a member that left, and the log does not say why"
 	switch n, static := len(d.faults[d.rank(f)-1]), f.Symptom == incident.SymptomReplaced; {
+	case restartedUnclosed(f):
+		summary = "had " + metrics.Plural(n, "restart") + " of a static member that logged no shutdown"
 	case static && n > 1:
 		summary = "had " + metrics.Plural(n, "return") + " of static members; the log does not show why or how long they were away"
 	case static:

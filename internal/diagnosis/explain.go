@@ -74,7 +74,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		e.Title = title
 		e.Cause, e.Fixes = capitalized(title)+". "+f.Evidence, append(e.Fixes, d.fixesFor(f, f.Kinds[0], blocking)...)
 		sizePause(&e, f)
-		if f.Symptom == incident.SymptomPollTimeout {
+		if f.Symptom == incident.SymptomPollTimeout && !f.Callback && detail != faultdetail.BackOff {
 			d.noteCallback(&e)
 		}
 		return e

@@ -39,6 +39,11 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	if f.Detail == faultdetail.SlowShutdown {
 		return d.client.fixes(answer.FinishListener)
 	}
+	if f.Detail == faultdetail.RareHeartbeats {
+		fixes := d.client.fixes(answer.MoreHeartbeats, answer.RepairNetwork)
+		fixes[0].Cost = "If it is that low already, heartbeats are being lost"
+		return fixes
+	}
 	c, expired := d.client.of(f), d.fault(incident.SymptomExpired) != nil
 	if f.Protocol != "" {
 		c.ConsumerProtocol = f.UsesConsumerProtocol()
@@ -74,6 +79,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			return onlyIfBusy(c.fixes(answer.RepairService, answer.RemoveStall, answer.FewerRecords))
 		case f.Detail == incident.DetailWrites:
 			return c.fixes(answer.RepairOffsets)
+		case f.Detail == faultdetail.BackOff:
+			return c.fixes(answer.ShortBackOff, answer.FixListener, answer.RemoveStall)
 		case f.Detail == faultdetail.Batches:
 			return c.fixes(answer.FewerRecords, answer.ShortenBatches)
 		case f.Detail == faultdetail.OnAssign && f.Symptom == incident.SymptomLateJoin:
@@ -121,7 +128,8 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	cheapRebalances := kind == incident.FaultDeployment && c.ConsumerProtocol
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
 		gentleAlready := id == answer.StaggerRollout && (d.stopsSingly() || d.surges() || d.oneHarmlessBurst())
-		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready
+		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready ||
+			id == answer.Cooperative && x.Fault == answer.Stall && SeveralRejoinLate(d.Group)
 	})
 	return onlyIfBusy(c.fixes(append(first, rest...)...))
 }

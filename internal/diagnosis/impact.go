@@ -193,16 +193,38 @@ func mayBePollTimeout(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomLeft && slow && f.Detail == incident.NoDetail
 }
 
-// partitionsPerMember returns the mean size of the clients' largest assignments, or 0 if the logs show none.
+// partitionsPerMember returns the mean size of the clients' assignments, or 0 if the logs show none. While a member is away, the
+// others have more than their share, so it takes the lower of the means before the first fault and at the end.
 func (d *diagnoser) partitionsPerMember() float64 {
+	last := d.meanAssignment(math.MaxInt64)
+	if len(d.Faults) == 0 {
+		return last
+	}
+	return min(last, cmp.Or(d.meanAssignment(d.Faults[0].At), last))
+}
+
+// meanAssignment returns the mean size of the clients' last assignments before a time, without the empty ones.
+func (d *diagnoser) meanAssignment(before logs.Instant) float64 {
+	incremental := d.UsedConsumerProtocol() || isCooperative(d.Group)
 	sum, clients := 0, 0
 	for i := range d.Clients {
-		most := 0
+		held, most, last := 0, 0, 0
 		for _, m := range d.Clients[i].Moves {
-			most = max(most, m.Count)
+			if m.At >= before || m.Count <= 0 {
+				continue
+			}
+			switch most = max(most, m.Count); {
+			case !incremental && d.Clients[i].Assignor != "stream":
+				held = m.Count
+			case m.Assigned():
+				held = min(held+m.Count, most) // a restart leaves no revocation in the log
+			default:
+				held = max(0, held-m.Count)
+			}
+			last = cmp.Or(held, last, most)
 		}
-		if most > 0 {
-			sum, clients = sum+most, clients+1
+		if last > 0 {
+			sum, clients = sum+last, clients+1
 		}
 	}
 	return float64(sum) / float64(max(1, clients))

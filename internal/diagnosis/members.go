@@ -111,7 +111,7 @@ func (d *diagnoser) pollTimeout() findings {
 		return nil
 	}
 	e := d.fromCause(late, false)
-	if f != nil && (f.Callback || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
+	if f != nil && (f.Callback || f.Detail == faultdetail.BackOff || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
 		e = d.fromFault(f, false)
 	} else {
 		d.noteCallback(&e)

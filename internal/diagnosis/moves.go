@@ -26,7 +26,7 @@ func (d *diagnoser) coordinatorLost() findings {
 	})
 	e := d.fromCause(c, false)
 	switch {
-	case onlyLostConnections && d.eviction() != nil && !keptLosing:
+	case onlyLostConnections && d.eviction() != nil && !keptLosing, f == nil && !brokersMoved && d.worst(inLongBatches) != nil:
 		return nil
 	case onlyLostConnections:
 		e = d.undecided(e, incident.FaultCoordinator, incident.FaultNetwork)

@@ -15,6 +15,7 @@ const Hung = 253
 const Assigning = 252
 
 // Revoking marks an expiry in a join phase, if the library may send no heartbeats during its revoke callback.
+// Among the causes of a reproduction, it also marks a callback that the log shows.
 const Revoking = 251
 
 // Scheduled marks the evictions that end the runs of a scheduled job.
@@ -29,7 +30,7 @@ const LateRejoin = 248
 // Handler marks the expiries of members that fell silent as soon as they got their partitions.
 const Handler = 247
 
-// BackOff marks slow processing if one sleep of Spring's error handler would explain it. Only the causes of a reproduction have it.
+// BackOff marks slow processing if one sleep of Spring's error handler would explain it.
 const BackOff = 246
 
 // FirstPoll marks poll timeouts that follow the assignments. Only the causes of a reproduction have it.
@@ -65,8 +66,11 @@ const AfterRestart = SharedKill - 1
 // OnAssign marks time that a member spent in its assign callback.
 const OnAssign = AfterRestart - 1
 
-// Batches marks a revocation that took one step with each poll. Fault.For is the time between two polls.
+// Batches marks a revocation or a rebalance that took one step with each poll. Fault.For is the time between two polls.
 const Batches = OnAssign - 1
+
+// RareHeartbeats marks sessions that time out back to back, although the consumer can join each time.
+const RareHeartbeats = Batches - 1
 
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (

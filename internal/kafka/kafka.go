@@ -9,6 +9,9 @@ const (
 	DefaultPollInterval = 5 * time.Minute
 )
 
+// DefaultRequestTimeout is Java's request.timeout.ms.
+const DefaultRequestTimeout = 30 * time.Second
+
 // NewMemberTimeout bounds how long a new member waits for its first join phase to end. It cannot be configured.
 //
 // Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
@@ -23,10 +26,6 @@ const (
 	UnsupportedAssignor = "unsupported-assignor"
 	InvalidRegex        = "invalid-regular-expression"
 )
-
-// BackdatedRequest names a request that timed out as soon as it was created. The classic Java consumer dates the first
-// request after a callback from before that callback.
-const BackdatedRequest = "backdated-request"
 
 // RollbackRefused names the coordinator's refusal of a classic member while group.consumer.migration.policy is disabled.
 const RollbackRefused = "rollback-refused"

@@ -35,3 +35,10 @@ const AuthenticationFailed = "authentication-failed"
 
 // RetriesExhausted is the client error of a kafkajs consumer that gave up on a connection.
 const RetriesExhausted = "retries-exhausted"
+
+// RecordRetried is the Text of a logs.ApplicationError with which Spring's error handler retries a record.
+const RecordRetried = "record-retried"
+
+// BackdatedRequest names a request that timed out as soon as it was created. The classic Java consumer dates the first
+// request after a callback from before that callback.
+const BackdatedRequest = "backdated-request"

@@ -3,6 +3,7 @@ package messages
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/kafka"
@@ -47,6 +48,7 @@ func reportedErrors() []template {
 			java(ClientError, "does not support the new CONSUMER group protocol", saying(kafka.ProtocolUnsupported)),
 			java(ClientError, " cannot be set when group.protocol=CONSUMER", saying(kafka.ClassicSetting)),
 			java(ClientError, "Cancelled in-flight OFFSET_FETCH request ", backdated),
+			says(ApplicationError, "Record in retry and not yet recovered", saying(kafka.RecordRetried)),
 			java(SyncFailed, "Unexpected error from SyncGroup: {text}", unlessFenced)),
 		by(Librdkafka, rdkafka(ClientError, "Subscribed topic not available: {any}Unknown topic", saying(MissingTopic))),
 		// rd_kafka_err2str, which the bindings for Python, Go, .NET, Ruby, Node, Rust and PHP all print.
@@ -124,7 +126,9 @@ func errorTexts(library Library, texts ...string) []template {
 	for i, text := range texts {
 		name := ProtocolError(text)
 		table[i] = template{literal: text, parse: func(m *message, e *Event) bool {
-			e.Text = name
+			if e.Text = name; strings.Contains(text, "is still used") || strings.Contains(text, "Unreleased") {
+				e.ClientReason = InstanceUnreleased
+			}
 			return reportedError(m, e)
 		}}
 	}
