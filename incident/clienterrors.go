@@ -150,6 +150,14 @@ func (g *group) noteError(c *client, e *logs.Event) {
 	}
 }
 
+// retriesFirstJoin reports whether a consumer that has just started finds its coordinator loading, as in a new cluster. Only
+// such errors that go on are a fault.
+func (c *client) retriesFirstJoin(e *logs.Event) bool {
+	justStarted := !c.established && c.CoordinatorLost == 0 && c.found != logs.NoTime && e.At != logs.NoTime && elapsed(c.found, e.At) < time.Second
+	refused := e.Kind == logs.JoinFailed || e.Kind == logs.RejoinRequested
+	return justStarted && refused && e.Library == logs.Java && logs.ProtocolError(e.Text) == "COORDINATOR_LOAD_IN_PROGRESS"
+}
+
 // noteLoading extends a client's time without a coordinator while the new one keeps answering that it loads the group.
 func (c *client) noteLoading(e *logs.Event) {
 	const longestGap = 2 * time.Minute // between two commits

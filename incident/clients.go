@@ -175,7 +175,7 @@ func (f *Fold) fromClient(g *group, e *logs.Event) {
 		g.clues.fromClient(e, &f.clueRoom)
 		return
 	}
-	if c.dropsConnection(e) {
+	if c.dropsConnection(e) || c.retriesFirstJoin(e) {
 		return
 	}
 	if startsProcess(c.previous, e.Kind, e.Text, e.Library) {

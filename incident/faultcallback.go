@@ -33,7 +33,7 @@ func revokeCall(said []clue) (call *clue, queued time.Duration) {
 func inCallback(said []clue, at logs.Instant) bool {
 	call, batch := revokeCall(said)
 	// Java processes one more batch before it logs the next step.
-	if call == nil || elapsed(call.at, at) < max(SlowRevocation, batchSpread*batch) {
+	if call == nil || elapsed(call.at, at) < SlowRevocation+longerBatch(batch) {
 		return false
 	}
 	if call.library == logs.FranzGo {
@@ -43,8 +43,8 @@ func inCallback(said []clue, at logs.Instant) bool {
 	return call.library == logs.Java
 }
 
-// batchSpread is the factor by which two batches in a row can differ.
-const batchSpread = 2
+// longerBatch returns how long the next batch can take if the work is steady.
+func longerBatch(batch time.Duration) time.Duration { return batch * 3 / 2 }
 
 // noteBatches explains a slow revocation whose steps came one batch apart.
 func (f *Fault) noteBatches(said []clue, end logs.Instant) {
@@ -53,8 +53,8 @@ func (f *Fault) noteBatches(said []clue, end logs.Instant) {
 	if call == nil || f.Callback || f.Detail != NoDetail || len(f.Kinds) > 1 {
 		return
 	}
-	steady := batchSpread*elapsed(call.at, end) > batch && elapsed(f.At, end) < batchSpread*mostPolls*batch
-	if steady {
+	next := elapsed(call.at, end)
+	if steady := max(batch, next) < longerBatch(min(batch, next)); steady && elapsed(f.At, end) < mostPolls*longerBatch(batch) {
 		f.Detail, f.For = faultdetail.Batches, batch
 		f.Evidence += " That takes several polls, and it polled only about every " + roughly(batch) + "."
 	}
@@ -63,7 +63,7 @@ func (f *Fault) noteBatches(said []clue, end logs.Instant) {
 // noteRevokeCallbacks marks the removals of a classic Java member that was still in its revoke callback. After that callback,
 // it logs its JoinGroup or its new assignment at once.
 func (l *clientLog) noteRevokeCallbacks(all []Fault) {
-	if l.of.Library != logs.Java || firstClue(l.clues, ofKind(logs.JoinSent)) == nil {
+	if l.of.Library != logs.Java || firstClue(l.clues, ofKind(logs.JoinSent)) == nil || firstClue(l.clues, ofKind(logs.PartitionsAssigned)) == nil {
 		return
 	}
 	for i := range all {
@@ -109,6 +109,9 @@ func (l *clientLog) slowAssignCalls() (all []assignCall) {
 	for i := range l.clues {
 		c := &l.clues[i]
 		call.member = cmp.Or(c.member, call.member)
+		if c.text == kafka.BackdatedRequest && call.began == nil && c.at != logs.NoTime { // a filter has dropped the first line
+			call.began = &clue{at: c.at.Add(-c.took), place: c.place, name: c.name}
+		}
 		switch {
 		case c.library != logs.Java:
 		case c.kind == logs.PartitionsAssigned:

@@ -186,7 +186,8 @@ func (l *clientLog) backToBackTimeouts() (all []clue) {
 	for _, c := range l.clues {
 		switch {
 		case c.kind == logs.SessionLost && c.library == logs.Librdkafka && c.at != logs.NoTime:
-			if n := len(all); n > 0 && ((c.took-all[0].took).Abs() > time.Second || elapsed(all[n-1].at, c.at) > sessionsApart*c.took) {
+			onTime := c.took < commonSessions[0] || slices.Contains(commonSessions, c.took.Truncate(time.Second)) // a pause has any length
+			if n := len(all); !onTime || coordinatorError(c.text) || n > 0 && elapsed(all[n-1].at, c.at) > sessionsApart*c.took {
 				return nil
 			}
 			all = append(all, c)

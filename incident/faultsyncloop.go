@@ -80,7 +80,10 @@ func (c *classifier) lateAnswers() (all []lateAnswer) {
 // dropsConnection reports whether a Java client loses its coordinator only because it gave up on a request: one that it had
 // backdated, or a SyncGroup that waited for the leader.
 func (c *client) dropsConnection(e *logs.Event) bool {
-	if e.Kind != logs.CoordinatorLost || e.Library != logs.Java || e.At == logs.NoTime || (clue{kind: e.Kind, text: e.Text}).sessionTimer() {
+	if e.Kind != logs.CoordinatorLost || e.Library != logs.Java || e.At == logs.NoTime {
+		return false
+	}
+	if statesOtherCause := coordinatorError(e.Text) || (clue{kind: e.Kind, text: e.Text}).sessionTimer(); statesOtherCause {
 		return false
 	}
 	overdue := elapsed(c.join.Answered, e.At) - kafka.DefaultRequestTimeout

@@ -150,7 +150,7 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	limit := ""
 	loops, ofLeaves := map[string]overrunSeries{}, maps.Clone(byName)
 	var stall time.Duration
-	openStalls := 0
+	openStalls, logged := 0, map[string]bool{}
 	if g.view != nil {
 		for _, c := range g.view.order {
 			if d := c.pollInterval(); d > 0 {
@@ -159,6 +159,9 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 			stall, openStalls = max(stall, c.longestStall), openStalls+c.PollTimeouts-c.endedStalls
 			if c.overruns.longest.count > loops[c.Name].count {
 				loops[c.Name] = c.overruns.longest
+			}
+			if c.PollTimeouts > 0 {
+				logged[c.Name] = true
 			}
 			if name := c.Name; c.PollTimeouts > 0 && ofLeaves[name] == 0 {
 				byName[name] += c.PollTimeouts // pods often share the name
@@ -183,7 +186,7 @@ func (g *group) pollSentence(t *tally) (string, wire.MemberID) {
 	}
 	text := fmt.Sprintf("%s did not poll within max.poll.interval.ms%s%s", subject(who), limit, repeated(byName[who]))
 	if g.epochs.consumer {
-		left = len(byName)
+		left = max(left, len(logged))
 	}
 	text += likewise(cmp.Or(left, len(byName)) - 1)
 	if loop := loops[who]; loop.count >= leastLoop {

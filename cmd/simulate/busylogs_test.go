@@ -1,9 +1,14 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"fmt"
+	"io"
 	"math"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -48,8 +53,10 @@ func TestRecordingsWithABacklog(t *testing.T) {
 		{"s-backoff", "back-offs of 70s", "c2", []string{"Fix 1 Keep each back-off"}, []string{"max.poll.records"}, "Keep each back-off"},
 		{"j-statickill", "a static member was killed", "c?", []string{"logged no shutdown"}, nil, ""},
 		{"j-staticroll", "a deployment of static members", "c?", []string{"NO PROBLEM"}, nil, ""},
+		{"s-ok-scale", "scaling on a new cluster", "", []string{"NO PROBLEM"}, []string{"slow processing"}, "routine"},
 
 		// confluent-kafka
+		{"r-batchloop", "batches of 40s in both members", "", []string{"; 8 healthy evictions"}, []string{"deployment"}, "8 such events"},
 		{"r-hb", "heartbeats every 15s, a session of 10s", "c?", []string{"Fix 1 Lower heartbeat.interval.ms"}, []string{"restarting"},
 			"lower heartbeat.interval.ms"},
 		{"r-block", "a blocked call, with a log callback", "", []string{"POLL TIMEOUT: g16"}, []string{"Other groups"}, ""},
@@ -109,7 +116,7 @@ config = { group.protocol = %q, max.poll.interval.ms = 20000, auto.offset.reset 
 
 // The measured downtime comes from the gaps between processed records.
 func TestEstimatedDowntimeIsCloseToTheMeasuredOne(t *testing.T) {
-	for name, measured := range map[string]float64{"s-rev": 11.6, "s-kill": 7.3} {
+	for name, measured := range map[string]float64{"s-rev": 11.6, "s-kill": 7.3, "j-hangdown": 14.9} {
 		_, impact, _ := strings.Cut(screenOf(t, "analyze", filepath.Join("testdata", "busy", name)), "Impact ")
 		var estimate float64
 		if _, err := fmt.Sscan(impact, &estimate); err != nil || math.Abs(estimate-measured) > measured/5 {
@@ -136,5 +143,35 @@ per-record = "`+perRecord+`"`)
 		wantAll(t, screenOf(t, "run", "app.toml"), "--set-b fleet.app.config.max.poll.records=200")
 		eager := screenOf(t, "run", "app.toml", "--set", "partition.assignment.strategy=range")
 		wantNone(t, eager, "--set-b fleet.app.config.partition.assignment.strategy")
+	}
+}
+
+// A filter can hide the cause of a fault, but it must not turn it into another one, or into none.
+func TestFilteredRecordingsInventNoCause(t *testing.T) {
+	wrong := map[string][]string{
+		"assign_classic/c3":   {"revoke callback", "Long batches", "NO PROBLEM"},
+		"revoke_consumer/c2":  {"assign callback", "Long batches"},
+		"busydef_consumer/c1": {"Slow assign callback", "Slow revoke callback"},
+		"solo_consumer/c1":    {"Slow assign callback", "Slow revoke callback", "NO PROBLEM"},
+		"j-coop20/c1":         {"Slow assign callback", "Slow revoke callback"},
+	}
+	file := filepath.Join(t.TempDir(), "filtered.log")
+	for name, causes := range wrong {
+		packed, err := os.ReadFile(filepath.Join("testdata", "busy", name+".log.gz"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := gzip.NewReader(bytes.NewReader(packed))
+		if err != nil {
+			t.Fatal(err)
+		}
+		log, err := io.ReadAll(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, dropped := range []string{"ListenerInvoker", "MembershipManager", "transitioned", "ACKNOWLEDGING", "Adding newly", "Request joining"} {
+			save(t, file, regexp.MustCompile(".*"+dropped+".*\n").ReplaceAllString(string(log), ""))
+			t.Run(name+" without "+dropped, func(t *testing.T) { wantNone(t, screenOf(t, "analyze", file), causes...) })
+		}
 	}
 }

@@ -61,8 +61,8 @@ func (n *nameless) note(e *Event) {
 		n.lastGroup = e.Group
 	}
 	l, ok := lossIn(e)
-	if (e.Kind == MemberIDIssued || e.Kind == ConsumerJoined) && n.lostLately(&l) {
-		n.joins = append(n.joins[max(0, len(n.joins)-mostHeld):], l)
+	if e.Kind == MemberIDIssued || e.Kind == ConsumerJoined {
+		n.noteJoin(l)
 	}
 	if !ok || len(n.losses) >= mostLost {
 		return
@@ -75,12 +75,16 @@ func (n *nameless) note(e *Event) {
 	}
 }
 
-// lostLately reports whether a member that joins can be one of the last that were lost.
-func (n *nameless) lostLately(join *loss) bool {
+// noteJoin keeps the join of a member that can be one of the last that were lost, and notes whether it has just left.
+func (n *nameless) noteJoin(join loss) {
 	const recent = 50
-	return slices.ContainsFunc(n.losses[max(0, len(n.losses)-recent):], func(l loss) bool {
-		return l.group == join.group && (!l.consumer || l.member == join.member)
-	})
+	for _, l := range slices.Backward(n.losses[max(0, len(n.losses)-recent):]) {
+		if l.group == join.group && (!l.consumer || l.member == join.member) {
+			join.left = l.left && join.at.Sub(l.at) < time.Second
+			n.joins = append(n.joins[max(0, len(n.joins)-mostHeld):], join)
+			return
+		}
+	}
 }
 
 // rejoinedGroup returns the only group that a librdkafka client can have rejoined after a poll timeout, or "". With a log
@@ -88,7 +92,7 @@ func (n *nameless) lostLately(join *loss) bool {
 func (n *nameless) rejoinedGroup(e *Event) (group string) {
 	for i := range n.joins {
 		j, within := &n.joins[i], time.Second/2
-		if j.consumer {
+		if j.consumer && j.left {
 			within = time.Minute
 		}
 		if after := j.at.Sub(e.At); after < -time.Second/2 || after > within || !j.mayBe(e) {

@@ -35,11 +35,16 @@ func columns(r *reproduce.Reproduction) (names []string) {
 // currentRow returns the row without a fix.
 func currentRow(r *reproduce.Reproduction) (row answer.TestedFix) {
 	for i, now := range r.Current {
-		row.NoProgress = append(row.NoProgress, slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
-			return f.Effect == reproduce.Helps && understates(now, f.Outcomes[i])
-		}))
+		row.NoProgress = append(row.NoProgress, looksBetterThanFix(r, now, i))
 	}
 	return row
+}
+
+// looksBetterThanFix reports whether an outcome under a hypothesis understates its harm beside that of a helpful fix.
+func looksBetterThanFix(r *reproduce.Reproduction, o reproduce.Outcome, hypothesis int) bool {
+	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
+		return f.Effect == reproduce.Helps && understates(o, f.Outcomes[hypothesis])
+	})
 }
 
 // conditionalTitles name the fixes for a restart whose process may have been killed.
@@ -74,7 +79,7 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 			row.Title = "cooperative, if short batches"
 		}
 		for i, o := range f.Outcomes {
-			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]))
+			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]) || looksBetterThanFix(r, o, i))
 		}
 		all = append(all, row)
 	}

@@ -53,7 +53,6 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	if countsAll {
 		all[0].Rebalances += d.UnseenCount
 	}
-	partitions := cmp.Or(d.PartitionsPerMember, d.partitionsPerMember())
 	pollIntervalLogged := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollInterval != "" })
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
@@ -76,6 +75,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			_, wait := d.lateSecondRound()
 			in.Harm = max(in.Harm, wait)
 		}
+		partitions := cmp.Or(d.PartitionsPerMember, d.partitionsPerMember(in.Harm == stopped[i]))
 		// A broker logs neither when it was killed, nor how long members waited for its failing writes.
 		verdict := in.Findings[0].Verdict
 		failed := verdict == finding.ClientError && len(faults[i]) == 0 || math.IsInf(seconds, 1) // the consumer may be down still
@@ -194,10 +194,11 @@ func mayBePollTimeout(f *incident.Fault) bool {
 }
 
 // partitionsPerMember returns the mean size of the clients' assignments, or 0 if the logs show none. While a member is away, the
-// others have more than their share, so it takes the lower of the means before the first fault and at the end.
-func (d *diagnoser) partitionsPerMember() float64 {
+// others have more than their share, so it takes the lower of the means before the first fault and at the end. ofSurvivors says that
+// the caller counts only the members that remained.
+func (d *diagnoser) partitionsPerMember(ofSurvivors bool) float64 {
 	last := d.meanAssignment(math.MaxInt64)
-	if len(d.Faults) == 0 {
+	if len(d.Faults) == 0 || ofSurvivors {
 		return last
 	}
 	return min(last, cmp.Or(d.meanAssignment(d.Faults[0].At), last))

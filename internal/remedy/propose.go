@@ -123,7 +123,9 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		_, backlog := Traffic(s, z.Subject.Group.Name) // the simulated group is new, so it would read that too
 		return when(backlog == 0, p)
 	case answer.ManualCommit:
-		return setting("enable.auto.commit", "false")
+		p := setting("enable.auto.commit", "false")
+		p.Cost = "The application must then commit after each batch."
+		return p
 	case answer.Static:
 		return z.static()
 	case answer.Dynamic:
