@@ -70,7 +70,7 @@ func (v *view) backlogLongerThanSession(s setup) {
 	full, advice := remedy.FullBatch(v.Scenario, f), s.advise(answer.FewerRecords)
 	canShrink := advice != "" && !remedy.CanExpireInBatch(v.Scenario, remedy.WithRecords(f, 1))
 	if remedy.OutlastsSync(v.Scenario, f) && full < c.SessionTimeout {
-		v.report(s.at(maxPollRecords), cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(remedy.BatchSize(v.Scenario, f))},
+		v.report(s.at(maxPollRecords), s.fewerRecords(v.Scenario, advice),
 			"a full batch takes %s, but request.timeout.ms is %s. With a backlog, members give up waiting for a cooperative leader, "+
 				"and the rebalance keeps restarting", in(seconds(full)), in(c.RequestTimeout))
 	}

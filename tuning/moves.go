@@ -127,7 +127,7 @@ func (s *Search) changed(ctx context.Context, from *candidate, param int, value 
 	switch {
 	case to != nil && param == s.knobs.static:
 		return s.withCheaperRebalances(ctx, from, s.withSessionForMembership(ctx, from, to))
-	case to == nil && (param == s.knobs.assignor || param == s.knobs.session && remedy.HasRates(s.Study.Base.Scenario, s.group())):
+	case to == nil && (param == s.knobs.session || param == s.knobs.assignor) && remedy.HasRates(s.Study.Base.Scenario, s.group()):
 		// A Java consumer's full batch has to fit into the session, so the new session sizes it.
 		of := from.cell.Loaded.Scenario
 		f := *s.slowestFleet(of)

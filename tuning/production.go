@@ -217,6 +217,8 @@ func (s *Search) assessProduction(ctx context.Context) {
 		}
 		s.warnOfOtherLoads(then)
 		a.KeptStatic = s.keepsStatic(now, s.fleets(now)[0]) && safety.HasDeployment(now, s.group())
+		session := s.expose(now, s.blamedFleet(now), remedy.Usual).Session
+		a.WaitsLongForCrashes = session.Failure && !session.Transient && min(session.Value, a.Current.Crash) > 2*answer.DefaultSession
 		a.Cause, a.Unblamed = s.remainingCause(ctx, a), s.unblamed
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}

@@ -123,6 +123,7 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 	if guessed || survived == safety.Unlimited || batch > survived {
 		return
 	}
+	hidden := remedy.HiddenPollTimeout(best.cell.Loaded.Scenario, f, batch)
 	longest := "the longest batch (" + remedy.Span(batch.Round(time.Second)) + ")"
 	if batch > kafka.NewMemberTimeout && !f.Plan.Config.ConsumerProtocol {
 		shorten := "Shorten the batch"
@@ -131,8 +132,9 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
 			"after 5m of that. It then joins again. "+shorten+" if you can.")
-	} else if hidden := remedy.HiddenPollTimeout(best.cell.Loaded.Scenario, f, batch); hidden != "" && remedy.HasRates(s.Study.Base.Scenario, s.group()) {
-		s.report.Warnings = append(s.report.Warnings, hidden+" If long batches follow each other, allow for "+remedy.Span(answer.RoundUp(4*batch))+".")
+	} else if hidden != "" && remedy.HasRates(s.Study.Base.Scenario, s.group()) {
+		covering := answer.RoundUp(kafka.MostPollsToRevoke * batch)
+		s.report.Warnings = append(s.report.Warnings, hidden+" If long batches follow each other, allow for "+remedy.Span(covering)+".")
 	} else if hasLittleToSpare(batch, survived) {
 		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
 			"Shorten it, or allow for "+remedy.Span(answer.RoundUp(answer.WithMargin(batch)))+".")

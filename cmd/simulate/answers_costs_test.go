@@ -141,3 +141,10 @@ autoscaler = { min = 2, max = 10, lag = 100, stabilization = "30s" }`
 		wantAll(t, screenOf(t, "tune", "app.toml", "-q", "--format", "json"), `"try_first"`, c.set)
 	}
 }
+
+func TestTuneDoesNotEndorseALongSessionThatNoPauseNeeds(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, "count = 3\nstatic = true\nconfig.session.timeout.ms = 300000",
+		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`, "per-day = 1"))
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "MEASURE FIRST", "would shorten each crash")
+}

@@ -12,6 +12,9 @@ const (
 // DefaultRequestTimeout is Java's request.timeout.ms.
 const DefaultRequestTimeout = 30 * time.Second
 
+// MostPollsToRevoke is how many polls a busy Java 4.4 consumer can need to give up a partition under the consumer protocol.
+const MostPollsToRevoke = 4
+
 // NewMemberTimeout bounds how long a new member waits for its first join phase to end. It cannot be configured.
 //
 // Kafka: GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.

@@ -167,6 +167,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Summary = "no safe change of the timeouts helps enough with it"
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
+	case a.WaitsLongForCrashes:
+		f.Title, f.Summary = "MEASURE FIRST", "a shorter session timeout would shorten each crash, but the scenario has no pause to size it"
 	case len(a.Incurable) == 0 && a.Undecided == nil:
 		if f.Level = answer.Good; a.KeptStatic {
 			f.Summary += "; to weigh dynamic membership too, give deployments and crashes a rate (per-day)"

@@ -51,7 +51,7 @@ func batchSizeFor(s *scenario.Scenario, f *scenario.Fleet, wait time.Duration) i
 	_, timeout, _ := x.Tolerated(f)
 	occasional := cmp.Or(liveness.InBatch(f).Limit(), timeout)
 	if PollsInJoin(f) {
-		occasional = min(occasional, x.Session.Tolerates)
+		occasional = min(occasional, x.Session.Tolerates, f.Plan.Config.RequestTimeout)
 	} else if CanExpireInBatch(s, f) {
 		wait = min(wait, x.Session.Tolerates)
 	}

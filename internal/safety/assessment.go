@@ -53,6 +53,8 @@ type Assessment struct {
 	Overridden       string // a timeout or batch size that an event changes, so that the search cannot vary it; or ""
 	UndecidedSession string // why the scenario cannot decide the session timeout; "" if it can
 
+	WaitsLongForCrashes bool // the scenario's crashes last over twice the default session timeout, and it has no pause
+
 	KeptStatic bool // the scenario has a deployment, but no harmful fault to weigh dynamic membership by
 	Capped     bool // a pause or network drop needs a session timeout above answer.LongestForPauses
 }
