@@ -29,9 +29,13 @@ const (
 // shortestSession is the default of the brokers' group.min.session.timeout.ms.
 const shortestSession = 6 * time.Second
 
+// whileJoining is the reason of a commit that a cooperative member could not send during its rejoin. It keeps its partitions.
+const whileJoining = "joining"
+
 // reinterpret corrects an error that reads like an eviction, but is none in the client's situation.
 func (c *client) reinterpret(e *logs.Event) *logs.Event {
 	joining := c.join.Sent != logs.NoTime && c.join.Answered == logs.NoTime
+	cooperative := strings.Contains(c.Assignor, "cooperative")
 	c.unsynced = e.Kind == logs.JoinSent || c.unsynced && !isAssignment(e.Kind)
 	switch {
 	case (clue{text: e.Text}).askedForID():
@@ -41,9 +45,12 @@ func (c *client) reinterpret(e *logs.Event) *logs.Event {
 		corrected.Kind, corrected.Text = logs.ClientError, MemberIDExpired
 		return &corrected
 	case e.Kind == logs.CommitRefused && e.ClientReason == "" && unknownMember(e.Text) && e.Library == logs.Java &&
-		(joining || c.unsynced && strings.Contains(c.Assignor, "cooperative")) && c.established && c.standing == standing{}:
+		(joining || c.unsynced && cooperative) && c.established && c.standing == standing{}:
 		corrected := *e // a member has no generation to commit with while it rejoins
 		corrected.Text = "REBALANCE_IN_PROGRESS"
+		if cooperative {
+			corrected.ClientReason = whileJoining
+		}
 		return &corrected
 	}
 	return e
@@ -153,7 +160,8 @@ func (g *group) noteError(c *client, e *logs.Event) {
 // retriesFirstJoin reports whether a consumer that has just started finds its coordinator loading, as in a new cluster. Only
 // such errors that go on are a fault.
 func (c *client) retriesFirstJoin(e *logs.Event) bool {
-	justStarted := !c.established && c.CoordinatorLost == 0 && c.found != logs.NoTime && e.At != logs.NoTime && elapsed(c.found, e.At) < time.Second
+	justFound := c.found != logs.NoTime && e.At != logs.NoTime && elapsed(c.found, e.At) < time.Second
+	justStarted := justFound && !c.established && c.CoordinatorLost == 0
 	refused := e.Kind == logs.JoinFailed || e.Kind == logs.RejoinRequested
 	return justStarted && refused && e.Library == logs.Java && logs.ProtocolError(e.Text) == "COORDINATOR_LOAD_IN_PROGRESS"
 }

@@ -284,7 +284,7 @@ func (g *group) told(c *client, e *logs.Event, at logs.Instant) {
 	case logs.HeartbeatEvicted:
 		v.evicted(g, c, e, at)
 	case logs.CommitRefused:
-		if coordinatorError(e.Text) { // the client commits again to the new coordinator
+		if coordinatorError(e.Text) || e.ClientReason == whileJoining { // the client commits again
 			break
 		}
 		if c.CommitsRefused++; len(v.refusals) < maxLines {

@@ -48,13 +48,13 @@ func longerBatch(batch time.Duration) time.Duration { return batch * 3 / 2 }
 
 // noteBatches explains a slow revocation whose steps came one batch apart.
 func (f *Fault) noteBatches(said []clue, end logs.Instant) {
-	const mostPolls = 4
 	call, batch := revokeCall(said)
 	if call == nil || f.Callback || f.Detail != NoDetail || len(f.Kinds) > 1 {
 		return
 	}
 	next := elapsed(call.at, end)
-	if steady := max(batch, next) < longerBatch(min(batch, next)); steady && elapsed(f.At, end) < mostPolls*longerBatch(batch) {
+	steady := max(batch, next) < longerBatch(min(batch, next))
+	if steady && elapsed(f.At, end) < kafka.MostPollsToRevoke*longerBatch(batch) {
 		f.Detail, f.For = faultdetail.Batches, batch
 		f.Evidence += " That takes several polls, and it polled only about every " + roughly(batch) + "."
 	}
@@ -63,7 +63,8 @@ func (f *Fault) noteBatches(said []clue, end logs.Instant) {
 // noteRevokeCallbacks marks the removals of a classic Java member that was still in its revoke callback. After that callback,
 // it logs its JoinGroup or its new assignment at once.
 func (l *clientLog) noteRevokeCallbacks(all []Fault) {
-	if l.of.Library != logs.Java || firstClue(l.clues, ofKind(logs.JoinSent)) == nil || firstClue(l.clues, ofKind(logs.PartitionsAssigned)) == nil {
+	filtered := firstClue(l.clues, ofKind(logs.JoinSent)) == nil || firstClue(l.clues, ofKind(logs.PartitionsAssigned)) == nil
+	if l.of.Library != logs.Java || filtered {
 		return
 	}
 	for i := range all {

@@ -64,6 +64,9 @@ func (f *Fault) stillRevoking(said []clue) bool {
 // survived explains why a running process lost its membership. A client that is cut off notices on time and recovers
 // later. A paused one notices only when it resumes, and then reaches the coordinator at once.
 func (f *Fault) survived(said []clue) {
+	if f.processedInJoin(said) {
+		return
+	}
 	recovered := f.Until
 	if i := slices.IndexFunc(said, clue.rejected); i >= 0 {
 		recovered, f.Lines = said[i].at, append(f.Lines, said[i].place)
@@ -154,15 +157,16 @@ func (l *clientLog) faults() []Fault {
 	return all
 }
 
-// withoutFailuresAfterLeave drops the JoinGroup or SyncGroup that fails because the client has just left.
+// withoutFailuresAfterLeave drops the steps of a join that a client still logs after it has left.
 func withoutFailuresAfterLeave(all []clue) []clue {
-	left, out := logs.NoTime, false
+	left, timedOut := logs.NoTime, false
 	return slices.DeleteFunc(slices.Clone(all), func(c clue) bool {
 		if c.kind == logs.LeaveSent {
 			left = c.at
 		}
 		// A cooperative member that timed out in its revoke callback still finishes that round.
-		if out = c.pollTimeout() || out && c.kind != logs.JoinSent; out && c.kind == logs.PartitionsAssigned && c.library == logs.Java && !c.held {
+		timedOut = c.pollTimeout() || timedOut && c.kind != logs.JoinSent
+		if timedOut && c.kind == logs.PartitionsAssigned && c.library == logs.Java && !c.held {
 			return true
 		}
 		failed := c.kind == logs.JoinFailed || c.kind == logs.SyncFailed

@@ -77,6 +77,21 @@ func (c *classifier) lateAnswers() (all []lateAnswer) {
 	return all
 }
 
+// processedInJoin concludes slow processing if a Java member tried to commit between its JoinGroup and a late answer. It had
+// left poll() with records, and it sends no heartbeats until it reads that answer.
+func (f *Fault) processedInJoin(said []clue) bool {
+	for i := 2; i < len(said) && f.Symptom == SymptomExpired; i++ {
+		sent, commit, answer := said[i-2], said[i-1], said[i]
+		inOrder := sent.kind == logs.JoinSent && commit.kind == logs.CommitRefused && answer.kind == logs.JoinAnswered
+		if inOrder && sent.library == logs.Java && answer.member == f.Member && sent.at < f.At && f.At < commit.at {
+			f.Lines, f.Decisive, f.Also = append(f.Lines, commit.place), commit.place, []FaultKind{FaultPause}
+			f.conclude("It took "+roughly(elapsed(sent.at, commit.at))+" for a batch during its join, when Java sends no heartbeats.", FaultSlow)
+			return true
+		}
+	}
+	return false
+}
+
 // dropsConnection reports whether a Java client loses its coordinator only because it gave up on a request: one that it had
 // backdated, or a SyncGroup that waited for the leader.
 func (c *client) dropsConnection(e *logs.Event) bool {

@@ -153,7 +153,8 @@ func (d *draft) inventsCallback() bool {
 	mayBeCallback := func(f incident.Fault) bool {
 		return f.Symptom == incident.SymptomNotRejoined && (f.Library != logs.Java || f.Detail != incident.NoDetail) || f.Callback
 	}
-	return d.story.consumer && d.has(func(a act) bool { return a.do == scenario.SlowRevoke }) && !slices.ContainsFunc(d.story.faults, mayBeCallback)
+	hasCallback := d.has(func(a act) bool { return a.do == scenario.SlowRevoke })
+	return d.story.consumer && hasCallback && !slices.ContainsFunc(d.story.faults, mayBeCallback)
 }
 
 // preferBatches takes the best of some variants with batches, unless the stalls explain the log better.

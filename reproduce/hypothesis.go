@@ -62,7 +62,6 @@ var silencers = []incident.FaultKind{incident.FaultCrash, incident.FaultRestart,
 
 // candidateFaults returns the faults of a group, with what the options add to the evidence.
 func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault {
-	c.severalLate = diagnosis.SeveralRejoinLate(g)
 	known := fleet{settings: slices.Concat(c.set, c.config)}
 	// In a planned change all waits are short. If they recur, they are the client's usual time to rejoin.
 	waits := slices.DeleteFunc(slices.Clone(g.Faults), func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })

@@ -85,6 +85,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	if isJob {
 		o.Assume = incident.FaultRestart
 	}
+	c.severalLate = diagnosis.SeveralRejoinLate(g)
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
 	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)

@@ -31,9 +31,10 @@ var (
 	SkipUnreadable = define("skip-unreadable",
 		"Skip or dead-letter records that cannot be deserialized (ErrorHandlingDeserializer in Spring, the deserialization exception "+
 			"handler in Streams), or seek past this one", "")
-	SkipPoison          = define("skip-poison", "If the consumers keep failing on one record, skip it or send it to a dead-letter topic", "")
-	RenewCredentials    = define("renew-credentials", "Renew the certificate or the credentials that the error names. No timeout helps", "")
-	RestoreAccess       = define("restore-access", "Check the credentials and the topic's ACLs. Spring retries only with authExceptionRetryInterval", "")
+	SkipPoison       = define("skip-poison", "If the consumers keep failing on one record, skip it or send it to a dead-letter topic", "")
+	RenewCredentials = define("renew-credentials", "Renew the certificate or the credentials that the error names. No timeout helps", "")
+	RestoreAccess    = define("restore-access", "Check the credentials and the topic's ACLs. Spring retries only with authExceptionRetryInterval", "")
+
 	DropClassicSettings = define("drop-classic-settings",
 		"Remove session.timeout.ms, heartbeat.interval.ms and partition.assignment.strategy from the consumer", "")
 	RE2Pattern = define("re2-pattern", "Write the pattern in RE2 syntax, without lookarounds or backreferences", "")

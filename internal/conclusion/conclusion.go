@@ -301,7 +301,8 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Deserted:
 		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
 	case firstDetail(r) == faultdetail.RareHeartbeats:
-		return "First " + answer.Clause(clientOf(r), answer.MoreHeartbeats) + ". If it is that low already, " + repair(r, incident.FaultNetwork) + "."
+		return "First " + answer.Clause(clientOf(r), answer.MoreHeartbeats) + ". If it is that low already, " +
+			repair(r, incident.FaultNetwork) + "."
 	case firstDetail(r) == faultdetail.Unfinished:
 		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
 	case (len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):

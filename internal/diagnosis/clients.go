@@ -80,7 +80,7 @@ func clientOf(g *incident.Group) client {
 			c.Switch = "one rolling restart if all members list it already, as the logged ones do"
 		}
 	}
-	if slow := (&diagnoser{Group: g}).faultsThat(mayBeSlow); len(slow) > 0 && first(slow, takesBatches) == nil {
+	if takesOneRecord(g) {
 		c.Records = ""
 	}
 	c.mixed = mixedLibraries(g)
@@ -99,10 +99,17 @@ func clientOf(g *incident.Group) client {
 	return c
 }
 
-func mayBeSlow(f *incident.Fault) bool {
-	return f.Kinds[0] == incident.FaultSlow && f.Library != logs.NoLibrary
+// takesOneRecord reports whether max.poll.records is already 1 in each slow member that has a log.
+func takesOneRecord(g *incident.Group) (one bool) {
+	for i := range g.Faults {
+		if f := &g.Faults[i]; f.Kinds[0] == incident.FaultSlow && f.Library != logs.NoLibrary {
+			if one = f.OneRecord; !one {
+				break
+			}
+		}
+	}
+	return one
 }
-func takesBatches(f *incident.Fault) bool { return !f.OneRecord }
 
 // mixedLibraries returns the library of each member for which the logs show one. It returns nil unless they differ.
 func mixedLibraries(g *incident.Group) map[string]clientlib.Behaviour {

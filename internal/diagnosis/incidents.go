@@ -204,12 +204,14 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 
 // addLikeRemovals gives each incident the removals that have no finding because they have the same candidates as its own.
 func (d *diagnoser) addLikeRemovals(all []finding.Incident, faults [][]incident.Fault) {
+	onlyPollTimeouts := d.pollTimeoutsExplainEvictions()
 	for n, same := range d.faults {
 		if !removal(&same[0]) || slices.ContainsFunc(d.findings, func(f finding.Finding) bool { return f.Rank == n+1 }) {
 			continue
 		}
 		alike := func(f incident.Fault) bool {
-			return (removal(&f) || f.Symptom == incident.SymptomPollTimeout && d.pollTimeoutsExplainEvictions()) && slices.Equal(f.Kinds, same[0].Kinds)
+			lost := removal(&f) || f.Symptom == incident.SymptomPollTimeout && onlyPollTimeouts
+			return lost && slices.Equal(f.Kinds, same[0].Kinds)
 		}
 		if i := slices.IndexFunc(faults, func(own []incident.Fault) bool { return slices.ContainsFunc(own, alike) }); i >= 0 {
 			if faults[i] = append(faults[i], same...); all[i].Findings[0].Verdict == finding.PollTimeout && same[0].At != logs.NoTime {

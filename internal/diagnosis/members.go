@@ -130,7 +130,8 @@ func (d *diagnoser) pollTimeout() findings {
 	} else {
 		d.noteSharedStall(&e, f)
 	}
-	if recurs := d.pollTimeouts.count > 1; recurs && blocked == nil && f != nil && f.UsesConsumerProtocol() && f.Library == logs.Java && !f.Callback {
+	mayBeBatches := d.pollTimeouts.count > 1 && blocked == nil && f != nil && !f.Callback
+	if mayBeBatches && f.UsesConsumerProtocol() && f.Library == logs.Java {
 		e.Cause += " " + answer.TwoBatches
 	}
 	if e.Rank = d.rank(f); e.Rank > 0 && len(d.faults[e.Rank-1]) > d.pollTimeouts.count { // only some have a log that says so

@@ -123,6 +123,5 @@ func unlessFenced(m *message, e *Event) bool {
 
 // refusedCommit says that a commit was refused, if for an error of the group protocol.
 func refusedCommit(m *message, e *Event) bool {
-	named(m, e)
-	return ProtocolError(e.Text) != ""
+	return unlessFenced(m, e) && ProtocolError(e.Text) != ""
 }
