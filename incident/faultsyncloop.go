@@ -24,13 +24,16 @@ func (c *classifier) noteBatchesInJoins(all []Fault) {
 	answers := c.lateAnswers()
 	for i := range all {
 		f := &all[i]
+		unexplained := f.Detail == NoDetail || f.Detail == faultdetail.Assigning
+		if f.Symptom != SymptomLateJoin || !unexplained || f.Callback || f.Peer {
+			continue
+		}
 		near := slices.DeleteFunc(slices.Clone(answers), func(a lateAnswer) bool {
 			const mostBatches = 3 // that one rejoin takes
 			return elapsed(f.At, a.at).Abs() > kafka.DefaultPollInterval || elapsed(f.At, f.Until) > mostBatches*a.late
 		})
-		unexplained := f.Detail == NoDetail || f.Detail == faultdetail.Assigning
 		mayBePause := len(near) == 1 && len(f.Kinds) > 1
-		if len(near) == 0 || mayBePause || f.Symptom != SymptomLateJoin || !unexplained || f.Callback || f.Peer {
+		if len(near) == 0 || mayBePause {
 			continue
 		}
 		first := near[0]
