@@ -110,7 +110,8 @@ type Finding struct {
 	Blame   *Blame // nil if no fault of the run is behind it
 	Fixes   []Fix  // the best first
 
-	OtherLoop string // of a root cause: a crash loop that ranks below it, in brief
+	Unrecovered bool   // of an outage: it has not ended when the run does
+	OtherLoop   string // of a root cause: a crash loop that ranks below it, in brief
 }
 
 // Advises reports whether a fix is among those of the finding.

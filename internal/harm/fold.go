@@ -3,7 +3,6 @@ package harm
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/internal/answer"
@@ -147,7 +146,7 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	switch {
 	case restarts && e.Cause < 0:
 		if o.Kind = answer.LivenessProbe; p != nil {
-			o.Detail = p.behindProbe(e.At).Name()
+			o.During = p.behindProbe(e.At)
 		}
 	case restarts && e.Cause > 0 && !scripted.Graceful:
 		o.Kind = answer.Crash
@@ -161,7 +160,10 @@ func (f *Fold) faultBegan(e *trace.Event) {
 		o.Until = e.At
 	}
 	if p != nil && e.Operation == gracePeriod { // the shutdown that it cuts short remains the cause
-		p.closing(f, e).By = strings.TrimPrefix(p.exit.By+", then "+gracePeriod, ", then ")
+		if p.closing(f, e).Overdue = true; p.exit.By != "" {
+			p.exit.By += ", then "
+		}
+		p.exit.By += gracePeriod
 		recentCallback := p.work.Kind == answer.SlowCallback && p.exit.At.Sub(p.work.At) < aftermath
 		if p.work.Until >= e.At || recentCallback && 4*p.work.Until.Sub(p.work.At) >= e.At.Sub(p.exit.At) {
 			p.exit.Busy = p.work.Kind

@@ -36,6 +36,8 @@ type Occurrence struct {
 	Rejects   bool          // of slow or failed writes: no offset commit succeeds
 	OneBroker bool          // of a network drop: the process could still reach the other brokers
 	Restored  bool          // a new coordinator loaded the member although it had left
+	During    answer.Fault  // of a failed liveness probe: the fault or long batch that failed it, or ""
+	Overdue   bool          // of an exit: the grace period expired, so the kubelet killed the process
 	Busy      answer.Fault  // the work that kept the process from closing within its grace period
 	CutShort  clock.Time    // when the process exited, if that ended a stall, pause or batch early; otherwise 0
 	Probed    bool          // a liveness probe caused that exit
@@ -59,9 +61,7 @@ func (o *Occurrence) For() time.Duration {
 }
 
 // ProbedInBatch reports whether a liveness probe restarted the process during a long batch.
-func (o *Occurrence) ProbedInBatch() bool {
-	return o.Kind == answer.LivenessProbe && o.Detail == answer.SlowBatch.Name()
-}
+func (o *Occurrence) ProbedInBatch() bool { return o.During == answer.SlowBatch }
 
 // Away is the time from the exit of a process until its replacement first tried to join, or 0 if none did.
 func (o *Occurrence) Away() time.Duration { return max(0, o.rejoined.Sub(o.At)) }

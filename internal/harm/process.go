@@ -138,7 +138,7 @@ func (p *process) closing(f *Fold, e *trace.Event) *Occurrence {
 			event = cmp.Or(f.events[e.Cause], event)
 		}
 		if event != nil {
-			p.exit.Kind, p.exit.Verb, p.exit.By, p.exit.Detail = event.Kind, event.Verb, event.By, event.Detail
+			p.exit.Kind, p.exit.Verb, p.exit.By, p.exit.During = event.Kind, event.Verb, event.By, event.During
 		}
 	}
 	return p.exit
@@ -167,7 +167,7 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 		} else {
 			m.outlives(p.group, id, exit, e.At, partitions)
 			p.group.stranded[id] = obstacle != nil && !obstacle.Kind.Planned()
-			p.group.killed[id] = e.Reason == trace.Killed && strings.HasSuffix(p.exit.By, gracePeriod)
+			p.group.killed[id] = e.Reason == trace.Killed && p.exit.Overdue
 			partitions = 0
 		}
 	}

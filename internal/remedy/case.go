@@ -2,7 +2,6 @@ package remedy
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/internal/answer"
@@ -126,11 +125,11 @@ func (x Subject) Case() answer.Case {
 		PollExpired:    len(fault.Overruns) > 0 || slices.ContainsFunc(removals, busy),
 		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
 		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
-		GraceExpired:   strings.Contains(worst.By, "grace period"), Busy: worst.Busy,
+		GraceExpired:   worst.Overdue, Busy: worst.Busy,
 		Returned:   worst.Returned,
 		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),
-		Hung:       fault.Kind == answer.LivenessProbe && worst.Detail == answer.Stall.Name(),
-		Frozen:     fault.Kind == answer.LivenessProbe && worst.Detail == answer.Pause.Name(),
+		Hung:       worst.During == answer.Stall,
+		Frozen:     worst.During == answer.Pause,
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for
@@ -191,7 +190,7 @@ func (x Subject) Case() answer.Case {
 		gaveUp := slices.ContainsFunc(fault.Errors, func(e metrics.Failure) bool { return e.Exception == "KafkaJSNumberOfRetriesExceeded" })
 		c.OutOfRetries = gaveUp && fault.Kind == answer.Coordinator && !c.NoSuccessor && fault.Longest() < f.Plan.Config.SessionTimeout
 		failsLater := c.ProbedInBatch || probeCheck(f, answer.SlowBatch).Restarts(exposure.Repeated)
-		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.Detail == "" && probedInBoot(f) && !failsLater
+		c.ProbedInBoot = fault.Kind == answer.LivenessProbe && worst.During == "" && probedInBoot(f) && !failsLater
 		costlyChange := fault.Kind.Planned() && fault.Kind != answer.Startup && !fault.Routine
 		c.InCallbacks = costlyChange && CallbackTime(f) > 2*quick && 2*fault.InCallbacks > fault.Downtime
 		c.SilentHandler = SilentInStall(f)

@@ -66,7 +66,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		// The impact line has the downtime, the healthy evictions and the number of rebalances.
 		if other.Title == evictedTitle {
 			f.Level = max(f.Level, other.Level)
-		} else if other.Title != downtimeTitle && other.Title != frequentTitle || strings.HasSuffix(other.Summary, notRecovered) {
+		} else if other.Title != downtimeTitle && other.Title != frequentTitle || other.Unrecovered {
 			f.Level, besides = max(f.Level, other.Level), append(besides, other.Brief)
 		}
 	}
@@ -317,8 +317,8 @@ func happened(o *harm.Occurrence) string {
 		return "Writes to __consumer_offsets failed" + span + "."
 	case o.Detail == trace.IdleBetweenPolls:
 		return who + " slept between polls" + span + "."
-	case o.Kind == answer.LivenessProbe && o.Detail != "":
-		return who + " failed its liveness probe during a " + o.Detail + " and was restarted at " + at(o.At) + "."
+	case o.During != "":
+		return who + " failed its liveness probe during a " + o.During.Name() + " and was restarted at " + at(o.At) + "."
 	case o.Kind == answer.LivenessProbe:
 		return who + " failed its liveness probe and was restarted at " + at(o.At) + "."
 	case o.Kind == answer.DiscardedJoin:

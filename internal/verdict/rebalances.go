@@ -295,7 +295,7 @@ func (g *group) outage(fault *harm.Fault) *answer.Finding {
 		f.Level = answer.Bad
 	}
 	if o.Open {
-		f.Brief, f.Summary = "partitions still not consumed at the end", f.Summary+notRecovered
+		f.Brief, f.Summary, f.Unrecovered = "partitions still not consumed at the end", f.Summary+notRecovered, true
 	}
 	if mean < o.Partitions {
 		f.Cause = append(f.Cause, fmt.Sprintf("At the peak, %d partitions were not consumed.", o.Partitions))

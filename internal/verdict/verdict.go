@@ -171,7 +171,7 @@ func (g *group) answer(alerted bool) answer.Group {
 			excused = append(excused, *f)
 			continue
 		}
-		if probe != nil && f != nil && fault.Kind == answer.LivenessProbe && fault.Worst().Detail == "" {
+		if probe != nil && f != nil && fault.Kind == answer.LivenessProbe && fault.Worst().During == "" {
 			probe.Level, probe.Blame.Members = max(probe.Level, f.Level), f.Blame.Members
 			f, probe = probe, nil // a probe that kills only some pods ranks by its harm
 		}
