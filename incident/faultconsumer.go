@@ -226,7 +226,7 @@ func (k *consumerClassifier) leave(f *Fault, i int) {
 	own, said := k.testimony(f)
 	left := f.subject() + " left the group"
 	switch timeout := firstClue(said, clue.pollTimeout); {
-	case PolledLate(e.text), timeout != nil && timeout.expiredBy(f.At):
+	case PolledLate(e.text), timeout != nil && timeout.precedes(f):
 		if f.Successor == "" && e.text != "" { // a classic member returns with a new ID
 			k.replacement(f, i, f.At)
 		}
@@ -295,7 +295,7 @@ func (k *consumerClassifier) expiry(f *Fault, i int) {
 	f.Symptom, f.Evidence = SymptomExpired, f.subject()+" was evicted when its session expired."
 	k.comeback(f, i)
 	own, said := k.testimony(f)
-	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && timeout.expiredBy(f.At) {
+	if timeout := firstClue(said, clue.pollTimeout); timeout != nil && timeout.precedes(f) {
 		f.For, f.Lines, f.Decisive = max(0, elapsed(timeout.at, f.At)), append(f.Lines, timeout.place), timeout.place
 		f.conclude("It had stopped its heartbeats when max.poll.interval.ms expired.", FaultSlow)
 		return
@@ -440,7 +440,8 @@ func (k *consumerClassifier) slowRevocation(f *Fault, i int) {
 		f.conclude("The coordinator was unavailable for part of that time.", FaultSlow, FaultCoordinator)
 	}
 	f.stuckCommit(said)
-	if f.noteBatches(said, e.at); e.place == (logs.Place{}) {
+	f.noteBatches(said, e.at)
+	if e.place == (logs.Place{}) {
 		f.Until = logs.NoTime
 		f.Evidence += " The log does not show the end of the wait."
 	}

@@ -32,7 +32,7 @@ func (c *classifier) evicted(f *Fault, i int) {
 	// The move does not explain a member that had been replaced before it.
 	afterLoad := c.justLoaded(f) && (f.Successor == "" || f.Until >= c.clues[c.loaded].at)
 	switch {
-	case timeout != nil && timeout.expiredBy(f.At):
+	case timeout != nil && timeout.precedes(f):
 		f.Lines, f.Decisive = append(f.Lines, timeout.place), timeout.place
 		f.conclude("Its log shows that max.poll.interval.ms had expired.", FaultSlow)
 	case closed != nil && closed.at < f.At && c.static(f.Member):

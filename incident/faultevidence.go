@@ -137,10 +137,12 @@ func (c clue) pollTimeout() bool {
 	return c.kind == logs.PollTimeout || c.kind == logs.LeaveSent && PolledLate(c.text) || c.kind == logs.JoinStateChanged && c.text == "STALE"
 }
 
-// expiredBy reports whether a poll timeout had occurred by a time. A log callback delays librdkafka's line until the next
-// poll, but after a pause that line would report a longer excess.
-func (c clue) expiredBy(at logs.Instant) bool {
-	return elapsed(at, c.at) < prompt || c.library == logs.Librdkafka && c.took > 0 && c.took < time.Second
+// precedes reports whether a poll timeout had occurred by the time of a fault. A log callback delays librdkafka's line until the
+// poll in which it rejoins. After a pause, that line would report a longer excess.
+func (c clue) precedes(f *Fault) bool {
+	atRejoin := f.Until != logs.NoTime && elapsed(c.at, f.Until).Abs() < prompt
+	delayed := c.library == logs.Librdkafka && atRejoin && c.took > 0 && c.took < time.Second
+	return elapsed(f.At, c.at) < prompt || delayed
 }
 
 // closing reports whether a client shuts down. Java logs the same reason after a poll timeout, so check for that first.
