@@ -148,3 +148,17 @@ func TestTuneDoesNotEndorseALongSessionThatNoPauseNeeds(t *testing.T) {
 		eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "8m"`, "per-day = 1"))
 	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "MEASURE FIRST", "would shorten each crash")
 }
+
+// No other member waits for such a stall under either protocol, so a daily one is slow work for both commands.
+func TestRunAndTuneAgreeOnADailyStallOfAStaticMember(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, protocol := range []string{"classic", "consumer"} {
+		saveApp(t, halfAnHour, "count = 4\nstatic = true\nconfig.group.protocol = \""+protocol+"\"",
+			eventAt("5m", "stall", `who = "app-2"`, `for = "7m"`, "per-day = 2"))
+		screen := screenOf(t, "run", "app.toml")
+		wantAll(t, screen, "Fix Raise max.poll.interval.ms", "max.poll.interval.ms=15m")
+		wantNone(t, screen, "max.poll.interval.ms=1m ")
+		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "max.poll.interval.ms=900000")
+	}
+}

@@ -17,7 +17,6 @@ import (
 	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 	"simulate/sim/trace"
-	"simulate/sim/wire"
 )
 
 // Noticeable is the length from which an outage, a batch or a callback counts by itself. A routine rebalance takes
@@ -117,16 +116,26 @@ func (f *Fault) Longest() (longest time.Duration) {
 	return longest
 }
 
-// stopsOthers reports whether a wait can hold up other members. Under the consumer protocol, a stalled static member that
-// leaves keeps the group in Reconciling, but only its own partitions wait.
-func (f *Fault) stopsOthers(w Wait) bool {
-	beganIt := slices.ContainsFunc(f.Triggered, func(r metrics.Rebalance) bool { return r.At == w.Since })
-	return f.Kind != answer.Stall || w.State != wire.Reconciling || !beganIt
+// stopsOthers reports whether a wait that begins at a time can hold up other members. Under the consumer protocol, a stalled
+// static member that leaves keeps the group in Reconciling, but only its own partitions wait.
+func (f *Fault) stopsOthers(since clock.Time) bool {
+	ownLeave := func(r metrics.Rebalance) bool { return r.At == since && r.ConsumerGroup }
+	return f.Kind != answer.Stall || !slices.ContainsFunc(f.Triggered, ownLeave)
+}
+
+func (f *Fault) keepsOthersStuck() bool {
+	return slices.ContainsFunc(f.Waits, func(w Wait) bool { return f.stopsOthers(w.Since) })
+}
+
+// Blocks reports whether other members waited noticeably for an affected member. Without a coordinator, they wait for a broker.
+func (f *Fault) Blocks() bool {
+	long := func(r metrics.Rebalance) bool { return r.For() >= Noticeable && f.stopsOthers(r.At) }
+	return f.Kind != answer.Coordinator && (f.keepsOthersStuck() || slices.ContainsFunc(f.Prolonged, long))
 }
 
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
-	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: slices.ContainsFunc(f.Waits, f.stopsOthers)}
+	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: f.keepsOthersStuck()}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {

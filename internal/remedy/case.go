@@ -113,7 +113,6 @@ func (x Subject) SkipsNewRecords() bool {
 // Case returns the circumstances that decide the fixes for the subject's fault.
 func (x Subject) Case() answer.Case {
 	fault, worst := x.Fault, x.Fault.Worst()
-	waitedLong := func(r metrics.Rebalance) bool { return r.For() >= harm.Noticeable }
 	// No timeout would have kept a member whose process was shut down.
 	removals := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return r.Stranded })
 	// A process that has exited needs the same fixes, whichever timeout removed its member first.
@@ -123,7 +122,7 @@ func (x Subject) Case() answer.Case {
 		Fault:          fault.Kind,
 		SessionExpired: slices.ContainsFunc(removals, silent),
 		PollExpired:    len(fault.Overruns) > 0 || slices.ContainsFunc(removals, busy),
-		Blocking:       len(fault.Waits) > 0 || slices.ContainsFunc(fault.Prolonged, waitedLong),
+		Blocking:       fault.Blocks(),
 		Permanent:      len(removals) > 0 && fault.Blame().HealthyEvictions+len(fault.Failures) == 0 && !worst.Returned,
 		GraceExpired:   worst.Overdue, Busy: worst.Busy,
 		Returned:   worst.Returned,
@@ -150,8 +149,7 @@ func (x Subject) Case() answer.Case {
 		}
 	}
 	c.StopsOthers = !fault.Routine && stopped > fault.Downtime/2
-	if fault.Kind == answer.Coordinator { // the group waits for a broker, not for a member
-		c.Blocking = false
+	if fault.Kind == answer.Coordinator {
 		killsBroker := func(e scenario.Event) bool { return e.Do == scenario.BrokerRestart && !e.Graceful }
 		c.Graceful = worst.Verb == string(scenario.BrokerRestart) && x.Scenario != nil && !slices.ContainsFunc(x.Scenario.Events, killsBroker)
 		c.NoSuccessor = x.Group.State == wire.Dead && worst.Verb == string(scenario.BrokerRestart) && !c.Graceful
