@@ -197,10 +197,15 @@ func TestArrows(t *testing.T) {
 	}
 }
 
+var deciders = []string{
+	"advice", "internal/conclusion", "internal/diagnosis", "internal/impact", "internal/recommendation", "internal/remedy",
+	"internal/trial", "internal/verdict",
+}
+
 // Renderers decide nothing: whatever their rows in arrows say, none imports a diagnoser, the proposer or the judge.
 func TestRenderersDoNotDecide(t *testing.T) {
 	for pkg, imports := range arrows {
-		for _, decider := range []string{"advice", "internal/conclusion", "internal/diagnosis", "internal/impact", "internal/recommendation", "internal/remedy", "internal/trial", "internal/verdict"} {
+		for _, decider := range deciders {
 			if strings.HasPrefix(pkg, "reports/internal/") && allowed(imports, decider) {
 				t.Errorf("%s may import %s", pkg, decider)
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"simulate/incident/logs"
+	"simulate/internal/faultdetail"
 	"simulate/internal/rounded"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
@@ -290,10 +291,10 @@ func (g *group) lacking(out *Group) []string {
 		list = append(list, "the consumers' logs, to see which one rejoined late and why")
 	}
 	if out.headless() && !g.resumed {
-		list = append(list, "earlier lines: the group already existed when the log starts")
+		list = append(list, faultdetail.EarlierLines)
 	}
 	if out.Consumer && !g.epochs.told {
-		list = append(list, "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, for the epoch of each member")
+		list = append(list, faultdetail.DebugLog)
 	}
 	return list
 }

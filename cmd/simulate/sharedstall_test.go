@@ -109,3 +109,12 @@ func TestStaticMembersThatStalledTogetherShareTheLoggedTimeouts(t *testing.T) {
 	// Each of four members is away for its poll interval and then for its session timeout.
 	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "app-3 did not poll", "Its log has", "Read timed out", "5.0 partition-minutes")
 }
+
+func TestALogIsNotCreditedToAClientWithALongerName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const interval = "config.max.poll.interval.ms = 30000\n"
+	other := "[[fleet]]\nname = \"a-app\"\ngroup = \"app\"\ntopics = [\"t\"]\ncount = 3\nstart.at = \"1s\"\n" + interval
+	saveLog(t, twelveMinutes, "count = 3\n"+interval+other, eventAt("6m", "stall", `who = ["app-3", "a-app-3"]`, `for = "50s"`))
+	saveBlockedConsumer(t, "00:06:50")
+	wantAll(t, screenOf(t, "analyze", "server.log", "app.log"), "a-app-3 did not poll", "The log of app-3 has")
+}

@@ -68,8 +68,10 @@ func describe(c *incident.Cause) string {
 		text = "instance ID in use"
 	case c.Disconnected:
 		text = "lost connection"
+	case c.Possible && c.Kind == incident.CoordinatorMoved:
+		text = "possible coordinator move"
 	case c.Possible:
-		text = "possible " + strings.Replace(text, "moved or unavailable", "move", 1)
+		text = "possible " + text
 	}
 	if c.Text != "" {
 		text += ": " + c.Text

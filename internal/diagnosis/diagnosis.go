@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident"
@@ -80,7 +79,7 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	f, missing := &worst.Findings[0], worst.Group.Missing
 	unconfirmed := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Possible })
 	replaced := func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced && f.At == f.Until }
-	onlyLacksStartup := len(missing) == 1 && strings.HasPrefix(missing[0], "earlier lines") // as almost every log does
+	onlyLacksStartup := slices.Equal(missing, []string{faultdetail.EarlierLines}) // as almost every log does
 	switch {
 	case f.Fatal:
 	case g.ClientView && f.Verdict == finding.NoProblem:
@@ -110,7 +109,7 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	case len(f.Candidates) > 0 && f.Verdict.Problem() && f.Rank > 0 && len(g.Clients) == 0 && onlyLacksStartup:
 		return "The consumers' logs and restart counts, to tell these causes apart."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
-		if len(missing) > 1 && slices.ContainsFunc(missing[1:], func(m string) bool { return strings.Contains(m, "DEBUG") }) {
+		if slices.Contains(missing[1:], faultdetail.DebugLog) {
 			return capitalized(missing[0]) + ". The broker shows slow revocations only at DEBUG level."
 		}
 		return capitalized(missing[0]) + "."

@@ -15,7 +15,7 @@ import (
 	"simulate/sim/metrics"
 )
 
-const hungTitle = "slow processing, then a kill"
+const hungTitle, pauseOrHandler = "slow processing, then a kill", "pause or slow handler"
 
 func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
@@ -101,7 +101,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 		case transient(kind) && !f.Handler && d.outlastedSession(f):
 			check = "only with a session timeout above " + rounded.Duration(f.Until.Sub(f.At))
 		case kind == incident.FaultPause && f.Handler:
-			title, check = "pause or slow handler", incident.SlowHandlerCheck
+			title, check = pauseOrHandler, incident.SlowHandlerCheck
 			fixes[0].Change += ", or the handler"
 		case kind == incident.FaultSlow && f.Symptom == incident.SymptomExpired && f.UsesConsumerProtocol() && f.For == 0:
 			check, fixes = "librdkafka only: MAXPOLL in the client log", answer.Describe(answer.ClientNamed("librdkafka"), answer.ShortenBatches)

@@ -282,7 +282,7 @@ var changes = []string{
 
 // shortTitles keeps a list of candidates from having an "or" within an "or".
 var shortTitles = strings.NewReplacer(
-	"pause or slow handler", incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown", hungTitle, "hang",
+	pauseOrHandler, incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown", hungTitle, "hang",
 )
 
 // title names the cause of a finding. Findings with one title are one incident.

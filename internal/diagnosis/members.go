@@ -110,9 +110,11 @@ func (d *diagnoser) pollTimeout() findings {
 	if f != nil && Fatal(f) {                                               // fatalErrors reports it
 		return nil
 	}
-	e := d.fromCause(late, false)
+	e, named := d.fromCause(late, false), incident.ClientOf(late.Member) // the client that the first sentence names
 	if f != nil && (f.Callback || f.Detail == faultdetail.BackOff || !slices.Equal(f.Kinds, kinds{incident.FaultSlow})) {
-		e = d.fromFault(f, false)
+		if e, named = d.fromFault(f, false), ""; e.Candidates != nil {
+			named = f.Client
+		}
 	} else {
 		d.noteCallback(&e)
 	}
@@ -120,7 +122,7 @@ func (d *diagnoser) pollTimeout() findings {
 	if blocked != nil {
 		who, _, _ := strings.Cut(strings.TrimSuffix(e.Cause, "."), ". ")
 		log := "Its log"
-		if blocked.Client != "" && !strings.Contains(who, blocked.Client+" ") {
+		if blocked.Client != "" && blocked.Client != named {
 			log = "The log of " + blocked.Client
 		}
 		e.Cause = who + ". " + log + " has timeouts of other calls in that time, so it probably waited for a database or a service."

@@ -81,3 +81,10 @@ const (
 
 // RuleOutCommits ends the evidence of a fault that slow writes to __consumer_offsets can explain too.
 const RuleOutCommits = " First rule out slow offset commits (commit-latency-max): no client change helps with those."
+
+// Entries of incident.Group.Missing that a diagnosis treats apart.
+const (
+	EarlierLines = "earlier lines: the group already existed when the log starts"
+	DebugLog     = "the DEBUG log of the broker's logger org.apache.kafka.coordinator.group.GroupMetadataManager, " +
+		"for the epoch of each member"
+)
