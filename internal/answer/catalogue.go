@@ -28,7 +28,7 @@ var (
 	RaiseSession = define("raise-session", "Raise $session well above the interruption",
 		"The member's partitions wait for it, and a crash is detected later")
 	LowerSession = define("lower-session", "Lower $session to detect the failure sooner",
-		"Shorter pauses then evict healthy consumers")
+		"Healthy consumers then survive only shorter pauses")
 	ExpireSooner = define("session-below-rebalance-timeout", "Keep $session below the rebalance timeout and below 5m",
 		"A restart that takes longer then causes two rebalances")
 	RaisePoll = define("raise-poll", "Raise $poll well above the longest time between polls",

@@ -172,10 +172,8 @@ func (x Subject) Case() answer.Case {
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
 			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
 		exposure := Expose(x.Scenario, f, Usual)
-		forPauses := answer.WithMargin(exposure.Pause) + f.Plan.Config.HeartbeatInterval
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
-		c.ShortSession = f.Plan.Config.SessionTimeout <= max(shortestSession, forPauses) ||
-			slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
+		c.ShortSession = f.Plan.Config.SessionTimeout <= exposure.leastSession(f) || slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
 		known := x.Provenance()
 		c.Rated, c.Guessed, c.Cause = known.Rated, known.Guessed, known.Cause
 		c.BriefWait = fault.Kind == answer.Stall && c.Cause == answer.Dependency && !answer.IsServiceOutage(c.Cause, fault.Longest())

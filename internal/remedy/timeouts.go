@@ -12,7 +12,6 @@ import (
 )
 
 const (
-	shortestSession = answer.ShortestSession
 	longestSession  = 5 * time.Minute  // that is ever proposed
 	slowestAssignor = 30 * time.Second // that a longer session timeout is advised for
 	rebalanceKey    = "rebalance.timeout.ms"
@@ -51,16 +50,15 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
 		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
 	case answer.LowerSession:
-		floor := max(shortestSession, 3*heartbeat)
+		d := z.leastSession(z.fleet)
 		endsSooner := z.Blocking && z.fleet.Plan.RebalanceTimeout() <= answer.DefaultSession // the default would change nothing
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession && !endsSooner {
-			floor = max(floor, answer.DefaultSession)
+			d = max(d, answer.DefaultSession)
 		}
 		blocksRebalances := z.Blocking && z.Session.OutlastsJoinPhase
 		if blocksRebalances {
-			floor = max(floor, answer.HangingPause)
+			d = max(d, answer.HangingPause)
 		}
-		d := answer.RoundUp(max(floor, z.Session.Required(answer.Margin)+heartbeat))
 		p := z.session(d)
 		p.Cost = shorterSessionCost(z.fleet, d)
 		if !hasMeasuredPause(z.Subject.Scenario) {
@@ -92,6 +90,12 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.Undecided = "The scenario has no processing time, so it cannot show what this costs. Measure your batches first."
 	}
 	return when(d < z.Poll.Value, p)
+}
+
+// leastSession returns the shortest round session timeout that outlasts a fleet's transient faults with the margin.
+func (x *Exposure) leastSession(f *scenario.Fleet) time.Duration {
+	heartbeat := f.Plan.Config.HeartbeatInterval
+	return answer.RoundUp(max(answer.ShortestSession, 3*heartbeat, x.Session.Required(answer.Margin)+heartbeat))
 }
 
 func shorterSessionCost(f *scenario.Fleet, d time.Duration) string {
