@@ -123,7 +123,7 @@ func TestFaultsAddUp(t *testing.T) {
 			g := &r.Summary.Groups[i]
 			downtime, rebalances, stuck, evictions := g.Downtime, len(g.Rebalances), len(g.Stuck), g.HealthyEvictions()
 			for _, f := range r.Faults[g.Name] {
-				downtime, rebalances, stuck = downtime-f.Downtime, rebalances-len(f.Triggered), stuck-len(f.Waits)
+				downtime, rebalances, stuck = downtime-f.Downtime, rebalances-len(f.Triggered), stuck-len(f.Waits)-f.Absences
 				evictions -= f.Blame().HealthyEvictions + f.Bystanders
 			}
 			if downtime.Abs() > g.Downtime/1000 || rebalances != 0 || stuck != 0 || evictions != 0 {

@@ -3,9 +3,11 @@ package harm
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/sim/clock"
 	"simulate/sim/metrics"
 	"simulate/sim/trace"
 	"simulate/sim/wire"
@@ -58,6 +60,17 @@ func Blocker(s *metrics.Stuck) (longest trace.Link) {
 		since = until
 	}
 	return longest
+}
+
+// onlyAbsence reports whether a consumer group is in Reconciling only because static members have left temporarily. Without a
+// new epoch no partition moves, so no other member waits. A classic group stays Stable meanwhile.
+func (l *ledger) onlyAbsence(at clock.Time) bool {
+	all := l.summary.Rebalances
+	i := sort.Search(len(all), func(i int) bool { return all[i].At > at }) - 1
+	if i < 0 || all[i].Reason != trace.StaticLeft || l.summary.Consumer == nil {
+		return false
+	}
+	return !slices.ContainsFunc(l.summary.Consumer.EpochBumps, func(b metrics.EpochBump) bool { return all[i].At <= b.At && b.At <= at })
 }
 
 // blocker returns the occurrence that a stuck rebalance waited for.

@@ -105,7 +105,7 @@ func (l *ledger) chargeDowntime(end clock.Time, downtime func(from, to clock.Tim
 			current = &rebalances[0]
 		}
 		blockers := l.blockers(from, active, current)
-		if current != nil && to.Sub(from) >= time.Second {
+		if current != nil && to.Sub(from) >= time.Second && !l.onlyAbsence(from) {
 			l.prolong(current, append(l.stuckOn(from), blockers...))
 		}
 		shares := l.shareOut(downtime(from, to), from, to, active, blockers, current, end)

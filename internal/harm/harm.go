@@ -93,6 +93,7 @@ type Fault struct {
 	Overruns    []metrics.Overrun
 	Bystanders  int // healthy new members whose join timed out behind it; unlike Removals, they do not decide its fixes
 	Waits       []Wait
+	Absences    int                 // its stuck periods, in place of Waits, if no other member waited in any
 	Failures    []metrics.Failure   // fatal errors
 	Errors      []metrics.Failure   // those that the application survived
 	Triggered   []metrics.Rebalance // the rebalances that it started
@@ -116,26 +117,15 @@ func (f *Fault) Longest() (longest time.Duration) {
 	return longest
 }
 
-// stopsOthers reports whether a wait that begins at a time can hold up other members. Under the consumer protocol, a stalled
-// static member that leaves keeps the group in Reconciling, but only its own partitions wait.
-func (f *Fault) stopsOthers(since clock.Time) bool {
-	ownLeave := func(r metrics.Rebalance) bool { return r.At == since && r.ConsumerGroup }
-	return f.Kind != answer.Stall || !slices.ContainsFunc(f.Triggered, ownLeave)
-}
-
-func (f *Fault) keepsOthersStuck() bool {
-	return slices.ContainsFunc(f.Waits, func(w Wait) bool { return f.stopsOthers(w.Since) })
-}
-
 // Blocks reports whether other members waited noticeably for an affected member. Without a coordinator, they wait for a broker.
 func (f *Fault) Blocks() bool {
-	long := func(r metrics.Rebalance) bool { return r.For() >= Noticeable && f.stopsOthers(r.At) }
-	return f.Kind != answer.Coordinator && (f.keepsOthersStuck() || slices.ContainsFunc(f.Prolonged, long))
+	long := func(r metrics.Rebalance) bool { return r.For() >= Noticeable }
+	return f.Kind != answer.Coordinator && (len(f.Waits) > 0 || slices.ContainsFunc(f.Prolonged, long))
 }
 
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
-	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: f.keepsOthersStuck()}
+	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {
@@ -237,6 +227,11 @@ func (l *ledger) chargeEvents() {
 		}
 		f := l.charge(o, weight)
 		f.Waits, l.waits, blockers[o.Who] = append(f.Waits, Wait{s, o}), append(l.waits, Wait{s, o}), o
+	}
+	for _, f := range l.faults {
+		if !slices.ContainsFunc(f.Waits, func(w Wait) bool { return !l.onlyAbsence(w.Until - 1) }) {
+			f.Absences, f.Waits = len(f.Waits), nil
+		}
 	}
 	for _, e := range Timeouts(l.summary) {
 		o, weight := cmp.Or(l.removals[moment{string(e.Member), e.At}], blockers[e.Who], l.unknown), rebalanceWeight

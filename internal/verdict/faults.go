@@ -142,6 +142,8 @@ func (g *group) reconfigured(fault *harm.Fault) string {
 func (g *group) misleadingFigure(fault *harm.Fault) string {
 	x := g.subject(fault)
 	switch f := x.Fleet(); {
+	case fault.Absences > 0:
+		return "The group is in Reconciling while a static member is away, but no other member waits."
 	case f != nil && fault.Kind == answer.DiscardedJoin && f.Plan.Processing.Quantile(remedy.Usual) > 0:
 		return "The scenario's processing time also follows empty polls. If yours does not, use per-record."
 	case f == nil || g.worstOutage(fault).Partitions == 0:

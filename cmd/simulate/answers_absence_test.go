@@ -1,0 +1,47 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// A consumer group is in Reconciling while a static member is away. That is stuck only if another member waits.
+func TestAStaticRestartHasOneVerdictUnderBothProtocols(t *testing.T) {
+	t.Chdir(t.TempDir())
+	verdict := func(client, protocol, events string) string {
+		saveApp(t, twelveMinutes, fleetOf(client, 3, "1s", true)+"\nconfig.group.protocol = \""+protocol+"\"", events)
+		title, _, _ := strings.Cut(screenOf(t, "run", "app.toml", "--no-verify"), ":")
+		return title
+	}
+	for _, client := range []string{"java", "librdkafka", "franz-go"} {
+		for _, down := range []string{"33s", "37s", "2m"} {
+			restart := eventAt("3m", "restart", `who = "app-2"`, `down = "`+down+`"`)
+			if classic, consumer := verdict(client, "classic", restart), verdict(client, "consumer", restart); classic != consumer {
+				t.Errorf("%s, down for %s: %s under the classic protocol, but %s under the other", client, down, classic, consumer)
+			}
+			if got := verdict(client, "consumer", restart+eventAt("3m2s", "scale", `who = "app"`, "to = 6")); got != "STUCK REBALANCE" {
+				t.Errorf("%s, down for %s during a scale-up: got %s", client, down, got)
+			}
+		}
+	}
+}
+
+func TestRunAdvisesOnlyAShorterSessionThatItHasTested(t *testing.T) {
+	t.Chdir(t.TempDir())
+	advised := 0
+	for _, session := range []int{30, 45, 60, 120} {
+		for _, pause := range []int{5, 15, 25} {
+			saveApp(t, twelveMinutes, fmt.Sprintf("count = 3\nconfig.session.timeout.ms = %d000", session),
+				eventAt("2m", "pause", `who = "app-1"`, fmt.Sprintf(`for = "%ds"`, pause))+eventAt("6m", "kill", `who = "app-2"`))
+			screen := screenOf(t, "run", "app.toml", "--verbose")
+			if strings.Contains(screen, "Lower session.timeout.ms") {
+				advised++
+				wantAll(t, screen, ") session.timeout.ms=")
+			}
+		}
+	}
+	if advised == 0 {
+		t.Error("no scenario got that advice")
+	}
+}
