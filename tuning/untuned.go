@@ -14,12 +14,13 @@ import (
 )
 
 // betterThanChosen returns the option that run advises for a scripted incident, if the search cannot make that change, and it
-// leaves at most half the downtime of the chosen settings. Otherwise it returns nil. Its runs are outside the budget.
+// leaves at most half the downtime of the chosen settings, or ends a hang sooner. Otherwise it returns nil. Its runs are outside
+// the budget.
 func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *safety.Untuned {
 	if a.Cause == nil || a.Daily.Rated > 0 || a.Cause.Blame.Guessed || a.Cause.Advises(answer.ConfirmFault) {
 		return nil
 	}
-	o := s.untunedAdvice(ctx)
+	o := s.untunedAdvice(ctx, a)
 	if o == nil {
 		return nil
 	}
@@ -30,8 +31,9 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	s.faults.Charge = nil
 	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
-	halves := 2*downtime <= a.Daily.Chosen && min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
-	if s.faults.Err != nil || !halves || evictions > chosenEvictions {
+	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
+	decisive := 2*downtime <= a.Daily.Chosen || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
+	if s.faults.Err != nil || !gains || !decisive || evictions > chosenEvictions {
 		return nil
 	}
 	if i := slices.IndexFunc(a.Cause.Fixes, func(f answer.Fix) bool { return f.ID == o.ID }); i >= 0 && len(o.Notes) > 0 {
@@ -41,8 +43,8 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 }
 
 // untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.
-func (s *Search) untunedAdvice(ctx context.Context) *runner.Option {
-	isUntuned := func(id answer.FixID) bool { return !remedy.IsTuned(answer.Fix{ID: id}) }
+func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
+	isUntuned := func(id answer.FixID) bool { return !remedy.IsTuned(answer.Fix{ID: id}) || id == answer.LowerPoll && a.Hangs }
 	run, base := s.diagnosed, s.diagnosed.Input
 	g := run.Summary.Group(s.group())
 	var subjects []remedy.Subject
