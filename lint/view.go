@@ -280,6 +280,15 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if p.Config.ConsumerProtocol {
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
+	crashes, hangs := v.crashes(p.Group), v.hangsWhileStatic(p.Group)
+	switch {
+	case crashes && slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Do == scenario.CrashLoop }):
+		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
+	case crashes:
+		instead += "; a longer session timeout also prolongs each crash in this scenario"
+	case hangs:
+		instead = "fix the stall first, because a longer session timeout prolongs a static member's outage. Then " + instead
+	}
 	if most := v.ConsumerBounds.MaxSessionTimeout; p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.consumer.max.session.timeout.ms (" + in(most) + ")"}
 	}
@@ -290,11 +299,8 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	if v.crashes(p.Group) {
-		if slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Do == scenario.CrashLoop }) {
-			return cure{instead: "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead}
-		}
-		return cure{instead: instead + "; a longer session timeout also prolongs each crash in this scenario"}
+	if crashes || hangs {
+		return cure{instead: instead}
 	}
 	if p.Config.ConsumerProtocol {
 		first := &v.Fleets[slices.IndexFunc(v.Fleets, func(f scenario.Fleet) bool { return f.Plan.Group == p.Group })]
@@ -307,6 +313,17 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 func (v *view) crashes(group string) bool {
 	return slices.ContainsFunc(v.Events, func(e scenario.Event) bool {
 		return kills(&e) && slices.ContainsFunc(v.fleetsOf(e.Who), func(i int) bool { return v.Fleets[i].Plan.Group == group })
+	})
+}
+
+// hangsWhileStatic reports whether a static member of a group stalls until it is evicted. Its partitions wait for its session
+// after the poll timeout.
+func (v *view) hangsWhileStatic(group string) bool {
+	return slices.ContainsFunc(remedy.Fleets(v.Scenario, group), func(f *scenario.Fleet) bool {
+		c := &f.Plan.Config
+		return f.Static && c.MaxPollInterval > 0 && v.happensTo(f, func(e scenario.Event) bool {
+			return e.Do == scenario.Stall && rare(e.For) > c.MaxPollInterval+c.SessionTimeout
+		})
 	})
 }
 
