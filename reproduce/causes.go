@@ -71,7 +71,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			worst.Evidence += faultdetail.RuleOutCommits
 		}
 		if len(all) == 0 && len(worst.Kinds) > 1 {
-			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + diagnosis.LongSession(g, &worst))
+			hint := cmp.Or(diagnosis.LongSession(g, &worst), diagnosis.MayHaveStalled(g, &worst))
+			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + hint)
 		}
 		harmless := o.Assume == "" && len(all) > 0 && len(all[0].Faults) == 1 && briefBesideRemoval(s.story.ranked, same)
 		if harmless || len(all) > 0 && len(all[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too

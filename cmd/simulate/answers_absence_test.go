@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"simulate/internal/testenv"
 )
 
 // A consumer group is in Reconciling while a static member is away. That is stuck only if another member waits.
@@ -44,4 +46,36 @@ func TestRunAdvisesOnlyAShorterSessionThatItHasTested(t *testing.T) {
 	if advised == 0 {
 		t.Error("no scenario got that advice")
 	}
+}
+
+// A pause beside the hang is beyond the session timeouts that a consumer group allows, so tune cannot cure it there.
+func TestTuneAndRunEndAStaticMembersHangAlike(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for protocol, events := range map[string]string{"classic": lastingHang, "consumer": longPause + lastingHang} {
+		saveApp(t, underLoad(30), staticFleet(protocol), events)
+		_, next, _ := strings.Cut(screenOf(t, "run", "app.toml"), "Next:")
+		wantAll(t, next, "max.poll.interval.ms=")
+		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "Try max.poll.interval.ms=", "Next:"+next)
+	}
+}
+
+func TestAPauseDoesNotHideAStaticMembersHang(t *testing.T) {
+	for protocol, stall := range map[string]string{"classic": "also expires if it stops polling", "consumer": "slow processing"} {
+		t.Chdir(t.TempDir())
+		saveLog(t, underLoad(30), staticFleet(protocol), longPause+lastingHang)
+		wantAll(t, screenOf(t, "lint", "app.toml"), "fix the stall first")
+		screen := screenOf(t, "reproduce", "server.log", "--incident", "2", "-o", "r.toml")
+		wantAll(t, screen, stall)
+		wantNone(t, screen, "Try A Dynamic")
+	}
+}
+
+var (
+	longPause   = eventAt("4m", "pause", `who = "app-1"`, `for = "70s"`)
+	lastingHang = eventAt("12m", "stall", `who = "app-3"`, `for = "1h"`)
+)
+
+func staticFleet(protocol string) string {
+	return fmt.Sprintf("count = 4\nstatic = true\nper-record = \"5ms\"\nconfig.group.protocol = %q", protocol)
 }

@@ -66,8 +66,9 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	guessesCallback := r.Fixes[0].ID == string(answer.ShortenCallback) && r.Protocol == reproduce.Consumer && library(r) == ""
 	guessesReaction := headlineFault(r) == incident.FaultCoordinator && r.Verdict == reproduce.PartlyReproduced && library(r) == ""
 	findFirst := mayBeRenamed || mayBeScaleDown || mayMislead && r.Assumed == "" || causeOpen && outdone(r)
-	// A run that differs from the log is no evidence for its fault.
-	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) && r.Verdict == reproduce.PartlyReproduced
+	// A run that differs from the log is no evidence for its fault. Nor is it evidence against it, if another fault may be to blame.
+	onlyRunDiffers := decided && len(r.Hypotheses) > 1 && !firstCauseDecided(r) &&
+		(r.Verdict == reproduce.PartlyReproduced || rejectsSharedCandidate(r))
 	// A process in a crash loop is usually killed, and then it cannot close its consumer. Another may not have exited at all.
 	killed := r.Fixes[0].ID == string(answer.CloseOnExit) &&
 		(firstDetail(r) == faultdetail.Loop || firstDetail(r) == faultdetail.SharedKill || len(r.Hypotheses) > 1 && !firstCauseDecided(r))
@@ -162,6 +163,15 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 func omitsSlowProcessing(r *reproduce.Reproduction) bool {
 	tested := slices.ContainsFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == incident.FaultSlow })
 	return r.Assumed == "" && !tested && len(r.Causes) > 0 && !firstCauseDecided(r) && slices.Index(r.Causes[0].Faults, incident.FaultSlow) == 0
+}
+
+// rejectsSharedCandidate reports whether a hypothesis without a matching run is also a candidate of a lesser cause. That run
+// assumed it for both causes.
+func rejectsSharedCandidate(r *reproduce.Reproduction) bool {
+	return len(r.Causes) > 1 && slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool {
+		undecidedWithIt := func(c reproduce.Cause) bool { return len(c.Faults) > 1 && slices.Contains(c.Faults, h.Fault) }
+		return !h.Fits && slices.ContainsFunc(r.Causes[1:], undecidedWithIt)
+	})
 }
 
 // helpsLesserFault tells the two reasons apart for which a helpful fix is not the first: its fault, or a guessed timeout.

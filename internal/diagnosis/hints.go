@@ -14,6 +14,7 @@ import (
 )
 
 const (
+	staticStall     = "A static member also expires if it stops polling."
 	staticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
 	expiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
 
@@ -63,7 +64,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	case m.Instance != "" && f.Successor == "":
 		return staticExpiry
 	case m.Instance != "":
-		return "A static member also expires if it stops polling."
+		return staticStall
 	case f.Handler && f.Successor == "" && d.expiredWithOthers(f) && f.Detail == incident.NoDetail:
 		return expiredTogether
 	case f.Handler:
@@ -85,6 +86,14 @@ func RestartedTogether(g *incident.Group, f *incident.Fault) string {
 // ExpiredTogether reports whether analyze points to what the member of an undecided fault shares with others.
 func ExpiredTogether(g *incident.Group, f *incident.Fault) bool {
 	return newDiagnoser(g, incident.Options{}).hint(f) == expiredTogether
+}
+
+// MayHaveStalled says that a stall fits the expiry of a static member, if analyze says so. Otherwise it returns "".
+func MayHaveStalled(g *incident.Group, f *incident.Fault) string {
+	if hint := newDiagnoser(g, incident.Options{}).hint(f); hint == staticStall || hint == staticExpiry {
+		return staticStall
+	}
+	return ""
 }
 
 // offerMove adds a coordinator move to the candidates of a late rejoin that follows a load.
