@@ -32,7 +32,7 @@ var analyzeCases = []struct {
 	{"consumer-protocol-healthy.log", "NO PROBLEM FOUND", nil, "DEBUG"},
 	{"aiokafka-bare.log", "EVICTION", []string{"confirm it slow processing", "event loop"}, "max.poll.records"},
 	{"spring-deploy.log", "NO PROBLEM FOUND", []string{"looks like a deployment"}, "Metadata change"},
-	{"commit-while-rebalancing.log", "COMMIT REJECTED", []string{"; 0 healthy evictions"}, "was removed"},
+	{"commit-while-rebalancing.log", "INCONCLUSIVE: books rebalanced without delay", nil, "was removed"},
 	{"three-restarts-clients", "EVICTION: notify lost 3 members", []string{"Cause Restart without LeaveGroup"}, "start-up lines"},
 	{"restart-clients", "EVICTION", []string{"Cause Restart without LeaveGroup", "consumer.close()"}, "slow processing"},
 	{"streams-clients", "EVICTION", []string{"Cause Restart without LeaveGroup", "CloseOptions"}, "3 members left"},
@@ -47,6 +47,19 @@ var analyzeCases = []struct {
 	{"gradual-startup.log", "NO PROBLEM FOUND", []string{"gradual startup"}, "keeps creating"},
 	{"nightly-exit.log", "EVICTION", []string{"job that exits without LeaveGroup", "4 times, daily at 03:10"}, "Possible cause"},
 	{"unknown-error.log", "INCONCLUSIVE", []string{"Topic authorization failed for topics [rates]"}, "NO PROBLEM"},
+}
+
+// Unlike a cooperative member, an eager one has given up its partitions by then, so their records may be processed twice.
+func TestACommitDuringAnEagerRejoinIsRejected(t *testing.T) {
+	log, err := os.ReadFile(filepath.Join("testdata", "cases", "commit-while-rebalancing.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "eager.log")
+	save(t, file, strings.ReplaceAll(string(log), "cooperative-sticky", "range"))
+	screen := screenOf(t, "analyze", file, "--verbose")
+	wantAll(t, screen, "COMMIT REJECTED", "; 0 healthy evictions")
+	wantNone(t, screen, "was removed")
 }
 
 func TestAnalyzeCases(t *testing.T) {
