@@ -44,7 +44,11 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 
 // untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
-	isUntuned := func(id answer.FixID) bool { return !remedy.IsTuned(answer.Fix{ID: id}) || id == answer.LowerPoll && a.Hangs }
+	isUntuned := func(id answer.FixID) bool {
+		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
+		untested := id == answer.LowerPoll && a.Hangs || id == answer.FewerRecords && !a.Applies(id)
+		return untested || !remedy.IsTuned(answer.Fix{ID: id})
+	}
 	run, base := s.diagnosed, s.diagnosed.Input
 	g := run.Summary.Group(s.group())
 	var subjects []remedy.Subject
