@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -160,5 +161,29 @@ func TestRunAndTuneAgreeOnADailyStallOfAStaticMember(t *testing.T) {
 		wantAll(t, screen, "Fix Raise max.poll.interval.ms", "max.poll.interval.ms=15m")
 		wantNone(t, screen, "max.poll.interval.ms=1m ")
 		wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "max.poll.interval.ms=900000")
+	}
+}
+
+func TestTuneShowsTheSmallerBatchThatRunAdvises(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"4/s\", backlog = 12000 }]", `count = 4
+per-record = "300ms"
+config = { group.protocol = "consumer", max.poll.interval.ms = 120000, max.poll.records = 50, auto.offset.reset = "earliest" }`, "")
+	_, next, _ := strings.Cut(screenOf(t, "run", "app.toml"), "Next:")
+	wantAll(t, next, "max.poll.records=")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "Try max.poll.records=", "Next:"+next)
+}
+
+func TestRunNamesTheRestartsThatAnalyzeReports(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for times := 1; times <= 4; times++ {
+		saveLog(t, halfAnHour, fleetOf("java", 4, "2s", false),
+			eventAt("5m", "restart", `who = "app-2"`, `down = "30s"`, `every = "6m"`, fmt.Sprint("times = ", times)))
+		const fix = "what keeps restarting the consumer"
+		inRun, inLog := screenOf(t, "run", "app.toml"), screenOf(t, "analyze", "server.log")
+		if want := times > 1; strings.Contains(inRun, fix) != want || strings.Contains(inLog, fix) != want {
+			t.Errorf("%d restarts:\n%s\n%s", times, inRun, inLog)
+		}
 	}
 }

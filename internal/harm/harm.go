@@ -304,11 +304,20 @@ const startLeaveReturn = 3
 
 // Flaps reports whether one consumer is restarted again and again outside a deployment.
 func (f *Fault) Flaps() bool {
+	_, times := f.MostRestarted()
+	return times > startLeaveReturn
+}
+
+// MostRestarted returns the consumer that is restarted most often outside a deployment.
+func (f *Fault) MostRestarted() (who string, times int) {
 	restarts := map[string]int{}
-	return slices.ContainsFunc(f.Occurrences, func(o *Occurrence) bool {
-		if o.Verb == string(scenario.Restart) {
-			restarts[o.Who]++
+	for _, o := range f.Occurrences {
+		if o.Verb != string(scenario.Restart) {
+			continue
 		}
-		return restarts[o.Who] > startLeaveReturn
-	})
+		if restarts[o.Who]++; restarts[o.Who] > times {
+			who, times = o.Who, restarts[o.Who]
+		}
+	}
+	return who, times
 }

@@ -435,6 +435,10 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 			}
 			f.Cause = append(f.Cause, name+": "+cost+".")
 		}
+		if who, times := fault.MostRestarted(); fault.Kind == answer.Deployment && times > 1 {
+			f.Cause = append(f.Cause, textfmt.Short(who)+" restarted "+metrics.Times(times)+". If that was not planned, "+
+				answer.Clause(answer.Client{}, answer.FindRestarts)+".")
+		}
 		if fault.Kind == answer.Scaling && n > 1 && g.report.Replicated.Planned <= 1 && g.subject(fault).Case().ScalesBelowLoad {
 			f.Cause = append(f.Cause, "With other timing, the autoscaler may not settle: add --replications 10.")
 		}
