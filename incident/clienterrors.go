@@ -160,10 +160,15 @@ func (g *group) noteError(c *client, e *logs.Event) {
 // retriesFirstJoin reports whether a consumer that has just started finds its coordinator loading, as in a new cluster. Only
 // such errors that go on are a fault.
 func (c *client) retriesFirstJoin(e *logs.Event) bool {
-	justFound := c.found != logs.NoTime && e.At != logs.NoTime && elapsed(c.found, e.At) < time.Second
-	justStarted := justFound && !c.established && c.CoordinatorLost == 0
+	firstJoin := !c.established && c.CoordinatorLost == 0 && e.At != logs.NoTime
 	refused := e.Kind == logs.JoinFailed || e.Kind == logs.RejoinRequested
-	return justStarted && refused && e.Library == logs.Java && logs.ProtocolError(e.Text) == "COORDINATOR_LOAD_IN_PROGRESS"
+	if !firstJoin || !refused || e.Library != logs.Java || logs.ProtocolError(e.Text) != "COORDINATOR_LOAD_IN_PROGRESS" {
+		return false
+	}
+	if c.found == logs.NoTime { // the log begins after the consumer found its coordinator
+		c.found = e.At
+	}
+	return elapsed(c.found, e.At) < time.Second
 }
 
 // noteLoading extends a client's time without a coordinator while the new one keeps answering that it loads the group.
