@@ -164,7 +164,7 @@ func TestAnswersAboutALongRun(t *testing.T) {
 		{
 			"repeated fatal errors do not outrank a longer outage", fleetOf("java", 4, "2s", true) + withKIP848 + "\npod.kind = \"statefulset\"",
 			eventAt("1h", "kill", `who = "app-2"`) + eventAt("3h", "stall", `who = "app-4"`, `for = "25m"`), "run",
-			`Cause app-4 did not poll.*Also crash \(app-2\): \d fatal`,
+			`Cause app-4 stopped polling.*Also crash \(app-2\): \d fatal`,
 		},
 		{
 			"short rebalances stop the group too", fleetOf("kafka-go", 4, "0s", false),

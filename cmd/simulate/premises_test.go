@@ -108,7 +108,8 @@ func TestTuneNamesALongSessionThatItCannotSize(t *testing.T) {
 	saveLog(t, halfHour, fleetOf("java", 6, "0s", false)+"\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 180000",
 		eventAt("10m", "restart", `who = "app-2"`, "graceful = false", `down = "40s"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "RECOMMENDED", "A shorter session timeout would shorten each crash")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE", "Try close the consumer on exit", "Set in consumer.properties",
+		"A shorter session timeout would shorten each crash")
 
 	// These members become static, and their restart ends the outage before any usual session timeout.
 	saveLog(t, halfHour, fleetOf("java", 4, "0s", false)+"\nconfig.session.timeout.ms = 180000",
