@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/internal/stable"
@@ -140,6 +141,9 @@ func (g *group) likelyCauses(out *Group) []Cause {
 		if c.Text, c.Member = rule.says(e); c.Text == "" {
 			continue
 		}
+		if kind == StoreErrors {
+			c.Since, _ = g.causes.failedWrites.span()
+		}
 		if rule.tier != nil {
 			tiers[kind] = rule.tier(e, &c)
 		} else if c.Possible && e.stays == 0 {
@@ -188,7 +192,11 @@ func metadataSentence(e evidence) string {
 }
 
 func storeSentence(e evidence) string {
-	text := "the coordinator failed " + metrics.Times(e.most()) + " to write the group to __consumer_offsets"
+	text := "the coordinator failed " + metrics.Times(e.most())
+	if since, until := e.causes.failedWrites.span(); elapsed(since, until) >= time.Second {
+		text += " in " + roughly(elapsed(since, until))
+	}
+	text += " to write the group to __consumer_offsets"
 	if len(e.causes.errors) > 0 {
 		text += " (" + strings.Join(e.causes.errors, ", ") + ")"
 	}

@@ -60,7 +60,8 @@ type episode struct {
 // record is an event with the broker that wrote it, or nobody for a client.
 type record struct {
 	logs.Event
-	writer int32
+	writer  int32
+	repeats int32 // further failed writes, the last of which came For later
 }
 
 // shape is equal for episodes that probably get the same diagnosis.
@@ -156,7 +157,7 @@ func (f *Fold) note(g *group, writer int32, e *logs.Event) {
 		return
 	}
 	f.episodeRoom--
-	now.events = append(now.events, record{*e, writer})
+	now.events = append(now.events, record{Event: *e, writer: writer})
 	kept := &now.events[len(now.events)-1]
 	kept.List, kept.Partitions = slices.Clone(e.List), slices.Clone(e.Partitions)
 }
@@ -370,13 +371,16 @@ func (f *Fold) replay(name string, e *episode) Group {
 		case r.writer == nobody:
 			f.fromClient(g, &r.Event)
 		case r.Kind == logs.AppendFailed:
-			g.appendFailed(&r.Event)
+			g.replayFailure(r)
 		case aboutGroup(r.Kind):
 			f.fromCoordinator(g, r.writer, &r.Event)
 		default:
 			g.touch(&r.Event)
 			f.ended([]*group{g}, r.writer, &r.Event)
 		}
+	}
+	if g.from == logs.NoTime { // the episode has only failed writes, whose lines do not name the group
+		g.from, g.to = e.from, e.to
 	}
 	g.causes.burst(e.burst.members, e.burst.groups, e.burst.line)
 	history := g.history(f)

@@ -235,6 +235,15 @@ func (o *outage) until(at logs.Instant) *outage {
 	return &outage{at, at, o, o.number + 1}
 }
 
+// span returns the first and the last failed write of all outages, or logs.NoTime.
+func (o *outage) span() (since, until logs.Instant) {
+	since, until = logs.NoTime, logs.NoTime
+	for ; o != nil; o = o.earlier {
+		since, until = o.from, max(until, o.to)
+	}
+	return since, until
+}
+
 // noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
 // commit before it rejoins. It also marks the undecided expiries and leaves of that time, because some libraries take a new
 // member ID after a failed write, and the restarts without LeaveGroup.
@@ -255,6 +264,7 @@ func noteFailedWrites(all []Fault, latest *outage) {
 				end = max(f.At, f.Until)
 			}
 			near := elapsed(end, o.from) < kafka.DefaultSession && elapsed(o.to, f.At) < kafka.DefaultSession // a slow write fails late
+			timerFailed := elapsed(f.At, o.from) < slowJoin && elapsed(o.to, f.At) < slowJoin                 // slow commits are not logged
 			inferredRollout := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && slices.Contains(f.Also, FaultSlow)
 			// These libraries give no reason when they leave, and also leave when they restart after an error.
 			mayHaveGivenUp := f.Symptom == SymptomLeft && len(f.Kinds) == 1 && f.Successor != "" && f.behaviour().NoPollTimeout
@@ -274,6 +284,9 @@ func noteFailedWrites(all []Fault, latest *outage) {
 			case waited && len(f.Kinds) > 1 && f.Detail == NoDetail && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets failed at about that time, and a member commits before it rejoins."
+			case f.UsesConsumerProtocol() && f.Symptom == SymptomNotRejoined && f.Library == logs.NoLibrary && f.Detail == NoDetail && timerFailed:
+				f.Detail = DetailWrites
+				f.Evidence += " Writes to __consumer_offsets failed at that time, and a member commits before it revokes."
 			case exitedSilently && near:
 				f.Detail = DetailWrites
 				f.Evidence += " Writes to __consumer_offsets were failing, which can keep a closing consumer from leaving."

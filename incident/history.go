@@ -263,6 +263,7 @@ type Cause struct {
 	Refused      bool          // of DuplicateInstance: the new member was refused, which also happens after a crash
 	Disconnected bool          // of CoordinatorMoved: members rejoined after a lost connection, and no broker logged a move
 	Reason       string        // what a client gave as its reason; ""
+	Since        logs.Instant  // of StoreErrors: the first failed write, or logs.NoTime; otherwise 0
 	Text         string        // in a sentence, with the numbers that say so
 	Lines        []logs.Place
 }

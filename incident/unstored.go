@@ -2,6 +2,7 @@ package incident
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,9 +21,39 @@ func (f *Fold) appendFailed(w int32, e logs.Event) {
 	}
 	for _, g := range f.shards[shard{w, e.Partition}] {
 		if !afterExpiry || g.evictedBy(groupAndMember) {
-			f.note(g, w, &e)
+			if !g.episodes.countRepeat(&e) {
+				f.note(g, w, &e)
+			}
 			g.appendFailed(&e)
 		}
+	}
+}
+
+// countRepeat adds a failed write to the last event of the episode, if that is the same failure of a moment ago. Every offset
+// commit logs one, so an outage would otherwise fill several episodes.
+func (all *episodes) countRepeat(e *logs.Event) bool {
+	const within = 10 * time.Second
+	now := all.now
+	if now == nil || len(now.events) < maxLines || e.At == logs.NoTime {
+		return false
+	}
+	recent := now.events[len(now.events)-maxLines:] // so many lines remain as evidence
+	last, another := &recent[maxLines-1], func(r record) bool { return r.Kind != logs.AppendFailed }
+	if slices.ContainsFunc(recent, another) || last.Text != e.Text || e.At < last.At || e.At.Sub(last.At) > within {
+		return false
+	}
+	last.repeats, last.For = last.repeats+1, e.At.Sub(last.At)
+	now.to, now.active = max(now.to, e.At), max(now.active, e.At)
+	return true
+}
+
+// replayFailure replays a failed write and its repeats.
+func (g *group) replayFailure(r *record) {
+	g.appendFailed(&r.Event)
+	repeat := r.Event
+	repeat.At = r.At.Add(r.For)
+	for range r.repeats {
+		g.causes.storeFailed(&repeat)
 	}
 }
 

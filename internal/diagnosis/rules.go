@@ -63,7 +63,7 @@ var explainedBy = map[finding.Verdict]finding.Verdict{finding.Slow: finding.Stuc
 func ofCause(v finding.Verdict, summary string, kinds ...incident.CauseKind) rule {
 	return func(d *diagnoser) findings {
 		if c := d.cause(kinds...); c != nil {
-			return found(v, summary, d.fromCause(c, false))
+			return foundAt(cmp.Or(c.Since, logs.NoTime), v, summary, d.fromCause(c, false))
 		}
 		return nil
 	}
