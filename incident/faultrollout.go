@@ -37,7 +37,7 @@ func (c *classifier) noteRollouts(members int) {
 	}
 	for _, leaves := range inSeries(c.faults, func(f *Fault) bool { return f.Symptom == SymptomLeft }) {
 		timely := slices.DeleteFunc(slices.Clone(leaves), func(f *Fault) bool { return f.blocked >= max(slowJoin, c.rejoin) })
-		if mostlyStalled := 2*len(timely) < len(leaves); mostlyStalled || !isRollout(leaves, restartWithin, 0) {
+		if mostlyStalled := 2*len(timely) < len(leaves); mostlyStalled || mostLeftAtOnce(leaves) || !isRollout(leaves, restartWithin, 0) {
 			continue
 		}
 		if c.firstLeftAlone(timely) {
@@ -111,6 +111,19 @@ func (c *classifier) noteRollouts(members int) {
 			}
 		}
 	}
+}
+
+// mostLeftAtOnce reports whether most of some leaves came at one moment, as poll timeouts do after a shared stall. The threads
+// of one process also leave together, but a rolling deployment has several such steps.
+func mostLeftAtOnce(leaves []*Fault) bool {
+	const fewest = 3
+	most := max(fewest, 2*len(leaves)/3+1)
+	for i := most - 1; i < len(leaves); i++ {
+		if elapsed(leaves[i-most+1].At, leaves[i].At) < prompt {
+			return true
+		}
+	}
+	return false
 }
 
 // firstLeftAlone reports whether the first leave came long before a rollout, and no member joined in its place as a canary

@@ -68,6 +68,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		if unexplainedWait && worst.Peer { // this client committed in time
 			worst.Evidence += " Find that member first: its log shows a late JoinGroup, or ends."
 		} else if unexplainedWait && len(all) == 0 && sizeChange.Evidence == "" {
+			if first, _, _ := strings.Cut(worst.Evidence, ". "); worst.Symptom == incident.SymptomExpired {
+				worst.Evidence = first + ". So were most others, after they took new member IDs."
+			}
 			worst.Evidence += faultdetail.RuleOutCommits
 		}
 		if len(all) == 0 && len(worst.Kinds) > 1 {

@@ -167,10 +167,25 @@ func (d *diagnoser) lateJoinInBrokerLog(f *incident.Fault) bool {
 	return f.Symptom == incident.SymptomLateJoin && !d.Consumer && len(d.Clients) == 0
 }
 
-// MissedTogether reports whether the rebalance timeout removed another member with this one, and no client log says why.
+// MissedTogether reports whether a rebalance lost several members at once, and no client log says why. Either its timeout
+// removed them, or most of the group took new member IDs, as librdkafka does when its requests time out.
 func MissedTogether(g *incident.Group, f *incident.Fault) bool {
-	return f.Symptom == incident.SymptomNotRejoined && !g.Consumer && len(g.Clients) == 0 &&
+	timedOut := f.Symptom == incident.SymptomNotRejoined &&
 		slices.ContainsFunc(g.Faults, func(o incident.Fault) bool { return o.Symptom == f.Symptom && o.At == f.At && o.Member != f.Member })
+	gaveUp := f.Symptom == incident.SymptomExpired && f.Successor != "" && f.Until < f.At &&
+		slices.Contains(f.Kinds, incident.FaultNetwork) && removedWithMost(g, f)
+	return (timedOut || gaveUp) && !g.Consumer && len(g.Clients) == 0
+}
+
+// removedWithMost reports whether most members of a group were removed at about the time of a fault.
+func removedWithMost(g *incident.Group, f *incident.Fault) bool {
+	n := 0
+	for i := range g.Faults {
+		if removal(&g.Faults[i]) && g.Faults[i].At.Sub(f.At).Abs() < aftermath {
+			n++
+		}
+	}
+	return n > 2 && 2*n > g.Members
 }
 
 // outlastedSession reports whether a member held up a join phase for longer than a default session lasts without heartbeats.

@@ -75,9 +75,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 
 // RestartedTogether returns what to check if most members expired and restarted together with that of a fault, or "".
 func RestartedTogether(g *incident.Group, f *incident.Fault) string {
-	d := newDiagnoser(g, incident.Options{})
-	near := d.faultsThat(func(o *incident.Fault) bool { return removal(o) && o.At.Sub(f.At).Abs() < aftermath })
-	if most := len(near) > 2 && 2*len(near) > g.Members; most && d.hint(f) == restartedTogether {
+	if removedWithMost(g, f) && newDiagnoser(g, incident.Options{}).hint(f) == restartedTogether {
 		return restartedTogether
 	}
 	return ""

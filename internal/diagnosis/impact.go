@@ -113,6 +113,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	}
 	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
 		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
+		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
 	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
 		if isFrequent(headline) || first.Title == noMembers { // each leave without a reason may be a poll timeout
