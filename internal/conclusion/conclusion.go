@@ -394,7 +394,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
 				if c.Repair = ""; firstDetail(r) == faultdetail.LateRejoin {
-					c.Repair = answer.Clause(clientOf(r), answer.ShortenCallback)
+					c.Repair = "time out blocking calls and shorten the callbacks"
 				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {

@@ -55,6 +55,8 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		text += ", and " + answer.Clause(clientOf(r), answer.ShortenCallback)
 	} else if id == answer.ShortenBatches && r.Batch == 0 { // logs cannot tell one long batch from a blocked call
 		text += ", and put a timeout on calls that can block"
+	} else if id == answer.ShortenBatches && library(r) == "" && !tested(r, answer.FewerRecords) { // the assumed library has no such limit
+		text = answer.Clause(clientOf(r), answer.FewerRecords) + " or " + text
 	} else if id == answer.RemovePause && mayBeHandler(r) {
 		text += " or the handler"
 	}

@@ -35,16 +35,17 @@ func columns(r *reproduce.Reproduction) (names []string) {
 // currentRow returns the row without a fix.
 func currentRow(r *reproduce.Reproduction) (row answer.TestedFix) {
 	for i, now := range r.Current {
-		row.NoProgress = append(row.NoProgress, looksBetterThanFix(r, now, i))
+		row.NoProgress = append(row.NoProgress, understates(r, now, i))
 	}
 	return row
 }
 
-// looksBetterThanFix reports whether an outcome under a hypothesis understates its harm beside that of a helpful fix.
-func looksBetterThanFix(r *reproduce.Reproduction, o reproduce.Outcome, hypothesis int) bool {
-	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
-		return f.Effect == reproduce.Helps && understates(o, f.Outcomes[hypothesis])
-	})
+// understates reports whether an outcome under a hypothesis looks cheap only because the group makes no progress. A reader
+// compares it with the current outcomes and with the helpful fixes.
+func understates(r *reproduce.Reproduction, o reproduce.Outcome, hypothesis int) bool {
+	costlier := func(other reproduce.Outcome) bool { return o.Downtime < other.Downtime/2 }
+	costlierFix := func(f reproduce.Fix) bool { return f.Effect == reproduce.Helps && costlier(f.Outcomes[hypothesis]) }
+	return o.Stalled && (slices.ContainsFunc(r.Current, costlier) || slices.ContainsFunc(r.Fixes, costlierFix))
 }
 
 // conditionalTitles name the fixes for a restart whose process may have been killed.
@@ -79,15 +80,12 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 			row.Title = "cooperative, if short batches"
 		}
 		for i, o := range f.Outcomes {
-			row.NoProgress = append(row.NoProgress, understates(o, r.Current[i]) || looksBetterThanFix(r, o, i))
+			row.NoProgress = append(row.NoProgress, understates(r, o, i))
 		}
 		all = append(all, row)
 	}
 	return all
 }
-
-// understates reports whether an outcome has much less downtime than another only because the group makes no progress.
-func understates(o, other reproduce.Outcome) bool { return o.Stalled && o.Downtime < other.Downtime/2 }
 
 func effect(f *reproduce.Fix) string {
 	switch {

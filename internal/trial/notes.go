@@ -20,6 +20,7 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 			notes[0] += " Downtime stays about the same."
 		}
 	}
+	savesDowntime := impact.Trend(before, after, impact.Downtime(b.Group.Partitions)) < 0
 	switch was, is := before[0], after[0]; {
 	case r.Effect.Gains() && was.Skipped > 0 && is.Skipped > 0:
 		notes = append(notes, "It still skips records.")
@@ -31,6 +32,10 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		notes = append(notes, "It lets the rebalance finish.")
 	case r.Effect == answer.TradeOff && 2*is.Redelivered+fewRecords < was.Redelivered:
 		notes = append(notes, "It avoids most redelivered records.")
+	case r.Effect.Gains() && r.Shown != nil && slices.Contains(r.Faults, answer.ListenerError) && keepsLag(was, is):
+		notes = append(notes, "Records still wait for the failing listener, so most of the lag remains.")
+	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
+		notes = append(notes, "It saves more downtime with other seeds and timing.")
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {
@@ -66,6 +71,11 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"It adds lag, or with other seeds and timing it adds downtime or evictions."}
 	}
 	return notes
+}
+
+// keepsLag reports whether a change leaves over half of the peak lag.
+func keepsLag(was, is impact.Impact) bool {
+	return 2*impact.PeakLag.Value(is) > impact.PeakLag.Value(was)
 }
 
 // keepsDowntime reports whether a change leaves the mean downtime of some runs within noise.

@@ -34,7 +34,9 @@ type totals struct {
 	overruns                    int
 	stale                       int   // evictions of members whose process had gone
 	lag, commitLag              int64 // the latter is what the timing of commits alone explains
-	unformed                    bool  // some group has no downtime to measure
+	peakLag                     int64
+	fellBehind                  bool // some group was over a minute behind
+	unformed                    bool // some group has no downtime to measure
 
 	initial time.Duration // the part of downtime that belongs to the first rebalance
 	native  int           // groups that start under the consumer protocol
@@ -86,6 +88,9 @@ func sum(run *metrics.Summary, input, rival *scenario.Scenario, startup bool) *t
 		if g.Records != nil {
 			t.lag += g.Records.Lag
 			t.commitLag += int64(g.Partitions) + int64(2*commitSeconds*g.Records.Trend.Arrival)
+			t.peakLag += g.Records.MaxLag
+			perMinute := g.Records.Trend.Arrival * time.Minute.Seconds()
+			t.fellBehind = t.fellBehind || perMinute > 0 && float64(g.Records.MaxLag) > perMinute
 		}
 	}
 	return t
@@ -384,6 +389,9 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	row("Records in unread partitions", textfmt.Count(a.Unread), textfmt.Count(b.Unread))
 	row("Redelivered records", textfmt.Count(a.Redelivered), textfmt.Count(b.Redelivered))
 	if !isPlaceholder(max(a.lag, b.lag)) {
+		if a.fellBehind && b.fellBehind { // a low downtime would hide that
+			row("Peak lag (records)", textfmt.Count(a.peakLag), textfmt.Count(b.peakLag))
+		}
 		row("Lag at the end (records)", textfmt.Count(a.lag), textfmt.Count(b.lag))
 	}
 	return c
