@@ -299,7 +299,7 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 	if most := v.Broker.MaxSessionTimeout; !p.Config.ConsumerProtocol && d > most {
 		return cure{instead: instead + "; a longer session timeout needs a higher group.max.session.timeout.ms (" + in(most) + ")"}
 	}
-	if crashes || hangs {
+	if instead += remedy.JoinCost(p, d); crashes || hangs {
 		return cure{instead: instead}
 	}
 	if p.Config.ConsumerProtocol {

@@ -8,6 +8,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/harm"
 	"simulate/internal/kafka"
+	"simulate/sim/consumers"
 	"simulate/sim/scenario"
 )
 
@@ -135,7 +136,7 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 		d = min(d, most) // this spares a restart of the brokers
 	}
 	p := z.session(d)
-	p.Cost = "A crash then takes up to " + Span(d) + " to detect."
+	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	return p
 }
 
@@ -235,16 +236,29 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 
 // JoinWarning returns a warning if the client abandons its JoinGroup while the rebalance still waits, or "".
 func JoinWarning(f *scenario.Fleet, batch time.Duration) string {
-	c, client := &f.Plan.Config, Profile(f)
-	wait, awaited := c.SessionTimeout, "a crashed member"
+	wait, awaited := f.Plan.Config.SessionTimeout, "a crashed member"
 	if batch = min(batch, f.Plan.RebalanceTimeout()).Round(time.Second); HoldsRebalance(f) && batch > wait {
 		wait, awaited = batch, "the longest batch"
 	}
-	if !answer.AbandonsJoin(client.Name) || wait <= c.RequestTimeout {
+	if !abandonsJoin(&f.Plan, wait) {
 		return ""
 	}
-	return "A rebalance can wait " + Span(wait) + " for " + awaited + ", but JoinGroup fails after " +
-		Span(c.RequestTimeout) + ". A longer " + client.OwnName(RequestKey) + " avoids that error, but tolerates shorter network drops."
+	return "A rebalance can wait " + Span(wait) + " for " + awaited + ", but JoinGroup fails after " + Span(f.Plan.Config.RequestTimeout) +
+		". A longer " + Profile(f).OwnName(RequestKey) + " avoids that error, but tolerates shorter network drops."
+}
+
+func abandonsJoin(p *consumers.Plan, wait time.Duration) bool {
+	return answer.AbandonsJoin(p.Client) && wait > p.Config.RequestTimeout
+}
+
+// JoinCost states what a crash does to the other members if a session timeout grows beyond their request timeout. It returns ""
+// or a sentence without its full stop, to follow another.
+func JoinCost(p *consumers.Plan, session time.Duration) string {
+	if !abandonsJoin(p, session) || abandonsJoin(p, p.Config.SessionTimeout) {
+		return ""
+	}
+	client, _ := consumers.FindProfile(p.Client)
+	return ". Joins that wait for a crashed member then fail after " + Span(p.Config.RequestTimeout) + " (" + client.OwnName(RequestKey) + ")"
 }
 
 // LeastRequestTimeout outlasts a commit (offsets.commit.timeout.ms) and a fetch that the broker holds.
