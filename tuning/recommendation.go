@@ -124,7 +124,8 @@ func (s *Search) describeAdvice(best *candidate) {
 		}
 	}
 	const noticeable = 10 * time.Second
-	if was, will := r.Production.Current.Deployment, r.Production.Chosen.Deployment; will-was >= noticeable && !safety.HasDeployment(now, s.group()) {
+	was, will := r.Production.Current.Deployment, r.Production.Chosen.Deployment
+	if will-was >= noticeable && !r.Production.Current.Unformed && !safety.HasDeployment(now, s.group()) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A deployment then stops partitions for %s instead of %s, and the scenario has none. "+
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
 	}

@@ -20,7 +20,10 @@ import (
 
 const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
 
-const measurePauses = "a shorter session timeout may help too, but measure your pauses first"
+const (
+	measurePauses = "a shorter session timeout may help too, but measure your pauses first"
+	timeoutsFail  = "no safe change of the timeouts helps enough"
+)
 
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
 func Of(t *tuning.Tune) answer.Finding {
@@ -135,7 +138,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Hangs && a.Daily.Rated > 0:
 		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
-		f.Title, f.Summary = fixCause, "no safe change of the timeouts helps enough with it"
+		f.Title, f.Summary = fixCause, timeoutsFail
 		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
 			f.Summary = measurePauses
 		}
@@ -164,7 +167,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Title, f.Summary = fixCause, measurePauses
 		}
 	case a.Better != nil:
-		f.Summary = "no safe change of the timeouts helps enough with it"
+		f.Summary = timeoutsFail
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case a.WaitsLongForCrashes:
@@ -232,7 +235,7 @@ func gain(t *tuning.Tune) string {
 	var parts []string
 	if now := t.Present; now != nil {
 		if before, after := now.HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean; before >= 0.1 && after == 0 {
-			parts = append(parts, "no more healthy evictions")
+			parts = append(parts, "an end to healthy evictions")
 		} else if before >= 0.1 && after < before/2 {
 			parts = append(parts, "fewer healthy evictions")
 		}
@@ -260,11 +263,11 @@ func cure(t *tuning.Tune) string {
 	case a.EndsLoop:
 		return "an end to the rebalance loop"
 	case a.OnlyErrors:
-		return "no more fatal errors in " + a.Cured[0]
+		return "an end to fatal errors in " + a.Cured[0]
 	case a.OnlyOverruns:
-		return "no more poll timeouts"
+		return "an end to poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
-		return "no more healthy evictions in " + a.Cured[0]
+		return "an end to healthy evictions in " + a.Cured[0]
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
 		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)
 	case len(a.Cured) > 0 && scriptEvicts && after >= before/2:
