@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"math"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -300,6 +301,10 @@ func (f *initFlags) read(t *terminal) (*clientconfig.Config, error) {
 		name, text, err := t.configuration(path)
 		if err != nil {
 			return nil, err
+		}
+		if filepath.Ext(name) == ".toml" && isScenario(text) {
+			return nil, fmt.Errorf("--from %s: the file is a scenario; give the application's own configuration, or its directory",
+				scenario.Brief(name))
 		}
 		files = append(files, clientconfig.File{Name: name, Text: text, Format: format})
 	}

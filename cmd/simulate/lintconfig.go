@@ -26,8 +26,10 @@ func isConfiguration(path string) bool {
 }
 
 func isConfigurationSource(s check.Source) bool {
-	return s.Err == nil && s.File && isConfiguration(s.Name) && !bytes.Contains(s.Text, []byte("[[fleet]]"))
+	return s.Err == nil && s.File && isConfiguration(s.Name) && !isScenario(s.Text)
 }
+
+func isScenario(text []byte) bool { return bytes.Contains(text, []byte("[[fleet]]")) }
 
 // pairConfigurations returns an application's file and its manifest, or nil if each file is checked alone. With several
 // files, it tells the user which applies.

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"simulate/check"
+	"simulate/internal/textfmt"
 	"simulate/sim/scenario"
 	"simulate/tuning"
 )
@@ -113,7 +114,32 @@ func (f *sweepFlags) sweep(t *terminal, name string) error {
 	if o.Shard.Of > 0 {
 		return nil
 	}
-	return f.write(t, sweep.Report())
+	if err := f.write(t, sweep.Report()); err != nil {
+		return err
+	}
+	if own := ownSettings(study, &sweep.Plan); own != nil && f.params != nil && f.base == nil && f.design == tuning.GridDesign {
+		var note textfmt.Page
+		note.Para("note: ", "  ", "the baseline is the first value, but the scenario has "+textfmt.Listed(own)+
+			". To compare with your current settings, list them first.")
+		t.notify(strings.TrimSuffix(note.String(), "\n"))
+	}
+	return nil
+}
+
+// ownSettings returns the scenario's own values of the parameters in which the baseline of a sweep differs from it.
+func ownSettings(s *tuning.Study, p *tuning.Plan) (own []string) {
+	baseline, err := s.Cell(p.Points[p.Base])
+	if err != nil { // the sweep has loaded it before
+		return nil
+	}
+	for _, param := range s.Params {
+		values := s.Base.Scenario.Settings(param.Paths)
+		differs := !slices.Equal(values, baseline.Loaded.Scenario.Settings(param.Paths))
+		if values = slices.Compact(values); differs && len(values) == 1 && values[0] != "" {
+			own = append(own, textfmt.Short(param.Key)+"="+textfmt.Short(values[0]))
+		}
+	}
+	return own
 }
 
 // ended tells how far a sweep came that did not come to its end.
