@@ -5,12 +5,11 @@ import (
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/sim/scenario"
 )
 
 // IsCrashLoop reports whether the fault's worst member keeps crashing, whichever events script that.
 func (f *Fault) IsCrashLoop() bool {
-	crashes := f.Kind == answer.Crash && f.Worst().Verb != string(scenario.RollingRestart) // that is a deployment without close()
+	crashes := f.Kind == answer.Crash && !f.Worst().rolling // that is a deployment without close()
 	return f.Kind == answer.CrashLoop || crashes && f.crashesInARow(f.Worst().Who) && !f.scattered()
 }
 

@@ -60,8 +60,9 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 				l.fault(o)
 			}
 		}
-		l.chargeFutileWork(s.To)
-		l.chargeDowntime(s.To, func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) })
+		downtime := func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) }
+		l.chargeFutileWork(s.To, downtime)
+		l.chargeDowntime(s.To, downtime)
 		for _, fault := range l.faults {
 			fault.Routine, fault.InCallbacks = isRoutine(fault, g, f.scenario), l.callbacks[fault.Kind]
 			for _, o := range fault.Outages {
@@ -76,10 +77,23 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 
 // chargeFutileWork weighs the time in which a member sleeps in an error handler, or processes a batch that it cannot commit.
 // Downtime does not count it, but users wait for those records just as long.
-func (l *ledger) chargeFutileWork(end clock.Time) {
+func (l *ledger) chargeFutileWork(end clock.Time, downtime func(from, to clock.Time) time.Duration) {
+	partitions := time.Duration(max(1, l.summary.Partitions))
+	charge := func(o *Occurrence, lost time.Duration) {
+		if lost > 0 {
+			l.charge(o, lost/partitions).futile += lost
+		}
+	}
 	for _, s := range l.spans {
-		if lost := time.Duration(s.of.futile) * overlap(s.since, s.until, 0, end); lost > 0 {
-			l.charge(s.of, lost/time.Duration(max(1, l.summary.Partitions))).futile += lost
+		charge(s.of, time.Duration(s.of.futile)*overlap(s.since, s.until, 0, end))
+	}
+	// That work goes on after the eviction. While the group is empty, no other member takes it over.
+	for i, t := range l.summary.Transitions {
+		if o, until := l.triggerAt(t.At), end; t.To == wire.Empty && o != nil && o.futile > 0 {
+			if i+1 < len(l.summary.Transitions) {
+				until = l.summary.Transitions[i+1].At
+			}
+			charge(o, partitions*until.Sub(t.At)-downtime(t.At, until))
 		}
 	}
 }

@@ -149,7 +149,9 @@ func (f *Fold) faultBegan(e *trace.Event) {
 			o.During = p.behindProbe(e.At)
 		}
 	case restarts && e.Cause > 0 && !scripted.Graceful:
-		o.Kind = answer.Crash
+		unnamed := func(s scenario.Selector) bool { return s.Kind != scenario.ByMember }
+		together := len(scripted.Who) <= scripted.Batch && !slices.ContainsFunc(scripted.Who, unnamed)
+		o.Kind, o.rolling = answer.Crash, verb == scenario.RollingRestart && !together
 	case verb == scenario.Drop:
 		o.OneBroker = (scripted.Broker != 0 || scripted.CoordinatorOf != "") && f.scenario.Brokers > 1
 	case kind == answer.OffsetsWrites && e.Cause > 0:

@@ -48,6 +48,7 @@ type Occurrence struct {
 	afterCalm bool        // no long batch preceded it
 	futile    int         // partitions that count as consumed meanwhile, but make no progress
 	score     time.Duration
+	rolling   bool          // its event restarts members one after another
 	scripted  time.Duration // of a slow assignor, which runs on after the group has stopped waiting for it
 }
 

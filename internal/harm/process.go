@@ -139,6 +139,7 @@ func (p *process) closing(f *Fold, e *trace.Event) *Occurrence {
 		}
 		if event != nil {
 			p.exit.Kind, p.exit.Verb, p.exit.By, p.exit.During = event.Kind, event.Verb, event.By, event.During
+			p.exit.rolling = event.rolling
 		}
 	}
 	return p.exit
