@@ -62,6 +62,7 @@ func (s *Search) describeScope() {
 	others := slices.DeleteFunc(slices.Clone(s.groups), func(g string) bool { return g == s.group() })
 	if s.automatic && len(others) > 0 {
 		text := fmt.Sprintf("Only group %s was tuned; for another, add --minimise 'downtime(%s)'.", s.group(), others[0])
+		s.report.Production.Group = s.group()
 		// The first screen has room for two warnings, and the first may decide whether to apply the result.
 		s.report.Warnings = slices.Insert(s.report.Warnings, min(1, len(s.report.Warnings)), text)
 	}

@@ -61,6 +61,9 @@ func headline(t *tuning.Tune) answer.Finding {
 	default:
 		f = change(t, a)
 	}
+	if a := t.Production; a != nil && a.Group != "" {
+		f.Summary = "for " + textfmt.Short(a.Group) + ", " + f.Summary
+	}
 	if a := t.Production; a != nil && a.Overridden != "" {
 		f.Summary += "; an event overrides " + a.Overridden
 	}
@@ -192,11 +195,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
-	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills {
+	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills || a.WaitsOutStall() {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.Better != nil {
-		f = finding(answer.Warn, fixCause, "that can gain more than the settings below, which give "+cmp.Or(gain(t), "a small gain"))
+		f = finding(answer.Warn, fixCause, "the Try option can gain more. The settings below give "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.WorsensCause() {
 		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))

@@ -17,6 +17,7 @@ type Assessment struct {
 	SlowFleet       string       // the fleet that the load is about, if the group has a faster one
 	Relief          answer.FixID // for an overload
 	Needed          int          // consumers that would carry the load; 0 if unknown
+	Group           string       // that was tuned, if the scenario has others
 	Backlogged      bool         // the scenario starts with a backlog, which the faults of Limits do not have
 	Profiles        []Profile    // on request
 
@@ -78,6 +79,13 @@ func (a *Assessment) LeavesStaleMembers() bool {
 func (a *Assessment) WorsensCause() bool {
 	return a.IsDaily() && (a.LeavesStaleMembers() || a.Cause != nil && a.Cause.OtherLoop != "") &&
 		a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
+}
+
+// WaitsOutStall reports whether the chosen poll interval trades the evictions in a scripted stall for more downtime. That is
+// right only if the stall is slow work, which the scenario does not say. a may be nil.
+func (a *Assessment) WaitsOutStall() bool {
+	return a.IsDaily() && a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) &&
+		a.Daily.Rated == 0 && a.Daily.Chosen > a.Daily.Current
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.
