@@ -94,6 +94,7 @@ func TestALoopOfPollTimeoutsDoesNotLookCheaperThanDeployments(t *testing.T) {
 		fleetOf("kafka-python", 3, "0s", false)+"\nper-record = \"800ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
 
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "current no progress", "lower max.poll.records")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml", "--assume", "slow-processing"), "current no progress")
 }
 
 func TestEachCommandNamesTheJoinsThatALongerSessionFails(t *testing.T) {

@@ -47,6 +47,7 @@ func (f *reproduceFlags) next(r *reproduce.Reproduction) []string {
 	// A scenario that does not match can have the blocker, but its explanation is then about the events around it.
 	lacksCause := r.Blocker != nil && len(r.Current) == 0 && (!r.Blocker.Simulated || r.Verdict == reproduce.PartlyReproduced)
 	advice := conclusion.Of(r)
+	lacksCause = lacksCause || advice.BesideCause && advice.Untested != ""
 	switch {
 	case f.out == "" && !repeatable:
 		return []string{"reproduce", "--help"}

@@ -324,7 +324,7 @@ func untested(r *reproduce.Reproduction) string {
 	case r.Routine && only(incident.FaultCoordinator):
 		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
 	case onlySizeChanged(r) && !r.Routine:
-		return "The scenario has only the starts and stops. To compare fixes, add their cause to it and use simulate run."
+		return "The scenario lacks the cause of the starts and stops. To compare fixes, add it and use simulate run."
 	case r.Routine && r.EpochsOnly:
 		return hidesRevocations + "a planned change" + ifUnplanned
 	case r.Routine && slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "down" }):

@@ -40,12 +40,12 @@ func currentRow(r *reproduce.Reproduction) (row answer.TestedFix) {
 	return row
 }
 
-// understates reports whether an outcome under a hypothesis looks cheap only because the group makes no progress. A reader
-// compares it with the current outcomes and with the helpful fixes.
+// understates reports whether an outcome under a hypothesis looks cheap only because the group makes no progress. Downtime
+// omits batches that are never committed, and a reader compares it with the current outcomes and with the helpful fixes.
 func understates(r *reproduce.Reproduction, o reproduce.Outcome, hypothesis int) bool {
 	costlier := func(other reproduce.Outcome) bool { return o.Downtime < other.Downtime/2 }
 	costlierFix := func(f reproduce.Fix) bool { return f.Effect == reproduce.Helps && costlier(f.Outcomes[hypothesis]) }
-	return o.Stalled && (slices.ContainsFunc(r.Current, costlier) || slices.ContainsFunc(r.Fixes, costlierFix))
+	return o.Stalled && (r.Batch > 0 || slices.ContainsFunc(r.Current, costlier) || slices.ContainsFunc(r.Fixes, costlierFix))
 }
 
 // conditionalTitles name the fixes for a restart whose process may have been killed.

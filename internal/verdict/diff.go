@@ -103,7 +103,7 @@ const (
 )
 
 func endsWith(lag, otherLag int64) string {
-	return "ends " + textfmt.Count(lag) + " records behind instead of " + textfmt.Count(otherLag)
+	return "ends " + records(lag) + " behind instead of " + textfmt.Count(otherLag)
 }
 
 // objection says what the judge holds against one run in comparison with another, or returns "". It is never "" if the

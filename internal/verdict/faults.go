@@ -279,6 +279,10 @@ func recurrence(fault *harm.Fault) string {
 	for i, who := range members {
 		members[i] = textfmt.Short(who)
 	}
+	apart := func(o *harm.Occurrence) bool { return o.At.Sub(fault.Worst().At).Abs() > harm.Noticeable }
+	if fault.Kind == answer.Stall && len(members) > 2 && !slices.ContainsFunc(fault.Occurrences, apart) {
+		return textfmt.Listed(members) + " stalled together, so check what they share."
+	}
 	return "In all, this affected " + textfmt.Listed(members) + "."
 }
 

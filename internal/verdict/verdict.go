@@ -432,6 +432,8 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 			name := textfmt.Capital(fault.Kind.Name())
 			if fault.Kind == answer.Pause && fault.Worst().Who == "" {
 				name = "Many short pauses"
+			} else if g.subject(fault).Provenance().Undecided {
+				name += " (assumed)"
 			}
 			f.Cause = append(f.Cause, name+": "+cost+".")
 		}
