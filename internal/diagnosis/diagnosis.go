@@ -286,7 +286,12 @@ func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {
 func (d *diagnoser) mainCause() *incident.Cause {
 	var main *incident.Cause
 	for i := range d.Causes {
-		if c := &d.Causes[i]; main == nil || c.Rebalances > main.Rebalances && c.Kind != incident.Startup && c.Kind != incident.Shutdown {
+		c := &d.Causes[i]
+		// Each return of a lost member can need a second round, for which most libraries give no reason.
+		if c.Kind == incident.MetadataChanges && c.Possible && c.Rebalances <= 2*d.lostMembers()+len(d.leaves) && len(d.Causes) > 1 {
+			continue
+		}
+		if main == nil || c.Rebalances > main.Rebalances && c.Kind != incident.Startup && c.Kind != incident.Shutdown {
 			main = c
 		}
 	}

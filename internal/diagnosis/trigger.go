@@ -31,6 +31,8 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.fromFault(d.worst(unwitnessed), false)
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)
+	case c.Kind == incident.SlowRejoin: // its fault has the candidates
+		return d.explain(d.fault(incident.SymptomNotRejoined), c, true)
 	case isChange(c.Kind) && len(created) > 2 && 2*len(created) > c.Rebalances:
 		return d.recreating(c, created)
 	case c.Kind == incident.NewMembers && d.ClientView && restart != nil:
