@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"simulate/internal/drawn"
 	"simulate/internal/testenv"
 )
 
@@ -152,22 +153,19 @@ func TestSweepSaysIfItsBaselineIsNotTheScenario(t *testing.T) {
 // The finding about frequent rebalances has to agree with the incident that caused them.
 func TestFrequentRebalancesGetNoCauseOfTheirOwn(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cooperative := "\nconfig = { max.poll.interval.ms = 90000, partition.assignment.strategy = \"cooperative-sticky\" }"
-	for wrong, writeLog := range map[string]func(){
-		"Possible metadata change": func() {
-			saveLog(t, "duration = \"392s\"\ntopic = [{ name = \"t\", partitions = 9 }]", fleetOf("java-2.8", 3, "0s", false)+cooperative,
-				eventAt("73s", "stall", `who = "app-1"`, `for = "111s"`)+eventAt("267s", "pause", `who = "app-3"`, `for = "26s"`))
-		},
-		"Slow rejoin:": func() {
-			saveLog(t, "duration = \"301s\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 8 }]",
-				fleetOf("java-3.9", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
-				eventAt("106s", "slow-append", `append = "7s"`, `for = "64s"`)+eventAt("114s", "scale", `who = "app"`, "to = 5"))
-		},
-	} {
-		writeLog()
+	wantNot := func(wrong string) {
+		t.Helper()
 		_, frequent, found := strings.Cut(screenOf(t, "analyze", "server.log", "--format", "json"), `"verdict": "frequent-rebalances"`)
 		if finding, _, _ := strings.Cut(frequent, `"fixes"`); !found || strings.Contains(finding, wrong) {
 			t.Errorf("the finding is %q", finding)
 		}
 	}
+	save(t, "app.toml", drawn.Plant(84000073).Text()) // a stall and a pause in a cooperative group that gives no reasons
+	saveLogOfApp(t)
+	wantNot("Possible metadata change")
+
+	saveLog(t, "duration = \"301s\"\nbrokers.count = 3\ntopic = [{ name = \"t\", partitions = 8 }]",
+		fleetOf("java-3.9", 4, "0s", false)+"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("106s", "slow-append", `append = "7s"`, `for = "64s"`)+eventAt("114s", "scale", `who = "app"`, "to = 5"))
+	wantNot("Slow rejoin:")
 }
