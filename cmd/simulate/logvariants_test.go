@@ -446,7 +446,7 @@ count = 4
 start.every = "300ms"
 per-record = "700ms"
 config = { auto.offset.reset = "earliest", enable.auto.commit = false }`,
-			strings.Clone, "reproduce", `current +\d\.\d/.*a backlog that makes each batch take 5m50s`,
+			strings.Clone, "reproduce", `current +no progress .*a backlog that makes each batch take 5m50s`,
 		},
 		{
 			"a fix for one fault is not the cure of another", event(`do = "slow-revoke", who = "app-1", for = "100s" },
