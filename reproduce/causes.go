@@ -37,6 +37,10 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 		} else if text != "" && o.Assume == "" {
 			all[0] = Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: text, Detail: faultdetail.Unfinished}
 		}
+	} else if len(all) == 1 && slices.Equal(all[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultSlow}) {
+		if _, restarts := diagnosis.BeyondDeployment(x.incident); restarts { // or poll timeouts, as the finding says
+			all[0].Evidence, all[0].Detail = lead.Cause, faultdetail.Loop
+		}
 	}
 	onlyUsualWaits := routine && !slices.ContainsFunc(all, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits
 	if len(s.story.faults) == 0 || onlyUsualWaits {

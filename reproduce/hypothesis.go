@@ -81,7 +81,7 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	}
 	for i := range all {
 		f := &all[i]
-		f.Handler = f.Handler && o.Client == "" && o.Assume == ""
+		f.Handler = f.Handler && o.Client == "" && (o.Assume == "" || o.Assume == incident.FaultPause)
 		if o.Client == logs.FranzGo.String() && f.UsesConsumerProtocol() { // which the member IDs may not show
 			f.Library = logs.FranzGo
 		}

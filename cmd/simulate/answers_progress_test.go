@@ -80,3 +80,21 @@ func TestTuneDoesNotApplyAPollIntervalThatProlongsAStall(t *testing.T) {
 	wantAll(t, screen, "FIX THE CAUSE", ": for app, ", "max.poll.interval.ms=900000")
 	wantNone(t, screen, "--apply")
 }
+
+// The group recovers between these stalls, and a broker logs each of them like a restart.
+func TestRepeatedStallsOfOneConsumerAreNoLoopAndNoDeployment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"60/s\" }]",
+		fleetOf("librdkafka", 4, "0s", false)+"\nper-record = \"10ms\"\nconfig.max.poll.interval.ms = 60000",
+		eventAt("10m", "stall", `who = "app-2"`, `for = "100s"`, `every = "8m"`, "times = 3"))
+
+	wantNone(t, screenOf(t, "run", "app.toml", "--no-verify"), "REBALANCE LOOP", "did not shrink")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "repeated restarts or slow processing", "Only app-2 left")
+}
+
+func TestAnAssumedPauseStillStandsForASlowHandler(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("kafkajs", 3, "0s", false), eventAt("3m", "stall", `who = "app-2"`, `for = "50s"`))
+
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml", "--assume", "pause"), "or the handler")
+}

@@ -26,6 +26,8 @@ func columns(r *reproduce.Reproduction) (names []string) {
 		name, _, _ := strings.Cut(string(o.Fault), "-")
 		if o.Fault == incident.FaultSlow && slices.Equal(withRestart, []incident.FaultKind{o.Fault}) {
 			name += "+restart"
+		} else if o.Fault == incident.FaultDeployment && firstDetail(r) == faultdetail.Loop {
+			name = "restarts"
 		}
 		names = append(names, name)
 	}

@@ -201,7 +201,8 @@ func (g *group) pollLoop(fault *harm.Fault) *answer.Finding {
 		return g.overran(fault)
 	}
 	list := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool { return !r.Healthy || r.Cause != trace.Left })
-	if len(list) < 2 || !g.has(metrics.ViciousCircle) || fault.Kind == answer.ListenerError { // a back-off does not depend on the backlog
+	ignoresBacklog := slices.Contains([]answer.Fault{answer.ListenerError, answer.Stall, answer.Pause}, fault.Kind)
+	if len(list) < 2 || !g.has(metrics.ViciousCircle) || ignoresBacklog {
 		return nil
 	}
 	return &answer.Finding{
