@@ -33,6 +33,7 @@ func TestFailedWritesHaveOneCountAndATime(t *testing.T) {
 
 		wantAll(t, screenOf(t, "analyze", "server.log"),
 			"had failed writes to __consumer_offsets ("+start.Format(time.TimeOnly)+")", fmt.Sprintf("failed %d times in %ds", count, seconds))
+		wantNone(t, screenOf(t, "analyze", "server.log", "--format", "html"), ". .<") // this impact has no assumptions
 	}
 }
 

@@ -164,7 +164,7 @@ func (a *Analysis) htmlGroup(id string, g *incident.Group, groups int) analysedG
 		h.Rebalances = epochCounts(g)
 	}
 	if h.Summary.Verdict.Problem() && !onlySampled(g) {
-		h.Impact = strings.TrimSuffix(strings.Join(impact(&a.diagnosis(g).Incidents[0]), ". "), ".") + "."
+		h.Impact = strings.TrimRight(strings.Join(impact(&a.diagnosis(g).Incidents[0]), ". "), ". ") + "."
 	}
 	quoted := map[logs.Place]bool{}
 	h.Others = a.otherIncidents(a.diagnosis(g).Incidents)
