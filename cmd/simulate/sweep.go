@@ -117,7 +117,10 @@ func (f *sweepFlags) sweep(t *terminal, name string) error {
 	if err := f.write(t, sweep.Report()); err != nil {
 		return err
 	}
-	if own := ownSettings(study, &sweep.Plan); own != nil && f.params != nil && f.base == nil && f.design == tuning.GridDesign {
+	if firstValueIsBaseline := f.params != nil && f.base == nil && f.design == tuning.GridDesign; !firstValueIsBaseline {
+		return nil
+	}
+	if own := ownSettings(study, &sweep.Plan); own != nil {
 		var note textfmt.Page
 		note.Para("note: ", "  ", "the baseline is the first value, but the scenario has "+textfmt.Listed(own)+
 			". To compare with your current settings, list them first.")
