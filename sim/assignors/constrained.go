@@ -1,8 +1,8 @@
 package assignors
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 
 	"simulate/sim/wire"
 )
@@ -133,7 +133,7 @@ func (c *constrained) deal(rest []wire.TopicPartition) {
 // members are near to, and returns what nobody near may have.
 // Kafka: ConstrainedAssignmentBuilder.assignRackAwareRoundRobin.
 func (c *constrained) dealByRack(rest []wire.TopicPartition) []wire.TopicPartition {
-	slices.SortStableFunc(rest, func(a, b wire.TopicPartition) int { return cmp.Compare(c.racks.near(a), c.racks.near(b)) })
+	sort.SliceStable(rest, func(i, j int) bool { return c.racks.near(rest[i]) < c.racks.near(rest[j]) })
 	var far []wire.TopicPartition
 	next := 0 // in below
 	for _, tp := range rest {

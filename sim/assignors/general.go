@@ -3,6 +3,7 @@ package assignors
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"simulate/sim/wire"
 )
@@ -42,8 +43,9 @@ func (s *sticky) general() [][]wire.TopicPartition {
 		fixed:    make([]bool, len(s.members)),
 		moves:    movements{made: map[wire.TopicPartition]move{}, by: map[topicMove]*partitionSet{}},
 	}
-	slices.SortFunc(g.topics, func(a, b subscribed) int {
-		return cmp.Or(cmp.Compare(len(a.members), len(b.members)), compareJava(a.name, b.name))
+	sort.Slice(g.topics, func(i, j int) bool {
+		a, b := &g.topics[i], &g.topics[j]
+		return cmp.Or(cmp.Compare(len(a.members), len(b.members)), compareJava(a.name, b.name)) < 0
 	})
 	for i := range g.topics {
 		g.topicOf[g.topics[i].name] = &g.topics[i]

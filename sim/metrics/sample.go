@@ -1,7 +1,7 @@
 package metrics
 
 import (
-	"slices"
+	"sort"
 	"time"
 )
 
@@ -10,7 +10,11 @@ import (
 type Sample []Value
 
 // NewSample puts values into order. There must be at least one.
-func NewSample(values []Value) Sample { return slices.SortedFunc(slices.Values(values), Compare) }
+func NewSample(values []Value) Sample {
+	s := append(Sample(nil), values...)
+	sort.Slice(s, func(i, j int) bool { return Compare(s[i], s[j]) < 0 }) // a generic sort would enlarge the playground
+	return s
+}
 
 // Min returns the least value.
 func (s Sample) Min() Value { return s[0] }
