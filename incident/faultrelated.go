@@ -216,6 +216,7 @@ func noteSameDelay(all []Fault) {
 // outage is a period in which the writes of a group failed.
 type outage struct {
 	from, to logs.Instant
+	first    logs.Instant // the start of the group's first outage
 	earlier  *outage
 	number   int
 }
@@ -229,19 +230,20 @@ func (o *outage) until(at logs.Instant) *outage {
 	case o != nil && at.Sub(o.to) < DefaultStuckAfter:
 		o.to = max(at, o.to)
 		return o
-	case o == nil || o.number == most: // the older ones are forgotten
-		return &outage{from: at, to: at}
+	case o == nil:
+		return &outage{from: at, to: at, first: at}
+	case o.number == most: // the older ones are forgotten
+		return &outage{from: at, to: at, first: o.first}
 	}
-	return &outage{at, at, o, o.number + 1}
+	return &outage{at, at, o.first, o, o.number + 1}
 }
 
 // span returns the first and the last failed write of all outages, or logs.NoTime.
 func (o *outage) span() (since, until logs.Instant) {
-	since, until = logs.NoTime, logs.NoTime
-	for ; o != nil; o = o.earlier {
-		since, until = o.from, max(until, o.to)
+	if o == nil {
+		return logs.NoTime, logs.NoTime
 	}
-	return since, until
+	return o.first, o.to
 }
 
 // noteFailedWrites explains a late or missed rejoin by writes that failed for most of the wait: a member retries its offset
