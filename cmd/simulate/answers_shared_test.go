@@ -170,3 +170,14 @@ func TestFrequentRebalancesGetNoCauseOfTheirOwn(t *testing.T) {
 		eventAt("106s", "slow-append", `append = "7s"`, `for = "64s"`)+eventAt("114s", "scale", `who = "app"`, "to = 5"))
 	wantNot("Slow rejoin:")
 }
+
+func TestAScenarioIsKnownByItsFleets(t *testing.T) {
+	for text, want := range map[string]bool{
+		`fleet = [{ name = "app" }]`: true, "[[ fleet ]]\ncount = 1": true, "[[fleet]]\ncount =": true,
+		"# [[fleet]]\ngroup_id = \"app\"": false, `fleet = "trucks"`: false, "[fleet]\ngroup_id = \"app\"": false,
+	} {
+		if isScenario([]byte(text)) != want {
+			t.Errorf("isScenario(%q) is not %t", text, want)
+		}
+	}
+}

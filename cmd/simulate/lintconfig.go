@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/BurntSushi/toml"
+
 	"simulate/check"
 	"simulate/clientconfig"
 	"simulate/internal/sourcecode"
@@ -29,7 +31,14 @@ func isConfigurationSource(s check.Source) bool {
 	return s.Err == nil && s.File && isConfiguration(s.Name) && !isScenario(s.Text)
 }
 
-func isScenario(text []byte) bool { return bytes.Contains(text, []byte("[[fleet]]")) }
+// isScenario reports whether a text has a list of fleets. A scenario with a syntax error counts if it has the usual header.
+func isScenario(text []byte) bool {
+	var file struct{ Fleet []map[string]any }
+	if toml.Unmarshal(text, &file) != nil {
+		return bytes.Contains(text, []byte("[[fleet]]"))
+	}
+	return len(file.Fleet) > 0
+}
 
 // pairConfigurations returns an application's file and its manifest, or nil if each file is checked alone. With several
 // files, it tells the user which applies.
