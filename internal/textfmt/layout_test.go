@@ -47,3 +47,14 @@ func TestTableKeepsSettingWhole(t *testing.T) {
 		t.Error(p.String())
 	}
 }
+
+func TestSqueeze(t *testing.T) {
+	const text = "headline\n\nsettings\n\ntable\n\nnext\n"
+	for height, want := range map[int]string{
+		7: text, 6: "headline\n\nsettings\n\ntable\nnext\n", 5: "headline\nsettings\n\ntable\nnext\n", 1: "headline\nsettings\ntable\nnext\n",
+	} {
+		if got := string(Squeeze([]byte(text), height)); got != want {
+			t.Errorf("%d lines: got %q, want %q", height, got, want)
+		}
+	}
+}

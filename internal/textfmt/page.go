@@ -2,6 +2,7 @@ package textfmt
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -111,4 +112,18 @@ type TextOptions struct {
 	// Next is the closing text of a one-screen summary, such as the next command. If it is set and All is not, the
 	// report of a run or a comparison is only that summary.
 	Next string
+}
+
+// Squeeze removes as many blank lines as a text must lose to fit a height, or all of them. Those nearest to its ends go first,
+// because the ones in the middle separate its tables.
+func Squeeze(text []byte, height int) []byte {
+	blank := []byte("\n\n")
+	for bytes.Count(text, blank[:1]) > height && bytes.Contains(text, blank) {
+		at := bytes.LastIndex(text, blank)
+		if first := bytes.Index(text, blank); first < len(text)-at {
+			at = first
+		}
+		text = slices.Concat(text[:at], text[at+1:])
+	}
+	return text
 }

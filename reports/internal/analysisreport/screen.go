@@ -45,7 +45,7 @@ func (t *analysisText) screen(groups []*incident.Group) {
 		if bytes.Count(t.Bytes(), []byte("\n")) <= screenLines {
 			return
 		}
-		dense := bytes.ReplaceAll(t.Bytes(), []byte("\n\n"), []byte("\n"))
+		dense := textfmt.Squeeze(t.Bytes(), screenLines)
 		if d == lastWithFix && bytes.Count(dense, []byte("\n")) <= screenLines { // a fix is worth more than the blank lines
 			t.Reset()
 			t.Write(dense)

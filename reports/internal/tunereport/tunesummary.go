@@ -20,7 +20,7 @@ const (
 type summary struct {
 	*tuneView
 	tables []*textfmt.Table
-	dense  bool // without blank lines
+	dense  bool // blank lines give way to text
 }
 
 // tuneSummary leaves out more and more until the text fits. The verdict and the lines to paste always stay.
@@ -92,7 +92,7 @@ func (s *summary) render(o textfmt.TextOptions) []byte {
 	writeLabelled(p, s.Advice)
 	writeNext(p, o.Next)
 	if s.dense {
-		return bytes.ReplaceAll(p.Bytes(), []byte("\n\n"), []byte("\n"))
+		return textfmt.Squeeze(p.Bytes(), mostLines)
 	}
 	return p.Bytes()
 }
