@@ -110,5 +110,6 @@ func TestOneMemberThatComesAndGoesMayBeAutoscaled(t *testing.T) {
 		eventAt("1m", "scale", `who = "app"`, "to = 5", `every = "3m"`)+eventAt("90s", "scale", `who = "app"`, "to = 4", `every = "3m"`))
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "this is no deployment", "the autoscaler's events")
+	wantNone(t, screen, "deployment or shutdown")
 	wantNone(t, screen, "rollout history")
 }

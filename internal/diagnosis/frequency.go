@@ -97,7 +97,12 @@ func (d *diagnoser) frequent() findings {
 		e.Cause += " " + noDeployment(client)
 		for i := range e.Candidates {
 			if c := &e.Candidates[i]; c.Cause == incident.FaultDeployment.Title() {
-				c.Check = "its restart count; the autoscaler's events"
+				c.Cause, c.Check = shutdownTitle, "its restart count; the autoscaler's events"
+			}
+		}
+		for i := range e.Fixes {
+			if fix := &e.Fixes[i]; fix.If == incident.FaultDeployment.Title() {
+				fix.If = shutdownTitle
 			}
 		}
 		if len(e.Candidates) == 0 {

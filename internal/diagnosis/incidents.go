@@ -280,9 +280,11 @@ var changes = []string{
 	incident.Startup.String(), incident.Restarts.String(), incident.Departures.String(), incident.NewMembers.String(),
 }
 
+const shutdownTitle = "shutdown"
+
 // shortTitles keeps a list of candidates from having an "or" within an "or".
 var shortTitles = strings.NewReplacer(
-	pauseOrHandler, incident.FaultPause.Title(), incident.FaultDeployment.Title(), "shutdown", hungTitle, "hang",
+	pauseOrHandler, incident.FaultPause.Title(), incident.FaultDeployment.Title(), shutdownTitle, hungTitle, "hang",
 )
 
 // title names the cause of a finding. Findings with one title are one incident.
