@@ -37,7 +37,7 @@ func (s *Search) exposure(of *scenario.Scenario) (all remedy.Exposure) {
 		all.Session.Transient, all.Session.Failure = all.Session.Transient || x.Session.Transient, all.Session.Failure || x.Session.Failure
 		all.Poll.Transient, all.Poll.Failure = all.Poll.Transient || x.Poll.Transient, all.Poll.Failure || x.Poll.Failure
 		all.Session.OutlastsJoinPhase = all.Session.OutlastsJoinPhase || x.Session.OutlastsJoinPhase
-		all.Pause, all.Batch = max(all.Pause, x.Pause), max(all.Batch, x.Batch)
+		all.Pause, all.Batch, all.Work = max(all.Pause, x.Pause), max(all.Batch, x.Batch), max(all.Work, x.Work)
 		all.Restart, all.Repeated = max(all.Restart, x.Restart), max(all.Repeated, x.Repeated)
 	}
 	return all

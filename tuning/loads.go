@@ -45,19 +45,19 @@ func backlogWarning(of *scenario.Scenario, f *scenario.Fleet, x *remedy.Exposure
 			x.Session.Tolerates/perRecord+1)
 	case expiresInRebalance(f, x):
 		text := "A batch of over " + remedy.Span(c.SessionTimeout) + " evicts a cooperative Java consumer if it begins during a rebalance. "
-		if x.Repeated > c.SessionTimeout {
+		if x.Repeated > max(c.SessionTimeout, remedy.LongestCallback(f)) {
 			fix := "shorten it or raise the session timeout"
 			if n := remedy.SizeForSession(of, f); n > 0 {
 				fix = "lower max.poll.records to " + strconv.Itoa(n)
 			}
 			return text + "With a backlog, each takes " + remedy.Span(x.Repeated.Round(time.Second)) + ", so " + fix + "."
 		}
-		return text + "The longest takes " + remedy.Span(x.Batch.Round(time.Second)) + ", so such batches have to be rare."
+		return text + "The longest takes " + remedy.Span(x.Work.Round(time.Second)) + ", so such batches have to be rare."
 	}
 	return ""
 }
 
 // expiresInRebalance reports whether the longest batch evicts a member if it begins during a rebalance.
 func expiresInRebalance(f *scenario.Fleet, x *remedy.Exposure) bool {
-	return remedy.PollsInJoin(f) && x.Batch > max(f.Plan.Config.SessionTimeout, remedy.LongestCallback(f))
+	return remedy.PollsInJoin(f) && x.Work > f.Plan.Config.SessionTimeout
 }

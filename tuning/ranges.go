@@ -74,9 +74,9 @@ func (s *Search) safeRanges(ctx context.Context, best *candidate) (ranges []safe
 	}
 	add(s.knobs.poll, x.Poll.Transient, leastPoll, f.Plan.RebalanceTimeout(), 0)
 	for _, each := range s.fleets(of) {
-		s.fitUnscripted(&ranges[len(ranges)-1], each, s.expose(of, each, remedy.Usual).Batch)
+		s.fitUnscripted(&ranges[len(ranges)-1], each, s.expose(of, each, remedy.Usual))
 	}
-	s.warnOfBatch(best, x.Batch)
+	s.warnOfBatch(best, &x)
 	if a := s.report.Production; a.Applies(answer.Static) && a.Chosen.Restart > 0 && hasLittleToSpare(x.Restart, a.Chosen.Restart) {
 		s.report.Warnings = append(s.report.Warnings, "A restart of over "+remedy.Span(a.Chosen.Restart)+" evicts its static member. "+
 			"The longest in the scenario takes "+remedy.Span(x.Restart.Round(time.Second))+".")
@@ -114,7 +114,8 @@ func behindProbe(probe liveness.Check, fault time.Duration) time.Duration {
 }
 
 // warnOfBatch names the risks of a measured batch that the chosen settings survive.
-func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
+func (s *Search) warnOfBatch(best *candidate, x *remedy.Exposure) {
+	batch, name := x.Batch, x.BatchName()
 	f, survived := s.slowestFleet(best.cell.Loaded.Scenario), s.report.Production.Chosen.Batch
 	ofStall := batch > remedy.FullBatch(best.cell.Loaded.Scenario, f) // so the time per record does not decide it
 	guessed := slices.ContainsFunc(s.report.Production.Guesses, func(g safety.Guess) bool {
@@ -123,17 +124,17 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 	if guessed || survived == safety.Unlimited || batch > survived {
 		return
 	}
-	hidden := remedy.HiddenPollTimeout(best.cell.Loaded.Scenario, f, batch)
-	longest := "the longest batch (" + remedy.Span(batch.Round(time.Second)) + ")"
+	hidden := remedy.HiddenPollTimeout(best.cell.Loaded.Scenario, f, x.Work)
+	longest := "the longest " + name + " (" + remedy.Span(batch.Round(time.Second)) + ")"
 	if batch > kafka.NewMemberTimeout && !f.Plan.Config.ConsumerProtocol {
-		shorten := "Shorten the batch"
+		shorten := "Shorten the " + name
 		if client := remedy.Profile(f); s.blames(answer.SlowBatch) && client.Has(remedy.RecordsKey) {
 			shorten += " with a lower " + client.OwnName(remedy.RecordsKey)
 		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+
 			"after 5m of that. It then joins again. "+shorten+" if you can.")
 	} else if hidden != "" && remedy.HasRates(s.Study.Base.Scenario, s.group()) {
-		covering := answer.RoundUp(kafka.MostPollsToRevoke * batch)
+		covering := answer.RoundUp(kafka.MostPollsToRevoke * x.Work)
 		s.report.Warnings = append(s.report.Warnings, hidden+" If long batches follow each other, allow for "+remedy.Span(covering)+".")
 	} else if hasLittleToSpare(batch, survived) {
 		s.report.Warnings = append(s.report.Warnings, "These settings survive "+longest+" with less than 20% to spare. "+
@@ -143,12 +144,12 @@ func (s *Search) warnOfBatch(best *candidate, batch time.Duration) {
 
 // fitUnscripted raises the range of the poll or rebalance timeout to fit two delays that the runs may lack: a batch
 // during a rebalance, and the back-off after a failed record.
-func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Duration) {
+func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, x remedy.Exposure) {
 	c, survived := &f.Plan.Config, s.report.Production.Chosen.Batch
 	delaysRejoin := c.MaxPollInterval == 0 && survived != safety.Unlimited && !remedy.SilentInStall(f)
 	delay := c.Spring.BackOffBefore(c.Spring.MaxRetries)
 	if delaysRejoin {
-		delay = batch
+		delay = x.Batch
 	}
 	if delay == 0 || r.Lowest == 0 {
 		return
@@ -157,12 +158,12 @@ func (s *Search) fitUnscripted(r *safety.Range, f *scenario.Fleet, batch time.Du
 	if delay <= survived {
 		fits = min(fits, f.Plan.RebalanceTimeout())
 	} else if delaysRejoin { // lint warns about a back-off
-		fix := "Shorten the batch, or raise " + r.Key + " to " + remedy.Span(fits) + "."
+		fix := "Shorten the " + x.BatchName() + ", or raise " + r.Key + " to " + remedy.Span(fits) + "."
 		if s.report.Production.Costly {
-			fix = "Shorten the batch."
+			fix = "Shorten the " + x.BatchName() + "."
 		}
-		s.report.Warnings = appendNew(s.report.Warnings, "A rebalance during the longest batch ("+remedy.Span(batch.Round(time.Second))+
-			") evicts its member. "+fix)
+		s.report.Warnings = appendNew(s.report.Warnings, "A rebalance during the longest "+x.BatchName()+
+			" ("+remedy.Span(delay.Round(time.Second))+") evicts its member. "+fix)
 	}
 	r.Lowest = max(r.Lowest, fits)
 }

@@ -189,9 +189,9 @@ func (s *Search) describeAdvice(best *candidate) {
 	if !s.planned && (!s.race.holds(best.stressed()) || evictsWhenStressed) {
 		r.Warnings = append(r.Warnings, "No margin: if faults last 1.5 times as long, a constraint fails or healthy members are evicted.")
 	}
-	longestBatch := s.exposure(then).Batch
+	exposure := s.exposure(then)
 	for _, f := range s.fleets(then) {
-		if warning := remedy.JoinWarning(f, longestBatch); warning != "" {
+		if warning := remedy.JoinWarning(f, &exposure); warning != "" {
 			r.Warnings = appendNew(r.Warnings, warning)
 		}
 		if s.outlastsSilentStall(now, f) {

@@ -212,6 +212,8 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		}
 		all = append(all, "The logs cannot tell a long batch from "+others+": take a thread dump. "+
 			"Shorter batches do not help a blocked consumer.")
+	} else if firstDetail(r) == faultdetail.LateRejoin && try >= 0 {
+		all = append(all, "Take a thread dump: a slow revoke callback fits these logs too.")
 	}
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+

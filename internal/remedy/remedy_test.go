@@ -162,8 +162,8 @@ func TestJoinWarning(t *testing.T) {
 		`client = "aiokafka"` + "\nconfig.session.timeout.ms = 45000": true,
 		`config.session.timeout.ms = 45000`:                           false, // Java waits for the rebalance timeout
 	} {
-		if _, f := load(t, fleet, ""); (JoinWarning(f, 0) != "") != warns {
-			t.Errorf("%s: the warning is %q", fleet, JoinWarning(f, 0))
+		if _, f := load(t, fleet, ""); (JoinWarning(f, &Exposure{}) != "") != warns {
+			t.Errorf("%s: the warning is %q", fleet, JoinWarning(f, &Exposure{}))
 		}
 	}
 }

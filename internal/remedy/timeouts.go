@@ -235,10 +235,10 @@ func RequestTimeout(f *scenario.Fleet, session, heartbeat time.Duration) (time.D
 }
 
 // JoinWarning returns a warning if the client abandons its JoinGroup while the rebalance still waits, or "".
-func JoinWarning(f *scenario.Fleet, batch time.Duration) string {
+func JoinWarning(f *scenario.Fleet, x *Exposure) string {
 	wait, awaited := f.Plan.Config.SessionTimeout, "a crashed member"
-	if batch = min(batch, f.Plan.RebalanceTimeout()).Round(time.Second); HoldsRebalance(f) && batch > wait {
-		wait, awaited = batch, "the longest batch"
+	if batch := min(x.Batch, f.Plan.RebalanceTimeout()).Round(time.Second); HoldsRebalance(f) && batch > wait {
+		wait, awaited = batch, "the longest "+x.BatchName()
 	}
 	if !abandonsJoin(&f.Plan, wait) {
 		return ""

@@ -95,13 +95,22 @@ func (t Timer) Undecided() string {
 type Exposure struct {
 	Session, Poll Timer // Poll is max.poll.interval.ms, or the client's rebalance timeout
 
-	// The longest of each kind; 0 if there is none. Pauses include network drops, and batches include stalls.
+	// The longest of each kind; 0 if there is none. Pauses include network drops, and batches include stalls and callbacks.
 	Pause, Batch, Restart time.Duration
 
+	Work     time.Duration // the longest batch or stall, without callbacks
 	Repeated time.Duration // the longest batch that can occur several times in a row, unlike a stall
 
 	silentBatch      bool            // some batch blocks heartbeats
 	freezes, batches []time.Duration // the faults that a liveness probe can notice
+}
+
+// BatchName says what takes as long as Batch.
+func (x *Exposure) BatchName() string {
+	if x.Work < x.Batch {
+		return "callback"
+	}
+	return "batch"
 }
 
 // Tolerated returns the longest pause, batch and restart that a member of the fleet survives. A dynamic member survives no
@@ -151,7 +160,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	}
 	x.Poll.Tolerates = max(0, rebalance-c.HeartbeatInterval)
 	silent := silentInHandler(f)
-	x.Repeated = batch
+	x.Repeated, x.Work = batch, fullWork(s, f)
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
 		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile), scenario.Pause)
@@ -199,11 +208,15 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 			x.Poll.Failure = true
 		} else {
 			x.addBatch(length, silent)
+			if e.Do == scenario.Stall {
+				x.Work = max(x.Work, length)
+			}
 		}
 	case scenario.FailRecords:
 		c := &f.Plan.Config.Spring
-		x.Repeated = max(x.Repeated, c.BackOffBefore(c.MaxRetries))
-		x.addBatch(c.BackOffBefore(c.MaxRetries), silent)
+		backOff := c.BackOffBefore(c.MaxRetries)
+		x.Repeated, x.Work = max(x.Repeated, backOff), max(x.Work, backOff)
+		x.addBatch(backOff, silent)
 	case scenario.Kill, scenario.CrashLoop:
 		x.Session.Failure = true
 	case scenario.Restart, scenario.RollingRestart:
@@ -260,6 +273,11 @@ func (x *Exposure) SilenceBatches() { x.addBatch(x.Repeated, true) }
 
 // FullBatch estimates the longest regular time between two polls: a batch of max.poll.records, as after an outage.
 func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	return max(fullWork(s, f), LongestCallback(f))
+}
+
+// fullWork is FullBatch without the rebalance callbacks.
+func fullWork(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 	const rare = 0.9999 // a member polls thousands of times an hour
 	p, profile := &f.Plan, Profile(f)
 	batch := p.Processing.Quantile(rare)
@@ -273,7 +291,7 @@ func FullBatch(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
 			batch += time.Duration(min(others, float64(24*time.Hour)))
 		}
 	}
-	return max(batch, LongestCallback(f))
+	return batch
 }
 
 // LongestCallback returns the usual length of a fleet's slower rebalance callback.
