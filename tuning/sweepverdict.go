@@ -107,7 +107,7 @@ func (s *SweepResult) Verdict() answer.Sweep {
 		if shift(impact.HealthyEvictions).Trend != 0 { // the same timeouts may only have changed their kind
 			overruns = 0
 		}
-		trends = append(trends, shift(impact.Stuck).Trend, overruns, impact.LossTrend(shift),
+		trends = append(trends, shift(impact.Stuck).Trend, overruns, shift(impact.Probed).Trend, impact.LossTrend(shift),
 			impact.LagTrend(shift, sweptPartitions))
 		if lag := &trends[len(trends)-1]; *lag == 0 && impact.Relieves(shift) {
 			*lag, v.Effects[i] = -1, relieved(v.Effects[i], shift)

@@ -6,6 +6,7 @@ import (
 
 	"simulate/advice"
 	"simulate/internal/answer"
+	"simulate/internal/impact"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
@@ -14,8 +15,7 @@ import (
 )
 
 // betterThanChosen returns the option that run advises for a scripted incident, if the search cannot make that change, and it
-// leaves at most half the downtime of the chosen settings, or ends a hang sooner. Otherwise it returns nil. Its runs are outside
-// the budget.
+// outdoes the chosen settings or ends a hang sooner. Otherwise it returns nil. Its runs are outside the budget.
 func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *safety.Untuned {
 	if a.Cause == nil || a.Daily.Rated > 0 || a.Cause.Blame.Guessed || a.Cause.Advises(answer.ConfirmFault) {
 		return nil
@@ -32,7 +32,9 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
-	decisive := 2*downtime <= a.Daily.Chosen || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
+	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
+	outdoes := 2*downtime <= a.Daily.Chosen || onlySoftens && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
+	decisive := outdoes || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
 	if s.faults.Err != nil || !gains || !decisive || evictions > chosenEvictions {
 		return nil
 	}

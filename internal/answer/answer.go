@@ -234,7 +234,7 @@ type Comparison struct {
 type Sweep struct {
 	Effects  []Effect // of each configuration against the baseline; empty for the baseline
 	Lead     int      // the configuration that the headline is about, or -1
-	Trends   []int    // of its downtime, healthy evictions, rebalances, stuck rebalances, overruns, skipped records and lag: -1, 0 or +1
+	Trends   []int    // -1, 0 or +1 for downtime, healthy evictions, rebalances, stuck ones, overruns, probe restarts, skipped records and lag
 	Sooner   bool     // it evicts a healthy consumer sooner
 	PeakLag  float64  // its peak lag divided by that of the baseline; 0 if either has none
 	Stalled  bool     // no configuration recovers by the end of a run

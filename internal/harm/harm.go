@@ -297,7 +297,8 @@ func Timeouts(g *metrics.Group) []metrics.Eviction {
 // Troubles reports whether the fault did enough harm to need a fix.
 func (f *Fault) Troubles() bool {
 	long := slices.ContainsFunc(f.Outages, func(o metrics.Outage) bool { return o.For() >= Noticeable })
-	return !f.Routine && (long || len(f.Removals)+len(f.Waits)+len(f.Failures) > 0 || len(f.Triggered) > startLeaveReturn)
+	unplannedRestart := f.Kind == answer.LivenessProbe
+	return !f.Routine && (long || unplannedRestart || len(f.Removals)+len(f.Waits)+len(f.Failures) > 0 || len(f.Triggered) > startLeaveReturn)
 }
 
 // startLeaveReturn is the number of rebalances in a run in which one member restarts.

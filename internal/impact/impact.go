@@ -34,6 +34,7 @@ type Impact struct {
 	behind  bool // its consumers are too slow
 
 	overruns    int
+	probed      int // restarts by a liveness or startup probe
 	partitions  int
 	rebalancing time.Duration
 
@@ -52,7 +53,7 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 		LongestWait: max(g.Longest[wire.PreparingRebalance], g.Longest[wire.CompletingRebalance],
 			g.In(wire.Assigning).Longest, g.In(wire.Reconciling).Longest),
 		Stuck: len(g.Stuck), Failures: len(g.FatalErrors()), fenced: len(g.Fenced), stalled: Stalled(g, run.To),
-		behind: isBehind(s, g, run.To), partitions: g.Partitions, overruns: len(g.Overruns),
+		behind: isBehind(s, g, run.To), partitions: g.Partitions, overruns: len(g.Overruns), probed: g.ProbeRestarts,
 	}
 	for j := range g.Evictions {
 		if !g.Evictions[j].Alive {
@@ -218,6 +219,9 @@ var (
 	// Lost counts those records.
 	Lost = Measure{func(i Impact) float64 { return float64(i.Skipped + i.Unread) }, 1, "lost"}
 
+	// Probed is 1 for a run in which a probe restarts a pod. The number of restarts varies with any change of timing.
+	Probed = Measure{func(i Impact) float64 { return float64(min(1, i.probed)) }, 0.5, "probed"}
+
 	// Behind is 1 for a run whose consumers do not keep up.
 	Behind = Measure{func(i Impact) float64 { return map[bool]float64{true: 1}[i.behind] }, 0.5, "behind"}
 
@@ -248,7 +252,7 @@ var (
 // order, so add new measures at the end.
 var Secondary = []Measure{
 	Failures, Stuck, Stalls, Fenced, crashes, longestWait, stopped, PeakLag, lastLag, allowed, Background, Loss, Behind, Partitions, PerPartition,
-	Lost, Overruns, Groups,
+	Lost, Overruns, Groups, Probed,
 }
 
 func (m Measure) sample(runs []Impact) []float64 {
@@ -394,6 +398,8 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	// A longer wait for a crashed member is the usual price of a timeout that no longer evicts healthy ones.
 	paysForACrash := evictions < 0 && shift(HealthyEvictions).After == 0 && shift(crashes).Before > 0
 	noMoreDowntime := down.After <= 1.01*down.Before
+	// Far more downtime without the restarts means that they ended a hang.
+	sparesPods := trend(Probed) < 0 && down.After < 1.5*down.Before+Downtime(partitions).Noise
 	switch {
 	case failures > 0 || evictions > 0 || progress < 0 || trend(Loss) > 0 || Overloads(shift):
 		return answer.Harmful
@@ -401,16 +407,18 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 		return answer.Helps
 	case progress > 0 && stalls.After <= 0.5: // a group that makes no progress has little downtime to compare
 		return answer.Helps
-	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || wait <= 0 && (evictions < 0 || halvesRebalances)):
+	case downtime > 0 && (failures < 0 || lag < 0 || paysForACrash || sparesPods || wait <= 0 && (evictions < 0 || halvesRebalances)):
 		return answer.TradeOff
 	case downtime > 0:
 		return answer.Harmful
 	case stalls.After > 0.5:
 		return answer.NoGain
-	case evictions < 0 && addsDowntime(down, partitions): // in most runs, if not in all
+	case (evictions < 0 || sparesPods) && addsDowntime(down, partitions): // in most runs, if not in all
 		return answer.TradeOff
-	case min(downtime, evictions, failures, lag) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime:
+	case min(downtime, evictions, failures, lag) < 0, min(stuck, rebalances.Trend) < 0 && noMoreDowntime, sparesPods:
 		return answer.Helps
+	case trend(Probed) > 0:
+		return answer.Harmful
 	}
 	return answer.NoGain
 }

@@ -36,6 +36,10 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		notes = append(notes, "Records still wait for the failing listener, so most of the lag remains.")
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
 		notes = append(notes, "It saves more downtime with other seeds and timing.")
+	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
+		notes = append(notes, "It avoids the restarts by the probe.")
+	case r.Effect == answer.Helps && r.Shown != nil && b.savesOnlyAsShown(before, after):
+		notes = append(notes, "Whether it also saves downtime depends on the timing.")
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {
@@ -63,6 +67,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"The group does not recover by the end of the run."}
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Overruns) > 0:
 		return []string{"Members then exceed max.poll.interval.ms, and process those batches again."}
+	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Probed) > 0:
+		return []string{"A probe then restarts pods."}
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Fenced) > 0:
 		return []string{"The coordinator then refuses requests for their group.instance.id."}
 	case r.Effect == answer.Harmful && r.Shown != nil && r.Downtime < before[0].Downtime && r.HealthyEvictions > before[0].HealthyEvictions:
@@ -82,6 +88,13 @@ func keepsLag(was, is impact.Impact) bool {
 func (b *Bench) keepsDowntime(before, after []impact.Impact) bool {
 	m := impact.Downtime(b.Group.Partitions)
 	return impact.Material(m.Mean(before), m.Mean(after), m.Noise) == 0
+}
+
+// savesOnlyAsShown reports whether a change saves downtime in the first pair of runs, which a report shows, but not
+// reliably in the rest.
+func (b *Bench) savesOnlyAsShown(before, after []impact.Impact) bool {
+	m := impact.Downtime(b.Group.Partitions)
+	return impact.Trend(before[:1], after[:1], m) < 0 && impact.Trend(before[1:], after[1:], m) >= 0
 }
 
 // redeliveryCost states the records that only the changed scenario delivers twice, if they are many.

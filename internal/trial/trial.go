@@ -270,7 +270,7 @@ func (b *Bench) onlyEndsOverruns(p *remedy.Proposal, before, after []impact.Impa
 // worth sets a change that only saves downtime against the rollout that it needs. Without rates, a run counts as a day.
 func (b *Bench) worth(ctx context.Context, r *Result, baseline []impact.Impact) (answer.Effect, string) {
 	rated, needs := remedy.HasRates(b.Scenario, b.Group.Name), safety.LeastGain(b.Scenario, r.Scenario)
-	harms := []impact.Measure{impact.HealthyEvictions, impact.Overruns, impact.Failures, impact.Stalls, impact.Loss}
+	harms := []impact.Measure{impact.HealthyEvictions, impact.Overruns, impact.Failures, impact.Stalls, impact.Loss, impact.Probed}
 	if !rated { // with rates, a wait counts by its downtime, as in tune
 		harms = append(harms, impact.Stuck)
 		if r.ID != answer.Static { // it replaces rebalances with waits, so it has to save downtime

@@ -31,7 +31,7 @@ type totals struct {
 
 	longest                     time.Duration
 	errors, members, partitions int
-	overruns                    int
+	overruns, probed            int
 	stale                       int   // evictions of members whose process had gone
 	lag, commitLag              int64 // the latter is what the timing of commits alone explains
 	peakLag                     int64
@@ -78,6 +78,7 @@ func sum(run *metrics.Summary, input, rival *scenario.Scenario, startup bool) *t
 		}
 		t.errors += len(g.Survived())
 		t.overruns += len(g.Overruns)
+		t.probed += g.ProbeRestarts
 		t.members += g.Members
 		t.stale += len(slices.DeleteFunc(harm.Timeouts(g), func(e metrics.Eviction) bool { return e.Alive || e.Healthy }))
 		t.partitions += g.Partitions
@@ -141,6 +142,8 @@ func (t *totals) objection(other *totals) string {
 			text = tooSlow + ": it " + endsWith(g.Records.Lag, cmp.Or(was.Records, &metrics.Records{}).Lag)
 		case rises(impact.Downtime(was.Partitions)):
 			text = moreDowntime
+		case rises(impact.Probed):
+			text = "has " + metrics.Plural(g.ProbeRestarts, "restart") + " by a probe"
 		default:
 			text = "has over twice the peak lag"
 		}
@@ -374,6 +377,7 @@ func Diff(r *diff.Result) (c answer.Comparison) {
 	}
 	count("Healthy evictions", a.HealthyEvictions, b.HealthyEvictions)
 	count("Poll timeouts without an eviction", a.overruns, b.overruns)
+	count("Restarts by a probe", a.probed, b.probed)
 	if a.stale != b.stale {
 		count("Evictions of stopped members", a.stale, b.stale)
 	}

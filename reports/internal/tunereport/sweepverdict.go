@@ -78,7 +78,7 @@ func sweepLead(s *tuning.SweepResult, v *answer.Sweep) string {
 	var better, worse []string
 	for i, less := range []string{
 		"less downtime", "fewer healthy evictions", "fewer rebalances", "fewer stuck rebalances",
-		"fewer poll timeouts without an eviction", "fewer skipped records", "less lag",
+		"fewer poll timeouts without an eviction", "fewer restarts by a probe", "fewer skipped records", "less lag",
 	} {
 		if _, noun, _ := strings.Cut(less, " "); v.Trends[i] > 0 {
 			worse = append(worse, "more "+noun)
