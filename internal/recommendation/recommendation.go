@@ -199,7 +199,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.Better != nil {
-		f = finding(answer.Warn, fixCause, "the Try option can gain more. The settings below give "+cmp.Or(gain(t), "a small gain"))
+		f = finding(answer.Warn, fixCause, "start with the Try option. The settings below give "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.WorsensCause() {
 		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))
@@ -297,6 +297,8 @@ func productionGain(t *tuning.Tune) string {
 	less, more := rounded.Tenths(saved)+" less downtime "+a.Daily.Unit(), rounded.Tenths(-saved)+" more downtime "+a.Daily.Unit()
 	switch {
 	case saved.Abs() < time.Second/2, saved < 0 && -saved < a.Daily.Current/10 && cured != "": // too small for ten runs to measure
+		return cured
+	case cured != "" && a.LacksProgress(): // the two downtimes are not comparable
 		return cured
 	case saved > 0 && (cured == "" || onlyWithJitter && !a.OnlyErrors && !a.OnlyOverruns):
 		return less

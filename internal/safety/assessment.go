@@ -25,7 +25,7 @@ type Assessment struct {
 
 	Cause *answer.Finding // the verdict of "run" for a script without rates; nil if no fault harms the group
 
-	Better *Untuned // what run advises for that cause, if it gains far more than the chosen settings; or nil
+	Better *Untuned // what run advises for that cause, if it is preferable to the chosen settings; or nil
 
 	Unblamed bool // a warning describes frequent crashes, or an outage or a growing lag that no fault explains
 
@@ -62,6 +62,11 @@ type Assessment struct {
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.
 func (a *Assessment) IsDaily() bool { return a != nil && a.Daily != nil }
+
+// LacksProgress reports whether the current downtime is low only because work that is never committed counts as consumption.
+func (a *Assessment) LacksProgress() bool {
+	return a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Futile > a.Cause.Blame.Downtime
+}
 
 // Applies reports whether the chosen settings include a fix.
 func (a *Assessment) Applies(id answer.FixID) bool {

@@ -59,7 +59,8 @@ func screen(r *runner.Report, a answer.Run, o textfmt.TextOptions) *textfmt.Page
 // stateFacts has the time in each state, the longest first, and the stuck diagnosis.
 func stateFacts(r *runner.Report, g *metrics.Group) (facts textfmt.Facts) {
 	states := slices.DeleteFunc(statesOf(g), func(s wire.GroupState) bool {
-		brief := s == wire.NoGroup && g.In(s).Total < time.Minute || s == wire.Empty && g.In(s).Total < time.Second
+		onlyBeforeStart := s == wire.NoGroup && !slices.ContainsFunc(g.Transitions, func(t metrics.Transition) bool { return t.To == s })
+		brief := onlyBeforeStart && g.In(s).Total < time.Minute || s == wire.Empty && g.In(s).Total < time.Second
 		return !g.In(s).Visited || brief
 	})
 	stable.Sort(states, func(a, b wire.GroupState) int { return cmp.Compare(g.In(b).Total, g.In(a).Total) })

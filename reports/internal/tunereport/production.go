@@ -64,18 +64,22 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	if a.Backlogged {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
-	return labels(labelled{"Cause", []string{cause(a.Cause)}}, labelled{"Try", better(a)}, labelled{"Effect", effect},
+	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Effect", effect},
 		labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
 // cause names the scenario's most harmful fault, and what removes it.
-func cause(f *answer.Finding) string {
+func cause(a *safety.Assessment) string {
+	f := a.Cause
 	if f == nil {
 		return ""
 	}
 	text := textfmt.Capital(phrase.BlameWords(f.Blame)) + "."
 	for _, fix := range f.Fixes {
 		text += " " + phrase.FixWords(fix)
+	}
+	if a.LacksProgress() {
+		text += " The current downtime omits " + textfmt.PartitionMinutes(f.Blame.Futile) + " partition-minutes without progress."
 	}
 	if f.Besides != "" {
 		text += " Also: " + f.Besides + "."
