@@ -113,6 +113,23 @@ func (c *classifier) noteRollouts(members int) {
 	}
 }
 
+// noteSharedRestarts doubts a deployment if most static members took a new member ID at one moment.
+func (c *classifier) noteSharedRestarts(members int) {
+	mayBeDeployed := func(f *Fault) bool {
+		return f.Symptom == SymptomReplaced && slices.Equal(f.Kinds, []FaultKind{FaultDeployment, FaultRestart})
+	}
+	for _, replaced := range inSeries(c.faults, mayBeDeployed) {
+		if members <= 0 || 2*len(replaced) <= members || !mostLeftAtOnce(replaced) {
+			continue
+		}
+		for _, f := range replaced {
+			f.Evidence = f.subject() + " rejoined with the same group.instance.id."
+			f.conclude("Most instances did so at once, so check what they share: a process, a node or a probed dependency.",
+				FaultRestart, FaultSlow, FaultDeployment)
+		}
+	}
+}
+
 // mostLeftAtOnce reports whether most of some leaves came at one moment, as poll timeouts do after a shared stall. The threads
 // of one process also leave together, but a rolling deployment has several such steps.
 func mostLeftAtOnce(leaves []*Fault) bool {

@@ -166,11 +166,23 @@ func restartedUnclosed(f *incident.Fault) bool {
 		slices.Equal(f.Kinds, kinds{incident.FaultRestart, incident.FaultDeployment})
 }
 
+// sharedRestart reports static members that returned all at once. Their outage can exceed that of a fault beside it.
+func (d *diagnoser) sharedRestart() findings {
+	return d.unexplainedStop(d.worst(func(f *incident.Fault) bool {
+		atOnce := slices.Equal(f.Kinds, kinds{incident.FaultRestart, incident.FaultSlow, incident.FaultDeployment})
+		return f.Symptom == incident.SymptomReplaced && atOnce
+	}))
+}
+
 func (d *diagnoser) unexplainedLeave() findings {
-	f := d.worst(func(f *incident.Fault) bool {
+	return d.unexplainedStop(d.worst(func(f *incident.Fault) bool {
 		mayBeUnplanned := slices.Contains(f.Kinds, incident.FaultSlow) || f.Kinds[0] == incident.FaultCoordinator || restartedUnclosed(f)
 		return (f.Symptom == incident.SymptomLeft || f.Symptom == incident.SymptomReplaced) && mayBeUnplanned
-	})
+	}))
+}
+
+// unexplainedStop lists the candidates for a leave or a return, which may be nil.
+func (d *diagnoser) unexplainedStop(f *incident.Fault) findings {
 	if f == nil {
 		return nil
 	}

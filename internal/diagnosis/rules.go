@@ -54,6 +54,7 @@ var rules = []struct {
 	{symptom, (*diagnoser).epochLoop},
 	{symptom, (*diagnoser).frequent},
 	{symptom, (*diagnoser).sampled},
+	{symptom, (*diagnoser).sharedRestart},
 }
 
 // explainedBy has, for the verdict of a symptom, the verdict that makes it redundant.
