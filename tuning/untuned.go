@@ -32,10 +32,10 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
+	decisive := 2*downtime <= a.Daily.Chosen || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
-	outdoes := 2*downtime <= a.Daily.Chosen || onlySoftens && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
-	decisive := outdoes || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
-	if s.faults.Err != nil || !gains || !decisive || evictions > chosenEvictions {
+	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
+	if preferable := gains && decisive || onlySoftens && asGood; s.faults.Err != nil || !preferable || evictions > chosenEvictions {
 		return nil
 	}
 	if i := slices.IndexFunc(a.Cause.Fixes, func(f answer.Fix) bool { return f.ID == o.ID }); i >= 0 && len(o.Notes) > 0 {
@@ -48,7 +48,7 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
 	isUntuned := func(id answer.FixID) bool {
 		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
-		untested := id == answer.LowerPoll && a.Hangs || id == answer.FewerRecords && !a.Applies(id)
+		untested := id == answer.LowerPoll && (a.Hangs || a.Cause.Blame.During == answer.Stall) || id == answer.FewerRecords && !a.Applies(id)
 		return untested || !remedy.IsTuned(answer.Fix{ID: id})
 	}
 	run, base := s.diagnosed, s.diagnosed.Input

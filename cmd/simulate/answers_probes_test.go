@@ -45,3 +45,46 @@ func TestTuneTriesTheProbeBeforeStaticMembership(t *testing.T) {
 		wantAll(t, screenOf(t, command, "app.toml", "-q"), "Next: simulate diff app.toml --set-b fleet.app.pod.liveness.failures=14")
 	}
 }
+
+func TestTheOptionActsOnWhatFailsTheProbe(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ fleet, events, want string }{
+		{"pod.liveness.poll-within = \"1m\"\nper-record = \"5ms\"", eventAt("3m", "stall", `who = "app-2"`, `for = "2h"`), "config.max.poll.interval.ms=1m"},
+		{"pod.liveness.poll-within = \"15s\"\non-assign = \"50s\"", "", "on-assign=1s"},
+	} {
+		saveApp(t, loadedCluster("5/s"), fleetOf("java", 4, "8s", false)+"\n"+c.fleet, c.events)
+		for _, command := range []string{"run", "tune"} {
+			wantAll(t, screenOf(t, command, "app.toml", "-q"), "--set-b fleet.app."+c.want)
+		}
+	}
+}
+
+func TestReproduceNamesTheProbeWhenMembersKeepLeaving(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("librdkafka", 4, "5s", false)+"\npod.liveness.poll-within = \"15s\"\non-assign = \"50s\"", "")
+
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "liveness probe")
+}
+
+func TestStaticMembersThatReturnAtOnceAreNoRoutine(t *testing.T) {
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 12))
+	for range testenv.Scale(2, 10) {
+		fleet := fleetOf([]string{"java", "spring", "librdkafka"}[draw.IntN(3)], 3+draw.IntN(6), "10s", true) +
+			"\npod.liveness.poll-within = \"1m\""
+		stall := eventAt("2m", "stall", `who = "app"`, `for = "100s"`)
+
+		saveLog(t, twelveMinutes, fleet, stall)
+		wantAll(t, flatOutput("analyze", "server.log"), "INCONCLUSIVE", "a probed dependency")
+
+		saveLog(t, twelveMinutes, fleet, stall+eventAt("8m", "drop", `who = "app-3"`, `for = "70s"`))
+		screen := flatOutput("analyze", "server.log")
+		wantAll(t, screen, "network loss", "00:03:5")
+		wantNone(t, screen, "Routine")
+
+		saveLog(t, twelveMinutes, fleet, eventAt("2m", "rollout", `who = "app"`, `kind = "statefulset"`))
+		wantAll(t, flatOutput("analyze", "server.log"), "NO PROBLEM")
+	}
+}

@@ -127,11 +127,17 @@ type Blame struct {
 	Fault            Fault
 	Members          []string // the most harmful first
 	Downtime         time.Duration
+	During           Fault         // what made a liveness probe fail; "" for other faults
 	Futile           time.Duration // partition-time that counts as consumption, but made no progress
 	HealthyEvictions int
 	Blocking         bool // a rebalance was stuck on it
 	Stale            bool // a member stayed in the group after its process had exited
 	Guessed          bool // the scenario only assumes the fault
+}
+
+// IsAmong reports whether a fix for some faults acts on this one. A fix for what made a probe fail acts on its restarts too.
+func (b *Blame) IsAmong(faults []Fault) bool {
+	return slices.Contains(faults, b.Fault) || b.During != "" && slices.Contains(faults, b.During)
 }
 
 // BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.

@@ -37,7 +37,7 @@ type Case struct {
 	TwoPolls         bool  // a member rejoins only in its second poll
 	GraceExpired     bool  // the kubelet killed a process that was closing
 	Busy             Fault // what that process was doing
-	Hung, Frozen     bool  // a liveness probe failed during a stall, or during a pause
+	During           Fault // what made a liveness probe fail
 	SlowHeartbeat    bool  // members learn of a rebalance later than by default
 	FewHeartbeats    bool  // the session expired only because the last heartbeat was long ago
 	HasMargin        bool  // with more heartbeats, the session would also outlast a somewhat longer interruption
@@ -90,11 +90,12 @@ func (c Case) faultFixes() []FixID {
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)
 	case LivenessProbe:
-		add(c.Hung, RemoveStall)
+		add(c.During == Stall, RemoveStall)
+		add(c.During == SlowCallback, ShortenCallback)
 		add(c.ProbedInBatch && !c.FixedBatches, FewerRecords) // such a batch also delays rebalances and shutdowns
 		add(c.ProbedInBoot, DelayProbe)
 		add(!c.ProbedInBoot, TolerantProbe)
-		add(c.Frozen, RemovePause)
+		add(c.During == Pause, RemovePause)
 		add(c.GraceExpired, RaiseGrace)
 	case Pause, Network, Coordinator:
 		heartbeatsSuffice := c.FewHeartbeats && c.HasMargin

@@ -60,10 +60,8 @@ func (f *Fold) Faults(s *metrics.Summary) Faults {
 				l.fault(o)
 			}
 		}
-		for _, t := range l.triggers { // the quick restart of a static member may have no cost of its own
-			if t.of != nil && t.of.Kind == answer.LivenessProbe {
-				l.fault(t.of)
-			}
+		for _, o := range l.probed { // the quick restart of a static member may have no cost of its own
+			l.fault(o)
 		}
 		downtime := func(from, to clock.Time) time.Duration { return f.metrics.Downtime(g.Name, from, to) }
 		l.chargeFutileWork(s.To, downtime)

@@ -57,6 +57,7 @@ type group struct {
 	initial   map[string]bool // the fleets that had started by then
 	rollout   *Occurrence     // the latest event that stops processes without naming them
 	shared    []*Occurrence   // faults that affect all members
+	probed    []*Occurrence   // the exits after a failed liveness probe
 	unserved  []*Occurrence   // the times without a coordinator
 	syncing   *span           // the time for which a fault delays the current assignment
 	removed   *Occurrence     // the cause of the latest removal

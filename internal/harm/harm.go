@@ -126,7 +126,7 @@ func (f *Fault) Blocks() bool {
 
 // Blame summarises the fault for a finding.
 func (f *Fault) Blame() *answer.Blame {
-	b := &answer.Blame{Fault: f.Kind, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
+	b := &answer.Blame{Fault: f.Kind, During: f.Worst().During, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {

@@ -134,8 +134,9 @@ func (p *process) closing(f *Fold, e *trace.Event) *Occurrence {
 	if p.exit == nil {
 		p.exit = &Occurrence{Kind: answer.Deployment, Who: p.name, At: e.At, Until: clock.Never}
 		event := cmp.Or(p.stop, p.group.rollout)
-		if e.Kind == trace.ProcessExited && e.Cause != 0 {
-			event = cmp.Or(f.events[e.Cause], event)
+		// A shutdown that waited for a pause has that pause as its cause in the trace.
+		if cause := f.events[e.Cause]; e.Kind == trace.ProcessExited && e.Cause != 0 && cause != nil && (p.stop == nil || cause.Kind.Exits()) {
+			event = cause
 		}
 		if event != nil {
 			p.exit.Kind, p.exit.Verb, p.exit.By, p.exit.During = event.Kind, event.Verb, event.By, event.During
@@ -153,6 +154,9 @@ func (f *Fold) exited(e *trace.Event, p *process) {
 		p.exit = nil // it was killed while it closed
 	}
 	exit, partitions := p.closing(f, e), p.owned
+	if exit.Kind == answer.LivenessProbe {
+		p.group.probed = append(p.group.probed, exit)
+	}
 	obstacle := p.keptFromLeaving(e, f.fleetOf(p))
 	for _, o := range append(slices.Clip(p.faults), p.longWork) {
 		endsWithProcess := o != nil && (o.Kind == answer.Stall || o.Kind == answer.Pause || o.Kind == answer.SlowBatch)
@@ -217,12 +221,13 @@ func (f *Fold) fleetOf(p *process) *scenario.Fleet {
 
 func (p *process) fleet() string { return p.name[:max(0, strings.LastIndex(p.name, "-"))] }
 
-// behindProbe returns the kind of fault or long batch during which a liveness probe failed, or "".
+// behindProbe returns the kind of fault, long batch or callback during which a liveness probe failed, or "".
 func (p *process) behindProbe(at clock.Time) answer.Fault {
 	if o := latest(p.faults, at); o != nil {
 		return o.Kind
 	}
-	if w := p.work; w.Kind == answer.SlowBatch && w.Until >= at && at.Sub(w.At) >= Noticeable && p.held > 0 {
+	working := p.work.Kind == answer.SlowBatch && p.held > 0 || p.work.Kind == answer.SlowCallback
+	if w := p.work; working && w.Until >= at && at.Sub(w.At) >= Noticeable {
 		return w.Kind
 	}
 	return ""

@@ -127,8 +127,7 @@ func (x Subject) Case() answer.Case {
 		GraceExpired:   worst.Overdue, Busy: worst.Busy,
 		Returned:   worst.Returned,
 		Refused:    slices.ContainsFunc(fault.Failures, func(f metrics.Failure) bool { return f.Err == wire.UnreleasedInstanceID }),
-		Hung:       worst.During == answer.Stall,
-		Frozen:     worst.During == answer.Pause,
+		During:     worst.During,
 		Autoscaled: fault.Kind == answer.Scaling && worst.By != "",
 	}
 	if fault.Kind == answer.SlowCallback && worst.Verb == "" { // a scripted callback is nothing to wait for

@@ -52,15 +52,15 @@ func (p Proposal) withProbe(timeout string, probe Proposal) Proposal {
 // or it evicts the member that the probe has spared.
 func (z *sizer) tolerantProbe() Proposal {
 	p := z.relaxProbe(math.MaxInt64, math.MaxInt64)
-	if pause := longestBelow(z.freezes, math.MaxInt64); p.changes != nil && z.Frozen && pause > z.Session.Tolerates {
+	if pause := longestBelow(z.freezes, math.MaxInt64); p.changes != nil && z.During == answer.Pause && pause > z.Session.Tolerates {
 		p = z.longerSession(pause).withProbe("session", p)
 	}
 	// The restarts are part of the harm of what failed the probe.
-	if z.Hung {
-		p.Faults = []answer.Fault{answer.Stall}
+	if z.During == answer.Stall || z.During == answer.Pause {
+		p.Faults = []answer.Fault{z.During}
+	}
+	if z.During == answer.Stall {
 		p.Cost = "Relax the probe only if the stall is slow work: a hung pod then restarts later."
-	} else if z.Frozen {
-		p.Faults = []answer.Fault{answer.Pause}
 	}
 	return p
 }

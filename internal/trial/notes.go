@@ -51,7 +51,7 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"It saves downtime on average, but not with every seed and timing."}
 	case r.Effect == answer.Unreliable:
 		return []string{"The effect does not repeat with other seeds and timing."}
-	case r.Effect == answer.TradeOff && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
+	case r.Effect.Gains() && r.ID == answer.LowerPoll && !fewer(impact.HealthyEvictions):
 		return append(notes, "It evicts the stalled consumer, and any other that is as slow.")
 	case r.Effect == answer.TradeOff && r.ID == answer.RaiseGrace && !fewer(impact.HealthyEvictions):
 		return append(notes, "A pod that closes slowly can still be evicted before it leaves.")

@@ -338,7 +338,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		advised = advice.Options[try].Downtime
 	}
 	for i, o := range advice.Options {
-		forOther := i != try && len(o.Faults) > 0 && (blame == nil || !slices.Contains(o.Faults, blame.Fault))
+		forOther := i != try && len(o.Faults) > 0 && (blame == nil || !blame.IsAmong(o.Faults))
 		halvesHarm := blame != nil && 2*o.Downtime < blame.Downtime
 		other := forOther && !halvesHarm
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
@@ -354,7 +354,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
 	var helpful []int // by ascending downtime
 	for i, o := range a.Options {
-		if helps(o) && !o.Removal && slices.Contains(o.Faults, f.Blame.Fault) {
+		if helps(o) && !o.Removal && f.Blame.IsAmong(o.Faults) {
 			helpful = append(helpful, i)
 		}
 	}
