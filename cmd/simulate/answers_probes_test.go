@@ -88,3 +88,15 @@ func TestStaticMembersThatReturnAtOnceAreNoRoutine(t *testing.T) {
 		wantAll(t, flatOutput("analyze", "server.log"), "NO PROBLEM")
 	}
 }
+
+func TestOneStaticMemberThatKeepsRestartingIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("java", 6, "15s", true)+`
+config.group.protocol = "consumer"
+pod = { startup.failures = 30, liveness = { period = "5s", failures = 2 } }`,
+		eventAt("2m", "pause", `who = "app-2"`, `for = "18s"`, `every = "4m"`, "times = 3"))
+
+	for _, screen := range []string{flatOutput("analyze", "server.log"), flatOutput("reproduce", "server.log", "-o", "incident.toml")} {
+		wantAll(t, screen, "app-2 shut down 3 times", "liveness probe")
+	}
+}

@@ -27,7 +27,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	if fault == incident.FaultDeployment && firstDetail(r) == incident.DetailRetired {
 		id, known = answer.RemoveMember, true
 	}
-	if fault == incident.FaultDeployment && !known && len(r.Hypotheses) > 1 && mayBeCrashLoop(r) { // a deployment stops each member once
+	if fault == incident.FaultDeployment && !known && mayBeCrashLoop(r) { // a deployment stops each member once
 		id, known = answer.FindRestarts, true
 	}
 	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it

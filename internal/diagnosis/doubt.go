@@ -74,6 +74,10 @@ func (d *diagnoser) staticReplaced() findings {
 	if d.AnomalyCount[metrics.FlappingMember] == 0 || !d.client.static || len(d.Clients) > 0 || d.change != nil {
 		return nil
 	}
+	if again := d.restartedAgain(); again != nil && d.Consumer { // this protocol logs the shutdowns, so they were no crashes
+		again[0].Verdict = finding.Anomaly
+		return again
+	}
 	e := d.usualCause()
 	if c := d.cause(incident.Restarts); c != nil && c.Text != "" { // without its title: a restart is only one candidate
 		e.Cause, e.Lines = capitalized(c.Text)+".", c.Lines

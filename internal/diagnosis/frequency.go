@@ -144,8 +144,10 @@ func (d *diagnoser) onlyLeaver() string {
 	}
 	otherIDs := slices.ContainsFunc(clientIDs(d.Group), isOther) ||
 		slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool { return r.Leader != "" && incident.ClientOf(r.Leader) != client })
+	isInstance := func(m incident.Member) bool { return string(m.Instance) == client }
+	oneOfSeveralInstances := client != "" && d.Members > 1 && slices.ContainsFunc(d.Fleet, isInstance)
 	switch {
-	case !othersLeft && otherIDs:
+	case !othersLeft && (otherIDs || oneOfSeveralInstances):
 		return client
 	case d.onlyReplacementsLeft():
 		return fmt.Sprintf("1 of the %d consumers", d.sizeBefore(d.leaves[1].At))
