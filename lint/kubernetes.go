@@ -23,11 +23,19 @@ func replacesAllAtOnce(e *scenario.Event, f *scenario.Fleet) bool {
 	return e.MaxUnavailable.Of(f.Count, false) >= f.Count
 }
 
+// toDynamic puts dynamic membership into the %s of some advice. One --set is not enough for a client that sends no LeaveGroup.
+func toDynamic(f *scenario.Fleet, advice string) cure {
+	if !leavesOnClose(f) {
+		return cure{instead: fmt.Sprintf(advice, "dynamic membership that leaves the group on close")}
+	}
+	return cure{fmt.Sprintf(advice, "dynamic membership"), "fleet." + f.Name + ".static=false"}
+}
+
 // staticDeployments reports static members whose pods get new names.
 func (v *view) staticDeployments() {
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.Static && v.IsDeployment(f) && !f.RandomInstanceID && !f.SharedInstanceID {
-			v.report(fleetKey(i, "static"), cure{"use a StatefulSet, or dynamic membership", "fleet." + f.Name + ".static=false"},
+			v.report(fleetKey(i, "static"), toDynamic(f, "use a StatefulSet, or %s"),
 				"%s is a Deployment, so each new pod has a new group.instance.id. Each old member keeps its partitions "+
 					"until its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
 		}
@@ -44,7 +52,7 @@ func (v *view) staticAutoscaled() {
 	for i := range v.Fleets {
 		f := &v.Fleets[i]
 		if f.Static && scalesDown(f) && !leaves(&scenario.Event{Do: scenario.Stop}, f) {
-			v.report(fleetKey(i, "static"), cure{"use dynamic membership, or a fixed number of pods", "fleet." + f.Name + ".static=false"},
+			v.report(fleetKey(i, "static"), toDynamic(f, "use %s, or a fixed number of pods"),
 				"static members of %s stay in the group after a scale-down. Their partitions are not consumed for up to %s",
 				f.Name, in(f.Plan.Config.SessionTimeout))
 		}

@@ -183,11 +183,7 @@ func staticIDRandom(v *view) {
 	c := cure{instead: "use stable IDs, such as StatefulSet pod names"}
 	for i := range v.Fleets {
 		if f := &v.Fleets[i]; f.RandomInstanceID {
-			fix := cure{c.instead + ", or dynamic membership", "fleet." + f.Name + ".static=false"}
-			if !leavesOnClose(f) { // a dynamic member would stay behind too
-				fix = cure{instead: fix.instead + " that leaves the group on close"}
-			}
-			v.report(fleetKey(i, "instance-ids"), fix,
+			v.report(fleetKey(i, "instance-ids"), toDynamic(f, c.instead+", or %s"),
 				"each process of %s generates a new group.instance.id. After a restart, the old member keeps its partitions until "+
 					"its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
 		} else if f.Static && randomSuffix.MatchString(f.Name) {

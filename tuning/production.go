@@ -290,9 +290,12 @@ func (s *Search) hasNoCause(ctx context.Context, c *candidate) bool {
 	return true
 }
 
+func (s *Search) hasPollTimeout() bool {
+	return slices.ContainsFunc(s.fleets(s.Study.Base.Scenario), func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval > 0 })
+}
+
 // hangsWithoutBatchTime reports whether consumers hang at a measured rate, and no batch can size a shorter poll interval.
 func (s *Search) hangsWithoutBatchTime() bool {
 	base := s.Study.Base.Scenario
-	hasPollTimeout := slices.ContainsFunc(s.fleets(base), func(f *scenario.Fleet) bool { return f.Plan.Config.MaxPollInterval > 0 })
-	return hasPollTimeout && safety.HasMeasuredHang(base, s.group()) && !s.exposure(base).Poll.Transient
+	return s.hasPollTimeout() && safety.HasMeasuredHang(base, s.group()) && !s.exposure(base).Poll.Transient
 }

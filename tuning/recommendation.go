@@ -175,8 +175,10 @@ func (s *Search) describeAdvice(best *candidate) {
 			"processing or per-record time.")
 	} else if stalls && s.exposure(now).Poll.Failure && !r.Production.Applies(answer.RaisePoll) {
 		r.Production.Hangs = s.cause.Blame.HealthyEvictions == 0
-		r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day) "+
-			"and let it outlast the run.")
+		if s.hasPollTimeout() {
+			r.Warnings = append(r.Warnings, "A shorter poll interval would end a hang sooner. To test one, give the stall a rate (per-day) "+
+				"and let it outlast the run.")
+		}
 	}
 	scriptsStall := slices.ContainsFunc(remedy.Events(now, s.group()), func(e scenario.Event) bool { return e.Do == scenario.Stall })
 	if s.cause != nil && scriptsStall && r.Production.Applies(answer.RaisePoll) {

@@ -225,7 +225,11 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	guessesKafkaGo := func(s reproduce.Inferred) bool {
 		return s.Key == "client" && s.Value == "kafka-go" && s.Origin == "assumed"
 	}
-	if len(r.Current) > 0 && r.Current[0].Fault == incident.FaultNetwork && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
+	keepsClientInNetworkLoss := func(h reproduce.Hypothesis) bool {
+		namesClient := func(setting string) bool { return strings.HasPrefix(setting, "client=") }
+		return h.Fits && h.Fault == incident.FaultNetwork && !slices.ContainsFunc(h.Assumes, namesClient)
+	}
+	if len(r.Current) > 0 && slices.ContainsFunc(r.Hypotheses, keepsClientInNetworkLoss) && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
 		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
 	}
 	guessesRestore := func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "assumed" }
