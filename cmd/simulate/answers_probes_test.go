@@ -60,6 +60,17 @@ func TestTheOptionActsOnWhatFailsTheProbe(t *testing.T) {
 	}
 }
 
+func TestTuneDoesNotDenyTheTimeoutThatItAdvises(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("5/s"), fleetOf("librdkafka", 4, "8s", false)+`
+per-record = "5ms"
+pod = { kind = "deployment", liveness.poll-within = "1m" }`,
+		eventAt("3m", "stall", `who = "app-2"`, `for = "2h"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "a shorter poll interval may help", "Try max.poll.interval.ms=1m")
+}
+
 func TestReproduceNamesTheProbeWhenMembersKeepLeaving(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir(t.TempDir())

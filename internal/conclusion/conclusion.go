@@ -244,8 +244,15 @@ func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
 	return f.ID == string(answer.ShortenBatches) && r.Batch == 0
 }
 
-func shortensWork(f reproduce.Fix) bool {
-	return slices.Contains([]answer.FixID{answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords}, answer.FixID(f.ID))
+// cannotActOn reports whether the gain of a fix under a hypothesis must come from another fault of the same run.
+func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) bool {
+	switch answer.FixID(f.ID) {
+	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
+		return fault != incident.FaultSlow
+	case answer.LowerSession: // no session expires in an ordinary shutdown
+		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
+	}
+	return false
 }
 
 func tested(r *reproduce.Reproduction, id answer.FixID) bool {
@@ -390,13 +397,17 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			c.Signs = "duration of a batch or a callback"
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
-			if c.Best = r.BestFix(n); c.Best >= 0 && h.Fault != incident.FaultSlow && shortensWork(r.Fixes[c.Best]) {
+			if c.Best = r.BestFix(n); c.Best >= 0 && cannotActOn(r, r.Fixes[c.Best], h.Fault) {
 				c.Caveat = forAnotherFault
 			} else if c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}
 			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
-				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), answer.FindRestarts))
+				check := answer.FindRestarts
+				if c.Caveat == forAnotherFault {
+					check = answer.CheckRestarts
+				}
+				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), check))
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
 				if c.Repair = ""; firstDetail(r) == faultdetail.LateRejoin {

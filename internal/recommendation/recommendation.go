@@ -21,8 +21,9 @@ import (
 const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
 
 const (
-	measurePauses = "a shorter session timeout may help too, but measure your pauses first"
-	timeoutsFail  = "no safe change of the timeouts helps enough"
+	measurePauses  = "a shorter session timeout may help too, but measure your pauses first"
+	measureBatches = "a shorter poll interval may help too, but measure your batches first"
+	timeoutsFail   = "no safe change of the timeouts helps enough"
 )
 
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
@@ -139,7 +140,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		}
 		f.Title, f.Summary = "MEASURE FIRST", harm+" if "+guess.What+" is "+guess.Value+", as assumed"
 	case a.Hangs && a.Daily.Rated > 0:
-		f.Title, f.Summary = fixCause, "a shorter poll interval may help too, but measure your batches first"
+		f.Title, f.Summary = fixCause, measureBatches
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
 		f.Title, f.Summary = fixCause, timeoutsFail
 		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
@@ -179,6 +180,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if f.Level = answer.Good; a.KeptStatic {
 			f.Summary += "; to weigh dynamic membership too, give deployments and crashes a rate (per-day)"
 		}
+	}
+	if f.Summary == timeoutsFail && a.Better != nil && a.Better.ID == answer.LowerPoll {
+		f.Summary = measureBatches
 	}
 	if unknown != "" {
 		f.Summary += ", if " + unknown
