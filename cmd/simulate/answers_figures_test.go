@@ -1,6 +1,9 @@
 package main
 
 import (
+	"fmt"
+	"math"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -38,4 +41,36 @@ func TestASlowCallbackIsNoBatch(t *testing.T) {
 		wantNone(t, screenOf(t, "tune", "app.toml", "-q", "--verbose"), "A batch of over", "the longest batch", "Shorten the batch")
 	}
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "revoke callback")
+}
+
+func TestOldInstanceIDsAddNoDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	downtime := func(args ...string) (minutes float64) {
+		_, impact, _ := strings.Cut(flatOutput(args...), "Impact ")
+		if _, err := fmt.Sscan(impact, &minutes); err != nil {
+			t.Fatal(args, err)
+		}
+		return minutes
+	}
+	for size := 3; size <= testenv.Scale(5, 12); size++ {
+		saveLog(t, fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size),
+			fleetOf("java", size, "10s", true)+"\nconfig.session.timeout.ms = 120000\npod = {}",
+			eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+
+		if got, want := downtime("analyze", "server.log"), downtime("run", "app.toml", "--no-verify"); math.Abs(got-want) > want/10 {
+			t.Errorf("%d members: analyze estimates %v partition-minutes, and the run has %v", size, got, want)
+		}
+	}
+}
+
+func TestTheGainInACrashIsNoAdviceForADeployment(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 16 }]", fleetOf("kafka-python", 4, "0s", false),
+		eventAt("4m", "kill", `who = "app-1"`)+eventAt("12m", "stall", `who = "app-3"`, `for = "7m"`))
+
+	screen := flatOutput("reproduce", "server.log", "--incident", "2", "-o", "incident.toml")
+
+	wantAll(t, screen, "If deployment", "check for failed probes")
+	wantNone(t, screen, "If so, B")
 }

@@ -19,6 +19,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	unknownSize := make([]bool, len(all))
 	countsAll := isFrequent(headline) && headline.Rank == 0
 	othersConsume := countsAll && len(d.Stuck) == 0 && isCooperative(d.Group)
+	mostRunning := d.mostRunning()
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
@@ -32,7 +33,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group)
 		all[nearest].Unfinished = stillOpen
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
-			members := r.Members
+			members := min(r.Members, mostRunning)
 			if stillOpen && members <= 0 {
 				members = d.sizeBefore(r.At)
 				unknownSize[nearest] = members <= 0 && r.For() > d.stuckAfter
@@ -127,6 +128,15 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
 		}
 	}
+}
+
+// mostRunning bounds the size of a group whose static members get new instance IDs. Its generations also count the old ones.
+func (d *diagnoser) mostRunning() int {
+	renamed := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == incident.DetailRenamed })
+	if renamed == nil || d.Members <= 0 {
+		return math.MaxInt
+	}
+	return d.Members
 }
 
 // ownHarm is incident.Harm without the members that only waited. In a cooperative group, they keep consuming.
