@@ -132,8 +132,8 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 
 // mostRunning bounds the size of a group whose static members get new instance IDs. Its generations also count the old ones.
 func (d *diagnoser) mostRunning() int {
-	renamed := first(d.Faults, func(f *incident.Fault) bool { return f.Detail == incident.DetailRenamed })
-	if renamed == nil || d.Members <= 0 {
+	renamed := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Detail == incident.DetailRenamed })
+	if !renamed || d.Members <= 0 {
 		return math.MaxInt
 	}
 	return d.Members

@@ -23,7 +23,6 @@ const keepSettings, fixCause = "KEEP THE CURRENT SETTINGS", "FIX THE CAUSE"
 const (
 	measurePauses  = "a shorter session timeout may help too, but measure your pauses first"
 	measureBatches = "a shorter poll interval may help too, but measure your batches first"
-	timeoutsFail   = "no safe change of the timeouts helps enough"
 )
 
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
@@ -125,6 +124,14 @@ func returnsAtOnce(a *safety.Assessment) bool {
 	return a.Current.Lost > 0 && a.Current.Crash < answer.ShortestSession && a.Cause.Blame.Fault == answer.Crash && !a.HasUntestedLongSession()
 }
 
+// aboutTimeouts says what timeouts can do for a cause that needs another fix.
+func aboutTimeouts(a *safety.Assessment) string {
+	if a.Better != nil && a.Better.ID == answer.LowerPoll {
+		return measureBatches
+	}
+	return "no safe change of the timeouts helps enough"
+}
+
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f, unknown := finding(answer.Warn, keepSettings, "no safe change is worth making"), assumedSettings(a)
@@ -142,7 +149,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case a.Hangs && a.Daily.Rated > 0:
 		f.Title, f.Summary = fixCause, measureBatches
 	case needsOtherSetting(a), len(a.Incurable) > 0 && hasSeriousCause(a) && a.Cause.Problem() == string(answer.CrashLoop):
-		f.Title, f.Summary = fixCause, timeoutsFail
+		f.Title, f.Summary = fixCause, aboutTimeouts(a)
 		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
 			f.Summary = measurePauses
 		}
@@ -171,7 +178,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Title, f.Summary = fixCause, measurePauses
 		}
 	case a.Better != nil:
-		f.Summary = timeoutsFail
+		f.Summary = aboutTimeouts(a)
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case a.WaitsLongForCrashes:
@@ -180,9 +187,6 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if f.Level = answer.Good; a.KeptStatic {
 			f.Summary += "; to weigh dynamic membership too, give deployments and crashes a rate (per-day)"
 		}
-	}
-	if f.Summary == timeoutsFail && a.Better != nil && a.Better.ID == answer.LowerPoll {
-		f.Summary = measureBatches
 	}
 	if unknown != "" {
 		f.Summary += ", if " + unknown

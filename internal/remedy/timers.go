@@ -147,7 +147,8 @@ const (
 // Expose reads a fleet's faults from the scenario. Random lengths count with the given percentile.
 func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposure {
 	profile, c := Profile(f), &f.Plan.Config
-	batch, rebalance := FullBatch(s, f), f.Plan.RebalanceTimeout()
+	work := fullWork(s, f)
+	batch, rebalance := max(work, LongestCallback(f)), f.Plan.RebalanceTimeout()
 	x := Exposure{
 		Session: Timer{Key: KeyFor(f, SessionKey), Value: c.SessionTimeout, raisable: raisablePause},
 		Poll:    Timer{Key: profile.RebalanceTimeoutKey(), Value: rebalance, raisable: max(raisableStall, batch)},
@@ -160,7 +161,7 @@ func Expose(s *scenario.Scenario, f *scenario.Fleet, percentile float64) Exposur
 	}
 	x.Poll.Tolerates = max(0, rebalance-c.HeartbeatInterval)
 	silent := silentInHandler(f)
-	x.Repeated, x.Work = batch, fullWork(s, f)
+	x.Repeated, x.Work = batch, work
 	x.addBatch(batch, silent)
 	for _, p := range f.Pauses {
 		x.addPause(longestFreeze(p, c.HeartbeatInterval, percentile), scenario.Pause)
