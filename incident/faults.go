@@ -127,7 +127,7 @@ func (d FaultDetail) Title(k FaultKind) string {
 		return "deployment with new instance IDs"
 	case k == FaultDeployment && d == DetailStays, k == FaultRestart && (d == faultdetail.Filtered || d == faultdetail.Scheduled):
 		return "shutdown without LeaveGroup"
-	case k == FaultRestart && d == faultdetail.Loop:
+	case k == FaultRestart && (d == faultdetail.Loop || d == faultdetail.BusyLoop):
 		return "crash loop"
 	case k == FaultDeployment && d == faultdetail.Loop:
 		return "repeated restarts"

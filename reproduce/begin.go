@@ -38,6 +38,7 @@ type choices struct {
 	set        []setting // by --set
 
 	severalLate bool // see diagnosis.SeveralRejoinLate
+	busyLoop    bool // see diagnosis.BusyInLoop
 	pollLoop    bool // a client logs poll timeouts back to back
 }
 

@@ -77,9 +77,12 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			}
 			worst.Evidence += faultdetail.RuleOutCommits
 		}
+		var hint string
 		if len(all) == 0 && len(worst.Kinds) > 1 {
-			hint := cmp.Or(diagnosis.LongSession(g, &worst), diagnosis.MayHaveStalled(g, &worst))
-			worst.Evidence = strings.TrimSpace(worst.Evidence + " " + hint)
+			hint = diagnosis.Hint(g, &worst)
+			if long := diagnosis.LongSession(g, &worst); long != "" || hint == diagnosis.StaticStall || hint == diagnosis.StaticExpiry {
+				worst.Evidence = strings.TrimSpace(worst.Evidence + " " + cmp.Or(long, diagnosis.StaticStall))
+			}
 		}
 		harmless := o.Assume == "" && len(all) > 0 && len(all[0].Faults) == 1 && briefBesideRemoval(s.story.ranked, same)
 		if harmless || len(all) > 0 && len(all[0].Faults) > 1 && incident.Harm(same) < 0 { // a healthy group has such waits too
@@ -91,13 +94,16 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
 		var sharedKill string
-		if len(all) == 0 {
-			sharedKill = diagnosis.RestartedTogether(g, &same[0])
+		if len(all) == 0 && diagnosis.RemovedWithMost(g, &same[0]) && diagnosis.Hint(g, &same[0]) == diagnosis.RestartedTogether {
+			sharedKill = diagnosis.RestartedTogether
 		}
+		busy := diagnosis.BusyInLoop(g, &worst)
 		first, rest, _ := strings.Cut(worst.Evidence, ". ") // a full screen omits the last sentences
 		switch onlySlow := slices.Equal(worst.Kinds, []incident.FaultKind{incident.FaultSlow}); {
 		case len(all) == 0 && worst.Detail == incident.DetailStays && diagnosis.ClosesConsumers(g):
 			worst.Detail = faultdetail.ClosedLate
+		case busy != "":
+			worst.Detail, worst.Evidence = faultdetail.BusyLoop, worst.Evidence+" "+busy
 		case worst.Detail == faultdetail.Loop && sharedKill != "":
 			worst.Evidence += " " + sharedKill
 		case worst.Detail != incident.NoDetail:
@@ -109,7 +115,7 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 			worst.Detail = faultdetail.AfterRestart
 		case sharedKill != "":
 			worst.Detail, worst.Evidence = faultdetail.SharedKill, first+". "+sharedKill
-		case len(all) == 0 && g.Consumer && worst.Successor != worst.Member && rest != "" && diagnosis.ExpiredTogether(g, &worst):
+		case g.Consumer && worst.Successor != worst.Member && rest != "" && hint == diagnosis.ExpiredTogether:
 			worst.Evidence = first + ". Others expired with it, so check for a shared node or network. " + rest
 		case onlySlow && t.longBackOff():
 			worst.Detail = faultdetail.BackOff

@@ -115,7 +115,7 @@ func (d *draft) placeEnd(l, next *life) {
 			a.at = max(a.at, s.at(l.active)+justTime)
 		}
 	}
-	if d.hangs(l) {
+	if d.hangs(l) || d.mayBeBusy(l) && s.deaf(l) > d.fleetOf(l.process).duration(sessionTimeout) {
 		stall := d.faultAct(incident.FaultSlow, l.fault, l.process)
 		stall.at = s.beforePhase(max(s.before(l.until, logs.Preparing), 0))
 		stall.lasts, stall.guessed = max(a.at-stall.at, 0)+time.Second, true

@@ -136,7 +136,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if renamed := len(worst) > 0 && worst[0][0].Detail == incident.DetailRenamed; renamed && p.ID == answer.Cooperative {
 			continue
 		}
-		if cannotClose := hangs && len(drafts) == 1; cannotClose && p.ID == answer.CloseOnExit {
+		if cannotClose := hangs && len(drafts) == 1 || drafts[0].choices.busyLoop; cannotClose && p.ID == answer.CloseOnExit {
 			continue
 		}
 		fix := Fix{Title: p.Title, Outcomes: slices.Clone(current), minor: len(worst) > 1 && !addresses(&p, worst[0])}

@@ -223,6 +223,11 @@ func (d *draft) fate(l *life) incident.FaultKind {
 	return incident.FaultCrash
 }
 
+// mayBeBusy reports whether a member of a crash loop may have sent heartbeats without polling until it was killed.
+func (d *draft) mayBeBusy(l *life) bool {
+	return d.choices.busyLoop && l.end == expired && !transient(d.fate(l))
+}
+
 // hangs reports whether a member stops polling in this draft, and is killed while a rebalance waits for it.
 func (d *draft) hangs(l *life) bool {
 	return l.fault != nil && l.fault.Detail == faultdetail.Hung && d.choices.pick(l.fault) == incident.FaultSlow

@@ -87,6 +87,7 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 	}
 	c.severalLate = diagnosis.SeveralRejoinLate(g)
 	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
+	c.busyLoop = slices.ContainsFunc(faults, func(f incident.Fault) bool { return diagnosis.BusyInLoop(g, &f) != "" })
 	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)
 	if sizeChange.Detail == incident.DetailAutoscaled {

@@ -118,11 +118,6 @@ func (d *draft) session(f *fleet, heartbeat time.Duration) setting {
 	candidates := slices.Concat([]time.Duration{10 * time.Second, 30 * time.Second}, usualSessions)
 	stable.Sort(candidates, func(x, y time.Duration) int { return fitting(silences, y, heartbeat) - fitting(silences, x, heartbeat) })
 	value := within.choose(append([]time.Duration{cmp.Or(d.choices.session, usual), usual}, candidates...)...)
-	// A probe may have killed a busy member that still sent heartbeats, so a long wait does not prove a long session.
-	inLoop := func(l *life) bool { return l.fault != nil && l.fault.Detail == faultdetail.Loop }
-	if value > 2*usual && slices.ContainsFunc(lives, inLoop) {
-		b.least = min(b.least, usual)
-	}
 	return b.setting(sessionTimeout, value, usual)
 }
 
@@ -150,7 +145,7 @@ func (d *draft) boundSession(b *bounds, l *life, heartbeat time.Duration) (known
 	if l.assigns() && known > 0 && s.events[heard].Kind == logs.Completing { // it was silent from then on
 		b.atLeast(known - heartbeat)
 	}
-	if !d.hangs(l) {
+	if !d.hangs(l) && !d.mayBeBusy(l) {
 		b.atLeast(s.deaf(l) - heartbeat)
 	}
 	switch facts := s.factsOf(l.process); {

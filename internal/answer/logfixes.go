@@ -6,6 +6,7 @@ const IfBusy = " if the consumer was busy, not blocked"
 // Problems that only logs show.
 var (
 	CheckRestarts      = define("check-restarts", "If no deployment was running, check for failed probes, crash loops and autoscaling", "")
+	FitProbe           = define("fit-probe", "If a liveness probe killed busy consumers, shorten the batches or relax the probe", "")
 	KeepConsumer       = define("keep-consumer", "Keep one long-lived consumer, and look for code that keeps creating new ones", "")
 	PauseInsteadOfStop = define("pause-instead-of-stop", "Pause and resume the consumer in place of stopping it, which avoids the rebalances", "")
 	ReachBrokers       = define("reach-brokers",

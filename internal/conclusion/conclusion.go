@@ -106,6 +106,8 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
 		a.Withheld = "Spring closes the consumer already, but only after the listener returns."
 		return a
+	case firstDetail(r) == faultdetail.BusyLoop:
+		a.Withheld = answer.Describe(clientOf(r), answer.FitProbe)[0].Change + "."
 	case firstDetail(r) == faultdetail.ClosedLate:
 		a.Withheld = "Other members did leave, so the application closes its consumers. The settings above only shorten the wait."
 	case firstDetail(r) == faultdetail.SharedKill && r.Fixes[0].ID == string(answer.Static):

@@ -29,7 +29,7 @@ func (d *diagnoser) explain(f *incident.Fault, c *incident.Cause, blocking bool)
 		d.noteSharedStall(&e, f)
 	}
 	hint := d.hint(f)
-	urgent := hint == expiredTogether || hint == restartedTogether && e.Candidates != nil
+	urgent := hint == ExpiredTogether || hint == RestartedTogether && e.Candidates != nil
 	if first, rest, ok := strings.Cut(e.Cause, ". "); ok && urgent { // a full screen omits the last sentences
 		e.Cause = first + ". " + hint + " " + rest
 	} else if hint != "" {
@@ -173,12 +173,12 @@ func MissedTogether(g *incident.Group, f *incident.Fault) bool {
 	timedOut := f.Symptom == incident.SymptomNotRejoined &&
 		slices.ContainsFunc(g.Faults, func(o incident.Fault) bool { return o.Symptom == f.Symptom && o.At == f.At && o.Member != f.Member })
 	gaveUp := f.Symptom == incident.SymptomExpired && f.Successor != "" && f.Until < f.At &&
-		slices.Contains(f.Kinds, incident.FaultNetwork) && removedWithMost(g, f)
+		slices.Contains(f.Kinds, incident.FaultNetwork) && RemovedWithMost(g, f)
 	return (timedOut || gaveUp) && !g.Consumer && len(g.Clients) == 0
 }
 
-// removedWithMost reports whether most members of a group were removed at about the time of a fault.
-func removedWithMost(g *incident.Group, f *incident.Fault) bool {
+// RemovedWithMost reports whether most members of a group were removed at about the time of a fault.
+func RemovedWithMost(g *incident.Group, f *incident.Fault) bool {
 	n := 0
 	for i := range g.Faults {
 		if removal(&g.Faults[i]) && g.Faults[i].At.Sub(f.At).Abs() < aftermath {

@@ -39,6 +39,9 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	if f.Detail == faultdetail.SlowShutdown {
 		return d.client.fixes(answer.FinishListener)
 	}
+	if kind == incident.FaultRestart && BusyInLoop(d.Group, f) != "" {
+		return d.client.fixes(answer.FindCrash, answer.FitProbe)
+	}
 	if f.Detail == faultdetail.RareHeartbeats {
 		fixes := d.client.fixes(answer.MoreHeartbeats, answer.RepairNetwork)
 		fixes[0].Cost = "If it is that low already, heartbeats are being lost"

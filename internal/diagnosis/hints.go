@@ -13,12 +13,13 @@ import (
 	"simulate/sim/metrics"
 )
 
+// These are results of Hint.
 const (
-	staticStall     = "A static member also expires if it stops polling."
-	staticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
-	expiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
+	StaticStall     = "A static member also expires if it stops polling."
+	StaticExpiry    = "A static member also expires if it stops polling, shuts down, or restarts with a new group.instance.id."
+	ExpiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
 
-	restartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node or a probed dependency."
+	RestartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node or a probed dependency."
 )
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
@@ -27,13 +28,16 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	if f.Detail == incident.NoDetail && d.failedToLeave(f) {
 		return "Other members did leave, so this one crashed, or was hung or cut off when it had to stop."
 	}
+	if busy := BusyInLoop(d.Group, f); busy != "" {
+		return busy
+	}
 	replacedAhead := f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultRestart && f.Successor != "" && f.Until < f.At
 	restarted := slices.Equal(f.Kinds, kinds{incident.FaultRestart}) || replacedAhead
 	if (f.Detail == incident.NoDetail || f.Detail == faultdetail.Loop) && restarted && d.expiredWithOthers(f) {
-		return restartedTogether
+		return RestartedTogether
 	}
 	if f.Detail == incident.DetailRetired && f.Kinds[0] != incident.FaultDeployment {
-		return staticExpiry
+		return StaticExpiry
 	}
 	if f.Detail == faultdetail.Absent {
 		return ""
@@ -52,7 +56,7 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	switch returned := d.returnedUnevicted(f); {
 	// Under the classic protocol, the fault's evidence says so.
 	case f.UsesConsumerProtocol() && f.Detail != incident.DetailStays && d.expiredWithOthers(f):
-		return expiredTogether
+		return ExpiredTogether
 	case returned > 0:
 		return capitalized(metrics.Plural(returned, "other client")) + " took a new member ID soon afterwards, so the log " +
 			"may lack further evictions. Check what they share: a node, a zone or the network."
@@ -62,36 +66,50 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 		f.Kinds[0] == incident.FaultDeployment && m.Instance != "":
 		return ""
 	case m.Instance != "" && f.Successor == "":
-		return staticExpiry
+		return StaticExpiry
 	case m.Instance != "":
-		return staticStall
+		return StaticStall
 	case f.Handler && f.Successor == "" && d.expiredWithOthers(f) && f.Detail == incident.NoDetail:
-		return expiredTogether
+		return ExpiredTogether
 	case f.Handler:
 		return "In kafkajs, aiokafka and ruby-kafka, a slow handler also stops heartbeats."
 	}
 	return ""
 }
 
-// RestartedTogether returns what to check if most members expired and restarted together with that of a fault, or "".
-func RestartedTogether(g *incident.Group, f *incident.Fault) string {
-	if removedWithMost(g, f) && newDiagnoser(g, incident.Options{}).hint(f) == restartedTogether {
-		return restartedTogether
+// BusyInLoop returns the evidence that the members of a crash loop had stopped polling before they were killed, or "".
+// A member that blocks a rebalance for longer than its session lasts is still sending heartbeats.
+func BusyInLoop(g *incident.Group, f *incident.Fault) string {
+	inLoop := func(o *incident.Fault) bool {
+		return o.Detail == faultdetail.Loop && o.Symptom == incident.SymptomExpired && !o.UsesConsumerProtocol()
 	}
-	return ""
+	if !inLoop(f) {
+		return ""
+	}
+	var wait time.Duration
+	for i := range g.Faults {
+		o := &g.Faults[i]
+		if !inLoop(o) {
+			continue
+		}
+		// A stale member outlives the join of its replacement by at most one session.
+		if o.Timeout > answer.DefaultSession || o.Until != logs.NoTime && o.At.Sub(o.Until) > answer.DefaultSession {
+			return ""
+		}
+		if r := rebalanceAt(g, o.At); r != nil && o.Since <= r.At {
+			wait = max(wait, o.At.Sub(r.At))
+		}
+	}
+	if wait < answer.DefaultSession*3/2 {
+		return ""
+	}
+	return "A rebalance waited " + rounded.Duration(wait) + " for one: unless its session timeout is that long, " +
+		"it was busy or hung before it was killed."
 }
 
-// ExpiredTogether reports whether analyze points to what the member of an undecided fault shares with others.
-func ExpiredTogether(g *incident.Group, f *incident.Fault) bool {
-	return newDiagnoser(g, incident.Options{}).hint(f) == expiredTogether
-}
-
-// MayHaveStalled says that a stall fits the expiry of a static member, if analyze says so. Otherwise it returns "".
-func MayHaveStalled(g *incident.Group, f *incident.Fault) string {
-	if hint := newDiagnoser(g, incident.Options{}).hint(f); hint == staticStall || hint == staticExpiry {
-		return staticStall
-	}
-	return ""
+// Hint returns the sentence that analyze adds to the evidence of a fault, or "".
+func Hint(g *incident.Group, f *incident.Fault) string {
+	return newDiagnoser(g, incident.Options{}).hint(f)
 }
 
 // offerMove adds a coordinator move to the candidates of a late rejoin that follows a load.

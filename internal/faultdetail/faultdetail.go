@@ -72,6 +72,9 @@ const Batches = OnAssign - 1
 // RareHeartbeats marks sessions that time out back to back, although the consumer can join each time.
 const RareHeartbeats = Batches - 1
 
+// BusyLoop marks a crash loop whose members had stopped polling. Only the causes of a reproduction have it.
+const BusyLoop = RareHeartbeats - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
