@@ -128,7 +128,7 @@ func (s *Search) warnOfBatch(best *candidate, x *remedy.Exposure) {
 	longest := "the longest " + name + " (" + remedy.Span(batch.Round(time.Second)) + ")"
 	if batch > kafka.NewMemberTimeout && !f.Plan.Config.ConsumerProtocol {
 		shorten := "Shorten the " + name
-		if client := remedy.Profile(f); s.blames(answer.SlowBatch) && client.Has(remedy.RecordsKey) {
+		if client := remedy.Profile(f); x.Work >= batch && s.blames(answer.SlowBatch) && client.Has(remedy.RecordsKey) {
 			shorten += " with a lower " + client.OwnName(remedy.RecordsKey)
 		}
 		s.report.Warnings = append(s.report.Warnings, "A rebalance waits for "+longest+", and the coordinator drops a new member "+

@@ -68,7 +68,8 @@ per-record = "5ms"
 pod = { kind = "deployment", liveness.poll-within = "1m" }`,
 		eventAt("3m", "stall", `who = "app-2"`, `for = "2h"`))
 
-	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "a shorter poll interval may help", "Try max.poll.interval.ms=1m")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"),
+		"a shorter poll interval may help", "Stall, ended by a liveness probe (app-2)", "Try max.poll.interval.ms=1m")
 }
 
 func TestReproduceNamesTheProbeWhenMembersKeepLeaving(t *testing.T) {
@@ -110,4 +111,62 @@ pod = { startup.failures = 30, liveness = { period = "5s", failures = 2 } }`,
 	for _, screen := range []string{flatOutput("analyze", "server.log"), flatOutput("reproduce", "server.log", "-o", "incident.toml")} {
 		wantAll(t, screen, "app-2 shut down 3 times", "liveness probe")
 	}
+}
+
+const withBacklog = `duration = "25m"
+topic = [{ name = "t", partitions = 12, rate = "10/s", backlog = 20000 }]`
+
+// killedInBatches returns a fleet whose full batches outlast its liveness probe.
+func killedInBatches(count, pollWithin int) string {
+	return fleetOf("java", count, "8s", false) + fmt.Sprintf(`
+per-record = "400ms"
+config.auto.offset.reset = "earliest"
+pod.liveness = { initial-delay = "30s", poll-within = "%ds" }`, pollWithin)
+}
+
+func TestABusyMemberIsNoSignOfALongSession(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	draw := rand.New(rand.NewPCG(35, 13))
+	for range 5 {
+		fleet := killedInBatches(3+draw.IntN(4), 20+draw.IntN(40))
+		saveLog(t, withBacklog, fleet, "")
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "busy or hung", "relax the probe")
+		screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+		wantAll(t, screen, "session.timeout.ms=45s", "relax the probe")
+		wantNone(t, screen, "close the consumer")
+	}
+}
+
+func TestALongSessionIsNoSignOfABusyMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, session := range []int{45, 60, 90, 120, 180} {
+		saveLog(t, `duration = "25m"`+"\ntopic = [{ name = \"t\", partitions = 12 }]",
+			fleetOf("java", 4, "8s", false)+fmt.Sprintf("\nconfig.session.timeout.ms = %d000", session),
+			eventAt("2m", "restart", `who = "app-2"`, "graceful = false", `down = "10s"`, `every = "4m"`, "times = 5"))
+
+		screen := flatOutput("analyze", "server.log")
+		wantAll(t, screen, "Crash loop")
+		wantNone(t, screen, "busy")
+	}
+}
+
+func TestAProbeLoopComesBeforeAnOverload(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for count := 1; count <= testenv.Scale(2, 3); count++ {
+		saveApp(t, withBacklog, killedInBatches(count, 30), "")
+
+		wantAll(t, screenOf(t, "run", "app.toml"), "REBALANCE LOOP", "overload", "--set-b fleet.app.config.max.poll.records=")
+		wantAll(t, flatOutput("run", "app.toml", "--set", "fleet.app.config.max.poll.records=20"), "LAG GROWING")
+	}
+}
+
+func TestAnEarlyProbeStatesItsRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("java", 3, "1m", false)+"\npod.liveness = {}", "\n[[expect]]\nthat = \"probe_restarts(app) == 21\"")
+
+	screen := flatOutput("run", "app.toml")
+	wantAll(t, screen, "PROBE TOO EARLY", "21 restarts by a probe")
+	wantNone(t, screen, "FAILED")
 }

@@ -236,9 +236,10 @@ func (g *group) overran(fault *harm.Fault) *answer.Finding {
 	return f
 }
 
-// repeatsBatches reports whether the poll timeouts of static members keep the group from making progress.
+// repeatsBatches reports whether a probe's restarts or static members' poll timeouts keep the group from making progress.
 func (g *group) repeatsBatches(fault *harm.Fault) bool {
-	return len(fault.Overruns) > len(fault.Removals)+1 && impact.Stalled(g.Group, g.report.At)
+	repeats := len(fault.Overruns) > len(fault.Removals)+1 || g.probeLoop(fault) != nil
+	return repeats && impact.Stalled(g.Group, g.report.At)
 }
 
 // removal explains why a member timed out.

@@ -16,8 +16,8 @@ import (
 	"simulate/sim/wire"
 )
 
-// earlyProbe reports a liveness probe that gives up before the application has booted. The summary does not list a
-// probe's restarts, so the finding rests on the settings.
+// earlyProbe reports a liveness probe that gives up before the application has booted. The finding rests on the
+// settings, because a run with few starts may have no slow boot.
 func (g *group) earlyProbe() *answer.Finding {
 	for _, fleet := range g.fleets {
 		if fleet.Pod == nil || cmp.Or(fleet.Pod.Startup, fleet.Pod.Liveness) == nil || fleet.Count == 0 {
@@ -38,12 +38,16 @@ func (g *group) earlyProbe() *answer.Finding {
 			level, kills = answer.Bad, "kills each pod"
 		}
 		brief := probe + " " + kills + " of " + textfmt.Short(fleet.Name) + " during boot"
-		return &answer.Finding{
+		f := &answer.Finding{
 			Level: level, Title: "PROBE TOO EARLY", Summary: "the " + brief, Brief: brief,
 			Cause: []string{"A pod takes about " + textfmt.Duration(boot.Quantile(0.5)) + " to boot. The " + probe + " reaches its failure threshold after " +
 				textfmt.Duration(earliest) + " to " + textfmt.Duration(latest) + "."},
 			Fixes: g.fixes(nil, fix), Blame: &answer.Blame{Fault: answer.LivenessProbe},
 		}
+		if g.ProbeRestarts > 0 {
+			f.Cause = append(f.Cause, "The run has "+metrics.Plural(g.ProbeRestarts, "restart")+" by a probe.")
+		}
+		return f
 	}
 	return nil
 }

@@ -65,6 +65,10 @@ func RootCause(r *runner.Report, name string) *answer.Finding {
 	if keptFromForming := !g.Assigned && lead.Blame != nil; !blamed && !keptFromForming || lead.Level == answer.Good {
 		return nil
 	}
+	if during := lead.Blame.During; during != "" && a.Others != "" { // it is part of the cause
+		isCause := func(f answer.Finding) bool { return f.Blame != nil && f.Blame.Fault == during }
+		a.Others = otherFaults(slices.DeleteFunc(slices.Clone(a.Findings), isCause))
+	}
 	lead.Fixes, lead.Besides = slices.DeleteFunc(lead.Fixes, remedy.IsTuned), a.Others
 	shown := 1
 	// Tune does not vary the grace period or the group, and a confirmation is no fix yet.

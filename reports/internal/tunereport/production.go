@@ -75,6 +75,9 @@ func cause(a *safety.Assessment) string {
 		return ""
 	}
 	text := textfmt.Capital(phrase.BlameWords(f.Blame)) + "."
+	if during := f.Blame.During; during != "" {
+		text = textfmt.Capital(during.Name()) + ", ended by a " + phrase.BlameWords(f.Blame) + "."
+	}
 	for _, fix := range f.Fixes {
 		text += " " + phrase.FixWords(fix)
 	}
