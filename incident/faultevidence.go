@@ -248,7 +248,8 @@ func (g *group) faults(f *Fold) []Fault {
 	noteCrashLoops(all)
 	c.noteSharedClientIDs(all)
 	noteFailedWrites(all, g.causes.failedWrites)
-	c.noteSlowHandlers(all, g.course.rounds.list())
+	rounds := g.course.rounds.list()
+	c.noteSlowHandlers(all, rounds)
 	c.noteOverruns(all)
 	c.noteLateExpiries(all)
 	c.noteStaticLoops(all)
@@ -257,7 +258,7 @@ func (g *group) faults(f *Fold) []Fault {
 	noteSharedExpiry(all)
 	doubtLongPauses(all)
 	c.noteSlowCallbacks(all)
-	c.noteRebalanceWork(all, g.course.rounds.list(), g.course.assignments == assignmentsLogged)
+	c.noteRebalanceWork(all, rounds, g.course.assignments == assignmentsLogged)
 	c.noteUnloggedLoad(all)
 	c.noteOpenJoin(all)
 	c.noteHiddenEvictions(all, g.course.assignments == assignmentsLogged)
@@ -307,7 +308,7 @@ func (g *group) faults(f *Fold) []Fault {
 			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)
 		}
 		if !all[i].UsesConsumerProtocol() && all[i].Detail != faultdetail.OnAssign {
-			all[i].others = max(1, g.members-1)
+			all[i].others = max(1, g.members-1, sizeDuringWait(rounds, &all[i])-1)
 		}
 	}
 	sharePollInterval(all)

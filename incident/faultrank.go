@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"simulate/incident/logs"
@@ -80,6 +81,19 @@ func Harm(faults []Fault) float64 {
 		}
 	}
 	return sum
+}
+
+// sizeDuringWait returns the size of a group while it waited for the member of a fault, or 0. Of the generations before and
+// after the wait it takes the smaller, because either can count stale members.
+func sizeDuringWait(rounds []round, f *Fault) int {
+	if f.blocked == 0 && f.Symptom != SymptomLateJoin {
+		return 0
+	}
+	i := sort.Search(len(rounds), func(i int) bool { return rounds[i].At > f.At }) - 1
+	if i < 1 {
+		return 0
+	}
+	return min(rounds[i-1].Members, rounds[i].Members)
 }
 
 // idle estimates how long a member consumed nothing before a timeout removed it.

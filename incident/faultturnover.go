@@ -54,7 +54,11 @@ func concludeTurnover(expiries []*Fault, replaced int) {
 				f.Successor, f.Until = "", logs.NoTime
 			}
 			f.Evidence = fmt.Sprintf("%d members were replaced in turn, and %d expired without LeaveGroup.", replaced, len(expiries))
-			f.conclude("Probably a deployment ended them before they closed. OOM kills and failed liveness probes look alike.", FaultRestart)
+			why := "Probably a deployment ended them before they closed."
+			if f.behaviour().StaysOnClose {
+				why = "It was probably a deployment: Streams does not leave on close."
+			}
+			f.conclude(why+" OOM kills and failed liveness probes look alike.", FaultRestart)
 			f.Detail, f.Handler, f.Also = DetailStays, false, []FaultKind{FaultCrash, FaultNetwork, FaultPause}
 		}
 	}

@@ -19,7 +19,6 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	unknownSize := make([]bool, len(all))
 	countsAll := isFrequent(headline) && headline.Rank == 0
 	othersConsume := countsAll && len(d.Stuck) == 0 && isCooperative(d.Group)
-	mostRunning := d.mostRunning()
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		nearest, gap := nearestFault(faults, r.At)
@@ -33,7 +32,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group)
 		all[nearest].Unfinished = stillOpen
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
-			members := min(r.Members, mostRunning)
+			members := d.running(r)
 			if stillOpen && members <= 0 {
 				members = d.sizeBefore(r.At)
 				unknownSize[nearest] = members <= 0 && r.For() > d.stuckAfter
@@ -130,13 +129,21 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	}
 }
 
-// mostRunning bounds the size of a group whose static members get new instance IDs. Its generations also count the old ones.
-func (d *diagnoser) mostRunning() int {
-	renamed := slices.ContainsFunc(d.Faults, func(f incident.Fault) bool { return f.Detail == incident.DetailRenamed })
-	if !renamed || d.Members <= 0 {
-		return math.MaxInt
+// running returns the members of a rebalance without the stale ones that a deployment with new instance IDs leaves behind.
+// The generation after the last of those evictions counts only running members.
+func (d *diagnoser) running(r *incident.Rebalance) int {
+	const longestSession = 10 * time.Minute
+	lastEviction := r.Until
+	for i := range d.Faults {
+		if f := &d.Faults[i]; f.Detail == incident.DetailRenamed && f.At.Sub(lastEviction) <= longestSession {
+			lastEviction = max(lastEviction, f.At)
+		}
 	}
-	return d.Members
+	if lastEviction == r.Until {
+		return r.Members
+	}
+	clean := first(d.Rebalances, func(o *incident.Rebalance) bool { return o.Until >= lastEviction && o.Members > 0 })
+	return min(r.Members, cmp.Or(clean, r).Members)
 }
 
 // ownHarm is incident.Harm without the members that only waited. In a cooperative group, they keep consuming.
