@@ -45,6 +45,7 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 }
 
 // untunedAdvice returns the option that run says to try, unless the search has tested it. It returns nil if there is none.
+// It also replaces the fixes of the cause if the options' runs reject one.
 func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runner.Option {
 	isUntuned := func(id answer.FixID) bool {
 		// The search tests no poll interval for a scripted hang, and no batch below the size that the limits call for.
@@ -73,13 +74,27 @@ func (s *Search) untunedAdvice(ctx context.Context, a *safety.Assessment) *runne
 		return nil
 	}
 	for _, group := range verdict.Of(run).Groups {
-		if group.Name == g.Name && group.Try >= 0 {
+		if group.Name != g.Name {
+			continue
+		}
+		// The cause got its fixes before any was tested.
+		if weighed := verdict.RootCause(run, g.Name); weighed != nil && len(weighed.Fixes) > 0 && withdraws(&group, a.Cause.Fixes) {
+			a.Cause.Fixes = weighed.Fixes
+		}
+		if group.Try >= 0 {
 			if o := &run.Advice.Group(g.Name).Options[group.Try]; isUntuned(o.ID) {
 				return o
 			}
 		}
 	}
 	return nil
+}
+
+// withdraws reports whether the answer of run lacks one of some fixes.
+func withdraws(g *answer.Group, fixes []answer.Fix) bool {
+	return slices.ContainsFunc(fixes, func(fix answer.Fix) bool {
+		return !slices.ContainsFunc(g.Findings, func(f answer.Finding) bool { return f.Advises(fix.ID) })
+	})
 }
 
 // loadWith reads the scenario with changes in the form KEY=VALUE.

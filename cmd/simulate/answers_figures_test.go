@@ -43,22 +43,30 @@ func TestASlowCallbackIsNoBatch(t *testing.T) {
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "revoke callback")
 }
 
+// figureAfter returns the number that follows a label in the output of a command.
+func figureAfter(t *testing.T, label string, args ...string) (figure float64) {
+	t.Helper()
+	_, rest, _ := strings.Cut(flatOutput(args...), label+" ")
+	if _, err := fmt.Sscan(rest, &figure); err != nil {
+		t.Fatal(args, err)
+	}
+	return figure
+}
+
 func TestOldInstanceIDsAddNoDowntime(t *testing.T) {
 	t.Chdir(t.TempDir())
-	downtime := func(args ...string) (minutes float64) {
-		_, impact, _ := strings.Cut(flatOutput(args...), "Impact ")
-		if _, err := fmt.Sscan(impact, &minutes); err != nil {
-			t.Fatal(args, err)
-		}
-		return minutes
-	}
 	for size := 3; size <= testenv.Scale(5, 12); size++ {
-		saveLog(t, fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size),
-			fleetOf("java", size, "10s", true)+"\nconfig.session.timeout.ms = 120000\npod = {}",
-			eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+		head := fmt.Sprintf("duration = \"20m\"\ntopic = [{ name = \"t\", partitions = %d }]", size)
+		fleet := fleetOf("java", size, "10s", true) + "\nconfig.session.timeout.ms = 120000\npod = {}"
+		rollout := eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`)
+		saveApp(t, head, fleet, rollout)
+		want := figureAfter(t, "Impact", "run", "app.toml", "--no-verify")
 
-		if got, want := downtime("analyze", "server.log"), downtime("run", "app.toml", "--no-verify"); math.Abs(got-want) > want/10 {
-			t.Errorf("%d members: analyze estimates %v partition-minutes, and the run has %v", size, got, want)
+		for _, later := range []string{"", eventAt("11m", "scale", `who = "app"`, "to = 2")} {
+			saveLog(t, head, fleet, rollout+later)
+			if got := figureAfter(t, "Impact", "analyze", "server.log"); math.Abs(got-want) > want/10 {
+				t.Errorf("%d members, then %q: analyze estimates %v partition-minutes, and the run has %v", size, later, got, want)
+			}
 		}
 	}
 }
@@ -73,4 +81,47 @@ func TestTheGainInACrashIsNoAdviceForADeployment(t *testing.T) {
 
 	wantAll(t, screen, "If deployment", "check for failed probes")
 	wantNone(t, screen, "If so, B")
+}
+
+func TestTuneWithdrawsAFixThatRunRejects(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"90/s\" }]", fleetOf("librdkafka", 5, "8s", false)+`
+per-record = "50ms"
+on-revoke = "3s"
+on-assign = "5s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 16, lag = 100, stabilization = "30s" }`, "")
+
+	for _, command := range []string{"run", "tune"} {
+		screen := screenOf(t, command, "app.toml", "-q")
+		wantAll(t, screen, "a longer stabilization window")
+		wantNone(t, screen, "Raise the autoscaler's minimum", "Whether it also saves downtime")
+	}
+}
+
+func TestWaitingOutAStallIsNotRecommended(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, protocol := range []string{"classic", "consumer"} {
+		saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"40/s\" }]",
+			fleetOf("spring", 4, "0s", false)+fmt.Sprintf("\nper-record = \"15ms\"\nconfig.group.protocol = %q", protocol),
+			eventAt("9m", "stall", `who = "app"`, `for = "7m"`))
+
+		screen := screenOf(t, "tune", "app.toml", "-q")
+		wantAll(t, screen, "FIX THE CAUSE")
+		wantNone(t, screen, "--apply")
+	}
+}
+
+func TestAnOutageDoesNotSizeTheSessionForBriefFaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, verb := range []string{"pause", "drop"} {
+		for _, outage := range []string{`for = "150s"`, `for = "6m"`} {
+			saveApp(t, twelveMinutes, fleetOf("java", 6, "0s", false)+"\nconfig.session.timeout.ms = 10000",
+				eventAt("1m", verb, `who = "app-5"`, outage)+eventAt("2m", verb, `who = "app-1"`, `for = "14s"`, `every = "2m"`, "times = 5"))
+
+			wantAll(t, screenOf(t, "run", "app.toml"), ") session.timeout.ms=45s")
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -41,14 +42,15 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		} else {
 			silence = max(silence, z.Session.Longest())
 		}
-		p := z.longerSession(silence)
+		brief := z.longestBesideOutage()
+		p := z.longerSession(cmp.Or(brief, silence))
 		if z.Subject.Client().Probed {
 			p = p.withProbe("session", z.relaxProbe(p.size, p.size))
 		}
 		if z.Fault == answer.SlowAssignor && fault.Longest() > slowestAssignor {
 			p.Undecided = "Every rebalance then waits for the assignor, also after a crash."
 		}
-		p.WaitsOut = z.Outage && z.Fault != answer.SlowBatch // a batch is work, and no outage
+		p.WaitsOut = z.Outage && brief == 0 && z.Fault != answer.SlowBatch // a batch is work, and no outage
 		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
 	case answer.LowerSession:
 		d := z.leastSession(z.fleet)
@@ -116,6 +118,20 @@ func (z *sizer) longestSilence() (longest time.Duration) {
 		}
 	}
 	return max(longest, others.Longest())
+}
+
+// longestBesideOutage returns the longest of the brief interruptions that evicted a member, if the fault also has an outage.
+// Otherwise it returns 0. The outage should fail over, so it must not size the timeout.
+func (z *sizer) longestBesideOutage() (longest time.Duration) {
+	if !z.Outage || z.Fault != answer.Pause && z.Fault != answer.Network {
+		return 0
+	}
+	for _, r := range z.Subject.Fault.Removals {
+		if r.Healthy && r.Of.Verb != string(scenario.Delay) && r.Of.For() <= raisablePause {
+			longest = max(longest, r.Of.For())
+		}
+	}
+	return longest
 }
 
 // longerSession proposes the session timeout that outlasts a silence.

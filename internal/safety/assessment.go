@@ -86,11 +86,11 @@ func (a *Assessment) WorsensCause() bool {
 		a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
 }
 
-// WaitsOutStall reports whether the chosen poll interval trades the evictions in a scripted stall for more downtime. That is
+// WaitsOutStall reports whether the chosen poll interval ends the evictions in a scripted stall, but not its downtime. That is
 // right only if the stall is slow work, which the scenario does not say. a may be nil.
 func (a *Assessment) WaitsOutStall() bool {
 	return a.IsDaily() && a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) &&
-		a.Daily.Rated == 0 && a.Daily.Chosen > a.Daily.Current
+		a.Daily.Rated == 0 && a.Daily.Chosen > a.Daily.Current*9/10
 }
 
 // IsMinor reports whether the chosen settings only save a few seconds a day. A restart of their own can cost as much.

@@ -39,7 +39,11 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
 		notes = append(notes, "It avoids the restarts by the probe.")
 	case r.Effect == answer.Helps && r.Shown != nil && b.savesOnlyAsShown(before, after):
-		notes = append(notes, "Whether it also saves downtime depends on the timing.")
+		note := "Whether it also saves downtime depends on the timing."
+		if halvesDowntime(before[1:], after[1:]) {
+			note = "The size of the gain varies with the timing."
+		}
+		notes = append(notes, note)
 	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {
@@ -61,6 +65,8 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return append(notes, "Fewer evictions, but with other seeds and timing it adds downtime.")
 	case r.Effect == answer.TradeOff && fewer(impact.HealthyEvictions):
 		return append(notes, "Fewer evictions, but partitions wait longer for their member.")
+	case r.Effect == answer.TradeOff && fewer(impact.Rebalances) && r.Shown != nil && after[0].Rebalances >= before[0].Rebalances:
+		return append(notes, "With other seeds and timing it avoids rebalances, but it adds downtime.")
 	case r.Effect == answer.TradeOff && fewer(impact.Rebalances):
 		return append(notes, "Fewer rebalances, but partitions wait longer for their member.")
 	case r.Effect == answer.Harmful && impact.Trend(before, after, impact.Stalls) > 0:
@@ -77,6 +83,10 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"It adds lag, or with other seeds and timing it adds downtime or evictions."}
 	}
 	return notes
+}
+
+func halvesDowntime(before, after []impact.Impact) bool {
+	return 2*impact.Downtime(0).Mean(after) < impact.Downtime(0).Mean(before)
 }
 
 // keepsLag reports whether a change leaves over half of the peak lag.

@@ -145,6 +145,9 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	if r.Effect == answer.Harmful && b.evictsByDesign(p, before, after) {
 		r.Effect = answer.TradeOff
 	}
+	if r.Effect == answer.Helps && b.gainsByLuck(p, before, after) {
+		r.Effect = answer.Unreliable
+	}
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
 	if r.Notes = b.explain(&r, before, after, reason); r.Effect == answer.Undecided {
 		r.Notes = append(r.Notes, precondition(r.Changes)...)
@@ -156,6 +159,12 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 		r.Notes = slices.Concat(r.Notes, skipped, b.redeliveryCost(before, after), r.Costs)
 	}
 	return r, err
+}
+
+// gainsByLuck reports whether a change helps over all runs only because of the downtime that it saves in the shown one.
+func (b *Bench) gainsByLuck(p *remedy.Proposal, before, after []impact.Impact) bool {
+	return b.Shown != nil && len(after) > 1 && b.savesOnlyAsShown(before, after) && !halvesDowntime(before[1:], after[1:]) &&
+		!b.judge(p, before[1:], after[1:]).Gains()
 }
 
 // isLucky reports whether the shown run has under half the usual downtime, so that it cannot rule out a gain.
