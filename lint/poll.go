@@ -271,7 +271,12 @@ func pollIntervalBelowRejoin(v *view) {
 		} else if !s.watchesPolls() { // no other rule covers their stalls
 			batch = max(batch, v.regularStall(s.fleet))
 		}
-		need := p.Config.HeartbeatInterval + batch
+		// A member learns of a rebalance with its next heartbeat, unless it is still in the callback of the previous one.
+		delay, first := p.Config.HeartbeatInterval, heartbeat
+		if assign := s.callback("on-assign", p.OnAssign); assign > delay && key == rebalanceTimeout {
+			delay, first = assign, "on-assign"
+		}
+		need := delay + batch
 		if !assignors.Cooperative(p.Config.Assignors) {
 			need += revoke
 		}
@@ -292,7 +297,7 @@ func pollIntervalBelowRejoin(v *view) {
 		v.report(s.at(key), fix,
 			"with %s (%s), one batch and the revoke callback, a member can take %s to rejoin. The coordinator waits "+
 				"only for %s (%s) and continues without late members",
-			heartbeat, in(p.Config.HeartbeatInterval), in(need), key, in(v.rebalanceTimeout(p.Group)))
+			first, in(delay), in(need), key, in(v.rebalanceTimeout(p.Group)))
 	}
 }
 

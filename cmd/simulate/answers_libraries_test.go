@@ -1,6 +1,10 @@
 package main
 
 import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -37,4 +41,47 @@ func TestAGuessedLibraryIsNamedBesideItsNetworkColumn(t *testing.T) {
 		eventAt("4m", "drop", `who = "app-2"`, `for = "15s"`, `every = "4m"`, "times = 2"))
 
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "If network", "hold only for kafka-go")
+}
+
+func TestTheFixForARefusedRestartEndsTheError(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "librdkafka"} {
+		saveApp(t, twelveMinutes, fleetOf(client, 4, "4s", true)+"\npod.kind = \"statefulset\"\nconfig.group.protocol = \"consumer\"",
+			eventAt("7m", "kill", `who = "app-2"`))
+
+		wantAll(t, screenOf(t, "run", "app.toml"), "UNRELEASED_INSTANCE_ID", "fleet.app.static=false")
+		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "is not refused after a crash")
+	}
+}
+
+func TestStreamsThreadsAreNotSaidToBeKilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, twelveMinutes, fleetOf("streams", 4, "20s", false)+"\npod = {}", eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	log = regexp.MustCompile(`app-(\d)-`).ReplaceAll(log, []byte("app-p$1-StreamThread-1-consumer-"))
+	if err := os.WriteFile("server.log", log, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	screen := flatOutput("analyze", "server.log")
+	wantAll(t, screen, "Streams does not leave on close")
+	wantNone(t, screen, "before they closed")
+}
+
+func TestLintCountsTheAssignCallbackInARejoin(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"aiokafka", "sarama", "franz-go", "kafkajs", "kafka-go"} {
+		for _, assign := range []string{"1s", "50s"} {
+			fleet := fleetOf(client, 3, "0s", false) + fmt.Sprintf("\non-assign = %q\nconfig.rebalance.timeout.ms = 30000", assign)
+			saveApp(t, twelveMinutes, fleet, eventAt("2m", "scale", `who = "app"`, "to = 4")+eventAt("132s", "scale", `who = "app"`, "to = 5"))
+
+			warns := strings.Contains(flatOutput("lint", "app.toml"), "with on-assign")
+			if evicts := !strings.Contains(flatOutput("run", "app.toml", "--no-verify"), " 0 healthy evictions"); warns != evicts {
+				t.Errorf("%s, %s: lint warns %v, the run evicts %v", client, assign, warns, evicts)
+			}
+		}
+	}
 }

@@ -201,6 +201,8 @@ func Describe(c Client, ids ...FixID) []Fix {
 		switch {
 		case c.StaysOnClose && id == Dynamic:
 			f.Change += ". " + c.Close + " too"
+		case c.ConsumerProtocol && id == Dynamic:
+			f.Change += " and is not refused after a crash"
 		case c.StaysOnClose && id == CloseOnExit:
 			f.Cost = NeedsVolume
 		case c.oneKind && c.Switch == fullStop && id == CommonAssignor:

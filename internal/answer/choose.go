@@ -86,6 +86,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.Returned && c.RandomID, NamedInstance)
 		add(!c.Guessed || c.SlowDetection && !c.SessionExpired, FindCrash)
 		add(c.Returned && c.Static && c.SessionExpired && !c.ConsumerProtocol && !c.RandomID, RestartSooner)
+		add(c.Refused, Dynamic)
 		add((c.SessionExpired || c.HoldsPlace) && !c.ShortSession, LowerSession)
 	case CrashLoop:
 		add(true, StopCrashLoop, FindCrash)

@@ -418,7 +418,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			}
 			if c.Best >= 0 && c.Caveat == "" {
 				mayBeKilled := h.Fault == incident.FaultCrash || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
-				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled
+				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
 			}
 		}
 		all = append(all, c)
@@ -448,7 +448,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "can evict a busy consumer"
 	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
 		return "not if killed"
-	case f.ID == string(answer.LeaveOnClose) && assumesStateless(r):
+	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
 		return "if tasks have no state"
 	}
 	return ""

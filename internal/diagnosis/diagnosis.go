@@ -241,6 +241,7 @@ func diagnose(g *incident.Group, o incident.Options) *diagnoser {
 	d := newDiagnoser(g, o)
 	d.findings = d.apply()
 	d.noteEmptied(&d.findings[0])
+	d.noteHalved(&d.findings[0])
 	for i := range d.findings {
 		d.findings[i].Inferred, d.findings[i].Fatal = d.inferred(&d.findings[i]), d.aboutFatal(&d.findings[i])
 		if OmitsStarts(g) && !ShowsFault(g) { // reproduce has neither a timeline nor a fault to rebuild

@@ -54,6 +54,28 @@ func (d *diagnoser) notReplaced() findings {
 	return foundAt(stops[0].At, finding.Inconclusive, summary, e)
 }
 
+// noteHalved adds to a finding about another fault that shutdowns left the group at half its size or less.
+func (d *diagnoser) noteHalved(f *finding.Finding) {
+	otherFault := f.Verdict.Problem() && f.Rank > 0 && !mayBeGraceful(&d.faults[f.Rank-1][0])
+	sizeSettled := !d.ClientView && d.Members > 0 && d.swings == "" && !d.restartLoop && !EndsInJoinPhase(d.Group)
+	if !otherFault || !sizeSettled {
+		return
+	}
+	for _, stops := range d.stopSeries() {
+		// A replacement can join before the member that it replaces has left.
+		from, to, lost := stops[0].At.Add(-2*aftermath), stops[len(stops)-1].At, len(stops)
+		for i := range d.Fleet {
+			if joined := d.Fleet[i].Joined; joined >= from && joined.Sub(to) < betweenChanges {
+				lost--
+			}
+		}
+		if lasted := d.To.Sub(to) > betweenChanges; lasted && lost >= max(2, d.Members) {
+			f.Cause += fmt.Sprintf(" The group also shrank by %d members and now has %d, so check its lag.", lost, d.Members)
+			return
+		}
+	}
+}
+
 // allLoggedStopped finds the logs of several processes, each of which left the group for good.
 func (d *diagnoser) allLoggedStopped() findings {
 	left, processes := map[string]logs.Instant{}, map[logs.Place]bool{}

@@ -225,6 +225,8 @@ func (x *Exposure) addEvent(e *scenario.Event, f *scenario.Fleet, remaining time
 		if e.Graceful {
 			x.Restart = max(x.Restart, e.Down.Quantile(Usual)+boot)
 		}
+	case scenario.Scale: // a static member that is scaled away stays until its session expires
+		x.Session.Failure = x.Session.Failure || f.Static && e.To < f.Count
 	case scenario.Rollout:
 		if f.Pod != nil {
 			x.Restart = max(x.Restart, f.Pod.Scheduling.Quantile(Usual)+boot)

@@ -26,11 +26,20 @@ func standardDeployment(s *scenario.Scenario, group string) scenario.Event {
 	}
 }
 
-// RolloutCost says in a clause that a change adds downtime to a rollout that the scenario lacks, or returns "". It tests only
-// stateful tasks in a Deployment: a task that moves to an old pod has to restore its state twice.
+// RolloutCost says in a clause what a change costs stateful tasks in a rollout that the scenario lacks, or returns "".
+// In a Deployment, a task that moves to an old pod has to restore its state twice.
 func (r *Runner) RolloutCost(ctx context.Context, before, after *scenario.Scenario, group string) string {
 	losesState := func(f *scenario.Fleet) bool { return remedy.HasState(f) && before.IsDeployment(f) }
-	if HasDeployment(before, group) || !slices.ContainsFunc(remedy.Fleets(before, group), losesState) {
+	if HasDeployment(before, group) {
+		return ""
+	}
+	for i, f := range remedy.Fleets(before, group) {
+		keepsTasks := f.Static && !f.RandomInstanceID && !f.SharedInstanceID && !before.IsDeployment(f)
+		if keepsTasks && remedy.HasState(f) && !remedy.Fleets(after, group)[i].Static {
+			return "moves tasks with state in every restart. Add your rollout to the scenario"
+		}
+	}
+	if !slices.ContainsFunc(remedy.Fleets(before, group), losesState) {
 		return ""
 	}
 	downtime := func(s *scenario.Scenario) float64 {

@@ -98,7 +98,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && c.Renamed
-	if slices.Contains(own, answer.PersistState) && removable {
+	if slices.Contains(own, answer.PersistState) && removable || slices.Contains(own, answer.Standbys) && f.Advises(answer.RemoveMember) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
