@@ -1,8 +1,7 @@
 package quiet
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -94,7 +93,7 @@ func Reach(scouts []Scout, now, limit clock.Time, landing time.Duration) clock.T
 		}
 	}
 	to := end.Add(-landing)
-	slices.SortFunc(long, func(a, b episode) int { return cmp.Compare(b.from, a.from) })
+	sort.Slice(long, func(i, j int) bool { return long[i].from > long[j].from })
 	for _, e := range long {
 		if e.from < to && to < e.until {
 			to = e.from
