@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -111,20 +110,6 @@ func (v *view) busyConsumers(p *consumers.Plan) float64 {
 	return v.producedIn(p, remedy.Mean(p.PerRecord))
 }
 
-// lastScale returns the event that sets the final size of a fleet, or nil if no single event does.
-func (v *view) lastScale(f *scenario.Fleet) (last *scenario.Event) {
-	for i := range v.Events {
-		switch e := &v.Events[i]; {
-		case e.Do != scenario.Scale && e.Do != scenario.Start, !remedy.Affects(e, f), e.At >= v.Duration:
-		case e.Do == scenario.Start, e.Every != nil, e.PerDay > 0:
-			return nil
-		case last == nil || e.At >= last.At:
-			last = e
-		}
-	}
-	return last
-}
-
 // loadAboveCapacity reports a group of one fleet that cannot keep up at its largest size, or after its last scale event.
 func loadAboveCapacity(v *view) {
 	if slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Plan != nil || e.Topic != "" || e.Do == scenario.Subscribe }) {
@@ -140,9 +125,8 @@ func loadAboveCapacity(v *view) {
 		if load <= 1 {
 			who, load = "the busiest consumer of "+who, remedy.BusiestLoad(v.Scenario, f, most)
 		}
-		if last := v.lastScale(f); load <= 1 && last != nil && f.Autoscaler == nil {
-			who = fmt.Sprintf("after it is scaled to %d, group %s", last.To, g.name)
-			load = remedy.SteadyLoad(v.Scenario, f, last.To*f.Plan.Consumers())
+		if load <= 1 {
+			who, load = "after its scale-down, group "+g.name, remedy.FinalLoad(v.Scenario, f)
 		}
 		if load > 1 {
 			v.report(fleetKey(g.fleets[0], "per-record"), cure{instead: answer.Clause(answer.Client{}, remedy.Relief(v.Scenario, g.name))},

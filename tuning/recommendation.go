@@ -72,7 +72,7 @@ func (s *Search) describeScope() {
 func (s *Search) describeAdvice(best *candidate) {
 	r, now, then := &s.report, s.Study.Base.Scenario, best.cell.Loaded.Scenario
 	for _, f := range s.fleets(then) {
-		r.Load = max(r.Load, remedy.Load(then, f))
+		r.Load = max(r.Load, remedy.FinalLoad(then, f))
 		if doubt := remedy.HiddenOverload(then, f); doubt != "" {
 			r.Warnings = appendNew(r.Warnings, doubt)
 		}

@@ -32,7 +32,8 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
 	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
-	decisive := 2*downtime <= a.Daily.Chosen || o.ID == answer.LowerPoll // the chosen settings leave the hang as it is
+	unrivalled := s.best == s.present || o.ID == answer.LowerPoll // the chosen settings leave a hang as it is
+	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
 	onlySoftens := a.Applies(answer.Static) || a.Applies(answer.Cooperative)
 	asGood := downtime < a.Daily.Current && impact.Material(a.Daily.Chosen.Seconds(), downtime.Seconds(), 0) <= 0
 	if preferable := gains && decisive || onlySoftens && asGood; s.faults.Err != nil || !preferable || evictions > chosenEvictions {

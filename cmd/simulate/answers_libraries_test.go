@@ -85,3 +85,24 @@ func TestLintCountsTheAssignCallbackInARejoin(t *testing.T) {
 		}
 	}
 }
+
+func TestAVolumeIsOnlyTheFirstStepForStreams(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("5/s"), fleetOf("streams-3.9", 4, "15s", false)+"\npod.kind = \"deployment\"\nconfig.restore-time = \"20s\"",
+		eventAt("3m", "rollout", `who = "app"`, `kind = "deployment"`))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "persistent state", "test static membership next")
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "start with the Try option", "test static membership next")
+}
+
+func TestTheNextCommandDoesNotWaitOutAnOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"aiokafka", "sarama"} {
+		saveApp(t, twelveMinutes, fleetOf(client, 6, "0s", false), eventAt("3m", "drop", `who = "app-2"`, `for = "90s"`))
+
+		screen := screenOf(t, "run", "app.toml")
+		wantAll(t, screen, "Fix the network fault")
+		wantNone(t, screen, "--set-b")
+	}
+}

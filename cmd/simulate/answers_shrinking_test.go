@@ -23,6 +23,15 @@ func TestLintAndRunAgreeOnTheLoadAfterAScaleDown(t *testing.T) {
 	}
 }
 
+func TestTuneLeadsWithTheOverloadAfterAScaleDown(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, loadedCluster("90/s"), fleetOf("kafka-python", 8, "0s", false)+"\nper-record = \"50ms\"",
+		eventAt("1m", "drop", `who = "app-2"`, `for = "70s"`)+eventAt("4m", "scale", `who = "app"`, "to = 3"))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "OVERLOADED", "150%", "Network fault")
+}
+
 func TestACrashDoesNotHideThatTheGroupShrank(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const head = "duration = \"20m\"\ntopic = [{ name = \"t\", partitions = 24 }]"
@@ -32,8 +41,10 @@ func TestACrashDoesNotHideThatTheGroupShrank(t *testing.T) {
 		size, left := 8+draw.IntN(5), 2+draw.IntN(3)
 		fleet := fleetOf("librdkafka", size, "5s", false) + fmt.Sprintf("\npod = {}\nconfig.group.protocol = %q", []string{"classic", "consumer"}[i%2])
 
-		saveLog(t, head, fleet, eventAt("6m", "scale", `who = "app"`, fmt.Sprint("to = ", left))+crash)
-		wantAll(t, screenOf(t, "analyze", "server.log"), fmt.Sprintf("shrank by %d members and now has %d", size-left, left))
+		for _, at := range []string{"6m", "18m"} {
+			saveLog(t, head, fleet, eventAt(at, "scale", `who = "app"`, fmt.Sprint("to = ", left))+crash)
+			wantAll(t, screenOf(t, "analyze", "server.log"), fmt.Sprintf("shrank by %d members and ends with %d", size-left, left))
+		}
 
 		saveLog(t, head, fleet, eventAt("6m", "rollout", `who = "app"`, `kind = "deployment"`)+crash)
 		wantNone(t, screenOf(t, "analyze", "server.log"), "shrank")

@@ -69,8 +69,8 @@ func (d *diagnoser) noteHalved(f *finding.Finding) {
 				lost--
 			}
 		}
-		if lasted := d.To.Sub(to) > betweenChanges; lasted && lost >= max(2, d.Members) {
-			f.Cause += fmt.Sprintf(" The group also shrank by %d members and now has %d, so check its lag.", lost, d.Members)
+		if lost >= max(2, d.Members) {
+			f.Cause += fmt.Sprintf(" The group also shrank by %d members and ends with %d, so check its lag.", lost, d.Members)
 			return
 		}
 	}

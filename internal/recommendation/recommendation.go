@@ -172,13 +172,15 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
 		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
+	case a.Better != nil:
+		if f.Summary = aboutTimeouts(a); a.Cause.Blame.Stale && mayShortenSession(a) {
+			f.Summary = "start with the Try option; " + measurePauses
+		}
 	case a.Cause != nil && a.Cause.Blame != nil && a.Cause.Blame.Stale && mayShortenSession(a):
 		f.Summary = "a shorter session timeout may help, but the scenario cannot decide it"
 		if a.HasUntestedLongSession() || a.LeavesStaleMembers() {
 			f.Title, f.Summary = fixCause, measurePauses
 		}
-	case a.Better != nil:
-		f.Summary = aboutTimeouts(a)
 	case a.Cause != nil:
 		f.Summary = "no safe change helps enough with this cause"
 	case a.WaitsLongForCrashes:

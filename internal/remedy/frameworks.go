@@ -88,6 +88,9 @@ func (z *sizer) framework(id answer.FixID) Proposal {
 	case answer.PersistState:
 		restarts := z.Returned || z.Fault == answer.Deployment
 		p := Proposal{Title: "persistent state", Cost: "The first start with a new volume still restores the state.", changes: persistState}
+		if z.Fault == answer.Deployment && z.SessionExpired && z.StaysOnClose && !z.Static {
+			p.Cost += " Members still exit without leaving, so test static membership next."
+		}
 		return when(c.Streams.RestoreTime >= quick && restarts, p)
 	case answer.LowerTasksDelay:
 		delay := answer.RoundUp(max(time.Minute, answer.WithMargin(z.Restart)))

@@ -13,6 +13,21 @@ import (
 // Load returns the share of a fleet's processing capacity that arriving records need. Above 1, lag grows without bound.
 func Load(s *scenario.Scenario, f *scenario.Fleet) float64 { return loadAt(s, f, recordCost(s, f)) }
 
+// FinalLoad returns Load after the fleet's last scale event. Load itself assumes the largest size.
+func FinalLoad(s *scenario.Scenario, f *scenario.Fleet) float64 {
+	var last scenario.Event
+	for i := range s.Events {
+		switch e := &s.Events[i]; {
+		case e.Do != scenario.Scale && e.Do != scenario.Start, !Affects(e, f), e.At >= s.Duration:
+		case e.Do == scenario.Start, e.Every != nil, e.PerDay > 0, f.Autoscaler != nil: // no single event sets the final size
+			return Load(s, f)
+		case e.At >= last.At:
+			last = *e
+		}
+	}
+	return max(Load(s, f), SteadyLoad(s, f, last.To*f.Plan.Consumers()))
+}
+
 func loadAt(s *scenario.Scenario, f *scenario.Fleet, perRecord time.Duration) (load float64) {
 	topics, partitions := loadedTopics(s, f), 0
 	for _, t := range topics {

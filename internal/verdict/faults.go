@@ -248,6 +248,9 @@ func blocked(fault *harm.Fault) string {
 	}
 	r := slices.MaxFunc(long, func(a, b metrics.Rebalance) int { return cmp.Compare(a.For(), b.For()) })
 	text := startedBy(&r) + " It waited for an affected member and took " + textfmt.Duration(r.For())
+	if r.Until < fault.Worst().At { // it is not the result of the occurrence that the finding describes
+		text = "Earlier, a rebalance waited for an affected member and took " + textfmt.Duration(r.For())
+	}
 	if len(long) > 1 { // the longest one need not belong to the occurrence that the finding describes
 		text = fmt.Sprintf("%d rebalances waited for affected members. The longest started at %s when %s, and took %s",
 			len(long), at(r.At), phrase.RebalanceWords(&r), textfmt.Duration(r.For()))

@@ -104,7 +104,7 @@ func independentOfLoad(f answer.Finding) bool {
 
 // exceedsCapacity reports whether even the complete group cannot keep up. Tune reports that itself.
 func (g *group) exceedsCapacity() bool {
-	return g.overloaded() != nil && remedy.Load(g.report.Input, g.fleets[0]) >= 1
+	return g.overloaded() != nil && remedy.FinalLoad(g.report.Input, g.fleets[0]) >= 1
 }
 
 // Unblamed describes a serious verdict that has no root cause, with its first fix. It returns "" if there is none.
@@ -292,7 +292,8 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 		a.Next = best(advice, lead, func(o runner.Option) bool {
 			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
 			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
-			return o.Effect == answer.TradeOff && spares && !prolongsHang
+			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > 3*advice.Current.Downtime
+			return o.Effect == answer.TradeOff && spares && !prolongsHang && !delaysFailover
 		})
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
