@@ -8,6 +8,7 @@ import (
 
 	"simulate/incident"
 	"simulate/incident/logs"
+	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
@@ -59,6 +60,7 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) (all []Cause) {
 	t := s.best
 	slowRevoke := t.draft.has(func(a act) bool { return a.do == scenario.SlowRevoke })
+	restartedTogether := func(f incident.Fault) bool { return diagnosis.Hint(g, &f) == diagnosis.RestartedTogether }
 	for _, same := range s.story.ranked {
 		worst := slices.MaxFunc(same, func(a, b incident.Fault) int { return cmp.Compare(since(a.At, a.Until), since(b.At, b.Until)) })
 		if worst.Symptom == incident.SymptomLateJoin && o.Assume == "" && (s.story.routine || usualWait(&worst, len(same))) {
@@ -94,7 +96,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 		}
 		lateInBrokerLog := unexplainedWait && worst.Symptom == incident.SymptomLateJoin && len(g.Clients) == 0
 		var sharedKill string
-		if len(all) == 0 && diagnosis.RemovedWithMost(g, &same[0]) && diagnosis.Hint(g, &same[0]) == diagnosis.RestartedTogether {
+		// Probes fail up to a period apart, so the first expiry can stand alone.
+		if len(all) == 0 && diagnosis.RemovedWithMost(g, &same[0]) && slices.ContainsFunc(same[:min(3, len(same))], restartedTogether) {
 			sharedKill = diagnosis.RestartedTogether
 		}
 		busy := diagnosis.BusyInLoop(g, &worst)
@@ -171,6 +174,9 @@ func causeOf(f *finding.Finding) Cause {
 func triggerOf(f *finding.Finding) incident.FaultDetail {
 	if f.Verdict != finding.Frequent || f.Rank > 0 || f.Name == incident.NewMembers.String() && len(f.Candidates) > 0 {
 		return incident.NoDetail
+	}
+	if len(f.Fixes) > 0 && f.Fixes[0].ID == answer.AwaitWarmUp {
+		return faultdetail.WarmUp
 	}
 	if f.Title == diagnosis.Recreated {
 		return faultdetail.Recreated

@@ -148,7 +148,8 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 			return nil, err
 		}
 		// An autoscaler implies a load, which these runs lack. With long batches, cooperative rebalancing can do harm.
-		if sizeChange.Detail == incident.DetailAutoscaled && r.Batch == 0 && slices.ContainsFunc(drafts, (*draft).assumesSlow) {
+		likelySlow := slices.ContainsFunc(faults, func(f incident.Fault) bool { return f.Kinds[0] == incident.FaultSlow }) && o.Assume == ""
+		if sizeChange.Detail == incident.DetailAutoscaled && r.Batch == 0 && (likelySlow || slices.ContainsFunc(drafts, (*draft).assumesSlow)) {
 			r.Fixes = slices.DeleteFunc(r.Fixes, func(f Fix) bool { return f.ID == string(answer.Cooperative) })
 		}
 		if diagnosis.ClosesConsumers(g) { // the process hung or was killed, so the fixes for a routine restart miss the cause

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
@@ -219,7 +220,7 @@ func (s *Search) assessProduction(ctx context.Context) {
 		a.KeptStatic = s.keepsStatic(now, s.fleets(now)[0]) && safety.HasDeployment(now, s.group())
 		session := s.expose(now, s.blamedFleet(now), remedy.Usual).Session
 		a.WaitsLongForCrashes = session.Failure && !session.Transient && min(session.Value, a.Current.Crash) > 2*answer.DefaultSession
-		a.Cause, a.Unblamed = s.remainingCause(ctx, a), s.unblamed
+		a.Cause, a.Unblamed, a.Problem = s.remainingCause(ctx, a), s.unblamed, s.problem
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
 }
@@ -247,8 +248,9 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	}
 	s.unformed = !run.Summary.Group(s.group()).Assigned
 	if cause == nil {
-		if problem := verdict.Unblamed(&run, s.group()); problem != "" {
-			s.report.Warnings, s.unblamed = append(s.report.Warnings, problem), true
+		if f := verdict.Unblamed(&run, s.group()); f != nil {
+			s.report.Warnings = append(s.report.Warnings, "With the current settings, "+f.Summary+". "+phrase.FixWords(f.Fixes[0]))
+			s.unblamed, s.problem = true, f.Summary
 		}
 		return nil
 	}

@@ -46,6 +46,7 @@ type Search struct {
 	cause     *answer.Finding // of a script, if planned; nil if no fault harms the group
 	diagnosed *runner.Report  // the run that has the cause
 	unformed  bool            // the group gets no assignment with the current settings
+	problem   string          // see safety.Assessment
 	unblamed  bool            // see safety.Assessment
 
 	planned            bool     // it has no goal or parameters, and plans for production

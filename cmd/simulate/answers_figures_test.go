@@ -125,3 +125,13 @@ func TestAnOutageDoesNotSizeTheSessionForBriefFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHeadlineOfTuneIsAboutItsCause(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, twelveMinutes, fleetOf("librdkafka", 4, "0s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("2m", "stall", `who = "app-2"`, `for = "4m"`)+eventAt("160s", "scale", `who = "app"`, "to = 6")+
+			eventAt("9m", "pause", `who = "app-4"`, `for = "1m"`))
+
+	wantAll(t, screenOf(t, "tune", "app.toml", "-q"), "FIX THE CAUSE", "another fault evicts", "Stall (app-2)")
+}

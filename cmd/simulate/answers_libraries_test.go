@@ -106,3 +106,12 @@ func TestTheNextCommandDoesNotWaitOutAnOutage(t *testing.T) {
 		wantNone(t, screen, "--set-b")
 	}
 }
+
+func TestProbingRebalancesHaveOneFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"55m\"\ntopic = [{ name = \"t\", partitions = 12 }]",
+		fleetOf("streams", 3, "0s", false)+"\nconfig.restore-time = \"3m\"", eventAt("6m", "scale", `who = "app"`, "to = 5"))
+
+	wantAll(t, flatOutput("analyze", "server.log"), "Wait for the warm-up replicas")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Wait for the warm-up replicas")
+}

@@ -170,3 +170,16 @@ func TestAnEarlyProbeStatesItsRestarts(t *testing.T) {
 	wantAll(t, screen, "PROBE TOO EARLY", "21 restarts by a probe")
 	wantNone(t, screen, "FAILED")
 }
+
+func TestPodsThatAProbeKillsTogetherAreNotToldToClose(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for seed := range testenv.Scale(2, 12) {
+		saveLog(t, fmt.Sprintf("seed = %d\n", seed+15)+loadedCluster("5/s"),
+			fleetOf("spring", 4, "20s", false)+"\npod.liveness = { initial-delay = \"45s\", poll-within = \"1m\" }",
+			eventAt("3m", "stall", `who = "app"`, `for = "3m"`))
+
+		screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+		wantAll(t, screen, "a probed dependency")
+		wantNone(t, screen, "Try A")
+	}
+}

@@ -65,3 +65,30 @@ config = { session.timeout.ms = 240000, restore-time = "40s" }`, eventAt("4m", "
 	}
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "admin API")
 }
+
+func TestTuneLeadsWithTheLagAfterALostNode(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"aiokafka", "java"} {
+		saveApp(t, loadedCluster("90/s"), fleetOf(client, 4, "0s", false)+"\nper-record = \"40ms\"\nconfig.max.poll.records = 50",
+			eventAt("2m", "kill", `who = "app-2"`))
+
+		headline, _, _ := strings.Cut(screenOf(t, "tune", "app.toml", "-q"), "Current")
+		wantAll(t, headline, "FIX THE CAUSE", "not catching up")
+	}
+}
+
+func TestAssumedPausesDoNotRateAnAssignorUnderAnAutoscaler(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "seed = 3\nduration = \"1h\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"30/s\" }]",
+		fleetOf("kafka-python", 3, "10s", false)+`
+per-record = "150ms"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 12, lag = 200, stabilization = "1m" }
+config.max.poll.records = 100`, "")
+
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "stabilization window")
+	wantNone(t, screen, "cooperative")
+}

@@ -85,6 +85,8 @@ func triggerRepair(r *reproduce.Reproduction) string {
 	switch firstDetail(r) {
 	case faultdetail.Requested:
 		return answer.Clause(clientOf(r), answer.StopForcing)
+	case faultdetail.WarmUp:
+		return answer.Clause(clientOf(r), answer.AwaitWarmUp)
 	case faultdetail.Metadata:
 		text := "if topics changed, " + answer.Clause(clientOf(r), answer.StableTopics)
 		if r.Protocol == reproduce.Classic && (library(r) == "" || library(r) == "kafka-python") {

@@ -75,6 +75,9 @@ const RareHeartbeats = Batches - 1
 // BusyLoop marks a crash loop whose members had stopped polling. Only the causes of a reproduction have it.
 const BusyLoop = RareHeartbeats - 1
 
+// WarmUp marks the probing rebalances of Streams. Only the causes of a reproduction have it.
+const WarmUp = BusyLoop - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota

@@ -100,6 +100,11 @@ func hasSeriousCause(a *safety.Assessment) bool {
 	return a.Cause != nil && (a.Cause.Level == answer.Bad || a.Cause.Problem() == string(answer.CrashLoop)) && len(a.Cause.Fixes) > 0
 }
 
+// causeEvictsNoOne reports whether the scenario has several faults, and the worst evicts no healthy consumer.
+func causeEvictsNoOne(a *safety.Assessment) bool {
+	return hasSeriousCause(a) && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides != ""
+}
+
 // leavesCause reports whether a recommendation leaves the scenario's cause with most of its harm.
 func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	if a.Cause == nil || a.Daily == nil || a.EndsLoop {
@@ -153,6 +158,10 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.Cause.Blame.Fault == answer.Crash && mayShortenSession(a) && !a.Cause.Advises(answer.SecondConsumer) {
 			f.Summary = measurePauses
 		}
+	case a.Problem != "":
+		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
+	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && causeEvictsNoOne(a):
+		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
@@ -207,6 +216,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills || a.WaitsOutStall() {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
+	}
+	if a.Problem != "" {
+		f.Summary = a.Problem + ". The change below only gives " + cmp.Or(gain(t), "a small gain")
 	}
 	if a.Better != nil {
 		f = finding(answer.Warn, fixCause, "start with the Try option. The settings below give "+cmp.Or(gain(t), "a small gain"))

@@ -27,7 +27,8 @@ type Assessment struct {
 
 	Better *Untuned // what run advises for that cause, if it is preferable to the chosen settings; or nil
 
-	Unblamed bool // a warning describes frequent crashes, or an outage or a growing lag that no fault explains
+	Problem  string // the verdict of run, if no fault explains it
+	Unblamed bool   // a warning describes frequent crashes, or an outage or a growing lag that no fault explains
 
 	Daily        *Daily
 	Ranges       []Range  // with the other chosen settings

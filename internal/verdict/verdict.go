@@ -107,14 +107,14 @@ func (g *group) exceedsCapacity() bool {
 	return g.overloaded() != nil && remedy.FinalLoad(g.report.Input, g.fleets[0]) >= 1
 }
 
-// Unblamed describes a serious verdict that has no root cause, with its first fix. It returns "" if there is none.
-func Unblamed(r *runner.Report, name string) string {
+// Unblamed returns a serious verdict that has a fix but no root cause, or nil.
+func Unblamed(r *runner.Report, name string) *answer.Finding {
 	g := newGroup(r, r.Summary.Group(name))
 	f := g.answer(false).Findings[0]
 	if f.Level != answer.Bad || len(f.Fixes) == 0 || g.exceedsCapacity() {
-		return ""
+		return nil
 	}
-	return "With the current settings, " + f.Summary + ". " + phrase.FixWords(f.Fixes[0])
+	return &f
 }
 
 // group is the input of the functions that look for findings.
