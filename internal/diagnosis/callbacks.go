@@ -60,13 +60,8 @@ func SeveralRejoinLate(g *incident.Group) bool {
 	late := func(j incident.ClientJoin) bool {
 		return j.Told != logs.NoTime && j.Sent != logs.NoTime && j.Sent.Sub(j.Told) >= NoticeableWait
 	}
-	members := 0
-	for i := range g.Clients {
-		if c := &g.Clients[i]; c.Library == logs.Java && slices.ContainsFunc(c.Joins, late) {
-			members++
-		}
-	}
-	return members > 1
+	rejoinsLate := func(c *incident.Client) bool { return c.Library == logs.Java && slices.ContainsFunc(c.Joins, late) }
+	return count(g.Clients, rejoinsLate) > 1
 }
 
 func inLongBatches(f *incident.Fault) bool { return f.Detail == faultdetail.Batches }
@@ -78,7 +73,7 @@ func timedOut(f *incident.Fault) bool {
 // offerCallback adds the callback that can stand behind slow processing to the candidates, if there is one.
 func (d *diagnoser) offerCallback(e *finding.Explanation, f *incident.Fault, blocking bool) {
 	// Under the consumer protocol, the log does not show when a member learned its assignment.
-	recursUntimed := d.Consumer && len(d.Clients) == 0 && len(d.faultsThat(timedOut)) > 2
+	recursUntimed := d.Consumer && len(d.Clients) == 0 && count(d.Faults, timedOut) > 2
 	if rank := d.rank(f); f.Detail == faultdetail.Assigning && rank > 0 && len(d.faults[rank-1]) > 1 && d.client.Records != "" {
 		offer(e, "long batches", "cooperative Java only: batches take over 30s", d.client.fixes(answer.FewerRecords))
 	} else if blocking && MayBeRevoking(d.Group, f) {

@@ -149,23 +149,20 @@ func (d *diagnoser) fromCause(c *incident.Cause, blocking bool) (e finding.Expla
 }
 
 // resubscriptions counts the apparent restarts after which the same consumer joined sooner than a process can restart.
-func (d *diagnoser) resubscriptions(c *incident.Cause) (n int) {
+func (d *diagnoser) resubscriptions(c *incident.Cause) int {
 	if c.Kind != incident.Restarts {
 		return 0
 	}
-	inBrokerLog := d.faultsThat(func(f *incident.Fault) bool { return f.Detail == incident.DetailUnsubscribed })
-	for _, l := range d.Leaves {
+	inBrokerLog := count(d.Faults, func(f *incident.Fault) bool { return f.Detail == incident.DetailUnsubscribed })
+	return max(inBrokerLog, count(d.Leaves, func(l *incident.Leave) bool {
 		atOnce := func(j incident.ClientJoin) bool {
 			unasked := j.Told < l.At // in a merged log, other pods rejoin as soon as they learn of the leave
 			return unasked && j.Line.Log() == l.Line.Log() && j.Sent != logs.NoTime && j.Sent >= l.At && j.Sent.Sub(l.At) < time.Second
 		}
-		if unsubscribed(l) && slices.ContainsFunc(d.Clients, func(c incident.Client) bool {
+		return unsubscribed(*l) && slices.ContainsFunc(d.Clients, func(c incident.Client) bool {
 			return c.Name == incident.ClientOf(l.Member) && slices.ContainsFunc(c.Joins, atOnce)
-		}) {
-			n++
-		}
-	}
-	return max(n, len(inBrokerLog))
+		})
+	}))
 }
 
 // mayRejoinAfterErrors reports whether only a broker's log is there, and the library may be one that rejoins whenever its

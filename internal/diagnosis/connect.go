@@ -26,7 +26,7 @@ func (d *diagnoser) delayedTasks(exits []incident.Fault) findings {
 	const requested, tolerance = "connect worker requested rejoin", 15 * time.Second
 	var left *incident.Fault
 	var wait time.Duration
-	count := 0
+	times := 0
 	for i := range d.Rebalances {
 		r := &d.Rebalances[i]
 		if r.ClientReason != requested && r.ClientReason != trace.ScheduledRebalance {
@@ -36,7 +36,7 @@ func (d *diagnoser) delayedTasks(exits []incident.Fault) findings {
 		if f == nil {
 			continue
 		}
-		if count++; left == nil {
+		if times++; left == nil {
 			left, wait = f, r.At.Sub(f.At)
 		}
 	}
@@ -52,8 +52,8 @@ func (d *diagnoser) delayedTasks(exits []incident.Fault) findings {
 		Cause: "A Connect worker " + how + ", and " + rounded.Duration(wait) + " later another asked to rebalance. Connect waits for " +
 			"scheduled.rebalance.max.delay.ms (5m by default) before it assigns the tasks, even if the worker returns sooner.",
 	}
-	if count > 1 {
-		e.Cause += " This happened " + metrics.Times(count) + "."
+	if times > 1 {
+		e.Cause += " This happened " + metrics.Times(times) + "."
 	}
 	if removal(left) {
 		e.Name, e.Rank = incident.SessionTimeouts.String(), d.rank(left)

@@ -21,7 +21,7 @@ func brokerLogMisses(g *incident.Group) string {
 			return "ends before"
 		}
 		for _, j := range g.Clients[i].Joins {
-			at, skew := max(j.Sent, j.Answered, j.Synced), time.Duration(0)
+			at, skew := joinTime(j), time.Duration(0)
 			if j.Generation < 0 { // only the time places this join, and clocks differ
 				skew = usualSkew
 			}

@@ -268,15 +268,6 @@ func (d *diagnoser) rank(f *incident.Fault) int {
 	return 1 + slices.IndexFunc(d.faults, func(same []incident.Fault) bool { return slices.ContainsFunc(same, isIt) })
 }
 
-// first returns the first element that matches, or nil.
-func first[T any](all []T, matches func(*T) bool) *T {
-	for i := range all {
-		if matches(&all[i]) {
-			return &all[i]
-		}
-	}
-	return nil
-}
 
 // cause returns the likeliest cause that is of one of the kinds, or nil.
 func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {

@@ -92,13 +92,8 @@ func (d *diagnoser) gapOutweighs(lead *result) bool {
 
 // keepsRebalancingAfterGap reports whether the restart of an emptied group does not explain its later rebalances.
 func (d *diagnoser) keepsRebalancingAfterGap() bool {
-	gap, later := d.gap, 0
-	for i := range d.Rebalances {
-		if gap != nil && d.Rebalances[i].At > gap.Until.Add(betweenChanges) {
-			later++
-		}
-	}
-	return later >= d.thresholds.FrequentCount
+	later := func(r *incident.Rebalance) bool { return d.gap != nil && r.At > d.gap.Until.Add(betweenChanges) }
+	return count(d.Rebalances, later) >= d.thresholds.FrequentCount
 }
 
 // longEmpty finds a group whose members all left and returned only after a while. Nothing was consumed meanwhile.
@@ -246,14 +241,11 @@ func (d *diagnoser) longestOfManyStops() time.Duration {
 // mostLeftAtOnce reports whether most members that left did so by the end of a join phase that had started an empty group.
 func (d *diagnoser) mostLeftAtOnce() bool {
 	const noFetch = 100 * time.Millisecond // even a short job stays longer
-	atOnce := 0
-	for _, f := range d.leaves {
-		if slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool {
+	atOnce := count(d.leaves, func(f *incident.Fault) bool {
+		return slices.ContainsFunc(d.Rebalances, func(r incident.Rebalance) bool {
 			return r.IsStartup() && r.Prepared != logs.NoTime && r.At <= f.At && f.At <= r.Prepared.Add(noFetch)
-		}) {
-			atOnce++
-		}
-	}
+		})
+	})
 	return 2*atOnce > len(d.leaves)
 }
 

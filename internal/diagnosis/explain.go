@@ -179,12 +179,7 @@ func MissedTogether(g *incident.Group, f *incident.Fault) bool {
 
 // RemovedWithMost reports whether most members of a group were removed at about the time of a fault.
 func RemovedWithMost(g *incident.Group, f *incident.Fault) bool {
-	n := 0
-	for i := range g.Faults {
-		if removal(&g.Faults[i]) && g.Faults[i].At.Sub(f.At).Abs() < aftermath {
-			n++
-		}
-	}
+	n := count(g.Faults, func(o *incident.Fault) bool { return removal(o) && o.At.Sub(f.At).Abs() < aftermath })
 	return n > 2 && 2*n > g.Members
 }
 

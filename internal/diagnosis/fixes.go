@@ -149,13 +149,10 @@ func onlyIfBusy(fixes []answer.Fix) []answer.Fix {
 
 // leavesNear counts the other members that sent LeaveGroup when they stopped, at about the time of a fault. If there are any,
 // the application does close its consumer.
-func (d *diagnoser) leavesNear(f *incident.Fault) (n int) {
-	for i := range d.stops {
-		if o := &d.stops[i]; o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges {
-			n++
-		}
-	}
-	return n
+func (d *diagnoser) leavesNear(f *incident.Fault) int {
+	return count(d.stops, func(o *incident.Fault) bool {
+		return o.Symptom == incident.SymptomLeft && f.At != logs.NoTime && o.At.Sub(f.At).Abs() < betweenChanges
+	})
 }
 
 // replacementLeft reports whether the replacement of a member soon left too. A deployment stops each consumer once, so the

@@ -50,7 +50,8 @@ func (d *diagnoser) dwindled() findings {
 	start, left := &steps[0][0], len(slices.Concat(steps...))
 	for i := 1; i < len(d.Rebalances) && d.Rebalances[i-1].At < start.At; i++ {
 		r := &d.Rebalances[i-1]
-		grewFromIt := i == 1 && !r.IsStartup() && r.Members-d.joinsUntil(r.Until) <= d.Members
+		joinedBy := func(m *incident.Member) bool { return m.Joined != logs.NoTime && m.Joined <= r.Until }
+		grewFromIt := i == 1 && !r.IsStartup() && r.Members-count(d.Fleet, joinedBy) <= d.Members
 		if grewFromIt || r.Members <= d.Members && d.Rebalances[i].At.Sub(r.Until) > betweenChanges {
 			return nil
 		}
@@ -66,11 +67,3 @@ func (d *diagnoser) dwindled() findings {
 	return foundAt(start.At, finding.Inconclusive, fmt.Sprintf("shrank from %d members to %d", d.Members+left, d.Members), e)
 }
 
-func (d *diagnoser) joinsUntil(t logs.Instant) (n int) {
-	for i := range d.Fleet {
-		if at := d.Fleet[i].Joined; at != logs.NoTime && at <= t {
-			n++
-		}
-	}
-	return n
-}

@@ -113,18 +113,18 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	}
 	if first := &all[0]; len(all) == 1 && first.Findings[0].Verdict == finding.PollTimeout {
 		first.HealthyEvictions = max(first.HealthyEvictions, d.pollTimeouts.count) // without logged joins, they are one fault
-		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
+		first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 	} else if len(faults[0]) == 0 && len(all) == 1 {
 		first.HealthyEvictions, first.MaybeHealthy = d.pollTimeouts.count, d.evictions.count
 		if isFrequent(headline) || first.Title == noMembers { // each leave without a reason may be a poll timeout
 			first.MaybeHealthy += len(d.leaves) - len(d.stops)
 		}
 	} else if isFrequent(headline) && len(all) == 1 && first.MaybeHealthy > 0 { // the first leaves of a loop are a fault of their own
-		first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
+		first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 	} else if headline.Verdict == finding.Stuck {
 		first.HealthyEvictions += d.joinTimeouts()
 		if len(all) == 1 { // such leaves get no finding of their own beside slow processing
-			first.MaybeHealthy = max(first.MaybeHealthy, len(d.faultsThat(mayBePollTimeout)))
+			first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 		}
 	}
 }

@@ -207,7 +207,7 @@ func (d *diagnoser) eviction() findings {
 		return d.evictions.finding(finding.Eviction, d.explain(f, c, false))
 	case f != nil && f.Symptom == incident.SymptomExpired, d.cause(incident.SessionTimeouts) != nil:
 		summary := "has a consumer whose session timed out"
-		if n := len(slices.DeleteFunc(slices.Clone(d.Clients), func(c incident.Client) bool { return c.SessionsLost == 0 })); n > 1 {
+		if n := count(d.Clients, func(c *incident.Client) bool { return c.SessionsLost > 0 }); n > 1 {
 			summary = "has " + metrics.Plural(n, "consumer") + " whose sessions timed out"
 		} else if len(removals) == 1 && len(removals[0]) > 1 {
 			summary += " " + metrics.Times(len(removals[0]))

@@ -184,13 +184,8 @@ func (d *diagnoser) sizeBefore(t logs.Instant) (members int) {
 
 // toReplace returns how many members a deployment stops. It leaves out those of a later scale-up.
 func (d *diagnoser) toReplace() int {
-	n := d.Members
-	for i := range d.Fleet {
-		if d.Fleet[i].Joined > d.leaves[len(d.leaves)-1].At.Add(betweenChanges) {
-			n--
-		}
-	}
-	return n
+	addedLater := func(m *incident.Member) bool { return m.Joined > d.leaves[len(d.leaves)-1].At.Add(betweenChanges) }
+	return d.Members - count(d.Fleet, addedLater)
 }
 
 // replacementsJoined reports whether new members joined while others stopped, or shortly before. A scale-down removes the
@@ -218,12 +213,7 @@ func (d *diagnoser) refills(r incident.Rebalance) bool {
 
 // onlyJoins reports whether new members explain all epochs of a consumer group. No cause counts such joins.
 func (d *diagnoser) onlyJoins() bool {
-	joins := 0
-	for i := range d.Fleet {
-		if m := &d.Fleet[i]; m.Joined >= d.From && m.Left == logs.NoTime {
-			joins++
-		}
-	}
+	joins := count(d.Fleet, func(m *incident.Member) bool { return m.Joined >= d.From && m.Left == logs.NoTime })
 	onlyMoved := len(d.Causes) == 1 && d.moved != nil && d.firstLateJoin() != logs.NoTime
 	return d.Consumer && (len(d.Causes) == 0 || onlyMoved) && d.EpochCount > 0 && joins >= d.EpochCount
 }
@@ -306,8 +296,7 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 	if besideMoves {
 		changes += d.rejoinsAtNewBroker()
 	}
-	otherReason := func(r incident.Rebalance) bool { return r.ClientReason != "" && !secondRound(r) }
-	possibleSecond := len(slices.DeleteFunc(slices.Clone(d.Rebalances), otherReason))
+	possibleSecond := count(d.Rebalances, func(r *incident.Rebalance) bool { return r.ClientReason == "" || secondRound(*r) })
 	return !slices.ContainsFunc(d.Causes, func(c incident.Cause) bool {
 		// Most libraries give no reason for the second round of a cooperative rebalance.
 		mayBeSecond := c.Kind == incident.MetadataChanges && c.Possible || c.Kind == incident.LeaderLoop && c.Rebalances <= possibleSecond
@@ -320,17 +309,14 @@ func (d *diagnoser) onlyGraceful(besideMoves bool) bool {
 }
 
 // laterJoins counts the members that joined after the group's startup, or from the first rebalance of a later episode.
-func (d *diagnoser) laterJoins() (n int) {
+func (d *diagnoser) laterJoins() int {
 	if len(d.Rebalances) == 0 {
 		return 0
 	}
 	first := &d.Rebalances[0]
-	for i := range d.Fleet {
-		if joined := d.Fleet[i].Joined; joined > first.Until || joined >= first.At && d.Isolated && !first.IsStartup() {
-			n++
-		}
-	}
-	return n
+	return count(d.Fleet, func(m *incident.Member) bool {
+		return m.Joined > first.Until || m.Joined >= first.At && d.Isolated && !first.IsStartup()
+	})
 }
 
 // grew reports whether the joins came from distinct consumers. One that keeps losing its member ID also keeps joining.

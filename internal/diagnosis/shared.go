@@ -105,12 +105,8 @@ func (w *wave) sharedWith(all *waves, logged time.Duration) (others []wave) {
 		return sort.Search(len(like), func(i int) bool { return like[i].first >= t })
 	}
 	near := like[from(w.first.Add(-together)):from(w.first.Add(together)+1)]
-	elsewhen := len(like) - len(near)
-	for _, own := range all.byGroup[w.group] {
-		if own.polled == w.polled && own.first.Sub(w.first).Abs() > together {
-			elsewhen--
-		}
-	}
+	ownElsewhen := func(own *wave) bool { return own.polled == w.polled && own.first.Sub(w.first).Abs() > together }
+	elsewhen := len(like) - len(near) - count(all.byGroup[w.group], ownElsewhen)
 	least := 5 * float64(elsewhen) * float64(2*together) / float64(max(logged, together))
 	if float64(len(near)) < least {
 		return nil

@@ -41,13 +41,10 @@ func (d *diagnoser) keepsResizing(stop *incident.Fault) findings {
 func (d *diagnoser) scalesAfterLosses() bool {
 	const reaction = 2 * time.Minute
 	losses := d.faultsThat(func(f *incident.Fault) bool { return removal(f) || timedOut(f) })
-	added := 0
-	for _, leave := range d.leaves {
+	added := count(d.leaves, func(leave *incident.Fault) bool {
 		m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == leave.Member && m.Joined != logs.NoTime })
-		if m != nil && slices.ContainsFunc(losses, func(f incident.Fault) bool { return m.Joined.Sub(f.At).Abs() < reaction }) {
-			added++
-		}
-	}
+		return m != nil && slices.ContainsFunc(losses, func(f incident.Fault) bool { return m.Joined.Sub(f.At).Abs() < reaction })
+	})
 	return 2*added > len(d.leaves)
 }
 
@@ -154,15 +151,8 @@ func newestLeave(g *incident.Group) bool {
 // loopsOnPollTimeouts reports whether rebalances get stuck, and most leaves have the timing of a poll timeout. An autoscaler can
 // have that timing too, but its rebalances are short.
 func loopsOnPollTimeouts(g *incident.Group) bool {
-	var leaves, timed int
-	for _, f := range g.Faults {
-		if f.Symptom == incident.SymptomLeft {
-			leaves++
-		}
-		if LeftAtPollTimeout(f) {
-			timed++
-		}
-	}
+	leaves := count(g.Faults, func(f *incident.Fault) bool { return f.Symptom == incident.SymptomLeft })
+	timed := count(g.Faults, func(f *incident.Fault) bool { return LeftAtPollTimeout(*f) })
 	return len(g.Stuck) > 0 && 4*timed > 3*leaves
 }
 

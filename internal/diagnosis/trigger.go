@@ -27,7 +27,7 @@ func (d *diagnoser) trigger() finding.Explanation {
 		return d.fromCause(store, false)
 	case c == nil, c.Kind == incident.Startup && c.Rebalances < 2:
 		return d.unknownTrigger()
-	case (c.Kind == incident.Startup || joins) && restart == nil && len(d.faultsThat(unwitnessed)) > max(1, c.Rebalances/2):
+	case (c.Kind == incident.Startup || joins) && restart == nil && count(d.Faults, unwitnessed) > max(1, c.Rebalances/2):
 		return d.fromFault(d.worst(unwitnessed), false)
 	case c.Kind == incident.SessionTimeouts:
 		return d.explain(d.fault(incident.SymptomExpired, incident.SymptomRemoved), c, false)

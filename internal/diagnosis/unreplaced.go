@@ -63,13 +63,9 @@ func (d *diagnoser) noteHalved(f *finding.Finding) {
 	}
 	for _, stops := range d.stopSeries() {
 		// A replacement can join before the member that it replaces has left.
-		from, to, lost := stops[0].At.Add(-2*aftermath), stops[len(stops)-1].At, len(stops)
-		for i := range d.Fleet {
-			if joined := d.Fleet[i].Joined; joined >= from && joined.Sub(to) < betweenChanges {
-				lost--
-			}
-		}
-		if lost >= max(2, d.Members) {
+		from, to := stops[0].At.Add(-2*aftermath), stops[len(stops)-1].At
+		replaces := func(m *incident.Member) bool { return m.Joined >= from && m.Joined.Sub(to) < betweenChanges }
+		if lost := len(stops) - count(d.Fleet, replaces); lost >= max(2, d.Members) {
 			f.Cause += fmt.Sprintf(" The group also shrank by %d members and ends with %d, so check its lag.", lost, d.Members)
 			return
 		}
@@ -115,12 +111,8 @@ func (d *diagnoser) drained() findings {
 	if emptied == nil || d.ClientView {
 		return nil
 	}
-	lastJoin, joined := d.lastJoinBefore(emptied.Until), 0
-	for i := range d.Fleet {
-		if at := d.Fleet[i].Joined; at >= emptied.Until && at.Sub(emptied.Until) < atOnce {
-			joined++
-		}
-	}
+	lastJoin := d.lastJoinBefore(emptied.Until)
+	joined := count(d.Fleet, func(m *incident.Member) bool { return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < atOnce })
 	left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return f.At < lastJoin || f.At > emptied.Until })
 	if len(left) < 3 || joined < 2 || emptied.Until.Sub(left[0].At) < leastSpread {
 		return nil
