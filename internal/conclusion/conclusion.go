@@ -78,7 +78,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 	inventsProcess := decided && r.Assumed == "" && r.Current[0].Fault == incident.FaultDuplicate &&
 		len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, incident.FaultDuplicate) > 0
 	savesLittle := r.Fixes[0].Outcomes[0].Downtime > r.Current[0].Downtime*9/10
-	switch helps := best == reproduce.Helps; {
+	switch helps, cure := best == reproduce.Helps, cures[firstDetail(r)]; {
 	case inventsProcess:
 		likeliest := r.Causes[0].Faults[0]
 		a.Repair = "if it was " + likeliest.Title() + ", " + repair(r, likeliest)
@@ -88,34 +88,17 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = "if it was a deployment, " + repair(r, incident.FaultDeployment)
 		a.Withheld = "The table holds only for a less likely cause. Test the deployment with --assume deployment."
 		return a
-	case firstDetail(r) == faultdetail.Blocked:
-		a.Repair = answer.Clause(clientOf(r), answer.RepairService)
-		a.Withheld = "A longer timeout can avoid the eviction, but not the wait for that service."
-		return a
-	case firstDetail(r) == faultdetail.OnAssign:
-		a.Repair = answer.Clause(clientOf(r), answer.ShortenCallback)
-		a.Withheld = "No setting shortens the callback."
-		return a
-	case firstDetail(r) == faultdetail.SharedStall && r.Assumed == "":
-		a.Repair = answer.Clause(clientOf(r), answer.RemoveStall)
-		a.Withheld = "Take a thread dump: the table holds only if the consumers were busy with long batches, not blocked."
+	case cure.fix != "" && (firstDetail(r) != faultdetail.SharedStall || r.Assumed == ""):
+		a.Repair, a.Withheld = answer.Clause(clientOf(r), cure.fix), cure.whyNoSetting
 		return a
 	case firstDetail(r) == faultdetail.RetriedJoins:
 		a.Withheld = "The table holds only if the member's commits were fast, so check that first."
-	case firstDetail(r) == faultdetail.SlowShutdown:
-		a.Repair = answer.Clause(clientOf(r), answer.FinishListener)
-		a.Withheld = "Spring closes the consumer already, but only after the listener returns."
-		return a
 	case firstDetail(r) == faultdetail.BusyLoop:
 		a.Withheld = answer.Describe(clientOf(r), answer.FitProbe)[0].Change + "."
 	case firstDetail(r) == faultdetail.ClosedLate:
 		a.Withheld = "Other members did leave, so the application closes its consumers. The settings above only shorten the wait."
 	case firstDetail(r) == faultdetail.SharedKill && r.Fixes[0].ID == string(answer.Static):
 		a.Withheld = "Static membership does not prevent the restarts."
-	case firstDetail(r) == faultdetail.BackOff:
-		a.Repair = answer.Clause(clientOf(r), answer.ShortBackOff)
-		a.Withheld = "Your back-off can cause these timeouts, so the table holds only if no record failed."
-		return a
 	case (helps || fairTrade) && a.BesideCause && savesLittle:
 		a.Withheld = "The table is for a lesser fault."
 	case helps && killed:
@@ -147,7 +130,7 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Repair = repair(r, headlineFault(r))
 	}
 	restarts := headlineFault(r) == incident.FaultRestart || headlineFault(r) == incident.FaultDeployment
-	if restarts && a.Repair == "" && restoresState(r) && given(r, "persistent-state") != "true" {
+	if restarts && a.Repair == "" && restoresState(r) && setting(r, "persistent-state", "given") != "true" {
 		a.Repair = answer.Clause(clientOf(r), answer.PersistState) + ", unless it is already"
 	}
 	if a.Try < 0 && len(r.Hypotheses) == 1 && a.Repair == "" && headlineFault(r) == incident.FaultDeployment {
@@ -234,8 +217,7 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if len(r.Current) > 0 && slices.ContainsFunc(r.Hypotheses, keepsClientInNetworkLoss) && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
 		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
 	}
-	guessesRestore := func(s reproduce.Inferred) bool { return s.Key == "restore-time" && s.Origin == "assumed" }
-	if !r.Routine && slices.ContainsFunc(r.Settings, guessesRestore) {
+	if !r.Routine && setting(r, "restore-time", "assumed") != "" {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
@@ -474,11 +456,11 @@ func assumesStateless(r *reproduce.Reproduction) bool {
 }
 
 // restoresState reports whether the user gave the time that a Streams task takes to restore its state.
-func restoresState(r *reproduce.Reproduction) bool { return given(r, "restore-time") != "" }
+func restoresState(r *reproduce.Reproduction) bool { return setting(r, "restore-time", "given") != "" }
 
-// given returns the value that the user gave for a setting, or "".
-func given(r *reproduce.Reproduction, key string) string {
-	if i := slices.IndexFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == key && s.Origin == "given" }); i >= 0 {
+// setting returns the first setting of the scenario with a key and an origin, or "".
+func setting(r *reproduce.Reproduction, key, origin string) string {
+	if i := slices.IndexFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == key && s.Origin == origin }); i >= 0 {
 		return r.Settings[i].Value
 	}
 	return ""

@@ -17,6 +17,19 @@ var repairs = map[incident.FaultKind]answer.FixID{
 	incident.FaultRestart: answer.FindCrash, incident.FaultCoordinator: answer.CheckBrokers,
 }
 
+// cures has the causes that need a change to the application, whatever the tested settings gain.
+var cures = map[incident.FaultDetail]struct {
+	fix          answer.FixID
+	whyNoSetting string
+}{
+	faultdetail.Blocked:      {answer.RepairService, "A longer timeout can avoid the eviction, but not the wait for that service."},
+	faultdetail.OnAssign:     {answer.ShortenCallback, "No setting shortens the callback."},
+	faultdetail.SlowShutdown: {answer.FinishListener, "Spring closes the consumer already, but only after the listener returns."},
+	faultdetail.BackOff:      {answer.ShortBackOff, "Your back-off can cause these timeouts, so the table holds only if no record failed."},
+	faultdetail.SharedStall: {answer.RemoveStall,
+		"Take a thread dump: the table holds only if the consumers were busy with long batches, not blocked."},
+}
+
 // repair returns what removes a fault as part of a sentence, or "".
 func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	id, known := repairs[fault]

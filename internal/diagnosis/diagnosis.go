@@ -268,7 +268,6 @@ func (d *diagnoser) rank(f *incident.Fault) int {
 	return 1 + slices.IndexFunc(d.faults, func(same []incident.Fault) bool { return slices.ContainsFunc(same, isIt) })
 }
 
-
 // cause returns the likeliest cause that is of one of the kinds, or nil.
 func (d *diagnoser) cause(kinds ...incident.CauseKind) *incident.Cause {
 	return first(d.Causes, func(c *incident.Cause) bool { return slices.Contains(kinds, c.Kind) })

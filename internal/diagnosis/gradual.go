@@ -66,4 +66,3 @@ func (d *diagnoser) dwindled() findings {
 	offer(&e, "consumers close on an error", "more pods run than the group has members", d.client.fixes(answer.FixError))
 	return foundAt(start.At, finding.Inconclusive, fmt.Sprintf("shrank from %d members to %d", d.Members+left, d.Members), e)
 }
-

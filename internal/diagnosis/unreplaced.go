@@ -112,7 +112,9 @@ func (d *diagnoser) drained() findings {
 		return nil
 	}
 	lastJoin := d.lastJoinBefore(emptied.Until)
-	joined := count(d.Fleet, func(m *incident.Member) bool { return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < atOnce })
+	joined := count(d.Fleet, func(m *incident.Member) bool {
+		return m.Joined >= emptied.Until && m.Joined.Sub(emptied.Until) < atOnce
+	})
 	left := slices.DeleteFunc(slices.Clone(d.leaves), func(f incident.Fault) bool { return f.At < lastJoin || f.At > emptied.Until })
 	if len(left) < 3 || joined < 2 || emptied.Until.Sub(left[0].At) < leastSpread {
 		return nil

@@ -78,28 +78,19 @@ func keepOnePod(f *scenario.Fleet) []scenario.Change {
 	return append(changeIf(a != nil && a.Min == 0, key+"min", "1"), changeIf(a != nil && a.IdleAtZero, key+"scale-to-zero", "false")...)
 }
 
-func (z *sizer) raiseLagThreshold() Proposal {
-	n := strconv.Itoa(z.Subject.LagThreshold())
-	return Proposal{
-		Title: "autoscaler.lag=" + n, Cost: "A real backlog then adds replicas later.",
-		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(FollowsLag(f), "fleet."+f.Name+".autoscaler.lag", n)
-		}),
-	}
+// autoscalerKey proposes a value for the autoscaler of each fleet to which it applies.
+func autoscalerKey(key, value, cost string, applies func(*scenario.Fleet) bool) Proposal {
+	return Proposal{Title: "autoscaler." + key + "=" + value, Cost: cost, changes: fleetKey("autoscaler."+key, value, applies)}
 }
+
+func isAutoscaled(f *scenario.Fleet) bool { return f.Autoscaler != nil }
 
 func (z *sizer) raiseMinimum() Proposal {
 	replicas, cost := z.Subject.SteadyReplicas(), "That costs more replicas. Size it for your usual load."
 	if a := z.fleet.Autoscaler; a != nil && replicas == a.Max {
 		cost = "That is the maximum, so it turns autoscaling off."
 	}
-	n := strconv.Itoa(replicas)
-	return Proposal{
-		Title: "autoscaler.min=" + n, Cost: cost,
-		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.min", n)
-		}),
-	}
+	return autoscalerKey("min", strconv.Itoa(replicas), cost, isAutoscaled)
 }
 
 func (z *sizer) stabilize() Proposal {
@@ -108,12 +99,7 @@ func (z *sizer) stabilize() Proposal {
 	}
 	now := z.fleet.Autoscaler.Stabilization
 	window := max(5*time.Minute, answer.RoundUp(max(2*now, now+z.Subject.longestDip())))
-	return Proposal{
-		Title: "autoscaler.stabilization=" + Span(window), Cost: "Spare pods then run for longer.",
-		changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.Autoscaler != nil, "fleet."+f.Name+".autoscaler.stabilization", Span(window))
-		}),
-	}
+	return autoscalerKey("stabilization", Span(window), "Spare pods then run for longer.", isAutoscaled)
 }
 
 // longestDip returns the longest brief time from a scale-down to the next scale-up. A window must outlast it to avoid both.

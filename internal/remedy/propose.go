@@ -153,28 +153,19 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 			}))}
 	case answer.AwaitJoin:
 		wait := answer.Covering(z.fleet.Plan.Processing.Quantile(Usual)+CallbackTime(z.fleet), c.HeartbeatInterval)
-		return Proposal{
-			Title: "poll() timeout of " + Span(wait), Cost: "An idle consumer then reacts to a rebalance or to SIGTERM up to that much later.",
-			changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-				return changeIf(f.Plan.Client == z.fleet.Plan.Client && f.Plan.PollTimeout < wait, "fleet."+f.Name+".poll-timeout", Span(wait))
-			}),
-		}
+		waitsLess := func(f *scenario.Fleet) bool { return f.Plan.Client == z.fleet.Plan.Client && f.Plan.PollTimeout < wait }
+		const cost = "An idle consumer then reacts to a rebalance or to SIGTERM up to that much later."
+		return Proposal{Title: "poll() timeout of " + Span(wait), Cost: cost, changes: fleetKey("poll-timeout", Span(wait), waitsLess)}
 	case answer.RaiseGrace:
 		grace := answer.Covering(z.Repeated, 0)
-		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.Pod != nil && f.Pod.Grace < grace, "fleet."+f.Name+".pod.grace", Span(grace))
-		})})
+		raise := fleetKey("pod.grace", Span(grace), func(f *scenario.Fleet) bool { return f.Pod != nil && f.Pod.Grace < grace })
+		return when(z.GraceExpired, Proposal{Title: "grace period of " + Span(grace), changes: raise})
 	case answer.StaggerRollout:
-		return Proposal{
-			Title: "readiness probe", Cost: "The probe must pass only once the consumer polls.",
-			changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-				return changeIf(f.Pod != nil && f.Pod.Readiness == 0, "fleet."+f.Name+".pod.readiness", "10s")
-			}),
-		}
+		probe := fleetKey("pod.readiness", "10s", func(f *scenario.Fleet) bool { return f.Pod != nil && f.Pod.Readiness == 0 })
+		return Proposal{Title: "readiness probe", Cost: "The probe must pass only once the consumer polls.", changes: probe}
 	case answer.WatchPartitions:
-		return Proposal{Title: "WatchPartitionChanges=true", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.Plan.Client == "kafka-go", Path(f, "WatchPartitionChanges"), "true")
-		})}
+		isKafkaGo := func(f *scenario.Fleet) bool { return f.Plan.Client == "kafka-go" }
+		return Proposal{Title: "WatchPartitionChanges=true", changes: fleetKey("config.WatchPartitionChanges", "true", isKafkaGo)}
 	case answer.TolerantProbe:
 		return z.tolerantProbe()
 	case answer.DelayProbe:
@@ -182,15 +173,14 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.Stabilize:
 		return z.stabilize()
 	case answer.RaiseLagThreshold:
-		return z.raiseLagThreshold()
+		return autoscalerKey("lag", strconv.Itoa(z.Subject.LagThreshold()), "A real backlog then adds replicas later.", FollowsLag)
 	case answer.KeepOnePod:
 		return Proposal{Title: "no scaling to zero", Cost: "Idle pods cost resources.", changes: eachFleet(keepOnePod)}
 	case answer.RaiseMinimum:
 		return z.raiseMinimum()
 	case answer.StartTogether:
-		return Proposal{Title: "start the consumers together", changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(f.StartEvery > 0, "fleet."+f.Name+".start.every", "0s")
-		})}
+		staggered := func(f *scenario.Fleet) bool { return f.StartEvery > 0 }
+		return Proposal{Title: "start the consumers together", changes: fleetKey("start.every", "0s", staggered)}
 	case answer.LowerInitialDelay:
 		if s.Broker.InitialRebalanceDelay > defaultInitialDelay {
 			return initialDelay(defaultInitialDelay)
@@ -200,9 +190,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 		return when(s.Broker.InitialRebalanceDelay < defaultInitialDelay, initialDelay(defaultInitialDelay))
 	case answer.RemovePause:
 		p := removal("the pauses", scenario.Pause, scenario.FreezeInAssign)
-		p.changes = both(p.changes, eachFleet(func(f *scenario.Fleet) []scenario.Change {
-			return changeIf(len(f.Pauses) > 0, "fleet."+f.Name+".pauses", `{ every = "1000h", for = "10ms" }`) // the list cannot be empty
-		}))
+		const never = `{ every = "1000h", for = "10ms" }` // the list cannot be empty
+		p.changes = both(p.changes, fleetKey("pauses", never, func(f *scenario.Fleet) bool { return len(f.Pauses) > 0 }))
 		return p
 	case answer.RepairNetwork:
 		return removal("the network fault", scenario.Drop, scenario.Delay, scenario.HoldLeaderSync)
@@ -241,6 +230,11 @@ func eachFleet(change func(*scenario.Fleet) []scenario.Change) changer {
 		}
 		return all
 	}
+}
+
+// fleetKey sets one key, such as "pod.grace", in each fleet to which it applies.
+func fleetKey(key, value string, applies func(*scenario.Fleet) bool) changer {
+	return eachFleet(func(f *scenario.Fleet) []scenario.Change { return changeIf(applies(f), "fleet."+f.Name+"."+key, value) })
 }
 
 // only restricts a change to some fleets of the group.
@@ -283,9 +277,8 @@ func both(first, second changer) changer {
 
 // setting gives a key the same value in every fleet whose client has it.
 func setting(key, value string) Proposal {
-	return Proposal{Title: key + "=" + value, changes: eachFleet(func(f *scenario.Fleet) []scenario.Change {
-		return changeIf(Profile(f).Has(key), Path(f, key), value)
-	})}
+	hasKey := func(f *scenario.Fleet) bool { return Profile(f).Has(key) }
+	return Proposal{Title: key + "=" + value, changes: fleetKey("config."+key, value, hasKey)}
 }
 
 func initialDelay(d time.Duration) Proposal {
