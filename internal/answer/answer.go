@@ -223,6 +223,7 @@ type Candidate struct {
 	Repair       string // a clause; "" if there is none
 	Best         int    // the best tested fix
 	Caveat       string // why that fix is no cure; "" if it is one
+	OtherFault   bool   // that fix acts on another fault of the logs, so it is no alternative to the repair
 	Softens      bool   // that fix only shortens the outage, so the repair is needed too
 	Premise      string // what that fix needs that the logs do not show; "" if nothing
 }

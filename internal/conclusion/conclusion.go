@@ -14,15 +14,13 @@ import (
 	"simulate/reproduce"
 )
 
-const forAnotherFault = "for another fault"
-
 // Of returns the answer for a reproduction.
 func Of(r *reproduce.Reproduction) answer.Incident {
 	a := decide(r)
 	if ofLesserFault := a.BesideCause || firstCauseDecided(r); ofLesserFault && a.Withheld != "" {
 		for i := range a.Candidates {
 			// A withheld fix must not return as plain advice.
-			if c := &a.Candidates[i]; c.Best == 0 && (c.Caveat == "" || c.Caveat == forAnotherFault) {
+			if c := &a.Candidates[i]; c.Best == 0 && (c.Caveat == "" || c.OtherFault) {
 				c.Best, c.Caveat, c.Repair = -1, "", repair(r, r.Hypotheses[i].Fault)
 			}
 		}
@@ -382,13 +380,13 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && cannotActOn(r, r.Fixes[c.Best], h.Fault) {
-				c.Caveat = forAnotherFault
+				c.Caveat, c.OtherFault = "for another fault", true
 			} else if c.Best >= 0 {
 				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
 			}
 			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
 				check := answer.FindRestarts
-				if c.Caveat == forAnotherFault {
+				if c.OtherFault {
 					check = answer.CheckRestarts
 				}
 				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), check))

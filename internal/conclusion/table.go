@@ -22,16 +22,25 @@ func columns(r *reproduce.Reproduction) (names []string) {
 			withRestart = append(withRestart, h.Fault)
 		}
 	}
-	for _, o := range r.Current {
+	for i, o := range r.Current {
 		name, _, _ := strings.Cut(string(o.Fault), "-")
 		if o.Fault == incident.FaultSlow && slices.Equal(withRestart, []incident.FaultKind{o.Fault}) {
 			name += "+restart"
+		} else if o.Fault == incident.FaultSlow && lacksCallback(r, i) {
+			name += " batches"
 		} else if o.Fault == incident.FaultDeployment && firstDetail(r) == faultdetail.Loop {
 			name = "restarts"
 		}
 		names = append(names, name)
 	}
 	return names
+}
+
+// lacksCallback reports whether only other hypotheses have a slow callback, so that its fix sets nothing under this one.
+func lacksCallback(r *reproduce.Reproduction, hypothesis int) bool {
+	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool {
+		return f.ID == string(answer.ShortenCallback) && f.Outcomes[hypothesis].Set == nil
+	})
 }
 
 // currentRow returns the row without a fix.

@@ -35,7 +35,7 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 	case r.Effect.Gains() && r.Shown != nil && slices.Contains(r.Faults, answer.ListenerError) && keepsLag(was, is):
 		notes = append(notes, "Records still wait for the failing listener, so most of the lag remains.")
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
-		notes = append(notes, "It saves more downtime with other seeds and timing.")
+		notes = append(notes, "Its downtime falls only with other seeds and timing.")
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:
 		notes = append(notes, "It avoids the restarts by the probe.")
 	case r.Effect == answer.Helps && r.Shown != nil && b.savesOnlyAsShown(before, after):

@@ -117,7 +117,7 @@ func (p *page) fix() {
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
 		if a.Repair != "" {
-			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The table is for another fault.")
+			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are for another fault.")
 		}
 		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
 			p.Labelled("Check", a.Withheld)
@@ -207,6 +207,9 @@ func (p *page) under(c answer.Candidate) string {
 	}
 	if c.Repair == "" {
 		return fix
+	}
+	if c.OtherFault {
+		return c.Repair + ", and " + fix
 	}
 	return c.Repair + ", or " + fix
 }
