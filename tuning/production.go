@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/internal/phrase"
 	"simulate/internal/remedy"
 	"simulate/internal/runner"
 	"simulate/internal/safety"
@@ -249,7 +248,7 @@ func (s *Search) diagnose(ctx context.Context) *answer.Finding {
 	s.unformed = !run.Summary.Group(s.group()).Assigned
 	if cause == nil {
 		if f := verdict.Unblamed(&run, s.group()); f != nil {
-			s.report.Warnings = append(s.report.Warnings, "With the current settings, "+f.Summary+". "+phrase.FixWords(f.Fixes[0]))
+			s.report.Warnings = append(s.report.Warnings, "With the current settings, "+f.Summary+". "+answer.Sentences(f.Fixes[0]))
 			s.unblamed, s.problem = true, f.Summary
 		}
 		return nil

@@ -7,7 +7,6 @@ import (
 
 	"simulate/advice"
 	"simulate/internal/answer"
-	"simulate/internal/phrase"
 	"simulate/internal/progress"
 	"simulate/internal/runner"
 	"simulate/internal/textfmt"
@@ -62,7 +61,7 @@ func answers(r runner.Report) (groups []groupAnswer, alerts []string) {
 		}
 		for _, fix := range lead.Fixes {
 			if !slices.ContainsFunc(simulated, func(o runner.Option) bool { return o.ID == fix.ID && !o.Removal }) {
-				a.Fixes = append(a.Fixes, phrase.FixWords(fix))
+				a.Fixes = append(a.Fixes, answer.Sentences(fix))
 			}
 		}
 		groups = append(groups, a)

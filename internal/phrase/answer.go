@@ -21,20 +21,6 @@ func WriteHeadlines(p *textfmt.Page, findings ...answer.Finding) {
 	}
 }
 
-// FixWords writes fixes as sentences, each with its cost.
-func FixWords(fixes ...answer.Fix) string {
-	var sentences []string
-	for i, f := range fixes {
-		if f.ID == answer.Dynamic && i > 0 && (fixes[i-1].ID == answer.StableInstance || fixes[i-1].ID == answer.NamedInstance) {
-			f.Change = "Or " + strings.ToLower(f.Change[:1]) + f.Change[1:]
-		}
-		if sentences = append(sentences, f.Change+"."); f.Cost != "" {
-			sentences = append(sentences, f.Cost+".")
-		}
-	}
-	return strings.Join(sentences, " ")
-}
-
 // Settings names the changes that one run has and another lacks, each once and without the path to a fleet's config.
 func Settings(changes, others []string) (names []string) {
 	for _, change := range changes {

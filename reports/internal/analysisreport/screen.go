@@ -12,7 +12,6 @@ import (
 	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis/finding"
-	"simulate/internal/phrase"
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/jsonfmt"
 	"simulate/sim/metrics"
@@ -198,7 +197,7 @@ func (t *analysisText) fixes(f *finding.Finding, most int) {
 	if len(f.Candidates) == 0 {
 		var texts []string
 		for _, fix := range limited(f.Fixes, max(1, most)) {
-			texts = append(texts, phrase.FixWords(fix))
+			texts = append(texts, answer.Sentences(fix))
 		}
 		for i, text := range texts {
 			label := "Fix"

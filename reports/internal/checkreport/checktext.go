@@ -84,7 +84,7 @@ func writeVerdict(p *textfmt.Page, f *check.CheckedFile, a answer.Run) {
 				where = " in " + textfmt.Short(g.Name)
 			}
 			p.Para("  ", "    ", fmt.Sprintf("Most harmful fault%s with seed %d: %s. %s",
-				where, f.Report.Scenario.Seed, phrase.BlameWords(verdict.Blame), phrase.FixWords(verdict.Fixes[0])))
+				where, f.Report.Scenario.Seed, phrase.BlameWords(verdict.Blame), answer.Sentences(verdict.Fixes[0])))
 		}
 	}
 }

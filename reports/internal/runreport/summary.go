@@ -38,7 +38,7 @@ func (d detail) summaries(r *runner.Report, a answer.Run) []summary {
 				fixes[i].Cost = "" // the option's notes have it
 			}
 		}
-		if s.Fix, s.Also = phrase.FixWords(fixes[:min(d.fixes, len(fixes))]...), g.Others; d.also {
+		if s.Fix, s.Also = answer.Sentences(fixes[:min(d.fixes, len(fixes))]...), g.Others; d.also {
 			s.Also = g.Also
 		}
 		if n == 0 && a.Risks != nil {

@@ -79,7 +79,7 @@ func cause(a *safety.Assessment) string {
 		text = textfmt.Capital(during.Name()) + ", ended by a " + phrase.BlameWords(f.Blame) + "."
 	}
 	for _, fix := range f.Fixes {
-		text += " " + phrase.FixWords(fix)
+		text += " " + answer.Sentences(fix)
 	}
 	if a.LacksProgress() {
 		text += " The current downtime omits " + textfmt.PartitionMinutes(f.Blame.Futile) + " partition-minutes without progress."

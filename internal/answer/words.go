@@ -1,0 +1,27 @@
+package answer
+
+import "strings"
+
+// Clause words a fix for use inside a sentence. It is empty if the client does not allow the fix.
+func Clause(c Client, id FixID) string {
+	for _, f := range Describe(c, id) {
+		return f.clause()
+	}
+	return ""
+}
+
+func (f Fix) clause() string { return strings.ToLower(f.Change[:1]) + f.Change[1:] }
+
+// Sentences writes fixes as sentences, each with its cost.
+func Sentences(fixes ...Fix) string {
+	var sentences []string
+	for i, f := range fixes {
+		if f.ID == Dynamic && i > 0 && (fixes[i-1].ID == StableInstance || fixes[i-1].ID == NamedInstance) {
+			f.Change = "Or " + f.clause()
+		}
+		if sentences = append(sentences, f.Change+"."); f.Cost != "" {
+			sentences = append(sentences, f.Cost+".")
+		}
+	}
+	return strings.Join(sentences, " ")
+}
