@@ -454,12 +454,6 @@ config = { auto.offset.reset = "earliest", enable.auto.commit = false }`,
 				`config = { group.protocol = "consumer", max.poll.interval.ms = 60000 }`,
 			strings.Clone, "reproduce", `out of the rebalance callbacks.*network: [^:]* and A \(for another fault\)`,
 		},
-		{
-			"a column without the callback is not taken for it", event(`do = "pause", who = "app-3", for = "70s" },
-{ at = "8m", do = "slow-revoke", who = "app-1", for = "6m" }, { at = "9m", do = "scale", who = "app", to = 6`) +
-				`config = { group.protocol = "consumer" }`,
-			strings.Clone, "reproduce", `If network +If slow batches .*limit callbacks.*The columns are for another fault`,
-		},
 		{"one consumer restarts twice", restarts("app-2"), afterStartup, "analyze", `^INCONCLUSIVE.*app-2 shut down twice within 9m.*liveness probe`},
 		{"its restarts in reproduce", restarts("app-2"), afterStartup, "reproduce", `^REPRODUCED: repeated restarts.*app-2 shut down twice`},
 		{

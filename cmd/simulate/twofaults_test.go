@@ -73,3 +73,15 @@ func TestKillsInLongBatchesDoNotProveALongSession(t *testing.T) {
 		"count = 4\nper-record = \"200ms\"\nboot = \"10s\"\npod.liveness.poll-within = \"30s\"", eventAt("5m", "stall", `who = "app"`, `for = "3m"`))
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Inferred: client=java. ", "shorter session timeout")
 }
+
+// The hypothesis of slow processing needs librdkafka here, whose scenario has batches where the others have a callback.
+func TestAColumnWithoutTheCallbackSaysSo(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "35m"`+"\n"+`topic = [{ name = "t", partitions = 24, rate = "200/s" }]`,
+		"count = 6\nper-record = \"2ms\"\nconfig.group.protocol = \"consumer\"",
+		eventAt("5m", "pause", `who = "app-3"`, `for = "70s"`)+eventAt("14m", "slow-revoke", `who = "app-1"`, `for = "6m"`)+
+			eventAt("15m", "scale", `who = "app"`, "to = 8"))
+	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
+	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns are for another fault", "and A (for another fault)")
+}
