@@ -37,12 +37,14 @@ event = [{ at = "3m", do = "stall", who = "app-1", for = "4m" }]`)
 
 func TestTuneSeesTheLagThatLostConsumersCause(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, loss := range testenv.Sample([]string{
-		eventAt("2m", "kill", `who = "app-4"`), eventAt("2m", "stop", `who = "app-1"`), eventAt("2m", "scale", `who = "app"`, "to = 2"),
+	for _, c := range testenv.Sample([]struct{ loss, title, detail string }{
+		{eventAt("2m", "kill", `who = "app-4"`), "FIX THE CAUSE", "not catching up"},
+		{eventAt("2m", "stop", `who = "app-1"`), "FIX THE CAUSE", "not catching up"},
+		{eventAt("2m", "scale", `who = "app"`, "to = 2"), "OVERLOADED: The group needs 180%", "It takes 4 consumers"},
 	}) {
-		saveApp(t, loadedCluster("20/s"), "client = \"librdkafka\"\ncount = 4\nper-record = \"180ms\"", loss)
+		saveApp(t, loadedCluster("20/s"), "client = \"librdkafka\"\ncount = 4\nper-record = \"180ms\"", c.loss)
 		wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "LAG GROWING")
-		wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "not catching up")
+		wantAll(t, screenOf(t, "tune", "app.toml"), c.title, c.detail)
 	}
 }
 
