@@ -85,3 +85,23 @@ func TestAColumnWithoutTheCallbackSaysSo(t *testing.T) {
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
 	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns are for another fault", "and A (for another fault)")
 }
+
+func TestTuneDoesNotBlameTheBrokersForTheEvictionsOfAStall(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, `duration = "25m"`+"\n"+`topic = [{ name = "t", partitions = 15, rate = "20/s" }]`,
+		fleetOf("kafkajs", 5, "0s", false)+"\nper-record = \"20ms\"",
+		eventAt("5m", "stall", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 3")+
+			eventAt("19m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "repair the brokers first", "another fault evicts healthy consumers")
+}
+
+func TestDynamicMembershipRemovesADuplicateID(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", true)+"\npod = {}", eventAt("12m", "stop", `who = "app-4"`)+
+		eventAt("12m10s", "start", `who = "app-4"`, `config = { "group.instance.id" = "app-1" }`))
+	screen := flatOutput("tune", "app.toml", "-q")
+	wantAll(t, screen, "FIX THE CAUSE: make the IDs unique. As an alternative", "Remove group.instance.id")
+	wantNone(t, screen, "does not remove it")
+}

@@ -167,7 +167,9 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		if a.ProbeKills {
 			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
 		} else if a.Costly && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites {
-			f.Summary = "repair the brokers first, then tune without that event"
+			if f.Summary = "repair the brokers first, then tune without that event"; causeEvictsNoOne(a) {
+				f.Title, f.Summary = fixCause, f.Summary+"; another fault evicts healthy consumers"
+			}
 		} else if a.Costly {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
 		} else if a.Overridden != "" {
@@ -216,6 +218,9 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills || a.WaitsOutStall() {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
+	}
+	if a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic) { // no ID is left to share
+		f.Summary = "make the IDs unique. As an alternative, the change below gives " + cmp.Or(gain(t), "a small gain")
 	}
 	if a.Problem != "" {
 		f.Summary = a.Problem + ". The change below only gives " + cmp.Or(gain(t), "a small gain")
