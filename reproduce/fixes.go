@@ -94,10 +94,11 @@ func (d *draft) assumesSlow() bool {
 }
 
 func (s subject) outcome(runs []impact.Impact, effect answer.Effect) Outcome {
+	deploymentLeads := s.draft.choices.kind == incident.FaultDeployment && len(s.faults) > 0 && s.faults[0].Fault.Blame().OnlyDowntimeCounts()
 	return Outcome{
 		Fault: s.draft.choices.kind, Effect: effects[effect], Downtime: time.Duration(impact.Downtime(0).Mean(runs) * float64(time.Second)),
 		HealthyEvictions: impact.HealthyEvictions.Mean(runs), Rebalances: impact.Rebalances.Mean(runs),
-		Stalled: impact.Stalls.Mean(runs) > 0.5,
+		Stalled: impact.Stalls.Mean(runs) > 0.5, lesserEvictions: deploymentLeads,
 	}
 }
 
@@ -278,7 +279,9 @@ func byBenefit(a, b Fix) int {
 	var evictions float64
 	var downtime, total time.Duration
 	for i := range a.Outcomes {
-		evictions += a.Outcomes[i].HealthyEvictions - b.Outcomes[i].HealthyEvictions
+		if !a.Outcomes[i].lesserEvictions {
+			evictions += a.Outcomes[i].HealthyEvictions - b.Outcomes[i].HealthyEvictions
+		}
 		total += a.Outcomes[i].Downtime + b.Outcomes[i].Downtime
 		downtime += a.Outcomes[i].Downtime - b.Outcomes[i].Downtime
 	}
@@ -305,7 +308,7 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
 		// A fix that leaves nearly every eviction only softens the incident.
-		f.minor = f.minor || evictions >= 1 && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
+		f.minor = f.minor || evictions >= 1 && !current.lesserEvictions && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
 		applies := !f.misplaced(f.Outcomes[0]) && !f.delaysFailover(current, f.Outcomes[0])
 		if (f.Effect == Helps || f.Effect == TradeOff) && applies && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i

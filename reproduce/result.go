@@ -132,6 +132,8 @@ type Outcome struct {
 	Rebalances       float64
 	Set              []string // arguments of --set that apply the fix to the hypothesis's scenario
 	Stalled          bool     // most runs end without progress, whatever their other figures
+
+	lesserEvictions bool // the worst fault evicts no healthy member, so those evictions do not rank its fixes
 }
 
 // Effect is what a fix does to healthy evictions and downtime.

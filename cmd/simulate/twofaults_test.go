@@ -105,3 +105,14 @@ func TestDynamicMembershipRemovesADuplicateID(t *testing.T) {
 	wantAll(t, screen, "FIX THE CAUSE: make the IDs unique. As an alternative", "Remove group.instance.id")
 	wantNone(t, screen, "does not remove it")
 }
+
+// A longer session timeout also ends the evictions of the pause, but leaves most of the deployment's downtime.
+func TestEvictionsOfALesserFaultDoNotRankTheFixesForADeployment(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, `duration = "35m"`+"\n"+`topic = [{ name = "t", partitions = 12, rate = "200/s" }]`,
+		fleetOf("java", 6, "50s", true)+"\nper-record = \"1ms\"\nconfig.session.timeout.ms = 30000",
+		rolloutOf("statefulset")+eventAt("24m", "pause", `who = ["app-1", "app-2"]`, `for = "50s"`))
+	wantAll(t, flatOutput("run", "app.toml"), "--set-b fleet.app.static=false")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml", "--assume", "deployment"), "Try A Dynamic membership")
+}

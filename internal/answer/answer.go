@@ -140,6 +140,10 @@ func (b *Blame) IsAmong(faults []Fault) bool {
 	return slices.Contains(faults, b.Fault) || b.During != "" && slices.Contains(faults, b.During)
 }
 
+// OnlyDowntimeCounts reports whether the fault is a deployment that evicts no healthy member. The evictions of lesser faults
+// then do not rank its fixes.
+func (b *Blame) OnlyDowntimeCounts() bool { return b.Fault == Deployment && b.HealthyEvictions == 0 }
+
 // BlockingStall reports whether a rebalance waited for a stalled member. Tolerating that stall prolongs the wait.
 func (b *Blame) BlockingStall() bool { return b.Fault == Stall && b.Blocking }
 

@@ -367,8 +367,11 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 		return -1
 	}
 	top := slices.MinFunc(helpful, func(i, j int) int {
-		x, y := &a.Options[i], &a.Options[j]
-		return cmp.Or(cmp.Compare(min(1, x.Skipped), min(1, y.Skipped)), x.HealthyEvictions-y.HealthyEvictions,
+		x, y, evictions := &a.Options[i], &a.Options[j], 0
+		if !f.Blame.OnlyDowntimeCounts() {
+			evictions = x.HealthyEvictions - y.HealthyEvictions
+		}
+		return cmp.Or(cmp.Compare(min(1, x.Skipped), min(1, y.Skipped)), evictions,
 			impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
 			len(x.Changes)-len(y.Changes))
 	})
