@@ -56,7 +56,7 @@ func TestAStalledStaticMemberOfAConsumerGroupBlocksNoOne(t *testing.T) {
 	saveApp(t, halfAnHour, "count = 4\nstatic = true\nconfig.group.protocol = \"consumer\"", eventAt("5m", "stall", `who = "app-2"`, `for = "7m"`))
 	screen := screenOf(t, "tune", "app.toml", "-q")
 	wantAll(t, screen, "max.poll.interval.ms=900000")
-	wantNone(t, screen, "No acceptable setting", "Remove group.instance.id")
+	wantNone(t, screen, "No acceptable", "Remove group.instance.id")
 }
 
 // The old pods have stopped long before the join phase ends, so no assignor keeps their partitions consumed.

@@ -93,7 +93,8 @@ func TestTuneDoesNotBlameTheBrokersForTheEvictionsOfAStall(t *testing.T) {
 		fleetOf("kafkajs", 5, "0s", false)+"\nper-record = \"20ms\"",
 		eventAt("5m", "stall", `who = "app-1"`, `for = "50s"`, `every = "4m"`, "times = 3")+
 			eventAt("19m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "90s"`))
-	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "repair the brokers first", "another fault evicts healthy consumers")
+	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "repair the brokers first", "another fault evicts healthy consumers",
+		"No acceptable timeout prevents") // more retries are not tested
 }
 
 func TestDynamicMembershipRemovesADuplicateID(t *testing.T) {

@@ -31,19 +31,19 @@ func besideVerdict(t *tuning.Tune) []labelled {
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}
 	if len(a.Incurable) > 0 {
-		settings, harm, why := "tested", "healthy evictions", ""
+		settings, harm, why := "tested setting", "healthy evictions", ""
 		if a.Fatal != "" {
 			harm = "fatal errors (" + a.Fatal + ")"
 		} else if a.Costly {
-			settings, why = "acceptable", " A longer timeout was rejected: rebalances would then wait for it."
+			settings, why = "acceptable timeout", " A longer timeout was rejected: rebalances would then wait for it."
 		} else if a.PartlyCurable {
 			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
 		} else if safety.OfBrokers(a.Incurable) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
 		} else if a.Capped {
-			settings, why = "acceptable", " A session timeout that outlasts the fault would delay every failover."
+			settings, why = "acceptable timeout", " A session timeout that outlasts the fault would delay every failover."
 		}
-		unsafe = append(unsafe, "No "+settings+" setting prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
+		unsafe = append(unsafe, "No "+settings+" prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
 	}
 	for _, g := range a.Guesses {
 		guesses = append(guesses, strings.TrimPrefix(g.What, "the ")+" ("+g.Value+")")
