@@ -131,7 +131,7 @@ func (g *group) reconfigured(fault *harm.Fault) string {
 	}
 	var sentences []string
 	for _, r := range remedy.Reconfigurations(g.report.Input, fleet) {
-		if e := &g.report.Input.Events[r.Event]; e.At <= fault.InOrder()[0].At.SinceStart() {
+		if e := &g.report.Input.Events[r.Event]; e.At <= earliest(fault).At.SinceStart() {
 			sentences = append(sentences, fmt.Sprintf("The %s at %s had changed %s from %s to %s.", e.Do, textfmt.Duration(e.At), r.Key, r.From, r.To))
 		}
 	}
@@ -287,6 +287,10 @@ func recurrence(fault *harm.Fault) string {
 		return textfmt.Listed(members) + " stalled together, so check what they share."
 	}
 	return "In all, this affected " + textfmt.Listed(members) + "."
+}
+
+func earliest(fault *harm.Fault) *harm.Occurrence {
+	return slices.MinFunc(fault.Occurrences, func(a, b *harm.Occurrence) int { return cmp.Compare(a.At, b.At) })
 }
 
 // happened describes an occurrence in a sentence. It returns "" if the trace does not say what happened.
