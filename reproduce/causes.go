@@ -22,8 +22,9 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	onlyWaits := !slices.ContainsFunc(s.story.faults, func(f incident.Fault) bool { return f.Symptom != incident.SymptomLateJoin })
 	onlyShutdowns := len(all) == 1 && slices.Equal(all[0].Faults, []incident.FaultKind{incident.FaultDeployment})
 	lead := &x.incident.Findings[0]
-	if sizeChange.Detail == incident.DetailAutoscaled && lead.Verdict == finding.Stuck && len(all) > 0 && !onlyShutdowns {
-		// The scaling only starts the rebalances that a member blocks.
+	memberLeads := lead.Verdict == finding.Stuck || lead.Verdict == finding.Eviction || lead.Verdict == finding.PollTimeout
+	if sizeChange.Detail == incident.DetailAutoscaled && memberLeads && len(all) > 0 && !onlyShutdowns {
+		// The scaling is the lesser cause, or only starts the rebalances that a member blocks.
 		if i := slices.IndexFunc(all, func(c Cause) bool { return slices.Index(c.Faults, incident.FaultDeployment) == 0 }); i >= 0 {
 			all[i].Evidence, all[i].Detail, all[i].Count = sizeChange.Evidence, sizeChange.Detail, 1
 		}

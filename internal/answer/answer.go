@@ -200,6 +200,7 @@ type Incident struct {
 	Try        int    // the fix that gains under every hypothesis
 	Withheld   string // why the best fix is not advised, although it gains in the runs
 	Repair     string // what removes the fault, if only one fits the logs; a clause
+	Besides    string // a cause that goes on after the blocker is fixed, with its repair; sentences
 	Candidates []Candidate
 	Columns    []string // the short name of each tested hypothesis
 	Rows       []TestedFix

@@ -11,6 +11,7 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
+	"simulate/internal/textfmt"
 	"simulate/reproduce"
 )
 
@@ -27,6 +28,9 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	if slowComesFirst(r) && a.Withheld != "" && a.Repair != "" { // the checks for a lesser fault would displace both
 		a.Candidates = nil
+	}
+	if r.Blocker != nil && len(r.Current) == 0 && firstDetail(r) == incident.DetailAutoscaled {
+		a.Besides = r.Causes[0].Evidence + " " + textfmt.Capital(sizeRepair(r)) + "."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
@@ -430,6 +434,8 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
 		return "if tasks have no state"
+	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "":
+		return "Streams must also leave on close"
 	}
 	return ""
 }

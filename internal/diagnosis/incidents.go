@@ -167,6 +167,9 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 			i, all, faults = len(all), append(all, d.newIncident(title, d.timeOf(&f))), append(faults, nil)
 		}
 		all[i].Findings = append(all[i].Findings, f)
+		if d.isLesserSwings(&f) {
+			faults[i] = append(faults[i], d.scalings()...)
+		}
 		if f.Rank > 0 && !slices.ContainsFunc(faults[i], func(o incident.Fault) bool { return d.rank(&o) == f.Rank }) {
 			faults[i] = append(faults[i], d.faults[f.Rank-1]...)
 		}
@@ -185,7 +188,8 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	first.Routine = verdict == finding.NoProblem || verdict == finding.Inconclusive && !d.eventful()
 	first.Ongoing = first.Findings[0].Root || verdict == finding.Fenced || verdict == finding.CannotJoin ||
 		last && verdict == finding.Stuck && d.stillStuck()
-	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !d.restartLoop && !isFrequent(first.Findings[0]) && first.Title != noMembers {
+	stopsExplained := d.restartLoop || isFrequent(first.Findings[0]) || first.Title == noMembers || d.swings != ""
+	if verdict.Problem() && len(stops) > 0 && d.planned == nil && !stopsExplained {
 		in := d.newIncident(incident.FaultDeployment.Title(), stops[0].At)
 		in.Routine, in.Findings = true, []finding.Finding{{
 			Verdict: finding.NoProblem, Summary: "had " + metrics.Plural(len(stops), "graceful stop"), At: stops[0].At,
@@ -225,6 +229,8 @@ func (d *diagnoser) addLikeRemovals(all []finding.Incident, faults [][]incident.
 // timeOf returns when a finding's problem appeared. An episode can begin with a startup long before it.
 func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 	switch move := d.fault(incident.SymptomCoordinator); {
+	case d.isLesserSwings(f) && len(d.leaves) > 0:
+		return d.leaves[0].At
 	case (f.At == logs.NoTime || f.CountsLost) && f.Rank > 0:
 		return slices.MinFunc(d.faults[f.Rank-1], func(a, b incident.Fault) int { return cmp.Compare(a.At, b.At) }).At
 	case f.At != logs.NoTime || !f.Verdict.Problem() && f.Name != incident.NewMembers.String():
@@ -260,7 +266,7 @@ func (d *diagnoser) ownCause(f *finding.Finding) bool {
 	if leftForGap || d.precedesSelfFencing(f) {
 		return false
 	}
-	return f.Root || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
+	return f.Root || d.isLesserSwings(f) || f.Rank > 0 && f.Rank != d.findings[0].Rank && f.Verdict != finding.Frequent
 }
 
 // eventful reports whether an episode shows more than a start, a stop or the loading of an idle group.
@@ -294,7 +300,7 @@ func (d *diagnoser) title(f *finding.Finding) string {
 		titles = append(titles, shortTitles.Replace(c.Cause))
 	}
 	switch n := len(titles); {
-	case f.Verdict == finding.Frequent && f.Rank == 0 && slices.Contains(changes, f.Name):
+	case f.Verdict == finding.Frequent && f.Rank == 0 && slices.Contains(changes, f.Name) && !d.isLesserSwings(f):
 		return "repeated starts and stops"
 	case f.Title != "":
 		return f.Title

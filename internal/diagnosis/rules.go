@@ -123,6 +123,7 @@ func (d *diagnoser) apply() findings {
 		}
 		return list
 	}
+	list = append(list, d.swingsBeside(list)...)
 	for _, f := range d.longEmpty() { // that outage has no fault, so no other finding shows it
 		if f.Verdict = finding.Anomaly; d.gapOutweighs(&kept[0]) {
 			return append(findings{f}, list...)

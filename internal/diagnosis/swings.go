@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident"
@@ -28,24 +29,84 @@ func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding
 	return e
 }
 
+const keepsChangingSize = "keeps changing its size, and the log does not show what that costs"
+
 // keepsResizing finds a consumer group whose size swings. stop is one of its leaves.
 func (d *diagnoser) keepsResizing(stop *incident.Fault) findings {
 	if left := d.cause(incident.Departures, incident.Restarts); d.Consumer && d.swings != "" && left != nil {
-		return found(finding.Inconclusive, "keeps changing its size, and the log does not show what that costs", d.autoscaling(left, stop))
+		return found(finding.Inconclusive, keepsChangingSize, d.autoscaling(left, stop))
 	}
 	return nil
+}
+
+// swingsBeside returns the finding for a group whose size swings, if the findings about its other problems leave that out.
+func (d *diagnoser) swingsBeside(others findings) findings {
+	left := d.cause(incident.Departures, incident.Restarts)
+	if d.swings == "" || left == nil || slices.ContainsFunc(others, d.isAboutSwings) {
+		return nil
+	}
+	return found(finding.Inconclusive, keepsChangingSize, d.autoscaling(left, nil))
+}
+
+// scalings returns a harmless fault for each leave of a group whose size swings, and for the join of that member. The leaves
+// themselves would bring the waits that other faults caused meanwhile.
+func (d *diagnoser) scalings() (all []incident.Fault) {
+	change := incident.Fault{
+		Symptom: incident.SymptomLeft, Kinds: kinds{incident.FaultDeployment}, Since: logs.NoTime, Until: logs.NoTime,
+	}
+	for _, f := range d.leaves {
+		change.At = f.At
+		all = append(all, change)
+		if m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member && m.Joined != logs.NoTime }); m != nil {
+			change.At = m.Joined
+			all = append(all, change)
+		}
+	}
+	return all
+}
+
+// isLesserSwings reports whether a finding is about the group's size, and another problem comes first.
+func (d *diagnoser) isLesserSwings(f *finding.Finding) bool {
+	return d.isAboutSwings(*f) && !d.isAboutSwings(d.findings[0])
+}
+
+func (d *diagnoser) isAboutSwings(f finding.Finding) bool {
+	return d.swings != "" && strings.HasPrefix(f.Cause, d.swings)
 }
 
 // scalesAfterLosses reports whether most members that left had joined when another was lost. An autoscaler adds them for
 // that member's lag, and removes them again.
 func (d *diagnoser) scalesAfterLosses() bool {
-	const reaction = 2 * time.Minute
 	losses := d.faultsThat(func(f *incident.Fault) bool { return removal(f) || timedOut(f) })
 	added := count(d.leaves, func(leave *incident.Fault) bool {
 		m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == leave.Member && m.Joined != logs.NoTime })
 		return m != nil && slices.ContainsFunc(losses, func(f incident.Fault) bool { return m.Joined.Sub(f.At).Abs() < reaction })
 	})
 	return 2*added > len(d.leaves)
+}
+
+// reaction is how soon a lost member is replaced, or an autoscaler adds members for its lag.
+const reaction = 2 * time.Minute
+
+// lossTimes returns when members were evicted or had a poll timeout.
+func lossTimes(g *incident.Group) (times []logs.Instant) {
+	for _, e := range g.Evictions {
+		times = append(times, e.At)
+	}
+	for _, l := range g.Leaves {
+		if l.PollTimeout {
+			times = append(times, l.At)
+		}
+	}
+	return times
+}
+
+// exceedsLosses reports whether a size has more cycles than some lost members explain. Members that were lost together explain
+// two: their absence, and an autoscaler's reaction to it.
+func exceedsLosses(cycles int, losses []logs.Instant) bool {
+	slices.Sort(losses)
+	occasions := slices.CompactFunc(losses, func(a, b logs.Instant) bool { return a.Sub(b).Abs() < aftermath })
+	return cycles >= leastCycles+2*len(occasions)
 }
 
 // A swing changes the size by leastStep members, and the new size is held for some time.
@@ -59,16 +120,18 @@ func memberSwings(g *incident.Group) string {
 		by int
 	}
 	var changes []change
-	seen := map[string]bool{}
-	for _, m := range g.Fleet {
+	scaled, losses := withoutLosses(g.Fleet)
+	for _, m := range scaled {
 		// A deployment removes the oldest members, and an autoscaler the newest.
-		replaced := m.Left != logs.NoTime && slices.ContainsFunc(g.Fleet, func(o incident.Member) bool {
-			return o.Joined > m.Joined.Add(held) && o.Joined < m.Left && (o.Left == logs.NoTime || o.Left > m.Left.Add(held))
+		replaced := m.Left != logs.NoTime && slices.ContainsFunc(scaled, func(o incident.Member) bool {
+			mayReplaceLost := slices.ContainsFunc(losses, func(at logs.Instant) bool { return o.Joined.Sub(at).Abs() < reaction })
+			outlives := o.Left == logs.NoTime || o.Left > m.Left.Add(held)
+			return o.Joined > m.Joined.Add(held) && o.Joined < m.Left && outlives && !mayReplaceLost
 		})
-		if seen[string(m.ID)] || m.Evicted || m.Joined == logs.NoTime && m.Left != logs.NoTime || replaced {
+		if m.Joined == logs.NoTime && m.Left != logs.NoTime || replaced {
 			return ""
 		}
-		if seen[string(m.ID)] = true; m.Left != logs.NoTime {
+		if m.Left != logs.NoTime {
 			changes = append(changes, change{m.Joined, +1}, change{m.Left, -1})
 		} else if m.Joined != logs.NoTime {
 			changes = append(changes, change{m.Joined, +1})
@@ -84,7 +147,7 @@ func memberSwings(g *incident.Group) string {
 	cycles := cyclesOf(sizes, leastStep)
 	text := "The group grew and shrank at least " + metrics.Times(cycles) + ", as under an autoscaler."
 	switch mayEmpty := slices.Contains(sizes[1:], 0); {
-	case cycles < leastCycles, mayEmpty && hasFirstEpoch(g):
+	case !exceedsLosses(cycles, losses), mayEmpty && hasFirstEpoch(g):
 		return ""
 	case mayEmpty:
 		return text + " A scheduled job looks the same, because the log does not show members that stayed."
@@ -92,9 +155,26 @@ func memberSwings(g *incident.Group) string {
 	return text
 }
 
-// swings describes a group that repeatedly grows by several members and shrinks again without an eviction. It returns ""
-// for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only if they are
-// many, and either double the group's first size or remove its newest members.
+// withoutLosses returns the members of a consumer group that were neither evicted nor came back, and when the others were lost.
+func withoutLosses(fleet []incident.Member) (kept []incident.Member, losses []logs.Instant) {
+	last := map[string]int{}
+	for i, m := range fleet {
+		last[string(m.ID)] = i
+	}
+	lost := map[string]bool{}
+	for i, m := range fleet {
+		if id := string(m.ID); m.Evicted || last[id] != i {
+			lost[id], losses = true, append(losses, m.Left)
+		} else if !lost[id] {
+			kept = append(kept, m)
+		}
+	}
+	return kept, losses
+}
+
+// swings describes a group that repeatedly grows by several members and shrinks again, more often than lost members explain.
+// It returns "" for any other group. Deployments and poll timeouts change the size only briefly, so brief swings count only
+// if they are many, and either double the group's first size or remove its newest members.
 func swings(g *incident.Group) string {
 	const leastBriefCycles = 4
 	if g.Consumer {
@@ -109,13 +189,10 @@ func swings(g *incident.Group) string {
 			}
 		}
 	}
-	if len(all) == 0 || len(g.Evictions) > 0 || slices.ContainsFunc(g.Leaves, func(l incident.Leave) bool { return l.PollTimeout }) {
+	cycles, losses := cyclesOf(sizes, leastStep), lossTimes(g)
+	if len(all) == 0 || len(losses) > 0 && !exceedsLosses(cycles, losses) || loopsOnPollTimeouts(g) {
 		return ""
 	}
-	if loopsOnPollTimeouts(g) {
-		return ""
-	}
-	cycles := cyclesOf(sizes, leastStep)
 	manySmallSteps := cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep
 	if cycles < leastCycles && manySmallSteps && newestLeave(g) {
 		sizes, cycles = all[slices.Index(all, slices.Max(all)):], cyclesOf(all, 1) // without the startup

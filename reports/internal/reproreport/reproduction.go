@@ -185,6 +185,9 @@ func (p *page) blocker(b *reproduce.Blocker) {
 	}
 	p.Labelled("Cause", cause)
 	p.Labelled("Fix", fix)
+	if p.a.Besides != "" {
+		p.Labelled("Also", p.a.Besides)
+	}
 	p.Blank()
 }
 
