@@ -118,9 +118,13 @@ func (z *sizer) fewerRecords() Proposal {
 	}
 	n := batchSizeFor(s, z.fleet, min(most, s.StuckAfter))
 	p := setting(RecordsKey, strconv.Itoa(n))
-	p.changes = only(func(f *scenario.Fleet) bool {
-		return f.Name == z.fleet.Name || mostRecords(s, f) > n && NeedsFewerRecords(s, f, z.fleet)
-	}, p.changes)
+	lower := p.changes
+	p.changes = func(target *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+		return only(func(f *scenario.Fleet) bool {
+			most := mostRecords(target, f) // 0 means no limit
+			return f.Name == z.fleet.Name && (most == 0 || most > n) || most > n && NeedsFewerRecords(s, f, z.fleet)
+		}, lower)(target, fleets)
+	}
 	if LimitsBytes(z.fleet) {
 		p.Title, p.Cost = "batches of "+metrics.Plural(n, "record"), "kafkajs limits bytes, so set maxBytesPerPartition from your record size."
 	}

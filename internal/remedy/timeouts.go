@@ -198,18 +198,28 @@ func (z *sizer) session(d time.Duration) Proposal {
 		return append(changeIf(d < s.ConsumerBounds.MinSessionTimeout, "broker.group.consumer.min."+SessionKey, ms),
 			changeIf(d > s.ConsumerBounds.MaxSessionTimeout, "broker.group.consumer.max."+SessionKey, ms)...)
 	}
-	return Proposal{Title: "group session timeout " + Span(d), size: d, changes: both(group, bounds)}
+	changes := func(s *scenario.Scenario, fleets []*scenario.Fleet) []scenario.Change {
+		isPast := func(f *scenario.Fleet) bool {
+			own := Expose(s, f, Usual).Session
+			return own.Key == GroupSessionKey && (d > own.Value) != (d > z.Session.Value)
+		}
+		if slices.ContainsFunc(fleets, isPast) {
+			return nil
+		}
+		return both(group, bounds)(s, fleets)
+	}
+	return Proposal{Title: "group session timeout " + Span(d), size: d, changes: changes}
 }
 
 // follows reports whether a fleet's own timeout changes when that of the subject's fleet goes from one value to another.
-// A fleet with a longer one probably has a reason, so it is never shortened for the subject's sake.
+// A fleet with a longer one probably has a reason, so it is never shortened for the subject's sake. No timeout moves against
+// the direction of the fix, which reproduce also applies to scenarios with other timeouts.
 func (z *sizer) follows(f *scenario.Fleet, own, from, to time.Duration) bool {
-	isSubject := f.Name == z.fleet.Name
-	suffers := slices.ContainsFunc(z.Subject.Fault.Occurrences, func(o *harm.Occurrence) bool { return Runs(f, o.Who) })
 	if to > from {
-		return isSubject || own < to
+		return own < to
 	}
-	return isSubject || own > to && (own <= from || suffers)
+	suffers := slices.ContainsFunc(z.Subject.Fault.Occurrences, func(o *harm.Occurrence) bool { return Runs(f, o.Who) })
+	return own > to && (own <= from || f.Name == z.fleet.Name || suffers)
 }
 
 // setSession changes a classic fleet's session timeout, and the settings that its client checks against it. The request
