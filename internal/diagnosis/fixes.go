@@ -132,9 +132,18 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 	rest := slices.DeleteFunc(x.Fixes(), func(id answer.FixID) bool {
 		gentleAlready := id == answer.StaggerRollout && (d.stopsSingly() || d.surges() || d.oneHarmlessBurst())
 		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready ||
-			id == answer.Cooperative && x.Fault == answer.Stall && SeveralRejoinLate(d.Group)
+			id == answer.Cooperative && x.Fault == answer.Stall && (SeveralRejoinLate(d.Group) || d.mostMembersTimeOut())
 	})
 	return onlyIfBusy(c.fixes(append(first, rest...)...))
+}
+
+// mostMembersTimeOut reports whether poll timeouts keep removing most of a group, so that few members are left to keep consuming.
+func (d *diagnoser) mostMembersTimeOut() bool {
+	clients := map[string]bool{}
+	for _, f := range d.faultsThat(timedOut) {
+		clients[f.Client] = true
+	}
+	return d.pollTimeouts.count >= loopCount && len(clients) > 1 && 2*len(clients) > d.Members
 }
 
 // onlyIfBusy adds its condition to the advice to take fewer records. Logs do not show whether a consumer was busy.

@@ -2,6 +2,7 @@ package remedy
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -61,6 +62,10 @@ func (z *sizer) tolerantProbe() Proposal {
 	}
 	if z.During == answer.Stall {
 		p.Cost = "Relax the probe only if the stall is slow work: a hung pod then restarts later."
+		waitsForService := func(e scenario.Event) bool { return e.Do == scenario.Stall && e.Cause == answer.Dependency }
+		if slices.ContainsFunc(z.Subject.Scenario.Events, waitsForService) {
+			p.Cost = "The table favours the restarts: they end the scripted stall, but cannot repair another service."
+		}
 	}
 	return p
 }

@@ -103,6 +103,10 @@ func (g *group) markAssumptions(f *answer.Finding, fault *harm.Fault) {
 	}
 	if cause, stated := answer.Causes[known.Cause]; stated {
 		f.Cause = append(f.Cause, "According to the scenario, "+cause.Sentence+".")
+		exited := func(o *harm.Occurrence) bool { return o.CutShort > 0 }
+		if known.Cause == answer.Dependency && slices.ContainsFunc(fault.Occurrences, exited) {
+			f.Cause = append(f.Cause, "The run omits that a restarted process would wait for it too.")
+		}
 	}
 	if known.Timeout != "" {
 		f.Cause = append(f.Cause, "The scenario only assumes "+known.Timeout+", and the length of the fault may follow from it.")

@@ -214,7 +214,7 @@ func (g *group) impact(b *answer.Blame) string {
 	switch {
 	case harm.StuckAtStartup(g.Group):
 		downtime += " (" + textfmt.PartitionMinutes(g.Downtime+g.StartupDowntime) + " with the startup)"
-	case b != nil && b.Downtime > 0 && b.Downtime < g.Downtime/10*9 && textfmt.PartitionMinutes(b.Downtime) != total:
+	case b != nil && b.Downtime+b.Futile > 0 && b.Downtime < g.Downtime/10*9 && textfmt.PartitionMinutes(b.Downtime) != total:
 		share := textfmt.PartitionMinutes(b.Downtime) + " from this cause"
 		if b.Futile > b.Downtime { // that is why the fault comes first
 			share += ", plus " + textfmt.PartitionMinutes(b.Futile) + " without progress"
@@ -252,7 +252,7 @@ func otherFaults(findings []answer.Finding) string {
 			continue
 		}
 		name := f.Blame.Fault.Name()
-		if lead := findings[0].Blame; lead != nil && lead.Downtime > 0 && f.Blame.Downtime > 2*lead.Downtime {
+		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && f.Blame.Downtime > 2*lead.Downtime {
 			name += " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
 		}
 		if !slices.Contains(names, name) {
