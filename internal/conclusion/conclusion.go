@@ -11,7 +11,6 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
-	"simulate/internal/textfmt"
 	"simulate/reproduce"
 )
 
@@ -30,7 +29,7 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 		a.Candidates = nil
 	}
 	if r.Blocker != nil && len(r.Current) == 0 && firstDetail(r) == incident.DetailAutoscaled {
-		a.Besides = r.Causes[0].Evidence + " " + textfmt.Capital(sizeRepair(r)) + "."
+		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
 	}
 	a.Columns, a.Current, a.Rows = columns(r), currentRow(r), rows(r, &a)
 	a.LacksLines = hasDetail(r, faultdetail.Filtered)
