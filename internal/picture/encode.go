@@ -1,6 +1,7 @@
 package picture
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"simulate/internal/stable"
 	"simulate/sim/clock"
 	"simulate/timeline"
 )
@@ -68,7 +70,7 @@ func (p *encoded) thin(most int) {
 	if p.Thinned = len(distances) > most; !p.Thinned {
 		return
 	}
-	slices.Sort(distances)
+	stable.Sort(distances, cmp.Compare)
 	for i := range p.Lanes {
 		lane, limit := &p.Lanes[i], distances[most]
 		lane.Marks = slices.DeleteFunc(slices.Clone(lane.Marks), func(m Mark) bool { return ofMark(m) > limit })
