@@ -91,7 +91,9 @@ var causeRules = [NumCauseKinds]causeRule{
 	SlowRejoin: {
 		says: ofGroup(func(e evidence) string { return e.causes.slowSentence(e.out) }),
 		inferred: func(e evidence) bool {
-			named := slices.ContainsFunc(e.out.Stuck, func(s Stuck) bool { return len(s.Missing) > 0 })
+			named := slices.ContainsFunc(e.out.Stuck, func(s Stuck) bool {
+				return len(s.Missing) > 0 && (s.Cause == SlowRejoin || s.Cause == PollTimeouts) // a dead member is no evidence
+			})
 			return e.causes.notRejoined+e.causes.missedJoin.count == 0 && !named
 		},
 	},

@@ -8,6 +8,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/sim/metrics"
+	"simulate/sim/wire"
 )
 
 // appendFailed passes a failed write on to the groups of its partition. The write after a session expiry concerns only the
@@ -20,7 +21,7 @@ func (f *Fold) appendFailed(w int32, e logs.Event) {
 		f.refused[shard{w, e.Partition}] = logs.Event{At: e.At, Place: e.Place, Text: e.Text}
 	}
 	for _, g := range f.shards[shard{w, e.Partition}] {
-		if !afterExpiry || g.evictedBy(groupAndMember) {
+		if !afterExpiry || g.hadTimer(groupAndMember) {
 			if !g.episodes.countRepeat(&e) {
 				f.note(g, w, &e)
 			}
@@ -57,15 +58,19 @@ func (g *group) replayFailure(r *record) {
 	}
 }
 
-// evictedBy reports whether a heartbeat timer is that of an evicted member. The group's name alone can begin another's.
-func (g *group) evictedBy(timer string) (found bool) {
-	if member, named := strings.CutPrefix(timer, g.name+"-"); named {
-		g.evictions.backwards(func(e *Eviction) bool {
-			found = string(e.Member) == member
-			return !found
-		})
+// hadTimer reports whether a heartbeat timer is that of an evicted member, or of a static member that got another ID. The group's
+// name alone can begin another's.
+func (g *group) hadTimer(timer string) (found bool) {
+	member, named := strings.CutPrefix(timer, g.name+"-")
+	if !named {
+		return false
 	}
-	return found
+	g.evictions.backwards(func(e *Eviction) bool {
+		found = string(e.Member) == member
+		return !found
+	})
+	instance := g.byName[ClientOf(wire.MemberID(member))] // the log may not have named that ID yet
+	return found || instance != nil && instance.replacedAt != 0
 }
 
 // appendFailed takes an append to the group's partition that failed. What comes right behind the leader's assignment is of
