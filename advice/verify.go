@@ -118,8 +118,15 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 			return err
 		}
 	}
-	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Jittered: bench.Jittered}
-	advice.Current = impact.Of(v.scenario, v.now, g.Name, bench.Startup)
+	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Current: impact.Of(v.scenario, v.now, g.Name, bench.Startup)}
+	if most > 0 && v.tried < MostRuns {
+		if err = bench.Widen(v.ctx, advice.Current, mostJittered); errors.Is(err, runner.ErrSpins) {
+			err = nil // each proposal meets that error again
+		} else if err != nil {
+			return err
+		}
+	}
+	advice.Jittered = bench.Jittered
 	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), most))*(1+bench.Jittered+bench.Stressed))
 	var results []trial.Result
 	for _, p := range proposals {

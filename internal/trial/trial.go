@@ -91,6 +91,19 @@ func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 	return err
 }
 
+// Widen makes more paired runs, up to a limit, if the incident is missing from one. Among few runs, that one would decide every
+// effect. Pin would not do: keeping only bad runs makes any change of timing look like a gain.
+func (b *Bench) Widen(ctx context.Context, incident impact.Impact, most int) error {
+	runs, err := b.Baseline(ctx)
+	noise := impact.Downtime(b.Group.Partitions).Noise
+	lacksIncident := func(run impact.Impact) bool { return 4*run.Downtime.Seconds()+noise < incident.Downtime.Seconds() }
+	if slices.ContainsFunc(runs, lacksIncident) {
+		b.Jittered = min(most, 3*b.Jittered)
+		b.Stressed = b.Jittered
+	}
+	return err
+}
+
 // stallsAfterRestart reports whether a stall stands for the first batch after a long stop. Jitter would move it into the join,
 // where it evicts members for another reason.
 func stallsAfterRestart(s *scenario.Scenario) bool {
