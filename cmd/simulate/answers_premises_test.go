@@ -1,6 +1,13 @@
 package main
 
-import "testing"
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
 
 const lightTraffic = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 18, rate = \"30/s\" }]"
 
@@ -35,4 +42,75 @@ func TestNoCooperativeAdviceIfAllMembersKeepTimingOut(t *testing.T) {
 	screen := screenOf(t, "analyze", "server.log")
 	wantAll(t, screen, "STUCK REBALANCE", "Lower max.poll.records")
 	wantNone(t, screen, "CooperativeStickyAssignor")
+}
+
+// The coordinator does not log the new ID of a static member, only the failed write of that ID's timer.
+func TestSlowWritesAreFoundBesideAStaticRollout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	errorLines, withErrors := regexp.MustCompile(`.* ERROR .*\n`), 0
+	for size := 3; size <= 9; size++ {
+		fleet := fleetOf("java", size, "15s", true) + "\nconfig.\"session.timeout.ms\" = \"30s\"\n" +
+			`pod = { kind = "statefulset", scheduling = { min = "20s", max = "35s" } }`
+		saveLog(t, lightTraffic, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`)+
+			eventAt("16m", "slow-append", `append = "7s"`, `for = "3m"`)+
+			eventAt("16m30s", "scale", `who = "app"`, fmt.Sprint("to = ", size+1)))
+		log, err := os.ReadFile("server.log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if errorLines.Match(log) { // that depends on when the new member joins
+			withErrors++
+			wantAll(t, screenOf(t, "analyze", "server.log"), "BROKER ERROR")
+		}
+
+		// Without those lines, the members that the rollout lost prove nothing about the later wait.
+		save(t, "info.log", errorLines.ReplaceAllString(string(log), ""))
+		wantAll(t, screenOf(t, "analyze", "info.log"), "slow offset commits")
+	}
+	if withErrors == 0 {
+		t.Error("no log has a failed write")
+	}
+}
+
+// In one of the first jittered runs, the probe delays the new pod until the stall is over.
+func TestOneRunWithoutTheIncidentDoesNotDecideAnEffect(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "35m"
+topic = [{ name = "ship", partitions = 12, rate = "90/s" }]
+event = [
+  { at = "6m", do = "stall", who = "shipping-2", for = "9m" },
+  { at = "7m", do = "scale", who = "shipping", to = 5 },
+  { at = "22m", do = "rollout", who = "shipping", kind = "deployment" },
+]
+[[fleet]]
+name = "shipping"
+client = "spring"
+topics = ["ship"]
+count = 4
+start.every = "500ms"
+per-record = "10ms"
+boot = { min = "20s", max = "42s" }
+pod = { kind = "deployment", readiness = "none", liveness = { initial-delay = "10s" } }`)
+	wantAll(t, screenOf(t, "run", "app.toml"), "Try B", "partition.assignment.strategy=cooperative-sticky")
+}
+
+func TestAShorterSessionIsNoCureForACrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "30m"
+topic = [{ name = "trades", partitions = 12, rate = "300/s" }]
+event = [{ at = "5m", do = "kill", who = "risk-2", every = "150s", times = 5 }]
+[[fleet]]
+name = "risk"
+client = "streams"
+static = true
+topics = ["trades"]
+count = 4
+start.every = "500ms"
+per-record = "2ms"
+boot = "12s"
+config.restore-time = "2m"
+pod.kind = "statefulset"`)
+	saveLogOfApp(t)
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "crash loop", "If so, find why the process died")
 }

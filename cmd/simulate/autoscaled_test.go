@@ -67,3 +67,17 @@ func TestReproduceNamesAnAutoscalerBesideFailedWrites(t *testing.T) {
 	saveLog(t, anHour, autoscaledFleet("classic", 4, 5, 11, 17, 23, 29), writes)
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "Fix the brokers", "longer stabilization window")
 }
+
+// Such a cycle has the timing of the default max.poll.interval.ms, and sarama gives no reason for a leave.
+func TestAFiveMinuteCycleIsNoPollTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var demand []string
+	for i := range 17 {
+		demand = append(demand, fmt.Sprintf(`{ at = "%ds", members = %d }`, 150*i, 3+i%2*6))
+	}
+	saveLog(t, anHour, fleetOf("sarama", 3, "1s", false)+"\npod.kind = \"deployment\"\n"+
+		`autoscaler = { min = 2, max = 16, stabilization = "30s", demand = [`+strings.Join(demand, ", ")+"] }", "")
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "autoscaling")
+	wantNone(t, screen, "probably loses members")
+}

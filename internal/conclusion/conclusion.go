@@ -400,7 +400,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {
-				mayBeKilled := h.Fault == incident.FaultCrash || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
+				crashes := h.Fault == incident.FaultCrash || h.Fault == incident.FaultRestart && firstDetail(r) == faultdetail.Loop
+				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
 				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
 			}
 		}

@@ -220,7 +220,7 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
 	}
 	if a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic) { // no ID is left to share
-		f.Summary = "make the IDs unique. As an alternative, the change below gives " + cmp.Or(gain(t), "a small gain")
+		f.Summary = "make the IDs unique. As an alternative, apply the change below"
 	}
 	if a.Problem != "" {
 		f.Summary = a.Problem + ". The change below only gives " + cmp.Or(gain(t), "a small gain")
