@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"testing/fstest"
 	"time"
 	_ "time/tzdata" // a browser has no zone files
 
@@ -24,14 +23,14 @@ func (q *request) openLogs() (*logs.Reader, *time.Location, error) {
 	if len(q.Files) == 0 {
 		return nil, nil, errors.New("there are no logs; paste some lines or choose files")
 	}
-	files, room := fstest.MapFS{}, int64(maxLogBytes)
+	files, room := uploads{}, int64(maxLogBytes)
 	var names []string
 	for _, f := range q.Files {
 		name := f.Name
 		for n := 2; files[name] != nil || name == logs.Stdin; n++ { // every broker has a server.log
 			name = fmt.Sprintf("%d-%s", n, f.Name)
 		}
-		files[name], names = &fstest.MapFile{Data: f.data, ModTime: time.UnixMilli(f.Modified)}, append(names, name)
+		files[name], names = &upload{name, f.data, time.UnixMilli(f.Modified)}, append(names, name)
 		// The reader reports damaged files, so only the decompressed size matters here.
 		if plain, err := logs.Decode(name, bytes.NewReader(f.data)); err == nil {
 			size, _ := io.CopyN(io.Discard, plain, room+1)
