@@ -118,16 +118,9 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 			return err
 		}
 	}
-	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup, Current: impact.Of(v.scenario, v.now, g.Name, bench.Startup)}
-	if most > 0 && v.tried < MostRuns {
-		if err = bench.Widen(v.ctx, advice.Current, mostJittered); errors.Is(err, runner.ErrSpins) {
-			err = nil // each proposal meets that error again
-		} else if err != nil {
-			return err
-		}
-	}
-	advice.Jittered = bench.Jittered
-	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), most))*(1+bench.Jittered+bench.Stressed))
+	advice := runner.GroupAdvice{Group: g.Name, Startup: bench.Startup}
+	advice.Current = impact.Of(v.scenario, v.now, g.Name, bench.Startup)
+	progress.From(v.ctx).BeginAtMost("comparing options", (1+min(len(proposals), most))*(1+2*bench.Widened))
 	var results []trial.Result
 	for _, p := range proposals {
 		if len(results) == most || v.tried == MostRuns {
@@ -148,6 +141,7 @@ func (v *verifier) advise(g *metrics.Group, faults []*harm.Fault) (err error) {
 		}
 	}
 	v.found.Runs += bench.Runs
+	advice.Jittered = bench.Jittered
 	stable.Sort(results, func(a, b trial.Result) int { return cmp.Compare(a.Downtime, b.Downtime) })
 	for _, r := range results {
 		advice.Options = append(advice.Options, r.Option)
@@ -172,6 +166,7 @@ func (v *verifier) bench(g *metrics.Group) *trial.Bench {
 	jittered := int(min(mostJittered, max(fewestJittered, workBudget/MostRunsStay/work(v.now))))
 	return &trial.Bench{
 		Scenario: v.scenario, Group: g, Shown: v.now, Startup: harm.StuckAtStartup(g), Jittered: jittered, Stressed: max(1, jittered/3),
+		Widened: min(mostJittered, 3*jittered),
 		Load: func(changes ...scenario.Override) (*scenario.Scenario, error) {
 			l, err := v.Load(changes...)
 			return l.Scenario, err

@@ -37,6 +37,7 @@ type Bench struct {
 	Startup  bool // the startup counts as downtime
 	Jittered int  // paired runs with jitter
 	Stressed int  // paired runs with longer faults, for a change that helps
+	Widened  int  // of each kind, if one jittered run lacks the incident of Shown
 
 	Runs int // made so far
 
@@ -91,15 +92,17 @@ func (b *Bench) Pin(ctx context.Context, incident impact.Impact) error {
 	return err
 }
 
-// Widen makes more paired runs, up to a limit, if the incident is missing from one. Among few runs, that one would decide every
-// effect. Pin would not do: keeping only bad runs makes any change of timing look like a gain.
-func (b *Bench) Widen(ctx context.Context, incident impact.Impact, most int) error {
+// widen makes more paired runs if the shown incident is missing from one. Among few runs, that one would decide every effect.
+// Pin would not do: keeping only bad runs makes any change of timing look like a gain.
+func (b *Bench) widen(ctx context.Context) error {
+	if b.Shown == nil || b.Stressed >= b.Widened {
+		return nil
+	}
 	runs, err := b.Baseline(ctx)
-	noise := impact.Downtime(b.Group.Partitions).Noise
-	lacksIncident := func(run impact.Impact) bool { return 4*run.Downtime.Seconds()+noise < incident.Downtime.Seconds() }
+	downtime, shown := impact.Downtime(b.Group.Partitions), impact.Of(b.Scenario, b.Shown, b.Group.Name, b.Startup)
+	lacksIncident := func(run impact.Impact) bool { return 4*downtime.Value(run)+downtime.Noise < downtime.Value(shown) }
 	if slices.ContainsFunc(runs, lacksIncident) {
-		b.Jittered = min(most, 3*b.Jittered)
-		b.Stressed = b.Jittered
+		b.Jittered, b.Stressed = b.Widened, b.Widened
 	}
 	return err
 }
@@ -119,6 +122,9 @@ func stallsAfterRestart(s *scenario.Scenario) bool {
 // Try simulates the changes of a proposal.
 func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.Change) (r Result, err error) {
 	if r, err = b.load(p, changes); err != nil {
+		return r, err
+	}
+	if err = b.widen(ctx); err != nil {
 		return r, err
 	}
 	baseline, err := b.Baseline(ctx)
