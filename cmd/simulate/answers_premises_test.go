@@ -97,9 +97,12 @@ pod = { kind = "deployment", readiness = "none", liveness = { initial-delay = "1
 
 func TestAShorterSessionIsNoCureForACrashLoop(t *testing.T) {
 	t.Chdir(t.TempDir())
-	save(t, "app.toml", `duration = "30m"
+	save(t, "app.toml", `duration = "50m"
 topic = [{ name = "trades", partitions = 12, rate = "300/s" }]
-event = [{ at = "5m", do = "kill", who = "risk-2", every = "150s", times = 5 }]
+event = [
+  { at = "5m", do = "kill", who = "risk-2", every = "150s", times = 5 },
+  { at = "32m", do = "pause", who = "risk-4", for = "70s" },
+]
 [[fleet]]
 name = "risk"
 client = "streams"
@@ -113,4 +116,18 @@ config.restore-time = "2m"
 pod.kind = "statefulset"`)
 	saveLogOfApp(t)
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "crash loop", "If so, find why the process died")
+}
+
+func TestDynamicMembershipStatesWhatStreamsNeeds(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const need = "Streams must also leave"
+	saveLog(t, lightTraffic, fleetOf("streams", 4, "5s", true)+"\nconfig.\"session.timeout.ms\" = \"3m\"", rolloutOf("deployment"))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "dynamic membership", need)
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "java.toml", "--client", "java"), need)
+}
+
+func TestAFasterRefreshSaysWhatEndsTheSkipping(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, lightTraffic, fleetOf("java", 4, "0s", false), eventAt("10m30s", "partitions", `topic = "t"`, "count = 24"))
+	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "It still skips records, unless you also start new partitions at the earliest")
 }

@@ -14,6 +14,7 @@ import (
 func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string) (notes []string) {
 	const fewRecords = 10
 	fewer := func(m impact.Measure) bool { return m.Mean(after) < m.Mean(before) }
+	skips := func(run impact.Impact) bool { return run.Skipped > 0 } // one run can refresh just as the partitions appear
 	if was, is := before[0].Failures, after[0].Failures; r.Effect.Gains() && is < was {
 		notes = append(notes, fmt.Sprintf("Fatal errors fall from %d to %d.", was, is))
 		if b.keepsDowntime(before, after) && (b.Shown == nil || b.keepsDowntime(before[:1], after[:1])) {
@@ -22,8 +23,12 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 	}
 	savesDowntime := impact.Trend(before, after, impact.Downtime(b.Group.Partitions)) < 0
 	switch was, is := before[0], after[0]; {
-	case r.Effect.Gains() && was.Skipped > 0 && is.Skipped > 0:
-		notes = append(notes, "It still skips records.")
+	case r.Effect.Gains() && was.Skipped > 0 && slices.ContainsFunc(after, skips):
+		note := "It still skips records."
+		if r.ID == answer.RefreshMetadata || r.ID == answer.WatchPartitions {
+			note = "It still skips records, unless you also start new partitions at the earliest offset."
+		}
+		notes = append(notes, note)
 	case r.Effect.Gains() && was.Skipped > 0 && is.Unread == 0:
 		notes = append(notes, "It skips no record.")
 	case r.Effect.Gains() && fewer(impact.Overruns) && impact.Overruns.Mean(after) == 0 && !fewer(impact.HealthyEvictions):
