@@ -96,7 +96,8 @@ func (f *Fix) premises(s subject, r *fixtrial.Result) (notes noteList) {
 		notes = append(notes, r.Notes...)
 	}
 	notes.add(r.ID == answer.LeaveOnClose && s.draft.fleets[0].streams(), answer.NeedsVolume+": without one, this change can add downtime.")
-	notes.add(r.ID == answer.Dynamic && s.draft.fleets[0].client.origin == assumed, "Kafka Streams must also leave the group on close.")
+	mayBeStreams := s.draft.fleets[0].client.origin == assumed && !s.Scenario.UsesConsumerProtocol()
+	notes.add(r.ID == answer.Dynamic && mayBeStreams, "Kafka Streams must also leave the group on close.")
 	notes.add(f.minor, "This addresses one of the lesser faults, not the first cause.")
 	notes.add(r.ID == answer.Static && s.draft.fleets[0].setting(sessionTimeout).origin == assumed,
 		"It needs stable pod names, which a Deployment lacks, and a session timeout of at least "+

@@ -434,7 +434,7 @@ func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKin
 		return "not if killed"
 	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
 		return "if tasks have no state"
-	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "":
+	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "" && r.Protocol == reproduce.Classic:
 		return "Streams must also leave on close"
 	}
 	return ""

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"simulate/incident"
@@ -19,7 +18,7 @@ import (
 
 // autoscaling lists the candidates for a group whose size swings. stop is its worst leave, or nil.
 func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
-	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true}
+	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true, Swings: true}
 	e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
 	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize, answer.RaiseMinimum))
 	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
@@ -42,7 +41,7 @@ func (d *diagnoser) keepsResizing(stop *incident.Fault) findings {
 // swingsBeside returns the finding for a group whose size swings, if the findings about its other problems leave that out.
 func (d *diagnoser) swingsBeside(others findings) findings {
 	left := d.cause(incident.Departures, incident.Restarts)
-	if d.swings == "" || left == nil || slices.ContainsFunc(others, d.isAboutSwings) {
+	if d.swings == "" || left == nil || slices.ContainsFunc(others, func(f finding.Finding) bool { return f.Swings }) {
 		return nil
 	}
 	return found(finding.Inconclusive, keepsChangingSize, d.autoscaling(left, nil))
@@ -67,11 +66,7 @@ func (d *diagnoser) scalings() (all []incident.Fault) {
 
 // isLesserSwings reports whether a finding is about the group's size, and another problem comes first.
 func (d *diagnoser) isLesserSwings(f *finding.Finding) bool {
-	return d.isAboutSwings(*f) && !d.isAboutSwings(d.findings[0])
-}
-
-func (d *diagnoser) isAboutSwings(f finding.Finding) bool {
-	return d.swings != "" && strings.HasPrefix(f.Cause, d.swings)
+	return f.Swings && !d.findings[0].Swings
 }
 
 // scalesAfterLosses reports whether most members that left had joined when another was lost. An autoscaler adds them for
@@ -121,12 +116,13 @@ func memberSwings(g *incident.Group) string {
 	}
 	var changes []change
 	scaled, losses := withoutLosses(g.Fleet)
+	unprompted := slices.DeleteFunc(slices.Clone(scaled), func(m incident.Member) bool { // the others may replace a lost member
+		return slices.ContainsFunc(losses, func(at logs.Instant) bool { return m.Joined.Sub(at).Abs() < reaction })
+	})
 	for _, m := range scaled {
 		// A deployment removes the oldest members, and an autoscaler the newest.
-		replaced := m.Left != logs.NoTime && slices.ContainsFunc(scaled, func(o incident.Member) bool {
-			mayReplaceLost := slices.ContainsFunc(losses, func(at logs.Instant) bool { return o.Joined.Sub(at).Abs() < reaction })
-			outlives := o.Left == logs.NoTime || o.Left > m.Left.Add(held)
-			return o.Joined > m.Joined.Add(held) && o.Joined < m.Left && outlives && !mayReplaceLost
+		replaced := m.Left != logs.NoTime && slices.ContainsFunc(unprompted, func(o incident.Member) bool {
+			return o.Joined > m.Joined.Add(held) && o.Joined < m.Left && (o.Left == logs.NoTime || o.Left > m.Left.Add(held))
 		})
 		if m.Joined == logs.NoTime && m.Left != logs.NoTime || replaced {
 			return ""

@@ -62,7 +62,9 @@ func (z *sizer) tolerantProbe() Proposal {
 	}
 	if z.During == answer.Stall {
 		p.Cost = "Relax the probe only if the stall is slow work: a hung pod then restarts later."
-		waitsForService := func(e scenario.Event) bool { return e.Do == scenario.Stall && e.Cause == answer.Dependency }
+		waitsForService := func(e scenario.Event) bool {
+			return e.Do == scenario.Stall && e.Cause == answer.Dependency && Affects(&e, z.fleet)
+		}
 		if slices.ContainsFunc(z.Subject.Scenario.Events, waitsForService) {
 			p.Cost = "The table favours the restarts: they end the scripted stall, but cannot repair another service."
 		}

@@ -166,6 +166,7 @@ type Explanation struct {
 	Fixes      []answer.Fix
 	Simulated  bool // reproduce can test the fixes
 	Root       bool // a client error that is a cause in itself
+	Swings     bool // the group keeps growing and shrinking
 	Rank       int  // of its fault in incident.GroupFaults, from 1; 0 if it is about none
 }
 
