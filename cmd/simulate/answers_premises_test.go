@@ -14,16 +14,16 @@ const lightTraffic = "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 
 // A restart ends a scripted stall, although the service that it stands for would still be down.
 func TestARestartDoesNotRepairAnotherService(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const omits, favours = "a restarted process would wait for it too", "cannot repair another service"
+	const omits, cannot = "a restarted process would wait for it too", "cannot repair another service"
 	fleet := fleetOf("spring", 4, "5s", false)
 	probe := "\npod = { kind = \"deployment\", liveness = { poll-within = \"60s\" } }"
 	outage := eventAt("10m", "stall", `who = "app"`, `for = "4m"`, `cause = "dependency"`)
 	saveApp(t, lightTraffic, fleet+probe, outage)
-	wantAll(t, screenOf(t, "run", "app.toml"), omits, favours)
+	wantAll(t, screenOf(t, "run", "app.toml"), omits, cannot)
 	saveApp(t, lightTraffic, fleet, outage)
-	wantNone(t, screenOf(t, "run", "app.toml"), omits, favours)
+	wantNone(t, screenOf(t, "run", "app.toml"), omits, cannot)
 	saveApp(t, lightTraffic, fleet+probe, eventAt("10m", "stall", `who = "app"`, `for = "4m"`))
-	wantNone(t, screenOf(t, "run", "app.toml"), omits, favours)
+	wantNone(t, screenOf(t, "run", "app.toml"), omits, cannot)
 }
 
 func TestACauseWithoutDowntimeIsNotChargedWithThatOfAnother(t *testing.T) {
@@ -130,4 +130,21 @@ func TestAFasterRefreshSaysWhatEndsTheSkipping(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, lightTraffic, fleetOf("java", 4, "0s", false), eventAt("10m30s", "partitions", `topic = "t"`, "count = 24"))
 	wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "It still skips records, unless you also start new partitions at the earliest")
+}
+
+func TestUnlimitedBatchesGetALimitToTry(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, backlog := range []int{2400, 8000} {
+		head := fmt.Sprintf("duration = \"15m\"\ntopic = [{ name = \"t\", partitions = 8, rate = \"30/s\", backlog = %d }]", backlog)
+		saveApp(t, head, fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"40ms\"\nconfig.auto.offset.reset = \"earliest\"", "")
+		wantAll(t, screenOf(t, "run", "app.toml"), "Try ", "--set-b fleet.app.config.max.poll.records=")
+	}
+}
+
+func TestALongerGracePeriodNamesTheTimeoutOfSpring(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"12m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"20/s\", backlog = 15000 }]",
+		fleetOf("spring", 6, "15s", false)+"\nper-record = \"150ms\"\nconfig.auto.offset.reset = \"earliest\"\npod.kind = \"deployment\"",
+		eventAt("4m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "terminationGracePeriodSeconds", "shutdownTimeout")
 }

@@ -98,6 +98,9 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		a.Withheld = answer.Describe(clientOf(r), answer.FitProbe)[0].Change + "."
 	case firstDetail(r) == faultdetail.ClosedLate:
 		a.Withheld = "Other members did leave, so the application closes its consumers. The settings above only shorten the wait."
+		if client := library(r); strings.HasPrefix(client, "java") || strings.HasPrefix(client, "spring") {
+			a.Withheld += " Spring also needs a longer shutdownTimeout."
+		}
 	case firstDetail(r) == faultdetail.SharedKill && r.Fixes[0].ID == string(answer.Static):
 		a.Withheld = "Static membership does not prevent the restarts."
 	case (helps || fairTrade) && a.BesideCause && savesLittle:

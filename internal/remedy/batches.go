@@ -113,6 +113,9 @@ func batchWithMargin(s *scenario.Scenario, f *scenario.Fleet, records int) time.
 func (z *sizer) fewerRecords() Proposal {
 	s := z.Subject.Scenario
 	current, most := batchWithMargin(s, z.fleet, mostRecords(s, z.fleet)), z.batchLimit()
+	if mostRecords(s, z.fleet) == 0 && z.Fault == answer.SlowBatch { // without a limit, the backlog sizes a batch
+		current = max(current, answer.WithMargin(z.Subject.Fault.Longest()))
+	}
 	if current <= most && z.Fault == answer.SlowBatch { // a member can need two or three polls to rejoin
 		most = current / 3
 	}

@@ -66,7 +66,7 @@ func (z *sizer) tolerantProbe() Proposal {
 			return e.Do == scenario.Stall && e.Cause == answer.Dependency && Affects(&e, z.fleet)
 		}
 		if slices.ContainsFunc(z.Subject.Scenario.Events, waitsForService) {
-			p.Cost = "The table favours the restarts: they end the scripted stall, but cannot repair another service."
+			p.Cost = "A restart ends the scripted stall, but it cannot repair another service."
 		}
 	}
 	return p
