@@ -68,6 +68,9 @@ func (v *view) outlastsGrace() {
 			continue
 		}
 		what, work := v.oneRecord(s)
+		if rare(work) <= f.Pod.Grace {
+			what, work = v.fullBatch(s)
+		}
 		stall, limit := v.regularStall(f), s.plan.Config.Spring.ShutdownTimeout
 		if stall > rare(work) && (limit == 0 || stall <= limit || stall > f.Pod.Grace) {
 			what, work = "the longest batch", random.Constant(stall)
@@ -94,9 +97,16 @@ func (v *view) outlastsGrace() {
 		if givesUp && batch > 0 {
 			raise, set = raise+" and Spring's shutdown timeouts", ""
 		}
-		v.report(fleetKey(i, "pod.grace"), cure{raise + ", or " + s.advise(shorten), set},
+		fix, length := cure{raise + ", or " + s.advise(shorten), set}, lasts(what, work)
+		if what == aFullBatch {
+			length = "with a backlog, " + length
+			if v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {
+				fix = s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords)+", or "+raise)
+			}
+		}
+		v.report(fleetKey(i, "pod.grace"), fix,
 			"%s, but a pod of %s has %s to shut down. If it is killed first, it stays in the group until its session expires",
-			lasts(what, work), f.Name, in(f.Pod.Grace))
+			length, f.Name, in(f.Pod.Grace))
 	}
 }
 

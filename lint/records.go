@@ -36,12 +36,14 @@ func (s *setup) batchSize() int {
 	return max(1, s.plan.Config.MaxPollRecords)
 }
 
+const aFullBatch = "a full batch"
+
 // fullBatch is oneRecord for a batch of the maximum size.
 func (v *view) fullBatch(s setup) (what string, d random.Distribution) {
 	what, d = v.oneRecord(s)
 	records := time.Duration(min(float64(s.batchSize())*float64(remedy.Mean(s.plan.PerRecord)), float64(longestBatch)))
 	if full := rare(s.plan.Processing) + records; v.HasRecords() && full > rare(d) {
-		return "a full batch", random.Constant(full)
+		return aFullBatch, random.Constant(full)
 	}
 	return what, d
 }
@@ -62,6 +64,13 @@ func (s *setup) fewerRecords(of *scenario.Scenario, advice string) cure {
 		return cure{instead: fixedTimeAdvice}
 	}
 	return cure{advice, s.to + maxPollRecords + "=" + strconv.Itoa(n)}
+}
+
+// smallerBatchFits reports whether a batch of the advised size ends within a limit, and keeps up with the load.
+func (v *view) smallerBatchFits(s setup, limit time.Duration) bool {
+	f := s.running()
+	n := remedy.BatchSize(v.Scenario, f)
+	return remedy.FullBatch(v.Scenario, remedy.WithRecords(f, n)) <= limit && !remedy.TooSmall(v.Scenario, f, n)
 }
 
 // backlogLongerThanSession reports a cooperative Java consumer whose rebalances fail only when its batches are full.

@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/internal/answer"
@@ -116,7 +117,7 @@ func (v *view) happensTo(f *scenario.Fleet, matches func(scenario.Event) bool) b
 func sessionShorterThanOutage(v *view) {
 	for i := range v.Events {
 		e := &v.Events[i]
-		if cut := e.Do == scenario.Drop && e.Direction != scenario.In && (e.Broker == 0 || v.Brokers == 1); cut || e.Do == scenario.Pause {
+		if cut := e.Do == scenario.Drop && (e.Broker == 0 || v.Brokers == 1); cut || e.Do == scenario.Pause {
 			v.outlastsSession(e, eventKey(i, "for"), lasts("this "+string(e.Do), e.For), v.isolated(e))
 		}
 	}
@@ -133,13 +134,26 @@ func sessionShorterThanOutage(v *view) {
 	}
 }
 
+// stillHeard returns how long heartbeats keep reaching the coordinator in a drop of responses only. Most clients wait for the
+// response to the first one. The others send more until they give up on the coordinator.
+func stillHeard(e *scenario.Event, p *consumers.Plan) time.Duration {
+	c := &p.Config
+	sendsAhead := !c.ConsumerProtocol && (profileOf(p).OnJava() || strings.HasPrefix(p.Client, "kafka-python"))
+	switch {
+	case e.Direction != scenario.In:
+		return 0
+	case sendsAhead:
+		return min(c.RequestTimeout, c.SessionTimeout)
+	}
+	return c.HeartbeatInterval
+}
+
 // outlastsSession reports a pause or a network drop in which a session can expire. what gives its length in words.
 func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bool) {
 	cut := e.Do == scenario.Drop
 	for _, f := range v.targets(e) {
 		c := f.Plan.Config
-		need := rare(e.For) + c.HeartbeatInterval
-		if need < c.SessionTimeout {
+		if rare(e.For)+c.HeartbeatInterval-stillHeard(e, &f.Plan) < c.SessionTimeout {
 			continue
 		}
 		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(e, rare(e.For), c.HeartbeatInterval))
