@@ -148,3 +148,26 @@ func TestALongerGracePeriodNamesTheTimeoutOfSpring(t *testing.T) {
 		eventAt("4m", "rollout", `who = "app"`, `kind = "deployment"`))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "out.toml"), "terminationGracePeriodSeconds", "shutdownTimeout")
 }
+
+// A killed process and one that closes without LeaveGroup leave the same broker log.
+func TestAdviceToLeaveOnExitSaysThatAKilledProcessCannot(t *testing.T) {
+	t.Chdir(t.TempDir())
+	clientID := regexp.MustCompile(`(app-\d)-([0-9a-f]{8})`)
+	for client, suffix := range map[string]string{"java": "", "streams": "-StreamThread-1-consumer"} {
+		for _, event := range []string{
+			eventAt("10m", "restart", `who = "app-2"`, `down = "10s"`, "graceful = false"),
+			eventAt("10m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "1m"`, "graceful = false"),
+		} {
+			saveLog(t, lightTraffic, fleetOf(client, 4, "0s", false), event)
+			log, err := os.ReadFile("server.log")
+			if err != nil {
+				t.Fatal(err)
+			}
+			save(t, "named.log", clientID.ReplaceAllString(string(log), "${1}"+suffix+"-${2}"))
+			wantAll(t, screenOf(t, "analyze", "named.log"), "help after an OOM kill")
+			if client == "streams" {
+				wantAll(t, screenOf(t, "reproduce", "named.log", "-o", t.TempDir()+"/out.toml"), "help after an OOM kill")
+			}
+		}
+	}
+}

@@ -204,7 +204,7 @@ func Describe(c Client, ids ...FixID) []Fix {
 		case c.ConsumerProtocol && id == Dynamic:
 			f.Change += " and is not refused after a crash"
 		case c.StaysOnClose && id == CloseOnExit:
-			f.Cost = NeedsVolume
+			f.Cost += ". " + NeedsVolume
 		case c.oneKind && c.Switch == fullStop && id == CommonAssignor:
 			f.Cost = "A change to or from cooperative-sticky takes " + fullStop + ": this client cannot list both kinds"
 		case c.ConsumerProtocol && id == RaiseSession:

@@ -204,8 +204,8 @@ func (d *diagnoser) anotherMayHaveCrashed(f *incident.Fault) bool {
 func offer(e *finding.Explanation, cause, check string, fixes []answer.Fix) {
 	if fixes[0].If = cause; fixes[0].ID == answer.FewerRecords { // the table has room for one fix, so it covers a blocked call too
 		fixes[0].Change = strings.TrimSuffix(fixes[0].Change, answer.IfBusy) + ", and time out slow calls"
-	} else if fixes[0].Cost == answer.NeedsVolume { // nor has it room for the cost
-		fixes[0].Change += " (with state, only on a persistent volume)"
+	} else if strings.HasSuffix(fixes[0].Cost, answer.NeedsVolume) { // nor has it room for the cost
+		fixes[0].Change += " (no help after an OOM kill; with state, only on a persistent volume)"
 	} else if fixes[0].ID == answer.CloseOnExit {
 		fixes[0].Change += " (no help after an OOM kill)"
 	}
