@@ -77,6 +77,12 @@ type Removal struct {
 // BySession reports whether the session timeout alone removed a member.
 func BySession(e metrics.Eviction) bool { return e.Cause == trace.SessionExpired && e.PollLimit == 0 }
 
+// ByInterruption reports whether a member's session expired mainly because of a pause or a network drop.
+func ByInterruption(e metrics.Eviction) bool {
+	interrupts := e.Event.Verb == string(scenario.Pause) || e.Event.Verb == string(scenario.Drop)
+	return BySession(e) && interrupts && 2*e.Event.For >= e.At.Sub(e.Heard)
+}
+
 // Wait is a stuck rebalance.
 type Wait struct {
 	*metrics.Stuck

@@ -33,6 +33,7 @@ type Impact struct {
 	stalled bool
 	behind  bool // its consumers are too slow
 
+	interrupted int // healthy evictions by a pause or a network drop
 	overruns    int
 	probed      int // restarts by a liveness or startup probe
 	partitions  int
@@ -63,6 +64,9 @@ func Of(s *scenario.Scenario, run *metrics.Summary, group string, startup bool) 
 	for _, e := range harm.Timeouts(g) {
 		if e.Healthy && (e.PollLimit > 0 || e.Cause == trace.SessionExpired) {
 			i.allowed += cmp.Or(e.PollLimit, e.At.Sub(e.Heard))
+		}
+		if e.Healthy && harm.ByInterruption(e) {
+			i.interrupted++
 		}
 	}
 	callbacks := callbackTime(s, group)
@@ -128,6 +132,15 @@ func WithoutOverruns(runs []Impact) []Impact {
 	runs = slices.Clone(runs)
 	for i := range runs {
 		runs[i].overruns = 0
+	}
+	return runs
+}
+
+// WithoutInterruptions returns runs in which evictions by a pause or a network drop do not count.
+func WithoutInterruptions(runs []Impact) []Impact {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].HealthyEvictions -= runs[i].interrupted
 	}
 	return runs
 }

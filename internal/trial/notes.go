@@ -50,6 +50,9 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		}
 		notes = append(notes, note)
 	}
+	if r.Effect.Gains() && r.Shown != nil && keepsHeartbeats(r.ID) && evictsByChance(before[0], after[0]) {
+		notes = append(notes, "Its extra eviction is chance: a pause or network drop can expire a session with or without it.")
+	}
 	onlyOtherSeeds := r.Shown != nil && r.HealthyEvictions >= before[0].HealthyEvictions
 	switch {
 	case reason != "":
@@ -88,6 +91,12 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 		return []string{"It adds lag, or with other seeds and timing it adds downtime or evictions."}
 	}
 	return notes
+}
+
+// evictsByChance reports whether a run has more healthy evictions than its pair only in pauses and network drops.
+func evictsByChance(was, is impact.Impact) bool {
+	others := impact.WithoutInterruptions([]impact.Impact{was, is})
+	return is.HealthyEvictions > was.HealthyEvictions && others[1].HealthyEvictions <= others[0].HealthyEvictions
 }
 
 func halvesDowntime(before, after []impact.Impact) bool {

@@ -195,8 +195,18 @@ func (b *Bench) isLucky(shown, usual []impact.Impact) bool {
 func (b *Bench) judge(p *remedy.Proposal, before, after []impact.Impact) answer.Effect {
 	if p.ID == answer.TolerantProbe {
 		before, after = impact.KilledAsHealthy(before), impact.KilledAsHealthy(after)
+	} else if keepsHeartbeats(p.ID) {
+		before, after = impact.WithoutInterruptions(before), impact.WithoutInterruptions(after)
 	}
 	return impact.Judge(before, after, b.Group.Partitions)
+}
+
+// keepsHeartbeats reports whether a fix changes only the application's work or its shutdown. It can still shift the heartbeats
+// in time, and so decide by chance whether a pause or a drop evicts a member.
+func keepsHeartbeats(id answer.FixID) bool {
+	return slices.Contains([]answer.FixID{
+		answer.FewerRecords, answer.ShortenBatches, answer.ShortenCallback, answer.RaiseGrace, answer.ImmediateStop,
+	}, id)
 }
 
 // evictsByDesign reports whether a change saves downtime, and its only harm is an eviction that merely counts as a healthy

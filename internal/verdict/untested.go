@@ -26,6 +26,7 @@ func Untested(s *scenario.Scenario, run *metrics.Summary) (all []string) {
 		if ignoresEnforcement(g) {
 			all = append(all, "No rebalance of "+textfmt.Short(g.Name)+" follows enforce-rebalance. Its client or protocol may ignore that event.")
 		}
+		all = append(all, missedDrop(s, g)...)
 		for _, f := range remedy.Fleets(s, g.Name) {
 			all = append(all, unused(s, f)...)
 		}
@@ -48,6 +49,27 @@ func ignoresEnforcement(g *metrics.Group) bool {
 	return len(g.Rebalances) > 0 && slices.ContainsFunc(g.Events, func(e metrics.Happening) bool {
 		return e.Verb == string(scenario.EnforceRebalance) && e.At > g.Rebalances[len(g.Rebalances)-1].Until
 	})
+}
+
+// missedDrop names the first drop of a member that had gone, as after a rollout. The engine does not warn of it, because a
+// process can start during a drop.
+func missedDrop(s *scenario.Scenario, g *metrics.Group) []string {
+	if slices.ContainsFunc(s.Events, func(e scenario.Event) bool { return e.Do == scenario.Drop && (e.Broker != 0 || e.CoordinatorOf != "") }) {
+		return nil // the member may need no such broker
+	}
+	for _, e := range g.Events {
+		if e.Verb != string(scenario.Drop) || e.For < harm.Noticeable {
+			continue
+		}
+		hadGone := slices.ContainsFunc(g.Leaves, func(l metrics.Leave) bool { return l.Who == e.Who && l.At < e.At }) ||
+			slices.ContainsFunc(g.Evictions, func(v metrics.Eviction) bool { return v.Who == e.Who && v.At < e.At && !v.Alive })
+		overlaps := func(o metrics.Outage) bool { return o.Since < e.At.Add(e.For) && (o.Open || o.Until > e.At) }
+		if hadGone && !slices.ContainsFunc(g.Outages, overlaps) {
+			return []string{fmt.Sprintf("At %s, the drop of %s stopped no partition, and that member had stopped before. "+
+				"Use any(FLEET) to select a running one.", at(e.At), textfmt.Short(e.Who))}
+		}
+	}
+	return nil
 }
 
 const skipsBacklog = " skips the backlog, because auto.offset.reset is latest."

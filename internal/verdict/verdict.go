@@ -428,6 +428,9 @@ func (g *group) healthy(alerted bool) *answer.Finding {
 	for _, fleet := range g.fleets {
 		f.Cause = append(f.Cause, unused(g.report.Input, fleet)...)
 	}
+	if g.report.Input != nil {
+		f.Cause = append(f.Cause, missedDrop(g.report.Input, g.Group)...)
+	}
 	for _, fault := range g.faults {
 		n, each := len(fault.Triggered), fault.Downtime/max(1, time.Duration(g.Partitions))
 		if n > 0 && len(g.Rebalances) > 1 || each >= time.Second {
