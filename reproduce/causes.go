@@ -79,6 +79,9 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 				worst.Evidence = first + ". So were most others, after they took new member IDs."
 			}
 			worst.Evidence += faultdetail.RuleOutCommits
+		} else if len(all) == 0 && diagnosis.LostInTurn(g, &worst) { // such a screen has room for one sentence
+			first, rest, _ := strings.Cut(worst.Evidence+" ", ". ")
+			worst.Evidence = strings.TrimSpace(first + " (rule out slow offset commits: commit-latency-max). " + rest)
 		}
 		var hint string
 		if len(all) == 0 && len(worst.Kinds) > 1 {

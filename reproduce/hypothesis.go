@@ -178,10 +178,13 @@ func hypotheses(ranked [][]incident.Fault, assume incident.FaultKind, plainLeave
 
 // briefBesideRemoval reports whether some faults are only short waits, in a log whose worst fault removed a member.
 func briefBesideRemoval(ranked [][]incident.Fault, same []incident.Fault) bool {
-	matters := func(f incident.Fault) bool {
-		return f.Symptom != incident.SymptomLateJoin || f.Until == logs.NoTime || since(f.At, f.Until) >= diagnosis.NoticeableWait
-	}
+	matters := func(f incident.Fault) bool { return !isBriefWait(f) }
 	return ranked[0][0].Symptom <= incident.SymptomRemoved && !slices.ContainsFunc(same, matters)
+}
+
+// isBriefWait reports whether a fault is a wait of a length that a healthy group has too.
+func isBriefWait(f incident.Fault) bool {
+	return f.Symptom == incident.SymptomLateJoin && f.Until != logs.NoTime && since(f.At, f.Until) < diagnosis.NoticeableWait
 }
 
 func union[T comparable](set []T, more ...T) []T {

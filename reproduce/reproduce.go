@@ -86,7 +86,11 @@ func From(ctx context.Context, log *Log, o Options) (*Result, error) {
 		o.Assume = incident.FaultRestart
 	}
 	c.severalLate = diagnosis.SeveralRejoinLate(g)
-	faults := x.withRepeats(candidateFaults(g, &o, &c), &c)
+	faults := candidateFaults(g, &o, &c)
+	if _, restarts := diagnosis.BeyondDeployment(x.incident); restarts && o.Assume == "" {
+		faults = slices.DeleteFunc(faults, func(f incident.Fault) bool { return isBriefWait(f) && len(f.Kinds) > 1 })
+	}
+	faults = x.withRepeats(faults, &c)
 	c.busyLoop = slices.ContainsFunc(faults, func(f incident.Fault) bool { return diagnosis.BusyInLoop(g, &f) != "" })
 	sizeChange := Cause{Faults: []incident.FaultKind{}, Count: 1}
 	sizeChange.Evidence, sizeChange.Detail = diagnosis.SizeChange(g)

@@ -171,3 +171,39 @@ func TestAdviceToLeaveOnExitSaysThatAKilledProcessCannot(t *testing.T) {
 		}
 	}
 }
+
+// Kafka 3 logs no slow write. The members commit before they rejoin or close, so the log shows only their loss.
+func TestSlowWritesDuringADeploymentAreACandidate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"java", "java-2.8"} {
+		for _, size := range testenv.Sample([]int{5, 3, 8}) {
+			saveLog(t, "kafka = \"3\"\n"+lightTraffic, fleetOf(client, size, "0s", false)+"\nper-record = \"10ms\"",
+				eventAt("8m", "slow-append", `append = "7s"`, `for = "3m"`)+
+					eventAt("8m30s", "rolling-restart", `who = "app"`, `down = "8s"`, `gap = "30s"`))
+			wantAll(t, screenOf(t, "analyze", "server.log"), "slow offset commits")
+			wantAll(t, screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/out.toml"), "slow offset commits")
+		}
+	}
+}
+
+// With the first seed, one rebalance of the startup takes 4s.
+func TestABriefWaitDoesNotHideRepeatedRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, seed := range testenv.Sample([]int{1, 2, 3, 4, 5, 6}) {
+		save(t, "app.toml", fmt.Sprintf(`seed = %d
+duration = "40m"
+topic = [{ name = "search", partitions = 24, rate = "240/s" }]
+event = [{ at = "6m", do = "pause", who = "any(search)", for = "25s", every = "8m", times = 4 }]
+[[fleet]]
+name = "search"
+client = "spring"
+topics = ["search"]
+count = 6
+start.every = "1s"
+per-record = "8ms"
+boot = "spring-boot-half-cpu"
+pod = { kind = "deployment", liveness = { period = "5s", failures = 2, initial-delay = "40s" } }`, seed))
+		saveLogOfApp(t)
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/out.toml"), "repeated restarts", "liveness probe")
+	}
+}

@@ -124,7 +124,7 @@ func (d *diagnoser) fromFault(f *incident.Fault, blocking bool) finding.Explanat
 	}
 	// A member commits before it rejoins, and a broker logs no slow write.
 	late := (d.lateJoinInBrokerLog(f) || MissedTogether(d.Group, f)) && (detail == incident.NoDetail || detail == faultdetail.Filtered)
-	if late || detail == faultdetail.RetriedJoins || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
+	if late || LostInTurn(d.Group, f) || detail == faultdetail.RetriedJoins || detail == incident.DetailWrites && d.cause(incident.StoreErrors) == nil {
 		d.offerSlowCommits(&e)
 	}
 	if d.outlastedJoinPhase(f) && f.Kinds[0] != incident.FaultSlow {
@@ -175,6 +175,23 @@ func MissedTogether(g *incident.Group, f *incident.Fault) bool {
 	gaveUp := f.Symptom == incident.SymptomExpired && f.Successor != "" && f.Until < f.At &&
 		slices.Contains(f.Kinds, incident.FaultNetwork) && RemovedWithMost(g, f)
 	return (timedOut || gaveUp) && !g.Consumer && len(g.Clients) == 0
+}
+
+// LostInTurn reports whether a fault belongs to a long join phase that lost members one after another, and no client log says
+// why. A consumer commits before it rejoins or leaves, so slow commits can do that to a deployment.
+func LostInTurn(g *incident.Group, f *incident.Fault) bool {
+	if g.Consumer || len(g.Clients) > 0 || f.Detail == incident.DetailWrites {
+		return false
+	}
+	return slices.ContainsFunc(g.Rebalances, func(r incident.Rebalance) bool {
+		within := func(o *incident.Fault) bool { return r.At.Add(-incident.BrokerLag) <= o.At && o.At <= r.Prepared }
+		if r.Prepared == logs.NoTime || r.Prepared.Sub(r.At) <= 2*answer.DefaultSession || !within(f) {
+			return false
+		}
+		expired := func(o *incident.Fault) bool { return o.Symptom == incident.SymptomExpired && within(o) }
+		left := func(o *incident.Fault) bool { return o.Symptom == incident.SymptomLeft && within(o) }
+		return count(g.Faults, expired) > 1 && count(g.Faults, left) > 0
+	})
 }
 
 // RemovedWithMost reports whether most members of a group were removed at about the time of a fault.
