@@ -118,9 +118,22 @@ func (s *search) settle(d *draft) {
 	}
 }
 
-// run fits one hypothesis. It varies one open setting at a time, until the run has the log's rebalances and evictions.
+// run fits one hypothesis.
 func (s *search) run(c choices) {
 	libraries := s.story.candidates()
+	s.fit(c, libraries)
+	// A library can win by its count of rebalances although its waits differ from the log. Later steps mend only the count.
+	if was := s.best; was != nil && was.score.waits > 0 && len(libraries) > 1 && !s.story.sketch {
+		s.best, s.tried = nil, map[string]bool{}
+		s.fit(c, slices.DeleteFunc(slices.Clone(libraries), func(name string) bool { return name == was.draft.choices.silent }))
+		if s.best.verdict() != Reproduced {
+			s.best = was
+		}
+	}
+}
+
+// fit varies one open setting at a time, until the run has the log's rebalances and evictions.
+func (s *search) fit(c choices, libraries []string) {
 	c.silent = libraries[0]
 	s.settle(begin(s.story, c))
 	// Another library brings other timeouts, so the downtime of the hypotheses would differ by a guess. Try lost packets first.

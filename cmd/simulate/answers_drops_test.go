@@ -53,3 +53,28 @@ func TestADropOfAReplacedPodIsNoAllClear(t *testing.T) {
 		wantNone(t, screenOf(t, "check", "app.toml"), "stopped no partition")
 	}
 }
+
+// The rollout races, so another library can fit the count of rebalances better than the true one.
+func TestANetworkFaultIsTestedWithALibraryWhoseWaitsFit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "40m"
+brokers.count = 3
+topic = [{ name = "events", partitions = 36, rate = "900/s" }]
+event = [
+  { at = "7m", do = "drop", who = ["ingest-1", "ingest-4", "ingest-7"], for = "20s", every = "11m", times = 2 },
+  { at = "30m", do = "rollout", who = "ingest", kind = "deployment" },
+]
+[[fleet]]
+name = "ingest"
+client = "sarama"
+topics = ["events"]
+count = 9
+start.every = "250ms"
+per-record = "2ms"
+boot = "go"
+pod.kind = "deployment"`)
+	saveLogOfApp(t)
+	screen := screenOf(t, "reproduce", "server.log", "--assume", "network", "-o", "out.toml")
+	wantAll(t, screen, "client=sarama", "Reasons and evictions match")
+	wantNone(t, screen, "cooperative-sticky")
+}

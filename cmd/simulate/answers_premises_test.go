@@ -207,3 +207,16 @@ pod = { kind = "deployment", liveness = { period = "5s", failures = 2, initial-d
 		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", t.TempDir()+"/out.toml"), "repeated restarts", "liveness probe")
 	}
 }
+
+// Cooperative members consume during the long rebalance, but the rollout kills them before they can commit.
+func TestRecordsThatAreDeliveredAgainAreNoGain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, size := range testenv.Sample([]int{8, 7, 10}) {
+		saveApp(t, "duration = \"35m\"\ntopic = [{ name = \"t\", partitions = 32, rate = \"400/s\" }]",
+			fleetOf("java-3.9", size, "5s", false)+"\nper-record = \"5ms\"\npod.kind = \"statefulset\"\nconfig.max.poll.interval.ms = 600000",
+			eventAt("9m", "stall", `who = "app-2"`, `for = "20m"`)+eventAt("10m", "rollout", `who = "app"`, `kind = "statefulset"`))
+		screen := screenOf(t, "run", "app.toml")
+		wantAll(t, screen, "No gain: cooperative-sticky")
+		wantNone(t, screen, "CooperativeStickyAssignor")
+	}
+}

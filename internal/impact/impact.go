@@ -373,7 +373,7 @@ func LossTrend(shift Shifts) int {
 }
 
 // AddedRedeliveries returns how many more records a change delivers twice. It returns 0 unless their number clearly doubles.
-// Every consumer has to tolerate some, so they are a cost to state and do not decide the effect.
+// Every consumer has to tolerate some, so Judge leaves them out.
 func AddedRedeliveries(before, after []Impact) int64 {
 	s := Between(before, after)(redelivered)
 	if s.Trend <= 0 || s.After <= 2*s.Before {
