@@ -79,8 +79,8 @@ func (s *search) causesOfFaults(g *incident.Group, o Options, sizeChange Cause) 
 				worst.Evidence = first + ". So were most others, after they took new member IDs."
 			}
 			worst.Evidence += faultdetail.RuleOutCommits
-		} else if len(all) == 0 && diagnosis.LostInTurn(g, &worst) { // such a screen has room for one sentence
-			first, rest, _ := strings.Cut(worst.Evidence+" ", ". ")
+		} else if len(all) == 0 && diagnosis.LostInTurn(g, &worst) && diagnosis.Blocker(g) == nil {
+			first, rest, _ := strings.Cut(worst.Evidence+" ", ". ") // such a screen has room for one sentence
 			worst.Evidence = strings.TrimSpace(first + " (rule out slow offset commits: commit-latency-max). " + rest)
 		}
 		var hint string

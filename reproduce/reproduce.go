@@ -246,7 +246,8 @@ func (r *Reproduction) noteBlocker(g *incident.Group, ranked [][]incident.Fault)
 	case r.Verdict != NotReproduced:
 		r.Verdict = PartlyReproduced
 	}
-	waitsForWrites := len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
+	lostToBrokers := len(ranked) > 0 && f.Verdict == finding.BrokerError && diagnosis.LostInTurn(g, &ranked[0][0])
+	waitsForWrites := lostToBrokers || len(ranked) > 0 && ranked[0][0].Detail == incident.DetailWrites
 	return simulated || f.Fatal || waitsForWrites || delaysTasks // of a fatal error, the scenario has only the exits
 }
 

@@ -220,3 +220,20 @@ func TestRecordsThatAreDeliveredAgainAreNoGain(t *testing.T) {
 		wantNone(t, screen, "CooperativeStickyAssignor")
 	}
 }
+
+// The consumers close already. Their last commits wait for the brokers, so some never send LeaveGroup.
+func TestFailedWritesDuringADeploymentNeedNoConsumerFix(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "25m"
+brokers.count = 3
+topic = [{ name = "ledger", partitions = 24, rate = "200/s" }]
+event = [
+  { at = "7m", do = "slow-append", append = "7s", for = "4m" },
+  { at = "7m30s", do = "rolling-restart", who = "ledger", down = "8s", gap = "25s" },
+]
+fleet = [{ name = "ledger", client = "java-3.9", topics = ["ledger"], count = 6, start.every = "400ms", per-record = "5ms" }]`)
+	saveLogOfApp(t)
+	screen := screenOf(t, "reproduce", "server.log", "-o", "out.toml")
+	wantAll(t, screen, "Fix the brokers")
+	wantNone(t, screen, "Try A", "rule out slow offset commits")
+}
