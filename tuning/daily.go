@@ -12,8 +12,12 @@ import (
 	"simulate/sim/scenario"
 )
 
-// dailyRuns is how many runs of each fault give the downtime of a day.
-const dailyRuns = 10
+// dailyRuns returns how many runs of each fault give the downtime of a day. Fewer runs than confirmed a change could show
+// a gain that contradicts the recommendation.
+func (s *Search) dailyRuns() int {
+	const fewest = 10
+	return max(fewest, s.confirmingRuns)
+}
 
 // screenedGain is a first estimate of what a change saves.
 func (s *Search) screenedGain(ctx context.Context, before, after *scenario.Scenario) safety.Gain {
@@ -48,8 +52,8 @@ func cautious(g safety.Gain) *Interval {
 // daily returns the expected downtime of the current and the chosen settings.
 func (s *Search) daily(ctx context.Context, now, then *scenario.Scenario) *safety.Daily {
 	d := &safety.Daily{}
-	d.Current, _ = s.perDay(ctx, now, dailyRuns)
-	d.Chosen, _ = s.perDay(ctx, then, dailyRuns)
+	d.Current, _ = s.perDay(ctx, now, s.dailyRuns())
+	d.Chosen, _ = s.perDay(ctx, then, s.dailyRuns())
 	for _, e := range remedy.Events(now, s.group()) {
 		if e.PerDay > 0 {
 			d.Rated++

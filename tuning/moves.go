@@ -59,6 +59,7 @@ func (s *Search) bestMove(ctx context.Context, from *candidate, exhausted map[in
 			var worth bool
 			m.gain, worth = s.confirmedGain(ctx, was, will)
 			if worth && (m.param != s.knobs.heartbeat || !s.gainsByTiming(ctx, was, will)) {
+				s.confirmingRuns = max(s.confirmingRuns, len(m.gain.Cautious))
 				return m.to
 			}
 		}

@@ -175,7 +175,7 @@ func (s *Search) separable(ctx context.Context, current time.Duration) *safety.O
 		if safety.ForRollout(without, s.best.cell.Loaded.Scenario) < safety.ForFullStop || s.objection(ctx, s.best, step.to).reason != "" {
 			continue
 		}
-		if downtime, _ := s.perDay(ctx, without, dailyRuns); current-downtime >= safety.LeastGain(now, without) {
+		if downtime, _ := s.perDay(ctx, without, s.dailyRuns()); current-downtime >= safety.LeastGain(now, without) {
 			return &safety.Option{Change: s.Study.Params[step.param].Key + "=" + s.best.settings[step.param], Gain: current - downtime}
 		}
 	}

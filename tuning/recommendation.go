@@ -220,6 +220,22 @@ func (s *Search) describeAdvice(best *candidate) {
 	if exceeded && len(r.Warnings)+len(r.Production.Incurable) == 0 && r.Production.Doubt == nil && !limited && len(s.fleets(then)) == 1 {
 		r.Warnings = append(r.Warnings, "A fault in the scenario is longer than these settings are sure to survive, so it can evict a healthy member.")
 	}
+	if s.planned {
+		s.warnOfMoreRebalances()
+	}
+}
+
+// warnOfMoreRebalances states a cost that the search does not weigh. An operator who watches the rebalance rate would take
+// the change for a regression.
+func (s *Search) warnOfMoreRebalances() {
+	const leastAdded, leastShare = 5, 0.25
+	r := &s.report
+	if r.Present == nil {
+		return
+	}
+	if before, after := r.Present.Rebalances.Mean, r.Best.Rebalances.Mean; after-before >= max(leastAdded, leastShare*before) {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("With this change, rebalances rise from %.0f to %.0f per run.", before, after))
+	}
 }
 
 // warnOfOverride withdraws the safe ranges if an event replaces the settings of a fleet.

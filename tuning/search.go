@@ -49,6 +49,8 @@ type Search struct {
 	problem   string          // see safety.Assessment
 	unblamed  bool            // see safety.Assessment
 
+	confirmingRuns int // the most runs of each fault that an accepted change needed
+
 	planned            bool     // it has no goal or parameters, and plans for production
 	automatic          bool     // the parameters are the default ones
 	strict             bool     // a recommendation has to survive longer faults

@@ -29,8 +29,8 @@ func (s *Search) betterThanChosen(ctx context.Context, a *safety.Assessment) *sa
 		return nil
 	}
 	s.faults.Charge = nil
-	downtime, evictions := s.perDay(ctx, changed.Scenario, dailyRuns)
-	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, dailyRuns)
+	downtime, evictions := s.perDay(ctx, changed.Scenario, s.dailyRuns())
+	_, chosenEvictions := s.perDay(ctx, s.best.cell.Loaded.Scenario, s.dailyRuns())
 	gains := min(a.Daily.Current, a.Daily.Chosen)-downtime >= safety.ForRestart
 	unrivalled := s.best == s.present || o.ID == answer.LowerPoll // the chosen settings leave a hang as it is
 	decisive := 2*downtime <= a.Daily.Chosen || unrivalled
