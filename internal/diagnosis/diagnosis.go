@@ -40,6 +40,7 @@ type diagnoser struct {
 func Report(g *incident.Group, o incident.Options) finding.Group {
 	r := finding.Group{Incidents: Incidents(g, o)}
 	limitHeadline(r.Incidents)
+	noteDeserted(&r.Incidents[0], g)
 	for i, in := range r.Incidents {
 		if i == 0 || in.Findings[0].Verdict.Problem() || in.Findings[0].Rank > 0 {
 			r.Findings = append(r.Findings, in.Findings...)

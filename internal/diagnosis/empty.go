@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"simulate/incident"
@@ -202,6 +203,15 @@ func (d *diagnoser) noteEmptied(f *finding.Finding) {
 		f.Summary = "lost all its members, and " + f.Summary
 	} else if gap := d.gap; gap != nil && f.At != logs.NoTime && gap.Since.Sub(f.At).Abs() < betweenChanges {
 		f.Summary = "was empty for " + rounded.Duration(gap.For()) + ", and " + f.Summary // the finding's time follows
+	}
+}
+
+// noteDeserted keeps an earlier outage from hiding that evictions have left the group without members.
+func noteDeserted(worst *finding.Incident, g *incident.Group) {
+	d, lead := &diagnoser{Group: g}, &worst.Findings[0]
+	alreadySaid := worst.Ongoing || strings.HasSuffix(lead.Summary, thenHadNone)
+	if !alreadySaid && lead.Verdict.Problem() && d.desertedBy(d.faultsThat(removal)) && !runsOnSchedule(g) {
+		lead.Cause = "The group has no members at the end of the log. " + lead.Cause
 	}
 }
 

@@ -56,7 +56,7 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 	pollIntervalLogged := slices.ContainsFunc(d.Clients, func(c incident.Client) bool { return c.PollInterval != "" })
 	for i := len(all) - 1; i >= 0; i-- {
 		in := &all[i]
-		in.Harm = stopped[i]
+		in.Harm, in.Further = stopped[i], furtherTimes(faults[i])
 		seconds := incident.Harm(faults[i])
 		if !math.IsInf(seconds, 1) {
 			in.Harm = max(in.Harm, time.Duration(min(seconds, longestHarm.Seconds())*float64(time.Second)))
@@ -127,6 +127,21 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 		}
 	}
+}
+
+// furtherTimes counts the times at which faults happened, after the first. Faults within a second of each other are one event.
+func furtherTimes(faults []incident.Fault) (n int) {
+	times := make([]logs.Instant, len(faults))
+	for i := range faults {
+		times[i] = faults[i].At
+	}
+	slices.Sort(times)
+	for i := 1; i < len(times); i++ {
+		if times[i-1] != logs.NoTime && times[i].Sub(times[i-1]) > time.Second {
+			n++
+		}
+	}
+	return n
 }
 
 // running returns the members of a rebalance without the stale ones that a deployment with new instance IDs leaves behind.

@@ -103,7 +103,7 @@ func foldRepeats(all []finding.Incident) []finding.Incident {
 		if i < 0 {
 			empty := finding.Incident{
 				Group: in.Group, From: in.From, To: in.To, Findings: in.Findings, Title: in.Title, Routine: in.Routine,
-				Ongoing: in.Ongoing, Members: in.Members,
+				Ongoing: in.Ongoing, Members: in.Members, Further: in.Further,
 			}
 			i, folded = len(folded), append(folded, empty)
 		}

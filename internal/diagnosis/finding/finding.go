@@ -44,6 +44,8 @@ type Incident struct {
 	Starts  []logs.Instant // of those, in order; incomplete in a very long log
 	Pattern string         // Daily, or such as "every 1h00m"; "" if there is none
 
+	Further int // other times at which its faults happened in the episode with the worst occurrence
+
 	Continues bool // it goes on from the previous episode, so it is no repeat
 
 	Restarts []logs.Instant // of each graceful change that replaced only some members

@@ -316,7 +316,9 @@ func (a *Analysis) otherIncidents(incidents []finding.Incident) textfmt.Table {
 		}
 		when, downtime := a.often(in), noTime
 		if in.Count == 1 {
-			when = a.second(in.Starts[0])
+			if when = a.second(in.Starts[0]); in.Further > 0 {
+				when += " and " + strconv.Itoa(in.Further) + " more"
+			}
 		}
 		if in.Downtime > 0 {
 			if downtime = textfmt.PartitionMinutes(in.Downtime); in.MaybeBusy {

@@ -220,12 +220,14 @@ func (p *page) advice(i int) {
 	if f.Effect != reproduce.Helps {
 		label = "Option " + p.letter(i)
 	}
+	noteSaysWhatToRemove := answer.FixID(f.ID) == answer.Dynamic &&
+		strings.Contains(strings.Join(first(p.notes, notes), " "), "Remove group.instance.id")
 	if f.Guess != "" { // the value, and the notes that quote it, are no advice
 		key, value, _ := strings.Cut(f.Guess, "=")
 		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(title(f)), key)}
 		notes = slices.DeleteFunc(slices.Clone(notes), func(note string) bool { return !p.All && strings.ContainsAny(note, "0123456789") })
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
-	} else if len(lines) == 0 || answer.FixID(f.ID) == answer.Dynamic && len(lines) == 1 { // a note says what to remove
+	} else if len(lines) == 0 || noteSaysWhatToRemove && len(lines) == 1 {
 		lines = []string{textfmt.Capital(f.Title) + "."}
 	}
 	p.Labelled(label, lines...)

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// The downtime of a lesser incident is a sum, so its row must not date it as one event.
+func TestALesserIncidentCountsItsEvents(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for peaks := 4; peaks <= 5; peaks++ {
+		var demand []string
+		for i := range peaks {
+			demand = append(demand, fmt.Sprintf(`{ at = "%dm", members = 9 }, { at = "%dm", members = 4 }`, 4*i+2, 4*i+4))
+		}
+		saveLog(t, underLoad(24), fmt.Sprintf(`client = "sarama"
+count = 4
+on-revoke = "9s"
+pod.kind = "deployment"
+autoscaler = { min = 4, max = 12, stabilization = "30s", demand = [%s] }`, strings.Join(demand, ", ")), "")
+		// Each peak has two scale-ups and one scale-down, and each of them waits for the callback.
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Other incidents", fmt.Sprintf("and %d more", 3*peaks-1))
+	}
+}
+
+func TestAGroupThatEndsEmptyIsNoPastOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := func(at, down string) string {
+		return eventAt(at, "restart", `who = "app"`, "graceful = false", fmt.Sprintf("down = %q", down))
+	}
+	for lastDown, endsEmpty := range map[string]bool{"1h": true, "2m": false} {
+		saveLog(t, twelveMinutes, "count = 3", crash("1m", "2m")+"\n"+crash("3m30s", lastDown))
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "was empty for")
+		if strings.Contains(screen, "no members at the end of the log") != endsEmpty {
+			t.Errorf("the members return after %s, and the report is\n%s", lastDown, screen)
+		}
+	}
+}
+
+func TestAWarningDoesNotDisplaceTheChangeToMake(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(20), `client = "spring"
+count = 4
+static = true
+boot = "65s"
+pod.kind = "statefulset"
+config."group.protocol" = "consumer"`, eventAt("4m", "rollout", `who = "app"`, `kind = "statefulset"`))
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "[restart-gap-too-short]", "Remove group.instance.id")
+}
