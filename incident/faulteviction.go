@@ -7,6 +7,7 @@ import (
 
 	"simulate/incident/logs"
 	"simulate/internal/clientlib"
+	"simulate/internal/faultdetail"
 	"simulate/internal/kafka"
 	"simulate/sim/wire"
 )
@@ -49,6 +50,8 @@ func (c *classifier) evicted(f *Fault, i int) {
 		if c.static(f.Member) && (own == nil || firstClue(own.between(logs.NoTime, f.At), clue.joined) == nil) {
 			f.conclude("As a static member, it may also have shut down gracefully.", FaultRestart, FaultDeployment)
 		}
+	case afterLoad && slices.ContainsFunc(c.clues[c.loaded:i], func(e clue) bool { return e.lostIDOf(f.Member) }):
+		c.fencedAfterLoad(f, i)
 	case afterLoad && f.Successor != "" && f.Until > f.At && own == nil && !c.together(i):
 		f.Also = []FaultKind{FaultRestart}
 		f.conclude("A broker had just loaded the group, and only this member did not reach it in time. It returned later.",
@@ -70,6 +73,16 @@ func (c *classifier) evicted(f *Fault, i int) {
 		c.logEnded(f)
 	default:
 		c.unwitnessed(f, i)
+	}
+}
+
+// fencedAfterLoad explains the expiry of a static member that reached the new coordinator without its member ID.
+func (c *classifier) fencedAfterLoad(f *Fault, i int) {
+	f.conclude("It had reached the new coordinator without its member ID, and was fenced. That can stop a consumer.", FaultCoordinator)
+	if !c.together(i) { // one member also gives up its ID at a poll timeout
+		f.Kinds = append(f.Kinds, FaultSlow)
+	} else if session := elapsed(c.clues[c.loaded].at, f.At); session < kafka.DefaultSession-time.Second {
+		f.Detail = faultdetail.ShortSession
 	}
 }
 

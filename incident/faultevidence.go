@@ -79,6 +79,24 @@ func (c *clues) lateUnload(e *logs.Event, r *room) (found bool) {
 	return found
 }
 
+// lostMemberID notes, once for each member, that a request without a member ID reached a broker that had just loaded the group.
+// The clue has no kind, because the member stays in the group.
+func (c *clues) lostMemberID(e *logs.Event, r *room) {
+	afterLoad := false
+	c.broker.backwards(func(earlier *clue) bool {
+		recent := elapsed(earlier.at, e.At) <= soonAfterLoad
+		afterLoad = recent && earlier.kind == logs.GroupLoaded
+		return recent && !afterLoad && !earlier.lostIDOf(e.Other)
+	})
+	if afterLoad {
+		c.broker.add(clue{generation: e.Generation, at: e.At, place: e.Place, member: e.Other}, r)
+	}
+}
+
+func (c *clue) lostIDOf(member wire.MemberID) bool {
+	return c.kind == logs.NoKind && c.member == member
+}
+
 func (c *clues) fromClient(e *logs.Event, r *room) {
 	kind, consumer := e.Kind, ofConsumerProtocol(e)
 	switch e.Kind {

@@ -163,6 +163,7 @@ func (f *Fold) fromCoordinator(g *group, w int32, e *logs.Event) {
 		return
 	}
 	if withoutMemberID(e) {
+		g.clues.lostMemberID(e, &f.clueRoom)
 		return
 	}
 	if g.delayedRequest(e) {

@@ -50,3 +50,18 @@ config."group.protocol" = "consumer"`, eventAt("4m", "rollout", `who = "app"`, `
 	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
 	wantAll(t, screen, "[restart-gap-too-short]", "Remove group.instance.id")
 }
+
+// librdkafka gives up its member ID if its session timeout passes without a coordinator, and its next commit is fenced.
+func TestAFencedMemberHasReachedItsCoordinator(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for size := 2; size <= 6; size++ {
+		saveLog(t, underLoad(8)+"\nbrokers.count = 3", fmt.Sprintf(`client = "librdkafka"
+count = %d
+static = true
+per-record = "2ms"
+config.session.timeout.ms = 10000`, size),
+			eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`, "graceful = false"))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "Cause Coordinator move.", "was fenced", "Fix 1 Raise session.timeout.ms")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", fmt.Sprintf("%d.toml", size)), "coordinator move in app")
+	}
+}

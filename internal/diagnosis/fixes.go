@@ -119,7 +119,11 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 			}
 		}
 	case incident.FaultCoordinator:
-		x.Fault, x.Blocking, x.SessionExpired = answer.Coordinator, false, false // no timeout saves a member that lost its ID
+		x.Fault, x.Blocking, x.SessionExpired = answer.Coordinator, false, false
+		// No timeout saves a member that lost its ID, unless its own session timer made it give that up.
+		if f.Detail == faultdetail.ShortSession {
+			first = append(first, answer.RaiseSession)
+		}
 		first = append(first, answer.CheckBrokers, answer.ReachBrokers)
 	default:
 		x.Fault, x.Static = answer.DuplicateID, true

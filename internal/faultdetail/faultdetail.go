@@ -78,6 +78,9 @@ const BusyLoop = RareHeartbeats - 1
 // WarmUp marks the probing rebalances of Streams. Only the causes of a reproduction have it.
 const WarmUp = BusyLoop - 1
 
+// ShortSession marks a member that gave up its ID in a coordinator move, with a session timeout below the default.
+const ShortSession = WarmUp - 1
+
 // These mark what starts frequent rebalances in which no member fails. Only the causes of a reproduction have them.
 const (
 	Requested = 245 - iota
