@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -63,5 +64,19 @@ config.session.timeout.ms = 10000`, size),
 			eventAt("4m", "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`, "graceful = false"))
 		wantAll(t, screenOf(t, "analyze", "server.log"), "Cause Coordinator move.", "was fenced", "Fix 1 Raise session.timeout.ms")
 		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", fmt.Sprintf("%d.toml", size)), "coordinator move in app")
+	}
+}
+
+func TestAnotherFaultsGainIsNoAdviceForASharedStall(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, size := range []int{4, 6} {
+		saveApp(t, underLoad(24), fmt.Sprintf("count = %d\nper-record = \"2ms\"\nconfig.max.poll.interval.ms = 120000", size),
+			eventAt("3m", "stall", `who = "app"`, `for = "150s"`, `every = "6m"`, "times = 2", `cause = "dependency"`)+
+				eventAt("16m", "rolling-restart", `who = "app"`, "graceful = false", `down = "10s"`, `gap = "50s"`))
+		screen := screenOf(t, "run", "app.toml", "--verbose")
+		wantAll(t, screen, "stopped polling for 2m30s", ") cooperative-sticky")
+		if regexp.MustCompile(`Try \w: --set \S+cooperative-sticky`).MatchString(screen) {
+			t.Errorf("no member is left to keep consuming in\n%s", screen)
+		}
 	}
 }

@@ -86,6 +86,23 @@ func (x Subject) oneRecordTooSlow(f *scenario.Fleet) bool {
 	return !RevokesInThreePolls(f) && f.Plan.PerRecord.Quantile(0.5) > tolerated
 }
 
+// stallsAll reports whether the fault is a stall whose worst occurrence overlaps that of every other process.
+func (x Subject) stallsAll() bool {
+	if x.Fault.Kind != answer.Stall {
+		return false
+	}
+	running, worst := 0, x.Fault.Worst()
+	for _, f := range Fleets(x.Scenario, x.Group.Name) {
+		running += f.Count
+	}
+	for _, o := range x.Fault.Occurrences {
+		if o.At < worst.Until && worst.At < o.Until {
+			running--
+		}
+	}
+	return running <= 0
+}
+
 // movesInRollout reports whether a broker restarted while a deployment was stopping members.
 func (x Subject) movesInRollout() bool {
 	const step = 30 * time.Second

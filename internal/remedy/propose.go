@@ -71,6 +71,12 @@ func Propose(subjects ...Subject) []Proposal {
 			}
 		}
 	}
+	// A stall of all members leaves none that could keep consuming, so any gain belongs to another fault.
+	for i := range all {
+		if p := &all[i]; p.ID == answer.Cooperative && len(p.Faults) > 1 && slices.ContainsFunc(subjects, Subject.stallsAll) {
+			p.Faults = slices.DeleteFunc(p.Faults, func(f answer.Fault) bool { return f == answer.Stall })
+		}
+	}
 	return all
 }
 
