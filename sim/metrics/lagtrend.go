@@ -1,8 +1,7 @@
 package metrics
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 	"time"
 
 	"simulate/sim/clock"
@@ -102,6 +101,6 @@ func (h *history) lagExtremes(p period) []Level {
 	for _, w := range h.lagWindows(p, lagSamples) {
 		list = append(list, w.high, w.low) // a commit has both at one time, the peak first
 	}
-	slices.SortStableFunc(list, func(a, b Level) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(list, func(i, j int) bool { return list[i].At < list[j].At })
 	return list
 }
