@@ -187,6 +187,9 @@ var (
 // NeedsVolume is the cost of leaving the group for Streams: each task then moves sooner, and restores its state more often.
 const NeedsVolume = "Tasks with state need a persistent volume first"
 
+// RemoveInstanceID is the rollout step of dynamic membership. A report that shows it can omit the line to paste.
+const RemoveInstanceID = "Remove group.instance.id"
+
 // Describe words the fixes that a client allows, in the given order.
 func Describe(c Client, ids ...FixID) []Fix {
 	var fixes []Fix

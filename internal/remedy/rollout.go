@@ -103,7 +103,7 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 			then = "Each stopped static member blocks rebalances for up to " + Span(from.Plan.Config.SessionTimeout) +
 				", unless you remove it with Admin.removeMembersFromConsumerGroup."
 		}
-		steps = append(steps, "Remove group.instance.id. "+then)
+		steps = append(steps, answer.RemoveInstanceID+". "+then)
 	}
 	if LeaveKey(from) != "" && LeaveKey(to) == "" {
 		if LeaveKey(from) == LeaveOption {

@@ -221,7 +221,7 @@ func (p *page) advice(i int) {
 		label = "Option " + p.letter(i)
 	}
 	noteSaysWhatToRemove := answer.FixID(f.ID) == answer.Dynamic &&
-		strings.Contains(strings.Join(first(p.notes, notes), " "), "Remove group.instance.id")
+		strings.Contains(strings.Join(first(p.notes, notes), " "), answer.RemoveInstanceID)
 	if f.Guess != "" { // the value, and the notes that quote it, are no advice
 		key, value, _ := strings.Cut(f.Guess, "=")
 		lines = []string{fmt.Sprintf("%s. The value depends on your %s, which the logs do not show.", textfmt.Capital(title(f)), key)}
