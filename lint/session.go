@@ -156,7 +156,7 @@ func (v *view) outlastsSession(e *scenario.Event, path, what string, isolated bo
 		if rare(e.For)+c.HeartbeatInterval-stillHeard(e, &f.Plan) < c.SessionTimeout {
 			continue
 		}
-		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(e, rare(e.For), c.HeartbeatInterval))
+		enough := max(v.sessionFor(&f.Plan, rare(e.For)), remedy.SessionForDrop(f.Fleet, e, rare(e.For)))
 		fix := v.longerSession(&f.Plan, "raise the session timeout to "+in(enough)+", which also delays each failover", f.sessionKey, enough)
 		switch probe := liveness.InPause(f.Fleet); {
 		case cut && f.Plan.Client == "kafka-go":

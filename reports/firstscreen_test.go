@@ -184,7 +184,7 @@ func TestVerdictNamesTheCause(t *testing.T) {
 		{"static Deployment", `static=true,boot="10s",pod={kind="deployment"},config={session.timeout.ms=120000}`, `{at="2m",do="rollout",who="a",kind="deployment"}`,
 			"STUCK REBALANCE", []string{"new group.instance.id; a StatefulSet", "--set fleet.a.static=false"}},
 		{"broker limit", `static=true,boot="5s",pod={},config={group.protocol="consumer"}`, `{at="2m",do="kill",who="a-1"}`,
-			"CONSUMER FAILED", []string{"group.consumer.min.session.timeout.ms=20000"}},
+			"CONSUMER FAILED", []string{"group.consumer.min.session.timeout.ms=25000"}},
 		{"crash loop", `boot="15s",pod={}`, crashes, "CRASH LOOP: a-1 kept crashing in group a and was evicted", []string{"kubelet's back-off"}},
 		{"static crash loop", `static=true`, crashes, "CRASH LOOP: a-1 kept crashing in group a Cause", nil},
 		{"heartbeats stop", `client="librdkafka",config={group.protocol="consumer"}`, stall, "STUCK REBALANCE",

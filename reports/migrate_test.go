@@ -115,7 +115,9 @@ config.group.protocol = "consumer"
 [[event]]
 at = "2m"
 do = "kill"
-who = "a-1"`)))
+who = "a-1"
+[tune]
+floor.drop = "5s" # allows a session timeout that expires before the second restart`)))
 	checkScreen(t, screen, "CONSUMER FAILED", "Fatal errors fall from 2 to 1")
 	checkAbsent(t, screen, "No gain: group session timeout")
 }

@@ -320,7 +320,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{
 			"a session timeout below the brokers' limit", kip848 + `pauses = "g1"`,
-			`{ at = "1m", do = "crash-loop", who = "app-3", up = "100s", down = "15s", until = "7m" }`, "run", `group session timeout 20s[ \d.]+trade-off`,
+			`{ at = "1m", do = "crash-loop", who = "app-3", up = "100s", down = "15s", until = "7m" }`, "run", `group session timeout 25s[ \d.]+trade-off`,
 		},
 		{
 			"tune asks for the rate of a hang", `per-record = "5ms"`, `{ at = "1m", do = "stall", who = "app-2", for = "2h" }`,

@@ -60,7 +60,7 @@ func TestAShorterSessionIsUndecidedWhileThePauseIsAGuess(t *testing.T) {
 	for assumed, want := range map[string]string{`["for"]`: "Its safety depends on the longest pause", `[]`: "Try B: --set fleet.app.config.session"} {
 		events := eventAt("2m", "restart", `who = "app-1"`, "graceful = false", `down = "10s"`, "per-day = 20") +
 			eventAt("9m", "pause", `who = "app-2"`, `for = "8s"`, "per-day = 1", "assumed = "+assumed)
-		saveLog(t, twelvePartitions, fleetOf("sarama", 3, "0s", false)+"\nconfig.session.timeout.ms = 45000", events)
+		saveLog(t, twelvePartitions, fleetOf("franz-go", 3, "0s", false), events)
 		wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), want)
 	}
 }

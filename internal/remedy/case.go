@@ -189,7 +189,7 @@ func (x Subject) Case() answer.Case {
 			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
 		exposure := Expose(x.Scenario, f, Usual)
 		evictsHealthy := func(e metrics.Eviction) bool { return e.Healthy && harm.BySession(e) }
-		c.ShortSession = f.Plan.Config.SessionTimeout <= exposure.leastSession(f) || slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
+		c.ShortSession = f.Plan.Config.SessionTimeout <= exposure.leastSession(x.Scenario, f) || slices.ContainsFunc(x.Group.Evictions, evictsHealthy)
 		known := x.Provenance()
 		c.Rated, c.Guessed, c.Cause = known.Rated, known.Guessed, known.Cause
 		c.BriefWait = fault.Kind == answer.Stall && c.Cause == answer.Dependency && !answer.IsServiceOutage(c.Cause, fault.Longest())

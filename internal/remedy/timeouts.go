@@ -53,7 +53,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 		p.WaitsOut = z.Outage && brief == 0 && z.Fault != answer.SlowBatch // a batch is work, and no outage
 		return when(z.SessionExpired && !z.Permanent && p.size <= longestSession, p)
 	case answer.LowerSession:
-		d := z.leastSession(z.fleet)
+		d := z.leastSession(z.Subject.Scenario, z.fleet)
 		endsSooner := z.Blocking && z.fleet.Plan.RebalanceTimeout() <= answer.DefaultSession // the default would change nothing
 		if !z.Session.Transient && z.Session.Value > answer.DefaultSession && !endsSooner {
 			d = max(d, answer.DefaultSession)
@@ -95,10 +95,11 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 	return when(d < z.Poll.Value, p)
 }
 
-// leastSession returns the shortest round session timeout that outlasts a fleet's transient faults with the margin.
-func (x *Exposure) leastSession(f *scenario.Fleet) time.Duration {
-	heartbeat := f.Plan.Config.HeartbeatInterval
-	return answer.RoundUp(max(answer.ShortestSession, 3*heartbeat, x.Session.Required(answer.Margin)+heartbeat))
+// leastSession returns the shortest round session timeout that outlasts a fleet's transient faults and the network drop of the
+// safety floor, with the margin.
+func (x *Exposure) leastSession(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
+	heartbeat, floor := f.Plan.Config.HeartbeatInterval, SessionForDrop(f, &scenario.Event{Do: scenario.Drop}, s.SafetyFloor().Drop)
+	return answer.RoundUp(max(answer.ShortestSession, floor, 3*heartbeat, x.Session.Required(answer.Margin)+heartbeat))
 }
 
 func shorterSessionCost(f *scenario.Fleet, d time.Duration) string {
@@ -144,7 +145,7 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	for _, e := range z.Subject.Scenario.Events {
 		cutsOff := Affects(&e, z.fleet) && (e.Broker == 0 || z.Subject.Scenario.Brokers == 1)
 		if length := e.For.Quantile(Usual); z.Fault == answer.Network && cutsOff && !answer.IsOutage(length, heartbeat) {
-			d = max(d, AcceptedSession(z.fleet, SessionForDrop(&e, length, heartbeat)))
+			d = max(d, AcceptedSession(z.fleet, SessionForDrop(z.fleet, &e, length)))
 		}
 	}
 	most := z.Subject.Scenario.ConsumerBounds.MaxSessionTimeout
@@ -156,13 +157,26 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	return p
 }
 
-// SessionForDrop returns the session timeout that outlasts lost packets, or 0 if the event loses none. TCP doubles its
-// retransmission delay, so traffic can resume twice as late.
-func SessionForDrop(e *scenario.Event, length, heartbeat time.Duration) time.Duration {
+// SessionForDrop returns the session timeout that outlasts lost packets with the margin, or 0 if the event loses none. Traffic
+// resumes with the next TCP retransmission, or when a request times out and the client reconnects.
+func SessionForDrop(f *scenario.Fleet, e *scenario.Event, length time.Duration) time.Duration {
 	if e.Do != scenario.Drop || e.Held {
 		return 0
 	}
-	return answer.RoundUp(2*length + heartbeat + time.Second)
+	const firstRetransmission, reconnecting, briefBackoff = 206 * time.Millisecond, 2 * time.Second, 5 * time.Second
+	drop, c := answer.WithMargin(length), &f.Plan.Config
+	var retransmitted time.Duration
+	for wait := firstRetransmission; retransmitted < drop; wait *= 2 {
+		retransmitted += wait
+	}
+	givenUp := max(drop, c.RequestTimeout)
+	if Profile(f).OnJava() { // Companions fits its request timeout into the session
+		givenUp = drop
+	}
+	if backoff := max(c.ReconnectMax, c.RetryBackoffMax); backoff > briefBackoff && drop > c.RequestTimeout {
+		givenUp += min(backoff, drop-c.RequestTimeout) // it doubles from the first failure
+	}
+	return answer.RoundUp(min(retransmitted, givenUp+reconnecting) + c.HeartbeatInterval)
 }
 
 // AcceptedSession lowers a session timeout to a round value with which the fleet's client starts, or to its current one.
