@@ -40,8 +40,29 @@ func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
 		default:
 			c = next
 		}
+		c = s.withoutRefusals(ctx, c, i)
 	}
 	return c
+}
+
+// withoutRefusals makes static members dynamic if that ends the fatal errors of a check. Its evictions may have no cure.
+func (s *Search) withoutRefusals(ctx context.Context, c *candidate, i int) *candidate {
+	refused := s.knobs.static >= 0 && slices.ContainsFunc(s.fleets(c.cell.Loaded.Scenario), isRefusedAfterCrash)
+	if !refused || !s.hasFatalErrors(ctx, c, i) {
+		return c
+	}
+	next := s.step(c, s.knobs.static, "false").to
+	if next == nil || s.hasFatalErrors(ctx, next, i) || s.objection(ctx, c, next).reason != "" {
+		return c
+	}
+	return next
+}
+
+func isRefusedAfterCrash(f *scenario.Fleet) bool { return f.Static && remedy.RefusedAfterCrash(f) }
+
+func (s *Search) hasFatalErrors(ctx context.Context, c *candidate, i int) bool {
+	check := s.checks(c)[i]
+	return impact.Failures.Mean(safety.Impacts(s.faults.Sample(ctx, check.Fault, check.Runs))) > 0
 }
 
 // loops reports whether the script's long batches keep restarting a rebalance. That costs no downtime and evicts no member.
@@ -102,6 +123,9 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 		case guess != nil && remains:
 			a.Doubt = cmp.Or(a.Doubt, &safety.Doubt{Fault: now.Name, Guess: guess, OnlyOverruns: s.onlyOverruns(ctx, now)})
 		case remains:
+			if check.Name == safety.WholeScenario && s.hasFatalErrors(ctx, s.present, i) && !s.hasFatalErrors(ctx, s.best, i) {
+				a.Cured, a.OnlyErrors = slices.Insert(a.Cured, 0, check.Name), true
+			}
 			if s.onlyOverruns(ctx, now) {
 				s.report.Warnings = appendNew(s.report.Warnings, "Members still exceed max.poll.interval.ms in "+now.Name+
 					". They are not evicted, but process those batches again.")
@@ -293,8 +317,7 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 			longest = max(longest, min(answer.RoundUp(2*s.exposure(of).Batch), longestForBatch))
 		}
 	}
-	refused := func(f *scenario.Fleet) bool { return f.Static && remedy.RefusedAfterCrash(f) }
-	if slices.ContainsFunc(fleets, refused) { // no timeout prevents that error
+	if slices.ContainsFunc(fleets, isRefusedAfterCrash) { // no timeout prevents that error
 		add(s.knobs.static, []string{"false"})
 	}
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
