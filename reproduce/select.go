@@ -124,7 +124,7 @@ func (x *selected) ranked(faults []incident.Fault, assume incident.FaultKind) []
 	isMove := func(f incident.Fault) bool { return f.Symptom == incident.SymptomCoordinator }
 	others := slices.DeleteFunc(slices.Clone(faults), isMove)
 	besideOthers := len(others) > 0 && len(others) < len(faults) && assume != incident.FaultCoordinator
-	if besideOthers && diagnosis.MovesHarmless(x.group) && !diagnosis.Planned(x.group) {
+	if besideOthers && diagnosis.MovesHarmless(x.group) && !x.planned() {
 		faults = others // the scenario still has the moves, but they are no cause of the trouble
 	}
 	all := incident.GroupFaults(faults)

@@ -237,6 +237,8 @@ func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.Faul
 	switch answer.FixID(f.ID) {
 	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
 		return fault != incident.FaultSlow
+	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
+		return fault == incident.FaultPause || fault == incident.FaultNetwork
 	case answer.LowerSession: // no session expires in an ordinary shutdown
 		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
 	}

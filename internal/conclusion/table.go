@@ -75,7 +75,7 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if f.ID == string(answer.RaisePoll) && f.Effect == reproduce.Harmful && hasDetail(r, faultdetail.AfterRestart) {
 			row.Effect = canHarm
 		}
-		if len(r.Current) > 1 {
+		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {

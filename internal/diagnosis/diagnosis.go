@@ -195,8 +195,12 @@ func ClosesConsumers(g *incident.Group) bool {
 	return len(d.faults) > 0 && d.failedToLeave(&d.faults[0][0])
 }
 
-// MovesHarmless reports whether the coordinator moved, and each move was too brief to disturb the group.
-func MovesHarmless(g *incident.Group) bool { return newDiagnoser(g, incident.Options{}).moved != nil }
+// MovesHarmless reports whether the coordinator's moves were too brief to disturb the group, or left it intact during another problem.
+func MovesHarmless(g *incident.Group) bool {
+	d := diagnose(g, incident.Options{})
+	lead := d.findings[0].Verdict
+	return d.moved != nil || lead.Problem() && lead != finding.CoordinatorLost && d.unharmedByMoves()
+}
 
 // SizeChange describes changes in a group's size that no fault of a single member explains. It returns "" if there are none.
 func SizeChange(g *incident.Group) (string, incident.FaultDetail) {

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestAHarmlessFailoverDoesNotDisplaceRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	restarts := eventAt("5m", "pause", `who = "any(app)"`, `for = "20s"`, `every = "6m"`, "times = 3")
+	const pods = `count = 6
+boot = "4s"
+pod = { kind = "deployment", liveness = { initial-delay = "30s", period = "5s", failures = 2 } }`
+	for _, at := range []string{"2m", "8m", "20m", "26m"} {
+		for _, graceful := range []bool{false, true} {
+			failover := eventAt(at, "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`, fmt.Sprint("graceful = ", graceful))
+			saveLog(t, underLoad(30)+"\nbrokers.count = 3", pods, restarts+failover)
+			screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+			wantAll(t, screen, "probe")
+			wantNone(t, screen, "coordinator move in", "restarting brokers")
+		}
+	}
+}
+
+// saveCrashAndHang saves a static group of the consumer protocol. Its crash has a cure among the settings, and its hang has none.
+func saveCrashAndHang(t *testing.T, client string) {
+	t.Helper()
+	saveLog(t, underLoad(30), fmt.Sprintf(`client = %q
+count = 4
+static = true
+boot = "2s"
+pod.kind = "statefulset"
+config."group.protocol" = "consumer"`, client),
+		eventAt("5m", "kill", `who = "app-1"`)+eventAt("15m", "stall", `who = "app-3"`, `for = "8m"`, `cause = "dependency"`))
+}
+
+func TestTuneEndsFatalErrorsBesideAFaultWithoutCure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range testenv.Sample([]string{"librdkafka", "java", "spring"}) {
+		saveCrashAndHang(t, client)
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "FIX THE CAUSE", "an end to fatal errors", "Remove group.instance.id", "prevents healthy evictions")
+		wantNone(t, screen, "prevents fatal errors")
+	}
+}
+
+func TestDynamicMembershipIsNoFixForAPauseOrANetworkLoss(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveCrashAndHang(t, "librdkafka")
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	wantAll(t, screen, "If so, shorten the pauses", "If so, fix the network fault")
+	wantNone(t, screen, "(evictions remain)")
+}
+
+func TestClosingInACrashLoopHelpsOnlyUnlessKilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(25), "client = \"librdkafka\"\ncount = 4\nboot = \"3s\"\npod.kind = \"deployment\"",
+		eventAt("3m", "kill", `who = "app-2"`, `every = "3m"`, "times = 6"))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "close on exit, unless killed")
+}
