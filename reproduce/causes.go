@@ -12,6 +12,7 @@ import (
 	"simulate/internal/diagnosis"
 	"simulate/internal/diagnosis/finding"
 	"simulate/internal/faultdetail"
+	"simulate/sim/metrics"
 	"simulate/sim/scenario"
 )
 
@@ -50,6 +51,10 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	}
 	if change := diagnosis.TopicChange(g); change != "" && routine && len(all) > 0 && !strings.Contains(all[0].Evidence, change) {
 		all = append(all, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: change})
+	}
+	if n := diagnosis.UnloggedRemovals(g); n > 0 && routine {
+		hidden := "The log seems filtered: it does not show whether " + metrics.Plural(n, "other member") + " left or got evicted."
+		all = append(all, Cause{Faults: []incident.FaultKind{}, Count: 1, Evidence: hidden, Detail: faultdetail.Filtered})
 	}
 	if diagnosis.BeginsInJoinPhase(g) && len(all) > 0 && !routine && s.best.verdict() != Reproduced {
 		all[0].Evidence = strings.TrimSpace("The log begins during a rebalance: add the earlier lines. " + all[0].Evidence)

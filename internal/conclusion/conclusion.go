@@ -318,7 +318,7 @@ func untested(r *reproduce.Reproduction) string {
 			repair(r, incident.FaultNetwork) + "."
 	case firstDetail(r) == faultdetail.Unfinished:
 		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
-	case (len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):
+	case (r.Routine || len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):
 		return "No setting was tested. Rerun with every line that names the group."
 	case len(r.Current) == 0:
 		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."

@@ -7,6 +7,8 @@ import (
 	"simulate/incident"
 	"simulate/incident/logs"
 	"simulate/internal/diagnosis/finding"
+	"simulate/sim/metrics"
+	"simulate/sim/trace"
 )
 
 // brokerLogMisses returns "ends before" or "begins after" if clients logged a rebalance outside the broker's log, or else "".
@@ -61,6 +63,35 @@ func missingStart(g *incident.Group) *incident.Rebalance {
 	return first(g.Rebalances, func(r *incident.Rebalance) bool { return r.Headless && !r.IsStartup() })
 }
 
+// UnloggedRemovals counts the members that a log loses between two generations, if it has only the starts and ends of the join
+// phases. A start names one change, so each of those members left or was evicted while the group was rebalancing.
+func UnloggedRemovals(g *incident.Group) (n int) {
+	if g.ClientView || g.Recorded || g.Completed > 0 {
+		return 0
+	}
+	leaves := 0
+	for i := range g.Rebalances {
+		r := &g.Rebalances[i]
+		change := -r.Evicted
+		switch r.Reason {
+		case trace.MemberJoined:
+			change++
+		case trace.Left:
+			change, leaves = change-max(1, len(r.Leavers)), leaves+max(1, len(r.Leavers))
+		}
+		if i == 0 || r.Headless || r.Members <= 0 {
+			continue
+		}
+		if previous := &g.Rebalances[i-1]; r.Generation == previous.Generation+1 {
+			n += max(0, previous.Members+change-r.Members)
+		}
+	}
+	if g.LeaveCount > leaves { // the leaves have lines of their own
+		return 0
+	}
+	return n
+}
+
 // LacksLines reports whether a broker's log is known to be filtered or cut, so that it may lack evictions.
 func LacksLines(g *incident.Group) bool {
 	return omitsEnds(g) || missingStart(g) != nil || brokerLogMisses(g) != ""
@@ -79,6 +110,10 @@ func (d *diagnoser) uncovered() findings {
 			e.Cause += " " + d.planned.Cause
 		}
 		return found(finding.Inconclusive, "had a rebalance whose start is missing from the log", e)
+	}
+	if n := UnloggedRemovals(d.Group); n > 0 {
+		return found(finding.Inconclusive, "lost "+metrics.Plural(n, "member")+" during rebalances, and this filtered log does not show why",
+			d.usualCause())
 	}
 	return nil
 }

@@ -75,6 +75,8 @@ func unfinished(g *incident.Group, all []finding.Incident) string {
 	return ""
 }
 
+const lacksEvictions = "Every line that names the group: this log lacks the evictions during rebalances."
+
 // toCollect names the evidence that would make the verdict on a group's worst incident more certain, or returns "".
 func toCollect(g *incident.Group, worst *finding.Incident) string {
 	f, missing := &worst.Findings[0], worst.Group.Missing
@@ -101,8 +103,10 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "Every line that names the group: this log lacks the ends of rebalances, and evictions during them."
 	case OmitsStarts(g):
 		return "Every line that names the group: this log lacks the starts of rebalances, which give their reasons."
+	case UnloggedRemovals(worst.Group) > 0:
+		return lacksEvictions + " One would point to a pause, a hang, a crash or network loss."
 	case slices.ContainsFunc(worst.Group.Faults, func(f incident.Fault) bool { return f.Detail == faultdetail.Filtered }):
-		return "Every line that names the group: this log lacks the evictions during rebalances."
+		return lacksEvictions
 	case f.Verdict == finding.Inconclusive && EndsInJoinPhase(g):
 		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
 	case f.Verdict == finding.Inconclusive && len(f.Candidates) > 0 && g.Consumer && g.LeaveCount > 0 && len(g.Clients) == 0:

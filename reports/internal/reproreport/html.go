@@ -25,7 +25,7 @@ func HTML(w io.Writer, r *reproduce.Result, a answer.Incident, run runner.Report
 		return err
 	}
 	p := htmlfmt.Comparison{Name: textfmt.Clean(r.Report.Group)}
-	p.Label, p.Headline, _ = strings.Cut(headline(&r.Report), ": ")
+	p.Label, p.Headline, _ = strings.Cut(headline(&r.Report, &a), ": ")
 	_, p.Details, _ = strings.Cut(text.String(), "\n\n") // after the headline
 	if verdict(&r.Report) == reproduce.NotReproduced {
 		p.Level = "bad"

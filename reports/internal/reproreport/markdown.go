@@ -14,7 +14,7 @@ import (
 // Markdown writes the verdict, the cause, the table of fixes and what they rest on.
 func Markdown(w io.Writer, r reproduce.Reproduction, a answer.Incident) error {
 	p := &page{room: rooms[0], r: &r, a: a, markdown: &cifmt.Markdown{}}
-	word, text, _ := strings.Cut(headline(&r), ": ")
+	word, text, _ := strings.Cut(headline(&r, &a), ": ")
 	p.markdown.Verdict(word, text)
 	p.findings()
 	_, err := io.WriteString(w, p.markdown.String())

@@ -74,7 +74,7 @@ func Text(w io.Writer, r reproduce.Reproduction, a answer.Incident, verbose bool
 
 func (p *page) write() {
 	r := p.r
-	p.Para("", "  ", headline(r))
+	p.Para("", "  ", headline(r, &p.a))
 	p.Blank()
 	p.findings()
 	p.scenario()
@@ -138,7 +138,7 @@ func verdict(r *reproduce.Reproduction) reproduce.Verdict {
 	return reproduce.PartlyReproduced
 }
 
-func headline(r *reproduce.Reproduction) string {
+func headline(r *reproduce.Reproduction, a *answer.Incident) string {
 	group := cmp.Or(textfmt.Short(r.Group), "an unnamed group")
 	counted := "rebalance"
 	if r.Protocol == reproduce.Consumer {
@@ -151,7 +151,7 @@ func headline(r *reproduce.Reproduction) string {
 			what = r.Causes[0].Title(r.Assumed) + " (assumed) in " + group
 		}
 	}
-	if r.Routine && r.EpochsOnly {
+	if r.Routine && (r.EpochsOnly || a.LacksLines) {
 		what += " (no fault logged)"
 	} else if r.Routine {
 		what += " (routine, no fault)"

@@ -50,7 +50,7 @@ type answerJSON struct {
 }
 
 func newAnswerJSON(r *reproduce.Reproduction, a *answer.Incident) answerJSON {
-	j := answerJSON{Headline: headline(r), Repair: jsonfmt.Given(a.Repair)}
+	j := answerJSON{Headline: headline(r, a), Repair: jsonfmt.Given(a.Repair)}
 	if a.Try >= 0 {
 		j.Try = &r.Fixes[a.Try].ID
 	}

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// An eviction during a rebalance has no line in such a log, but the next generation lacks the member.
+func TestAFilteredLogGivesNoAllClearIfItLosesAMember(t *testing.T) {
+	t.Chdir(t.TempDir())
+	hidden := 0
+	for second := range testenv.Scale(4, 24) {
+		drop := eventAt(fmt.Sprintf("%ds", 306-second), "drop", `who = "app-1"`, `for = "75s"`)
+		saveLog(t, twelveMinutes, "client = \"sarama\"\ncount = 5\nboot = \"2s\"\npod.kind = \"statefulset\"",
+			eventAt("303s", "rollout", `who = "app"`, `kind = "statefulset"`)+drop)
+		if !regexp.MustCompile(`heartbeat expiration`).MatchString(keepPhases(t)) {
+			hidden++
+			wantAll(t, screenOf(t, "analyze", "server.log"), "lacks the evictions during rebalances")
+		}
+		wantNone(t, screenOf(t, "analyze", "server.log"), "NO PROBLEM")
+		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "no fault)", "needs no fix")
+	}
+	if hidden == 0 {
+		t.Error("every eviction starts a rebalance of its own")
+	}
+}
+
+func TestAFilteredLogClearsChangesThatItShowsInFull(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, kafka := range []string{"3", "4"} {
+		saveLog(t, fmt.Sprintf("kafka = %q\n%s", kafka, twelveMinutes), "count = 4",
+			eventAt("4m", "rolling-restart", `who = "app"`, `down = "10s"`, `gap = "20s"`))
+		keepPhases(t)
+		wantAll(t, screenOf(t, "analyze", "server.log"), "NO PROBLEM")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "(routine, no fault)")
+	}
+}
+
+// keepPhases cuts server.log down to the starts and ends of its join phases, and returns them.
+func keepPhases(t *testing.T) string {
+	t.Helper()
+	log, err := os.ReadFile("server.log")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kept := keepLines(string(log), regexp.MustCompile("Preparing to rebalance|Stabilized").MatchString)
+	save(t, "server.log", kept)
+	return kept
+}
