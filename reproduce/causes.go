@@ -43,6 +43,8 @@ func (s *search) causes(x *selected, o Options, sizeChange Cause) []Cause {
 	} else if len(all) == 1 && slices.Equal(all[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultSlow}) {
 		if _, restarts := diagnosis.BeyondDeployment(x.incident); restarts { // or poll timeouts, as the finding says
 			all[0].Evidence, all[0].Detail = lead.Cause, faultdetail.Loop
+		} else {
+			all[0].Evidence += diagnosis.ScaleDownHint(g, &s.story.ranked[0][0])
 		}
 	}
 	onlyUsualWaits := routine && !slices.ContainsFunc(all, func(c Cause) bool { return len(c.Faults) > 0 }) && onlyWaits

@@ -255,14 +255,13 @@ func (s *Search) cureCheck(ctx context.Context, from *candidate, i int) *candida
 	if !withMargin && 2*s.faults.Harm(ctx, check.Fault, check.Runs) > s.faults.Harm(ctx, before.Fault, check.Runs) {
 		return nil
 	}
-	cures := withMargin || check.Name == safety.WholeScenario && !s.faults.Harms(ctx, check.Fault, check.Runs)
 	passes := func(c *candidate) bool {
 		then := s.checks(c)[i]
 		if withMargin {
 			return !s.faults.Harms(ctx, then.Longer, then.Runs) && !s.faults.Harms(ctx, then.Fault, then.Runs)
 		}
-		// If one fault of a script can have no margin, the timeouts for the others still need theirs.
-		losesMargin := cures && s.faults.Worse(ctx, check.Longer, then.Longer, then.Runs)
+		// If one fault of a script has no cure or no margin, the timeouts for the others still need theirs.
+		losesMargin := check.Name == safety.WholeScenario && s.faults.Worse(ctx, check.Longer, then.Longer, then.Runs)
 		return !losesMargin && !s.faults.Worse(ctx, check.Fault, then.Fault, then.Runs)
 	}
 	var best *candidate

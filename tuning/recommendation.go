@@ -276,13 +276,16 @@ func (s *Search) describeUndecided(best *candidate) {
 			x := s.expose(now, f, remedy.Usual)
 			for _, t := range []remedy.Timer{x.Session, x.Poll} {
 				if slices.Contains(p.Paths, remedy.Path(f, t.Key)) {
-					all.Key, all.Transient, all.Failure = t.Key, all.Transient || t.Transient, all.Failure || t.Failure
+					all.Key, all.Value, all.Transient, all.Failure = t.Key, t.Value, all.Transient || t.Transient, all.Failure || t.Failure
 				}
 			}
 		}
 		changed := best.settings[i] != s.present.settings[i]
 		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
+			if all.Key == remedy.GroupSessionKey && !all.Transient && all.Value <= now.ConsumerBounds.MinSessionTimeout {
+				text += " It would also need a lower group.consumer.min.session.timeout.ms on the brokers."
+			}
 			if r.Undecided = appendNew(r.Undecided, text); all.IsSession() && r.Production != nil {
 				r.Production.UndecidedSession = text
 			}

@@ -80,3 +80,24 @@ func TestAnotherFaultsGainIsNoAdviceForASharedStall(t *testing.T) {
 		}
 	}
 }
+
+func TestReproduceSaysThatLeavesFitAScaleDown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"franz-go", "java", "librdkafka"} {
+		saveLog(t, underLoad(20), fmt.Sprintf("client = %q\ncount = 6\nconfig.\"group.protocol\" = \"consumer\"", client),
+			eventAt("8m", "scale", `who = "app"`, "to = 4"))
+		wantAll(t, screenOf(t, "analyze", "server.log"), "as in a scale-down")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "as in a scale-down", "a planned one needs no fix")
+	}
+}
+
+func TestTuneNamesTheLimitBelowAGroupsSessionTimeout(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for session, atLimit := range map[string]bool{"45000": true, "60000": false} {
+		saveApp(t, twelveMinutes, "count = 4\nconfig.\"group.protocol\" = \"consumer\"", eventAt("5m", "kill", `who = "app-1"`))
+		screen := screenOf(t, "tune", "app.toml", "--set", "consumer.session.timeout.ms="+session)
+		if strings.Contains(screen, "a lower group.consumer.min.session.timeout.ms") != atLimit {
+			t.Errorf("with a session timeout of %s ms, the report is\n%s", session, screen)
+		}
+	}
+}

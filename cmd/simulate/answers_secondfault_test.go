@@ -60,3 +60,25 @@ func TestClosingInACrashLoopHelpsOnlyUnlessKilled(t *testing.T) {
 		eventAt("3m", "kill", `who = "app-2"`, `every = "3m"`, "times = 6"))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "close on exit, unless killed")
 }
+
+func TestATimeoutKeepsItsMarginBesideAFaultWithoutCure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for stall, poll := range map[string]string{"3m": "300000", "170s": "300000", "110s": "180000"} {
+		saveApp(t, underLoad(25), "count = 4\nconfig.\"group.protocol\" = \"consumer\"\nconfig.max.poll.interval.ms = 90000",
+			eventAt("5m", "stall", `who = "app-2"`, fmt.Sprintf("for = %q", stall))+eventAt("18m", "drop", `who = "app-3"`, `for = "70s"`))
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "max.poll.interval.ms="+poll)
+		wantNone(t, screen, "poll-interval-below-processing")
+	}
+}
+
+func TestAnEvictionDuringFailedWritesIsNoSecondCrash(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, at := range []string{"14m", "18m"} {
+		saveLog(t, underLoad(25)+"\nbrokers.count = 3", "client = \"kafka-go\"\ncount = 4",
+			eventAt("6m", "slow-append", `append = "7s"`, `for = "2m"`)+eventAt(at, "restart", `who = "app-2"`, "graceful = false", `down = "5s"`))
+		screen := screenOf(t, "analyze", "server.log")
+		wantAll(t, screen, "BROKER ERROR", "0-1 healthy evictions", "restart without LeaveGroup")
+		wantNone(t, screen, "and 1 more")
+	}
+}

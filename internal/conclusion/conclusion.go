@@ -410,6 +410,9 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
 			}
 		}
+		if h.Fault == incident.FaultDeployment && c.Best < 0 && c.Repair == "" && len(r.Causes) == 1 && firstDetail(r) == incident.NoDetail {
+			c.Repair = "a planned one needs no fix"
+		}
 		all = append(all, c)
 	}
 	return all

@@ -210,16 +210,28 @@ func (d *diagnoser) unexplainedStop(f *incident.Fault) findings {
 		summary = "lost all its members, and the log does not say why"
 		e.Cause += " The group then had no members."
 	}
-	surged := !deserted && d.surges() && d.joinedAfter(f.At.Add(-held))
-	if f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) && !surged {
-		if !deserted {
-			e.Cause += " No member joined afterwards, as in a scale-down."
-		}
-		d.offerFailingConsumers(&e)
-	} else if f.Symptom == incident.SymptomLeft && d.severalStayedAway(f) { // as in a failed rollout and its rollback
+	hint := d.scaleDownHint(f)
+	e.Cause += hint
+	unreplaced := hint != "" || deserted && d.change != nil && !d.joinedAfter(f.At)
+	if unreplaced || f.Symptom == incident.SymptomLeft && d.severalStayedAway(f) { // as in a failed rollout and its rollback
 		d.offerFailingConsumers(&e)
 	}
 	return found(finding.Inconclusive, summary, e)
+}
+
+// ScaleDownHint returns a sentence to append to the evidence of a leave that no member followed, or "".
+func ScaleDownHint(g *incident.Group, f *incident.Fault) string {
+	return newDiagnoser(g, incident.Options{}).scaleDownHint(f)
+}
+
+func (d *diagnoser) scaleDownHint(f *incident.Fault) string {
+	if f.Symptom != incident.SymptomLeft || d.change == nil || d.joinedAfter(f.At) || d.rank(f) == 0 {
+		return ""
+	}
+	if surged := d.surges() && d.joinedAfter(f.At.Add(-held)); surged || d.desertedBy(d.faults[d.rank(f)-1]) {
+		return ""
+	}
+	return " No member joined afterwards, as in a scale-down."
 }
 
 // severalStayedAway reports whether the members that left like f all took longer to return than a restart does.

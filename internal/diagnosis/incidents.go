@@ -160,7 +160,7 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 	for _, f := range d.findings {
 		title := d.title(&f)
 		i := slices.IndexFunc(all, func(in finding.Incident) bool { return in.Title == title })
-		if i < 0 && len(all) > 0 && !d.ownCause(&f) {
+		if len(all) > 0 && (d.ofFailedWrites(&f) || i < 0 && !d.ownCause(&f)) {
 			i = 0
 		}
 		if i < 0 {
@@ -257,11 +257,13 @@ func (d *diagnoser) newIncident(title string, at logs.Instant) finding.Incident 
 	return finding.Incident{Group: d.Group, From: d.From, To: d.To, Title: title, Count: 1, Starts: []logs.Instant{at}}
 }
 
+// ofFailedWrites reports whether a finding is part of the brokers' incident, even if another one has the same candidates.
+func (d *diagnoser) ofFailedWrites(f *finding.Finding) bool {
+	return f.Rank > 0 && d.faults[f.Rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError
+}
+
 // ownCause reports whether a finding is an incident of its own, and no symptom of the worst one.
 func (d *diagnoser) ownCause(f *finding.Finding) bool {
-	if f.Rank > 0 && d.faults[f.Rank-1][0].Detail == incident.DetailWrites && d.findings[0].Verdict == finding.BrokerError {
-		return false
-	}
 	leftForGap := d.findings[0].Title == noMembers && f.Rank > 0 && mayBeGraceful(&d.faults[f.Rank-1][0])
 	if leftForGap || d.precedesSelfFencing(f) {
 		return false
