@@ -90,3 +90,16 @@ func (s *Search) warnOfLocalState() {
 			"give that time as on-assign and tune again.")
 	}
 }
+
+// noteAlternative says that a fix which keeps the instance IDs and a recommendation which removes them exclude each other.
+func (s *Search) noteAlternative() {
+	a := s.report.Production
+	if a.Cause == nil || !a.Applies(answer.Dynamic) {
+		return
+	}
+	for i, fix := range a.Cause.Fixes {
+		if fix.ID == answer.StableInstance || fix.ID == answer.NamedInstance {
+			a.Cause.Fixes[i].Cost = "Or apply the change below instead"
+		}
+	}
+}

@@ -100,6 +100,7 @@ func (s *Search) describeAdvice(best *candidate) {
 	if s.planned {
 		s.warnOfKeptValues(best)
 		s.warnOfLocalState()
+		s.noteAlternative()
 	}
 	if len(r.Rollout) > 0 && r.Production.IsMinor() {
 		r.Rollout = slices.Insert(r.Rollout, 0, "The gain is small, so this can wait for the next deployment.")
@@ -284,7 +285,7 @@ func (s *Search) describeUndecided(best *candidate) {
 		cured := s.planned && changed
 		if text := all.Undecided(); all.Key != "" && text != "" && !cured {
 			if all.Key == remedy.GroupSessionKey && !all.Transient && all.Value <= now.ConsumerBounds.MinSessionTimeout {
-				text += " It would also need a lower group.consumer.min.session.timeout.ms on the brokers."
+				text += " A shorter one also needs a lower group.consumer.min.session.timeout.ms on the brokers."
 			}
 			if r.Undecided = appendNew(r.Undecided, text); all.IsSession() && r.Production != nil {
 				r.Production.UndecidedSession = text

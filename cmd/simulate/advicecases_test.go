@@ -426,7 +426,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		},
 		{
 			"no longer poll interval for a stall that blocks a rebalance", `client = "librdkafka"` + "\nconfig.max.poll.interval.ms = 120000",
-			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `partitions would then wait for the fault to end.* max.poll.interval.ms 2m 2m `,
+			hang + `, { at = "150s", do = "kill", who = "app-3" }`, "tune", `prolongs the scenario's outages.* max.poll.interval.ms 2m 2m `,
 		},
 		{
 			"members that retry commits have no short timeout", `client = "kafka-python"`,

@@ -87,7 +87,7 @@ func TestReproduceSaysThatLeavesFitAScaleDown(t *testing.T) {
 		saveLog(t, underLoad(20), fmt.Sprintf("client = %q\ncount = 6\nconfig.\"group.protocol\" = \"consumer\"", client),
 			eventAt("8m", "scale", `who = "app"`, "to = 4"))
 		wantAll(t, screenOf(t, "analyze", "server.log"), "as in a scale-down")
-		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "as in a scale-down", "a planned one needs no fix")
+		wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "as in a scale-down")
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -81,4 +82,30 @@ func TestAnEvictionDuringFailedWritesIsNoSecondCrash(t *testing.T) {
 		wantAll(t, screen, "BROKER ERROR", "0-1 healthy evictions", "restart without LeaveGroup")
 		wantNone(t, screen, "and 1 more")
 	}
+}
+
+// A pod that is killed in its revoke callback leaves the same log as one that is killed in a long batch.
+func TestAKillAfterALongWaitMayBeInACallback(t *testing.T) {
+	t.Chdir(t.TempDir())
+	adviceNamesCallback := regexp.MustCompile(`in a thread dump\. If so, [^.]*callback`)
+	for _, earlier := range []string{eventAt("2m", "pause", `who = "app-2"`, `for = "20s"`, `every = "5m"`, "times = 3"), ""} {
+		saveLog(t, underLoad(30), `count = 4
+boot = "12s"
+on-revoke = "40s"
+pod = { kind = "deployment", liveness = { period = "5s", failures = 2, initial-delay = "30s" } }`,
+			earlier+eventAt("18m", "rollout", `who = "app"`, `kind = "deployment"`))
+		if screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml"); !adviceNamesCallback.MatchString(screen) {
+			t.Errorf("want %s in\n%s", adviceNamesCallback, screen)
+		}
+	}
+	saveLog(t, underLoad(20), "client = \"java-3.9\"\ncount = 4\nboot = \"12s\"\non-revoke = \"40s\"\npod.kind = \"deployment\"",
+		eventAt("6m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml", "--assume", "slow-processing"), "or a revoke callback")
+}
+
+func TestTuneOffersStableIDsAndDynamicMembersAsAlternatives(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), "count = 4\nstatic = true\npod.kind = \"deployment\"\nconfig.session.timeout.ms = 120000",
+		eventAt("5m", "rollout", `who = "app"`, `kind = "deployment"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "survives a restart. Or apply the change below instead.", "Remove group.instance.id")
 }

@@ -196,7 +196,7 @@ func reservations(r *reproduce.Reproduction, try int) string {
 			answer.Clause(clientOf(r), answer.ShortenCallback)+".")
 	} else if busy >= 0 && (busy == try || slowComesFirst(r)) {
 		others := "a blocked call"
-		if firstDetail(r) == faultdetail.LateRejoin {
+		if mayBeCallback(r) {
 			others += " or a revoke callback"
 		}
 		all = append(all, "The logs cannot tell a long batch from "+others+": take a thread dump. "+
@@ -225,6 +225,11 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
+}
+
+// mayBeCallback reports whether the member that a rebalance waited for may have been in its revoke callback.
+func mayBeCallback(r *reproduce.Reproduction) bool {
+	return firstDetail(r) == faultdetail.LateRejoin || firstDetail(r) == faultdetail.Hung
 }
 
 // assumesBusy reports whether a fix takes a gap between polls for a long batch, although it may be a blocked call.
@@ -400,8 +405,8 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), check))
 			}
 			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
-				if c.Repair = ""; firstDetail(r) == faultdetail.LateRejoin {
-					c.Repair = "time out blocking calls and shorten the callbacks"
+				if c.Repair = ""; mayBeCallback(r) {
+					c.Repair = "limit blocking calls and callbacks"
 				}
 			}
 			if c.Best >= 0 && c.Caveat == "" {
@@ -409,9 +414,6 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
 				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
 			}
-		}
-		if h.Fault == incident.FaultDeployment && c.Best < 0 && c.Repair == "" && len(r.Causes) == 1 && firstDetail(r) == incident.NoDetail {
-			c.Repair = "a planned one needs no fix"
 		}
 		all = append(all, c)
 	}

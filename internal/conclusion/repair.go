@@ -63,7 +63,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 		id = answer.RaiseGrace
 	}
 	text := answer.Clause(clientOf(r), id)
-	if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {
+	if id == answer.RemoveStall && mayBeCallback(r) {
+		text = "find what blocks the poll loop or a revoke callback, and put a timeout on it"
+	} else if id == answer.ShortenBatches && hasDetail(r, faultdetail.Hung) {
 		text = answer.Clause(clientOf(r), answer.RemoveStall)
 	} else if id == answer.ShortenBatches && hasDetail(r, incident.DetailTopicChange) {
 		text += " and " + answer.Clause(clientOf(r), answer.ShortenCallback) + " if no topic was deleted"

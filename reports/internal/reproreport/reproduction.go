@@ -206,7 +206,7 @@ func (p *page) cause() {
 	}
 	var others []string
 	for _, c := range r.Causes[len(texts):] {
-		if title := titles(&c); title != "" && !slices.Contains(others, title) {
+		if title := titles(&c); title != "" && title != titles(&r.Causes[0]) && !slices.Contains(others, title) {
 			others = append(others, title)
 		}
 	}

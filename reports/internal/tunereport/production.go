@@ -35,7 +35,7 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		if a.Fatal != "" {
 			harm = "fatal errors (" + a.Fatal + ")"
 		} else if a.Costly {
-			settings, why = "acceptable timeout", " A longer timeout was rejected: partitions would then wait for the fault to end."
+			settings, why = "acceptable timeout", " A longer timeout was rejected, because it prolongs the scenario's outages."
 		} else if a.PartlyCurable {
 			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
 		} else if safety.OfBrokers(a.Incurable) {
