@@ -57,3 +57,15 @@ func TestTheSessionForADropOutlastsALongerOne(t *testing.T) {
 		}
 	}
 }
+
+// kafkajs needs a longer session timeout for the safety floor, but the group would then wait that long for the stalled member.
+func TestTuneHoldsBackASessionTimeoutThatProlongsTheCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, stall := range testenv.Sample([]string{"92s", "2m", "3m"}) {
+		saveApp(t, twelveMinutes, "client = \"kafkajs\"\ncount = 5",
+			eventAt("107s", "stall", `who = "app-4"`, fmt.Sprintf("for = %q", stall))+eventAt("115s", "scale", `who = "app"`, "to = 6"))
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, "do not apply the change below")
+		wantNone(t, screen, "--apply")
+	}
+}

@@ -80,10 +80,10 @@ func (a *Assessment) LeavesStaleMembers() bool {
 	return a.Cause != nil && len(a.Cause.Blame.Members) > 1 && len(a.Cause.Fixes) > 0 && slices.Contains(forStale, a.Cause.Fixes[0].ID)
 }
 
-// WorsensCause reports whether the chosen session timeout makes those stale members, or those of a crash loop beside the
-// cause, much more expensive. a may be nil.
+// WorsensCause reports whether the chosen session timeout makes a fault much more expensive: those stale members, a crash loop
+// beside the cause, or a cause that no timeout should wait out. a may be nil.
 func (a *Assessment) WorsensCause() bool {
-	return a.IsDaily() && (a.LeavesStaleMembers() || a.Cause != nil && a.Cause.OtherLoop != "") &&
+	return a.IsDaily() && (a.LeavesStaleMembers() || a.Cause != nil && (a.Cause.OtherLoop != "" || a.Costly)) &&
 		a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
 }
 
