@@ -305,11 +305,13 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 		current = r.Current[hypothesis]
 	}
 	evictions := current.HealthyEvictions
+	exitsComeFirst := len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 && !transient(r.Causes[0].Faults[0])
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
 		// A fix that leaves nearly every eviction only softens the incident.
 		f.minor = f.minor || evictions >= 1 && !current.lesserEvictions && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
-		applies := !f.misplaced(f.Outcomes[0]) && !f.delaysFailover(current, f.Outcomes[0])
+		prolongsExits := exitsComeFirst && f.ID == string(answer.RaiseSession) && f.Outcomes[0].Downtime > 2*current.Downtime
+		applies := !f.misplaced(f.Outcomes[0]) && !f.delaysFailover(current, f.Outcomes[0]) && !prolongsExits
 		if (f.Effect == Helps || f.Effect == TradeOff) && applies && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}

@@ -133,6 +133,9 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 				continue
 			}
 			a.Incurable = appendNew(a.Incurable, now.Name)
+			if check.Floor && 10*s.faults.Harm(ctx, now.Fault, now.Runs) < now.Runs {
+				a.Rare = append(a.Rare, now.Name)
+			}
 			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {
 				a.Fatal = cmp.Or(a.Fatal, run.Fatal)
 			}

@@ -24,6 +24,7 @@ type Case struct {
 	Stateful         bool // restoring a task elsewhere takes longer than waiting for its restart
 	Refused          bool // a restarted process failed because its old member still had the instance ID
 	ConsumerProtocol bool // so the instance ID of a crashed member stays in use until its session expires
+	GivesUpID        bool // the client drops its member ID when it cannot reconnect, so no longer session helps
 	ShortSession     bool // the session timeout is too short to lower
 	SlowDetection    bool // a crashed member counts for over twice the default session timeout
 	Unwatched        bool // the client never looks for new partitions, unless it is told to
@@ -107,7 +108,7 @@ func (c Case) faultFixes() []FixID {
 		add(c.NoSuccessor || c.Graceful && !c.BriefMove && !c.SlowLoad, KeepReplica)
 		add(!c.NoSuccessor && !c.Graceful && !c.Guessed, map[Fault]FixID{Pause: RemovePause, Network: RepairNetwork, Coordinator: GentleBrokers}[c.Fault])
 		// While a rebalance waits for the member, a longer timeout makes the whole group wait longer.
-		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !heartbeatsSuffice, RaiseSession)
+		add(c.SessionExpired && !c.Blocking && !c.Permanent && !c.Outage && !heartbeatsSuffice && !c.GivesUpID, RaiseSession)
 		add(c.SessionExpired && c.Permanent && !c.ShortSession, LowerSession)
 		add(c.Blocking && c.Fault != Coordinator, Cooperative)
 	case Stall, SlowBatch, SlowCallback, ListenerError:

@@ -204,6 +204,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	} else if firstDetail(r) == faultdetail.LateRejoin && try >= 0 {
 		all = append(all, "Take a thread dump: a slow revoke callback fits these logs too.")
 	}
+	if try >= 0 && r.Fixes[try].ID == string(answer.CloseOnExit) && firstDetail(r) == incident.DetailStays {
+		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the grace period.")
+	}
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
 			repair(r, incident.FaultCoordinator)+".")

@@ -86,21 +86,34 @@ func (x Subject) oneRecordTooSlow(f *scenario.Fleet) bool {
 	return !RevokesInThreePolls(f) && f.Plan.PerRecord.Quantile(0.5) > tolerated
 }
 
+// kafkaGoPatience is the session timeout from which kafka-go gives up its member ID before the session expires.
+const kafkaGoPatience = 30 * time.Second
+
 // stallsAll reports whether the fault is a stall whose worst occurrence overlaps that of every other process.
 func (x Subject) stallsAll() bool {
-	if x.Fault.Kind != answer.Stall {
-		return false
-	}
-	running, worst := 0, x.Fault.Worst()
+	worst := x.Fault.Worst()
+	_, spared := x.reach(func(o *harm.Occurrence) bool { return o.At < worst.Until && worst.At < o.Until })
+	return x.Fault.Kind == answer.Stall && spared <= 0
+}
+
+// lostNode reports whether the fault is a crash of several processes at once, but not of all. A missing close() does not explain that.
+func (x Subject) lostNode() bool {
+	worst := x.Fault.Worst()
+	affected, spared := x.reach(func(o *harm.Occurrence) bool { return o.At == worst.At && o.Verb != string(scenario.RollingRestart) })
+	return x.Fault.Kind == answer.Crash && affected > 1 && spared > 0
+}
+
+// reach counts the selected occurrences of the fault, and the group's other processes.
+func (x Subject) reach(selected func(*harm.Occurrence) bool) (affected, spared int) {
 	for _, f := range Fleets(x.Scenario, x.Group.Name) {
-		running += f.Count
+		spared += f.Count
 	}
 	for _, o := range x.Fault.Occurrences {
-		if o.At < worst.Until && worst.At < o.Until {
-			running--
+		if selected(o) {
+			affected++
 		}
 	}
-	return running <= 0
+	return affected, spared - affected
 }
 
 // movesInRollout reports whether a broker restarted while a deployment was stopping members.
@@ -184,7 +197,10 @@ func (x Subject) Case() answer.Case {
 		if staggered && !fault.Routine && stopped > 0 {
 			c.StopsOthers = c.StopsOthers || x.Client().Cooperative != ""
 		}
-		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) // elsewhere, kill also stands for an exit without close()
+		// Outside Kubernetes, kill also stands for an exit without close().
+		c.Killed = f.Pod != nil && worst.Verb == string(scenario.Kill) || x.lostNode()
+		connectionLost := fault.Kind == answer.Network || fault.Kind == answer.Coordinator
+		c.GivesUpID = f.Plan.Client == "kafka-go" && connectionLost && c.SessionExpired && f.Plan.Config.SessionTimeout >= kafkaGoPatience
 		c.Outage = fault.Kind == answer.Network && answer.IsOutage(fault.Longest(), f.Plan.Config.HeartbeatInterval) ||
 			(fault.Kind == answer.Pause || fault.Kind == answer.SlowBatch && !SilentInStall(f)) && fault.Longest() >= answer.HangingPause
 		exposure := Expose(x.Scenario, f, Usual)

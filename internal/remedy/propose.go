@@ -361,8 +361,8 @@ func (z *sizer) closeOnExit() Proposal {
 	if p.changes = z.exitGracefully(false); z.Subject.Fault.IsCrashLoop() {
 		p.Undecided = "A process in a crash loop is often killed, and then it cannot close its consumer. Check the exit code first."
 	}
-	// A process that is killed for good cannot close, and a static one stays a member.
-	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static {
+	// A process that is killed for good or with its node cannot close, and a static one stays a member.
+	if replaced := z.Returned || p.Changes(z.Subject.Scenario, z.Subject.Group.Name) != nil; !replaced || z.Static || z.Subject.lostNode() {
 		p = Proposal{Title: "with a graceful shutdown instead of the crash", Removal: true, changes: z.exitGracefully(true)}
 		if LeaveKey(z.fleet) != "" {
 			p.Title = "with a shutdown that leaves the group instead of the crash"

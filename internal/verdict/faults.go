@@ -82,6 +82,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	if away := fault.Worst().Deserted; away >= time.Minute || c.Alone && away >= harm.Noticeable {
 		f.Cause = append(f.Cause, "No consumer of the group ran for "+textfmt.Duration(away)+".")
 	}
+	if c.GivesUpID {
+		f.Cause = append(f.Cause, "kafka-go gives up its member ID when it cannot reconnect.")
+	}
 	if c.InCallbacks {
 		f.Cause = append(f.Cause, "Most of the downtime passed in rebalance callbacks.")
 	}

@@ -3,6 +3,7 @@ package tunereport
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -43,7 +44,13 @@ func besideVerdict(t *tuning.Tune) []labelled {
 		} else if a.Capped {
 			settings, why = "acceptable timeout", " A session timeout that outlasts the fault would delay every failover."
 		}
-		unsafe = append(unsafe, "No "+settings+" prevents "+harm+" in "+strings.Join(a.Incurable, ", or in ")+"."+why)
+		faults := slices.Clone(a.Incurable)
+		for i := range faults {
+			if slices.Contains(a.Rare, faults[i]) {
+				faults[i] += " (rarely)"
+			}
+		}
+		unsafe = append(unsafe, "No "+settings+" prevents "+harm+" in "+strings.Join(faults, ", or in ")+"."+why)
 	}
 	for _, g := range a.Guesses {
 		guesses = append(guesses, strings.TrimPrefix(g.What, "the ")+" ("+g.Value+")")
