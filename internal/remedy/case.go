@@ -91,29 +91,28 @@ const kafkaGoPatience = 30 * time.Second
 
 // stallsAll reports whether the fault is a stall whose worst occurrence overlaps that of every other process.
 func (x Subject) stallsAll() bool {
-	worst := x.Fault.Worst()
-	_, spared := x.reach(func(o *harm.Occurrence) bool { return o.At < worst.Until && worst.At < o.Until })
-	return x.Fault.Kind == answer.Stall && spared <= 0
-}
-
-// lostNode reports whether the fault is a crash of several processes at once, but not of all. A missing close() does not explain that.
-func (x Subject) lostNode() bool {
-	worst := x.Fault.Worst()
-	affected, spared := x.reach(func(o *harm.Occurrence) bool { return o.At == worst.At && o.Verb != string(scenario.RollingRestart) })
-	return x.Fault.Kind == answer.Crash && affected > 1 && spared > 0
-}
-
-// reach counts the selected occurrences of the fault, and the group's other processes.
-func (x Subject) reach(selected func(*harm.Occurrence) bool) (affected, spared int) {
+	if x.Fault.Kind != answer.Stall {
+		return false
+	}
+	running, worst := 0, x.Fault.Worst()
 	for _, f := range Fleets(x.Scenario, x.Group.Name) {
-		spared += f.Count
+		running += f.Count
 	}
 	for _, o := range x.Fault.Occurrences {
-		if selected(o) {
-			affected++
+		if o.At < worst.Until && worst.At < o.Until {
+			running--
 		}
 	}
-	return affected, spared - affected
+	return running <= 0
+}
+
+// lostNode reports whether the fault is a crash of several named processes at once. A missing close() does not explain that.
+func (x Subject) lostNode() bool {
+	worst := x.Fault.Worst()
+	named := func(who scenario.Selector) bool { return who.Kind == scenario.ByMember && who.Name == worst.Who }
+	return x.Fault.Kind == answer.Crash && slices.ContainsFunc(x.Scenario.Events, func(e scenario.Event) bool {
+		return IsCrash(&e) && string(e.Do) == worst.Verb && len(e.Who) > 1 && slices.ContainsFunc(e.Who, named)
+	})
 }
 
 // movesInRollout reports whether a broker restarted while a deployment was stopping members.
