@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"simulate/incident/logs"
 	"simulate/internal/faultdetail"
@@ -23,7 +24,7 @@ func (c *classifier) noteHangs(all []Fault) {
 		mayHaveExited := slices.ContainsFunc(f.Kinds, isExit)
 		plain := (f.Detail == NoDetail || f.Detail == DetailStays) && !f.UsesConsumerProtocol() && !c.static(f.Member)
 		committedUntilSilent := f.Inferred && f.Symptom == SymptomExpired
-		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent {
+		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent || f.Symptom == SymptomExpired && f.rejoinedAtOnce() {
 			continue
 		}
 		othersLeft := slices.ContainsFunc(all, func(o Fault) bool {
@@ -47,6 +48,11 @@ func (c *classifier) noteHangs(all []Fault) {
 			f.Also = append([]FaultKind{FaultSlow}, f.Also...)
 		}
 	}
+}
+
+// rejoinedAtOnce reports whether a member's client ID returned too soon after its eviction for a restart, so it was not killed.
+func (f *Fault) rejoinedAtOnce() bool {
+	return f.Successor != "" && ClientOf(f.Successor) == f.Client && f.Until >= f.At && elapsed(f.At, f.Until) < time.Second
 }
 
 // outlastedSession reports whether a member blocked a rebalance for clearly longer than another member's session lasted. The end

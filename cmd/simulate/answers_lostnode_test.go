@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -22,6 +23,15 @@ func TestProcessesThatCrashTogetherCannotClose(t *testing.T) {
 		}
 		saveApp(t, twelveMinutes, fleet, crash(`"app-2"`))
 		wantAll(t, screenOf(t, "run", "app.toml"), "SIGTERM", "close the consumer on exit")
+	}
+}
+
+func TestTheConsumersOfOneProcessAreNoLostNode(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, threads := range map[string]string{"spring": "concurrency", "streams": "num.stream.threads"} {
+		saveApp(t, twelveMinutes, fmt.Sprintf("client = %q\ncount = 4\nconfig.%s = 2", client, threads),
+			eventAt("4m", "restart", `who = "app-2"`, "graceful = false", `down = "3m"`))
+		wantAll(t, screenOf(t, "run", "app.toml", "--verbose"), "close the consumer on exit")
 	}
 }
 
@@ -62,4 +72,23 @@ func TestAConsumerThatClosesMayOutlastItsGracePeriod(t *testing.T) {
 	saveLog(t, underLoad(15), "client = \"java-3.9\"\ncount = 4\nboot = \"jvm\"\non-revoke = \"50s\"\npod.kind = \"deployment\"",
 		eventAt("6m", "rollout", `who = "app"`, `kind = "deployment"`))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "revoke callback")
+}
+
+// kafka-python sends no heartbeats in its revoke callback. Its members expire in each rebalance, and rejoin within milliseconds.
+func TestAMemberThatRejoinsAtOnceWasNotKilled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var demand []string
+	for peak := range 4 {
+		demand = append(demand, fmt.Sprintf(`{ at = "%dm", members = 7 }, { at = "%dm", members = 4 }`, 6*peak+5, 6*peak+8))
+	}
+	saveLog(t, "duration = \"40m\"\ntopic = [{ name = \"t\", partitions = 16, rate = \"50/s\" }]", fmt.Sprintf(`client = "kafka-python"
+count = 4
+per-record = "20ms"
+on-revoke = "45s"
+pod.kind = "deployment"
+autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [%s] }`, strings.Join(demand, ", ")), "")
+	screen := screenOf(t, "analyze", "server.log")
+	wantAll(t, screen, "slow revoke callback")
+	wantNone(t, screen, "before it stopped", "exit code 137")
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "HARMFUL", "No tested change helps")
 }

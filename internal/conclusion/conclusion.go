@@ -304,6 +304,12 @@ func missesLikeliest(r *reproduce.Reproduction) bool {
 	return r.Verdict != reproduce.Reproduced || r.Current[0].Fault == incident.FaultRestart && mayBeHandler(r)
 }
 
+// rejectsOnGuesses reports whether every fix fails, but only in runs of an assumed library that differ from the log.
+func rejectsOnGuesses(r *reproduce.Reproduction) bool {
+	gains := func(f reproduce.Fix) bool { return f.Effect != reproduce.NoEffect && f.Effect != reproduce.Harmful }
+	return r.Verdict == reproduce.PartlyReproduced && library(r) == "" && len(r.Fixes) > 0 && !slices.ContainsFunc(r.Fixes, gains)
+}
+
 // untested says why there is no table of fixes, or returns "".
 func untested(r *reproduce.Reproduction) string {
 	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
@@ -353,6 +359,8 @@ func untested(r *reproduce.Reproduction) string {
 		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
 	case missesLikeliest(r):
 		return "The runs test only a less likely cause, because those of the others differ from the log. " + giveSettings
+	case rejectsOnGuesses(r):
+		return "No setting is rated, because the run differs from the log. " + giveSettings
 	case len(r.Fixes) > 0:
 		return ""
 	case only(incident.FaultDeployment) && hasDetail(r, faultdetail.Loop):
