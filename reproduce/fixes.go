@@ -231,10 +231,12 @@ func (f *Fix) misplaced(o Outcome) bool {
 	return false
 }
 
-// delaysFailover reports whether a longer session spares no live consumer, and keeps partitions idle for far longer.
-func (f *Fix) delaysFailover(current, fixed Outcome) bool {
-	return f.ID == string(answer.RaiseSession) && current.Fault == incident.FaultRestart &&
-		fixed.HealthyEvictions >= current.HealthyEvictions && 2*fixed.Downtime > 3*current.Downtime
+// delaysFailover reports whether a longer session keeps the partitions of processes that exited idle for far longer. Any
+// eviction that it avoids then belongs to another fault.
+func (r *Reproduction) delaysFailover(f *Fix, current, fixed Outcome) bool {
+	exitsComeFirst := len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 && !transient(r.Causes[0].Faults[0])
+	exits := exitsComeFirst || current.Fault == incident.FaultRestart
+	return f.ID == string(answer.RaiseSession) && exits && 2*fixed.Downtime > 3*current.Downtime
 }
 
 // overall returns the effect over all hypotheses.
@@ -305,13 +307,11 @@ func (r *Reproduction) BestFix(hypothesis int) int {
 		current = r.Current[hypothesis]
 	}
 	evictions := current.HealthyEvictions
-	exitsComeFirst := len(r.Causes) > 0 && len(r.Causes[0].Faults) == 1 && !transient(r.Causes[0].Faults[0])
 	for i, f := range r.Fixes {
 		f.Effect, f.Outcomes = f.Outcomes[hypothesis].Effect, f.Outcomes[hypothesis:hypothesis+1]
 		// A fix that leaves nearly every eviction only softens the incident.
 		f.minor = f.minor || evictions >= 1 && !current.lesserEvictions && f.Outcomes[0].HealthyEvictions >= 0.9*evictions
-		prolongsExits := exitsComeFirst && f.ID == string(answer.RaiseSession) && f.Outcomes[0].Downtime > 2*current.Downtime
-		applies := !f.misplaced(f.Outcomes[0]) && !f.delaysFailover(current, f.Outcomes[0]) && !prolongsExits
+		applies := !f.misplaced(f.Outcomes[0]) && !r.delaysFailover(&f, current, f.Outcomes[0])
 		if (f.Effect == Helps || f.Effect == TradeOff) && applies && (found < 0 || byBenefit(f, best) < 0) {
 			best, found = f, i
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -65,6 +66,19 @@ func TestALongerSessionIsNoAdviceBesideExitsWithoutLeaveGroup(t *testing.T) {
 		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "30s"`)+
 			eventAt("20m", "drop", `who = "app-1"`, `for = "70s"`))
 	wantAll(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "If so, fix the network fault.")
+}
+
+func TestALongerSessionIsNoAdviceForARestartBesideAHang(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(30), "client = \"librdkafka\"\ncount = 6\nconfig = { group.protocol = \"consumer\", max.poll.interval.ms = 120000 }",
+		eventAt("5m", "stall", `who = "app-2"`, `for = "4m"`)+
+			eventAt("18m", "restart", `who = ["app-4", "app-5"]`, "graceful = false", `down = "3m"`))
+	screen := screenOf(t, "reproduce", "server.log", "-o", "incident.toml")
+	longer := regexp.MustCompile(`([A-E])\) longer session timeout`).FindStringSubmatch(screen)
+	advice := regexp.MustCompile(`restart count\. If so, [^.]*`).FindString(screen)
+	if longer == nil || advice == "" || strings.Contains(advice, "or "+longer[1]) {
+		t.Errorf("the advice for a restart is %q in\n%s", advice, screen)
+	}
 }
 
 func TestAConsumerThatClosesMayOutlastItsGracePeriod(t *testing.T) {
