@@ -9,7 +9,6 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
-	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
@@ -240,19 +239,6 @@ func assumesBusy(r *reproduce.Reproduction, f reproduce.Fix) bool {
 	return f.ID == string(answer.ShortenBatches) && r.Batch == 0
 }
 
-// cannotActOn reports whether the gain of a fix under a hypothesis must come from another fault of the same run.
-func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) bool {
-	switch answer.FixID(f.ID) {
-	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
-		return fault != incident.FaultSlow
-	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
-		return fault == incident.FaultPause || fault == incident.FaultNetwork
-	case answer.LowerSession: // no session expires in an ordinary shutdown
-		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
-	}
-	return false
-}
-
 func tested(r *reproduce.Reproduction, id answer.FixID) bool {
 	return slices.ContainsFunc(r.Fixes, func(f reproduce.Fix) bool { return f.ID == string(id) })
 }
@@ -292,173 +278,6 @@ func mayBeSlow(c reproduce.Cause) bool { return slices.Contains(c.Faults, incide
 func onlySizeChanged(r *reproduce.Reproduction) bool {
 	otherFault := func(c reproduce.Cause) bool { return len(c.Faults) > 0 && c.Faults[0] != incident.FaultDeployment }
 	return sizeRepair(r) != "" && (len(r.Fixes) == 0 || !slices.ContainsFunc(r.Causes, otherFault))
-}
-
-// missesLikeliest reports whether the only fixes are for another candidate than the first, and its run is no evidence.
-func missesLikeliest(r *reproduce.Reproduction) bool {
-	undecided := len(r.Hypotheses) > 1 && len(r.Causes) > 0 && len(r.Causes[0].Faults) > 1
-	if !undecided || len(r.Current) != 1 || r.Current[0].Fault == r.Causes[0].Faults[0] {
-		return false
-	}
-	// Restarts can imitate any series of evictions. The run of a slow handler fits only with the right library.
-	return r.Verdict != reproduce.Reproduced || r.Current[0].Fault == incident.FaultRestart && mayBeHandler(r)
-}
-
-// rejectsOnGuesses reports whether every fix fails, but only in runs of an assumed library that differ from the log.
-func rejectsOnGuesses(r *reproduce.Reproduction) bool {
-	gains := func(f reproduce.Fix) bool { return f.Effect != reproduce.NoEffect && f.Effect != reproduce.Harmful }
-	return r.Verdict == reproduce.PartlyReproduced && library(r) == "" && len(r.Fixes) > 0 && !slices.ContainsFunc(r.Fixes, gains)
-}
-
-// untested says why there is no table of fixes, or returns "".
-func untested(r *reproduce.Reproduction) string {
-	const ifUnplanned = " needs no fix. If it was not planned, check for failed probes, crash loops and autoscaling."
-	const hidesRevocations = "This log cannot show a slow revocation: check the group's lag. Otherwise, "
-	const giveSettings = "Give your client and timeouts with --from, --client or --set."
-	noSetting := "No consumer setting helps. Instead, "
-	if r.Verdict != reproduce.Reproduced {
-		noSetting = "No setting was tested, because the run differs from the log. First "
-	}
-	only := func(k incident.FaultKind) bool {
-		return len(r.Hypotheses) == 1 && slices.Equal(r.Hypotheses[0].Faults, []incident.FaultKind{k})
-	}
-	switch {
-	case hasDetail(r, faultdetail.Scheduled):
-		return "No setting is needed."
-	case r.Deserted:
-		return "No setting helps a group without consumers. Find out why the last one stopped, and why none started again."
-	case firstDetail(r) == faultdetail.RareHeartbeats:
-		return "First " + answer.Clause(clientOf(r), answer.MoreHeartbeats) + ". If it is that low already, " +
-			repair(r, incident.FaultNetwork) + "."
-	case firstDetail(r) == faultdetail.Unfinished:
-		return "No setting was tested, because the run lacks that wait. If the group is still stuck, take thread dumps of the consumers."
-	case (r.Routine || len(r.Current) == 0 || len(r.Hypotheses)+len(r.Fixes) == 0) && hasDetail(r, faultdetail.Filtered):
-		return "No setting was tested. Rerun with every line that names the group."
-	case len(r.Current) == 0:
-		return "No setting was tested. Add the logs of both brokers and clients, or give your settings with --from or --set."
-	case r.Routine && only(incident.FaultCoordinator) && r.EpochsOnly:
-		return hidesRevocations + "a planned broker restart needs no fix."
-	case r.Routine && only(incident.FaultCoordinator):
-		return "A planned broker restart needs no fix. If it was not planned, check the brokers' logs."
-	case onlySizeChanged(r) && !r.Routine:
-		return "The scenario lacks the cause of the starts and stops. To compare fixes, add it and use simulate run."
-	case r.Routine && r.EpochsOnly:
-		return hidesRevocations + "a planned change" + ifUnplanned
-	case r.Routine && slices.ContainsFunc(r.Settings, func(s reproduce.Inferred) bool { return s.Key == "down" }):
-		return "A static member's partitions wait while it restarts, and this log does not show how long. " +
-			"If the lag stayed low, a planned change" + ifUnplanned
-	case r.Routine:
-		return "A planned change" + ifUnplanned + " A slow assign callback shows only in the lag."
-	case len(r.Hypotheses) == 0 && firstDetail(r) == faultdetail.Assigning:
-		return "No timeout shortens that wait. Check the leader's log and network. If it is busy, " + repair(r, incident.FaultSlow) + "."
-	case len(r.Hypotheses) == 0 && r.BestFix(0) < 0:
-		return "The logs show no fault that a consumer timeout would fix. They do not show whether the group keeps up."
-	case len(r.Hypotheses) == 0 && r.ClientView && r.Verdict != reproduce.Reproduced:
-		return "These logs show no fault, and the run differs from them, so no setting is advised. Add the coordinator's log."
-	case len(r.Causes) == 1 && r.Causes[0].Detail == incident.DetailUnsubscribed && r.BestFix(0) < 0:
-		return "No setting helps. To stay in the group, use pause(), or call subscribe() without unsubscribe()."
-	case missesLikeliest(r):
-		return "The runs test only a less likely cause, because those of the others differ from the log. " + giveSettings
-	case rejectsOnGuesses(r):
-		return "No setting is rated, because the run differs from the log. " + giveSettings
-	case len(r.Fixes) > 0:
-		return ""
-	case only(incident.FaultDeployment) && hasDetail(r, faultdetail.Loop):
-		return "No consumer setting helps. Instead, " + answer.Clause(clientOf(r), answer.FindRestarts) + "."
-	case only(incident.FaultDeployment):
-		return "A planned restart" + ifUnplanned
-	case only(incident.FaultCoordinator), firstCauseDecided(r) && headlineFault(r) == incident.FaultCoordinator:
-		return noSetting + repair(r, incident.FaultCoordinator) + "."
-	}
-	if slices.ContainsFunc(r.Hypotheses, func(h reproduce.Hypothesis) bool { return !h.Fits }) {
-		return "No setting was tested, because the run of one candidate differs from the log. " + giveSettings
-	}
-	if lacksSlowWork(r) {
-		return "No setting was tested, because the run differs from the log. " + giveSettings
-	}
-	if len(r.Hypotheses) == 1 && repair(r, headlineFault(r)) != "" {
-		return noSetting + repair(r, headlineFault(r)) + "."
-	}
-	return "No consumer setting applies to this incident and client."
-}
-
-// lacksSlowWork reports whether slow processing comes first in the log, but did nothing in the run that a fix could act on.
-func lacksSlowWork(r *reproduce.Reproduction) bool {
-	return slowComesFirst(r) && len(r.Fixes) == 0 && len(r.Current) > 0 && r.Verdict != reproduce.Reproduced
-}
-
-// candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
-func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
-	if len(r.Hypotheses) < 2 || r.Routine || onlySizeChanged(r) || hasDetail(r, faultdetail.Scheduled) {
-		return nil
-	}
-	for _, h := range r.Hypotheses {
-		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
-		c.Likeliest = len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, h.Fault) == 0
-		if h.Fault == incident.FaultPause && mayBeHandler(r) {
-			c.Signs = incident.SlowHandlerCheck
-		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {
-			c.Signs = work.Check
-		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
-			c.Signs = "duration of a batch or a callback"
-		}
-		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
-			if c.Best = r.BestFix(n); c.Best >= 0 && cannotActOn(r, r.Fixes[c.Best], h.Fault) {
-				c.Caveat, c.OtherFault = "for another fault", true
-			} else if c.Best >= 0 {
-				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
-			}
-			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
-				check := answer.FindRestarts
-				if c.OtherFault {
-					check = answer.CheckRestarts
-				}
-				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), check))
-			}
-			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
-				if c.Repair = ""; mayBeCallback(r) {
-					c.Repair = "limit blocking calls and callbacks"
-				}
-			}
-			if c.Best >= 0 && c.Caveat == "" {
-				crashes := h.Fault == incident.FaultCrash || h.Fault == incident.FaultRestart && firstDetail(r) == faultdetail.Loop
-				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
-				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
-			}
-		}
-		all = append(all, c)
-	}
-	return all
-}
-
-// caveat says why a fix that gains under one hypothesis does not cure its fault, or returns "".
-func caveat(current, fixed reproduce.Outcome) string {
-	switch {
-	case fixed.Effect != reproduce.Helps:
-		return "trade-off"
-	case fixed.HealthyEvictions >= 1 && 2*fixed.HealthyEvictions > current.HealthyEvictions:
-		return "evictions remain"
-	}
-	return ""
-}
-
-// premise says what a fix needs that the logs do not show, or returns "".
-func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
-	switch {
-	case fault == incident.FaultSlow && assumesBusy(r, f) && library(r) == "kafkajs": // one message may take that long
-		return "or heartbeat() in the handler"
-	case fault == incident.FaultSlow && assumesBusy(r, f):
-		return "if busy, not blocked"
-	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
-		return "can evict a busy consumer"
-	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
-		return "not if killed"
-	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
-		return "if tasks have no state"
-	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "" && r.Protocol == reproduce.Classic:
-		return "Streams must also leave on close"
-	}
-	return ""
 }
 
 // mayBeCrashLoop reports whether the logs show a crash loop, or more undecided evictions than the group has processes.

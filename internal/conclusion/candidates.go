@@ -1,0 +1,99 @@
+package conclusion
+
+import (
+	"cmp"
+	"slices"
+
+	"simulate/incident"
+	"simulate/internal/answer"
+	"simulate/internal/diagnosis"
+	"simulate/internal/faultdetail"
+	"simulate/reproduce"
+)
+
+// candidates lists the faults that the logs cannot tell apart. It returns nil if the logs decide.
+func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
+	if len(r.Hypotheses) < 2 || r.Routine || onlySizeChanged(r) || hasDetail(r, faultdetail.Scheduled) {
+		return nil
+	}
+	for _, h := range r.Hypotheses {
+		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
+		c.Likeliest = len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, h.Fault) == 0
+		if h.Fault == incident.FaultPause && mayBeHandler(r) {
+			c.Signs = incident.SlowHandlerCheck
+		} else if work, isWork := diagnosis.SlowWork[firstDetail(r)]; h.Fault == incident.FaultSlow && isWork {
+			c.Signs = work.Check
+		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
+			c.Signs = "duration of a batch or a callback"
+		}
+		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
+			if c.Best = r.BestFix(n); c.Best >= 0 && cannotActOn(r, r.Fixes[c.Best], h.Fault) {
+				c.Caveat, c.OtherFault = "for another fault", true
+			} else if c.Best >= 0 {
+				c.Caveat = caveat(r.Current[n], r.Fixes[c.Best].Outcomes[n])
+			}
+			if c.Best >= 0 && c.Caveat != "" && onlyRestarts(r.Current[n]) {
+				check := answer.FindRestarts
+				if c.OtherFault {
+					check = answer.CheckRestarts
+				}
+				c.Best, c.Caveat, c.Repair = -1, "", cmp.Or(c.Repair, answer.Clause(clientOf(r), check))
+			}
+			if c.Best >= 0 && c.Caveat == "" && h.Fault == incident.FaultSlow && assumesBusy(r, r.Fixes[c.Best]) { // it is the repair
+				if c.Repair = ""; mayBeCallback(r) {
+					c.Repair = "limit blocking calls and callbacks"
+				}
+			}
+			if c.Best >= 0 && c.Caveat == "" {
+				crashes := h.Fault == incident.FaultCrash || h.Fault == incident.FaultRestart && firstDetail(r) == faultdetail.Loop
+				mayBeKilled := crashes || r.Fixes[c.Best].ID == string(answer.CloseOnExit)
+				c.Premise, c.Softens = premise(r, r.Fixes[c.Best], h.Fault), mayBeKilled || firstDetail(r) == incident.DetailRetired
+			}
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// cannotActOn reports whether the gain of a fix under a hypothesis must come from another fault of the same run.
+func cannotActOn(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) bool {
+	switch answer.FixID(f.ID) {
+	case answer.ShortenBatches, answer.ShortenCallback, answer.FewerRecords:
+		return fault != incident.FaultSlow
+	case answer.Dynamic: // a silent member keeps its partitions for one session timeout, static or not
+		return fault == incident.FaultPause || fault == incident.FaultNetwork
+	case answer.LowerSession: // no session expires in an ordinary shutdown
+		return fault == incident.FaultDeployment && len(r.Causes) > 1 && firstDetail(r) == incident.NoDetail
+	}
+	return false
+}
+
+// caveat says why a fix that gains under one hypothesis does not cure its fault, or returns "".
+func caveat(current, fixed reproduce.Outcome) string {
+	switch {
+	case fixed.Effect != reproduce.Helps:
+		return "trade-off"
+	case fixed.HealthyEvictions >= 1 && 2*fixed.HealthyEvictions > current.HealthyEvictions:
+		return "evictions remain"
+	}
+	return ""
+}
+
+// premise says what a fix needs that the logs do not show, or returns "".
+func premise(r *reproduce.Reproduction, f reproduce.Fix, fault incident.FaultKind) string {
+	switch {
+	case fault == incident.FaultSlow && assumesBusy(r, f) && library(r) == "kafkajs": // one message may take that long
+		return "or heartbeat() in the handler"
+	case fault == incident.FaultSlow && assumesBusy(r, f):
+		return "if busy, not blocked"
+	case fault == incident.FaultSlow && f.ID == string(answer.LowerSession):
+		return "can evict a busy consumer"
+	case fault == incident.FaultRestart && f.ID == string(answer.CloseOnExit) && mayBeCrashLoop(r):
+		return "not if killed"
+	case (f.ID == string(answer.LeaveOnClose) || f.ID == string(answer.Dynamic)) && assumesStateless(r):
+		return "if tasks have no state"
+	case f.ID == string(answer.Dynamic) && fault == incident.FaultDeployment && library(r) == "" && r.Protocol == reproduce.Classic:
+		return "Streams must also leave on close"
+	}
+	return ""
+}
