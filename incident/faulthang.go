@@ -24,7 +24,8 @@ func (c *classifier) noteHangs(all []Fault) {
 		mayHaveExited := slices.ContainsFunc(f.Kinds, isExit)
 		plain := (f.Detail == NoDetail || f.Detail == DetailStays) && !f.UsesConsumerProtocol() && !c.static(f.Member)
 		committedUntilSilent := f.Inferred && f.Symptom == SymptomExpired
-		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent || f.Symptom == SymptomExpired && f.rejoinedAtOnce() {
+		survived := f.Symptom == SymptomExpired && f.rejoinedAtOnce()
+		if !f.evicted() || !mayHaveExited || !plain || committedUntilSilent || survived {
 			continue
 		}
 		othersLeft := slices.ContainsFunc(all, func(o Fault) bool {

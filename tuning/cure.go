@@ -146,7 +146,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			a.Cured = slices.Insert(a.Cured, 0, check.Name)
 			runs := s.faults.Sample(ctx, check.Fault, check.Runs)
 			evicts := slices.ContainsFunc(runs, func(r safety.Result) bool { return r.HealthyEvictions > 0 })
-			fails := slices.ContainsFunc(runs, func(r safety.Result) bool { return r.Failures > 0 })
+			fails := s.hasFatalErrors(ctx, s.present, i)
 			a.OnlyErrors, a.OnlyOverruns = !evicts && fails, !evicts && !fails
 		}
 	}

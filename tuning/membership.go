@@ -98,7 +98,7 @@ func (s *Search) noteAlternative() {
 		return
 	}
 	for i, fix := range a.Cause.Fixes {
-		if fix.ID == answer.StableInstance || fix.ID == answer.NamedInstance {
+		if answer.ExcludesDynamic(fix.ID) {
 			a.Cause.Fixes[i].Cost = "Or apply the change below instead"
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"simulate/internal/testenv"
@@ -17,11 +18,13 @@ func TestAFilteredLogGivesNoAllClearIfItLosesAMember(t *testing.T) {
 		drop := eventAt(fmt.Sprintf("%ds", 306-second), "drop", `who = "app-1"`, `for = "75s"`)
 		saveLog(t, twelveMinutes, "client = \"sarama\"\ncount = 5\nboot = \"2s\"\npod.kind = \"statefulset\"",
 			eventAt("303s", "rollout", `who = "app"`, `kind = "statefulset"`)+drop)
-		if !regexp.MustCompile(`heartbeat expiration`).MatchString(keepPhases(t)) {
+		log := keepPhases(t)
+		screen := screenOf(t, "analyze", "server.log")
+		if !strings.Contains(log, "heartbeat expiration") {
 			hidden++
-			wantAll(t, screenOf(t, "analyze", "server.log"), "lacks the evictions during rebalances")
+			wantAll(t, screen, "lacks the evictions during rebalances")
 		}
-		wantNone(t, screenOf(t, "analyze", "server.log"), "NO PROBLEM")
+		wantNone(t, screen, "NO PROBLEM")
 		wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "no fault)", "needs no fix")
 	}
 	if hidden == 0 {

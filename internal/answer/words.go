@@ -16,7 +16,7 @@ func (f Fix) clause() string { return strings.ToLower(f.Change[:1]) + f.Change[1
 func Sentences(fixes ...Fix) string {
 	var sentences []string
 	for i, f := range fixes {
-		if f.ID == Dynamic && i > 0 && (fixes[i-1].ID == StableInstance || fixes[i-1].ID == NamedInstance) {
+		if f.ID == Dynamic && i > 0 && ExcludesDynamic(fixes[i-1].ID) {
 			f.Change = "Or " + f.clause()
 		}
 		if sentences = append(sentences, f.Change+"."); f.Cost != "" {
@@ -25,3 +25,6 @@ func Sentences(fixes ...Fix) string {
 	}
 	return strings.Join(sentences, " ")
 }
+
+// ExcludesDynamic reports whether a fix keeps the instance IDs, so that dynamic membership is an alternative to it.
+func ExcludesDynamic(id FixID) bool { return id == StableInstance || id == NamedInstance }

@@ -77,7 +77,8 @@ func UnloggedRemovals(g *incident.Group) (n int) {
 		case trace.MemberJoined:
 			change++
 		case trace.Left:
-			change, leaves = change-max(1, len(r.Leavers)), leaves+max(1, len(r.Leavers))
+			left := max(1, len(r.Leavers))
+			change, leaves = change-left, leaves+left
 		}
 		if i == 0 || r.Headless || r.Members <= 0 {
 			continue

@@ -210,28 +210,31 @@ func (d *diagnoser) unexplainedStop(f *incident.Fault) findings {
 		summary = "lost all its members, and the log does not say why"
 		e.Cause += " The group then had no members."
 	}
-	hint := d.scaleDownHint(f)
-	e.Cause += hint
-	unreplaced := hint != "" || deserted && d.change != nil && !d.joinedAfter(f.At)
+	unreplaced := d.noneFollowed(f, deserted)
+	if unreplaced && !deserted {
+		e.Cause += asInScaleDown
+	}
 	if unreplaced || f.Symptom == incident.SymptomLeft && d.severalStayedAway(f) { // as in a failed rollout and its rollback
 		d.offerFailingConsumers(&e)
 	}
 	return found(finding.Inconclusive, summary, e)
 }
 
+const asInScaleDown = " No member joined afterwards, as in a scale-down."
+
 // ScaleDownHint returns a sentence to append to the evidence of a leave that no member followed, or "".
 func ScaleDownHint(g *incident.Group, f *incident.Fault) string {
-	return newDiagnoser(g, incident.Options{}).scaleDownHint(f)
+	d := newDiagnoser(g, incident.Options{})
+	if rank := d.rank(f); rank > 0 && d.noneFollowed(f, false) && !d.desertedBy(d.faults[rank-1]) {
+		return asInScaleDown
+	}
+	return ""
 }
 
-func (d *diagnoser) scaleDownHint(f *incident.Fault) string {
-	if f.Symptom != incident.SymptomLeft || d.change == nil || d.joinedAfter(f.At) || d.rank(f) == 0 {
-		return ""
-	}
-	if surged := d.surges() && d.joinedAfter(f.At.Add(-held)); surged || d.desertedBy(d.faults[d.rank(f)-1]) {
-		return ""
-	}
-	return " No member joined afterwards, as in a scale-down."
+// noneFollowed reports whether a leave may be planned, and no member replaced it. deserted says that the group then stayed empty.
+func (d *diagnoser) noneFollowed(f *incident.Fault, deserted bool) bool {
+	surged := !deserted && d.surges() && d.joinedAfter(f.At.Add(-held))
+	return f.Symptom == incident.SymptomLeft && d.change != nil && !d.joinedAfter(f.At) && !surged
 }
 
 // severalStayedAway reports whether the members that left like f all took longer to return than a restart does.

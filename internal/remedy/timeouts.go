@@ -98,7 +98,7 @@ func (z *sizer) timeout(id answer.FixID) Proposal {
 // leastSession returns the shortest round session timeout that outlasts a fleet's transient faults and the network drop of the
 // safety floor, with the margin.
 func (x *Exposure) leastSession(s *scenario.Scenario, f *scenario.Fleet) time.Duration {
-	heartbeat, floor := f.Plan.Config.HeartbeatInterval, SessionForDrop(f, &scenario.Event{Do: scenario.Drop}, s.SafetyFloor().Drop)
+	heartbeat, floor := f.Plan.Config.HeartbeatInterval, sessionForLoss(f, s.SafetyFloor().Drop)
 	return answer.RoundUp(max(answer.ShortestSession, floor, 3*heartbeat, x.Session.Required(answer.Margin)+heartbeat))
 }
 
@@ -157,13 +157,19 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	return p
 }
 
-// SessionForDrop returns the session timeout that outlasts lost packets with the margin, or 0 if the event loses none. Traffic
-// resumes with the next TCP retransmission, or when a request times out and the client reconnects.
+// SessionForDrop returns the session timeout that outlasts an event's lost packets with the margin, or 0 if it loses none.
 func SessionForDrop(f *scenario.Fleet, e *scenario.Event, length time.Duration) time.Duration {
 	if e.Do != scenario.Drop || e.Held {
 		return 0
 	}
-	const firstRetransmission, reconnecting, briefBackoff = 206 * time.Millisecond, 2 * time.Second, 5 * time.Second
+	return sessionForLoss(f, length)
+}
+
+// sessionForLoss returns the session timeout that outlasts lost packets with the margin. Traffic resumes with the next TCP
+// retransmission, or when a request times out and the client reconnects.
+func sessionForLoss(f *scenario.Fleet, length time.Duration) time.Duration {
+	const firstRetransmission = 206 * time.Millisecond // as in sim/network.go
+	const reconnecting, briefBackoff = 2 * time.Second, 5 * time.Second
 	drop, c := answer.WithMargin(length), &f.Plan.Config
 	var retransmitted time.Duration
 	for wait := firstRetransmission; retransmitted < drop; wait *= 2 {
