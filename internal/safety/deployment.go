@@ -45,7 +45,7 @@ func (r *Runner) RolloutCost(ctx context.Context, before, after *scenario.Scenar
 	downtime := func(s *scenario.Scenario) float64 {
 		const runs = 16
 		rollout := standard(s, group, standardDeployment(s, group))
-		return impact.MeanPerPartition(Impacts(r.Sample(ctx, rollout, runs)), Partitions(s, group))
+		return impact.MeanPerPartition(Impacts(r.Sample(ctx, rollout, runs)), Partitions(rollout.Scenario, group))
 	}
 	was, will := downtime(before), downtime(after)
 	if impact.Material(was, will, ForFullStop.Seconds()) <= 0 {

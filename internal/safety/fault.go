@@ -78,7 +78,11 @@ func probe(of *scenario.Scenario, group, name string, events ...scenario.Event) 
 	for _, e := range events {
 		e.At += formed
 		s.Events = append(s.Events, e)
-		s.Duration = max(s.Duration, e.At+*s.Jitter+e.For.A+e.Down.A+session+rejoining)
+		end := e.At + *s.Jitter + e.For.A + e.Down.A
+		if e.Do == scenario.BrokerRestart {
+			end += s.Load.Quantile(remedy.Usual).Truncate(time.Second)
+		}
+		s.Duration = max(s.Duration, end+session+rejoining)
 	}
 	// A stall that waits for a record could miss the rebalance, or the whole run. Without records, it begins at once.
 	if slices.ContainsFunc(s.Fleets, func(f scenario.Fleet) bool { return remedy.StallDelay(s, &f) > time.Second/2 }) {

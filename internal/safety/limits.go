@@ -123,7 +123,7 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	brokerDown := random.Constant(max(standardDown, s.SafetyFloor().BrokerRestart))
 	failover := scenario.Event{Do: scenario.BrokerRestart, CoordinatorOf: group, Down: brokerDown}
 	l.Crash = r.outage(ctx, ownOr(s, group, remedy.IsCrash, crash))
-	if owners := Partitions(s, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
+	if owners := Partitions(standard(s, group, crash).Scenario, group); len(fleets) == 1 && fleets[0].Count > owners { // that crash may have hit a spare member
 		lean := *s
 		lean.Fleets = slices.Clone(s.Fleets)
 		remedy.Fleets(&lean, group)[0].Count = owners

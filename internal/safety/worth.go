@@ -73,10 +73,15 @@ func restartsGracefully(s *scenario.Scenario, group string) bool {
 	})
 }
 
-// Partitions counts the partitions that a group subscribes to. It is at least 1.
+// Partitions counts the partitions that a group subscribes to, with those that events add. It is at least 1.
 func Partitions(s *scenario.Scenario, group string) int {
 	o, n := s.MetricsOptions(), 0
 	for topic, partitions := range o.Topics {
+		for _, e := range s.Events {
+			if e.Do == scenario.Partitions && e.Topic == topic {
+				partitions = max(partitions, e.Count)
+			}
+		}
 		if slices.ContainsFunc(o.Fleets, func(f metrics.Fleet) bool { return f.Group == group && slices.Contains(f.Topics, topic) }) {
 			n += partitions
 		}
@@ -105,7 +110,9 @@ func (r *Runner) NeedsOverlap(ctx context.Context, before, after *scenario.Scena
 	for i, e := range before.Events {
 		if !remedy.Concerns(before, group, &e) {
 			continue
-		} else if !isDeployment(&e) && !remedy.IsCrash(&e) && e.For.Quantile(0.5) == 0 || e.Plan != nil {
+		}
+		selfContained := isDeployment(&e) || remedy.IsCrash(&e) || e.Do == scenario.Restart || e.For.Quantile(0.5) > 0
+		if !selfContained || e.Plan != nil {
 			return false // it may depend on an earlier event, as a start does on a stop
 		}
 		was := r.Sample(ctx, alone(before, group, e), ScreeningRuns)
