@@ -61,11 +61,11 @@ fleet = [{ name = "a", topics = ["t"], count = 4, boot = "20s", processing = ` +
 event = [{ at = "20m", do = "scale", who = "a", to = 6 }]`)}
 	}
 	checkScreen(t, tuneText(t, source(`{ min = "100s", max = "140s" }`)), "FIX THE CAUSE", "limit a batch",
-		"an end to healthy evictions", "session.timeout.ms=180000")
+		"no more healthy evictions", "session.timeout.ms=180000")
 
 	text := tuneText(t, source(`{ min = "200s", max = "280s" }`)) // too long for any reasonable timeout
 	checkScreen(t, text, "FIX THE CAUSE", "limit a batch", "fewer healthy evictions", "No tested setting prevents")
-	checkAbsent(t, text, "an end to healthy evictions")
+	checkAbsent(t, text, "no more healthy evictions")
 }
 
 func TestProtocolTableNamesItsPeriod(t *testing.T) {

@@ -64,11 +64,11 @@ func (s *Search) sessionForRestarts(of *scenario.Scenario, f *scenario.Fleet) ti
 }
 
 // withoutRestartCover lowers the session timeout of a group that has become dynamic, as far as is safe. It returns nil if
-// there is nothing to lower.
+// there is nothing to lower. Under the consumer protocol, a crashed member stops only its own partitions, static or not.
 func (s *Search) withoutRestartCover(ctx context.Context, c *candidate) *candidate {
 	was := s.fleets(s.present.cell.Loaded.Scenario)
 	for i, f := range s.fleets(c.cell.Loaded.Scenario) {
-		if !was[i].Static || f.Static {
+		if !was[i].Static || f.Static || f.Plan.Config.ConsumerProtocol {
 			continue
 		}
 		if shorter := s.shortestSafe(ctx, c, s.knobs.session, answer.DefaultSession, f.Plan.Config.SessionTimeout); shorter != nil {
@@ -85,10 +85,14 @@ func (s *Search) warnOfLocalState() {
 		keepsID := f.Static && !f.RandomInstanceID && !f.SharedInstanceID && !base.IsDeployment(f)
 		return keepsID && remedy.CallbackTime(f) == 0 && remedy.CanChooseAssignor(f) // Streams has restore-time
 	}
-	if a.Applies(answer.Dynamic) && !a.OnlyErrors && slices.ContainsFunc(s.fleets(base), movesForFree) {
-		s.report.Warnings = append(s.report.Warnings, "Each restart then moves partitions. If consumers load state for them, "+
-			"give that time as on-assign and tune again.")
+	if !a.Applies(answer.Dynamic) || !slices.ContainsFunc(s.fleets(base), movesForFree) {
+		return
 	}
+	instead := "give that time as on-assign and tune again."
+	if a.OnlyErrors { // the search would end those errors at any cost
+		instead = "keep the IDs. " + answer.Describe(answer.ClientNamed(""), answer.RetryUnreleased)[0].Change + "."
+	}
+	s.report.Warnings = append(s.report.Warnings, "Each restart then moves partitions. If consumers load state for them, "+instead)
 }
 
 // noteAlternative says that a fix which keeps the instance IDs and a recommendation which removes them exclude each other.

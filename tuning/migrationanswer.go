@@ -43,6 +43,9 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		if objection := s.goalObjection(ctx, consumer); objection != "" {
 			return false, "Not for your goal: it saves " + amount + unit + ", but " + objection + "."
 		}
+		if s.report.Outcome == Recommended { // the saving can exceed the current downtime
+			unit += ", compared with the recommendation"
+		}
 		return true, "Yes: it saves " + amount + " of downtime" + unit + "."
 	case g.Expected >= g.Needs && g.Least < g.Needs && g.Guess != nil:
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."

@@ -132,8 +132,8 @@ func (s *Search) describeAdvice(best *candidate) {
 			"Add yours and tune again.", metrics.Brief(will.Round(time.Second)), metrics.Brief(was.Round(time.Second))))
 	}
 	if s.planned && r.Production.Applies(answer.LowerSession) && s.exposure(now).Pause == 0 {
-		r.Warnings = append(r.Warnings, "The scenario has no pause. Keep the longer session timeout if your pauses can exceed "+
-			metrics.Brief(r.Production.Chosen.Pause)+".")
+		r.Warnings = append(r.Warnings, "Keep the longer session timeout if your pauses can exceed "+
+			metrics.Brief(r.Production.Chosen.Pause)+". The scenario has none.")
 	}
 	if s.planned && r.Production.Applies(answer.FewerRecords) {
 		if batch := remedy.FullBatch(then, s.slowestFleet(then)); batch > then.StuckAfter {

@@ -37,7 +37,7 @@ func TestOutcomes(t *testing.T) {
 		{"already tuned", []string{"fleet.w.config.session.timeout.ms=20s", "fleet.w.config.heartbeat.interval.ms=1s"}, KeepCurrent, "", ""},
 		{"evicts today", []string{"fleet.w.config.session.timeout.ms=10s"}, Recommended, "25s", ""},
 		{"no pause", []string{"event.1.do=stall"}, KeepCurrent, "", "cannot decide session.timeout.ms: it has no pause"},
-		{"no crash", []string{"event.2.do=commit"}, KeepCurrent, "", "cannot decide session.timeout.ms: it has no crash"},
+		{"no crash", []string{"event.2.do=commit"}, KeepCurrent, "", "cannot decide session.timeout.ms: it has no consumer crash"},
 		{"no gain", []string{`tune.params=["max.poll.interval.ms=1m,2m"]`}, KeepCurrent, "", ""},
 		{"no margin", []string{noEviction, "tune.budget=600", `tune.params=["session.timeout.ms=10s..20s/11"]`}, Recommended, "16s", "No margin"},
 		{"slow static restart", []string{

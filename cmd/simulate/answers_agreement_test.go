@@ -58,7 +58,7 @@ func TestNoSettingShortensARestartOfAllConsumers(t *testing.T) {
 func TestTuneSaysWhichEvictionsItPrevents(t *testing.T) {
 	t.Chdir(t.TempDir())
 	saveApp(t, twelveMinutes, fleetOf("sarama", 4, "0s", false), eventAt("3m", "drop", `who = "app"`, `for = "5m"`))
-	wantAll(t, screenOf(t, "tune", "app.toml"), "fewer healthy evictions only in a 10s network drop")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Result Fewer healthy evictions only in a 10s network drop")
 }
 
 // Part of a cure for a broker's crash does not pay for a longer wait in the scenario's own incident.

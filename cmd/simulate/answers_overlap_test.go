@@ -48,13 +48,13 @@ func TestTuneLeadsWithACauseThatRemains(t *testing.T) {
 	restart := eventAt("9m", "restart", `who = "app-4"`, `down = "10s"`)
 	pause := eventAt("3m", "pause", `who = "app-1"`, `for = "15s"`)
 	saveApp(t, halfAnHour, fleetOf("kafka-python-2.0", 6, "0s", false), pause+sevenMinuteHang+restart)
-	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "fewer healthy evictions (1 instead of 2)")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Result Fewer healthy evictions (1 instead of 2)")
 
 	saveApp(t, halfAnHour, fleetOf("librdkafka", 6, "0s", false), eventAt("8m", "stall", `who = "app-2"`, `for = "1h"`)+restart)
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "A shorter poll interval")
 
 	saveApp(t, halfAnHour, "count = 4", sevenMinuteHang)
-	wantAll(t, screenOf(t, "tune", "app.toml"), ", if the stall is slow work Cause")
+	wantAll(t, screenOf(t, "tune", "app.toml"), ", if the stall is slow work. Assumed")
 
 	saveApp(t, halfAnHour, fleetOf("streams-3.9", 4, "20s", false)+"\nconfig.restore-time = \"40s\"", rolloutOf("deployment"))
 	screen := screenOf(t, "tune", "app.toml")

@@ -42,7 +42,7 @@ func TestTuneEndsFatalErrorsBesideAFaultWithoutCure(t *testing.T) {
 	for _, client := range testenv.Sample([]string{"librdkafka", "java", "spring"}) {
 		saveCrashAndHang(t, client)
 		screen := screenOf(t, "tune", "app.toml")
-		wantAll(t, screen, "FIX THE CAUSE", "an end to fatal errors", "Remove group.instance.id", "prevents healthy evictions")
+		wantAll(t, screen, "FIX THE CAUSE", "No more fatal errors", "Remove group.instance.id", "prevents healthy evictions")
 		wantNone(t, screen, "prevents fatal errors")
 	}
 }

@@ -33,7 +33,7 @@ func TestTuneStatesTheBatchLimitOfEachClient(t *testing.T) {
 	for _, c := range []struct{ client, batch, want, not string }{
 		{"aiokafka", "3s", "Longest batch, if it awaits 4m", " any "},
 		{"sarama", "80s", "rebalance.timeout.ms 2m 2m or more", "evicts its member"},
-		{"sarama", "3m", "RECOMMENDED, 1 warning: an end to healthy evictions in a 3m batch during a rebalance", "2m or more"},
+		{"sarama", "3m", "RECOMMENDED, 1 warning: no more healthy evictions in a 3m batch during a rebalance", "2m or more"},
 		{"franz-go", "3m", "Longest batch survived any", "evicts its member"},
 	} {
 		fleet := fleetOf(c.client, 3, "0s", false) + "\nconfig.session.timeout.ms = 45000\nconfig.rebalance.timeout.ms = 120000"

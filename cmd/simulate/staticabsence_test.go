@@ -54,7 +54,7 @@ func TestEveryCommandShortensTheSessionOfADeadStaticMember(t *testing.T) {
 		"run app.toml":                   {"A) session.timeout.ms=2m", "Try A", "5 healthy evictions"},
 		"analyze server.log":             {"It may be dead", "Keep session.timeout.ms below", "5 healthy evictions", "a waiting new member 5 times"},
 		"reproduce server.log -o r.toml": {"REPRODUCED: crash", "A) session.timeout.ms=2m"},
-		"tune app.toml -q":               {"RECOMMENDED", "an end to healthy evictions", "session.timeout.ms=120000", "2m 20s to 5m"},
+		"tune app.toml -q":               {"RECOMMENDED", "no more healthy evictions", "session.timeout.ms=120000", "2m 20s to 5m"},
 	} {
 		page := screenOf(t, strings.Fields(command)...)
 		for _, want := range wants {

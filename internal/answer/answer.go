@@ -112,6 +112,7 @@ type Finding struct {
 
 	Unrecovered bool   // of an outage: it has not ended when the run does
 	OtherLoop   string // of a root cause: a crash loop that ranks below it, in brief
+	Gain        string // of a search: what its change gives, if the headline is about the cause
 }
 
 // Advises reports whether a fix is among those of the finding.

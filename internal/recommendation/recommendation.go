@@ -110,7 +110,7 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	if a.Cause == nil || a.Daily == nil || a.EndsLoop {
 		return false
 	}
-	keepsDowntime := a.Daily.Chosen > a.Daily.Current*3/4
+	keepsDowntime := a.Daily.Chosen >= a.Daily.Current*3/4
 	keepsEvictions := t.Best.HealthyEvictions.Mean >= float64(a.Cause.Blame.HealthyEvictions)*3/4
 	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns
 	slowCallback := hasSeriousCause(a) && a.Cause.Blame.Fault == answer.SlowCallback // it stops partitions under any settings
@@ -166,7 +166,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {
 			f.Summary = "the liveness probe restarts the paused pod, so no timeout helps; shorten the pause"
-		} else if a.Costly && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites {
+		} else if a.Costly && a.AwaitsBrokers() {
 			if f.Summary = "repair the brokers first, then tune without that event"; causeEvictsNoOne(a) {
 				f.Title, f.Summary = fixCause, f.Summary+"; another fault evicts healthy consumers"
 			}
@@ -213,27 +213,30 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	return f
 }
 
+// comesFirst says what to do before or instead of a recommended change, or returns "".
+func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
+	switch {
+	case a.AwaitsBrokers():
+		return "repair the brokers before you apply the change below"
+	case a.WorsensCause() && a.Cause.OtherLoop != "":
+		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
+	case a.WorsensCause():
+		return "until then, do not apply the change below"
+	case a.Better != nil:
+		return "start with the Try option, before the change below"
+	case a.Problem != "":
+		return a.Problem + ". The change below does not end that"
+	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share
+		return "make the IDs unique. As an alternative, apply the change below"
+	case needsOtherSetting(a), leavesCause(t, a), a.Hangs, a.ByChance, a.Unblamed, a.ProbeKills, a.WaitsOutStall():
+		return "the change below does not remove it"
+	}
+	return ""
+}
+
 // change returns the headline of a recommendation, with the conditions and faults that remain.
 func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
-	if needsOtherSetting(a) || leavesCause(t, a) || a.Hangs || a.ByChance || a.Unblamed || a.ProbeKills || a.WaitsOutStall() {
-		f = finding(answer.Warn, fixCause, "the change below does not remove it, but gives "+cmp.Or(gain(t), "a small gain"))
-	}
-	if a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic) { // no ID is left to share
-		f.Summary = "make the IDs unique. As an alternative, apply the change below"
-	}
-	if a.Problem != "" {
-		f.Summary = a.Problem + ". The change below only gives " + cmp.Or(gain(t), "a small gain")
-	}
-	if a.Better != nil {
-		f = finding(answer.Warn, fixCause, "start with the Try option. The settings below give "+cmp.Or(gain(t), "a small gain"))
-	}
-	if a.WorsensCause() {
-		f = finding(answer.Warn, fixCause, "until then, do not apply the change below. It gives "+gain(t))
-		if loop := a.Cause.OtherLoop; loop != "" {
-			f.Summary = "stop the " + loop + " before you apply the change below. It gives " + gain(t)
-		}
-	}
 	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) && !a.Cause.Advises(answer.RepairService) {
 		f.Summary += ", if the stall is slow work"
 	}
@@ -245,6 +248,12 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	}
 	if a.Stateless {
 		f.Level, f.Summary = answer.Warn, f.Summary+", if the tasks have no state; otherwise give --set restore-time"
+	}
+	if first := comesFirst(t, a); first != "" {
+		if a.Better != nil { // the report has that option's result too
+			f.Summary = "with the change below, " + f.Summary
+		}
+		f = answer.Finding{Level: answer.Warn, Title: fixCause, Summary: first, Gain: textfmt.Capital(f.Summary) + "."}
 	}
 	if len(a.Chosen.FailsFloor) > 0 && len(a.Current.FailsFloor) > 0 {
 		f.Level, f.Summary = answer.Warn, f.Summary+"; the safety floor still fails"
@@ -265,7 +274,7 @@ func gain(t *tuning.Tune) string {
 	var parts []string
 	if now := t.Present; now != nil {
 		if before, after := now.HealthyEvictions.Mean, t.Best.HealthyEvictions.Mean; before >= 0.1 && after == 0 {
-			parts = append(parts, "an end to healthy evictions")
+			parts = append(parts, "no more healthy evictions")
 		} else if before >= 0.1 && after < before/2 {
 			parts = append(parts, "fewer healthy evictions")
 		}
@@ -291,13 +300,13 @@ func cure(t *tuning.Tune) string {
 	beyondFloor := func(fault string) bool { return !slices.Contains(a.Chosen.FailsFloor, fault) }
 	switch scriptEvicts := slices.Contains(a.Incurable, safety.WholeScenario); {
 	case a.EndsLoop:
-		return "an end to the rebalance loop"
+		return "the rebalance loop ends"
 	case a.OnlyErrors:
-		return "an end to fatal errors in " + a.Cured[0]
+		return "no more fatal errors in " + a.Cured[0]
 	case a.OnlyOverruns:
-		return "an end to poll timeouts"
+		return "no more poll timeouts"
 	case len(a.Cured) > 0 && !slices.ContainsFunc(a.Incurable, beyondFloor):
-		return "an end to healthy evictions in " + a.Cured[0]
+		return "no more healthy evictions in " + a.Cured[0]
 	case scriptEvicts && after >= 1 && before-after >= max(0.75, before/4):
 		return fmt.Sprintf("fewer healthy evictions (%.0f instead of %.0f)", after, before)
 	case len(a.Cured) > 0 && scriptEvicts && after >= before/2:

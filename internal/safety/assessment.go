@@ -82,10 +82,22 @@ func (a *Assessment) LeavesStaleMembers() bool {
 }
 
 // WorsensCause reports whether the chosen session timeout makes a fault much more expensive: those stale members, a crash loop
-// beside the cause, or a cause that no timeout should wait out. a may be nil.
+// beside the cause, a cause that no timeout should wait out, or one that blocks a rebalance until its session expires. a may be nil.
 func (a *Assessment) WorsensCause() bool {
-	return a.IsDaily() && (a.LeavesStaleMembers() || a.Cause != nil && (a.Cause.OtherLoop != "" || a.Costly)) &&
-		a.Applies(answer.RaiseSession) && a.Daily.Chosen > 2*a.Daily.Current
+	if !a.IsDaily() || !a.Applies(answer.RaiseSession) {
+		return false
+	}
+	c := a.Cause
+	if c != nil && c.Blame.Blocking && c.Blame.HealthyEvictions == 0 && c.Besides != "" && !c.Advises(answer.RaiseSession) {
+		return a.Daily.Chosen > a.Daily.Current*5/4 // the timeout is only for the other fault
+	}
+	return (a.LeavesStaleMembers() || c != nil && (c.OtherLoop != "" || a.Costly)) && a.Daily.Chosen > 2*a.Daily.Current
+}
+
+// AwaitsBrokers reports whether the cause is slow or failed offsets writes. Each rebalance of a rollout needs such a write.
+// a may be nil.
+func (a *Assessment) AwaitsBrokers() bool {
+	return a != nil && a.Cause != nil && a.Cause.Blame.Fault == answer.OffsetsWrites
 }
 
 // WaitsOutStall reports whether the chosen poll interval ends the evictions in a scripted stall, but not its downtime. That is

@@ -18,7 +18,7 @@ import (
 )
 
 // besideVerdict returns what the verdict means, and what it rests on.
-func besideVerdict(t *tuning.Tune) []labelled {
+func besideVerdict(t *tuning.Tune, gain string) []labelled {
 	a := t.Production
 	if a == nil {
 		return nil
@@ -71,8 +71,8 @@ func besideVerdict(t *tuning.Tune) []labelled {
 	if a.Backlogged {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
-	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Effect", effect},
-		labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", []string{gain}},
+		labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
 // cause names the scenario's most harmful fault, and what removes it.
@@ -84,6 +84,9 @@ func cause(a *safety.Assessment) string {
 	text := textfmt.Capital(phrase.BlameWords(f.Blame)) + "."
 	if during := f.Blame.During; during != "" {
 		text = textfmt.Capital(during.Name()) + ", ended by a " + phrase.BlameWords(f.Blame) + "."
+	}
+	if f.Level == answer.Bad && a.Daily != nil && a.Daily.Current < time.Second && !a.LacksProgress() { // the table shows no harm
+		text += " In the scenario, " + f.Summary + "."
 	}
 	for _, fix := range f.Fixes {
 		text += " " + answer.Sentences(fix)
@@ -194,7 +197,8 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	}
 	withRanges := brief && len(table.Rows) == len(a.Ranges) && len(a.Ranges) > 0
 	for i, p := range t.Params { // without it, the table would show no change
-		if brief && a.IsDaily() && strings.HasSuffix(p.Key, "max.poll.records") && p.Present != t.Best.Values[i] {
+		isNumber := strings.HasSuffix(p.Key, "max.poll.records") || strings.HasSuffix(p.Key, "heartbeat.interval.ms")
+		if brief && a.IsDaily() && isNumber && p.Present != t.Best.Values[i] {
 			add(settingName(p.Key), settingValue(p.Present), settingValue(t.Best.Values[i]))
 		}
 	}

@@ -16,6 +16,9 @@ const TuneSchema = "simulate.tune/1"
 func TuneJSON(w io.Writer, t tuning.Tune, headline answer.Finding) error {
 	j := newTuneJSON(&t)
 	j.Answer = headlineJSON{headline.Level.String(), headline.Title, headline.Summary}
+	if headline.Gain != "" {
+		j.Answer.Summary += ". " + headline.Gain
+	}
 	return jsonfmt.Encode(w, j)
 }
 
