@@ -330,7 +330,7 @@ func (z *sizer) dynamic() Proposal {
 		}
 		return changes
 	})}
-	if z.Fault == answer.Deployment && z.Returned && !z.Renamed {
+	if refused := RefusedAfterCrash(z.fleet); (z.Fault == answer.Deployment && z.Returned || refused) && !z.Renamed {
 		p.Cost = "Each restart then moves partitions, which is costly with local state."
 	}
 	if LeaveKey(z.fleet) != "" {

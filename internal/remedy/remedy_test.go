@@ -45,11 +45,11 @@ func TestSessionTimer(t *testing.T) {
 	}{
 		{"both sides", "", crash + pause("12s"), 18 * time.Second, ""},
 		{"no pause", "", crash, 0, "no pause, so"},
-		{"no crash", "", pause("12s"), 18 * time.Second, "no crash, so"},
+		{"no crash", "", pause("12s"), 18 * time.Second, "no consumer crash, so"},
 		{"the margin is limited to the current one", "", crash + pause("35s"), 42 * time.Second, ""},
 		{"a timeout that expires today is raised", `config = { "session.timeout.ms" = "10s" }`, crash + pause("12s"), 18 * time.Second, ""},
 		{"an outage counts as a crash", "", pause("10m") + pause("4s"), 6 * time.Second, ""},
-		{"static restart", "static = true", `{ at = "2m", do = "restart", who = "w-1", down = "20s" }`, 30 * time.Second, "no pause and no crash"},
+		{"static restart", "static = true", `{ at = "2m", do = "restart", who = "w-1", down = "20s" }`, 30 * time.Second, "no pause and no consumer crash"},
 		{"a stalled kafkajs handler sends no heartbeats", "client = \"kafkajs\"\nconfig = { handlerHeartbeat = \"3s\" }",
 			crash + `{ at = "2m", do = "stall", who = "w-2", for = "50s" }`, 75 * time.Second, ""},
 		{"kafkajs handlers block heartbeats", "client = \"kafkajs\"\nper-record = \"50s\"", crash + pause("1s"), 75 * time.Second, ""},

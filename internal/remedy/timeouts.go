@@ -154,6 +154,9 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	}
 	p := z.session(d)
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
+	if LeaveKey(z.fleet) != "" && !z.Static {
+		p.Cost += " So does each restart, because this client does not leave the group on close."
+	}
 	return p
 }
 

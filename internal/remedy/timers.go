@@ -75,7 +75,7 @@ func (t Timer) RequiredFor(changed Timer, factor float64) time.Duration {
 
 // Undecided explains why the scenario cannot decide the timer. It returns "" if both sides are present.
 func (t Timer) Undecided() string {
-	transient, failure := "pause", "crash"
+	transient, failure := "pause", "consumer crash"
 	if !t.IsSession() {
 		transient, failure = "processing time", "hung consumer"
 	}
