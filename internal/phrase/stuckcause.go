@@ -24,6 +24,10 @@ func StuckCause(s *metrics.Stuck) (blocker trace.Link, activity, ending string) 
 		ending = strings.Replace(ending, "The group", "The rebalance", 1)
 	}
 	blocker = harm.Blocker(s)
+	expired := s.Freed.Reason == trace.SessionExpired && s.Freed.Member == blocker.Member && s.Freed.Limit > 0
+	if renewed := s.Until.Add(-s.Freed.Limit); expired && trace.IsDead(blocker.Because) && renewed.Sub(blocker.Since) > time.Second {
+		ending += " The coordinator had restarted that timer at " + At(renewed) + "." // as a join phase or a failover does
+	}
 	i := slices.IndexFunc(s.Blocked, func(b metrics.Blocked) bool { return slices.Contains(b.Chain, blocker) })
 	if i < 0 {
 		return blocker, "", ending

@@ -118,7 +118,7 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		f.Fixes = g.fixes(fault, slices.Insert(others, 0, answer.FindCrash)...)
 	}
 	if fleet := g.subject(fault).Fleet(); fault.Kind == answer.CrashLoop && fleet != nil && fleet.Pod != nil {
-		f.Cause = append(f.Cause, `The scripted event sets its own restart delay ("down") instead of the kubelet's back-off.`)
+		f.Cause = append(f.Cause, "The scenario restarts it after a fixed delay, without the kubelet's back-off.")
 	}
 	return f
 }

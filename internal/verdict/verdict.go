@@ -251,11 +251,11 @@ func otherFaults(findings []answer.Finding) string {
 		if f.Blame == nil || f.Blame.Fault == answer.Unknown {
 			continue
 		}
-		name := f.Blame.Fault.Name()
+		fault, name := f.Blame.Fault.Name(), phrase.BlameWords(f.Blame)
 		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && f.Blame.Downtime > 2*lead.Downtime {
-			name += " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
+			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
 		}
-		if !slices.Contains(names, name) {
+		if !slices.ContainsFunc(names, func(listed string) bool { return strings.HasPrefix(listed+" (", fault+" (") }) {
 			names = append(names, name)
 		}
 	}
@@ -295,6 +295,13 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > 3*advice.Current.Downtime
 			return o.Effect == answer.TradeOff && spares && !prolongsHang && !delaysFailover
 		})
+		// A trade-off that adds downtime is a worse next step than the cure of another fault.
+		halves := func(o runner.Option) bool {
+			return o.Effect == answer.Helps && !o.Removal && 2*o.Downtime < advice.Current.Downtime
+		}
+		if i := slices.IndexFunc(advice.Options, halves); i >= 0 && a.Next >= 0 && advice.Options[a.Next].Downtime > advice.Current.Downtime {
+			a.Next = i
+		}
 	} else {
 		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
 		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
