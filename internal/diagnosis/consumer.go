@@ -35,12 +35,13 @@ func (d *diagnoser) upgradeRefused() findings {
 func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 	static := d.client.Client
 	static.Instance = cmp.Or(static.Instance, answer.ClientNamed("").Instance)
-	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true, Cause: "Another member still had its group.instance.id."}
+	e := finding.Explanation{Name: c.Kind.String(), Lines: c.Lines, Simulated: true}
+	e.Cause = "Another member still had its group.instance.id, so the consumer got UNRELEASED_INSTANCE_ID."
 	if d.Reconciliation.OwnerExpired {
 		e.Name = incident.FaultRestart.String()
 		exit := d.worst(func(f *incident.Fault) bool { return removal(f) && exited(f.Kinds[0]) })
 		e.Rank = d.rank(exit)
-		e.Cause += " That member's session then expired, so its process had probably been killed."
+		e.Cause += " The other member's session then expired, so its process had probably been killed."
 		e.Fixes = answer.Describe(static, answer.FindCrash, answer.RetryUnreleased, answer.CloseOnExit)
 		if exit != nil && !d.joinedAfter(exit.At) {
 			e.Cause += " No member joined afterwards in this log, so the refused consumer may still be down."
@@ -50,7 +51,7 @@ func (d *diagnoser) instanceInUse(c *incident.Cause) finding.Explanation {
 		offer(&e, "restart after a crash", "the old member's session expires", answer.Describe(static, answer.RetryUnreleased))
 		offer(&e, incident.FaultDuplicate.Title(), "both processes keep running", answer.Describe(static, answer.UniqueInstance))
 		if f := d.fault(incident.SymptomFenced); f != nil && len(f.Kinds) == 1 && !d.ClientView {
-			e.Cause += " The log shows no expiry of its session, so it was probably still running."
+			e.Cause += " The log shows no expiry of the other member's session, so it was probably still running."
 			slices.Reverse(e.Candidates)
 		}
 	}

@@ -20,7 +20,8 @@ import (
 func (d *diagnoser) autoscaling(c *incident.Cause, stop *incident.Fault) finding.Explanation {
 	e := finding.Explanation{Name: c.Kind.String(), Cause: d.swings, Lines: c.Lines, Simulated: true, Swings: true}
 	e.Cause += " Check the lag per partition: one stalled consumer can also trigger a scale-up."
-	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize, answer.RaiseMinimum))
+	offer(&e, "autoscaling", "the autoscaler's events; the number of replicas", d.client.fixes(answer.Stabilize))
+	e.Fixes[0].Change += " or a higher minimum"
 	if stop != nil && slices.Contains(stop.Kinds, incident.FaultSlow) {
 		offer(&e, incident.FaultSlow.Title(), incident.FaultSlow.Check(), d.fixesFor(stop, incident.FaultSlow, false))
 	}
@@ -191,14 +192,17 @@ func swings(g *incident.Group) string {
 	}
 	manySmallSteps := cyclesOf(all, 1) >= loopCount && slices.Max(all)-slices.Min(all[len(all)/2:]) >= leastStep
 	if cycles < leastCycles && manySmallSteps && newestLeave(g) {
-		sizes, cycles = all[slices.Index(all, slices.Max(all)):], cyclesOf(all, 1) // without the startup
+		cycles = cyclesOf(all, 1)
 	} else if cycles < leastCycles {
-		if sizes, cycles = all, cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
+		if cycles = cyclesOf(all, max(leastStep, slices.Max(all)/2)); cycles < leastBriefCycles || slices.Max(all) < 2*all[0] {
 			return ""
 		}
 	}
+	for len(all) > 1 && all[0] <= all[1] { // a startup passes through smaller sizes
+		all = all[1:]
+	}
 	return fmt.Sprintf("The group grew and shrank at least %s, between %d and %d members, as under an autoscaler.",
-		metrics.Times(cycles), slices.Min(sizes), slices.Max(sizes))
+		metrics.Times(cycles), slices.Min(all), slices.Max(all))
 }
 
 // newestLeave reports whether the members that leave are almost always the newest, while older ones stay. An autoscaler removes
