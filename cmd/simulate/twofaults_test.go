@@ -83,7 +83,7 @@ func TestAColumnWithoutTheCallbackSaysSo(t *testing.T) {
 		eventAt("5m", "pause", `who = "app-3"`, `for = "70s"`)+eventAt("14m", "slow-revoke", `who = "app-1"`, `for = "6m"`)+
 			eventAt("15m", "scale", `who = "app"`, "to = 8"))
 	screen := screenOf(t, "reproduce", "server.log", "-o", "r.toml")
-	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns are for another fault", "and A (for another fault)")
+	wantAll(t, screen, "If slow batches", "limit callbacks", "The columns differ only in a lesser fault", "and A (for another fault)")
 }
 
 func TestTuneDoesNotBlameTheBrokersForTheEvictionsOfAStall(t *testing.T) {
@@ -103,7 +103,7 @@ func TestDynamicMembershipRemovesADuplicateID(t *testing.T) {
 	saveApp(t, halfAnHour, fleetOf("java", 4, "0s", true)+"\npod = {}", eventAt("12m", "stop", `who = "app-4"`)+
 		eventAt("12m10s", "start", `who = "app-4"`, `config = { "group.instance.id" = "app-1" }`))
 	screen := flatOutput("tune", "app.toml", "-q")
-	wantAll(t, screen, "FIX THE CAUSE: make the IDs unique. As an alternative", "Remove group.instance.id")
+	wantAll(t, screen, "FIX THE CAUSE, 1 warning: make the IDs unique. As an alternative", "Remove group.instance.id")
 	wantNone(t, screen, "does not remove it")
 }
 

@@ -102,7 +102,9 @@ func decide(r *reproduce.Reproduction) answer.Incident {
 		}
 	case firstDetail(r) == faultdetail.SharedKill && r.Fixes[0].ID == string(answer.Static):
 		a.Withheld = "Static membership does not prevent the restarts."
-	case (helps || fairTrade) && a.BesideCause && savesLittle:
+	case outlastsSessions(r) && r.Fixes[0].ID == string(answer.LowerSession):
+		a.Withheld = "With a shorter session timeout, every restart of a static member causes rebalances."
+	case (helps || fairTrade) && a.BesideCause && (savesLittle || r.Verdict == reproduce.PartlyReproduced):
 		a.Withheld = "The table is for a lesser fault."
 	case helps && killed:
 		a.Withheld = "Closing the consumer helps only if the process exits by itself or on SIGTERM, not after an OOM kill or a hang."
@@ -206,6 +208,9 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if try >= 0 && r.Fixes[try].ID == string(answer.CloseOnExit) && firstDetail(r) == incident.DetailStays {
 		all = append(all, "If the application closes its consumer already, time its revoke callback and its last batch against the grace period.")
 	}
+	if omitsHealthyEviction(r) {
+		all = append(all, "The table takes the other eviction for an exit too. That consumer may have been paused or unreachable.")
+	}
 	if len(r.Causes) > 0 && slices.Contains(r.Causes[0].Untested, incident.FaultCoordinator) {
 		all = append(all, "If a broker loaded the group just before this log begins, the fixes below do not apply. Instead, "+
 			repair(r, incident.FaultCoordinator)+".")
@@ -227,6 +232,19 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
+}
+
+// outlastsSessions reports whether the likeliest cause is a deployment whose static members return too late.
+func outlastsSessions(r *reproduce.Reproduction) bool {
+	expired := len(r.Causes) > 0 && slices.Equal(r.Causes[0].Faults, []incident.FaultKind{incident.FaultDeployment, incident.FaultRestart})
+	return expired && firstDetail(r) == incident.NoDetail && tested(r, answer.Dynamic)
+}
+
+// omitsHealthyEviction reports whether the only tested run evicts no healthy consumer, although a lesser cause may have.
+func omitsHealthyEviction(r *reproduce.Reproduction) bool {
+	mayBeHealthy := func(c reproduce.Cause) bool { return slices.Contains(c.Faults, incident.FaultNetwork) }
+	onlyExits := len(r.Current) == 1 && r.Current[0].Fault == incident.FaultRestart && r.Current[0].HealthyEvictions == 0
+	return onlyExits && r.Assumed == "" && len(r.Causes) > 1 && slices.ContainsFunc(r.Causes[1:], mayBeHealthy)
 }
 
 // mayBeCallback reports whether the member that a rebalance waited for may have been in its revoke callback.

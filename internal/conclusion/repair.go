@@ -43,6 +43,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	if fault == incident.FaultDeployment && !known && mayBeCrashLoop(r) { // a deployment stops each member once
 		id, known = answer.FindRestarts, true
 	}
+	if fault == incident.FaultDeployment && !known && outlastsSessions(r) {
+		id, known = answer.RestartSooner, true
+	}
 	if fault == incident.FaultDuplicate && len(r.Hypotheses) > 1 { // otherwise the tested fix says it
 		id, known = answer.UniqueInstance, true
 	}

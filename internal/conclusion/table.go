@@ -78,6 +78,10 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 		if len(r.Current) > 1 || n != a.Try && mayBeCrashLoop(r) {
 			row.Title = conditionalTitles[answer.FixID(f.ID)]
 		}
+		hasRoom := len(r.Current) == 1 && !strings.Contains(f.Title, ",")
+		if f.ID == string(answer.Static) && !advised && f.Effect == reproduce.Helps && hasRoom { // an advised fix has a note about that
+			row.Title = f.Title + ", if IDs stay"
+		}
 		if f.ID == string(answer.CloseOnExit) && firstDetail(r) == faultdetail.SlowShutdown {
 			row.Title = "the listener returns in time"
 		}

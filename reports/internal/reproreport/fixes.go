@@ -117,7 +117,7 @@ func (p *page) fix() {
 	switch several := len(p.r.Current) > 1; {
 	case a.Try < 0 && several:
 		if a.Repair != "" {
-			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns are for another fault.")
+			p.Labelled("Fix", textfmt.Capital(a.Repair)+". The columns differ only in a lesser fault.")
 		}
 		if p.candidates(true); a.Candidates == nil && a.Unless == "" {
 			p.Labelled("Check", a.Withheld)
@@ -229,6 +229,8 @@ func (p *page) advice(i int) {
 		notes = append([]string{fmt.Sprintf("If it is %s: %s.", value, f.Title)}, notes...)
 	} else if len(lines) == 0 || noteSaysWhatToRemove && len(lines) == 1 {
 		lines = []string{textfmt.Capital(f.Title) + "."}
+	} else if answer.FixID(f.ID) == answer.Dynamic && len(lines) == 1 { // that line is only a comment
+		lines = []string{answer.RemoveInstanceID + "."}
 	}
 	p.Labelled(label, lines...)
 	p.Labelled("", textfmt.Clean(strings.Join(first(p.notes, notes), " ")))
