@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/internal/answer"
+	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
@@ -113,6 +114,7 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	of := s.best.cell.Loaded.Scenario
 	c := &s.blamedFleet(of).Plan.Config
 	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(s.exposure(of).Pause, c.HeartbeatInterval)
+	a.GivesUpID = s.diagnosed != nil && s.givesUpID()
 	a.EndsLoop = s.loops() && !remedy.OutlastsSync(of, s.slowestFleet(of))
 	named := false // one of the scenario's own faults is cured
 	for i, check := range s.checks(s.present) {
@@ -150,6 +152,14 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 			a.OnlyErrors, a.OnlyOverruns = !evicts && fails, !evicts && !fails
 		}
 	}
+}
+
+// givesUpID reports whether a network fault of the scenario costs a member its ID, and not only its session.
+func (s *Search) givesUpID() bool {
+	g := s.diagnosed.Summary.Group(s.group())
+	return slices.ContainsFunc(s.diagnosed.Faults.Of(g), func(f *harm.Fault) bool {
+		return f.Kind == answer.Network && remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}.Case().GivesUpID
+	})
 }
 
 // onlyOverruns reports whether a failed check evicts no member, and lets the group make progress.

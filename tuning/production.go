@@ -220,8 +220,20 @@ func (s *Search) assessProduction(ctx context.Context) {
 		session := s.expose(now, s.blamedFleet(now), remedy.Usual).Session
 		a.WaitsLongForCrashes = session.Failure && !session.Transient && min(session.Value, a.Current.Crash) > 2*answer.DefaultSession
 		a.Cause, a.Unblamed, a.Problem = s.remainingCause(ctx, a), s.unblamed, s.problem
+		a.ShorterIsUseless = s.shorterIsUseless(ctx)
 		a.Relaxed = s.knobs.probe >= 0 && s.best.settings[s.knobs.probe] != s.present.settings[s.knobs.probe]
 	}
+}
+
+// shorterIsUseless reports whether stale members are the cause, but evicting them sooner would save no downtime. That
+// happens if their replacements need longer to restore state than the old processes take to return.
+func (s *Search) shorterIsUseless(ctx context.Context) bool {
+	of := s.best.cell.Loaded.Scenario
+	if s.cause == nil || !s.cause.Blame.Stale || s.knobs.session < 0 || s.blamedFleet(of).Plan.Config.SessionTimeout < answer.DefaultSession {
+		return false
+	}
+	shorter := s.step(s.best, s.knobs.session, remedy.Span(answer.ShortestSession)).to
+	return shorter != nil && s.screenedGain(ctx, of, shorter.cell.Loaded.Scenario).Expected < safety.ForRestart.Seconds()
 }
 
 // diagnose finds the cause in a scenario that scripts an incident. Events with rates stand for ordinary life and have no one

@@ -121,7 +121,7 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 // mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.
 func mayShortenSession(a *safety.Assessment) bool {
 	tooShortAlready := len(a.Current.FailsFloor) > 0 && a.Current.Pause < answer.ShortestSession
-	return a.UndecidedSession != "" && !returnsAtOnce(a) && !tooShortAlready
+	return a.UndecidedSession != "" && !returnsAtOnce(a) && !tooShortAlready && !a.ShorterIsUseless
 }
 
 // returnsAtOnce reports whether crashed static members are back before even a short session would expire.
@@ -162,6 +162,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && causeEvictsNoOne(a):
 		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
+	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides != "":
+		f.Title, f.Summary = fixCause, "start with the Try option; another fault evicts healthy consumers"
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {

@@ -60,6 +60,9 @@ type Assessment struct {
 
 	KeptStatic bool // the scenario has a deployment, but no harmful fault to weigh dynamic membership by
 	Capped     bool // a pause or network drop needs a session timeout above answer.LongestForPauses
+	GivesUpID  bool // the client drops its member ID in the scenario's network fault, whatever its session timeout
+
+	ShorterIsUseless bool // even a short session timeout saves no downtime in the scenario
 }
 
 // IsDaily reports whether the search had no goal of the user's, and minimised the downtime of a day. a may be nil.

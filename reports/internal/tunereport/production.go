@@ -41,6 +41,8 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
 		} else if safety.OfBrokers(a.Incurable) {
 			why = " The client gives up its member ID, or does not reach the new coordinator in time."
+		} else if a.GivesUpID {
+			why = " The client gives up its member ID when it cannot reconnect, whatever the session timeout."
 		} else if a.Capped {
 			settings, why = "acceptable timeout", " A session timeout that outlasts the fault would delay every failover."
 		}
