@@ -37,7 +37,7 @@ func (v *view) staticDeployments() {
 		if f := &v.Fleets[i]; f.Static && v.IsDeployment(f) && !f.RandomInstanceID && !f.SharedInstanceID {
 			v.report(fleetKey(i, "static"), toDynamic(f, "use a StatefulSet, or %s"),
 				"%s is a Deployment, so each new pod has a new group.instance.id. Each old member keeps its partitions "+
-					"until its %s session timeout expires", f.Name, in(f.Plan.Config.SessionTimeout))
+					"for up to its %s session timeout", f.Name, in(f.Plan.Config.SessionTimeout))
 		}
 	}
 }

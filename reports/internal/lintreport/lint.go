@@ -69,9 +69,11 @@ func TotalLint(files []Linted) LintTotals {
 func Lint(w io.Writer, files []Linted, o textfmt.TextOptions) error {
 	p := textfmt.Page{Color: o.Color, All: o.All}
 	for _, f := range files {
-		for _, found := range f.Findings {
-			if found.Ignored == "" {
-				writeFinding(&p, cmp.Or(found.File, f.File), &found)
+		for _, notes := range []bool{false, true} { // a note must not push a warning down
+			for _, found := range f.Findings {
+				if found.Ignored == "" && (found.Rule.Severity == lint.Note) == notes {
+					writeFinding(&p, cmp.Or(found.File, f.File), &found)
+				}
 			}
 		}
 	}
