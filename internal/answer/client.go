@@ -20,6 +20,7 @@ type Client struct {
 	Cooperative string // how to switch to cooperative rebalancing
 	Switch      string // how to roll that out
 	pauses      string // what can stop its heartbeats, if that is more than a pause of the process
+	loop        string // where the application processes records, if that is not a poll loop
 
 	oneKind          bool // it cannot list eager and cooperative assignors together
 	StaysOnClose     bool // it sends no LeaveGroup when it closes, unless it is told to
@@ -57,7 +58,7 @@ var clients = map[string]Client{
 		Session: "Consumer.Group.Session.Timeout", Heartbeat: "Consumer.Group.Heartbeat.Interval",
 		Poll: "Consumer.Group.Rebalance.Timeout", Instance: "Consumer.Group.InstanceId",
 		Assignors: "Consumer.Group.Rebalance.GroupStrategies", Request: "Net.ReadTimeout", Close: "Call ConsumerGroup.Close",
-		Shorten: "Shorten the handler, and return from ConsumeClaim as soon as session.Context() is done",
+		Shorten: "Shorten the handler, and return from ConsumeClaim as soon as session.Context() is done", loop: "ConsumeClaim",
 	},
 	"kafka-go": {
 		Session: "SessionTimeout", Heartbeat: "HeartbeatInterval", Poll: "RebalanceTimeout", Assignors: "GroupBalancers",
@@ -66,7 +67,7 @@ var clients = map[string]Client{
 	"kafkajs": {
 		Session: "sessionTimeout", Heartbeat: "heartbeatInterval", Poll: "sessionTimeout and rebalanceTimeout",
 		Assignors: "partitionAssigners", Close: "Await consumer.disconnect()",
-		Shorten: "Shorten eachMessage or eachBatch, or await heartbeat() inside it",
+		Shorten: "Shorten eachMessage or eachBatch, or await heartbeat() inside it", loop: "eachMessage or eachBatch",
 	},
 	"kafka-python": {
 		Session: "session_timeout_ms", Heartbeat: "heartbeat_interval_ms", Poll: "max_poll_interval_ms",
@@ -113,5 +114,6 @@ func (c Client) names() map[string]string {
 		"session": c.Session, "heartbeat": c.Heartbeat, "poll": c.Poll, "instance": c.Instance, "assignors": c.Assignors,
 		"request": c.Request, "records": c.Records, "close": c.Close, "shorten": c.Shorten, "cooperative": c.Cooperative,
 		"switch": c.Switch, "pauses": cmp.Or(c.pauses, "GC, CPU throttling, swap"),
+		"loop": cmp.Or(c.loop, "the application's poll loop"),
 	}
 }

@@ -27,6 +27,10 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	if slowComesFirst(r) && a.Withheld != "" && a.Repair != "" { // the checks for a lesser fault would displace both
 		a.Candidates = nil
 	}
+	if firstDetail(r) == incident.DetailAutoscaled && a.Try < 0 && testsOnlyLateRejoins(r) {
+		a.Candidates, a.Unless = nil, ""
+		a.Withheld = "The table only guesses why members rejoined slowly. To test the autoscaler, add it to the scenario."
+	}
 	if r.Blocker != nil && len(r.Current) == 0 && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."
 	}
@@ -232,6 +236,13 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}
 	return strings.Join(all, " ")
+}
+
+// testsOnlyLateRejoins reports whether all of several tested faults only delay a member, without evicting it.
+func testsOnlyLateRejoins(r *reproduce.Reproduction) bool {
+	delays := []incident.FaultKind{incident.FaultSlow, incident.FaultPause, incident.FaultNetwork}
+	doesMore := func(o reproduce.Outcome) bool { return o.HealthyEvictions > 0 || !slices.Contains(delays, o.Fault) }
+	return len(r.Current) > 1 && !slices.ContainsFunc(r.Current, doesMore)
 }
 
 // outlastsSessions reports whether the likeliest cause is a deployment whose static members return too late.

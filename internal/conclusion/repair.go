@@ -89,7 +89,7 @@ func sizeRepair(r *reproduce.Reproduction) string {
 	switch {
 	case firstDetail(r) == incident.DetailAutoscaled:
 		return "if it is an autoscaler, " + answer.Clause(clientOf(r), answer.Stabilize) +
-			" or a higher minimum. Time the assign callback too: logs do not show its cost"
+			" or a higher minimum. Time the rebalance callbacks too: logs do not show their cost"
 	case hasDetail(r, incident.DetailNotReplaced) && slices.ContainsFunc(r.Causes, mayBeSlow):
 		return "if that is not intended, search the consumers' logs for poll timeouts, startup errors and INCONSISTENT_GROUP_PROTOCOL"
 	case hasDetail(r, incident.DetailNotReplaced):

@@ -164,8 +164,13 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 	r := &list[max(0, slices.IndexFunc(list, func(r harm.Removal) bool { return r.Of == fault.Worst() }))]
 	f := &answer.Finding{Level: answer.Bad, Cause: g.removal(fault, r)}
 	count := metrics.Plural(len(list), "eviction")
-	if all := len(harm.Timeouts(g.Group)); all > len(list) {
-		count = fmt.Sprintf("%d evictions, %d from this cause", all, len(list))
+	isOtherHealthy := func(e metrics.Eviction) bool {
+		return e.Healthy && !slices.ContainsFunc(list, func(r harm.Removal) bool { return r.At == e.At && r.Member == e.Member })
+	}
+	if all := harm.Timeouts(g.Group); slices.ContainsFunc(all, isOtherHealthy) {
+		count = fmt.Sprintf("%d evictions, %d from this cause", len(all), len(list))
+	} else if len(all) > len(list) {
+		count = metrics.Plural(len(list), "healthy eviction")
 	}
 	f.Title, f.Summary = evictedTitle, g.name+" had "+count
 	f.Brief = metrics.Plural(len(list), "healthy eviction")
