@@ -81,7 +81,8 @@ func appendSlowerThanCommitTimeout(v *view) {
 	limit := v.Broker.CommitTimeout
 	check := func(path string, append random.Distribution) {
 		if need := rare(append); need >= limit {
-			fix := cure{"speed up writes to the offsets topic, or raise the timeout", setTo("broker.offsets.commit.timeout.ms", seconds(need)+time.Second)}
+			const instead = "speed up writes to the offsets topic; a longer timeout only turns the failures into waits"
+			fix := cure{instead, setTo("broker.offsets.commit.timeout.ms", seconds(need)+time.Second)}
 			v.report(path, fix.withoutSetIf(path != "brokers.append"), // a passing slowdown is no reason to change the brokers
 				"%s, but offsets.commit.timeout.ms is %s. Commits before a rejoin fail, and each failed assignment write starts another rebalance",
 				lasts("a write to the offsets topic", append), in(limit))

@@ -281,8 +281,11 @@ func (v *view) longerSession(p *consumers.Plan, instead, key string, d time.Dura
 		instead = strings.Replace(instead, "the session timeout", "the group's "+keyOf(p, sessionTimeout), 1)
 	}
 	crashes, hangs := v.crashes(p.Group), v.hangsWhileStatic(p.Group)
+	loops := func(e scenario.Event) bool {
+		return e.Do == scenario.CrashLoop || kills(&e) && e.Every != nil && e.PerDay == 0
+	}
 	switch {
-	case crashes && slices.ContainsFunc(v.Events, func(e scenario.Event) bool { return e.Do == scenario.CrashLoop }):
+	case crashes && slices.ContainsFunc(v.Events, loops):
 		instead = "stop the crash loop first, because a longer session timeout prolongs each crash. Then " + instead
 	case crashes:
 		instead += "; a longer session timeout also prolongs each crash in this scenario"
