@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"simulate/internal/answer"
-	"simulate/internal/harm"
 	"simulate/internal/impact"
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
@@ -157,9 +156,12 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 // givesUpID reports whether a network fault of the scenario costs a member its ID, and not only its session.
 func (s *Search) givesUpID() bool {
 	g := s.diagnosed.Summary.Group(s.group())
-	return slices.ContainsFunc(s.diagnosed.Faults.Of(g), func(f *harm.Fault) bool {
-		return f.Kind == answer.Network && remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}.Case().GivesUpID
-	})
+	for _, f := range s.diagnosed.Faults.Of(g) {
+		if x := (remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}); f.Kind == answer.Network && x.Case().GivesUpID {
+			return true
+		}
+	}
+	return false
 }
 
 // onlyOverruns reports whether a failed check evicts no member, and lets the group make progress.

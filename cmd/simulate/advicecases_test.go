@@ -164,7 +164,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		{
 			"static membership has to pay for deployments", "boot = \"20s\"\nclient = \"aiokafka\"\nconfig.session.timeout.ms = 45000",
 			`{ at = "2m", do = "restart", who = "app-1", graceful = false, down = "10s" }`,
-			"tune", `^FIX THE CAUSE.*static membership would save .* pays off only from 35s.* Current Safe range `,
+			"tune", `^FIX THE CAUSE.*static membership would save .* has to save 35s.* Current Safe range `,
 		},
 		{
 			"static membership that works stays", "static = true\npod.kind = \"statefulset\"\nboot = \"8s\"",

@@ -52,3 +52,34 @@ func TestLintPrintsWarningsBeforeNotes(t *testing.T) {
 	}
 	wantAll(t, beforeNote, "warning: static-id-changes")
 }
+
+// With short callbacks, this autoscaler would flap three times as often.
+func TestAFixThatAddsRebalancesYieldsToAnEqualOneForTheAutoscaler(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"50m\"\ntopic = [{ name = \"t\", partitions = 24, rate = \"350/s\" }]", fleetOf("java", 4, "jvm", false)+`
+per-record = "10ms"
+on-revoke = "20s"
+pod.kind = "deployment"
+autoscaler = { min = 3, max = 12, lag = 500, stabilization = "30s" }`,
+		eventAt("30m", "restart", `who = "app-2"`, "graceful = false", `down = "3m"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "--set-b fleet.app.autoscaler.stabilization=5m", "Move slow work out of the rebalance callbacks")
+}
+
+func TestTuneLeadsWithACauseThatEvictsOnlyInSomeRuns(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(30), fleetOf("kafkajs", 6, "3s", false)+"\nconfig.sessionTimeout = 60000",
+		eventAt("10m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "; 0 healthy evictions")
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE: start with the Try option; some runs also evict")
+}
+
+func TestLintPutsRepeatedCrashesBeforeALongerSession(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for repeats, check := range map[string]func(*testing.T, string, ...string){"every = \"3m\"\ntimes = 6": wantAll, "": wantNone} {
+		saveApp(t, underLoad(50), fleetOf("java", 5, "5s", false)+"\npod.kind = \"deployment\"",
+			eventAt("5m", "kill", `who = "app-1"`, repeats)+eventAt("33m", "pause", `who = "app-4"`, `for = "70s"`))
+		check(t, screenOf(t, "lint", "app.toml"), "stop the crash loop first")
+	}
+}

@@ -89,7 +89,7 @@ func TestAnOutageWithoutARebalanceIsNotTracedToOne(t *testing.T) {
 	screen := flatOutput("check", "app.toml")
 	wantAll(t, screen, "no rebalance was in progress", "WatchPartitionChanges")
 	wantNone(t, screen, "rebalance 1")
-	wantAll(t, flatOutput("run", "app.toml"), "The lag omits partitions that were never read")
+	wantAll(t, flatOutput("run", "app.toml"), "The lag omits new partitions until they are assigned")
 	wantAll(t, flatOutput("tune", "app.toml", "-q"), "FIX THE CAUSE", "Set WatchPartitionChanges")
 }
 

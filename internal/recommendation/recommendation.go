@@ -162,8 +162,11 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 		f.Title, f.Summary = fixCause, a.Problem+", and no timeout changes that"
 	case t.Margin != nil && t.Margin.Evicts && a.AboveLimit > 0 && causeEvictsNoOne(a):
 		f.Title, f.Summary = fixCause, "no timeout helps with it; another fault evicts healthy consumers"
-	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0 && a.Cause.Besides != "":
+	case t.Margin != nil && t.Margin.Evicts && a.Better != nil && a.Cause.Blame.HealthyEvictions == 0:
 		f.Title, f.Summary = fixCause, "start with the Try option; another fault evicts healthy consumers"
+		if a.Cause.Besides == "" { // the search varies the timing
+			f.Summary = "start with the Try option; some runs also evict healthy consumers"
+		}
 	case t.Margin != nil && t.Margin.Evicts:
 		f.Title, f.Summary = "HEALTHY CONSUMERS EVICTED", "no reasonable setting prevents it; shorten the fault"
 		if a.ProbeKills {

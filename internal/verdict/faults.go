@@ -151,7 +151,7 @@ func (g *group) misleadingFigure(fault *harm.Fault) string {
 		return "The scenario's processing time also follows empty polls. If yours does not, use per-record."
 	case f == nil || g.worstOutage(fault).Partitions == 0:
 	case fault.Kind == answer.TopicChange && x.Case().Unwatched && g.Records != nil:
-		return "The lag omits partitions that were never read."
+		return "The lag omits new partitions until they are assigned."
 	case fault.Kind == answer.SlowCallback && fetchesInCallback(&f.Plan):
 		return "The downtime is an upper bound: franz-go keeps fetching the partitions that stay."
 	}

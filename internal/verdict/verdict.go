@@ -318,17 +318,19 @@ func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
 	g.noteTrigger(a, advice)
 }
 
-// noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own. Without the scaling that triggers
-// the rebalances, a fault that prolongs them does little harm.
+// noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own, or as much while that one adds
+// rebalances. Without the scaling that triggers the rebalances, a fault that prolongs them does little harm.
 func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
 	lead := &a.Findings[0]
-	left, evictions := lead.Blame.Downtime, advice.Current.HealthyEvictions
+	left, evictions, flapsMore := lead.Blame.Downtime, advice.Current.HealthyEvictions, false
 	if a.Try >= 0 && advice.Options[a.Try].ID != answer.RaiseMinimum {
-		left, evictions = min(left, advice.Options[a.Try].Downtime), advice.Options[a.Try].HealthyEvictions
+		try := &advice.Options[a.Try]
+		left, evictions, flapsMore = min(left, try.Downtime), try.HealthyEvictions, 2*try.Rebalances > 3*advice.Current.Rebalances
 	}
 	i := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
 		endsScaling := o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize
-		return endsScaling && o.Effect == answer.Helps && 2*o.Downtime < left && o.HealthyEvictions <= evictions
+		outdoes := 2*o.Downtime < left || flapsMore && o.Downtime <= left
+		return endsScaling && o.Effect == answer.Helps && outdoes && o.HealthyEvictions <= evictions
 	})
 	// A batch that evicts its member does so after any backlog, so its own fix stays first.
 	if i < 0 || lead.Blame.Fault == answer.Scaling || a.Try >= 0 && lead.Blame.HealthyEvictions > 0 {

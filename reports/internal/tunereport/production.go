@@ -28,7 +28,7 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
-		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change pays off only from %s, so its safety was not tested.",
+		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change has to save %s, so its safety was not tested.",
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
 	}
 	if len(a.Incurable) > 0 {
