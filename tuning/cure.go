@@ -134,7 +134,8 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 				continue
 			}
 			a.Incurable = appendNew(a.Incurable, now.Name)
-			if check.Floor && 10*s.faults.Harm(ctx, now.Fault, now.Runs) < now.Runs {
+			harm := s.faults.Harm(ctx, now.Fault, now.Runs)
+			if check.Floor && 10*harm < now.Runs || check.Name == safety.WholeScenario && 5*harm < now.Runs {
 				a.Rare = append(a.Rare, now.Name)
 			}
 			for _, run := range s.faults.Sample(ctx, now.Fault, min(now.Runs, safety.ScreeningRuns)) {

@@ -31,6 +31,9 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 		all[nearest].Rebalances++
 		stillOpen := i+1 == len(d.Rebalances) && EndsInJoinPhase(d.Group)
 		all[nearest].Unfinished = stillOpen
+		if headline.Verdict == finding.BrokerError && d.restartsAfterFailedWrite(i) {
+			stopped[0] += r.Until.Sub(d.Rebalances[i-1].Until) * time.Duration(max(1, r.Members))
+		}
 		if !r.IsStartup() && !r.Lost && !r.Headless && r.At != logs.NoTime {
 			members := d.running(r)
 			if stillOpen && members <= 0 {
@@ -127,6 +130,17 @@ func (d *diagnoser) measure(all []finding.Incident, faults [][]incident.Fault) {
 			first.MaybeHealthy = max(first.MaybeHealthy, count(d.Faults, mayBePollTimeout))
 		}
 	}
+}
+
+// restartsAfterFailedWrite reports whether a rebalance refills a group that its members left just before, while writes failed.
+// It looks like a startup, but the group has consumed nothing since the previous one.
+func (d *diagnoser) restartsAfterFailedWrite(i int) bool {
+	r, writes := &d.Rebalances[i], d.cause(incident.StoreErrors)
+	if i == 0 || !r.IsStartup() || writes == nil || writes.Since == logs.NoTime || r.At < writes.Since {
+		return false
+	}
+	emptied := d.Rebalances[i-1].Until
+	return emptied != logs.NoTime && r.Until > r.At && r.At.Sub(emptied) < aftermath
 }
 
 // furtherTimes counts the times at which faults happened, after the first. Faults within a second of each other are one event.

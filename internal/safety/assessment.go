@@ -34,7 +34,7 @@ type Assessment struct {
 	Ranges       []Range  // with the other chosen settings
 	Cured        []string // faults that evict healthy members only with the current settings
 	Incurable    []string // faults that do so with every reasonable setting
-	Rare         []string // those of Incurable that do so in under a tenth of the runs
+	Rare         []string // those of Incurable that do so in under a tenth of the runs, or a fifth of the script's
 	Fatal        string   // the first fatal error in those faults; "" if they only evict
 	OnlyErrors   bool     // the first of Cured causes fatal errors, and no evictions
 	OnlyOverruns bool     // the same, for poll timeouts of static members that were not evicted
