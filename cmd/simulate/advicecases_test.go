@@ -56,7 +56,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 			"a small gain under every fault does not hide a cure for the likeliest",
 			"static = true\nboot = \"10s\"\npod = { kind = \"statefulset\", scheduling = \"50s\" }",
 			`{ at = "2m", do = "rollout", who = "app", kind = "statefulset" }`,
-			"reproduce", `B\) dynamic membership.*rebalances\. Check The logs cannot decide.*history\. If so, B \(Streams must also leave on close\)\.`,
+			"reproduce", `B\) dynamic membership.*rebalances\. Check The logs cannot decide.*history\. If so, restart static [^,]*, or B \(Streams must also leave on close\)\.`,
 		},
 		{
 			"a longer poll interval is only for slow work", "config.max.poll.interval.ms = 60000", hang,
@@ -104,7 +104,7 @@ autoscaler = { min = 4, max = 8, stabilization = "0s", demand = [
 		},
 		{"a broker log cannot show lag", `per-record = "200ms"`, "", "analyze", `^NO PROBLEM FOUND.*whether its consumers keep up`},
 		{"a longer session needs a longer probe", probed, longPause, "run", `failureThreshold too.*session.timeout.ms=1m30s.*liveness.failures=9`},
-		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 0 errors`},
+		{"a longer session needs a longer probe, in lint", probed, longPause, "lint", `also needs a failureThreshold of 9 app.toml:1:1: note`},
 		{"a longer session needs a longer probe, in tune", probed, longPause, "tune", `=90000.*failureThreshold: 9.*21s \(probe\) 1m21s \(probe\)`},
 		{"a probe that ends short pauses, in tune", "pod.liveness = {}", strings.Replace(longPause, "50s", "33s", 1), "tune", `failureThreshold: 6`},
 		{"an early probe ranks by its harm", kip848 + slowBoot, lateRollout, "run", `^DOWNTIME.*during boot.*Fix [^.]*add a readiness probe`},
@@ -377,7 +377,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{"a killed broker has a fix", `client = "sarama"`, killedBroker, "reproduce", `No consumer setting helps. Instead, check for stopped`},
 		{
 			"lint does not wait for a callback that hangs", kip848, `{ at = "1m", do = "slow-revoke", who = "app-2", for = "7m" }`,
-			"lint", `Fix: move slow work out of the rebalance callbacks \d`,
+			"lint", `Fix: move slow work out of the rebalance callbacks app.toml:1:1: note`,
 		},
 		{
 			"a hang beside a worse fault", "config.max.poll.interval.ms = 60000",
@@ -465,7 +465,7 @@ autoscaler = { min = 4, max = 10, stabilization = "0s", demand = [
 		{"no full stop for a crash loop, in tune", crashingPods, oneKeepsDying, "tune", `^FIX THE CAUSE.* Current Safe range `},
 		{
 			"no longer session for a static KIP-848 restart", kip848 + "static = true", `{ at = "2m", do = "restart", who = "app-2", down = "50s" }`,
-			"lint", `Fix: restart sooner, or remove group.instance.id 0 errors`,
+			"lint", `Fix: restart sooner, or remove group.instance.id app.toml:1:1: note`,
 		},
 		{
 			"several slow members and no load", "per-record = \"200ms\"\nconfig = { enable.auto.commit = false, max.poll.records = 200 }",

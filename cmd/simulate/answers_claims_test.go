@@ -87,10 +87,10 @@ func TestLintPutsRepeatedCrashesBeforeALongerSession(t *testing.T) {
 // kafka-go leaves after each failed write, so the rebalances of that outage look like startups.
 func TestAnOutageFromFailedWritesOutranksAShorterOne(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for length, headline := range map[string]string{"3m": "BROKER ERROR:", "5m": "BROKER ERROR:", "40s": "EVICTION:"} {
+	for length, headline := range map[string]string{"3m": "BROKER ERROR:", "5m": "BROKER ERROR:", "50s": "EVICTION:"} {
 		saveLog(t, underLoad(40)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false),
 			eventAt("6m", "rolling-restart", `who = "app"`, "graceful = false", `down = "4s"`, `gap = "20s"`)+
-				eventAt("24m", "slow-append", `append = "8s"`, `for = "`+length+`"`)+eventAt("24m10s", "scale", `who = "app"`, "to = 5"))
+				eventAt("24m", "slow-append", `append = "8s"`, `for = "`+length+`"`)+eventAt("24m30s", "scale", `who = "app"`, "to = 5"))
 		wantAll(t, screenOf(t, "analyze", "server.log"), headline, "offsets")
 	}
 }

@@ -38,7 +38,7 @@ func TestACureLeavesAMoreTolerantFleetAlone(t *testing.T) {
 			wantAll(t, options, "fleet.app.config."+key)
 			wantNone(t, options, "fleet.peer.config."+key)
 			screen := screenOf(t, "tune", "app.toml")
-			wantAll(t, screen, "No more healthy evictions", " of app:")
+			wantAll(t, strings.ToLower(screen), "no more healthy evictions", " of app:")
 			wantNone(t, screen, " of peer:")
 		})
 	}

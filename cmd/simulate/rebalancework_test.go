@@ -31,7 +31,7 @@ func TestFaultsThatMeetARebalance(t *testing.T) {
 		{"the leader expires", java, slowAssignor("55s"), analyze, `leader's assignment.*confirm it slow assignor.*CPU throttling (Also|Routine)`},
 		{"the leader expires", java, slowAssignor("55s"), reproduce, `^REPRODUCED: slow assignor.*If slow.*speed up the assignor`},
 		{"the leader expires", java, slowAssignor("55s"), run, `The next rebalance waited for app-\d again`},
-		{"the leader expires", java, slowAssignor("55s"), lint, `speed up the assignor\. With a longer session timeout, the whole group waits for it 0 errors`},
+		{"the leader expires", java, slowAssignor("55s"), lint, `speed up the assignor\. With a longer session timeout, the whole group waits for it app.toml:1:1: note`},
 		{"the leader expires", java, slowAssignor("55s"), tune, `session.timeout.ms 45s 45s`},
 		{
 			"a second join ends the wait", java, slowAssignor("55s") + eventAt("3609s", "scale", `who = "app"`, "to = 6"), analyze,

@@ -115,5 +115,5 @@ func TestEvictionsOfALesserFaultDoNotRankTheFixesForADeployment(t *testing.T) {
 		fleetOf("java", 6, "50s", true)+"\nper-record = \"1ms\"\nconfig.session.timeout.ms = 30000",
 		rolloutOf("statefulset")+eventAt("24m", "pause", `who = ["app-1", "app-2"]`, `for = "50s"`))
 	wantAll(t, flatOutput("run", "app.toml"), "--set-b fleet.app.static=false")
-	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml", "--assume", "deployment"), "Try A Dynamic membership")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "r.toml", "--assume", "deployment"), "A) dynamic membership", "Try A Remove group.instance.id")
 }
