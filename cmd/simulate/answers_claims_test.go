@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -93,4 +94,17 @@ func TestAnOutageFromFailedWritesOutranksAShorterOne(t *testing.T) {
 				eventAt("24m", "slow-append", `append = "8s"`, `for = "`+length+`"`)+eventAt("24m30s", "scale", `who = "app"`, "to = 5"))
 		wantAll(t, screenOf(t, "analyze", "server.log"), headline, "offsets")
 	}
+}
+
+func TestASecondFaultThatBlocksARebalanceKeepsItsShare(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(35), fleetOf("librdkafka", 5, "2s", false),
+		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "60s"`)+
+			eventAt("21m", "slow-revoke", `who = "app-1"`, `for = "150s"`)+eventAt("22m", "scale", `who = "app"`, "to = 6"))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "(stuck 6 times, 5 from this cause)")
+	if !regexp.MustCompile(`slow callback \((app-1\): rebalance stuck|[\d.]+ partition-minutes)`).MatchString(screen) {
+		t.Errorf("the callback has no figure in\n%s", screen)
+	}
+	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "the other eviction")
 }

@@ -253,8 +253,13 @@ func outlastsSessions(r *reproduce.Reproduction) bool {
 
 // omitsHealthyEviction reports whether the only tested run evicts no healthy consumer, although a lesser cause may have.
 func omitsHealthyEviction(r *reproduce.Reproduction) bool {
-	mayBeHealthy := func(c reproduce.Cause) bool { return slices.Contains(c.Faults, incident.FaultNetwork) }
-	onlyExits := len(r.Current) == 1 && r.Current[0].Fault == incident.FaultRestart && r.Current[0].HealthyEvictions == 0
+	mayBeHealthy := func(c reproduce.Cause) bool {
+		return slices.Contains(c.Faults, incident.FaultRestart) && slices.Contains(c.Faults, incident.FaultNetwork)
+	}
+	allRestarts := func(h reproduce.Hypothesis) bool {
+		return h.Fits && slices.Equal(h.Faults, []incident.FaultKind{incident.FaultRestart})
+	}
+	onlyExits := len(r.Current) == 1 && r.Current[0].HealthyEvictions == 0 && slices.ContainsFunc(r.Hypotheses, allRestarts)
 	return onlyExits && r.Assumed == "" && len(r.Causes) > 1 && slices.ContainsFunc(r.Causes[1:], mayBeHealthy)
 }
 

@@ -88,7 +88,9 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if w.Open {
 		f.Summary += notRecovered
 	}
-	if n := len(g.Stuck); n > 1 {
+	if n := len(g.Stuck); n > 1 && slices.ContainsFunc(g.faults, func(o *harm.Fault) bool { return o != fault && len(o.Waits) > 0 }) {
+		f.Summary += fmt.Sprintf(" (stuck %d times, %d from this cause)", n, len(fault.Waits))
+	} else if n > 1 {
 		f.Summary += fmt.Sprintf(" (stuck %d times)", n)
 	}
 	stuck := *w.Stuck

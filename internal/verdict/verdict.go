@@ -252,7 +252,7 @@ func otherFaults(findings []answer.Finding) string {
 			continue
 		}
 		fault, name := f.Blame.Fault.Name(), phrase.BlameWords(f.Blame)
-		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && f.Blame.Downtime > 2*lead.Downtime {
+		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime {
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
 		}
 		if !slices.ContainsFunc(names, func(listed string) bool { return strings.HasPrefix(listed+" (", fault+" (") }) {
