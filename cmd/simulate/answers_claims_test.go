@@ -108,3 +108,15 @@ func TestASecondFaultThatBlocksARebalanceKeepsItsShare(t *testing.T) {
 	}
 	wantNone(t, screenOf(t, "reproduce", "server.log", "-o", "incident.toml"), "the other eviction")
 }
+
+func TestALesserFailoverKeepsItsCaveatAboutCommits(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for client, check := range map[string]func(*testing.T, string, ...string){"streams": wantAll, "spring": wantAll, "java": wantNone} {
+		saveApp(t, underLoad(30)+"\nbrokers = { count = 3, load = \"70s\" }", fleetOf(client, 4, "0s", false),
+			eventAt("5m", "broker-restart", `broker = "coordinator(app)"`, `down = "5m"`, "graceful = false")+
+				eventAt("20m", "pause", `who = "app-2"`, `for = "55s"`))
+		screen := screenOf(t, "run", "app.toml", "--no-verify")
+		wantAll(t, screen, "Also coordinator failover: no coordinator for 1m")
+		check(t, screen, "the downtime omits waits for a synchronous commit")
+	}
+}

@@ -133,6 +133,9 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
 	} else if w.State == wire.Dead && w.Stopped < w.For()/10 {
 		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.", g.blockedCommits())
+		if g.blockedCommits() != "" { // beside another fault, only this is shown
+			f.Brief += " (the downtime omits waits for a synchronous commit)"
+		}
 	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 && g.onlyEagerJava() {
 		f.Cause = append(f.Cause, "Real eager consumers fetch nothing meanwhile, so the downtime is understated.")
 	}
