@@ -1,0 +1,156 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"simulate/internal/answer"
+	"simulate/internal/impact"
+	"simulate/internal/runner"
+)
+
+// weigh withdraws the fixes that the simulated options reject, and picks the option to try for the verdict's fault.
+func (g *group) weigh(a *answer.Group, advice *runner.GroupAdvice) {
+	for i := range a.Findings {
+		f := &a.Findings[i]
+		f.Fixes = slices.DeleteFunc(f.Fixes, func(fix answer.Fix) bool {
+			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool {
+				// A change to the application removes the fault itself, even if its gain varies with the timing.
+				actsOnFault := !o.Setting || o.ID == answer.LowerTasksDelay // that delay is the outage
+				removesFault := o.Removal || actsOnFault && o.Effect == answer.Unreliable && 2*o.Downtime < advice.Current.Downtime
+				return o.ID == fix.ID && !removesFault && !o.Effect.Gains()
+			})
+		})
+	}
+	lead := &a.Findings[0]
+	if lead.Blame == nil {
+		return
+	}
+	a.Try = best(advice, lead, func(o runner.Option) bool {
+		// Separate groups spare the other application without changing it.
+		needless := lead.Advises(answer.SeparateGroups) && (o.ID == answer.Cooperative || o.ID == answer.Static)
+		return o.Effect == answer.Helps && !needless
+	})
+	if a.Next = a.Try; a.Try < 0 {
+		a.Next = best(advice, lead, func(o runner.Option) bool {
+			spares := o.HealthyEvictions < advice.Current.HealthyEvictions || o.Failures < advice.Current.Failures
+			prolongsHang := lead.Blame.Fault == answer.Stall && o.ID == answer.RaisePoll
+			delaysFailover := o.ID == answer.RaiseSession && !lead.Advises(o.ID) && o.Downtime > 3*advice.Current.Downtime
+			return o.Effect == answer.TradeOff && spares && !prolongsHang && !delaysFailover
+		})
+		// A trade-off that adds downtime is a worse next step than the cure of another fault.
+		halves := func(o runner.Option) bool {
+			return o.Effect == answer.Helps && !o.Removal && 2*o.Downtime < advice.Current.Downtime
+		}
+		if i := slices.IndexFunc(advice.Options, halves); i >= 0 && a.Next >= 0 && advice.Options[a.Next].Downtime > advice.Current.Downtime {
+			a.Next = i
+		}
+	} else {
+		// Beside an option that costs nothing, a trade-off is no advice. The table still has it.
+		lead.Fixes = slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool {
+			return slices.ContainsFunc(advice.Options, func(o runner.Option) bool { return o.ID == fix.ID && o.Effect == answer.TradeOff })
+		})
+		id := advice.Options[a.Try].ID
+		if !lead.Advises(id) {
+			lead.Fixes = append(lead.Fixes, g.fixes(nil, id)...)
+		}
+		if id != answer.Cooperative && len(lead.Fixes) > 1 && lead.Fixes[0].ID == answer.Cooperative {
+			lead.Fixes = slices.Concat(lead.Fixes[1:], lead.Fixes[:1]) // the option to try has outdone it
+		}
+	}
+	g.noteTrigger(a, advice)
+}
+
+// noteTrigger puts a fix for the autoscaler first if it gains far more than the verdict's own, or as much while that one adds
+// rebalances. Without the scaling that triggers the rebalances, a fault that prolongs them does little harm.
+func (g *group) noteTrigger(a *answer.Group, advice *runner.GroupAdvice) {
+	lead := &a.Findings[0]
+	left, evictions, flapsMore := lead.Blame.Downtime, advice.Current.HealthyEvictions, false
+	if a.Try >= 0 && advice.Options[a.Try].ID != answer.RaiseMinimum {
+		try := &advice.Options[a.Try]
+		left, evictions, flapsMore = min(left, try.Downtime), try.HealthyEvictions, 2*try.Rebalances > 3*advice.Current.Rebalances
+	}
+	i := slices.IndexFunc(advice.Options, func(o runner.Option) bool {
+		endsScaling := o.ID == answer.RaiseMinimum || o.ID == answer.Stabilize
+		outdoes := 2*o.Downtime < left || flapsMore && o.Downtime <= left
+		return endsScaling && o.Effect == answer.Helps && outdoes && o.HealthyEvictions <= evictions
+	})
+	// A batch that evicts its member does so after any backlog, so its own fix stays first.
+	if i < 0 || lead.Blame.Fault == answer.Scaling || a.Try >= 0 && lead.Blame.HealthyEvictions > 0 {
+		return
+	}
+	id := advice.Options[i].ID
+	if lead.Title == downtimeTitle { // the fixes for both faults need the room of the details
+		lead.Cause = lead.Cause[:min(1, len(lead.Cause))]
+	}
+	lead.Cause = slices.Insert(lead.Cause, 0, "The autoscaler triggers rebalances, and another fault prolongs them.")
+	lead.Fixes = append(g.fixes(nil, id), slices.DeleteFunc(lead.Fixes, func(fix answer.Fix) bool { return fix.ID == id })...)
+	a.Try, a.Next = i, i
+}
+
+// relate compares each option with the verdict's fault, which may be nil, and with the option to try.
+func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []answer.Option) {
+	advised := advice.Current.Downtime
+	if try >= 0 {
+		advised = advice.Options[try].Downtime
+	}
+	for i, o := range advice.Options {
+		forOther := i != try && len(o.Faults) > 0 && (blame == nil || !blame.IsAmong(o.Faults))
+		halvesHarm := blame != nil && 2*o.Downtime < blame.Downtime
+		other := forOther && !halvesHarm
+		competes := try >= 0 || forOther && o.Effect == answer.Helps
+		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
+		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
+	}
+	return all
+}
+
+// best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that skip no
+// records and leave the fewest evictions, or only those of other faults, it takes the first in the catalogue's order that has
+// at least half of the greatest gain.
+func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
+	var helpful []int // by ascending downtime
+	for i, o := range a.Options {
+		if helps(o) && !o.Removal && f.Blame.IsAmong(o.Faults) {
+			helpful = append(helpful, i)
+		}
+	}
+	if len(helpful) == 0 {
+		return -1
+	}
+	top := slices.MinFunc(helpful, func(i, j int) int {
+		x, y, evictions := &a.Options[i], &a.Options[j], 0
+		if !f.Blame.OnlyDowntimeCounts() {
+			evictions = x.HealthyEvictions - y.HealthyEvictions
+		}
+		return cmp.Or(cmp.Compare(min(1, x.Skipped), min(1, y.Skipped)), evictions,
+			impact.Material(y.Downtime.Seconds(), x.Downtime.Seconds(), 1),
+			len(x.Changes)-len(y.Changes))
+	})
+	gain := func(i int) time.Duration {
+		if impact.Material(a.Current.Downtime.Seconds(), a.Options[i].Downtime.Seconds(), 0) >= 0 {
+			return 0
+		}
+		return a.Current.Downtime - a.Options[i].Downtime
+	}
+	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
+	var ranked []int
+	for _, fix := range f.Fixes {
+		for _, i := range helpful {
+			o := &a.Options[i]
+			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
+			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) {
+				ranked = append(ranked, i)
+			}
+		}
+	}
+	ranked = append(ranked, top, top)
+	// A new assignor only softens a fault, and has the hardest rollout.
+	first, second := ranked[0], ranked[1]
+	outdone := 2*a.Options[first].Downtime > 3*a.Options[second].Downtime && 5*gain(first) < 4*gain(second)
+	if a.Options[first].ID == answer.Cooperative && outdone {
+		return second
+	}
+	return first
+}
