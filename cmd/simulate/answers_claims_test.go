@@ -120,3 +120,19 @@ func TestALesserFailoverKeepsItsCaveatAboutCommits(t *testing.T) {
 		check(t, screen, "the downtime omits waits for a synchronous commit")
 	}
 }
+
+func TestAnOOMKillDoesNotExplainADeploymentWithoutClose(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(45), fleetOf("kafka-go", 5, "go", false)+"\npod.kind = \"deployment\"",
+		eventAt("5m", "rolling-restart", `who = "app"`, "graceful = false", `down = "5s"`, `gap = "40s"`)+
+			eventAt("22m", "kill", `who = "app-2"`, `every = "3m"`, "times = 5", `cause = "out-of-memory"`))
+	wantAll(t, screenOf(t, "run", "app.toml"), "caused 5 of the 10 exits", "Find what fills the memory", "call Reader.Close on SIGTERM")
+}
+
+func TestALongerSessionThatDodgesAHangDoesNotHideIt(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(45), fleetOf("java-2.8", 6, "0s", false)+"\nconfig.max.poll.interval.ms = 600000",
+		eventAt("4m", "pause", `who = "app-2"`, `for = "25s"`, `every = "9m"`, "times = 4")+eventAt("20m", "stall", `who = "app-5"`, `for = "2h"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Cause Stall (app-5)", "session.timeout.ms=45000")
+}

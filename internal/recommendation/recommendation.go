@@ -115,7 +115,9 @@ func leavesCause(t *tuning.Tune, a *safety.Assessment) bool {
 	forOtherFault := hasSeriousCause(a) && keepsEvictions && !a.Relaxed && !a.OnlyErrors && !a.OnlyOverruns
 	slowCallback := hasSeriousCause(a) && a.Cause.Blame.Fault == answer.SlowCallback // it stops partitions under any settings
 	sharesGroup := a.Cause.Advises(answer.SeparateGroups) && (a.Applies(answer.Static) || a.Applies(answer.Cooperative))
-	return keepsDowntime && (a.IsMinor() || forOtherFault) || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
+	// A longer session only avoids the rebalance that another fault happened to start during the stall.
+	dodgesStall := a.Cause.Blame.BlockingStall() && a.Cause.Besides != "" && a.Applies(answer.RaiseSession)
+	return keepsDowntime && (a.IsMinor() || forOtherFault) || dodgesStall || slowCallback || sharesGroup || a.Cause.Problem() == string(answer.CrashLoop)
 }
 
 // mayShortenSession reports whether only a measurement is missing to advise a shorter session timeout.

@@ -38,7 +38,11 @@ func (b *Bench) explain(r *Result, before, after []impact.Impact, reason string)
 	case r.Effect == answer.TradeOff && 2*is.Redelivered+fewRecords < was.Redelivered:
 		notes = append(notes, "It avoids most redelivered records.")
 	case r.Effect.Gains() && r.Shown != nil && slices.Contains(r.Faults, answer.ListenerError) && keepsLag(was, is):
-		notes = append(notes, "Records still wait for the failing listener, so most of the lag remains.")
+		lag := "most of the lag remains"
+		if impact.PeakLag.Value(is) > 1.25*impact.PeakLag.Value(was) {
+			lag = "the peak lag rises"
+		}
+		notes = append(notes, "Records still wait for the failing listener, so "+lag+".")
 	case r.Effect == answer.Helps && r.Shown != nil && b.keepsDowntime(before[:1], after[:1]) && savesDowntime:
 		notes = append(notes, "Its downtime falls only with other seeds and timing.")
 	case r.Effect.Gains() && !savesDowntime && impact.Trend(before, after, impact.Probed) < 0 && was.HealthyEvictions == 0:

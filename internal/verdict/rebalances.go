@@ -125,7 +125,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if g.subject(fault).Case().Renamed {
 		f.Cause = append(f.Cause, g.staleMember(fault))
 	}
-	if w.State == wire.CompletingRebalance && !w.Open && w.Freed.Member != blocker.Member && w.Of.Who == blocker.Who && w.Of.Until > w.Until {
+	stillBusy := w.Of.Who == blocker.Who && w.Of.Until > w.Until && !trace.IsDead(blocker.Because)
+	if w.State == wire.CompletingRebalance && !w.Open && w.Freed.Member != blocker.Member && stillBusy {
 		f.Cause = append(f.Cause, "The next rebalance waited for "+textfmt.Short(w.Of.Who)+" again.")
 	}
 	f.Cause = append(f.Cause, g.failedWrites(fault))

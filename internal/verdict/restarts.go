@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"simulate/internal/remedy"
 	"simulate/internal/textfmt"
 	"simulate/sim/metrics"
+	"simulate/sim/scenario"
 	"simulate/sim/wire"
 )
 
@@ -117,10 +119,29 @@ func (g *group) crashLoop(fault *harm.Fault) *answer.Finding {
 		others := slices.DeleteFunc(g.fixesFor(fault), func(id answer.FixID) bool { return id == answer.FindCrash })
 		f.Fixes = g.fixes(fault, slices.Insert(others, 0, answer.FindCrash)...)
 	}
+	if byDeployment, all := rollingExits(fault); byDeployment > 0 && byDeployment < all {
+		f.Cause = append(f.Cause, fmt.Sprintf("A rolling restart without LeaveGroup caused %d of the %d exits.", byDeployment, all))
+		if f.Fixes == nil {
+			f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
+		}
+		if len(f.Fixes) > 0 { // a full screen shows only the first fix
+			f.Fixes[0].Change += ". For the rolling restart, " + answer.Clause(g.subject(fault).Client(), answer.CloseOnExit)
+		}
+	}
 	if fleet := g.subject(fault).Fleet(); fault.Kind == answer.CrashLoop && fleet != nil && fleet.Pod != nil {
 		f.Cause = append(f.Cause, "The scenario restarts it after a fixed delay, without the kubelet's back-off.")
 	}
 	return f
+}
+
+// rollingExits counts the exits of a fault, and those that belong to a deployment. They need another fix than crashes.
+func rollingExits(fault *harm.Fault) (byDeployment, all int) {
+	for _, o := range fault.Occurrences {
+		if o.Verb == string(scenario.RollingRestart) {
+			byDeployment++
+		}
+	}
+	return byDeployment, len(fault.Occurrences)
 }
 
 // refusedAfterCrashes reports whether all fatal errors of a crash are of new processes whose old member had not expired.
