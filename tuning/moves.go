@@ -77,6 +77,8 @@ func (s *Search) onlyForScript(ctx context.Context, was, will *scenario.Scenario
 		return "needs a full stop, which pays off only if the crashes go on. If they do, give them a rate (per-day)"
 	case s.cause != nil && s.cause.Advises(answer.RaiseGrace) && safety.ForRollout(was, will) == safety.ForFullStop:
 		return "needs a full stop, and pods would still be killed before they leave. Fix that first, then tune again"
+	case s.blames(answer.CrashLoop) && s.blamedFleet(was).Pod != nil && !s.blamedFleet(was).Static && s.blamedFleet(will).Static:
+		return remedy.NeedsQuickRestarts
 	case s.faults.NeedsOverlap(ctx, was, will, s.group()):
 		return "gains only while the events overlap, and adds downtime otherwise. To weigh that, give them rates (per-day)"
 	}

@@ -136,3 +136,22 @@ func TestALongerSessionThatDodgesAHangDoesNotHideIt(t *testing.T) {
 		eventAt("4m", "pause", `who = "app-2"`, `for = "25s"`, `every = "9m"`, "times = 4")+eventAt("20m", "stall", `who = "app-5"`, `for = "2h"`))
 	wantAll(t, screenOf(t, "tune", "app.toml"), "FIX THE CAUSE", "Cause Stall (app-5)", "session.timeout.ms=45000")
 }
+
+func TestAScaleUpAfterACoordinatorMoveHasItsOwnTime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, client := range []string{"franz-go", "java"} {
+		saveLog(t, underLoad(45)+"\nbrokers.count = 3", fleetOf(client, 6, "0s", false),
+			eventAt("19m", "broker-restart", `broker = "coordinator(app)"`, `down = "90s"`)+eventAt("33m", "scale", `who = "app"`, "to = 8"))
+		wantAll(t, strings.ToLower(screenOf(t, "analyze", "server.log")), "scale-up (00:33:00)", "coordinator move (00:19:00)")
+	}
+}
+
+func TestStaticMembershipIsNoAdviceForAPodInAScriptedCrashLoop(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(25), fleetOf("sarama", 5, "go", false)+"\npod.kind = \"statefulset\"",
+		eventAt("6m", "crash-loop", `who = "app-3"`, `up = "40s"`, `until = "21m"`))
+	screen := screenOf(t, "run", "app.toml")
+	wantAll(t, screen, "back-off soon outlasts the session timeout")
+	wantNone(t, screen, "static=true")
+	wantNone(t, screenOf(t, "tune", "app.toml"), "InstanceId")
+}

@@ -241,6 +241,8 @@ func (d *diagnoser) timeOf(f *finding.Finding) logs.Instant {
 		return d.Rebalances[1].At
 	case !f.Verdict.Problem() && hasFirstEpoch(d.Group):
 		return d.firstLateJoin()
+	case !f.Verdict.Problem() && len(d.Rebalances) > 0: // the episode can begin with an earlier coordinator move
+		return d.Rebalances[0].At
 	}
 	return logs.NoTime
 }

@@ -405,6 +405,9 @@ func startsAgain(s *scenario.Scenario, fleets []*scenario.Fleet, ended *scenario
 	})
 }
 
+// NeedsQuickRestarts says why a scripted crash loop cannot decide on static membership for pods.
+const NeedsQuickRestarts = "helps only with the scenario's fixed restart delay. The kubelet's back-off soon outlasts the session timeout"
+
 // static proposes static membership, with a session timeout that outlasts a restart.
 func (z *sizer) static() Proposal {
 	needed := answer.Covering(max(z.Subject.Fault.Longest(), z.Restart, coldStart), z.fleet.Plan.Config.HeartbeatInterval)
@@ -414,6 +417,9 @@ func (z *sizer) static() Proposal {
 	p := Proposal{Title: "static membership", size: needed}
 	if needed > z.Session.Value && !z.fleet.Plan.Config.ConsumerProtocol {
 		p.Title += ", " + Span(needed) + " session"
+	}
+	if z.fleet.Pod != nil && z.Subject.Fault.Kind == answer.CrashLoop {
+		p.Undecided = "It " + NeedsQuickRestarts + "."
 	}
 	if !z.Fault.Planned() {
 		p.Cost = "In a deployment, each member's partitions then wait for its restart."
