@@ -32,6 +32,27 @@ func TestSaramaClosesWhileItsCommitsTimeOut(t *testing.T) {
 	}
 }
 
+// Every client gives up its last commit after some time, so no shutdown may last as long as the brokers' fault.
+func TestAShutdownDoesNotWaitForTheWritesToRecover(t *testing.T) {
+	t.Chdir(t.TempDir())
+	faults := []string{
+		writesTimeOut(420),
+		eventAt("2m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "7m"`),
+		eventAt("2m", "fail-append", `error = "NOT_LEADER_OR_FOLLOWER"`, `for = "7m"`),
+	}
+	const oneLeft = "[[expect]]\nthat = \"members(app) <= 1\"\nat = \"8m\"\n"
+	for _, client := range []string{"java", "librdkafka", "franz-go", "sarama", "kafkajs", "kafka-python", "kafka-go", "aiokafka"} {
+		for i, fault := range faults[:testenv.Scale(1, len(faults))] {
+			events := fault + eventAt("3m", "stop", `who = "app-2"`) + oneLeft
+			saveApp(t, "kafka = \"3\"\n"+loadedCluster("20/s"), fleetOf(client, 2, "0s", false), events)
+
+			if screen, err := simulate("check", "app.toml"); err != nil {
+				t.Errorf("%s, fault %d: %s", client, i, screen)
+			}
+		}
+	}
+}
+
 func TestReproduceRepeatsWritesThatTimeOut(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for seed := range testenv.Scale[uint64](2, 8) {

@@ -96,7 +96,9 @@ func (p *sarama) commitAnswered(caller saramaCaller, sent core.PendingRequest, e
 	if err != wire.None {
 		p.CommitLost()
 	}
-	if err == wire.CoordinatorNotAvailable {
+	// Kafka 3 answers a slow write with REQUEST_TIMED_OUT, by when the next commit is due.
+	took := p.Plan.Config.RequestTimeout - sent.Deadline.Sub(p.Now)
+	if err == wire.CoordinatorNotAvailable || err == wire.RequestTimedOut && took >= p.Plan.Config.AutoCommitInterval {
 		o.failed = p.Now
 	}
 	switch err {
