@@ -13,8 +13,8 @@ import (
 	"simulate/sim/scenario"
 )
 
-// answerMigration holds a migration to the rules of any other change.
-func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario) (migrate bool, why string) {
+// answerMigration holds a migration to the rules of any other change. A smooth one needs only a rolling restart.
+func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenario.Scenario, smooth bool) (migrate bool, why string) {
 	before := safety.Checks(classic, s.group())
 	for i, check := range safety.Checks(consumer, s.group()) {
 		if s.faults.Worse(ctx, before[i].Fault, check.Fault, check.Runs) {
@@ -31,6 +31,7 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		unit += sessionClause(classic, consumer, s.group())
 	}
 	redelivers := s.report.Outcome == Recommended && s.report.Production != nil && s.report.Production.Redelivered > 0
+	stopsGroup := safety.ForRollout(s.present.cell.Loaded.Scenario, classic) == safety.ForFullStop
 	unclear := cautious(g).Low <= 0 && cautious(g).High >= 0 || math.Abs(g.Expected) < 0.05
 	switch {
 	case worth && s.cause != nil && s.cause.Besides == "" && safety.OnlyCrashes(classic, s.group(), s.cause.Blame.Fault):
@@ -51,6 +52,8 @@ func (s *Search) answerMigration(ctx context.Context, classic, consumer *scenari
 		return false, "No, until you measure " + g.Guess.What + ": as assumed, it has " + amount + " less downtime" + unit + "."
 	case redelivers && g.Expected > -g.Needs && s.faults.AddedRedeliveries(ctx, consumer, classic, s.group()) > 0:
 		return false, "Only to avoid the redeliveries: its downtime is close to that of the recommendation."
+	case smooth && stopsGroup && g.Expected > -g.Needs:
+		return false, "Only to avoid the full stop: its downtime is close to that of the recommendation."
 	case unclear && s.report.Outcome == Recommended:
 		return false, "No: its downtime is about that of the recommendation."
 	case unclear:

@@ -156,7 +156,7 @@ func (s *Search) compareConsumer(ctx context.Context, c *ProtocolComparison, row
 		}
 	}
 	c.Migration = s.migrationCost(ctx)
-	c.Migrate, c.Answer = s.answerMigration(ctx, classic, consumer)
+	c.Migrate, c.Answer = s.answerMigration(ctx, classic, consumer, c.Migration.Problem == "")
 	return s.faultError()
 }
 

@@ -141,7 +141,11 @@ func aboutTimeouts(a *safety.Assessment) string {
 
 // keep returns the headline of a search that recommends no change. The most serious doubt comes first.
 func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
-	f, unknown := finding(answer.Warn, keepSettings, "no safe change is worth making"), assumedSettings(a)
+	noChange := "no safe change"
+	if t.Protocols != nil && t.Protocols.Migrate {
+		noChange = "apart from KIP-848, " + noChange
+	}
+	f, unknown := finding(answer.Warn, keepSettings, noChange+" is worth making"), assumedSettings(a)
 	switch {
 	case t.Margin != nil && t.Margin.FatalErrors:
 		return finding(answer.Warn, "CONSUMERS FAIL", "fatal errors occur, and no change is recommended")
@@ -189,7 +193,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	case unknown != "":
 		return finding(answer.Warn, "CONFIRM FIRST", "keep the current settings only if "+unknown+"; give the real value with --set")
 	case a.Cause != nil && len(a.Cause.Fixes) > 0 && a.Cause.Fixes[0].ID == answer.RestartSooner:
-		f.Summary = "a restart outlasts the session timeout, but no safe change helps enough"
+		f.Summary = "a restart outlasts the session timeout, but " + noChange + " helps enough"
 	case a.Better != nil:
 		if f.Summary = aboutTimeouts(a); a.Cause.Blame.Stale && mayShortenSession(a) {
 			f.Summary = "start with the Try option; " + measurePauses
@@ -200,7 +204,7 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			f.Title, f.Summary = fixCause, measurePauses
 		}
 	case a.Cause != nil:
-		f.Summary = "no safe change helps enough with this cause"
+		f.Summary = noChange + " helps enough with this cause"
 	case a.WaitsLongForCrashes:
 		f.Title, f.Summary = "MEASURE FIRST", "a shorter session timeout would shorten each crash, but the scenario has no pause to size it"
 	case len(a.Incurable) == 0 && a.Undecided == nil:
