@@ -224,6 +224,9 @@ func (d *draft) guessesRestart(l *life) bool {
 func (d *draft) placeStart(l *life) {
 	joined := d.story.joinedAt(l)
 	a := act{at: d.story.at(joined) - lead, do: scenario.Start, who: d.member(l.process), aims: joined, ends: -1}
+	if n := slices.Index(l.process.lives, l); n > 0 && l.process.lives[n-1].end == left { // a start before the stop would do nothing
+		a.at = max(a.at, min(d.story.at(l.process.lives[n-1].until), d.story.at(joined)))
+	}
 	d.placeConsumerStart(&a, l)
 	first := d.story.lives[slices.IndexFunc(d.story.lives, func(o *life) bool { return o.instance == l.instance })]
 	if l.instance != "" && first.process != l.process {

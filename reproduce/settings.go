@@ -371,12 +371,14 @@ func (s *story) startsEmpty(i int) bool {
 	return e.Generation == 0 || !slices.ContainsFunc(s.lives, func(l *life) bool { return !l.joins })
 }
 
-// joinsBetween returns when members were added in a join phase, from its beginning, but for the one that began it.
+// joinsBetween returns when members were added in a first join phase, from its beginning, but for the one that began it.
+// Kafka 3 logs only that a member got its ID, which can be just before the phase.
 func (s *story) joinsBetween(from, to int) []time.Duration {
 	var all []time.Duration
 	for _, l := range s.lives {
-		if i := s.joinedAt(l); l.joins && !l.pending && i >= from && i < to && l.id != s.events[from].Member {
-			all = append(all, s.at(i)-s.at(from))
+		i, endedBefore := s.joinedAt(l), l.until >= 0 && l.until < from
+		if l.joins && !l.pending && !endedBefore && i < to && l.id != s.events[from].Member {
+			all = append(all, max(0, s.at(i)-s.at(from)))
 		}
 	}
 	return all
