@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"simulate/incident"
+	"simulate/incident/logs"
 	"simulate/internal/answer"
 	"simulate/internal/impact"
 	"simulate/internal/remedy"
@@ -133,8 +134,7 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		if stallsImitateWaits && slices.Equal(p.Faults, []answer.Fault{answer.SlowBatch}) {
 			continue
 		}
-		// Its gain would depend on when the old pods stopped, which the log does not show.
-		if renamed := len(worst) > 0 && worst[0][0].Detail == incident.DetailRenamed; renamed && p.ID == answer.Cooperative {
+		if p.ID == answer.Cooperative && drafts[0].hidesExits() { // it gains only while those members still consume
 			continue
 		}
 		if cannotClose := hangs && len(drafts) == 1 || drafts[0].choices.busyLoop; cannotClose && p.ID == answer.CloseOnExit {
@@ -174,6 +174,27 @@ func tryFixes(ctx context.Context, drafts []*draft, routine bool) (current []Out
 		preferCooperative(fixes)
 	}
 	return current, fixes, nil
+}
+
+// hidesExits reports whether the log does not show when several processes stopped. That holds for the old pods of renamed
+// static members, and for members that exit while they wait for a long join phase, because their sessions start at its end.
+func (d *draft) hidesExits() bool {
+	const longWait = 20 * time.Second
+	s, hidden := d.story, 0
+	if len(s.ranked) > 0 && s.ranked[0][0].Detail == incident.DetailRenamed {
+		return true
+	}
+	for _, a := range d.acts {
+		if a.do != scenario.Kill || a.aims < 0 {
+			continue
+		}
+		if ended := s.before(a.aims, logs.Completing); ended >= 0 && a.at < s.at(ended) {
+			if began := s.before(ended, logs.Preparing); began >= 0 && a.at-s.at(began) >= longWait {
+				hidden += max(1, len(a.group))
+			}
+		}
+	}
+	return hidden > 1
 }
 
 // qualify returns the effect of a fix in view of what the scenario only assumes, which the judge does not know.

@@ -122,13 +122,13 @@ func TestAJoiningMemberIsNoBlocker(t *testing.T) {
 func TestRunSaysHowLongAStaticRestartTook(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, protocol := range []string{"", withKIP848} {
-		for boot, want := range map[string]string{"70s": `Members were away for up to 1m1\ds\.`, "10s": ""} {
+		for boot, want := range map[string]string{"70s": `deployment, members were away for up to 1m1\ds\.`, "10s": ""} {
 			fleet := fleetOf("librdkafka", 3, boot, true) + "\npod.kind = \"statefulset\"" + protocol
 			saveLog(t, halfHour, fleet, eventAt("5m", "rollout", `who = "app"`, `kind = "statefulset"`))
 
 			screen := screenOf(t, "run", "app.toml", "--no-verify")
 
-			if got := regexp.MustCompile(`Members were away for up to \w+\.`).FindString(screen); !regexp.MustCompile("^" + want + "$").MatchString(got) {
+			if got := regexp.MustCompile(`deployment, members were away for up to \w+\.`).FindString(screen); !regexp.MustCompile("^" + want + "$").MatchString(got) {
 				t.Errorf("boot %s%s: want %q in\n%s", boot, protocol, want, screen)
 			}
 		}

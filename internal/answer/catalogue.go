@@ -172,7 +172,7 @@ var (
 	RemovePause   = define("remove-pause", "Shorten the pauses ($pauses)", "")
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")
 	CallHeartbeat = define("call-heartbeat", "If the stall is slow work, await heartbeat() during it",
-		"If the handler does that already, set the stall to the longest time between two calls")
+		"If the handler does that already, shorten the scenario's stall to the longest time between two calls")
 	RemoveStall   = define("remove-stall", "Find what blocks $loop, and put a timeout on it", "")
 	FastAssignor  = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
 	GentleBrokers = define("gentle-brokers",

@@ -68,7 +68,8 @@ func rows(r *reproduce.Reproduction, a *answer.Incident) (all []answer.TestedFix
 	for n, f := range r.Fixes {
 		row := answer.TestedFix{Effect: effect(&f)}
 		// The logs do not show the pauses that a shorter session would evict. Only an advised fix has a note about that.
-		advised := n == a.Try || slices.ContainsFunc(a.Candidates, func(c answer.Candidate) bool { return c.Best == n })
+		isBest := func(c answer.Candidate) bool { return c.Best == n }
+		advised := n == a.Try || a.Try < 0 && len(r.Current) > 1 && slices.ContainsFunc(a.Candidates, isBest)
 		if f.ID == string(answer.LowerSession) && f.Effect == reproduce.Helps && !advised {
 			row.Effect = answer.Undecided.Label()
 		}

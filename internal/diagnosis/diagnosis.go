@@ -82,7 +82,8 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 	f, missing := &worst.Findings[0], worst.Group.Missing
 	unconfirmed := slices.ContainsFunc(g.Causes, func(c incident.Cause) bool { return c.Possible })
 	replaced := func(f incident.Fault) bool { return f.Symptom == incident.SymptomReplaced && f.At == f.Until }
-	onlyLacksStartup := slices.Equal(missing, []string{faultdetail.EarlierLines}) // as almost every log does
+	unusual := func(lack string) bool { return lack != faultdetail.EarlierLines && lack != faultdetail.DebugLog }
+	lacksTheUsual := len(missing) > 0 && !slices.ContainsFunc(missing, unusual) // almost every log lacks those
 	switch {
 	case f.Fatal:
 	case g.ClientView && f.Verdict == finding.NoProblem:
@@ -111,7 +112,7 @@ func toCollect(g *incident.Group, worst *finding.Incident) string {
 		return "Later lines, or the group's state now. If it is still PreparingRebalance, take thread dumps of the consumers."
 	case f.Verdict == finding.Inconclusive && len(f.Candidates) > 0 && g.Consumer && g.LeaveCount > 0 && len(g.Clients) == 0:
 		return "The consumers' logs, to see why they left."
-	case len(f.Candidates) > 0 && f.Verdict.Problem() && f.Rank > 0 && len(g.Clients) == 0 && onlyLacksStartup:
+	case len(f.Candidates) > 0 && f.Verdict.Problem() && f.Rank > 0 && len(g.Clients) == 0 && lacksTheUsual:
 		return "The consumers' logs and restart counts, to tell these causes apart."
 	case len(missing) > 0 && (f.Verdict == finding.Inconclusive || len(f.Candidates) > 0 || unconfirmed):
 		if slices.Contains(missing[1:], faultdetail.DebugLog) {

@@ -162,11 +162,11 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	case e.Until == clock.Never && (kind == answer.ForcedRebalance || kind == answer.UnusedID):
 		o.Until = e.At
 	}
-	if p != nil && e.Operation == gracePeriod { // the shutdown that it cuts short remains the cause
+	if p != nil && e.Operation == GracePeriod { // the shutdown that it cuts short remains the cause
 		if p.closing(f, e).Overdue = true; p.exit.By != "" {
 			p.exit.By += ", then "
 		}
-		p.exit.By += gracePeriod
+		p.exit.By += GracePeriod
 		recentCallback := p.work.Kind == answer.SlowCallback && p.exit.At.Sub(p.work.At) < aftermath
 		if p.work.Until >= e.At || recentCallback && 4*p.work.Until.Sub(p.work.At) >= e.At.Sub(p.exit.At) {
 			p.exit.Busy = p.work.Kind
@@ -190,7 +190,8 @@ func (f *Fold) faultBegan(e *trace.Event) {
 	}
 }
 
-const gracePeriod = "grace period"
+// GracePeriod is what an exit is attributed to if the kubelet killed a process that closed too slowly.
+const GracePeriod = "grace period"
 
 // clusterFault notes a fault of a broker or a topic. New partitions and failing writes cause downtime at once.
 func (f *Fold) clusterFault(o *Occurrence, topic string) {

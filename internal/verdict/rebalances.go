@@ -106,7 +106,13 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	case isBacklog(w):
 		activity = happened(w.Of) + " That left a backlog: " + activity
 	case trace.IsDead(blocker.Because) && !w.Of.Kind.Exits():
-		activity = strings.TrimSpace(happened(w.Of) + " " + activity)
+		before := *w.Of
+		if before.CutShort > 0 && !before.Probed && before.Who == blocker.Who { // the next sentence has the exit
+			before.CutShort, before.Until = 0, before.At
+		}
+		activity = strings.TrimSpace(happened(&before) + " " + activity)
+	case trace.IsDead(blocker.Because) && w.Of.By == harm.GracePeriod:
+		activity += " It was killed when its grace period expired."
 	case trace.IsDead(blocker.Because) && w.Of.By != "":
 		activity += " Reason: " + textfmt.Short(w.Of.By) + "."
 	case w.Of.Who != blocker.Who || w.Of.Kind == answer.Network && blocker.Because != trace.CauseUnreachable:

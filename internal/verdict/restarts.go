@@ -168,6 +168,9 @@ func (g *group) slowRestart(fault *harm.Fault) string {
 	case len(fault.Removals) == 1:
 		return "It was away for " + textfmt.Duration(slowest) + "."
 	}
+	if fault.Kind == answer.Deployment {
+		return "In the deployment, members were away for up to " + textfmt.Duration(slowest) + "."
+	}
 	return "Members were away for up to " + textfmt.Duration(slowest) + "."
 }
 
