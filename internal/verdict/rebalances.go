@@ -131,8 +131,10 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if g.subject(fault).Case().Renamed {
 		f.Cause = append(f.Cause, g.staleMember(fault))
 	}
-	stillBusy := w.Of.Who == blocker.Who && w.Of.Until > w.Until && !trace.IsDead(blocker.Because)
-	if w.State == wire.CompletingRebalance && !w.Open && w.Freed.Member != blocker.Member && stillBusy {
+	removedLater := func(e metrics.Eviction) bool { return e.Member == blocker.Member && e.At.Sub(w.Until) >= time.Second }
+	stillMember := !trace.IsDead(blocker.Because) || slices.ContainsFunc(g.Evictions, removedLater)
+	stillBlocks := w.Of.Who == blocker.Who && w.Of.Until > w.Until && stillMember
+	if w.State == wire.CompletingRebalance && !w.Open && w.Freed.Member != blocker.Member && stillBlocks {
 		f.Cause = append(f.Cause, "The next rebalance waited for "+textfmt.Short(w.Of.Who)+" again.")
 	}
 	f.Cause = append(f.Cause, g.failedWrites(fault))
