@@ -1,9 +1,10 @@
 // Package harm attributes a run's downtime, evictions and rebalances to the faults in its trace.
 //
 // An unconsumed partition is charged to the fault of the member that owns it. Any other is charged to the members that
-// block the current rebalance, then to the fault that left it idle while the group was Stable, and otherwise to the latest
-// trigger. While no process runs, it is charged to the last exit. An eviction is charged to what kept the member from
-// responding. Faults are ranked by that harm, and by the time in which their members work in vain.
+// block the current rebalance, then to the fault that left it idle while the group was Stable, then to a member that is too
+// busy to take its assignment, and otherwise to the latest trigger. While no process runs, it is charged to the last exit.
+// An eviction is charged to what kept the member from responding. Faults are ranked by that harm, and by the time in which
+// their members work in vain.
 package harm
 
 import (
@@ -168,6 +169,26 @@ func (all Faults) Blockers(group string, r *metrics.Rebalance) (list []*answer.B
 	for _, f := range all[group] {
 		if members, waited := f.blockers[r.At]; waited {
 			list = append(list, &answer.Blame{Fault: f.Kind, Members: members})
+		}
+	}
+	return list
+}
+
+// During returns the faults that were in progress between two times, each with the members that had it then.
+func (all Faults) During(group string, from, to clock.Time) (list []*answer.Blame) {
+	for _, f := range all[group] {
+		var blame *answer.Blame
+		for _, o := range f.Occurrences {
+			if o.For() == 0 || overlap(o.At, o.Until, from, to) == 0 {
+				continue
+			}
+			if blame == nil {
+				blame = &answer.Blame{Fault: f.Kind}
+				list = append(list, blame)
+			}
+			if o.Who != "" && !slices.Contains(blame.Members, o.Who) {
+				blame.Members = append(blame.Members, o.Who)
+			}
 		}
 	}
 	return list

@@ -21,9 +21,9 @@ const firstHolders = 2
 func StuckLines(group string, s *metrics.Stuck) []string {
 	lines := []string{stayWords(group, s)}
 	turns := TurnsOf(s)
-	last := len(turns) - 1
+	last, told := len(turns)-1, map[string]bool{}
 	for i, b := range turns {
-		t := teller{stay: s, blocked: b, open: s.Open && i == last}
+		t := teller{stay: s, blocked: b, open: s.Open && i == last, told: told}
 		switch {
 		case i == 0:
 		case i >= firstHolders && i < last:
@@ -93,7 +93,8 @@ type teller struct {
 	stay    *metrics.Stuck
 	blocked *metrics.Blocked
 	open    bool
-	from    string // begins the first sentence when an earlier chain was told before
+	told    map[string]bool // what earlier chains have said about each member
+	from    string          // begins the first sentence when an earlier chain was told before
 }
 
 func (t *teller) tell(chain []trace.Link) []string {
@@ -104,10 +105,9 @@ func (t *teller) tell(chain []trace.Link) []string {
 	const most = 3
 	for i := range chain[:min(most, len(chain))] {
 		l := &chain[i]
-		for _, line := range []string{t.handover(l), t.doing(l), t.session(l)} {
-			if line != "" {
-				lines = append(lines, line)
-			}
+		about := slices.DeleteFunc([]string{t.handover(l), t.doing(l), t.session(l)}, func(line string) bool { return line == "" })
+		if key := string(l.Member) + strings.Join(about, "\n"); !t.told[key] {
+			lines, t.told[key] = append(lines, about...), true
 		}
 	}
 	return lines

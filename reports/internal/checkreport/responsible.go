@@ -70,14 +70,20 @@ func fileDrifts(f *check.CheckedFile) []scenario.Drift {
 	return f.Report.Input.Drifts
 }
 
-// waitedFor names the faults that blocked the responsible rebalance. A report has only those of its own seed.
+// waitedFor names the faults that blocked the responsible rebalance or, without one, that were in progress. A report has only
+// those of its own seed.
 func waitedFor(f *check.CheckedFile, e *runner.Expectation) []told {
 	r := e.Responsible
-	if r.Cause.Chain == nil || e.FailedIn > 0 && e.Seed != f.Report.Scenario.Seed {
-		return nil
-	}
-	if blockers := f.Report.Faults.Blockers(r.Moment.Group, &r.Cause.Chain.Rebalance); blockers != nil {
-		return []told{{"waited for", phrase.BlameWords(blockers...)}}
+	switch m := &r.Moment; {
+	case e.FailedIn > 0 && e.Seed != f.Report.Scenario.Seed:
+	case r.Cause.Chain != nil:
+		if blockers := f.Report.Faults.Blockers(m.Group, &r.Cause.Chain.Rebalance); blockers != nil {
+			return []told{{"waited for", phrase.BlameWords(blockers...)}}
+		}
+	case r.Cause.Earlier != nil:
+		if faults := f.Report.Faults.During(m.Group, m.At, m.Until); faults != nil {
+			return []told{{"during", phrase.BlameWords(faults...)}}
+		}
 	}
 	return nil
 }
@@ -102,8 +108,11 @@ func responsibleLines(r *runner.Responsible, blockers []told, above known) []tol
 		list = slices.Concat(list, chainLines(c), blockers)
 	}
 	if c := r.Cause.Earlier; c != nil {
-		list = append(list, told{"", "no rebalance was in progress; the last one ended " + textfmt.Duration(r.Moment.At.Sub(c.Rebalance.Until)) +
-			" earlier. Check the load, slow batches, pauses and faults"})
+		text := "no rebalance was in progress; the last one ended " + textfmt.Duration(r.Moment.At.Sub(c.Rebalance.Until)) + " earlier"
+		if blockers == nil {
+			text += ". Check the load, slow batches, pauses and faults"
+		}
+		list = append(append(list, told{"", text}), blockers...)
 	}
 	if words := settingsWords(r.Cause.Settings); words != "" {
 		list = append(list, told{"settings", words})
@@ -174,7 +183,7 @@ func responsibleMomentWords(r *runner.Responsible) string {
 	case metrics.PollOverran:
 		return name + " had exceeded max.poll.interval.ms when it polled again at " + phrase.Instant(m.At)
 	case metrics.RequestFenced:
-		return "a request of " + name + " was fenced at " + phrase.Instant(m.At) + ": another process had its group.instance.id"
+		return "a request of " + name + " was fenced at " + phrase.Instant(m.At) + ": another member held its group.instance.id"
 	case metrics.DeathUnnoticed:
 		return name + " was dead but still a member" + span
 	case metrics.PollFailed:
