@@ -275,6 +275,12 @@ func (l *ledger) shareOut(
 			l.idle[i].partitions = give(c.of, time.Duration(c.partitions*float64(length)))
 		}
 	}
+	for _, s := range active {
+		tooBusyToSync := s.joined && r == nil && state == wire.Stable
+		if tooBusyToSync && trigger.Kind != answer.DiscardedJoin {
+			give(s.of, rest)
+		}
+	}
 	if l.blips != nil && r == nil {
 		const variation = 1.5 // short pauses are not followed one by one, so a period gets up to this times the mean
 		give(l.blips, time.Duration(variation*float64(l.blipTime)*float64(length)/float64(end.SinceStart())))

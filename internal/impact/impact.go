@@ -396,6 +396,9 @@ func Weigh(shift Shifts, partitions int) answer.Effect {
 	lag, rebalances, down, stalls := LagTrend(shift, partitions), shift(Rebalances), shift(Downtime(partitions)), shift(Stalls)
 	downtime, evictions, wait := down.Trend, cmp.Or(trend(HealthyEvictions), trend(Overruns)), trend(longestWait)
 	failures, stuck, progress := trend(Failures), trend(Stuck), -stalls.Trend
+	if errors := shift(Failures); failures < 0 && errors.After > errors.Before/2 { // consumers still fail, only with fewer retries
+		failures = 0
+	}
 	// An evicted static member's late requests are fenced too. If no consumer fails, that does not outweigh a large gain.
 	if halvesDowntime := down.After < down.Before/2; failures == 0 && (trend(Fenced) < 0 || !halvesDowntime) {
 		failures = trend(Fenced)

@@ -101,7 +101,7 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 		f.Fixes = g.fixes(fault, g.fixesFor(fault)...)
 	}
 	removable := !fault.Kind.Planned() && fault.Kind != answer.Crash || len(fault.Removals) > 0 && c.Renamed
-	if slices.Contains(own, answer.PersistState) && removable || slices.Contains(own, answer.Standbys) && f.Advises(answer.RemoveMember) {
+	if slices.Contains(own, answer.Standbys) && (removable || f.Advises(answer.RemoveMember)) {
 		f.Fixes = append(f.Fixes, g.fixes(fault, own...)...) // a faster restore only softens a fault that can be removed
 	} else {
 		f.Fixes = append(g.fixes(fault, own...), f.Fixes...)
@@ -111,8 +111,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := min(1, len(f.Fixes))
-		// Only the shared group makes such regular work a fault.
-		if regular := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch || fault.Kind == answer.TopicChange; regular {
+		// Only the shared group makes regular work a fault, unless that work also expires sessions.
+		expires := slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Healthy && r.Cause == trace.SessionExpired })
+		if blocks := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch; blocks && !expires || fault.Kind == answer.TopicChange {
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)

@@ -68,7 +68,8 @@ func (g *group) frameworkWait(fault *harm.Fault) (cause string, fixes []answer.F
 		case c.Streams.RestoreTime > 0 && g.Members > 0 && g.Unassigned > o.Downtime/2 && o.Until.Sub(settled) >= c.Streams.RestoreTime &&
 			(settled > o.Since || !c.Streams.PersistentState):
 			fixes = []answer.FixID{answer.PersistState, answer.Standbys}
-			if gone := (fault.Kind == answer.Crash || fault.Kind == answer.Scaling) && !fault.Worst().Returned; gone {
+			gone := (fault.Kind == answer.Crash || fault.Kind == answer.Scaling) && !fault.Worst().Returned
+			if gone || c.Streams.PersistentState {
 				fixes = fixes[1:]
 			}
 			return "Tasks had to restore their state before they could run.", fixes

@@ -104,6 +104,7 @@ func (g *group) errors(fault *harm.Fault, list []metrics.Failure, level answer.L
 	case timedOut != "":
 		f.Cause = append(f.Cause, timedOut)
 	case refusedAfterCrashes(fault):
+		f.Cause = append(f.Cause, "The old member keeps its group.instance.id until its session expires.")
 		if fleet := g.subject(fault).Fleet(); fleet == nil || fleet.Pod == nil { // a kubelet keeps restarting it
 			ids = append([]answer.FixID{id}, ids...)
 		}
