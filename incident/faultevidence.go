@@ -321,6 +321,7 @@ func (g *group) faults(f *Fold) []Fault {
 			all[i].noteListed(l)
 		}
 		all[i].notePause(clients)
+		all[i].emptied = emptyAfter(rounds, &all[i])
 		if f := &all[i]; f.Symptom == SymptomFenced && g.causes.maybeSelfFenced() {
 			f.Evidence = f.subject() + " was fenced after a late request with its former member ID."
 			f.conclude(selfFencing+".", FaultNetwork, FaultDuplicate)

@@ -26,8 +26,15 @@ func GroupFaults(faults []Fault) [][]Fault {
 		}
 		groups[i] = append(groups[i], f)
 	}
+	cost := func(same []Fault) float64 {
+		sum := Harm(same)
+		for i := range same {
+			sum += same[i].emptied.Seconds()
+		}
+		return sum
+	}
 	stable.Sort(groups, func(a, b []Fault) int {
-		return cmp.Or(cmp.Compare(Harm(b), Harm(a)), cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
+		return cmp.Or(cmp.Compare(cost(b), cost(a)), cmp.Compare(a[0].Symptom, b[0].Symptom), cmp.Compare(len(b), len(a)))
 	})
 	if i := slices.IndexFunc(groups, func(g []Fault) bool { return g[0].Detail == faultdetail.Hung }); i > 0 && mayFollow(groups[0], &groups[i][0]) {
 		return slices.Concat(groups[i:i+1], groups[:i], groups[i+1:])
@@ -94,6 +101,21 @@ func sizeDuringWait(rounds []round, f *Fault) int {
 		return 0
 	}
 	return min(rounds[i-1].Members, rounds[i].Members)
+}
+
+// emptyAfter returns for how long a group had no members after the rebalance in which a session expired. It returns 0 if they
+// returned soon, or never.
+func emptyAfter(rounds []round, f *Fault) time.Duration {
+	const longAbsence = 30 * time.Second
+	i := sort.Search(len(rounds), func(i int) bool { return rounds[i].At > f.At })
+	if f.Symptom != SymptomExpired || i == 0 || i == len(rounds) || !rounds[i].IsStartup() {
+		return 0
+	}
+	emptied := rounds[i-1].Until
+	if gap := elapsed(emptied, rounds[i].At); gap > longAbsence && elapsed(emptied, f.At) < BrokerLag {
+		return gap
+	}
+	return 0
 }
 
 // idle estimates how long a member consumed nothing before a timeout removed it.

@@ -175,6 +175,7 @@ type Fault struct {
 	blocked time.Duration // how long a rebalance had waited when the member was removed
 	limit   time.Duration // on the time between polls, if it is not the default of Java
 	usual   time.Duration // how long a healthy member can take to rejoin, if its library is known to be slow
+	emptied time.Duration // how long the group had no members after this removal, if that was long
 	others  int           // the members that wait in a rebalance
 }
 

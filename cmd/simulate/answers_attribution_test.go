@@ -79,3 +79,86 @@ func TestCheckNamesTheFaultDuringALagWithoutARebalance(t *testing.T) {
 		wantNone(t, screen, "Check the load")
 	}
 }
+
+func TestASeparateGroupComesFirstForABatchThatOnlyBlocksOthers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "40m"
+topic = [{ name = "t", partitions = 12, rate = "80/s" }, { name = "reports", partitions = 1 }]
+event = [{ at = "15m", do = "rollout", who = "api", kind = "deployment" }]
+fleet = [
+  { name = "api", group = "app", client = "spring", topics = ["t"], count = 4, boot = "spring-boot", pod = {} },
+  { name = "export", group = "app", topics = ["reports"], count = 1, start.at = "5s", processing = "2m" },
+]`)
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Fix Use a separate group")
+}
+
+// Both faults expire all five sessions, but the group stays empty after the stall.
+func TestTheTimeWithoutMembersRanksLoggedFaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, stall := range []string{"70s", "3m"} {
+		saveLog(t, "kafka = \"3\"\nbrokers.count = 3\n"+underLoad(35), fleetOf("kafkajs", 5, "0s", false),
+			eventAt("8m", "stall", `who = "app"`, fmt.Sprintf("for = %q", stall))+
+				eventAt("22m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "2m"`))
+
+		wantAll(t, screenOf(t, "analyze", "server.log"), "and was empty for", "2 coordinator move")
+		wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Also: coordinator move")
+	}
+}
+
+func TestEveryCommandSeesAProbeLoopAlike(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "45m"
+topic = [{ name = "media", partitions = 8, rate = "6/s", backlog = 12000 }]
+expect = [{ that = "probe_restarts(thumbs) == 0" }]
+[[fleet]]
+name = "thumbs"
+client = "spring"
+topics = ["media"]
+count = 3
+start.every = "500ms"
+per-record = "250ms"
+boot = "spring-boot"
+pod = { kind = "deployment", liveness = { initial-delay = "30s", poll-within = "60s" } }
+autoscaler = { min = 3, max = 8, lag = 1000 }
+config.auto.offset.reset = "earliest"`)
+	log, _ := simulate("run", "app.toml", "--no-verify", "--format", "broker-log")
+	save(t, "server.log", log)
+
+	restarts := regexp.MustCompile(`got (\d+)`).FindStringSubmatch(flatOutput("check", "app.toml"))[1]
+
+	wantAll(t, flatOutput("run", "app.toml", "--no-verify"), "restarted consumers of thumbs "+restarts+" times")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "like a deployment", "Fix Find why the process died")
+}
+
+func TestTheHeadlineTellsOneMembersDelayFromTheRebalance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `duration = "20m"
+topic = [{ name = "docs", partitions = 24, rate = "100/s" }]
+event = [{ at = "10m", do = "scale", who = "app", to = 6 }]
+[[fleet]]
+name = "app"
+client = "spring"
+topics = ["docs"]
+count = 4
+start.every = "100ms"
+per-record = "10ms"
+on-revoke = "50s"
+config.group.protocol = "consumer"`)
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+	if !regexp.MustCompile(`app waited \w+ for one member in a \w+ rebalance`).MatchString(screen) {
+		t.Error(screen)
+	}
+}
+
+func TestADeletedGroupIsNoCoordinatorOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, "kafka = \"3\"\n"+underLoad(20), fleetOf("java", 2, "0s", false),
+		eventAt("5m", "stop", `who = "app"`)+eventAt("8m", "delete-group", `group = "app"`))
+
+	screen := screenOf(t, "run", "app.toml", "--no-verify")
+
+	wantAll(t, screen, "Dead (deleted) 12m")
+	wantNone(t, screen, "no coordinator")
+}

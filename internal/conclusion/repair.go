@@ -59,7 +59,9 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	if !known || fault == incident.FaultRestart && staysOnClose {
 		return ""
 	}
-	if fault == incident.FaultRestart && (hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault) {
+	exitsAsPlanned := hasDetail(r, incident.DetailStays) || hasDetail(r, faultdetail.Scheduled) || filtered && r.Assumed == fault
+	loopComesFirst := firstDetail(r) == faultdetail.Loop || firstDetail(r) == faultdetail.BusyLoop
+	if fault == incident.FaultRestart && exitsAsPlanned && !loopComesFirst {
 		id = answer.CloseOnExit
 	}
 	if fault == incident.FaultRestart && firstDetail(r) == faultdetail.ClosedLate {

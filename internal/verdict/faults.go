@@ -111,9 +111,12 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := min(1, len(f.Fixes))
-		// Only the shared group makes regular work a fault, unless that work also expires sessions.
-		expires := slices.ContainsFunc(fault.Removals, func(r harm.Removal) bool { return r.Healthy && r.Cause == trace.SessionExpired })
-		if blocks := len(fault.Waits) > 0 && fault.Kind == answer.SlowBatch; blocks && !expires || fault.Kind == answer.TopicChange {
+		// Only the shared group makes regular work a fault, unless that work mostly expires its own member's session.
+		ownExpiries := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool {
+			return r.Who != r.Of.Who || !harm.BySession(r.Eviction)
+		})
+		blocks := fault.Kind == answer.SlowBatch && len(fault.Waits) >= max(1, len(ownExpiries))
+		if blocks || fault.Kind == answer.TopicChange {
 			place = 0
 		}
 		f.Cause, f.Fixes = append(f.Cause, other), slices.Insert(f.Fixes, place, g.fixes(fault, answer.SeparateGroups)...)

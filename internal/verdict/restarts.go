@@ -54,6 +54,11 @@ func (g *group) earlyProbe() *answer.Finding {
 	return nil
 }
 
+// probeRestarts counts as the metric does, which includes a process that is still closing when the run ends.
+func (g *group) probeRestarts(fault *harm.Fault) int {
+	return max(len(fault.Occurrences), g.ProbeRestarts)
+}
+
 // probeRestart reports a restart by a liveness probe, which is unplanned even if it costs little.
 func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 	if fault.Kind != answer.LivenessProbe || len(fault.Removals) > 0 {
@@ -61,7 +66,7 @@ func (g *group) probeRestart(fault *harm.Fault) *answer.Finding {
 	}
 	brief := textfmt.Short(fault.Worst().Who) + " was restarted"
 	summary := brief + " by its liveness probe"
-	if n := len(fault.Occurrences); n > 1 {
+	if n := g.probeRestarts(fault); n > 1 {
 		brief, summary = metrics.Plural(n, "restart"), "liveness probes restarted consumers of "+g.name+" "+metrics.Times(n)
 	}
 	return &answer.Finding{
@@ -83,7 +88,7 @@ func (g *group) probeLoop(fault *harm.Fault) *answer.Finding {
 	}
 	f := &answer.Finding{
 		Level: answer.Bad, Title: "REBALANCE LOOP", Brief: "restart loop",
-		Summary: "a liveness probe restarted consumers of " + g.name + " " + metrics.Times(len(fault.Occurrences)),
+		Summary: "a liveness probe restarted consumers of " + g.name + " " + metrics.Times(g.probeRestarts(fault)),
 		Cause:   []string{happened(fault.Worst()), "Each new process reads the uncommitted records again."},
 	}
 	if !repeatsWork {

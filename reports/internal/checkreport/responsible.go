@@ -204,7 +204,7 @@ func responsibleMomentWords(r *runner.Responsible) string {
 func lagWords(m *metrics.Moment) string {
 	text := "the lag was " + metrics.Plural(int(m.Records), "record") + " at " + phrase.Instant(m.Until)
 	if m.At < m.Until {
-		text += "; it exceeded the limit from " + phrase.Instant(m.At) + " on"
+		text += "; it exceeded the limit first at " + phrase.Instant(m.At)
 	}
 	return text
 }

@@ -66,7 +66,7 @@ func stateFacts(r *runner.Report, g *metrics.Group) (facts textfmt.Facts) {
 	stable.Sort(states, func(a, b wire.GroupState) int { return cmp.Compare(g.In(b).Total, g.In(a).Total) })
 	var times []string
 	for _, s := range states {
-		times = append(times, stateName(s)+" "+textfmt.Duration(g.In(s).Total))
+		times = append(times, stateName(g, s)+" "+textfmt.Duration(g.In(s).Total))
 	}
 	if len(times) == 0 {
 		return nil

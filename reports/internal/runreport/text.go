@@ -12,6 +12,7 @@ import (
 	"simulate/internal/textfmt"
 	"simulate/reports/internal/cifmt"
 	"simulate/sim/metrics"
+	"simulate/sim/trace"
 	"simulate/sim/wire"
 )
 
@@ -208,16 +209,19 @@ func timesOf(g *metrics.Group) []textfmt.TimeRow {
 			continue
 		}
 		share := strconv.FormatFloat(100*in.Share, 'f', 1, 64) + "%"
-		rows = append(rows, textfmt.TimeRow{State: stateName(s), Total: textfmt.Duration(in.Total), Share: share, Longest: textfmt.Duration(in.Longest)})
+		rows = append(rows, textfmt.TimeRow{State: stateName(g, s), Total: textfmt.Duration(in.Total), Share: share, Longest: textfmt.Duration(in.Longest)})
 	}
 	return rows
 }
 
-func stateName(s wire.GroupState) string {
-	switch s {
-	case wire.NoGroup:
+func stateName(g *metrics.Group, s wire.GroupState) string {
+	unloaded := func(t metrics.Transition) bool { return t.To == wire.Dead && t.Reason == trace.Unloaded }
+	switch {
+	case s == wire.NoGroup:
 		return "no such group"
-	case wire.Dead: // what Kafka shows of a group that nobody coordinates
+	case s == wire.Dead && !slices.ContainsFunc(g.Transitions, unloaded):
+		return "Dead (deleted)"
+	case s == wire.Dead: // what Kafka shows of a group that nobody coordinates
 		return "no coordinator"
 	}
 	return s.String()
