@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // Sheet is a still drawing of pictures, in pixels from the top left. timeline.js draws the same rows on screen.
@@ -101,8 +100,9 @@ func (l *line) put(colour string, bold bool, positions func(width float64) []flo
 	return false
 }
 
-// Palette returns the light colours of picture.css as 0xRRGGBB, by name.
-var Palette = sync.OnceValue(func() map[string]uint32 {
+// Palette returns the light colours of picture.css as 0xRRGGBB, by name. It does not cache them, because a package variable
+// would link all embedded files into the playground.
+func Palette() map[string]uint32 {
 	light, _, _ := strings.Cut(File("picture.css"), "}")
 	colours := map[string]uint32{}
 	for _, match := range regexp.MustCompile(`--([a-z-]+): #([0-9a-f]{6})`).FindAllStringSubmatch(light, -1) {
@@ -110,4 +110,4 @@ var Palette = sync.OnceValue(func() map[string]uint32 {
 		colours[match[1]] = uint32(rgb)
 	}
 	return colours
-})
+}

@@ -38,8 +38,9 @@ func (s sheetPlotter) Plot(c draw.Canvas, _ *plot.Plot) {
 	place := func(x, y float64) vg.Point {
 		return vg.Point{X: c.Min.X + scale*vg.Length(x), Y: c.Max.Y - scale*vg.Length(y)}
 	}
+	palette := htmlfmt.Palette()
 	for _, shape := range s.Shapes {
-		rgb := htmlfmt.Palette()[shape.Colour]
+		rgb := palette[shape.Colour]
 		c.SetColor(color.RGBA{uint8(rgb >> 16), uint8(rgb >> 8), uint8(rgb), 255})
 		var path vg.Path
 		for _, outline := range shape.Outlines {
