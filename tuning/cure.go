@@ -112,7 +112,10 @@ func (s *Search) doubt(ctx context.Context, i int) *safety.Guess {
 func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	of := s.best.cell.Loaded.Scenario
 	c := &s.blamedFleet(of).Plan.Config
-	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(s.exposure(of).Pause, c.HeartbeatInterval)
+	pause := s.exposure(of).Pause
+	// Once another fault is gone, the longest timeout may do, if without its margin.
+	mayBeCurable := s.cause != nil && !s.blames(answer.Pause) && !s.blames(answer.Network) && pause+c.HeartbeatInterval < answer.LongestForPauses
+	a.Capped = c.SessionTimeout <= answer.LongestForPauses && answer.IsOutage(pause, c.HeartbeatInterval) && !mayBeCurable
 	a.GivesUpID = s.diagnosed != nil && s.givesUpID()
 	a.EndsLoop = s.loops() && !remedy.OutlastsSync(of, s.slowestFleet(of))
 	named := false // one of the scenario's own faults is cured

@@ -38,6 +38,9 @@ type Limits struct {
 	// The mean time for which at least one partition is not consumed.
 	Crash, Deployment, Failover time.Duration
 
+	ShortestSession time.Duration
+	MixedSessions   bool // the fleets' session timeouts differ, so Crash describes only the longest
+
 	OwnDeployment bool // the scenario describes one; otherwise Deployment is that of a standard one
 
 	Lost time.Duration // the outage without a restart, if a static member ends a crash sooner by restarting; otherwise 0
@@ -104,7 +107,10 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 	if !slices.ContainsFunc(fleets, func(f *scenario.Fleet) bool { return !f.Static || f.RandomInstanceID || s.IsDeployment(f) }) {
 		l.Restart = r.longest(ctx, s, group, Restart)
 	}
+	longest := longestSession(fleets).Plan.Config.SessionTimeout
 	for _, f := range fleets { // runs can miss a fault that begins just before a heartbeat
+		l.ShortestSession = min(cmp.Or(l.ShortestSession, longest), f.Plan.Config.SessionTimeout)
+		l.MixedSessions = l.ShortestSession < longest
 		silence := max(0, f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval).Truncate(time.Second)
 		l.Pause, l.Drop, l.Restart = min(l.Pause, silence), min(l.Drop, silence), min(l.Restart, silence)
 	}

@@ -182,7 +182,7 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
 		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
-		if allStranded {
+		if allKilled := !slices.ContainsFunc(list, func(o harm.Removal) bool { return !o.Killed }); allStranded || allKilled {
 			f.Brief = lost + " could not leave " + leaveDeadline(r)
 		}
 		f.Summary = lost + " of " + g.name + " timed out"

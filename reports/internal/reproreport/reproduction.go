@@ -271,7 +271,7 @@ func (p *page) assumed() {
 	for _, s := range p.r.Settings {
 		text := settingText(s.Key + "=" + strings.Trim(s.Value, `["]`))
 		differs := func(o reproduce.Inferred) bool { return o.Key == s.Key && o.Fleet != s.Fleet && o.Value != s.Value }
-		if s.Key == "client" && slices.ContainsFunc(p.r.Settings, differs) {
+		if s.Fleet != "" && slices.ContainsFunc(p.r.Settings, differs) {
 			text += " for " + textfmt.Short(s.Fleet)
 		}
 		decides := s.Key == "client" || strings.Contains(s.Key, "timeout") || strings.Contains(s.Key, "poll")

@@ -26,6 +26,8 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 	var effect, unsafe, assumed, guesses []string
 	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 && !a.Current.Unformed {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
+	} else if was, will := a.Current.ShortestSession, a.Chosen.ShortestSession; a.Current.MixedSessions && will > was {
+		effect = append(effect, fmt.Sprintf("A crash in a changed fleet takes %s to detect instead of %s.", inSeconds(will), inSeconds(was)))
 	}
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
 		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change has to save %s, so its safety was not tested.",
@@ -45,6 +47,8 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 			why = " The client gives up its member ID when it cannot reconnect, whatever the session timeout."
 		} else if a.Capped {
 			settings, why = "acceptable timeout", " A session timeout that outlasts the fault would delay every failover."
+		} else if a.Cause != nil && a.Cause.Besides != "" {
+			why = " Fix the cause, then tune again."
 		}
 		faults := slices.Clone(a.Incurable)
 		for i := range faults {

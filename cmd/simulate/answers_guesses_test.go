@@ -1,0 +1,61 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+func TestAGuessedSessionDoesNotSizeTheBatch(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", `kafka = "3"
+duration = "50m"
+topic = [{ name = "emails", partitions = 12, rate = "3/s", backlog = 20000 }]
+[[fleet]]
+name = "mailer"
+client = "java-3.9"
+count = 4
+topics = ["emails"]
+per-record = "700ms"
+start.every = "400ms"
+config = { auto.offset.reset = "earliest", enable.auto.commit = false }`)
+	saveLogOfApp(t)
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "max.poll.records=20")
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "max.poll.records=20", "session.timeout.ms=45s")
+}
+
+func TestTuneStatesTheCrashCostOfTheFleetThatItChanges(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	save(t, "app.toml", underLoad(30)+`
+event = [{ at = "10m", do = "pause", who = "old-1", for = "15s" }]
+fleet = [
+  { name = "new", group = "app", topics = ["t"], count = 4 },
+  { name = "old", group = "app", topics = ["t"], count = 2, client = "java-2.8" },
+]`)
+	wantAll(t, screenOf(t, "tune", "app.toml"), "A crash in a changed fleet takes", "to detect instead of 10s")
+}
+
+func TestTuneNamesStaticMembershipBesideALongerPollInterval(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"50m\"\ntopic = [{ name = \"t\", partitions = 15, rate = \"30/s\" }]",
+		fleetOf("kafka-python", 5, "0s", false)+"\nper-record = \"20ms\"", eventAt("10m", "stall", `who = "app"`, `for = "6m"`)+
+			eventAt("35m", "rolling-restart", `who = "app"`, "graceful = false", `down = "10s"`, `gap = "60s"`))
+	wantAll(t, screenOf(t, "tune", "app.toml"), "with static membership; the longer poll interval helps only if the stall is slow work")
+}
+
+func TestTuneRejectsNoTimeoutThatWorksOnceTheCauseIsGone(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	duplicate := eventAt("14m55s", "stop", `who = "app-4"`) + eventAt("15m", "start", `who = "app-4"`, `config.group.instance.id = "app-1"`)
+	saveApp(t, underLoad(35), fleetOf("java", 4, "jvm", true)+"\npod.kind = \"statefulset\"",
+		eventAt("6m", "pause", `who = "app-3"`, `for = "65s"`)+duplicate)
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "Fix the cause, then tune again")
+	wantNone(t, screen, "would delay every failover")
+}
