@@ -87,7 +87,7 @@ topic = [{ name = "t", partitions = 12, rate = "80/s" }, { name = "reports", par
 event = [{ at = "15m", do = "rollout", who = "api", kind = "deployment" }]
 fleet = [
   { name = "api", group = "app", client = "spring", topics = ["t"], count = 4, boot = "spring-boot", pod = {} },
-  { name = "export", group = "app", topics = ["reports"], count = 1, start.at = "5s", processing = "2m" },
+  { name = "export", group = "app", topics = ["reports"], count = 1, poll-timeout = "10s", processing = "2m" },
 ]`)
 	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Fix Use a separate group")
 }

@@ -59,3 +59,35 @@ func TestTuneRejectsNoTimeoutThatWorksOnceTheCauseIsGone(t *testing.T) {
 	wantAll(t, screen, "Fix the cause, then tune again")
 	wantNone(t, screen, "would delay every failover")
 }
+
+// saveProbedWarmUp saves a group whose slow assign callback fails the liveness probe, and that also loses a node.
+func saveProbedWarmUp(t *testing.T) {
+	t.Helper()
+	save(t, "app.toml", `duration = "40m"
+topic = [{ name = "search", partitions = 24, rate = "200/s" }]
+event = [{ at = "20m", do = "restart", who = "indexer-5", graceful = false, down = "5m" }]
+[[fleet]]
+name = "indexer"
+topics = ["search"]
+count = 6
+per-record = "8ms"
+on-assign = { min = "20s", max = "70s" }
+boot = "10s"
+start.every = "500ms"
+config.group.protocol = "consumer"
+pod = { kind = "deployment", liveness = { initial-delay = "20s", poll-within = "30s" } }`)
+}
+
+func TestOneEvictionDoesNotHideRepeatedRestarts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveProbedWarmUp(t)
+	saveLogOfApp(t)
+	wantAll(t, screenOf(t, "analyze", "server.log"), "lost 1 member", "2 repeated restart")
+}
+
+func TestNoSurvivedBatchExceedsTheProbe(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveProbedWarmUp(t)
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Longest batch survived 50s (probe)", "three in a row 50s (probe)")
+}

@@ -2,6 +2,7 @@ package conclusion
 
 import (
 	"slices"
+	"strings"
 
 	"simulate/incident"
 	"simulate/internal/answer"
@@ -81,7 +82,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	} else if id == answer.ShortenBatches && library(r) == "" && !tested(r, answer.FewerRecords) { // the assumed library has no such limit
 		text = answer.Clause(clientOf(r), answer.FewerRecords) + " or " + text
 	} else if id == answer.RemovePause && mayBeHandler(r) {
-		text += " or the handler"
+		text = strings.Replace(text, " (", " or the handler (for pauses: ", 1) // a short report ends before the parenthesis
 	}
 	return text
 }

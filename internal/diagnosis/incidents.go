@@ -197,6 +197,11 @@ func (d *diagnoser) incidents(last bool) []finding.Incident {
 		}}
 		all, faults = append(all, in), append(faults, stops)
 	}
+	if restarts := d.restartedAgain(); restarts != nil && verdict.Problem() && !d.explainsLeaves(faults) {
+		in := d.newIncident(restarts[0].Title, d.leaves[0].At)
+		in.Findings = restarts
+		all, faults = append(all, in), append(faults, d.leaves)
+	}
 	d.measure(all, faults)
 	if d.moved != nil && all[0].Title != d.moved.Title {
 		in := d.newIncident(d.moved.Title, d.fault(incident.SymptomCoordinator).At)

@@ -163,6 +163,15 @@ func (d *diagnoser) restartedAgain() findings {
 	})
 }
 
+// explainsLeaves reports whether a finding, or the faults of some incidents, already account for the members that left.
+func (d *diagnoser) explainsLeaves(faults [][]incident.Fault) bool {
+	aboutLeaves := func(f finding.Finding) bool {
+		return f.Root || isFrequent(f) || d.isLesserSwings(&f) || f.Name == incident.Restarts.String() || f.Verdict == finding.BrokerError
+	}
+	isLeave := func(f incident.Fault) bool { return mayBeGraceful(&f) }
+	return slices.ContainsFunc(d.findings, aboutLeaves) || slices.ContainsFunc(slices.Concat(faults...), isLeave)
+}
+
 // joinedAfterStartup reports whether the member of a fault was added to a running group, as an autoscaler's members are.
 func (d *diagnoser) joinedAfterStartup(f *incident.Fault) bool {
 	m := first(d.Fleet, func(m *incident.Member) bool { return m.ID == f.Member })

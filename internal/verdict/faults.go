@@ -111,11 +111,9 @@ func (g *group) harmOf(fault *harm.Fault) *answer.Finding {
 	}
 	if other := g.otherApplication(fault); other != "" {
 		place := min(1, len(f.Fixes))
-		// Only the shared group makes regular work a fault, unless that work mostly expires its own member's session.
-		ownExpiries := slices.DeleteFunc(slices.Clone(fault.Removals), func(r harm.Removal) bool {
-			return r.Who != r.Of.Who || !harm.BySession(r.Eviction)
-		})
-		blocks := fault.Kind == answer.SlowBatch && len(fault.Waits) >= max(1, len(ownExpiries))
+		// Only the shared group makes regular work a fault, unless that work expires its own member's session in any group.
+		ownExpiry := func(r harm.Removal) bool { return r.Who == r.Of.Who && harm.BySession(r.Eviction) }
+		blocks := fault.Kind == answer.SlowBatch && len(fault.Waits) > 0 && !slices.ContainsFunc(fault.Removals, ownExpiry)
 		if blocks || fault.Kind == answer.TopicChange {
 			place = 0
 		}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/reproduce"
@@ -155,7 +156,9 @@ func (p *page) candidates(advise bool) {
 		if advice := p.under(c); advise && plausible && advice != "" {
 			line += " If so, " + advice + "."
 		}
-		if !c.Fits {
+		if !c.Fits && c.Signs == incident.SlowHandlerCheck {
+			line += " Its run did not match the log; a handler needs --client."
+		} else if !c.Fits {
 			line += " Its run did not match the log."
 		}
 		lines = append(lines, line)

@@ -216,7 +216,12 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
 	of(batch, func(l *safety.Limits) string { return probedLimit(l.Batch, l.ProbedBatch) })
 	if a.Current.Batches+a.Chosen.Batches > 0 {
-		of("Longest batch, three in a row", func(l *safety.Limits) string { return limit(l.Consecutive()) })
+		of("Longest batch, three in a row", func(l *safety.Limits) string {
+			if l.ProbedBatch > 0 && l.ProbedBatch < l.Consecutive() {
+				return probedLimit(l.Batch, l.ProbedBatch)
+			}
+			return limit(l.Consecutive())
+		})
 	}
 	if !brief || a.Current.Restart+a.Chosen.Restart != 0 {
 		of("Longest restart survived", func(l *safety.Limits) string { return limit(l.Restart) })
