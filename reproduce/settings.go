@@ -372,12 +372,13 @@ func (s *story) startsEmpty(i int) bool {
 }
 
 // joinsBetween returns when members were added in a first join phase, from its beginning, but for the one that began it.
-// Kafka 3 logs only that a member got its ID, which can be just before the phase.
+// Kafka 3 logs only that a member got its ID, which can be just before the phase. It prolongs only that of a new group.
 func (s *story) joinsBetween(from, to int) []time.Duration {
 	var all []time.Duration
 	for _, l := range s.lives {
 		i, endedBefore := s.joinedAt(l), l.until >= 0 && l.until < from
-		if l.joins && !l.pending && !endedBefore && i < to && l.id != s.events[from].Member {
+		inPhase := i < to && (i >= from || s.events[from].Generation == 0 && !endedBefore)
+		if l.joins && !l.pending && inPhase && l.id != s.events[from].Member {
 			all = append(all, max(0, s.at(i)-s.at(from)))
 		}
 	}
