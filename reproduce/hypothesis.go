@@ -73,8 +73,13 @@ func candidateFaults(g *incident.Group, o *Options, c *choices) []incident.Fault
 	profile, _ := consumers.FindProfile(o.Client)
 	neverTimesOut := o.Client != "" && !profile.Has(maxPollInterval) && o.Assume != incident.FaultSlow
 	extra := o.Assume
-	if ranked := incident.GroupFaults(all); len(ranked) > 0 && slices.Contains(ranked[0][0].Kinds, extra) {
-		extra = "" // it is about the worst fault, so the others keep their candidates
+	for _, same := range incident.GroupFaults(all) {
+		if slices.Contains(same[0].Kinds, extra) {
+			extra = "" // it is about the worst fault or the worst undecided one, so the others keep their candidates
+		}
+		if len(same[0].Kinds) > 1 {
+			break
+		}
 	}
 	if extra == "" && profile.HandlerSilent && (o.Assume == "" || o.Assume == incident.FaultSlow) {
 		extra = incident.FaultSlow

@@ -91,3 +91,32 @@ func TestNoSurvivedBatchExceedsTheProbe(t *testing.T) {
 	saveProbedWarmUp(t)
 	wantAll(t, screenOf(t, "tune", "app.toml"), "Longest batch survived 50s (probe)", "three in a row 50s (probe)")
 }
+
+func TestAssumeAnswersOnlyTheOpenQuestion(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(40), fleetOf("kafka-go", 6, "go", false), eventAt("7m", "drop", `who = ["app-2", "app-5"]`, `for = "70s"`)+
+		eventAt("20m", "rolling-restart", `who = "app"`, "graceful = false", `down = "4s"`, `gap = "40s"`))
+	for _, fault := range []string{"network", "pause"} {
+		screen := flatOutput("reproduce", "server.log", "-o", fault+".toml", "--assume", fault)
+		wantAll(t, screen, "REPRODUCED: restart without LeaveGroup in app", "on SIGTERM")
+	}
+}
+
+func TestReproduceSaysThatEvictionsAfterAMoveAreTheGuessedLibrarys(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "kafka = \"3\"\nbrokers = { count = 3, load = \"50s\" }\n"+underLoad(50), fleetOf("kafka-python-2.0", 5, "0s", false),
+		eventAt("6m", "stall", `who = "app-2"`, `for = "12m"`)+
+			eventAt("32m", "broker-restart", `broker = "coordinator(app)"`, "graceful = false", `down = "3m"`))
+	const caveat = "depend on the assumed library"
+	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), caveat)
+	wantNone(t, flatOutput("reproduce", "server.log", "-o", "incident.toml", "--client", "kafka-python-2.0"), caveat)
+}
+
+func TestRunSaysThatABlockedCommitStopsStreams(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(20), fleetOf("streams", 6, "jvm", false),
+		eventAt("8m", "fail-append", `error = "NOT_ENOUGH_REPLICAS"`, `for = "150s"`)+eventAt("8m20s", "scale", `who = "app"`, "to = 7"))
+	wantAll(t, screenOf(t, "run", "app.toml", "--no-verify"), "Streams threads process nothing while a commit blocks")
+}

@@ -232,6 +232,10 @@ func reservations(r *reproduce.Reproduction, try int) string {
 	if len(r.Current) > 0 && slices.ContainsFunc(r.Hypotheses, keepsClientInNetworkLoss) && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
 		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
 	}
+	evictsAfterMove := len(r.Current) > 0 && headlineFault(r) == incident.FaultCoordinator && r.Current[0].HealthyEvictions >= 1
+	if evictsAfterMove && library(r) == "" && r.Verdict == reproduce.Reproduced {
+		all = append(all, "The evictions in the table depend on the assumed library, and can come after the log ends. Give --client.")
+	}
 	if !r.Routine && setting(r, "restore-time", "assumed") != "" {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")
 	}

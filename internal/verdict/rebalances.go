@@ -147,8 +147,8 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 		if g.blockedCommits() != "" { // beside another fault, only this is shown
 			f.Brief += " (the downtime omits waits for a synchronous commit)"
 		}
-	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 && g.onlyEagerJava() {
-		f.Cause = append(f.Cause, "Real eager consumers fetch nothing meanwhile, so the downtime is understated.")
+	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 {
+		f.Cause = append(f.Cause, g.stoppedByCommit())
 	}
 	if w.State.Converging() {
 		g.reconciling(f, fault, w.Stuck, &blocker)
@@ -404,6 +404,17 @@ func actedDuring(fault *harm.Fault, a *metrics.Anomaly) bool {
 	triggered := func(r metrics.Rebalance) bool { return r.Until >= a.Since && r.At <= a.Until }
 	lasted := func(o *harm.Occurrence) bool { return min(o.Until, a.Until).Sub(max(o.At, a.Since)) >= time.Second }
 	return slices.ContainsFunc(fault.Triggered, triggered) || slices.ContainsFunc(fault.Occurrences, lasted)
+}
+
+// stoppedByCommit says that members do no work while their commit before a rejoin blocks, or returns "".
+func (g *group) stoppedByCommit() string {
+	switch {
+	case g.all(func(f *scenario.Fleet) bool { return f.Plan.Framework() == consumers.Streams }):
+		return "Streams threads process nothing while a commit blocks, so the downtime is understated."
+	case g.onlyEagerJava():
+		return "Real eager consumers fetch nothing meanwhile, so the downtime is understated."
+	}
+	return ""
 }
 
 // onlyEagerJava reports whether every configuration that the group ever runs is an eager Java consumer.
