@@ -100,8 +100,8 @@ func (v *view) outlastsGrace() {
 		fix, length := cure{raise + ", or " + s.advise(shorten), set}, lasts(what, work)
 		if what == aFullBatch {
 			length = "with a backlog, " + length
-			if v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {
-				fix = s.fewerRecords(v.Scenario, s.advise(answer.FewerRecords)+", or "+raise)
+			if lower := s.advise(answer.FewerRecords); lower != "" && v.smallerBatchFits(s, f.Pod.Grace-2*revoke) {
+				fix = s.fewerRecords(v.Scenario, lower+", or "+raise)
 			}
 		}
 		v.report(fleetKey(i, "pod.grace"), fix,

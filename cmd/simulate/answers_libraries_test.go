@@ -115,3 +115,25 @@ func TestProbingRebalancesHaveOneFix(t *testing.T) {
 	wantAll(t, flatOutput("analyze", "server.log"), "Wait for the warm-up replicas")
 	wantAll(t, flatOutput("reproduce", "server.log", "-o", "incident.toml"), "Wait for the warm-up replicas")
 }
+
+// The catalogue has no words for a fix that a client lacks, which must leave no gap in a sentence.
+func TestEveryFixOfLintIsAWholeSentence(t *testing.T) {
+	t.Chdir(t.TempDir())
+	gap := regexp.MustCompile(`Fix: ([,;]|--set)|, or ([,;]|--set)`)
+	events := eventAt("7m", "stall", `who = "app"`, `for = "6m"`) + eventAt("15m", "rollout", `who = "app"`, `kind = "deployment"`)
+	for _, client := range []string{
+		"java", "spring", "streams", "librdkafka", "franz-go", "sarama", "kafkajs", "kafka-python", "kafka-go", "aiokafka",
+	} {
+		for _, work := range []string{`per-record = "40ms"`, `per-record = "800ms"`, `on-revoke = "6m"`} {
+			fleet := fleetOf(client, 5, "0s", false) + "\npod.kind = \"deployment\"\n" + work
+			if client == "kafkajs" {
+				fleet += "\nconfig.eachBatch = true"
+			}
+			saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 10, rate = \"2/s\" }]", fleet, events)
+
+			if screen := flatOutput("lint", "app.toml"); gap.MatchString(screen) || !strings.Contains(screen, " in 1 file") {
+				t.Errorf("%s, %s: %s", client, work, screen)
+			}
+		}
+	}
+}

@@ -234,7 +234,7 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 	case a.WorsensCause():
 		return "until then, do not apply the change below"
 	case a.Better != nil:
-		return "start with the Try option, before the change below"
+		return "start with the Try option, then tune again; it can make the change below needless"
 	case a.Problem != "":
 		return a.Problem + ". The change below does not end that"
 	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share
