@@ -182,8 +182,10 @@ func (g *group) evicted(fault *harm.Fault, healthy bool) *answer.Finding {
 			lost = metrics.Plural(len(list), "stopped member")
 		}
 		f.Title, f.Brief = "CONSUMER LOST", lost+" timed out"
-		if allKilled := !slices.ContainsFunc(list, func(o harm.Removal) bool { return !o.Killed }); allStranded || allKilled {
+		if allStranded {
 			f.Brief = lost + " could not leave " + leaveDeadline(r)
+		} else if fault.Kind.Planned() && !slices.ContainsFunc(list, func(o harm.Removal) bool { return !o.Killed }) {
+			f.Brief = metrics.Plural(len(list), "grace period") + " expired"
 		}
 		f.Summary = lost + " of " + g.name + " timed out"
 		if len(list) > 1 && r.Who != "" && !slices.ContainsFunc(list, func(o harm.Removal) bool { return o.Who != r.Who }) {
