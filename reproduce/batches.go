@@ -161,6 +161,10 @@ func (d *draft) inventsCallback() bool {
 func (s *search) preferBatches(variants ...choices) {
 	stalls, c := s.best, s.best.draft.choices
 	s.best = nil
+	// Without a logged expiry, a short session only suited the stalls. It would size the advised batch.
+	if !slices.ContainsFunc(s.story.lives, func(l *life) bool { return l.end == expired }) {
+		c.session = 0
+	}
 	for _, variant := range variants {
 		c.assignors = cmp.Or(variant.assignors, c.assignors)
 		for _, percent := range []time.Duration{100, 102, 98} { // a heartbeat can race with the end of a batch

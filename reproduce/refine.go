@@ -168,11 +168,7 @@ func (s *search) fit(c choices, libraries []string) {
 		}
 		vary(s, c, s.story.otherPartitions(), func(c *choices, v int) { c.partitions = v })
 		vary(s, c, usualHeartbeats[:3], func(c *choices, v time.Duration) { c.heartbeat = v })
-		// Without a logged expiry, a short session that only comes closer is a guess, and it would size the fixes.
-		was, expiry := s.best, slices.ContainsFunc(s.story.lives, func(l *life) bool { return l.end == expired })
-		if vary(s, c, usualSessions[:3], func(c *choices, v time.Duration) { c.session = v }); !expiry && !s.fits() {
-			s.best = was
-		}
+		vary(s, c, usualSessions[:3], func(c *choices, v time.Duration) { c.session = v })
 		vary(s, c, []int{2, 3, 4, 5}, func(c *choices, v int) { c.seed = v })
 		s.addRejoins()
 		s.tryLibrdkafka()

@@ -82,7 +82,7 @@ func repair(r *reproduce.Reproduction, fault incident.FaultKind) string {
 	} else if id == answer.ShortenBatches && library(r) == "" && !tested(r, answer.FewerRecords) { // the assumed library has no such limit
 		text = answer.Clause(clientOf(r), answer.FewerRecords) + " or " + text
 	} else if id == answer.RemovePause && mayBeHandler(r) {
-		text = strings.Replace(text, " (", " or the handler (for pauses: ", 1) // a short report ends before the parenthesis
+		text = strings.Replace(text, " (", " or the handler (", 1) // a short report ends before the parenthesis
 	}
 	return text
 }
