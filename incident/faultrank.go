@@ -106,13 +106,12 @@ func sizeDuringWait(rounds []round, f *Fault) int {
 // emptyAfter returns for how long a group had no members after the rebalance in which a session expired. It returns 0 if they
 // returned soon, or never.
 func emptyAfter(rounds []round, f *Fault) time.Duration {
-	const longAbsence = 30 * time.Second
 	i := sort.Search(len(rounds), func(i int) bool { return rounds[i].At > f.At })
 	if f.Symptom != SymptomExpired || i == 0 || i == len(rounds) || !rounds[i].IsStartup() {
 		return 0
 	}
 	emptied := rounds[i-1].Until
-	if gap := elapsed(emptied, rounds[i].At); gap > longAbsence && elapsed(emptied, f.At) < BrokerLag {
+	if gap := elapsed(emptied, rounds[i].At); gap > DefaultStuckAfter && elapsed(emptied, f.At) < BrokerLag {
 		return gap
 	}
 	return 0

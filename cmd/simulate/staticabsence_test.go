@@ -128,7 +128,7 @@ func TestRunSaysHowLongAStaticRestartTook(t *testing.T) {
 
 			screen := screenOf(t, "run", "app.toml", "--no-verify")
 
-			if got := regexp.MustCompile(`deployment, members were away for up to \w+\.`).FindString(screen); !regexp.MustCompile("^" + want + "$").MatchString(got) {
+			if got := regexp.MustCompile(`(deployment, m|M)embers were away for up to \w+\.`).FindString(screen); !regexp.MustCompile("^" + want + "$").MatchString(got) {
 				t.Errorf("boot %s%s: want %q in\n%s", boot, protocol, want, screen)
 			}
 		}

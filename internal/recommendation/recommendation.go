@@ -250,11 +250,10 @@ func change(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 	f := finding(answer.Good, "RECOMMENDED", cmp.Or(gain(t), "the change passed validation"))
 	if a.Cause != nil && a.Cause.Blame.Fault == answer.Stall && a.Applies(answer.RaisePoll) && !a.Cause.Advises(answer.RepairService) {
 		if a.Applies(answer.Static) { // the gain may come from that change alone
-			f.Summary += ", with static membership; the longer poll interval helps only"
+			f.Summary += ", with static membership; the longer poll interval helps only if the stall is slow work"
 		} else {
-			f.Summary += ","
+			f.Summary += ", if the stall is slow work"
 		}
-		f.Summary += " if the stall is slow work"
 	}
 	if a.Applies(answer.Dynamic) { // the snippet has only a comment
 		f.Summary += ", without static membership"

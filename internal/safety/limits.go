@@ -108,9 +108,12 @@ func (r *Runner) Limits(ctx context.Context, s *scenario.Scenario, group string)
 		l.Restart = r.longest(ctx, s, group, Restart)
 	}
 	longest := longestSession(fleets).Plan.Config.SessionTimeout
+	l.ShortestSession = longest
+	for _, f := range fleets {
+		l.ShortestSession = min(l.ShortestSession, f.Plan.Config.SessionTimeout)
+	}
+	l.MixedSessions = l.ShortestSession < longest
 	for _, f := range fleets { // runs can miss a fault that begins just before a heartbeat
-		l.ShortestSession = min(cmp.Or(l.ShortestSession, longest), f.Plan.Config.SessionTimeout)
-		l.MixedSessions = l.ShortestSession < longest
 		silence := max(0, f.Plan.Config.SessionTimeout-f.Plan.Config.HeartbeatInterval).Truncate(time.Second)
 		l.Pause, l.Drop, l.Restart = min(l.Pause, silence), min(l.Drop, silence), min(l.Restart, silence)
 	}

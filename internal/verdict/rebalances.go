@@ -143,8 +143,9 @@ func (g *group) stuck(fault *harm.Fault) *answer.Finding {
 	if s := g.report.Input; w.State == wire.Dead && s != nil && s.Brokers == 1 && w.Of.Verb == string(scenario.BrokerRestart) {
 		f.Cause = append(f.Cause, "The scenario has only one broker, so nothing could be fetched either. Downtime does not count that.")
 	} else if w.State == wire.Dead && w.Stopped < w.For()/10 {
-		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.", g.blockedCommits())
-		if g.blockedCommits() != "" { // beside another fault, only this is shown
+		blocked := g.blockedCommits()
+		f.Cause = append(f.Cause, "The consumers kept their partitions meanwhile, but could not commit.", blocked)
+		if blocked != "" { // beside another fault, only this is shown
 			f.Brief += " (the downtime omits waits for a synchronous commit)"
 		}
 	} else if blocker.Because == trace.CauseCommitting && w.State == wire.PreparingRebalance && w.Stopped < w.For()/2 {
