@@ -2,6 +2,7 @@ package tuning
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,11 +11,12 @@ import (
 	"simulate/internal/answer"
 	"simulate/internal/liveness"
 	"simulate/internal/remedy"
+	"simulate/internal/safety"
 	"simulate/sim/scenario"
 )
 
 // knobs holds the index of each default parameter, or -1 if the group lacks it.
-type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe, leave, interval int }
+type knobs struct{ session, heartbeat, poll, assignor, static, records, request, probe, leave, interval, retries int }
 
 func knobsOf(params []Param, poll string) knobs {
 	index := func(suffix string) int {
@@ -24,6 +26,7 @@ func knobsOf(params []Param, poll string) knobs {
 		session: index(remedy.SessionKey), heartbeat: index(remedy.HeartbeatKey), poll: index(poll), assignor: index(remedy.AssignorKey),
 		static: index(".static"), records: index(remedy.RecordsKey), request: index(remedy.RequestKey),
 		probe: index(liveness.ThresholdSuffix), leave: index("close"), interval: index(remedy.PollKey),
+		retries: index(remedy.RetriesKey),
 	}
 }
 
@@ -98,6 +101,24 @@ func (s *Search) withCompanions(at Point) Point {
 		p[k.probe] = strconv.Itoa(threshold)
 	}
 	return p
+}
+
+// withLeaveOnClose makes dynamic members leave on close if a longer session timeout would otherwise prolong each deployment.
+func (s *Search) withLeaveOnClose(ctx context.Context, c *candidate) *candidate {
+	now, then := s.present.cell.Loaded.Scenario, c.cell.Loaded.Scenario
+	if s.knobs.leave < 0 || s.blamedFleet(then).Static || !s.faults.ProlongsDeployment(ctx, now, then, s.group()) {
+		return c
+	}
+	leaving := s.step(c, s.knobs.leave, "true").to
+	if leaving == nil || s.objection(ctx, c, leaving).reason != "" {
+		return c
+	}
+	// With much state to restore, moving the tasks can cost more than waiting for the session.
+	with := leaving.cell.Loaded.Scenario
+	if !s.faults.ProlongsDeployment(ctx, with, then, s.group()) || s.screenedGain(ctx, then, with).Expected < -safety.ForRestart.Seconds() {
+		return c
+	}
+	return leaving
 }
 
 // withUsualHeartbeat returns a classic group's settings with Kafka's default heartbeat interval, or nil if theirs is no longer.

@@ -342,6 +342,9 @@ func (s *Search) cureLadders(c *candidate) (all []ladder) {
 	add(s.knobs.poll, durations(roundBetween(poll+1, answer.RoundTimeouts[len(answer.RoundTimeouts)-1])))
 	// A session that has to grow starts from the usual one. It comes down again if that is worth it.
 	add(s.knobs.session, durations(roundBetween(max(session+1, min(usual, allowed)), min(longest, allowed))))
+	if i := slices.IndexFunc(fleets, func(f *scenario.Fleet) bool { return remedy.MoreRetries(f) != "" }); i >= 0 {
+		add(s.knobs.retries, []string{remedy.MoreRetries(fleets[i])})
+	}
 	sizes := slices.DeleteFunc(fewerRecords(records), func(value string) bool {
 		return s.knobs.records < 0 || s.step(c, s.knobs.records, value).to == nil
 	})

@@ -37,6 +37,7 @@ func (s *Search) plan(ctx context.Context) error {
 		s.knobs.session = slices.IndexFunc(s.Study.Params, func(p Param) bool { return p.Key == remedy.GroupSessionKey })
 	}
 	cured, best := s.improved(ctx, s.report.Production)
+	cured, best = s.tried(s.withLeaveOnClose(ctx, cured)), s.tried(s.withLeaveOnClose(ctx, best))
 	if err := s.faultError(); err != nil {
 		return err
 	}

@@ -119,6 +119,7 @@ func (s *Search) defaultParams() []Param {
 	groupSession, groupHeartbeat := Param{Key: remedy.GroupSessionKey}, Param{Key: remedy.GroupHeartbeatKey}
 	records, request := Param{Key: remedy.RecordsKey}, Param{Key: remedy.RequestKey}
 	interval := Param{Key: remedy.PollKey} // of a client that also has a rebalance timeout
+	retries := Param{Key: remedy.RetriesKey}
 	var probe, leave Param
 	var sessions, polls []time.Duration
 	var batchSizes []string
@@ -155,6 +156,9 @@ func (s *Search) defaultParams() []Param {
 		}
 		if key := remedy.LeaveKey(f); key != "" {
 			leave.Key, leave.Paths = key, append(leave.Paths, remedy.Path(f, key))
+		}
+		if remedy.MoreRetries(f) != "" {
+			retries.Paths = append(retries.Paths, remedy.Path(f, retries.Key))
 		}
 		if obstacle := remedy.StaticObstacle(base, f); obstacle != "" && !f.Static {
 			s.report.Untested = appendNew(s.report.Untested, obstacle)
@@ -194,6 +198,9 @@ func (s *Search) defaultParams() []Param {
 	}
 	if leave.Paths != nil && s.planned {
 		params = append(params, withCurrent(base, leave, "false", "true"))
+	}
+	if retries.Paths != nil && s.planned { // only a cure sets it
+		params = append(params, withCurrent(base, retries))
 	}
 	if probe.Paths != nil { // withCompanions and withTolerantProbe set it
 		probe.Key = probe.Paths[0]

@@ -113,6 +113,7 @@ type Finding struct {
 	Unrecovered bool   // of an outage: it has not ended when the run does
 	OtherLoop   string // of a root cause: a crash loop that ranks below it, in brief
 	Gain        string // of a search: what its change gives, if the headline is about the cause
+	Unsafe      string // of a search: the faults that still evict healthy members, and why
 }
 
 // Advises reports whether a fix is among those of the finding.
@@ -134,6 +135,7 @@ type Blame struct {
 	Blocking         bool // a rebalance was stuck on it
 	Stale            bool // a member stayed in the group after its process had exited
 	Guessed          bool // the scenario only assumes the fault
+	Rolling          bool // its crashes are all part of rolling restarts
 }
 
 // IsAmong reports whether a fix for some faults acts on this one. A fix for what made a probe fail acts on its restarts too.
@@ -183,6 +185,8 @@ type Option struct {
 	OtherFault bool // it does not act on the verdict's fault
 	HiddenHarm bool // it is harmful although its figures are no worse, so the report has to say why
 	Tempting   bool // it leaves much less downtime than the advice, so the report has to name it, or say why it is not advised
+
+	Needs []string // the changes to the brokers, which the report has to state beside any gain
 }
 
 // Run is the answer for a whole run.
@@ -224,7 +228,7 @@ type TestedFix struct {
 // Candidate is one of several faults that the logs allow, with what to do about it.
 type Candidate struct {
 	Fault, Signs string
-	Fits         bool   // its run matches the log
+	Mismatch     string // a sentence, if its run does not match the log
 	Likeliest    bool   // by the logs alone
 	Repair       string // a clause; "" if there is none
 	Best         int    // the best tested fix

@@ -17,7 +17,7 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 		return nil
 	}
 	for _, h := range r.Hypotheses {
-		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Fits: h.Fits, Repair: repair(r, h.Fault), Best: -1}
+		c := answer.Candidate{Fault: string(h.Fault), Signs: h.Fault.Check(), Repair: repair(r, h.Fault), Best: -1}
 		c.Likeliest = len(r.Causes) > 0 && slices.Index(r.Causes[0].Faults, h.Fault) == 0
 		if h.Fault == incident.FaultPause && mayBeHandler(r) {
 			c.Signs = incident.SlowHandlerCheck
@@ -25,6 +25,11 @@ func candidates(r *reproduce.Reproduction) (all []answer.Candidate) {
 			c.Signs = work.Check
 		} else if h.Fault == incident.FaultSlow && !clientOf(r).HasPollTimeout() {
 			c.Signs = "duration of a batch or a callback"
+		}
+		if !h.Fits && c.Signs == incident.SlowHandlerCheck {
+			c.Mismatch = "Its run did not match the log; a handler needs --client."
+		} else if !h.Fits {
+			c.Mismatch = "Its run did not match the log."
 		}
 		if n := slices.IndexFunc(r.Current, func(o reproduce.Outcome) bool { return o.Fault == h.Fault }); n >= 0 && !missesLikeliest(r) {
 			if c.Best = r.BestFix(n); c.Best >= 0 && cannotActOn(r, r.Fixes[c.Best], h.Fault) {

@@ -29,7 +29,8 @@ func Of(r *reproduce.Reproduction) answer.Incident {
 	}
 	if firstDetail(r) == incident.DetailAutoscaled && a.Try < 0 && testsOnlyLateRejoins(r) {
 		a.Candidates, a.Unless = nil, ""
-		a.Withheld = "The table only guesses why members rejoined slowly. To test the autoscaler, add it to the scenario."
+		a.Untested = "No setting is rated: the scenario replays the starts and stops, and only guesses why members rejoined slowly. " +
+			"To compare fixes, add the autoscaler and use simulate run."
 	}
 	if r.Blocker != nil && len(r.Current) == 0 && firstDetail(r) == incident.DetailAutoscaled {
 		a.Besides = r.Causes[0].Evidence + " Fix: " + sizeRepair(r) + "."

@@ -27,9 +27,9 @@ const (
 
 // Of returns the headline of a search. Its Besides describes an overload, which no outcome of the search changes.
 func Of(t *tuning.Tune) answer.Finding {
-	f := headline(t)
-	if t.Load >= 1 {
-		f.Besides = overload(t.Load, cmp.Or(t.Production, &safety.Assessment{}))
+	f, a := headline(t), cmp.Or(t.Production, &safety.Assessment{})
+	if f.Unsafe = unsafe(a); t.Load >= 1 {
+		f.Besides = overload(t.Load, a)
 	}
 	return f
 }
@@ -82,7 +82,7 @@ var otherSettings = []answer.FixID{
 	answer.WatchPartitions, answer.RefreshMetadata, answer.ReadEarliest, answer.ShortBackOff, answer.RaiseGrace, answer.Stabilize,
 	answer.RaiseMinimum, answer.UniqueInstance, answer.StableTopics, answer.UnsubscribeFirst, answer.SubscribeByName,
 	answer.LowerTasksDelay, answer.SecondConsumer, answer.RaiseLagThreshold, answer.RestartApart, answer.Replay,
-	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.RaiseRetries, answer.KeepRunning,
+	answer.FixMemory, answer.FixError, answer.RepairService, answer.FinishListener, answer.KeepRunning,
 	answer.AwaitJoin, answer.KeepOnePod,
 }
 
@@ -239,7 +239,7 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return a.Problem + ". The change below does not end that"
 	case a.Cause != nil && a.Cause.Blame.Fault == answer.DuplicateID && a.Applies(answer.Dynamic): // no ID is left to share
 		return "make the IDs unique. As an alternative, apply the change below"
-	case needsOtherSetting(a), leavesCause(t, a), a.Hangs, a.ByChance, a.Unblamed, a.ProbeKills, a.WaitsOutStall():
+	case needsOtherSetting(a), leavesCause(t, a), a.Hangs, a.ByChance, a.Unblamed, a.ProbeKills, a.WaitsOutStall(), awaitsCause(a):
 		return "the change below does not remove it"
 	}
 	return ""

@@ -107,8 +107,8 @@ func (z *sizer) propose(id answer.FixID) Proposal {
 	case answer.LowerRequest: // anything below 15s fails healthy requests
 		d := roundDown(max(15*time.Second, min(s.StuckAfter, c.RequestTimeout)))
 		return when(len(fault.Waits) > 0 && d < c.RequestTimeout, setting("request.timeout.ms", Span(d)))
-	case answer.RaiseRetries: // the back-off doubles, so five more outlast any failover
-		return setting(retriesKey, strconv.Itoa(max(10, c.Retries+5)))
+	case answer.RaiseRetries:
+		return when(MoreRetries(z.fleet) != "", setting(RetriesKey, MoreRetries(z.fleet)))
 	case answer.Cooperative:
 		p, switched := Proposal{Title: Cooperative, changes: cooperate}, *z.fleet
 		switched.Plan.Config.Assignors = []string{Cooperative}

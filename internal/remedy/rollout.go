@@ -3,6 +3,7 @@ package remedy
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"simulate/internal/answer"
 	"simulate/sim/assignors"
@@ -114,4 +115,14 @@ func preparations(from, to *scenario.Fleet) (steps []string) {
 		}
 	}
 	return steps
+}
+
+// Preconditions names the changes, given as KEY=VALUE, that need a restart of the brokers.
+func Preconditions(changes []string) (notes []string) {
+	for _, c := range changes {
+		if setting, ok := strings.CutPrefix(c, "broker."); ok {
+			notes = append(notes, "The brokers must first be restarted with "+setting+".")
+		}
+	}
+	return notes
 }

@@ -25,7 +25,7 @@ type syntax struct {
 
 const (
 	javaPackage      = "org.apache.kafka.clients.consumer."
-	retriesKey       = "retries"
+	RetriesKey       = "retries"
 	springProperties = "application.properties"
 )
 
@@ -116,7 +116,7 @@ func Snippet(f *scenario.Fleet, changes []scenario.Change) (where string, lines 
 		case isConfig && key == RecordsKey && LimitsBytes(f):
 			lines = append(lines, "maxBytesPerPartition: "+value+" * recordBytes, // measure your mean record size")
 			continue
-		case isConfig && key == retriesKey && profile.Name == "kafkajs":
+		case isConfig && key == RetriesKey && profile.Name == "kafkajs":
 			name, value = "retry", "{ retries: "+value+" }"
 		case isConfig && key == AssignorKey:
 			value = s.assignorList(f.Plan.Config.Assignors)

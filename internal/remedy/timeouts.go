@@ -155,9 +155,21 @@ func (z *sizer) longerSession(silence time.Duration) Proposal {
 	p := z.session(d)
 	p.Cost = "A crash then takes up to " + Span(d) + " to detect" + JoinCost(&z.fleet.Plan, d) + "."
 	if LeaveKey(z.fleet) != "" && !z.Static {
-		p.Cost += " So does each restart, because this client does not leave the group on close."
+		p.Cost += " So does each restart, unless you also make this client leave the group on close."
+	} else if MoreRetries(z.fleet) != "" {
+		p.Cost += " So can a broker crash, unless you also raise retry.retries to " + MoreRetries(z.fleet) + "."
 	}
 	return p
+}
+
+// MoreRetries returns the retries with which a kafkajs fleet keeps its member IDs in a coordinator failover. It returns ""
+// for other clients, and if the fleet has enough.
+func MoreRetries(f *scenario.Fleet) string {
+	const enough = 10 // the back-off doubles from 300ms, so they last for over two minutes
+	if Profile(f).Name != "kafkajs" || f.Plan.Config.Retries >= enough {
+		return ""
+	}
+	return strconv.Itoa(enough)
 }
 
 // SessionForDrop returns the session timeout that outlasts an event's lost packets with the margin, or 0 if it loses none.

@@ -23,6 +23,7 @@ func tunedFixes(from, to *scenario.Fleet) []tunedFix {
 		{answer.LowerPoll, to.Plan.RebalanceTimeout() < from.Plan.RebalanceTimeout()},
 		{answer.LowerHeartbeat, will.HeartbeatInterval < was.HeartbeatInterval},
 		{answer.LowerRequest, will.RequestTimeout < was.RequestTimeout},
+		{answer.RaiseRetries, will.Retries > was.Retries},
 		{answer.FewerRecords, will.MaxPollRecords < was.MaxPollRecords},
 		{answer.Cooperative, assignors.Cooperative(will.Assignors) && !assignors.Cooperative(was.Assignors)},
 		{answer.Static, to.Static && !from.Static},

@@ -42,14 +42,22 @@ func (r *Runner) RolloutCost(ctx context.Context, before, after *scenario.Scenar
 	if !slices.ContainsFunc(remedy.Fleets(before, group), losesState) {
 		return ""
 	}
-	downtime := func(s *scenario.Scenario) float64 {
-		const runs = 16
-		rollout := standard(s, group, standardDeployment(s, group))
-		return impact.MeanPerPartition(Impacts(r.Sample(ctx, rollout, runs)), Partitions(rollout.Scenario, group))
-	}
-	was, will := downtime(before), downtime(after)
+	was, will := r.deploymentDowntime(ctx, before, group), r.deploymentDowntime(ctx, after, group)
 	if impact.Material(was, will, ForFullStop.Seconds()) <= 0 {
 		return ""
 	}
 	return fmt.Sprintf("adds %.0fs of downtime per partition to a default rollout. Add your rollout to the scenario", will-was)
+}
+
+// ProlongsDeployment reports whether a change adds downtime to a deployment that the scenario lacks.
+func (r *Runner) ProlongsDeployment(ctx context.Context, before, after *scenario.Scenario, group string) bool {
+	return !HasDeployment(before, group) &&
+		impact.Material(r.deploymentDowntime(ctx, before, group), r.deploymentDowntime(ctx, after, group), ForRestart.Seconds()) > 0
+}
+
+// deploymentDowntime returns the mean downtime per partition of the standard deployment, in seconds.
+func (r *Runner) deploymentDowntime(ctx context.Context, s *scenario.Scenario, group string) float64 {
+	const runs = 16
+	rollout := standard(s, group, standardDeployment(s, group))
+	return impact.MeanPerPartition(Impacts(r.Sample(ctx, rollout, runs)), Partitions(rollout.Scenario, group))
 }

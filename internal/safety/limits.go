@@ -48,8 +48,14 @@ type Limits struct {
 	FailsFloor []string // the faults of the floor that evict healthy members
 }
 
-// Consecutive returns the longest batch that can occur several times in a row.
-func (l *Limits) Consecutive() time.Duration { return cmp.Or(l.Batches, l.Batch) }
+// Consecutive returns the longest batch that can occur several times in a row, and the limit of a liveness probe if that is
+// stricter.
+func (l *Limits) Consecutive() (batch, probed time.Duration) {
+	if batch = cmp.Or(l.Batches, l.Batch); l.ProbedBatch < batch {
+		return batch, l.ProbedBatch
+	}
+	return batch, 0
+}
 
 // Kind is a kind of fault with a length.
 type Kind uint8

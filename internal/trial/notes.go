@@ -3,7 +3,6 @@ package trial
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"simulate/internal/answer"
 	"simulate/internal/impact"
@@ -151,14 +150,4 @@ func (b *Bench) skippedEvent(r *Result) []string {
 		}
 	}
 	return nil
-}
-
-// precondition names the broker settings among some changes.
-func precondition(changes []string) (notes []string) {
-	for _, c := range changes {
-		if setting, ok := strings.CutPrefix(c, "broker."); ok {
-			notes = append(notes, "The brokers must first be restarted with "+setting+".")
-		}
-	}
-	return notes
 }

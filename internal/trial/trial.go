@@ -3,6 +3,7 @@
 package trial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,7 +170,7 @@ func (b *Bench) Try(ctx context.Context, p *remedy.Proposal, changes []scenario.
 	}
 	reason, err := b.qualify(ctx, p, &r, baseline, after)
 	if r.Notes = b.explain(&r, before, after, reason); r.Effect == answer.Undecided {
-		r.Notes = append(r.Notes, precondition(r.Changes)...)
+		r.Notes = append(r.Notes, remedy.Preconditions(r.Changes)...)
 	} else if r.Effect.Gains() {
 		skipped := b.skippedEvent(&r)
 		if skipped != nil && p.ID == answer.Cooperative && remedy.PicksSlowRevoker(b.Scenario) {
@@ -282,7 +283,7 @@ func (b *Bench) qualify(ctx context.Context, p *remedy.Proposal, r *Result, base
 	case p.Undecided != "":
 		r.Effect = answer.Undecided
 		return p.Undecided, nil
-	case p.ID == answer.LowerSession && b.Shown != nil && precondition(r.Changes) != nil: // tune keeps to the brokers' limits
+	case p.ID == answer.LowerSession && b.Shown != nil && remedy.Preconditions(r.Changes) != nil: // tune keeps to the brokers' limits
 		r.Effect = answer.TradeOff
 		return "It only shortens each outage, and it is below the brokers' limit.", nil
 	case b.Stressed > 0:
@@ -377,7 +378,7 @@ func (b *Bench) load(p *remedy.Proposal, changes []scenario.Change) (r Result, e
 		return r, ErrUnusable
 	}
 	key := changes[0].Key
-	r.Costs = precondition(r.Changes)
+	r.Costs = remedy.Preconditions(r.Changes)
 	for _, cost := range []string{p.Cost, remedy.ThroughputCost(b.Scenario, r.Scenario, b.Group.Name)} {
 		if cost != "" {
 			r.Costs = append(r.Costs, cost)
@@ -453,7 +454,24 @@ func (b *Bench) withJitter(s *scenario.Scenario) safety.Fault {
 	if b.exact {
 		*jittered.Jitter = 0
 	}
+	keepStartupTogether(&jittered)
 	return safety.Fault{Name: "jitter", Scenario: &jittered, Group: b.Group.Name, Startup: b.Startup, First: 1}
+}
+
+// keepStartupTogether makes jitter delay the first consumer like those that events start just after it. They would otherwise
+// miss its initial rebalance. It replaces the scenario's slices, and leaves their elements as they are.
+func keepStartupTogether(s *scenario.Scenario) {
+	first := slices.MinFunc(s.Fleets, func(a, b scenario.Fleet) int { return cmp.Compare(a.StartAt, b.StartAt) }).StartAt
+	follows := func(e scenario.Event) bool { return e.Do == scenario.Start && e.At > first && e.At < first+2**s.Jitter }
+	if !slices.ContainsFunc(s.Events, follows) {
+		return
+	}
+	// Jitter moves the first fleet only with an event that is no later than its start, and after time 0. This one starts no consumer.
+	anchor := scenario.Event{At: first + time.Nanosecond, Do: scenario.Start}
+	s.Events, s.Fleets = append(slices.Clip(s.Events), anchor), slices.Clone(s.Fleets)
+	for i := range s.Fleets {
+		s.Fleets[i].StartAt = max(s.Fleets[i].StartAt, anchor.At)
+	}
 }
 
 // takeError returns what stopped the runner, and lets it go on with the next proposal.

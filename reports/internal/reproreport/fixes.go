@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"simulate/incident"
 	"simulate/internal/answer"
 	"simulate/internal/textfmt"
 	"simulate/reproduce"
@@ -148,7 +147,7 @@ func (p *page) candidates(advise bool) {
 	}
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
 	for _, c := range p.a.Candidates {
-		plausible := c.Fits || c.Likeliest
+		plausible := c.Mismatch == "" || c.Likeliest
 		if !plausible && p.extras < 2 {
 			continue
 		}
@@ -156,12 +155,7 @@ func (p *page) candidates(advise bool) {
 		if advice := p.under(c); advise && plausible && advice != "" {
 			line += " If so, " + advice + "."
 		}
-		if !c.Fits && c.Signs == incident.SlowHandlerCheck {
-			line += " Its run did not match the log; a handler needs --client."
-		} else if !c.Fits {
-			line += " Its run did not match the log."
-		}
-		lines = append(lines, line)
+		lines = append(lines, strings.TrimSpace(line+" "+c.Mismatch))
 	}
 	lines = append(lines, p.untestedFaults()...)
 	if p.All && slices.ContainsFunc(p.r.Causes, func(c reproduce.Cause) bool { return c.Handler }) {

@@ -303,7 +303,10 @@ func (p *page) assumed() {
 	if p.r.Batch > 0 {
 		load = "a backlog that makes each batch take " + textfmt.Duration(p.r.Batch) + "."
 	}
-	text := strings.Join(append(assumed, load), ", ") + otherAssumptions(p.r)
+	text := strings.Join(append(assumed, load), ", ")
+	if namesHypotheses := p.a.Untested == "" || p.a.Candidates != nil; namesHypotheses {
+		text += otherAssumptions(p.r)
+	}
 	if derived != nil {
 		text += " Inferred: " + strings.Join(derived, ", ") + "."
 	}
@@ -398,7 +401,7 @@ func (p *page) scenario() {
 			text += " That means a shorter scripted fault: max.poll.records has no effect on it."
 		}
 	case p.terse():
-	case r.Goal != nil:
+	case r.Goal != nil && p.a.Untested == "":
 		text += ". --expect goal makes it a regression test."
 	case !p.All:
 		text += ". Use --verbose for details."

@@ -3,7 +3,6 @@ package tunereport
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,12 +17,12 @@ import (
 )
 
 // besideVerdict returns what the verdict means, and what it rests on.
-func besideVerdict(t *tuning.Tune, gain string) []labelled {
+func besideVerdict(t *tuning.Tune, headline *answer.Finding) []labelled {
 	a := t.Production
 	if a == nil {
 		return nil
 	}
-	var effect, unsafe, assumed, guesses []string
+	var effect, assumed, guesses []string
 	if (a.Current.Crash-a.Chosen.Crash).Abs() >= 2*time.Second && a.Current.Lost == 0 && !a.Current.Unformed {
 		effect = append(effect, fmt.Sprintf("A crash stops partitions for %s instead of %s.", inSeconds(a.Chosen.Crash), inSeconds(a.Current.Crash)))
 	} else if was, will := a.Current.ShortestSession, a.Chosen.ShortestSession; a.Current.MixedSessions && will > was {
@@ -32,31 +31,6 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 	if o := a.TooSmall; o != nil && outcome(t) == tuning.KeepCurrent {
 		effect = append(effect, fmt.Sprintf("%s would save about %s %s. Such a change has to save %s, so its safety was not tested.",
 			optionName(o), round.Tenths(o.Gain.Truncate(100*time.Millisecond)), a.Daily.Unit(), metrics.Brief(o.Needs)))
-	}
-	if len(a.Incurable) > 0 {
-		settings, harm, why := "tested setting", "healthy evictions", ""
-		if a.Fatal != "" {
-			harm = "fatal errors (" + a.Fatal + ")"
-		} else if a.Costly {
-			settings, why = "acceptable timeout", " A longer timeout was rejected, because it prolongs the scenario's outages."
-		} else if a.PartlyCurable {
-			why = " A longer timeout prevents some of them, but adds downtime in the scenario."
-		} else if safety.OfBrokers(a.Incurable) {
-			why = " The client gives up its member ID, or does not reach the new coordinator in time."
-		} else if a.GivesUpID {
-			why = " The client gives up its member ID when it cannot reconnect, whatever the session timeout."
-		} else if a.Capped {
-			settings, why = "acceptable timeout", " A session timeout that outlasts the fault would delay every failover."
-		} else if a.Cause != nil && a.Cause.Besides != "" {
-			why = " Fix the cause, then tune again."
-		}
-		faults := slices.Clone(a.Incurable)
-		for i := range faults {
-			if slices.Contains(a.Rare, faults[i]) {
-				faults[i] += " (rarely)"
-			}
-		}
-		unsafe = append(unsafe, "No "+settings+" prevents "+harm+" in "+strings.Join(faults, ", or in ")+"."+why)
 	}
 	for _, g := range a.Guesses {
 		guesses = append(guesses, strings.TrimPrefix(g.What, "the ")+" ("+g.Value+")")
@@ -77,8 +51,8 @@ func besideVerdict(t *tuning.Tune, gain string) []labelled {
 	if a.Backlogged {
 		assumed = append(assumed, "The outages in the table are without the backlog.")
 	}
-	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", []string{gain}},
-		labelled{"Effect", effect}, labelled{"Unsafe", unsafe}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
+	return labels(labelled{"Cause", []string{cause(a)}}, labelled{"Try", better(a)}, labelled{"Result", []string{headline.Gain}},
+		labelled{"Effect", effect}, labelled{"Unsafe", []string{headline.Unsafe}}, labelled{"Assumed", assumed}, labelled{"Measure", measurement(a)})
 }
 
 // cause names the scenario's most harmful fault, and what removes it.
@@ -216,12 +190,7 @@ func survivalTable(t *tuning.Tune, brief bool) *textfmt.Table {
 	of("Longest network drop survived", func(l *safety.Limits) string { return limit(l.Drop) })
 	of(batch, func(l *safety.Limits) string { return probedLimit(l.Batch, l.ProbedBatch) })
 	if a.Current.Batches+a.Chosen.Batches > 0 {
-		of("Longest batch, three in a row", func(l *safety.Limits) string {
-			if l.ProbedBatch > 0 && l.ProbedBatch < l.Consecutive() {
-				return probedLimit(l.Batch, l.ProbedBatch)
-			}
-			return limit(l.Consecutive())
-		})
+		of("Longest batch, three in a row", func(l *safety.Limits) string { return probedLimit(l.Consecutive()) })
 	}
 	if !brief || a.Current.Restart+a.Chosen.Restart != 0 {
 		of("Longest restart survived", func(l *safety.Limits) string { return limit(l.Restart) })

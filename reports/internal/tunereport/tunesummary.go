@@ -44,13 +44,23 @@ func tuneSummary(t *tuning.Tune, headline answer.Finding, o textfmt.TextOptions)
 		{mostLines, func() { s.dense = true }},
 		{mostLines, func() { s.keepTexts("Untested", 0) }},
 		{mostLines, func() { s.keepTexts("Warning", 2) }},
-		{mostLines, func() { s.dropRows("Outage in a", false) }},
+		{mostLines, func() {
+			s.dropRows("Outage in a crash", true) // a longer one is the main cost of a change, so it goes last
+			s.dropRows("Outage in a deployment", false)
+			s.dropRows("Outage in a coordinator failover", false)
+		}},
+		{mostLines, func() {
+			if t.Present != nil {
+				s.dropRows("Longest batch", true)
+			}
+		}},
 		{mostLines, func() { s.keepTexts("Warning", 1); s.keepTexts("Unsafe", 1) }},
 		{mostLines, func() { s.firstSentences("Warning", seeVerbose); s.firstSentences("Rollout", seeVerbose) }},
 		{mostLines, func() { s.keepTexts("KIP-848", 0) }},
 		{mostLines, func() { s.keepTexts("Simpler", 0) }},
 		{mostLines, func() { s.dropRows("rebalances", false); s.dropRows("Longest network drop", false) }},
 		{mostLines, func() { s.tables = s.tables[:min(1, len(s.tables))] }},
+		{mostLines, func() { s.dropRows("Outage in a", false) }},
 	} {
 		if bytes.Count(text, []byte("\n")) > step.above {
 			step.shorten()

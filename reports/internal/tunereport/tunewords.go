@@ -67,7 +67,7 @@ func newTuneView(t *tuning.Tune, headline answer.Finding) *tuneView {
 	if t.Best == nil {
 		return v
 	}
-	v.Results, v.Beside, v.Brief = new(resultsTable(t)), besideVerdict(t, headline.Gain), t.Production.IsDaily()
+	v.Results, v.Beside, v.Brief = new(resultsTable(t)), besideVerdict(t, &headline), t.Production.IsDaily()
 	if t.Production != nil {
 		v.Survival = survivalTable(t, false)
 		v.Method = append(labels(labelled{"Table", []string{tableLegend}}), v.Method...)

@@ -1,0 +1,59 @@
+package recommendation
+
+import (
+	"slices"
+	"strings"
+
+	"simulate/internal/safety"
+)
+
+// otherFaultFirst is the reason for evictions that remain only while the scenario has several faults.
+const otherFaultFirst = "Fix the cause, then tune again."
+
+// unsafe names the faults that evict healthy members with every tested setting, and says why. It returns "" if there is none.
+func unsafe(a *safety.Assessment) string {
+	if len(a.Incurable) == 0 {
+		return ""
+	}
+	settings, harm := "tested setting", "healthy evictions"
+	why, rejected := whyIncurable(a)
+	if rejected {
+		settings = "acceptable timeout"
+	}
+	if a.Fatal != "" {
+		harm = "fatal errors (" + a.Fatal + ")"
+	}
+	faults := slices.Clone(a.Incurable)
+	for i := range faults {
+		if slices.Contains(a.Rare, faults[i]) {
+			faults[i] += " (rarely)"
+		}
+	}
+	return strings.TrimSpace("No " + settings + " prevents " + harm + " in " + strings.Join(faults, ", or in ") + ". " + why)
+}
+
+// whyIncurable returns a sentence or "". It also reports whether a timeout would prevent the evictions at too high a cost.
+func whyIncurable(a *safety.Assessment) (why string, rejected bool) {
+	switch {
+	case len(a.Incurable) == 0, a.Fatal != "":
+	case a.Costly:
+		return "A longer timeout was rejected, because it prolongs the scenario's outages.", true
+	case a.PartlyCurable:
+		return "A longer timeout prevents some of them, but adds downtime in the scenario.", false
+	case safety.OfBrokers(a.Incurable):
+		return "The client gives up its member ID, or does not reach the new coordinator in time.", false
+	case a.GivesUpID:
+		return "The client gives up its member ID when it cannot reconnect, whatever the session timeout.", false
+	case a.Capped:
+		return "A session timeout that outlasts the fault would delay every failover.", true
+	case a.Cause != nil && a.Cause.Besides != "":
+		return otherFaultFirst, false
+	}
+	return "", false
+}
+
+// awaitsCause reports whether the search has to be repeated without the scenario's cause.
+func awaitsCause(a *safety.Assessment) bool {
+	why, _ := whyIncurable(a)
+	return why == otherFaultFirst
+}
