@@ -135,8 +135,10 @@ func (f *Fault) Blocks() bool {
 func (f *Fault) Blame() *answer.Blame {
 	b := &answer.Blame{Fault: f.Kind, During: f.Worst().During, Downtime: f.Downtime, Futile: f.futile, Blocking: len(f.Waits) > 0}
 	b.Stale = f.Kind.Exits() && (!f.Kind.Planned() || len(f.Removals) > 0)
+	b.Rolling = f.Kind == answer.Crash
 	seen := map[string]bool{"": true}
 	for _, o := range f.Occurrences {
+		b.Rolling = b.Rolling && o.rolling
 		if !seen[o.Who] {
 			seen[o.Who], b.Members = true, append(b.Members, o.Who)
 		}

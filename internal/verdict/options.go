@@ -7,6 +7,7 @@ import (
 
 	"simulate/internal/answer"
 	"simulate/internal/impact"
+	"simulate/internal/remedy"
 	"simulate/internal/runner"
 )
 
@@ -102,6 +103,9 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 		competes := try >= 0 || forOther && o.Effect == answer.Helps
 		hidden := o.Effect == answer.Harmful && o.Downtime <= advice.Current.Downtime && o.HealthyEvictions <= advice.Current.HealthyEvictions
 		all = append(all, answer.Option{OtherFault: other, HiddenHarm: hidden, Tempting: competes && 2*o.Downtime < advised})
+		if o.Effect.Gains() {
+			all[i].Needs = remedy.Preconditions(o.Changes)
+		}
 	}
 	return all
 }

@@ -68,7 +68,9 @@ func optionsOf(a *runner.GroupAdvice, g *answer.Group, d detail, inNext bool) (o
 	if d.notes {
 		o.Notes = append(o.Notes, removals...)
 	}
-	if o.hidden > 0 {
+	if o.hidden > 0 && len(o.Table.Rows) == 0 {
+		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, "tested option")+notable+".")
+	} else if o.hidden > 0 {
 		o.Notes = append(o.Notes, "--verbose shows "+metrics.Plural(o.hidden, "more option")+notable+".")
 	}
 	if a.Untried > 0 {
@@ -116,5 +118,7 @@ func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted b
 	if len(notes) > 0 && noted {
 		o.explained = append(o.explained, option.ID)
 		o.Notes = append(o.Notes, label+textfmt.Clean(strings.Join(notes, " ")))
+	} else if needs := g.Options[index].Needs; needs != nil {
+		o.Notes = append(o.Notes, label+textfmt.Clean(strings.Join(needs, " ")))
 	}
 }

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// A longer session timeout must not make every deployment or failover wait for a stale member.
+func TestALongerSessionComesWithWhatAvoidsStaleMembers(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	for _, c := range []struct{ client, more, byRun, byTune string }{
+		{"streams", "\npod.kind = \"statefulset\"\nconfig.restore-time = \"40s\"", "also make this client leave the group on close", "LEAVE_GROUP"},
+		{"kafkajs", "", "also raise retry.retries to 10", "retries: 10"},
+	} {
+		saveApp(t, underLoad(20), fleetOf(c.client, 4, "8s", false)+c.more, eventAt("8m", "pause", `who = "app-3"`, `for = "50s"`))
+
+		wantAll(t, screenOf(t, "run", "app.toml"), c.byRun)
+		screen := screenOf(t, "tune", "app.toml")
+		wantAll(t, screen, c.byTune, "90000", "Outage in a crash")
+		wantNone(t, screen, "A deployment then stops", "floor still fails")
+	}
+}
+
+func TestTuneAsksForTheCauseBeforeASecondSearch(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(40), fleetOf("java-3.9", 6, "jvm", false), eventAt("6m", "restart", `who = "app-1"`, "graceful = false", `down = "2m"`)+
+		eventAt("18m", "stall", `who = "app-5"`, `for = "8m"`)+eventAt("19m", "scale", `who = "app"`, "to = 8"))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "FIX THE CAUSE", "Fix the cause, then tune again", "CooperativeStickyAssignor")
+	wantNone(t, screen, "RECOMMENDED")
+}
+
+// Events start all but the first member of a reproduced group. Jitter must not take them out of its first rebalance.
+func TestTheTableOfReproduceHasTheLoggedRebalances(t *testing.T) {
+	t.Chdir(t.TempDir())
+	counts := regexp.MustCompile(`current \S+/(\d+) .*Rebalances: (\d+) logged`)
+	for seed := range testenv.Scale[uint64](2, 8) {
+		draw := rand.New(rand.NewPCG(seed, 92))
+		count := 3 + draw.IntN(5)
+		save(t, "app.toml", fmt.Sprintf("%s\n[[fleet]]\nname = \"app\"\ntopics = [\"t\"]\ncount = %d\nstart.every = \"%dms\"\n%s",
+			underLoad(12), count, 600+draw.IntN(600), eventAt("6m", "pause", `who = "app-2"`, `for = "70s"`)))
+		saveLogOfApp(t)
+
+		screen := flatOutput("reproduce", "server.log", "-o", t.TempDir()+"/incident.toml")
+
+		if m := counts.FindStringSubmatch(screen); m == nil || m[1] != m[2] {
+			t.Errorf("seed %d: want the logged count in the table of\n%s", seed, screen)
+		}
+	}
+}
+
+func TestReproduceRatesNoFixOnAGuessBesideAnAutoscaler(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "kafka = \"3\"\nduration = \"50m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"45/s\" }]",
+		fleetOf("kafka-python", 3, "10s", false)+`
+per-record = "100ms"
+on-assign = "8s"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 10, lag = 200, stabilization = "1m" }
+config.max.poll.records = 100`, "")
+
+	screen := flatOutput("reproduce", "server.log", "-o", "incident.toml")
+
+	wantAll(t, screen, "longer stabilization window", "No setting is rated")
+	wantNone(t, screen, "lesser fault", "Each cell", "--expect goal")
+}
+
+func TestAnOptionWithoutNotesStillNamesItsBrokerRestart(t *testing.T) {
+	t.Chdir(t.TempDir())
+	saveApp(t, underLoad(35), fleetOf("librdkafka", 6, "1s", false)+"\nconfig.group.protocol = \"consumer\"",
+		eventAt("6m", "drop", `who = ["app-1", "app-4"]`, `for = "80s"`)+
+			eventAt("19m", "slow-revoke", `who = "app-2"`, `for = "2m"`)+eventAt("20m", "scale", `who = "app"`, "to = 12"))
+
+	wantAll(t, screenOf(t, "run", "app.toml"), "group session timeout 3m", "restarted with group.consumer.max.session.timeout.ms=180000")
+}
+
+func TestARollingRestartWithoutCloseIsNotNamedACrash(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writes := eventAt("6m", "slow-append", `append = "8s"`, `for = "4m"`)
+	for do, want := range map[string]string{"rolling-restart": "restart without close (app-", "restart": "crash (app-"} {
+		saveApp(t, underLoad(35), fleetOf("kafka-go", 4, "go", false), writes+eventAt("20m", do, `who = "app"`, "graceful = false", `down = "5s"`))
+
+		wantAll(t, screenOf(t, "run", "app.toml"), want)
+	}
+}
