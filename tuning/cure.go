@@ -158,11 +158,11 @@ func (s *Search) assessCures(ctx context.Context, a *safety.Assessment) {
 	}
 }
 
-// givesUpID reports whether a network fault of the scenario costs a member its ID, and not only its session.
+// givesUpID reports whether a network fault or failover of the scenario costs a member its ID, and not only its session.
 func (s *Search) givesUpID() bool {
 	g := s.diagnosed.Summary.Group(s.group())
 	for _, f := range s.diagnosed.Faults.Of(g) {
-		if x := (remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}); f.Kind == answer.Network && x.Case().GivesUpID {
+		if x := (remedy.Subject{Scenario: s.diagnosed.Input, Group: g, Fault: f}); x.Case().GivesUpID {
 			return true
 		}
 	}

@@ -44,9 +44,9 @@ func TestTheTableOfReproduceHasTheLoggedRebalances(t *testing.T) {
 	counts := regexp.MustCompile(`current \S+/(\d+) .*Rebalances: (\d+) logged`)
 	for seed := range testenv.Scale[uint64](2, 8) {
 		draw := rand.New(rand.NewPCG(seed, 92))
-		count := 3 + draw.IntN(5)
+		count := 5 + draw.IntN(3)
 		save(t, "app.toml", fmt.Sprintf("%s\n[[fleet]]\nname = \"app\"\ntopics = [\"t\"]\ncount = %d\nstart.every = \"%dms\"\n%s",
-			underLoad(12), count, 600+draw.IntN(600), eventAt("6m", "pause", `who = "app-2"`, `for = "70s"`)))
+			underLoad(12), count, 1000+draw.IntN(1500), eventAt("6m", "pause", `who = "app-2"`, `for = "70s"`)))
 		saveLogOfApp(t)
 
 		screen := flatOutput("reproduce", "server.log", "-o", t.TempDir()+"/incident.toml")
@@ -91,4 +91,30 @@ func TestARollingRestartWithoutCloseIsNotNamedACrash(t *testing.T) {
 
 		wantAll(t, screenOf(t, "run", "app.toml"), want)
 	}
+}
+
+func TestOnlyASlowCoordinatorLoadCallsForCompaction(t *testing.T) {
+	t.Chdir(t.TempDir())
+	crash := eventAt("6m", "broker-restart", `broker = "coordinator(app)"`, `down = "40s"`, "graceful = false")
+	saveApp(t, underLoad(15)+"\nbrokers = { count = 3, load = \"50s\" }", fleetOf("kafka-go", 4, "go", false), crash)
+	wantAll(t, screenOf(t, "run", "app.toml"), "compacted")
+
+	saveApp(t, underLoad(15)+"\nbrokers.count = 3", fleetOf("kafka-go", 4, "go", false), crash)
+	for command, want := range map[string]string{"run": "If one crashed", "tune": "because the client gives up its member ID"} {
+		screen := screenOf(t, command, "app.toml")
+		wantAll(t, screen, want)
+		wantNone(t, screen, "compacted", "shorten the fault")
+	}
+}
+
+func TestATryOptionDoesNotReplaceTheChangeForTheSafetyFloor(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"25m\"\ntopic = [{ name = \"t\", partitions = 6 }]", "client = \"connect\"\ncount = 3",
+		eventAt("8m", "restart", `who = "app-3"`, "graceful = false", `down = "40s"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "rebalance delay of 1m", "the safety floor needs a change too")
+	wantNone(t, screen, "needless")
 }

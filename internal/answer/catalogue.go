@@ -173,10 +173,9 @@ var (
 	RepairNetwork = define("repair-network", "Fix the network fault: check firewalls, proxies and idle timeouts", "")
 	CallHeartbeat = define("call-heartbeat", "If the stall is slow work, await heartbeat() during it",
 		"If the handler does that already, shorten the scenario's stall to the longest time between two calls")
-	RemoveStall   = define("remove-stall", "Find what blocks $loop, and put a timeout on it", "")
-	FastAssignor  = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
-	GentleBrokers = define("gentle-brokers",
-		"Shut brokers down gracefully, and keep __consumer_offsets compacted so that it loads quickly", "")
+	RemoveStall    = define("remove-stall", "Find what blocks $loop, and put a timeout on it", "")
+	FastAssignor   = define("fast-assignor", "Speed up the assignor: the whole group waits while the leader runs it", "")
+	GentleBrokers  = define("gentle-brokers", "Shut brokers down gracefully. If one crashed, find out why", "")
 	CompactOffsets = define("compact-offsets-topic", "Keep __consumer_offsets compacted so that it loads quickly", "")
 	RestartApart   = define("restart-brokers-apart", "Restart brokers while the group is stable, not during a deployment", "")
 	KeepReplica    = define("keep-replica-online",

@@ -230,12 +230,12 @@ func reservations(r *reproduce.Reproduction, try int) string {
 		namesClient := func(setting string) bool { return strings.HasPrefix(setting, "client=") }
 		return h.Fits && h.Fault == incident.FaultNetwork && !slices.ContainsFunc(h.Assumes, namesClient)
 	}
-	if len(r.Current) > 0 && slices.ContainsFunc(r.Hypotheses, keepsClientInNetworkLoss) && slices.ContainsFunc(r.Settings, guessesKafkaGo) {
-		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
-	}
+	onlyForKafkaGo := slices.ContainsFunc(r.Hypotheses, keepsClientInNetworkLoss) && slices.ContainsFunc(r.Settings, guessesKafkaGo)
 	evictsAfterMove := len(r.Current) > 0 && headlineFault(r) == incident.FaultCoordinator && r.Current[0].HealthyEvictions >= 1
 	if evictsAfterMove && library(r) == "" && r.Verdict == reproduce.Reproduced {
 		all = append(all, "The evictions in the table depend on the assumed library, and can come after the log ends. Give --client.")
+	} else if len(r.Current) > 0 && onlyForKafkaGo {
+		all = append(all, "The results for network loss hold only for kafka-go. Give --client.")
 	}
 	if !r.Routine && setting(r, "restore-time", "assumed") != "" {
 		all = append(all, "The tasks seem to have state, so standby replicas may save more than any timeout. To test them, give --set restore-time.")

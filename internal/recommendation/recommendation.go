@@ -183,6 +183,8 @@ func keep(t *tuning.Tune, a *safety.Assessment) answer.Finding {
 			}
 		} else if a.Costly {
 			f.Summary = "a longer timeout prevents it only at a cost in downtime; shorten the fault"
+		} else if a.GivesUpID {
+			f.Summary = "no timeout prevents it, because the client gives up its member ID"
 		} else if a.Overridden != "" {
 			f.Summary = "the fleet's own settings do not prevent it"
 		} else if a.AboveLimit > 0 {
@@ -233,6 +235,8 @@ func comesFirst(t *tuning.Tune, a *safety.Assessment) string {
 		return "stop the " + a.Cause.OtherLoop + " before you apply the change below"
 	case a.WorsensCause():
 		return "until then, do not apply the change below"
+	case a.Better != nil && len(a.Chosen.FailsFloor) < len(a.Current.FailsFloor):
+		return "start with the Try option; the safety floor needs a change too"
 	case a.Better != nil:
 		return "start with the Try option, then tune again; it can make the change below needless"
 	case a.Problem != "":

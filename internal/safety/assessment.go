@@ -60,7 +60,7 @@ type Assessment struct {
 
 	KeptStatic bool // the scenario has a deployment, but no harmful fault to weigh dynamic membership by
 	Capped     bool // a pause or network drop needs a session timeout above answer.LongestForPauses
-	GivesUpID  bool // the client drops its member ID in the scenario's network fault, whatever its session timeout
+	GivesUpID  bool // the client drops its member ID in the scenario's network fault or failover, whatever its session timeout
 
 	ShorterIsUseless bool // even a short session timeout saves no downtime in the scenario
 }

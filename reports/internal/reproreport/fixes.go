@@ -146,6 +146,9 @@ func (p *page) candidates(advise bool) {
 		return
 	}
 	lines := []string{"The logs cannot decide. Find the fault, then rerun with --assume."}
+	if p.a.Repair != "" && len(p.a.Columns) > 1 { // the repair is for the cause
+		lines[0] = "The logs cannot decide the lesser fault. Find it, then use --assume."
+	}
 	for _, c := range p.a.Candidates {
 		plausible := c.Mismatch == "" || c.Likeliest
 		if !plausible && p.extras < 2 {
