@@ -20,8 +20,7 @@ import (
 const longestForBatch = 5 * time.Minute
 
 // cure changes the settings until no check evicts a healthy member, unless only a guess makes it do so.
-func (s *Search) cure(ctx context.Context, a *safety.Assessment) *candidate {
-	c := s.withoutLoop(s.withTolerantProbe())
+func (s *Search) cure(ctx context.Context, c *candidate, a *safety.Assessment) *candidate {
 	for i := range s.checks(c) {
 		if !s.fails(ctx, s.present, i) || s.doubt(ctx, i) != nil {
 			continue

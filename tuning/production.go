@@ -97,7 +97,7 @@ func (s *Search) faultError() error {
 
 // improved returns the current settings with only the cures, and with the changes that are worth making too.
 func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, best *candidate) {
-	cured = s.tried(s.simplified(ctx, s.cure(ctx, a), noParam))
+	cured = s.tried(s.simplified(ctx, s.cure(ctx, s.withoutLoop(s.withTolerantProbe()), a), noParam))
 	best = cured
 	if c := s.cause; c != nil && (c.Blame.Fault == answer.LivenessProbe && c.Blame.Downtime == 0 || c.Blame.Fault == answer.OffsetsWrites) {
 		return cured, best // no client setting changes a probe that kills pods while they boot, or repairs the brokers
@@ -124,6 +124,10 @@ func (s *Search) improved(ctx context.Context, a *safety.Assessment) (cured, bes
 		best = s.simplified(ctx, best, noParam)
 		if shorter := s.withoutRestartCover(ctx, best); shorter != nil {
 			best = s.simplified(ctx, shorter, s.knobs.session) // other changes may have paid off only with the long timeout
+		}
+		if a.Costly { // static members, for example, do not wait for a longer timeout when they restart
+			a.Costly = false
+			best = s.cure(ctx, best, a)
 		}
 	}
 	return cured, s.tried(best)

@@ -138,6 +138,14 @@ type Blame struct {
 	Rolling          bool // its crashes are all part of rolling restarts
 }
 
+// Name returns the fault's name within a sentence.
+func (b *Blame) Name() string {
+	if b.Rolling {
+		return "restart without close"
+	}
+	return b.Fault.Name()
+}
+
 // IsAmong reports whether a fix for some faults acts on this one. A fix for what made a probe fail acts on its restarts too.
 func (b *Blame) IsAmong(faults []Fault) bool {
 	return slices.Contains(faults, b.Fault) || b.During != "" && slices.Contains(faults, b.During)
@@ -178,6 +186,16 @@ func (g *Group) Culprit(reconfigured bool) *Finding {
 		return nil
 	}
 	return first
+}
+
+// NameOf returns the name that the group's findings give to a kind of fault.
+func (g *Group) NameOf(fault Fault) string {
+	for _, f := range g.Findings {
+		if f.Blame != nil && f.Blame.Fault == fault {
+			return f.Blame.Name()
+		}
+	}
+	return fault.Name()
 }
 
 // Option is how a simulated option relates to the verdict.

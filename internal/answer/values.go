@@ -75,3 +75,6 @@ const EndlessBacklog = 1_000_000_000
 // TwoBatches states a limit of the Java client that the simulated one does not have. docs/consumer-protocol.md has the
 // measurement.
 const TwoBatches = "Under the consumer protocol, Java 4.2 to 4.4 can count two batches in a row as one poll interval."
+
+// Outdoes reports whether one fix leaves over a third of the current downtime, and a better one removes most of that.
+func Outdoes(better, other, current time.Duration) bool { return 3*other > current && 4*better < other }

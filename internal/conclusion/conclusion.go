@@ -9,6 +9,7 @@ import (
 
 	"simulate/incident"
 	"simulate/internal/answer"
+	"simulate/internal/diagnosis"
 	"simulate/internal/faultdetail"
 	"simulate/reproduce"
 )
@@ -174,20 +175,19 @@ func helpsLesserFault(f reproduce.Fix) bool {
 	return f.Effect == reproduce.Helps && (f.ID != string(answer.LowerSession) || f.Guess == "")
 }
 
-// outdone reports whether the first fix leaves a third of the downtime under the likeliest fault, and another removes it.
+// outdone reports whether another fix outdoes the first one under the likeliest fault.
 func outdone(r *reproduce.Reproduction) bool {
 	best := r.BestFix(0)
-	if best <= 0 {
-		return false
-	}
-	left := r.Fixes[0].Outcomes[0].Downtime
-	return 3*left > r.Current[0].Downtime && 4*r.Fixes[best].Outcomes[0].Downtime < left
+	return best > 0 && answer.Outdoes(r.Fixes[best].Outcomes[0].Downtime, r.Fixes[0].Outcomes[0].Downtime, r.Current[0].Downtime)
 }
 
 // reservations names the causes for which the tested fixes do not apply, or returns "". try is the advised fix, or -1.
 func reservations(r *reproduce.Reproduction, try int) string {
 	var all []string
 	busy := slices.IndexFunc(r.Fixes, func(f reproduce.Fix) bool { return assumesBusy(r, f) })
+	if hasDetail(r, incident.DetailAutoscaled) && firstDetail(r) == faultdetail.LateRejoin {
+		all = append(all, diagnosis.SizeSwings)
+	}
 	if hasDetail(r, incident.DetailTopicChange) {
 		all = append(all, `If the broker logs "deleting offsets for topics", the fixes below do not apply: they assume slow `+
 			"processing. Instead, "+answer.Clause(clientOf(r), answer.ForDeletedTopic(r.Protocol != reproduce.Classic))+".")

@@ -138,7 +138,18 @@ func (d *diagnoser) fixesFor(f *incident.Fault, kind incident.FaultKind, blockin
 		return slices.Contains(first, id) || cheapRebalances && id == answer.RaiseSession || gentleAlready ||
 			id == answer.Cooperative && x.Fault == answer.Stall && (SeveralRejoinLate(d.Group) || d.mostMembersTimeOut())
 	})
-	return onlyIfBusy(c.fixes(append(first, rest...)...))
+	return d.unlessStreams(onlyIfBusy(c.fixes(append(first, rest...)...)))
+}
+
+// unlessStreams adds what Kafka Streams needs with dynamic membership, if the library is unknown. The member ID of a static
+// member has its instance ID instead of the client ID that reveals Streams.
+func (d *diagnoser) unlessStreams(fixes []answer.Fix) []answer.Fix {
+	for i := range fixes {
+		if fixes[i].ID == answer.Dynamic && len(d.Clients) == 0 && !d.client.StaysOnClose && !d.client.ConsumerProtocol {
+			fixes[i].Change += " (Kafka Streams must also leave on close)"
+		}
+	}
+	return fixes
 }
 
 // mostMembersTimeOut reports whether poll timeouts keep removing most of a group, so that few members are left to keep consuming.

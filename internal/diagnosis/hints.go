@@ -20,6 +20,7 @@ const (
 	ExpiredTogether = "Other members expired at the same time, so check what they share: a node, a zone, the network or a dependency."
 
 	RestartedTogether = "Others expired with it, so outside a deployment check what they share: a process, a node or a probed dependency."
+	SizeSwings        = "The group's size also swings: if an autoscaler starts these rebalances, scale less often or raise its minimum."
 )
 
 // hint names a configuration that makes a healthy process look like one of a fault's candidates, if the log has signs of it.
@@ -30,6 +31,9 @@ func (d *diagnoser) hint(f *incident.Fault) string {
 	}
 	if busy := BusyInLoop(d.Group, f); busy != "" {
 		return busy
+	}
+	if f.Symptom == incident.SymptomLateJoin && d.swings != "" {
+		return SizeSwings
 	}
 	replacedAhead := f.UsesConsumerProtocol() && f.Kinds[0] == incident.FaultRestart && f.Successor != "" && f.Until < f.At
 	restarted := slices.Equal(f.Kinds, kinds{incident.FaultRestart}) || replacedAhead

@@ -39,10 +39,7 @@ func Settings(changes, others []string) (names []string) {
 func BlameWords(faults ...*answer.Blame) string {
 	var names []string
 	for _, b := range faults {
-		name := b.Fault.Name()
-		if b.Rolling {
-			name = "restart without close"
-		}
+		name := b.Name()
 		if len(b.Members) > 0 {
 			name += " (" + textfmt.AndOthers(textfmt.Short(b.Members[0]), len(b.Members)) + ")"
 		}

@@ -112,7 +112,7 @@ func relate(advice *runner.GroupAdvice, blame *answer.Blame, try int) (all []ans
 
 // best returns the index of the option to try for a finding, or -1. Among the helpful options for its fault that skip no
 // records and leave the fewest evictions, or only those of other faults, it takes the first in the catalogue's order that has
-// at least half of the greatest gain.
+// at least half of the greatest gain, and that the best one does not outdo.
 func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bool) int {
 	var helpful []int // by ascending downtime
 	for i, o := range a.Options {
@@ -139,12 +139,15 @@ func best(a *runner.GroupAdvice, f *answer.Finding, helps func(runner.Option) bo
 		return a.Current.Downtime - a.Options[i].Downtime
 	}
 	tolerated := max(a.Options[top].HealthyEvictions, a.Current.HealthyEvictions-f.Blame.HealthyEvictions)
+	leavesMuch := func(o *runner.Option) bool {
+		return answer.Outdoes(a.Options[top].Downtime, o.Downtime, a.Current.Downtime)
+	}
 	var ranked []int
 	for _, fix := range f.Fixes {
 		for _, i := range helpful {
 			o := &a.Options[i]
 			avoidableLoss := o.Skipped > 0 && a.Options[top].Skipped == 0
-			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) {
+			if o.ID == fix.ID && o.HealthyEvictions <= tolerated && !avoidableLoss && 2*gain(i) >= gain(top) && !leavesMuch(o) {
 				ranked = append(ranked, i)
 			}
 		}

@@ -250,7 +250,7 @@ func otherFaults(findings []answer.Finding) string {
 		if f.Blame == nil || f.Blame.Fault == answer.Unknown {
 			continue
 		}
-		fault, name := f.Blame.Fault.Name(), phrase.BlameWords(f.Blame)
+		fault, name := f.Blame.Name(), phrase.BlameWords(f.Blame)
 		if lead := findings[0].Blame; lead != nil && lead.Downtime+lead.Futile > 0 && 2*f.Blame.Downtime > lead.Downtime {
 			name = fault + " (" + textfmt.PartitionMinutes(f.Blame.Downtime) + " partition-minutes)"
 		}

@@ -98,7 +98,7 @@ func (o *options) add(a *runner.GroupAdvice, g *answer.Group, index int, noted b
 	letter, notes := string(rune('A'+len(o.Table.Rows)-1+o.hidden)), option.Notes
 	row(letter+") "+textfmt.Clean(option.Name), option.Impact, option.Effect)
 	if g.Options[index].OtherFault && option.Effect.Gains() {
-		notes = append([]string{"This is for the " + option.Faults[0].Name() + "."}, notes...)
+		notes = append([]string{"This is for the " + g.NameOf(option.Faults[0]) + "."}, notes...)
 	}
 	label := letter + ") "
 	if try {

@@ -1,0 +1,52 @@
+package main
+
+import (
+	"testing"
+
+	"simulate/internal/testenv"
+)
+
+// A longer timeout is too costly while dynamic members restart without close(). Static members do not wait for it.
+func TestTuneRetriesARejectedCureWithItsOtherChanges(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveApp(t, "duration = \"30m\"\ntopic = [{ name = \"t\", partitions = 12, rate = \"60/s\" }]",
+		fleetOf("aiokafka", 4, "0s", false)+"\nper-record = \"10ms\"",
+		eventAt("4m", "pause", `who = "app-2"`, `for = "25s"`, `every = "5m"`, "times = 2")+
+			eventAt("18m", "rolling-restart", `who = "app"`, "graceful = false", `down = "15s"`, `gap = "30s"`))
+
+	screen := screenOf(t, "tune", "app.toml")
+
+	wantAll(t, screen, "no more healthy evictions in the scenario", "group_instance_id", "restart without close")
+	wantNone(t, screen, "was rejected")
+	wantAll(t, flatOutput("lint", "app.toml"), "close the consumers on shutdown first")
+	wantNone(t, screenOf(t, "run", "app.toml"), "for the crash")
+}
+
+// Dynamic membership comes earlier in the catalogue and halves the downtime, but a StatefulSet with volumes removes it.
+func TestStaticStreamsInADeploymentNeedsItsState(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, underLoad(45), fleetOf("streams", 4, "15s", true)+`
+per-record = "3ms"
+config = { "session.timeout.ms" = 180000, restore-time = "40s" }`, rolloutOf("deployment"))
+
+	wantAll(t, screenOf(t, "tune", "app.toml"), "Try persistent state")
+	for _, seed := range []string{"1", "2", "3", "4"} {
+		wantAll(t, screenOf(t, "run", "app.toml", "--seed", seed), "--set-b fleet.app.pod.kind=statefulset")
+	}
+	wantAll(t, flatOutput("analyze", "server.log"), "Kafka Streams must also leave on close")
+}
+
+func TestLongWaitsDoNotHideTheAutoscalerThatStartsThem(t *testing.T) {
+	testenv.Long(t)
+	t.Chdir(t.TempDir())
+	saveLog(t, "duration = \"45m\"\ntopic = [{ name = \"t\", partitions = 10, rate = \"40/s\" }]", fleetOf("kafka-python", 3, "10s", false)+`
+per-record = "100ms"
+pod.kind = "deployment"
+autoscaler = { min = 2, max = 10, lag = 200, stabilization = "1m" }`, "")
+
+	for _, args := range [][]string{{"analyze", "server.log"}, {"reproduce", "server.log", "-o", "incident.toml"}} {
+		wantAll(t, flatOutput(args...), "A rebalance waited", "scale less often or raise its minimum")
+	}
+}
